@@ -20,10 +20,11 @@ func (e *Engine) surveyEnvironments(ctx context.Context, proposal adopt.Proposal
 	sources map[string][]string) (environments []application.Environment) {
 	byName := map[string]application.Environment{}
 	for _, name := range proposal.Environments {
-		byName[name] = application.Environment{Sources: sources[name], Units: map[string]*resource.AuthoredUnit{}}
+		byName[name] = application.Environment{Sources: sources[name], ReviewsAdoption: true, Units: map[string]*resource.AuthoredUnit{}}
 	}
 	for _, in := range e.validator().Inventories(ctx) {
-		env := application.Environment{Sources: provenSources(in.Environment), Units: map[string]*resource.AuthoredUnit{}}
+		env := application.Environment{Sources: provenSources(in.Environment), ReviewsAdoption: in.Environment.Policy.ReviewsAdoption(),
+			Units: map[string]*resource.AuthoredUnit{}}
 		maps.Copy(env.Units, in.Units)
 		byName[in.Environment.Name] = env
 	}

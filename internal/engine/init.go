@@ -49,8 +49,11 @@ type InitResult struct {
 	Warnings []string
 	// Skipped counts the Units that were not written because of an open question.
 	Skipped int
-	// MarkedExisting counts the new Units that are marked as existing, and Unmarked the others that could be.
-	MarkedExisting, Unmarked int
+	// MarkedExisting counts the new Units that are marked as existing, and Guarded the others that the policy "adoption: review"
+	// checks. Unmarked counts the rest that could be marked.
+	MarkedExisting, Guarded, Unmarked int
+	// UncheckedImages reports that the first deployment of a marked Unit may replace a running image.
+	UncheckedImages bool
 	// Environments are the names of the adopted environments, in the order of deployment.
 	Environments []string
 	// Pending are the Units of images, charts and manifests that lack an answer, and Missing the flags that give it.
@@ -101,7 +104,7 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		return result, err
 	}
 	survey := application.Survey{Repository: applications, Project: r.Project, Answers: r.Applications, Assignments: r.Answers.Environments,
-		Automated: proposal.Automated, JobFiles: proposal.JobFiles, AtAdoption: options.AtAdoption,
+		Automated: proposal.Automated, KubernetesJob: proposal.KubernetesJob, JobFiles: proposal.JobFiles, AtAdoption: options.AtAdoption,
 		Environments: e.surveyEnvironments(ctx, proposal, result.Files, sources)}
 	if err := co.addApplications(&result, survey, layout); err != nil {
 		return result, err
@@ -189,7 +192,9 @@ func (co *Checkout) addApplications(result *InitResult, survey application.Surve
 	result.Notes = append(result.Notes, proposal.Notes...)
 	result.Skipped += proposal.Skipped
 	result.MarkedExisting += proposal.MarkedExisting
+	result.Guarded = proposal.Guarded
 	result.Unmarked += proposal.Unmarked
+	result.UncheckedImages = proposal.UncheckedImages
 	result.Pending = proposal.Pending
 	result.Missing = proposal.Missing
 	return err

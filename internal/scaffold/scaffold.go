@@ -124,6 +124,8 @@ func (e Environment) YAML() string {
   # pullRequest: they wait on a candidate branch until they are merged.
   changeGate: ` + scalar(e.ChangeGate) + `
   policy:` + policy + `
+    # review blocks the first deployment of a chart or of manifests if it would change what another tool deployed.
+    adoption: review
     # carry skips a Unit if its producers ran but its values did not change; run deploys it again.
     equalInputs: carry
     # independent releases, holds and rolls back each service without the others; together takes connected ones along.

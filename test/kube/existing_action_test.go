@@ -17,7 +17,7 @@ func TestActionKeepsAnAdoptionBlockedUntilItIsReviewed(t *testing.T) {
 	a := newAdopter(t)
 	plan := a.mergeWorktree()
 	a.contains(plan, "Deployment NS/shop", "Deployment NS/jobs")
-	a.lacks(plan, "marked as existing")
+	a.contains(plan, "the image of an Artifact replaces example.test/web:old", "Merging applies them")
 	a.runOldJob("live")
 	before := a.snapshot(withoutStatus)
 
@@ -28,14 +28,14 @@ func TestActionKeepsAnAdoptionBlockedUntilItIsReviewed(t *testing.T) {
 		a.contains(a.job(1, event, "", "INPUT_REPAIR-DRIFT=true"), "ConfigMap NS/shop: data/host", "ConfigMap NS/jobs: data/host")
 	}
 	for _, unit := range []string{"shop", "jobs"} {
-		a.contains(a.job(1, "workflow_dispatch", "", "INPUT_OPERATION=reconcile", "INPUT_REAPPLY=true", "INPUT_UNIT="+unit), "marked as existing")
+		a.contains(a.job(1, "workflow_dispatch", "", "INPUT_OPERATION=reconcile", "INPUT_REAPPLY=true", "INPUT_UNIT="+unit), "adoption: review")
 	}
 	if difference := cmp.Diff(before, a.snapshot(withoutStatus)); difference != "" {
 		t.Fatalf("the objects changed (-want +got):\n%s", difference)
 	}
 
 	a.setHosts("live", "reviewed")
-	a.contains(a.mergeWorktree(), "marked as existing", "host: reviewed")
+	a.contains(a.mergeWorktree(), "adoption: review", "host: reviewed")
 	a.job(0, "push", "")
 	a.wantAdopted("live", "reviewed")
 }

@@ -17,12 +17,13 @@ import (
 )
 
 // TestFirstDeploymentChangesNothing deploys a generated application with its native tool. A Unit with one wrong or missing setting
-// must write nothing, and the correct Unit must adopt the application without an approval.
+// must write nothing, and the correct Unit must adopt the application without an approval. The guard is the policy, the mark, or both.
 func TestFirstDeploymentChangesNothing(t *testing.T) {
 	t.Parallel()
 	for seed := range hosttest.Sized(t, 2, len(oldJobs), 5*len(oldJobs)) {
 		old := oldJobs[seed%len(oldJobs)]
-		t.Run(fmt.Sprintf("%d %s to %s", seed, old.command, old.kind), func(t *testing.T) {
+		g := guards[seed%len(guards)]
+		t.Run(fmt.Sprintf("%d %s to %s %+v", seed, old.command, old.kind, g), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(uint64(seed), 0))
 			r := newRepository(t)
 			settings := shopSettings{}
@@ -32,20 +33,43 @@ func TestFirstDeploymentChangesNothing(t *testing.T) {
 			old.deploy(r, settings)
 			before, content := r.snapshot(withoutStatus), r.snapshot(onlyContent)
 
-			for _, i := range random.Perm(len(settingNames))[:3] {
+			declare := func(release, values string) {
+				old.declare(r, release, values)
+				if g.mark {
+					r.markExisting()
+				}
+			}
+			wantBlocked := func(wrong string, messages ...string) {
+				out := r.converge(1)
+				r.contains(out, append(messages, "--approve")...)
+				if !g.mark {
+					r.lacks(out, "as existing", "spec.existing")
+				}
+				if difference := cmp.Diff(before, r.snapshot(withoutStatus)); difference != "" {
+					t.Fatalf("with a wrong %s, the objects changed (-want +got):\n%s", wrong, difference)
+				}
+			}
+			if g.policy {
+				r.reviewAdoptions("dev")
+				image, _ := r.copyImage()
+				declare("shop", strings.Replace(settings.String(), "{", "{uri: "+image+", ", 1))
+				wantBlocked("Artifact", "the image of an Artifact replaces example.test/web:")
+			}
+			if g.policy && strings.HasPrefix(old.command, "helm") {
+				declare("other", settings.String())
+				wantBlocked("release name", "the release NS/shop, which no Unit has", "releaseName to shop")
+			}
+			for _, i := range random.Perm(len(settingNames))[:2] {
 				spoilt, name := maps.Clone(settings), settingNames[i]
 				spoilt[name]++
 				if random.IntN(2) == 0 && !old.keepsUndeclared(name) {
 					delete(spoilt, name)
 				}
-				old.declare(r, spoilt)
-				r.contains(r.converge(1), "marked as existing", "--approve")
-				if difference := cmp.Diff(before, r.snapshot(withoutStatus)); difference != "" {
-					t.Fatalf("with a wrong %s, the objects changed (-want +got):\n%s", name, difference)
-				}
+				declare("shop", spoilt.String())
+				wantBlocked(name)
 			}
 
-			old.declare(r, settings)
+			declare("shop", settings.String())
 			r.converge(0)
 			if difference := cmp.Diff(content, r.snapshot(onlyContent)); difference != "" {
 				t.Errorf("the adoption changed objects (-want +got):\n%s", difference)
@@ -53,6 +77,11 @@ func TestFirstDeploymentChangesNothing(t *testing.T) {
 		})
 	}
 }
+
+// A guard is the reason why a first deployment is checked.
+type guard struct{ policy, mark bool }
+
+var guards = []guard{{policy: true}, {policy: true, mark: true}, {mark: true}}
 
 // shopSettings are the values that a job passes to the chart testdata/existing.
 type shopSettings map[string]int
@@ -107,13 +136,13 @@ func (j oldJob) deploy(r *repository, settings shopSettings) {
 	})
 }
 
-func (j oldJob) declare(r *repository, settings shopSettings) {
+func (j oldJob) declare(r *repository, release, values string) {
+	names := "releaseName: " + release + ", namespace: NS, values: " + values
 	if j.kind == releaseKind {
-		r.helmUnit("app", "source: {path: app}, "+shopRelease+takingOver.release+", values: "+settings.String())
+		r.helmUnit("app", "source: {path: app}, cluster: {kubeContext: admin}, "+takingOver.release+", "+names)
 	} else {
-		r.declare("app", "{type: helm, releaseName: shop, namespace: NS, allowSecrets: true, values: "+settings.String()+"}", delivery(""))
+		r.declare("app", "{type: helm, allowSecrets: true, "+names+"}", delivery(""))
 	}
-	r.markExisting()
 }
 
 // snapshot returns a view of each object of the application's kinds, including hooks and Helm's records. It omits nil views.

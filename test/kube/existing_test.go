@@ -194,12 +194,36 @@ func TestPromotionDoesNotReviewItsOwnAdoption(t *testing.T) {
 	r.push()
 	r.run(0, "converge", "-e", "dev", "--yes")
 
-	r.contains(r.run(1, "promote", "-e", "prod", "--converge", "--yes"), "it differs from what runs")
+	r.contains(r.run(1, "promote", "-e", "prod", "--converge", "--yes"), "it differs from what runs", "needs a new promotion")
+	unit := "deployment/environments/prod/units/shop.yaml"
+	text, err := os.ReadFile(filepath.Join(r.dir, unit))
+	check(t, err)
+	r.write(unit, regexp.MustCompile(`(?m)^  values:.*`).ReplaceAllString(string(text), "  values: {host: corrected}"))
+	r.push()
 	r.contains(r.run(1, "converge", "-e", "prod", "--yes"), "it differs from what runs")
 	r.contains(host(), "live")
 
 	file := r.planFile()
 	r.run(0, "promote", "-e", "prod", "--plan", "--out", file)
 	r.run(0, "promote", "-e", "prod", "--reviewed", file, "--converge", "--yes")
-	r.contains(host(), "default")
+	r.contains(host(), "corrected")
+}
+
+func TestBlockNamesTheReleaseThatRuns(t *testing.T) {
+	r := newRepository(t)
+	r.shopChart(bare("ConfigMap", "name: '{{ .Values.name | default .Release.Name }}'"))
+	r.shell("helm install old chart -n NS --set name=site")
+	declare := func(release, values string) {
+		r.helmUnit("app", "source: {path: chart}, releaseName: "+release+", namespace: NS, cluster: {kubeContext: admin}, values: {"+values+"}")
+		r.markExisting()
+	}
+	declare("shop", "")
+	r.contains(r.converge(1), "set releaseName to old")
+	declare("old", "")
+	blocked := r.converge(1)
+	r.contains(blocked, "other names", "destroy ConfigMap NS/site")
+	r.lacks(blocked, "none of its objects", "remove spec.existing")
+	declare("old", "name: site")
+	r.converge(0)
+	r.wantOnly(configMaps, "site")
 }

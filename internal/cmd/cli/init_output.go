@@ -29,13 +29,7 @@ func (o *globalOptions) printInit(c *cobra.Command, result engine.InitResult, dr
 		o.printProse("NOTE", "a new value of a job variable starts no run, so keep an image or a version in the Unit's terraform.variables")
 		o.printVerbatim(strings.Split(releaseExamples, "\n")...)
 	}
-	if result.MarkedExisting > 0 {
-		o.printProse("MARK", wording.Count(result.MarkedExisting, "Unit")+" as existing, because the repository has CI, Atlantis, Argo CD or Flux configuration",
-			"a first deployment that changes anything needs a reviewed plan or an approval")
-	} else if result.Unmarked > 0 {
-		o.printProse("NOTE", "no Unit is marked as existing, because nothing shows that another job has deployed them",
-			"if they are deployed, set existing: true in each spec, so that a wrong state or value blocks the first run")
-	}
+	o.printGuards(result)
 	o.printPending(c, result)
 	o.printWarnings(result.Warnings)
 	isNewGitHubFile := func(f engine.WrittenFile) bool { return !f.Kept && strings.HasPrefix(f.Path, ".github/") }
@@ -45,6 +39,23 @@ func (o *globalOptions) printInit(c *cobra.Command, result engine.InitResult, dr
 	o.printProse("DONE", result.Summary())
 	o.printProse("NEXT", nextAfterInit(result, dry))
 	return nil
+}
+
+// printGuards says which first deployments are compared with what runs.
+func (o *globalOptions) printGuards(result engine.InitResult) {
+	promise := "a first deployment that changes anything needs a reviewed plan or an approval"
+	if result.UncheckedImages {
+		promise += ", except for a connected image: to check that too, add adoption: review to the Environment's policy"
+	}
+	switch {
+	case result.MarkedExisting > 0:
+		o.printProse("MARK", wording.Count(result.MarkedExisting, "Unit")+" as existing, because the repository has CI, Atlantis, Argo CD or Flux configuration", promise)
+	case result.Unmarked > 0:
+		o.printProse("NOTE", "no Unit is marked as existing, because nothing shows that another job has deployed them",
+			"if they are deployed, set existing: true in each spec, so that a wrong state or value blocks the first run")
+	case result.Guarded > 0:
+		o.printProse("NOTE", "a first deployment that changes the objects of another tool needs a reviewed plan or an approval")
+	}
 }
 
 func (o *globalOptions) printFiles(files []engine.WrittenFile, dry bool) (err error) {

@@ -75,6 +75,8 @@ type Proposal struct {
 	JobFiles []string
 	// DeployingJobs are the CI configurations that still deploy without gitopsctr.
 	DeployingJobs []string
+	// KubernetesJob reports that one of them seems to deploy to Kubernetes.
+	KubernetesJob bool
 	// SecretAnswers are the answers that hold a secret, and must not be printed.
 	SecretAnswers []string
 }
@@ -126,6 +128,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	a.reportIgnoredAnswers()
 	a.reportUnstoredExclusions()
 	a.reportJobVariables()
+	a.reportJobBackends()
 	return a.proposal(), nil
 }
 
@@ -190,7 +193,8 @@ func (a *adoption) proposal() Proposal {
 	p.Automated = a.hadAutomation()
 	if p.Automated {
 		p.JobFiles = a.jobFiles()
-		p.DeployingJobs = a.deployingJobs()
+		p.DeployingJobs = a.deployingJobs(a.deploys)
+		p.KubernetesJob = a.hasKubernetesJob()
 	}
 	return p
 }

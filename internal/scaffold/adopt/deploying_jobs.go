@@ -21,14 +21,19 @@ var (
 	// harmlessWords mark a match that deploys nothing, or nothing that a Unit replaces.
 	harmlessWords = lazyregexp.New(`--dry-run\s*$|--dry-run(?:=\w+)? [^|]*$|deploy-pages|pages-deploy`)
 	// makeCall matches a call of make, just or task whose target suggests a deployment.
-	makeCall     = lazyregexp.New(`\b(?:make|just|task) .*(?:deploy|apply|release)`)
+	makeCall = lazyregexp.New(`\b(?:make|just|task) .*(?:deploy|apply|release)`)
+	// kubernetesWord matches the name of Kubernetes, or of one of its tools or services.
+	kubernetesWord = lazyregexp.New(`(?i)kube|k8s|helm|kustomize|argocd|skaffold|openshift|\b(?:oc|eks|gke|aks)\b`)
+	// testCluster matches the start of a cluster that lives only as long as its job.
+	testCluster  = lazyregexp.New(`kind-action|setup-kind|\bkind create cluster|minikube|\bk3d\b`)
 	continuation = lazyregexp.New(` *\\\r?\n\s*`)
 )
 
-// deployingJobs returns the CI configurations that deploy without gitopsctr, themselves or through a script of the repository.
-func (repo *repository) deployingJobs() []string {
+// deployingJobs returns the CI configurations that deploy without gitopsctr, themselves or through a script of the repository. deploys
+// judges one such file.
+func (repo *repository) deployingJobs(deploys func(file string) bool) []string {
 	var scripts []string
-	for _, file := range filter(repo.automationFiles, repo.deploys) {
+	for _, file := range filter(repo.automationFiles, deploys) {
 		name := path.Base(file)
 		if path.Ext(name) == "" { // a name such as deploy is also an ordinary word
 			name = "/" + name
@@ -39,19 +44,41 @@ func (repo *repository) deployingJobs() []string {
 		text := repo.commandsIn(file)
 		callsScript := slices.ContainsFunc(scripts, func(script string) bool { return strings.Contains(text, script) })
 		callsMake := len(scripts) > 0 && makeCall.MatchString(text)
-		return callsScript || callsMake || repo.deploys(file)
+		return callsScript || callsMake || deploys(file)
 	})
 	return slices.Compact(slices.Sorted(slices.Values(jobs)))
 }
 
 // deploys reports whether a CI configuration or a script has a command or a step that deploys.
 func (repo *repository) deploys(file string) bool {
+	commands, steps := deploymentsIn(repo.commandsIn(file))
+	return len(commands)+len(steps) > 0
+}
+
+// deploysToKubernetes is deploys for a cluster. The name of a step does not say where it deploys, so the rest of the file has to.
+func (repo *repository) deploysToKubernetes(file string) bool {
 	text := repo.commandsIn(file)
-	matches := deployCommand.FindAllString(text, -1)
+	commands, steps := deploymentsIn(text)
+	byCommand := slices.ContainsFunc(commands, func(command string) bool {
+		program, _, _ := strings.Cut(command, " ")
+		return kubernetesWord.MatchString(program)
+	})
+	return byCommand || (len(steps) > 0 && kubernetesWord.MatchString(text))
+}
+
+// hasKubernetesJob reports whether a CI configuration seems to deploy to a cluster, other than one that it starts for its tests.
+func (repo *repository) hasKubernetesJob() bool {
+	return slices.ContainsFunc(repo.deployingJobs(repo.deploysToKubernetes), func(job string) bool {
+		return !testCluster.MatchString(repo.commandsIn(job))
+	})
+}
+
+// deploymentsIn returns the commands and the steps of a text that deploy.
+func deploymentsIn(text string) (commands, steps []string) {
 	if !strings.Contains(text, "gitopsctr") { // a fork of the Action may have any name
-		matches = append(matches, deployStep.FindAllString(text, -1)...)
+		steps = slices.DeleteFunc(deployStep.FindAllString(text, -1), harmlessWords.MatchString)
 	}
-	return slices.ContainsFunc(matches, func(match string) bool { return !harmlessWords.MatchString(match) })
+	return slices.DeleteFunc(deployCommand.FindAllString(text, -1), harmlessWords.MatchString), steps
 }
 
 // commandsIn returns the text of a file without its comments, and with continued lines joined. It is "" if the file is unreadable.

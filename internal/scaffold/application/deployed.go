@@ -10,7 +10,13 @@ import (
 // cannot read, so the first deployment must compare the Unit with the cluster (docs/spec/adoption.md).
 func (p *proposer) markDeployed() error {
 	drafts := filter(p.drafts, func(d *draft) bool { return d.source != nil })
-	if len(drafts) == 0 || (!p.Automated && !p.Repository.hasControllerObjects()) {
+	if len(drafts) == 0 {
+		return nil
+	}
+	// Where the policy asks the cluster, the mark only adds that something must run. Elsewhere it is the only guard, so any CI counts.
+	deployed := p.KubernetesJob || p.hasMarkedApplication() || p.Repository.hasControllerObjects()
+	drafts = filter(drafts, func(d *draft) bool { return deployed || (p.Automated && !p.isGuarded(d)) })
+	if len(drafts) == 0 {
 		return nil
 	}
 	existed, err := p.existedAtAdoption()
@@ -29,6 +35,37 @@ func (p *proposer) markDeployed() error {
 		d.Existing = hadEnvironment && slices.ContainsFunc(p.sourceFiles(d), existed)
 	}
 	return nil
+}
+
+// isGuarded reports whether the policy of a draft's environment checks its first deployment.
+func (p *proposer) isGuarded(d *draft) bool {
+	return slices.ContainsFunc(p.environments, func(e Environment) bool { return e.Name == d.Environment && e.ReviewsAdoption })
+}
+
+// hasMarkedApplication reports whether a Unit of a chart or of manifests is marked already. The job that led to its mark may be gone.
+func (s Survey) hasMarkedApplication() bool {
+	for _, e := range s.Environments {
+		for _, u := range e.Units {
+			if u.Existing() && (u.Kind == releaseKind || u.Kind == manifestsKind) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// countGuard adds to a proposal how the first deployment of a draft is checked.
+func (p *proposer) countGuard(proposal *Proposal, d *draft) {
+	switch {
+	case d.source == nil:
+	case d.Existing:
+		proposal.MarkedExisting++
+		proposal.UncheckedImages = proposal.UncheckedImages || (!p.isGuarded(d) && len(d.connections()) > 0)
+	case p.isGuarded(d):
+		proposal.Guarded++
+	default:
+		proposal.Unmarked++
+	}
 }
 
 // hasControllerObjects reports whether any file configures Argo CD or Flux.

@@ -4,11 +4,13 @@ package application
 const (
 	noteOtherEnvironment = "is named after none of the environments, so it gets no Unit. " +
 		"Add that one with --environments NAMES, assign it with --environments ROOT:NAME, or pass --exclude ROOT"
-	noteFixture    = "is among tests, samples or extras, so no Unit deploys it. If one should, pass --environments ROOT:NAMES"
-	noteHidden     = "is in a hidden directory, so no Unit deploys it. If one should, pass --environments ROOT:NAMES, and otherwise --exclude ROOT"
-	noteNoWorkload = "has no workload, so no Unit deploys it. If one should, use create unit with --kind " + manifestsKind
-	noteTemplate   = "is a template of manifests, so no Unit deploys it. Rename it to .yaml and replace all its variables except the images, or pass --exclude ROOT"
-	noteUnreadable = "cannot be read, so it gets no Unit. Correct it, or pass --exclude ROOT"
+	noteFixture        = "is among tests, samples or extras, so no Unit deploys it. If one should, pass --environments ROOT:NAMES"
+	noteHidden         = "is in a hidden directory, so no Unit deploys it. If one should, pass --environments ROOT:NAMES, and otherwise --exclude ROOT"
+	noteNoWorkload     = "has no workload, so no Unit deploys it. If one should, use create unit with --kind " + manifestsKind
+	noteTemplate       = "is a template of manifests, so no Unit deploys it. Rename it to .yaml and replace all its variables except the images, or pass --exclude ROOT"
+	noteUnreadable     = "cannot be read, so it gets no Unit. Correct it, or pass --exclude ROOT"
+	notePublishedChart = "deploys a chart from outside the repository, which gets no Unit. Keep that step, or write a " + releaseKind +
+		" Unit with its chart, releaseName and values"
 	// noteSameObjects takes the environments.
 	noteSameObjects = "skipped, because %s would deploy the same objects to one cluster. " +
 		"Separate the environments with --kube-context or, unless the manifests name the namespace, with --namespace, as in 'NAME-{environment}'"

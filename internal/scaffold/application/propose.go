@@ -30,6 +30,7 @@ func (s Survey) Propose() (Proposal, error) {
 	}
 	p.remark()
 	p.remarkOnImages()
+	p.remarkOnPublishedCharts()
 	return p.proposal(), nil
 }
 
@@ -300,11 +301,7 @@ func (p *proposer) proposal() (proposal Proposal) {
 			missing = append(missing, d.missing()...)
 		default:
 			proposal.Units = append(proposal.Units, d.Unit)
-			if d.Existing {
-				proposal.MarkedExisting++
-			} else if d.source != nil {
-				proposal.Unmarked++
-			}
+			p.countGuard(&proposal, d)
 		}
 	}
 	proposal.Missing = distinctFlags(missing)

@@ -24,6 +24,8 @@ type Survey struct {
 	Assignments []string
 	// Automated reports that the repository has or had CI for other programs.
 	Automated bool
+	// KubernetesJob reports that a CI configuration seems to deploy to Kubernetes.
+	KubernetesJob bool
 	// JobFiles are the CI configurations and scripts of such a repository.
 	JobFiles []string
 	// AtAdoption, if set, returns the tree of the commit that added the first Unit of any kind. The tree is nil if no Unit is committed.
@@ -39,6 +41,8 @@ type Environment struct {
 	Sources []string
 	// Shared reports that it serves the other environments, and so runs only the sources that name it.
 	Shared bool
+	// ReviewsAdoption reports that its policy checks a first deployment without a mark.
+	ReviewsAdoption bool
 }
 
 // A Proposal is the result of a Survey.
@@ -50,9 +54,12 @@ type Proposal struct {
 	Missing []*Flag
 	// Skipped counts the Units that are left out until a note is answered.
 	Skipped int
-	// MarkedExisting counts the Units of charts and manifests that are marked as existing, and Unmarked the others.
-	MarkedExisting, Unmarked int
-	Notes                    []scaffold.Note
+	// MarkedExisting counts the Units of charts and manifests that are marked as existing. Guarded counts the others whose environment
+	// reviews adoptions, and Unmarked the rest.
+	MarkedExisting, Guarded, Unmarked int
+	// UncheckedImages reports that a marked Unit has an image of an Artifact, and no policy that checks it.
+	UncheckedImages bool
+	Notes           []scaffold.Note
 }
 
 // A Pending is a Unit that lacks an answer.

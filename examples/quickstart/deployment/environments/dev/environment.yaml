@@ -6,3 +6,4 @@ spec:
   changeGate: none
   policy:
     services: independent
+    adoption: review

@@ -7,3 +7,4 @@ spec:
     reviewedPlan: require # deploy only what the pull request's plan showed
     equalInputs: carry
     services: independent
+    adoption: review

@@ -9,3 +9,4 @@ spec:
     destroy: approve
     equalInputs: carry
     services: independent
+    adoption: review

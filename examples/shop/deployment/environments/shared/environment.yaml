@@ -4,3 +4,4 @@ metadata: {name: shared}
 spec:
   policy:
     services: independent
+    adoption: review

@@ -11,7 +11,7 @@ spec:
     spec:
       containers:
         - name: web
-          image: example.test/web:{{ .Values.image }}
+          image: {{ .Values.uri | default (print "example.test/web:" .Values.image) }}
           resources: {limits: {cpu: 0.5, memory: {{ .Values.memory }}Gi}}
           readinessProbe: {httpGet: {port: 8080}}
           env:
