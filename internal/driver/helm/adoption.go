@@ -2,6 +2,7 @@ package helm
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -74,33 +75,48 @@ func repeatedVariables(node any) (names []string) {
 }
 
 // warnAboutMissingValues names the values that a release was given before the Unit's first deployment, and that the Unit lacks. They
-// often come from the --set flags of a job. It prints only their keys, because any of them may be a secret.
+// often come from the --set flags of a job. In an adoption it also names those that the Unit sets differently. It prints only their
+// keys, because any of them may be a secret.
 func (o *operation) warnAboutMissingValues(in *intent) {
 	current := o.history.current()
 	if current == nil || o.unit.Previous.Result != nil {
 		return
 	}
 	const shown = 50
-	if missing := missingKeys("", current.Config, in.values.tree); len(missing) > 0 {
-		o.out.warn("the live release has values that the Unit lacks: %s; to keep them, add them to values or secretValues; "+
+	var findings []string
+	missing, differing := compareKeys("", current.Config, in.values.tree)
+	if len(missing) > 0 {
+		findings = append(findings, "values that the Unit lacks: "+wording.Some(missing, shown))
+	}
+	if len(differing) > 0 && o.expectsApplication() {
+		findings = append(findings, "other values for: "+wording.Some(differing, shown))
+	}
+	if len(findings) > 0 {
+		o.out.warn("the live release has %s; to keep them, add them to values or secretValues; "+
 			"to see them, run helm get values %s --namespace %s%s --revision %d",
-			wording.Some(missing, shown), o.spec.ReleaseName, o.spec.Namespace, o.spec.contextFlag("--kube-context"), current.Version)
+			strings.Join(findings, ", and "), o.spec.ReleaseName, o.spec.Namespace, o.spec.contextFlag("--kube-context"), current.Version)
 	}
 }
 
-// missingKeys returns the keys of given that present lacks, in the notation of --set.
-func missingKeys(prefix string, given, present tree) (missing []string) {
+// compareKeys returns the keys of given that present lacks, and those for which it has another value, in the notation of --set.
+func compareKeys(prefix string, given, present tree) (missing, differing []string) {
 	for _, key := range slices.Sorted(maps.Keys(given)) {
 		value, found := present[key]
 		inner, isMap := value.(tree)
+		nested, givenMap := given[key].(tree)
 		name := prefix + strings.ReplaceAll(key, ".", `\.`)
-		if nested, ok := given[key].(tree); ok && (isMap || !found) {
-			missing = append(missing, missingKeys(name+".", nested, inner)...)
-		} else if !found {
+		switch {
+		case givenMap && (isMap || !found):
+			missingBelow, differingBelow := compareKeys(name+".", nested, inner)
+			missing = append(missing, missingBelow...)
+			differing = append(differing, differingBelow...)
+		case !found:
 			missing = append(missing, name)
+		case !reflect.DeepEqual(given[key], value):
+			differing = append(differing, name)
 		}
 	}
-	return missing
+	return missing, differing
 }
 
 // contextFlag returns the flag, with a leading space, by which a printed command reaches the Unit's kubeconfig context, or "".

@@ -53,7 +53,7 @@ func (o *operation) reviewAdoption(ctx context.Context, in *intent, proposal dri
 		return parts
 	}
 	found := diff.Comparison{Unexpected: conceal(diff.Unexpected(changes, o.unit)), Images: conceal(diff.ImageChanges(changes, o.unit)), Running: in.running}
-	adoption := driver.Adoption{Settings: "values or secretValues"}
+	adoption := driver.Adoption{Settings: "values, valuesFiles or secretValues"}
 	if o.history.current() != nil {
 		adoption.Release = o.spec.String()
 	}
