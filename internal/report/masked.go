@@ -114,6 +114,9 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 		u.Earlier.Applied = new(maskedChanges(*u.Earlier.Applied, hide))
 	}
 	u.Warnings = masked(u.Warnings, hide, maskedText)
+	if w := u.Adoption; w != nil {
+		u.Adoption = &AdoptionWarning{Text: hide(w.Text), OnMerge: hide(w.OnMerge), EmptyState: w.EmptyState}
+	}
 	if u.Forecast != nil {
 		f := *u.Forecast
 		f.Diff = hide(f.Diff)

@@ -26,6 +26,8 @@ type UnitResult struct {
 	Tool string
 	// Warnings come from the driver and its tool.
 	Warnings []string
+	// Adoption describes one of the Warnings of a plan, or is nil.
+	Adoption *AdoptionWarning
 	// Err is the whole error text of a failed Unit.
 	Err string
 	// Approval is the code with which an operator let the Unit run despite the review of its plan.
@@ -60,6 +62,14 @@ type UnitResult struct {
 	Release ReleaseName
 	// Forecast is set only in plans.
 	Forecast *Forecast
+}
+
+// An AdoptionWarning says that the first plan of a Unit differs from the resources that it adopts.
+type AdoptionWarning struct {
+	// Text is the warning. OnMerge replaces it in a pull request whose plan reviews the differences.
+	Text, OnMerge string
+	// EmptyState is set if the plan finds none of the resources.
+	EmptyState bool
 }
 
 // A Lease describes the effect lease of a Unit.

@@ -33,7 +33,11 @@ func newUnit(marked bool) review.Subject {
 }
 
 func warningOf(s review.Subject, p driver.Proposal) string {
-	return strings.Join(reviewerWith().AdoptionWarnings(s, p), "\n")
+	warnings := reviewerWith().TakeoverWarnings(p)
+	if w := reviewerWith().AdoptionWarning(s, p); w != nil {
+		warnings = append(warnings, w.Text)
+	}
+	return strings.Join(warnings, "\n")
 }
 
 func TestAdoptionsThatNoReviewAllows(t *testing.T) {
@@ -50,9 +54,9 @@ func TestAdoptionsThatNoReviewAllows(t *testing.T) {
 		"an unknown value":  adoptionWith(hostChange(changeset.Update, changeset.Unknown())),
 	} {
 		t.Run(name, func(t *testing.T) {
-			warning := review.WarningForMerge(warningOf(unit, p))
-			if !strings.Contains(warning, "unless it is approved") || review.IsEmptyStateWarning(warning) != p.EmptyState {
-				t.Errorf("got the warning %q", warning)
+			warning := reviewerWith().AdoptionWarning(unit, p)
+			if !strings.Contains(warning.OnMerge, "unless it is approved") || warning.EmptyState != p.EmptyState {
+				t.Errorf("got the warning %+v", warning)
 			}
 			_, err := reviewerWith().Admit(t.Context(), unit, p)
 			needed, blocked := errors.AsType[*review.ApprovalError](err)
@@ -71,7 +75,7 @@ func TestAdoptionsThatNoReviewAllows(t *testing.T) {
 
 func TestMergeAppliesAShownDifference(t *testing.T) {
 	t.Parallel()
-	got := review.WarningForMerge(warningOf(newUnit(true), adoptionWith(hostChange(changeset.Update, changeset.String("a")))))
+	got := reviewerWith().AdoptionWarning(newUnit(true), adoptionWith(hostChange(changeset.Update, changeset.String("a")))).OnMerge
 	if want := "Merging applies them.\nupdate web: host\n"; !strings.Contains(got, want) {
 		t.Errorf("want %q in %q", want, got)
 	}
@@ -110,7 +114,7 @@ func TestAdviceOfABlockedAdoption(t *testing.T) {
 			t.Fatalf("%s: want a block that asks for a promotion, got %v", name, err)
 		}
 		warning := warningOf(newUnit(c.marked), c.plan)
-		if review.IsEmptyStateWarning(warning) != c.plan.EmptyState {
+		if w := reviewerWith().AdoptionWarning(newUnit(c.marked), c.plan); (w != nil && w.EmptyState) != c.plan.EmptyState {
 			t.Errorf("%s: want an empty state: %t, got %q", name, c.plan.EmptyState, warning)
 		}
 		for _, text := range []string{err.Error(), warning} {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // The parts of the messages about an adoption.
@@ -19,6 +20,7 @@ const (
 
 	unlessReviewed = "Its first deployment will be blocked unless they are reviewed or approved.\n"
 	unlessApproved = "Its first deployment will be blocked unless it is approved.\n"
+	appliedByMerge = "Merging applies them.\n"
 	adoptionRemedy = "If it is a new Unit, remove spec.existing from its document."
 )
 
@@ -30,63 +32,41 @@ func premiseOf(s Subject) string {
 	return foundBut
 }
 
-// AdoptionWarnings returns the warnings for the preview of a plan that adopts resources, or takes them from another deployer.
-func (r *Reviewer) AdoptionWarnings(s Subject, p driver.Proposal) (warnings []string) {
-	for _, o := range r.takeovers(p) {
-		warnings = append(warnings, "This deployment will be blocked unless it is approved, because "+o.String())
+// AdoptionWarning returns the warning for the preview of a plan that adopts resources and differs from them, or nil.
+func (r *Reviewer) AdoptionWarning(s Subject, p driver.Proposal) *report.AdoptionWarning {
+	problem, reviewable := r.adoptionProblem(p)
+	if !s.Adopts(p) || problem == "" {
+		return nil
 	}
-	if problem := r.adoptionProblem(p); s.Adopts(p) && problem != "" {
-		warnings = append(warnings, "This "+premiseOf(s)+problem+strings.Join(adoptionAdvice(s, p), " "))
+	lead, advice := "This "+premiseOf(s)+problem, adoptionAdvice(s, p)
+	differences := ""
+	if p.Adoption != nil && !p.EmptyState {
+		differences = strings.Join(r.describeDifferences(p.Adoption), "\n") + "\n"
 	}
-	return warnings
+	if !reviewable {
+		text := lead + unlessApproved + differences + strings.Join(advice, " ")
+		return &report.AdoptionWarning{Text: text, OnMerge: text, EmptyState: p.EmptyState}
+	}
+	return &report.AdoptionWarning{
+		Text:    lead + unlessReviewed + differences + strings.Join(advice, " "),
+		OnMerge: lead + appliedByMerge + differences + strings.Join(likelyCauses(s, p), " "),
+	}
 }
 
-// adoptionProblem says how an adoption differs from its resources, and what follows. It is "" if it does not differ.
-func (r *Reviewer) adoptionProblem(p driver.Proposal) string {
-	a := p.Adoption
-	switch {
+// adoptionProblem says how an adoption differs from its resources, and whether a review can allow that. The problem is "" if it does not
+// differ.
+func (r *Reviewer) adoptionProblem(p driver.Proposal) (problem string, reviewable bool) {
+	switch a := p.Adoption; {
 	case p.EmptyState:
-		return emptiness(p) + ". " + unlessApproved
+		return emptiness(p) + ". ", false
 	case a == nil && len(p.Resources) > 0:
-		return hasChanges + unlessReviewed
+		return hasChanges, true
 	case a == nil || len(a.Differences)+len(a.Images) == 0:
-		return ""
-	}
-	differences := strings.Join(r.describeDifferences(a), "\n") + "\n"
-	switch {
+		return "", false
 	case slices.ContainsFunc(a.Differences, r.needsApproval), slices.ContainsFunc(a.Images, r.imageNeedsApproval):
-		return "its plan replaces or deletes an object, or sets a value that it cannot show. " + unlessApproved + differences
-	case len(p.Takeovers) > 0:
-		return hasChanges + unlessApproved + differences
+		return "its plan replaces or deletes an object, or sets a value that it cannot show. ", false
 	}
-	return hasChanges + unlessReviewed + differences
-}
-
-// cutPremise splits an adoption's warning after its premise. The premise is "" for any other warning.
-func cutPremise(warning string) (premise, rest string) {
-	for _, premise := range []string{"This " + markedBut, "This " + foundBut} {
-		if rest, found := strings.CutPrefix(warning, premise); found {
-			return premise, rest
-		}
-	}
-	return "", ""
-}
-
-// IsEmptyStateWarning reports whether a warning is that of an adoption that finds no resources.
-func IsEmptyStateWarning(warning string) bool {
-	_, problem := cutPremise(warning)
-	return slices.ContainsFunc([]string{stateIsEmpty, noObjectExists, otherNames}, func(empty string) bool { return strings.HasPrefix(problem, empty) })
-}
-
-// WarningForMerge rewords the warning of an adoption that asks for a review, for the pull request whose plan is that review. It returns
-// other warnings as they are.
-func WarningForMerge(warning string) string {
-	premise, problem := cutPremise(warning)
-	advice, asksForReview := strings.CutPrefix(problem, hasChanges+unlessReviewed)
-	if !asksForReview {
-		return warning
-	}
-	return premise + hasChanges + "Merging applies them.\n" + strings.TrimSuffix(advice, " "+adoptionRemedy)
+	return hasChanges, len(p.Takeovers) == 0
 }
 
 // emptiness describes a plan that finds no resources.
@@ -100,19 +80,28 @@ func emptiness(p driver.Proposal) string {
 	return noObjectExists
 }
 
-// adoptionAdvice returns sentences on the usual reasons why a Unit differs from its resources. The advice to remove the mark comes last,
-// and only if the Unit may be new.
-func adoptionAdvice(s Subject, p driver.Proposal) (advice []string) {
+// adoptionAdvice returns the likelyCauses, and then the advice to remove the mark if the Unit may be new.
+func adoptionAdvice(s Subject, p driver.Proposal) []string {
+	a := p.Adoption
+	foundNothing := a != nil && p.EmptyState && a.Release == "" && a.Lead == ""
+	if a == nil || (foundNothing && s.Unadopted()) {
+		return append(likelyCauses(s, p), adoptionRemedy)
+	}
+	return likelyCauses(s, p)
+}
+
+// likelyCauses returns sentences on the usual reasons why a Unit differs from its resources.
+func likelyCauses(s Subject, p driver.Proposal) (advice []string) {
 	a := p.Adoption
 	switch {
 	case a == nil:
-		return []string{"Compare its workspace, backend settings and variables with those of the job that deployed it before.", adoptionRemedy}
+		return []string{"Compare its workspace, backend settings and variables with those of the job that deployed it before."}
 	case p.EmptyState && a.Release != "":
 		return []string{"Put the settings that name the objects of " + a.Release + ", such as fullnameOverride, into " + a.Settings + "."}
 	case p.EmptyState && a.Lead != "":
 		return []string{a.Lead}
 	case p.EmptyState && s.Unadopted():
-		return []string{"Compare its cluster, namespace and names with those of the job that deployed it before.", adoptionRemedy}
+		return []string{"Compare its cluster, namespace and names with those of the job that deployed it before."}
 	}
 	if len(a.Differences) > 0 {
 		advice = append(advice, "To keep what runs, put the settings of the job or tool that deployed it before into "+a.Settings+".")

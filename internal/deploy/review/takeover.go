@@ -25,6 +25,14 @@ func (r *Reviewer) takeovers(p driver.Proposal) (objections []objection) {
 	return objections
 }
 
+// TakeoverWarnings returns the warnings for the preview of a plan that takes resources from another deployer.
+func (r *Reviewer) TakeoverWarnings(p driver.Proposal) (warnings []string) {
+	for _, o := range r.takeovers(p) {
+		warnings = append(warnings, "This deployment will be blocked unless it is approved, because "+o.String())
+	}
+	return warnings
+}
+
 // isStray reports whether a Unit has an approval code although nothing blocks it. The policy "adoption: review" accepts a code for a
 // deployed Unit without knowing its cause. If that was an option which this run lacks, the run would apply more than was approved.
 func (r *Reviewer) isStray(s Subject, p driver.Proposal) bool {

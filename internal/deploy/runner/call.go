@@ -23,7 +23,8 @@ type callReport struct {
 	changes  driver.Changes
 	text     string
 	warnings []string
-	// checkOutput, approval and teardownCode come from the review.
+	// adoption, checkOutput, approval and teardownCode come from the review.
+	adoption                            *report.AdoptionWarning
 	checkOutput, approval, teardownCode string
 	// planFailure is set if the Unit was stopped for a question, and its plan has failed.
 	planFailure string
@@ -51,6 +52,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	result.Changes = outcome.changes
 	result.PlanText = outcome.text
 	result.Warnings = append(slices.Compact(warnings), outcome.warnings...)
+	result.Adoption = outcome.adoption
 	result.CheckOutput = outcome.checkOutput
 	result.Approval = outcome.approval
 	result.NeededApproval = outcome.teardownCode

@@ -69,6 +69,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 			}
 		}
 		outcome.warnings = append(outcome.warnings, r.warnings...)
+		outcome.adoption = r.adoption
 		outcome.checkOutput = r.checkOutput
 		outcome.approval = r.approval
 		outcome.teardownCode = r.teardownCode
@@ -94,6 +95,7 @@ type unitReview struct {
 	// teardownCode is set by the preview of a teardown that the policy can block.
 	teardownCode string
 	warnings     []string
+	adoption     *report.AdoptionWarning
 	// rerun is the change of a Unit that runs only because of rerunAfter. It needs no review, but the user must have seen it.
 	rerun *changeset.Resource
 	// planFailure is the error of planWhole, or "".
@@ -156,7 +158,10 @@ func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) {
 	if protected && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
 		r.warnings = append(r.warnings, "This plan destroys or replaces resources, so its deployment will need an approval.")
 	}
-	r.warnings = append(r.warnings, r.session.reviewer.AdoptionWarnings(subject, p)...)
+	r.warnings = append(r.warnings, r.session.reviewer.TakeoverWarnings(p)...)
+	if r.adoption = r.session.reviewer.AdoptionWarning(subject, p); r.adoption != nil {
+		r.warnings = append(r.warnings, r.adoption.Text)
+	}
 }
 
 // previewApproval finds the code that will approve a teardown.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -54,17 +53,19 @@ func hasWork(r report.UnitResult) bool {
 // judgeAdoption replaces the warning about an existing Unit by its consequence for the pull request: an empty state fails the check, and
 // the merge applies any other change that this plan reviews.
 func (p *planning) judgeAdoption(r *report.UnitResult) {
-	if i := slices.IndexFunc(r.Warnings, review.IsEmptyStateWarning); i >= 0 && r.Outcome == report.Planned {
-		r.Err = r.Warnings[i]
-		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
-		r.Outcome = report.Failed
+	if r.Adoption == nil {
+		return
 	}
+	i := slices.Index(r.Warnings, r.Adoption.Text)
 	mergeDeploys := !p.view.Gated() || p.proposed != nil
-	if p.known.recorded && mergeDeploys {
+	switch {
+	case i < 0: // the Unit has lost its plan
+	case r.Adoption.EmptyState && r.Outcome == report.Planned:
+		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
+		r.Fail(r.Adoption.Text)
+	case p.known.recorded && mergeDeploys:
 		r.Warnings = slices.Clone(r.Warnings)
-		for i, warning := range r.Warnings {
-			r.Warnings[i] = review.WarningForMerge(warning)
-		}
+		r.Warnings[i] = r.Adoption.OnMerge
 	}
 }
 
