@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
@@ -85,7 +85,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	applier := &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
 	promoter := &promote.Service{Environments: e.environments, Apply: applier, Trials: e.newPreviewer().apply, Report: e.report,
-		Sources: promotion.Reader{Store: e.store, Emit: e.emit}}
+		Sources: promotionsource.Reader{Store: e.store, Emit: e.emit}}
 	e.gate = &gate.Service{Environments: e.environments, Apply: applier, Promote: promoter, Rollbacks: restorer,
 		Report: e.report}
 	e.plan = &plan.Service{Environments: e.environments, Apply: applier, Drafts: e.silent(applier), Gate: e.gate, Drivers: drivers, Inspect: e.Inspect,

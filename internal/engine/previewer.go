@@ -3,7 +3,7 @@ package engine
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
@@ -26,7 +26,7 @@ func (e *Engine) newPreviewer() previewer {
 	silent := operation.Reporter{Emit: discard, Now: e.Now, Offline: e.Offline}
 	applier := &apply.Service{Environments: e.environments, Builder: documents, Runner: e.runner, Report: silent}
 	return previewer{apply: applier, promote: &promote.Service{Environments: e.environments, Apply: applier, Trials: applier, Report: silent,
-		Sources: promotion.Reader{Store: e.store, Emit: discard}}}
+		Sources: promotionsource.Reader{Store: e.store, Emit: discard}}}
 }
 
 // PreviewApply implements inspect.Previewer.

@@ -26,7 +26,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -35,7 +35,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -123,7 +123,9 @@ type Reader struct {
 	warned sync.Map
 }
 
-func (r *Reader) promotions() promotion.Reader { return promotion.Reader{Store: r.Store, Emit: r.Emit} }
+func (r *Reader) promotions() promotionsource.Reader {
+	return promotionsource.Reader{Store: r.Store, Emit: r.Emit}
+}
 
 // NewComparer returns a Comparer for the input files of Units.
 func (r *Reader) NewComparer() *inputs.Comparer {
@@ -137,7 +139,7 @@ type Promoting struct {
 	// Document is the Promotion document.
 	Document *document.Node
 	// Proven holds the Units that are released under promote: proven, and is nil otherwise.
-	Proven *promoted.Record
+	Proven *promotionrecord.Record
 	// Replaces are the commits of blocked hotfixes that the promotion replaces. Their Units may go back to older files.
 	Replaces []string
 	// Pinned is set if the commit of the documents is that of a hotfix or a reviewed plan, and not just the one that is checked out.
@@ -182,7 +184,7 @@ type cache struct {
 	readsPromotion bool                          // a direct Unit uses fromPromotion
 	promotions     map[string]*desired.Promotion // by the digest of their document
 
-	promotedUnits *promoted.Record         // see readPromotedUnits
+	promotedUnits *promotionrecord.Record  // see readPromotedUnits
 	promotedFor   *cacheKey                // has the blob ID of the desired branch's record; nil until readPromotedUnits has run
 	overlays      map[string]*source.Index // by revision, see treeToHash
 }

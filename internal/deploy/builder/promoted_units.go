@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 )
 
 // Under promote: proven, a Unit takes its files and its promoted values from its own commits (docs/spec/proven-promotions.md).
@@ -80,7 +80,7 @@ func keepsEarlierProjection(view *environment.View, name string) bool {
 }
 
 // withReleased returns the view's record of promoted Units, updated with the Units that the promotion in progress releases.
-func (b *Builder) withReleased(view *environment.View, leftOut desired.LeftOut) (*promoted.Record, error) {
+func (b *Builder) withReleased(view *environment.View, leftOut desired.LeftOut) (*promotionrecord.Record, error) {
 	record, err := view.Origins().Promotions()
 	if err != nil {
 		return nil, err
@@ -157,12 +157,12 @@ func (b *Builder) treeToHash(ctx context.Context, d *desired.Declaration, revisi
 // to which no record applies, it removes the record, which would no longer describe the Units.
 func (b *Builder) recordPromoted(c *desired.Candidate) error {
 	if b.cache.promotedUnits == nil && !b.documents.Empty() {
-		c.Remove(promoted.Path)
+		c.Remove(promotionrecord.Path)
 	}
 	if b.Promoting == nil || b.Promoting.Proven == nil {
 		return nil
 	}
-	record := promoted.Record{Selection: b.cache.promotedUnits.Selection, Units: map[string]promoted.Unit{}}
+	record := promotionrecord.Record{Selection: b.cache.promotedUnits.Selection, Units: map[string]promotionrecord.Unit{}}
 	for name, u := range b.cache.promotedUnits.Units {
 		d, decided := c.Decision(name)
 		if d.Source != nil {
@@ -176,6 +176,6 @@ func (b *Builder) recordPromoted(c *desired.Candidate) error {
 	if err != nil {
 		return err
 	}
-	c.Put(promoted.Path, desired.File{Blob: document.BlobID(data), Content: data})
+	c.Put(promotionrecord.Path, desired.File{Blob: document.BlobID(data), Content: data})
 	return nil
 }

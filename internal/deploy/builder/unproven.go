@@ -5,7 +5,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -22,7 +22,7 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 		return nil // Guards.Promoted reports the error, and under promote: proven it refuses unpromoted documents
 	}
 	files := b.files.WithoutForeignSettings(b.documents.Source)
-	var upstream *promotion.Upstream // fetched only if a source changes
+	var upstream *promotionsource.Upstream // fetched only if a source changes
 	var warnings []report.Problem
 	for i := range b.documents.Declarations {
 		d := &b.documents.Declarations[i]

@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
@@ -122,11 +122,11 @@ func (f *fixture) recordHotfix(name, commit string) []gitstate.Edit {
 		SpecificationRevision: commit}
 	last, err := p.Encode(document.YAML)
 	f.check(err)
-	record := promoted.Record{Selection: resource.PromotionSelection{Hotfix: true},
-		Units: map[string]promoted.Unit{name: {Promotion: p, Revision: commit, Unproven: "dev has not run " + commit}}}
+	record := promotionrecord.Record{Selection: resource.PromotionSelection{Hotfix: true},
+		Units: map[string]promotionrecord.Unit{name: {Promotion: p, Revision: commit, Unproven: "dev has not run " + commit}}}
 	units, err := record.Encode()
 	f.check(err)
-	return []gitstate.Edit{{Path: resource.PromotionStem + ".yaml", Content: last}, {Path: promoted.Path, Content: units}}
+	return []gitstate.Edit{{Path: resource.PromotionStem + ".yaml", Content: last}, {Path: promotionrecord.Path, Content: units}}
 }
 
 func (f *fixture) deploy(name string) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -22,16 +22,16 @@ type History struct {
 	store    *gitstate.Store
 	state    *observed.State
 	cache    *observed.Cache
-	graph    *selection.Graph                // see Graph
-	commits  map[string][]*gitstate.Snapshot // by the head of their branch
-	versions map[string][]Version            // by Unit
-	promoted map[string]*promoted.Record     // by blob ID
+	graph    *selection.Graph                   // see Graph
+	commits  map[string][]*gitstate.Snapshot    // by the head of their branch
+	versions map[string][]Version               // by Unit
+	promoted map[string]*promotionrecord.Record // by blob ID
 }
 
 // New returns the history that ends in a state. The documents of earlier states are decoded through cache.
 func New(store *gitstate.Store, state *observed.State, cache *observed.Cache) *History {
 	return &History{store: store, state: state, cache: cache, commits: map[string][]*gitstate.Snapshot{}, versions: map[string][]Version{},
-		promoted: map[string]*promoted.Record{}}
+		promoted: map[string]*promotionrecord.Record{}}
 }
 
 // Graph returns the dependencies of the present state.

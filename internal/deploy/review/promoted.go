@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 )
 
 // fromPromotions yields the plans that were published with promotions since the Unit's last deployment. A plan counts only
@@ -84,12 +84,12 @@ func (r *Reviewer) unproven(ctx context.Context, s Subject, p driver.Proposal) (
 }
 
 // promotedAt returns a Unit's last promotion as of a desired commit.
-func (r *Reviewer) promotedAt(ctx context.Context, revision, unit string) (promoted.Unit, error) {
+func (r *Reviewer) promotedAt(ctx context.Context, revision, unit string) (promotionrecord.Unit, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	commit, err := r.store.SourceSnapshot(ctx, revision)
 	if err != nil {
-		return promoted.Unit{}, err
+		return promotionrecord.Unit{}, err
 	}
 	blob := origin.RecordsAt(commit).PromotedID()
 	if r.promoted[blob] == nil {

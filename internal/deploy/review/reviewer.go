@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 )
 
 // ErrBlocked marks the error of a Unit whose plan was refused.
@@ -35,7 +35,7 @@ type Reviewer struct {
 	merges   map[string]lookup            // by commit
 	// promotions are the plans of promotions by desired commit, and promoted the records of promoted Units by blob.
 	promotions map[string]*changeset.Record
-	promoted   map[string]*promoted.Record
+	promoted   map[string]*promotionrecord.Record
 	// approved holds the Units whose approval code has been used.
 	approved map[string]bool
 	// branchHead caches the head of the source branch.
@@ -55,7 +55,7 @@ type plannedUnit struct {
 func New(policy Policy, scope *environment.Scope, rules environment.Rules, store *gitstate.Store, redact changeset.Redactor) *Reviewer {
 	return &Reviewer{policy: policy, scope: scope, rules: rules, store: store, redact: redact,
 		planned: map[string]plannedUnit{}, receipts: map[string]*observed.Receipt{}, merges: map[string]lookup{},
-		promotions: map[string]*changeset.Record{}, promoted: map[string]*promoted.Record{}, approved: map[string]bool{}}
+		promotions: map[string]*changeset.Record{}, promoted: map[string]*promotionrecord.Record{}, approved: map[string]bool{}}
 }
 
 // A Subject is the Unit that a plan belongs to.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -196,7 +196,7 @@ func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
 
 // ReportLineage logs the chain of promotions that led to a desired commit, and stores it in the run's report.
 func (svc *Service) ReportLineage(ctx context.Context, run *report.Run, head *gitstate.Snapshot) {
-	promotions := promotion.Reader{Store: svc.Environments.Store, Emit: svc.Report.Emit}
+	promotions := promotionsource.Reader{Store: svc.Environments.Store, Emit: svc.Report.Emit}
 	if run.Lineage = promotions.Lineage(ctx, run.Environment, head); run.Lineage != nil {
 		svc.Report.Emit(report.Notef("LINEAGE", "%v", run.Lineage).AsRoutine())
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 )
 
 // A Purpose holds the parts of a publication that depend on the operation, apply or promote: the commit message, the text of
@@ -59,7 +59,7 @@ func (u Purpose) record(view *environment.View, c *desired.Candidate) error {
 	if err != nil {
 		return err
 	}
-	c.Put(promoted.PlanPath, desired.File{Blob: document.BlobID(plan), Content: plan})
+	c.Put(promotionrecord.PlanPath, desired.File{Blob: document.BlobID(plan), Content: plan})
 	return nil
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -40,7 +40,7 @@ func (a *Applier) Unmerged(ctx context.Context, view *environment.View, units []
 	if err != nil {
 		return nil, err
 	}
-	sources := promotion.Reader{Store: a.svc.Environments.Store, Emit: a.svc.Report.Emit}
+	sources := promotionsource.Reader{Store: a.svc.Environments.Store, Emit: a.svc.Report.Emit}
 	lacking := map[string]string{}
 	for name, contents := range a.contentsOf(sources, files, units) {
 		var found []string
@@ -71,21 +71,21 @@ func (a *Applier) isPreview(ctx context.Context, head string) (bool, error) {
 }
 
 // contentsOf returns the files and the documents that Units take from the applied commit, by Unit.
-func (a *Applier) contentsOf(sources promotion.Reader, files *inputs.Comparer, units []string) map[string][]promotion.Content {
+func (a *Applier) contentsOf(sources promotionsource.Reader, files *inputs.Comparer, units []string) map[string][]promotionsource.Content {
 	revision := a.Documents().Revision
-	contents := map[string][]promotion.Content{}
+	contents := map[string][]promotionsource.Content{}
 	for _, name := range units {
 		documents := DeclaringFiles(a.Documents(), a.Scope.Configuration, name)
 		if documents == nil {
 			documents = a.usualFiles(name) // the commit may have removed it
 		}
-		contents[name] = []promotion.Content{sources.Documents(revision, documents)}
+		contents[name] = []promotionsource.Content{sources.Documents(revision, documents)}
 	}
 	for _, d := range a.Documents().Declarations {
 		// A commit that the document names is its author's choice.
 		hasOwnFiles := d.Unit != nil && d.Unit.Source() != nil && !d.FixedSource
 		if contents[d.Name()] != nil && hasOwnFiles {
-			own := promotion.Files{Name: d.Name(), Inputs: inputs.OfAuthored(a.Scope.Environment, d.Unit).At(cmp.Or(d.SourceRevision(), revision))}
+			own := promotionsource.Files{Name: d.Name(), Inputs: inputs.OfAuthored(a.Scope.Environment, d.Unit).At(cmp.Or(d.SourceRevision(), revision))}
 			contents[d.Name()] = append(contents[d.Name()], own.Content(files))
 		}
 	}

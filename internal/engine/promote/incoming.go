@@ -10,7 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -27,9 +27,9 @@ type incoming struct {
 	// units are the released Units.
 	units  map[string]*desired.Declaration
 	files  *inputs.Comparer
-	tracer *promotion.Tracer
+	tracer *promotionsource.Tracer
 	// ours and theirs are the target and the source.
-	ours, theirs *promotion.Stage
+	ours, theirs *promotionsource.Stage
 	// versions caches the documents of the source, by commit.
 	versions map[string]*builder.Version
 }
@@ -61,7 +61,7 @@ func (in *incoming) promotedReads(name string) []desired.PromotedRead {
 
 // filesOf returns the files that a Unit runs now and after the promotion, including those of its Artifacts. A commit that the
 // documents name is the author's choice, and is left out of the latter.
-func (in *incoming) filesOf(ctx context.Context, name string) (has, gets []promotion.Files, err error) {
+func (in *incoming) filesOf(ctx context.Context, name string) (has, gets []promotionsource.Files, err error) {
 	if has, err = in.tracer.FilesRunBy(ctx, in.ours, name); err != nil {
 		return nil, nil, err
 	}
@@ -76,18 +76,18 @@ func (in *incoming) filesOf(ctx context.Context, name string) (has, gets []promo
 	if in.release != nil {
 		revision = in.release.Units[name].Revision
 	}
-	return has, append(gets, promotion.Files{Name: name, Inputs: inputs.OfAuthored(in.view.Environment, d.Unit).At(revision)}), nil
+	return has, append(gets, promotionsource.Files{Name: name, Inputs: inputs.OfAuthored(in.view.Environment, d.Unit).At(revision)}), nil
 }
 
 // brought returns the new content of a Unit: its files, its documents, and the source's documents that supply its values and its template.
-func (in *incoming) brought(ctx context.Context, name string) ([]promotion.Content, error) {
+func (in *incoming) brought(ctx context.Context, name string) ([]promotionsource.Content, error) {
 	has, gets, err := in.filesOf(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	var contents []promotion.Content
+	var contents []promotionsource.Content
 	for _, f := range gets {
-		if current := promotion.VersionOf(f.Inputs, has); current == "" || !in.files.Same(ctx, f.Inputs, current, f.Revision()) {
+		if current := promotionsource.VersionOf(f.Inputs, has); current == "" || !in.files.Same(ctx, f.Inputs, current, f.Revision()) {
 			contents = append(contents, f.Content(in.files))
 		}
 	}
@@ -104,7 +104,7 @@ func (in *incoming) brought(ctx context.Context, name string) ([]promotion.Conte
 }
 
 // broughtValues returns the documents of the source from which a Unit gets new promoted values.
-func (in *incoming) broughtValues(ctx context.Context, name string) (contents []promotion.Content, err error) {
+func (in *incoming) broughtValues(ctx context.Context, name string) (contents []promotionsource.Content, err error) {
 	current := in.view.State.Unit(name)
 	if current != nil && in.units[name].SamePromoted(current.Unit, in.trial.Builder.Promoting.From) {
 		return nil, nil
@@ -157,7 +157,7 @@ func (in *incoming) lost(ctx context.Context, name string) (string, error) {
 		return "", err
 	}
 	for _, f := range has {
-		next := promotion.VersionOf(f.Inputs, gets)
+		next := promotionsource.VersionOf(f.Inputs, gets)
 		if next == "" && f.Name == name { // its own files have moved
 			next = in.release.Units[name].Revision
 		}
@@ -177,8 +177,8 @@ func (in *incoming) lost(ctx context.Context, name string) (string, error) {
 	return in.lacking(ctx, documents, in.revision)
 }
 
-// lacking is promotion.Reader.Unmerged for commits that may be unknown or lost, which leaves nothing to compare.
-func (in *incoming) lacking(ctx context.Context, content promotion.Content, head string) (string, error) {
+// lacking is promotionsource.Reader.Unmerged for commits that may be unknown or lost, which leaves nothing to compare.
+func (in *incoming) lacking(ctx context.Context, content promotionsource.Content, head string) (string, error) {
 	if content.Commit == "" || head == "" || content.Commit == head {
 		return "", nil
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -98,7 +98,7 @@ func (t *target) checkLaterRollbacks(ctx context.Context, a *apply.Applier, view
 // comparedStates returns the three states of the target that checkReviewed compares: at the time of the plan, now, and after
 // the promotion.
 func (t *target) comparedStates(ctx context.Context, a *apply.Applier, view *environment.View,
-	c *desired.Candidate) (w promotion.PlannedPromotion, err error) {
+	c *desired.Candidate) (w promotionsource.PlannedPromotion, err error) {
 	base := gitstate.EmptySnapshot()
 	if revision := t.reviewed.Promotion.Base; revision != "" {
 		if base, err = t.svc.Environments.Store.SourceSnapshot(ctx, revision); err != nil {

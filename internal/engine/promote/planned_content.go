@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -21,9 +21,9 @@ import (
 func plannedVariant(plan *changeset.Record) Variant {
 	switch {
 	case plan.Holds == nil:
-		return Variant{Settings: proven.SharedSettings}
+		return Variant{Settings: promotioncontent.SharedSettings}
 	case plan.Promotion.Content == nil:
-		return Variant{Settings: proven.PairedSettings}
+		return Variant{Settings: promotioncontent.PairedSettings}
 	}
 	return Variant{}
 }
@@ -64,7 +64,7 @@ func (in *incoming) checkPlannedContent(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		files := promotion.Content{Commit: gets.Files, Changed: func(ctx context.Context, from, to string) ([]string, error) {
+		files := promotionsource.Content{Commit: gets.Files, Changed: func(ctx context.Context, from, to string) ([]string, error) {
 			return in.files.Changed(ctx, inputs.OfAuthored(in.view.Environment, in.units[name].Unit), from, to)
 		}}
 		documents := in.svc.Sources.Documents(gets.Documents, in.documentsOf(in.trial.Documents(), name))
@@ -104,7 +104,7 @@ func (in *incoming) checkPlannedProducers(content map[string]changeset.Content) 
 }
 
 // sameAtAny reports whether one of the commits has a Content. A commit that is "" or cannot be read does not.
-func sameAtAny(ctx context.Context, c promotion.Content, commits ...string) bool {
+func sameAtAny(ctx context.Context, c promotionsource.Content, commits ...string) bool {
 	if c.Commit == "" || slices.Contains(commits, c.Commit) {
 		return true
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -44,7 +44,7 @@ func (svc *Service) Preview(ctx context.Context, view, source *environment.View,
 
 // previewFrom builds the preview of a request from the heads of the source's branches.
 func (t *target) previewFrom(ctx context.Context, r Request, view, source *environment.View) (inspect.PromotionPreview, error) {
-	t.source = &promotion.Source{Environment: t.from, Refs: t.fromRefs, Desired: source.Desired, Observed: source.Observed,
+	t.source = &promotionsource.Source{Environment: t.from, Refs: t.fromRefs, Desired: source.Desired, Observed: source.Observed,
 		Head: source.Desired.Revision()}
 	a, err := t.applier(ctx, r, view)
 	if err != nil {
@@ -70,7 +70,7 @@ func (t *target) previewFrom(ctx context.Context, r Request, view, source *envir
 // tolerateUnclean lets a preview continue after a *promotion.UncleanError: it records the unclean Units and returns
 // nil. It returns other errors, and all errors outside a preview, unchanged.
 func (t *target) tolerateUnclean(err error) error {
-	unclean, ok := errors.AsType[*promotion.UncleanError](err)
+	unclean, ok := errors.AsType[*promotionsource.UncleanError](err)
 	if !ok || !t.allowsUnclean {
 		return err
 	}

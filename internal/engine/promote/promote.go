@@ -13,7 +13,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -26,7 +26,7 @@ import (
 type Service struct {
 	Environments *environment.Repository
 	Apply        *apply.Service
-	Sources      promotion.Reader
+	Sources      promotionsource.Reader
 	Report       operation.Reporter
 	// Trials builds candidates that are only compared. It logs and renders nothing.
 	Trials *apply.Service

@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -158,7 +158,7 @@ func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *envir
 		}
 	}
 	err = t.prove(ctx)
-	if unclean, ok := errors.AsType[*promotion.UncleanError](err); ok {
+	if unclean, ok := errors.AsType[*promotionsource.UncleanError](err); ok {
 		r.failing = unclean.Units
 		return r, nil
 	}
@@ -177,7 +177,7 @@ func (t *target) readUpstream(ctx context.Context) (*environment.View, error) {
 const override = " (name the service to promote it anyway)"
 
 // obstacle returns the reason why a service is not ready, if there is one.
-func (r *readiness) obstacle(ctx context.Context, service proven.Service) (selection.Obstacle, error) {
+func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Service) (selection.Obstacle, error) {
 	for _, name := range service.Counterparts {
 		if h := r.upstream.Origins().Hold(name); h.RolledBack {
 			reason := fmt.Sprintf("%s has rolled back %s (%s)", r.from.Name, name, h.Rollbacks[len(h.Rollbacks)-1].Reason)
@@ -205,9 +205,9 @@ func (r *readiness) obstacle(ctx context.Context, service proven.Service) (selec
 
 // unclean describes a Unit that the service needs and that is not clean in the source, or returns the zero value. It prefers a Unit that failed to
 // those that wait for it.
-func (r *readiness) unclean(service proven.Service) (first selection.Obstacle) {
+func (r *readiness) unclean(service promotioncontent.Service) (first selection.Obstacle) {
 	for _, status := range r.failing {
-		if !promotion.Concerns(service.Needed, status.Unit) {
+		if !promotionsource.Concerns(service.Needed, status.Unit) {
 			continue
 		}
 		if r.failed(status.Unit) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -152,16 +152,16 @@ type Variant struct {
 	// LateHotfix is set for a hotfix whose Units were promoted again between its plan and its publication.
 	LateHotfix bool
 	// Settings is the rule of the release that made the promotion.
-	Settings proven.SettingsRule
+	Settings promotioncontent.SettingsRule
 }
 
 // isLegacy reports whether a release up to d40b0358 made the promotion.
-func (v Variant) isLegacy() bool { return v.Settings != proven.OwnSettings }
+func (v Variant) isLegacy() bool { return v.Settings != promotioncontent.OwnSettings }
 
 // VariantsOf returns the variants that a promotion may have been made in, the usual one first.
 func VariantsOf(selection resource.PromotionSelection) []Variant {
 	var variants []Variant
-	for _, rule := range []proven.SettingsRule{proven.OwnSettings, proven.PairedSettings, proven.SharedSettings} {
+	for _, rule := range []promotioncontent.SettingsRule{promotioncontent.OwnSettings, promotioncontent.PairedSettings, promotioncontent.SharedSettings} {
 		variants = append(variants, Variant{Settings: rule})
 		if selection.Hotfix {
 			variants = append(variants, Variant{Settings: rule, LateHotfix: true})

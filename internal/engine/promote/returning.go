@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -111,7 +111,7 @@ func (r *readiness) bringsMore(ctx context.Context, service selection.Service, r
 		if next != nil && getsSharedBuild(d, next, withdrawn, r.ours) {
 			return true, nil
 		}
-		offer := promotion.Offer{Unit: name, Reads: r.promotedReads(name), From: r.trial.Builder.Promoting.From}
+		offer := promotionsource.Offer{Unit: name, Reads: r.promotedReads(name), From: r.trial.Builder.Promoting.From}
 		if d.Unit.Source() != nil {
 			revision := cmp.Or(r.release.Units[name].Revision, d.SourceRevision(), r.revision)
 			offer.Inputs = inputs.OfAuthored(r.view.Environment, d.Unit).At(revision)
@@ -124,14 +124,14 @@ func (r *readiness) bringsMore(ctx context.Context, service selection.Service, r
 }
 
 // getsSharedBuild reports whether the next document of a Unit has an Artifact of another environment that it has in none of some Stages.
-func getsSharedBuild(d *desired.Declaration, next *resource.Unit, stages ...*promotion.Stage) bool {
+func getsSharedBuild(d *desired.Declaration, next *resource.Unit, stages ...*promotionsource.Stage) bool {
 	var builds references.Record
 	for _, ref := range d.References() {
 		if ref.Kind == expression.FromArtifact && resource.IsExternal(ref.Unit) {
 			builds = append(builds, ref)
 		}
 	}
-	return len(builds) > 0 && !slices.ContainsFunc(stages, func(s *promotion.Stage) bool {
+	return len(builds) > 0 && !slices.ContainsFunc(stages, func(s *promotionsource.Stage) bool {
 		u := s.State.Unit(d.Name())
 		return u != nil && builds.SameValues(u.Spec, next.Spec)
 	})

@@ -10,8 +10,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -87,7 +87,7 @@ func (t *target) explainGoneSource(ctx context.Context, r Request, view *environ
 		return cmp.Or(err, cause)
 	}
 	return fmt.Errorf("the selected Units of %s were last promoted from %s, which has no document any more; "+
-		"to change a setting, release them from the present source first, or %s", r.To, r.From, proven.HotfixRemedy(last.SpecificationRevision))
+		"to change a setting, release them from the present source first, or %s", r.To, r.From, promotioncontent.HotfixRemedy(last.SpecificationRevision))
 }
 
 // pinReceipts makes the promotion read the source's Receipts at revision, the observed commit of an earlier
@@ -173,7 +173,7 @@ func (t *target) pinRecorded(ctx context.Context, recorded *resource.Promotion) 
 		return errors.New(opened.Lapsed)
 	}
 	store := t.svc.Environments.Store
-	t.source = &promotion.Source{Environment: t.from, Refs: t.fromRefs, Observed: gitstate.EmptySnapshot()}
+	t.source = &promotionsource.Source{Environment: t.from, Refs: t.fromRefs, Observed: gitstate.EmptySnapshot()}
 	t.pinned = true
 	t.source.Desired, err = store.SourceSnapshot(ctx, recorded.DesiredRevision)
 	if err != nil {
@@ -191,7 +191,7 @@ func (t *target) pinRecorded(ctx context.Context, recorded *resource.Promotion) 
 func (t *target) checkSourceClean(ctx context.Context) error {
 	if !t.pinned {
 		err := t.svc.Sources.Prove(ctx, t.svc.Environments, t.fromScope(), t.source)
-		if unclean, ok := errors.AsType[*promotion.UncleanError](err); ok {
+		if unclean, ok := errors.AsType[*promotionsource.UncleanError](err); ok {
 			unclean.Proven = t.release != nil
 		}
 		return err
@@ -200,5 +200,5 @@ func (t *target) checkSourceClean(ctx context.Context) error {
 	if err != nil || len(unclean) == 0 {
 		return err
 	}
-	return &promotion.UncleanError{Environment: t.from.Name, Revision: t.source.Desired.Revision(), Units: unclean, Proven: t.release != nil}
+	return &promotionsource.UncleanError{Environment: t.from.Name, Revision: t.source.Desired.Revision(), Units: unclean, Proven: t.release != nil}
 }

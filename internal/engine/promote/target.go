@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -22,7 +22,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -40,7 +40,7 @@ type target struct {
 	from     *resource.Environment
 	fromRefs resource.Refs
 	policy   *environment.Policy
-	source   *promotion.Source
+	source   *promotionsource.Source
 	// pinned is set if a record or a plan has chosen both commits of the source.
 	pinned bool
 	// previewed is the view of the source that Preview was given, or nil.
@@ -53,7 +53,7 @@ type target struct {
 	// reviewed is the plan record that is published with the promotion, or nil.
 	reviewed *changeset.Record
 	// release lists the Units, files and values to promote under the policy `promote: proven`. It is nil otherwise.
-	release *proven.Release
+	release *promotioncontent.Release
 	// leftOut are the services that the promotion does not release.
 	leftOut selection.Exclusions
 	// risks are the warnings of findRisks.
@@ -237,7 +237,7 @@ func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Req
 		return err
 	}
 	reader := t.svc.Apply.Builder
-	t.release, err = proven.Choose(ctx, reader, proven.Request{Selection: t.svc.selection(r), Source: t.source, From: t.fromScope(), Target: view,
+	t.release, err = promotioncontent.Choose(ctx, reader, promotioncontent.Request{Selection: t.svc.selection(r), Source: t.source, From: t.fromScope(), Target: view,
 		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues,
 		LeaveOut: slices.Concat(t.leftOut.Units(), view.ReplayedLeftOut), Settings: t.variant.Settings, WithoutOwnArtifacts: t.variant.isLegacy()})
 	if err != nil {
@@ -272,7 +272,7 @@ func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidat
 		return err
 	}
 	if r.RequireProvenSource && len(t.unproven) > 0 {
-		return &promotion.UnprovenError{From: r.From, Units: t.unproven}
+		return &promotionsource.UnprovenError{From: r.From, Units: t.unproven}
 	}
 	return nil
 }
@@ -322,7 +322,7 @@ func (t *target) purpose(r Request) (apply.Purpose, error) {
 	}
 	purpose.Promoting.Pinned = r.Hotfix || t.reviewed != nil
 	if t.release != nil {
-		purpose.Promoting.Proven = &promoted.Record{Selection: t.svc.selection(r), Units: t.release.Promoted(*promotion)}
+		purpose.Promoting.Proven = &promotionrecord.Record{Selection: t.svc.selection(r), Units: t.release.Promoted(*promotion)}
 		purpose.Promoting.Replaces = t.release.Replaces
 	}
 	if t.reviewed != nil && !t.rules.Gated() { // behind a gate, the plan of the pull request is the review

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
@@ -17,7 +17,7 @@ import (
 // target. Otherwise a run without documents would deploy the newer commits again once the hold is lifted.
 func (b *Candidate) restorePromoted(t tree) error {
 	// Keep the present promotion's reviewed plan. Restoring the target's plan would let it approve a second deployment.
-	t.replace(b.Head, promoted.PlanPath)
+	t.replace(b.Head, promotionrecord.PlanPath)
 	record, err := origin.RecordsAt(b.Head).Promoted()
 	if record == nil {
 		return err
@@ -31,7 +31,7 @@ func (b *Candidate) restorePromoted(t tree) error {
 		t.write(references.Path(name), data)
 	}
 	data, err := record.Encode()
-	t[promoted.Path] = treeFile{blob: document.BlobID(data), content: data}
+	t[promotionrecord.Path] = treeFile{blob: document.BlobID(data), content: data}
 	return err
 }
 

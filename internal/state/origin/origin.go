@@ -20,7 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
@@ -58,9 +58,9 @@ type Reader struct {
 	// Independent is set under policy.services: independent.
 	Independent bool
 
-	recorded   memo[references.Record] // by the blobs of Unit and record
-	derived    memo[references.Record] // by Unit blob and restored commit
-	promotions memo[*promoted.Record]  // by desired commit
+	recorded   memo[references.Record]       // by the blobs of Unit and record
+	derived    memo[references.Record]       // by Unit blob and restored commit
+	promotions memo[*promotionrecord.Record] // by desired commit
 }
 
 // A Set holds the origins of the Units of one state. It reads them on demand.

@@ -6,11 +6,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 )
 
 // Promotions returns the last promotion of every Unit, as a copy that the caller may change.
-func (s Set) Promotions() (*promoted.Record, error) {
+func (s Set) Promotions() (*promotionrecord.Record, error) {
 	record, err := s.promotions()
 	if err != nil {
 		return nil, err
@@ -21,7 +21,7 @@ func (s Set) Promotions() (*promoted.Record, error) {
 }
 
 // promotions returns the cached record of promoted Units. Before the first proven promotion, it derives one.
-func (s Set) promotions() (*promoted.Record, error) {
+func (s Set) promotions() (*promotionrecord.Record, error) {
 	if record, known := s.reader.promotions.get(s.desired.Revision()); known {
 		return record, nil
 	}
@@ -39,8 +39,8 @@ func (s Set) promotions() (*promoted.Record, error) {
 
 // derivePromotions builds the record for a desired commit that has none. A Stack's Unit gets the promotion in the Stack's
 // projection context, and a direct Unit gets the environment's last promotion.
-func (s Set) derivePromotions() (*promoted.Record, error) {
-	record := &promoted.Record{Units: map[string]promoted.Unit{}}
+func (s Set) derivePromotions() (*promotionrecord.Record, error) {
+	record := &promotionrecord.Record{Units: map[string]promotionrecord.Unit{}}
 	roots, err := s.state.Roots.All()
 	if err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func (s Set) derivePromotions() (*promoted.Record, error) {
 		if promotion == nil {
 			continue
 		}
-		u := promoted.Unit{Promotion: *promotion}
+		u := promotionrecord.Unit{Promotion: *promotion}
 		if s.state.Blocks[name] != "" {
 			u.Revision = promotion.SpecificationRevision
 		}

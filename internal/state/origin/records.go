@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 )
 
 // Records are the files that promotions have written to one desired commit. They describe promotions as a whole. For the commits of
@@ -51,37 +51,37 @@ func (r Records) lastFile() (string, error) {
 func (r Records) Proven() bool { return r.PromotedID() != "" }
 
 // Promoted returns the stored record of promoted Units, or nil.
-func (r Records) Promoted() (*promoted.Record, error) {
+func (r Records) Promoted() (*promotionrecord.Record, error) {
 	if !r.Proven() {
 		return nil, nil
 	}
-	data, err := r.desired.ReadFile(promoted.Path)
+	data, err := r.desired.ReadFile(promotionrecord.Path)
 	if err != nil {
 		return nil, err
 	}
-	record, err := promoted.Decode(data)
+	record, err := promotionrecord.Decode(data)
 	if err != nil {
 		return nil, fmt.Errorf("the record %s at desired revision %.12s: %w; restore the file from an earlier commit",
-			promoted.Path, r.desired.Revision(), err)
+			promotionrecord.Path, r.desired.Revision(), err)
 	}
 	return record, nil
 }
 
 // PromotedID identifies the result of Promoted without decoding it. It is "" if there is no record.
-func (r Records) PromotedID() string { return r.desired.BlobID(promoted.Path) }
+func (r Records) PromotedID() string { return r.desired.BlobID(promotionrecord.Path) }
 
 // Plan returns the last plan that was published with a promotion. It fails if there is none.
 func (r Records) Plan() (*changeset.Record, error) {
-	data, err := r.desired.ReadFile(promoted.PlanPath)
+	data, err := r.desired.ReadFile(promotionrecord.PlanPath)
 	if err != nil {
 		return nil, err
 	}
 	plan, err := changeset.Decode(bytes.NewReader(data))
 	if err != nil {
-		return nil, fmt.Errorf("%s at desired revision %.12s: %w", promoted.PlanPath, r.desired.Revision(), err)
+		return nil, fmt.Errorf("%s at desired revision %.12s: %w", promotionrecord.PlanPath, r.desired.Revision(), err)
 	}
 	return plan, nil
 }
 
 // PlanID identifies the result of Plan without decoding it. It is "" if there is no plan.
-func (r Records) PlanID() string { return r.desired.BlobID(promoted.PlanPath) }
+func (r Records) PlanID() string { return r.desired.BlobID(promotionrecord.PlanPath) }
