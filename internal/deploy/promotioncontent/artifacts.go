@@ -24,7 +24,7 @@ func (d *draft) promotedBuilds(ctx context.Context, u *unit) ([]promotionsource.
 	if len(reads) == 0 {
 		return nil, nil
 	}
-	source, err := d.tracer.Stage(d.From.Environment, d.Source.Desired)
+	source, err := d.tracer.At(d.From.Environment, d.Source.Desired)
 	if err != nil {
 		return nil, err
 	}

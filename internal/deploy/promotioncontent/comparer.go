@@ -169,7 +169,7 @@ func (c *comparer) heldBack(ctx context.Context, u *unit) (commits string, files
 
 // running returns the files that a Unit runs in the target, including those of its Artifacts.
 func (c *comparer) running(ctx context.Context, name string) ([]promotionsource.Files, error) {
-	target, err := c.tracer.Stage(c.Target.Environment, c.Target.Desired)
+	target, err := c.tracer.At(c.Target.Environment, c.Target.Desired)
 	if err != nil {
 		return nil, err
 	}
@@ -183,7 +183,7 @@ func (c *comparer) runsSameFiles(ctx context.Context, ours, theirs string) (bool
 	if err != nil {
 		return false, err
 	}
-	source, err := c.tracer.Stage(c.From.Environment, c.Source.Desired)
+	source, err := c.tracer.At(c.From.Environment, c.Source.Desired)
 	if err != nil {
 		return false, err
 	}

@@ -21,7 +21,7 @@ func (h *hotfix) proveOwnBuild(ctx context.Context, u *unit) error {
 	if !u.newFiles || compared {
 		return nil
 	}
-	source, err := h.tracer.Stage(h.From.Environment, h.Source.Desired)
+	source, err := h.tracer.At(h.From.Environment, h.Source.Desired)
 	if err != nil {
 		return err
 	}

@@ -43,7 +43,7 @@ func VersionOf(u inputs.Unit, list []Files) string {
 
 // filesOf returns the files of a Unit as a list of one, or nil if it has no source. For a waiting Unit it returns the files that it
 // was promoted with.
-func (s *Stage) filesOf(u *observed.Unit) []Files {
+func (s *EnvironmentState) filesOf(u *observed.Unit) []Files {
 	if u.Source() == nil {
 		return nil
 	}
@@ -52,7 +52,7 @@ func (s *Stage) filesOf(u *observed.Unit) []Files {
 }
 
 // FilesRunBy returns all files that a Unit runs: those of the Artifacts that it reads, and then its own.
-func (t *Tracer) FilesRunBy(ctx context.Context, s *Stage, unit string) ([]Files, error) {
+func (t *Tracer) FilesRunBy(ctx context.Context, s *EnvironmentState, unit string) ([]Files, error) {
 	u := s.State.Unit(unit)
 	if u == nil {
 		return nil, nil
@@ -62,8 +62,8 @@ func (t *Tracer) FilesRunBy(ctx context.Context, s *Stage, unit string) ([]Files
 	return append(w.found, s.filesOf(u)...), err
 }
 
-// BuildsOf returns the files from which Artifacts were built, for the Artifacts that the given reads take from a Stage.
-func (t *Tracer) BuildsOf(ctx context.Context, s *Stage, reads ...desired.PromotedRead) ([]Files, error) {
+// BuildsOf returns the files from which Artifacts were built, for the Artifacts that the given reads take from s.
+func (t *Tracer) BuildsOf(ctx context.Context, s *EnvironmentState, reads ...desired.PromotedRead) ([]Files, error) {
 	w := walk{Tracer: t}
 	for _, read := range reads {
 		if err := w.value(ctx, s, read); err != nil {
@@ -80,9 +80,9 @@ type walk struct {
 	found []Files
 }
 
-// value follows one value that was read from a Stage to the Units that built it. The value is an Artifact, or a field of a Unit's spec
+// value follows one value that was read from s to the Units that built it. The value is an Artifact, or a field of a Unit's spec
 // that may have come from one.
-func (w *walk) value(ctx context.Context, s *Stage, read desired.PromotedRead) error {
+func (w *walk) value(ctx context.Context, s *EnvironmentState, read desired.PromotedRead) error {
 	u := s.State.Unit(read.Unit)
 	switch {
 	case u == nil:
@@ -106,8 +106,8 @@ func (w *walk) value(ctx context.Context, s *Stage, read desired.PromotedRead) e
 	return w.promoted(ctx, s, u, desired.RecordedReads(s.State, u))
 }
 
-// imported follows an Artifact whose producer is not in the Stage. A Stack of the Stage has then imported it from its own promotion.
-func (w *walk) imported(ctx context.Context, s *Stage, read desired.PromotedRead) error {
+// imported follows an Artifact whose producer is not in s. A Stack of s has then imported it from its own promotion.
+func (w *walk) imported(ctx context.Context, s *EnvironmentState, read desired.PromotedRead) error {
 	isOther := func(other desired.PromotedRead) bool {
 		return other.Artifact != read.Artifact || path.Base(other.Unit) != path.Base(read.Unit)
 	}
@@ -124,7 +124,7 @@ func (w *walk) imported(ctx context.Context, s *Stage, read desired.PromotedRead
 }
 
 // producer collects the files of a Unit that builds its Artifacts. If the Unit copies them, it follows the Unit's inputs instead.
-func (w *walk) producer(ctx context.Context, s *Stage, u *observed.Unit) error {
+func (w *walk) producer(ctx context.Context, s *EnvironmentState, u *observed.Unit) error {
 	if !u.Spec.Get("copy").IsNull() {
 		return w.consumer(ctx, s, u)
 	}
@@ -137,7 +137,7 @@ func (w *walk) producer(ctx context.Context, s *Stage, u *observed.Unit) error {
 }
 
 // consumer follows all Artifacts and promoted values that a Unit has read.
-func (w *walk) consumer(ctx context.Context, s *Stage, u *observed.Unit) error {
+func (w *walk) consumer(ctx context.Context, s *EnvironmentState, u *observed.Unit) error {
 	for _, name := range u.ResolvedInputs().ArtifactProducers() {
 		if producer := s.State.Unit(name); producer != nil {
 			if err := w.producer(ctx, s, producer); err != nil {
@@ -149,7 +149,7 @@ func (w *walk) consumer(ctx context.Context, s *Stage, u *observed.Unit) error {
 }
 
 // promoted follows values to the source of a Unit's last promotion.
-func (w *walk) promoted(ctx context.Context, s *Stage, u *observed.Unit, reads []desired.PromotedRead) error {
+func (w *walk) promoted(ctx context.Context, s *EnvironmentState, u *observed.Unit, reads []desired.PromotedRead) error {
 	if len(reads) == 0 {
 		return nil
 	}

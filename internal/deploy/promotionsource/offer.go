@@ -19,21 +19,21 @@ type Offer struct {
 	From  *desired.Promotion
 }
 
-// Exceeds reports whether an offer has files or a promoted value that its Unit was given in none of some Stages. It asks the records of
+// Exceeds reports whether an offer has files or a promoted value that its Unit was given in none of some states. It asks the records of
 // their promotions, so the content counts even if the Unit still waited for it.
-func (t *Tracer) Exceeds(ctx context.Context, files *inputs.Comparer, o Offer, stages ...*Stage) (bool, error) {
-	gaveFiles := func(s *Stage) bool {
+func (t *Tracer) Exceeds(ctx context.Context, files *inputs.Comparer, o Offer, states ...*EnvironmentState) (bool, error) {
+	gaveFiles := func(s *EnvironmentState) bool {
 		revision := s.promotions.Unit(o.Unit).Revision
 		if u := s.State.Unit(o.Unit); revision == "" && u != nil {
 			revision = u.SourceRevision()
 		}
 		return revision != "" && files.Same(ctx, o.Inputs, revision, o.Inputs.Source.Revision)
 	}
-	if o.Inputs.Source != nil && !slices.ContainsFunc(stages, gaveFiles) {
+	if o.Inputs.Source != nil && !slices.ContainsFunc(states, gaveFiles) {
 		return true, nil
 	}
 	unseen := slices.Clone(o.Reads)
-	for _, s := range stages {
+	for _, s := range states {
 		recorded := s.promotions.Unit(o.Unit).Promotion
 		if len(unseen) == 0 || recorded.DesiredRevision == "" {
 			continue

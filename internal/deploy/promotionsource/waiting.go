@@ -13,7 +13,7 @@ type PlannedPromotion struct {
 	Tracer *Tracer
 	Files  *inputs.Comparer
 	// Planned, Now and After are the target when the plan was made, at present, and with the promotion.
-	Planned, Now, After *Stage
+	Planned, Now, After *EnvironmentState
 }
 
 // Drops describes the commits that were deployed to a Unit since the plan and that the promotion would undo. It returns "" if there
@@ -59,7 +59,7 @@ func (w PlannedPromotion) dropsFiles(ctx context.Context, unit string) (string, 
 // lost lists the commits that a promotion would undo. For example, a promotion is planned while the target runs commit A, and a hotfix H
 // is deployed before it is approved. If the promotion brings a commit without H, H is lost.
 //
-// planned, now and after are the source commits of the same content in the three Stages; planned is "" if the target did not have it
+// planned, now and after are the source commits of the same content in the three states; planned is "" if the target did not have it
 // then. A commit is undone if only the history of now has it, and it changed a file that differs again in after. changed returns the
 // files that differ between two commits.
 func (w PlannedPromotion) lost(ctx context.Context, planned, now, after string, changed func(from, to string) ([]string, error)) (string, error) {

@@ -26,7 +26,7 @@ func (w PlannedPromotion) Withdrawn(ctx context.Context, source *Source, since s
 	if head.Revision() == since {
 		return "", nil
 	}
-	pinned, err := w.Tracer.Stage(source.Environment.Name, source.Desired)
+	pinned, err := w.Tracer.At(source.Environment.Name, source.Desired)
 	if err != nil {
 		return "", err
 	}

@@ -29,7 +29,7 @@ type incoming struct {
 	files  *inputs.Comparer
 	tracer *promotionsource.Tracer
 	// ours and theirs are the target and the source.
-	ours, theirs *promotionsource.Stage
+	ours, theirs *promotionsource.EnvironmentState
 	// versions caches the documents of the source, by commit.
 	versions map[string]*builder.Version
 }
@@ -44,10 +44,10 @@ func (t *target) newIncoming(ctx context.Context, a *apply.Applier, view *enviro
 	if in.files, err = t.newComparer().WithoutDocuments(t.scope.Project, t.tree); err != nil {
 		return nil, err
 	}
-	if in.ours, err = in.tracer.Stage(view.Environment, view.Desired); err != nil {
+	if in.ours, err = in.tracer.At(view.Environment, view.Desired); err != nil {
 		return nil, err
 	}
-	in.theirs, err = in.tracer.Stage(t.from.Name, t.source.Desired)
+	in.theirs, err = in.tracer.At(t.from.Name, t.source.Desired)
 	return in, err
 }
 

@@ -113,13 +113,13 @@ func (t *target) comparedStates(ctx context.Context, a *apply.Applier, view *env
 	if w.Files, err = t.newComparer().WithoutDocuments(t.scope.Project, a.Documents().Source); err != nil {
 		return w, err
 	}
-	if w.Planned, err = w.Tracer.Stage(view.Environment, base); err != nil {
+	if w.Planned, err = w.Tracer.At(view.Environment, base); err != nil {
 		return w, err
 	}
-	if w.Now, err = w.Tracer.Stage(view.Environment, view.Desired); err != nil {
+	if w.Now, err = w.Tracer.At(view.Environment, view.Desired); err != nil {
 		return w, err
 	}
-	w.After, err = w.Tracer.Stage(view.Environment, after)
+	w.After, err = w.Tracer.At(view.Environment, after)
 	return w, err
 }
 

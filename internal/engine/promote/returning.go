@@ -99,7 +99,7 @@ func (r *readiness) returning(ctx context.Context, service selection.Service) (s
 
 // bringsMore reports whether a service would get files, builds or promoted values that it has neither now nor in the withdrawn release.
 func (r *readiness) bringsMore(ctx context.Context, service selection.Service, rollback holds.Rollback) (bool, error) {
-	withdrawn, err := r.tracer.Stage(r.view.Environment, rollback.Before)
+	withdrawn, err := r.tracer.At(r.view.Environment, rollback.Before)
 	if err != nil {
 		return false, err
 	}
@@ -123,15 +123,15 @@ func (r *readiness) bringsMore(ctx context.Context, service selection.Service, r
 	return false, nil
 }
 
-// getsSharedBuild reports whether the next document of a Unit has an Artifact of another environment that it has in none of some Stages.
-func getsSharedBuild(d *desired.Declaration, next *resource.Unit, stages ...*promotionsource.Stage) bool {
+// getsSharedBuild reports whether the next document of a Unit has an Artifact of another environment that it has in none of some states.
+func getsSharedBuild(d *desired.Declaration, next *resource.Unit, states ...*promotionsource.EnvironmentState) bool {
 	var builds references.Record
 	for _, ref := range d.References() {
 		if ref.Kind == expression.FromArtifact && resource.IsExternal(ref.Unit) {
 			builds = append(builds, ref)
 		}
 	}
-	return len(builds) > 0 && !slices.ContainsFunc(stages, func(s *promotionsource.Stage) bool {
+	return len(builds) > 0 && !slices.ContainsFunc(states, func(s *promotionsource.EnvironmentState) bool {
 		u := s.State.Unit(d.Name())
 		return u != nil && builds.SameValues(u.Spec, next.Spec)
 	})

@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
-// A Stage is an environment at one desired commit, without its Receipts. The promotions of its Units lead to earlier Stages.
-type Stage struct {
+// An EnvironmentState is an environment at one desired commit, without its Receipts. The promotions of its Units lead to earlier ones.
+type EnvironmentState struct {
 	Environment string
 	Desired     *gitstate.Snapshot
 	State       *observed.State
@@ -24,7 +24,7 @@ type Stage struct {
 // documentsOf returns the source commit that a Unit's documents come from, or "". After a proven promotion, the record of promoted Units
 // has it. Without that record, an apply may have followed the last promotion, so the Source-Revision trailer of the desired commit takes
 // precedence.
-func (s *Stage) documentsOf(unit string) string {
+func (s *EnvironmentState) documentsOf(unit string) string {
 	last := s.promotions.Unit(unit).Promotion.SpecificationRevision
 	if origin.RecordsAt(s.Desired).Proven() {
 		return last
@@ -35,15 +35,17 @@ func (s *Stage) documentsOf(unit string) string {
 // A Tracer follows promotions back to their sources, and reads each desired commit once. It is not safe for concurrent use.
 type Tracer struct {
 	reader Reader
-	stages map[string]*Stage // by desired commit; nil for a lapsed one
+	states map[string]*EnvironmentState // by desired commit; nil for a lapsed one
 }
 
 // NewTracer returns a Tracer.
-func (r Reader) NewTracer() *Tracer { return &Tracer{reader: r, stages: map[string]*Stage{}} }
+func (r Reader) NewTracer() *Tracer {
+	return &Tracer{reader: r, states: map[string]*EnvironmentState{}}
+}
 
-// Stage returns an environment at a desired commit.
-func (t *Tracer) Stage(environment string, desired *gitstate.Snapshot) (*Stage, error) {
-	if s := t.stages[desired.Revision()]; s != nil {
+// At returns an environment at a desired commit.
+func (t *Tracer) At(environment string, desired *gitstate.Snapshot) (*EnvironmentState, error) {
+	if s := t.states[desired.Revision()]; s != nil {
 		return s, nil
 	}
 	state, err := observed.Load(observed.Plane{Revision: desired.Revision(), Tree: desired},
@@ -56,37 +58,37 @@ func (t *Tracer) Stage(environment string, desired *gitstate.Snapshot) (*Stage, 
 	if err != nil {
 		return nil, err
 	}
-	s := &Stage{Environment: environment, Desired: desired, State: state, promotions: promotions}
-	t.stages[desired.Revision()] = s
+	s := &EnvironmentState{Environment: environment, Desired: desired, State: state, promotions: promotions}
+	t.states[desired.Revision()] = s
 	return s, nil
 }
 
-// SourceOf returns the Stage that a promotion was made from. It returns nil if p is the zero value or has lapsed (see Reader.Open).
-func (t *Tracer) SourceOf(ctx context.Context, p resource.Promotion) (*Stage, error) {
+// SourceOf returns the EnvironmentState that a promotion was made from. It returns nil if p is the zero value or has lapsed (see Reader.Open).
+func (t *Tracer) SourceOf(ctx context.Context, p resource.Promotion) (*EnvironmentState, error) {
 	if p.DesiredRevision == "" {
 		return nil, nil
 	}
-	if s, known := t.stages[p.DesiredRevision]; known {
+	if s, known := t.states[p.DesiredRevision]; known {
 		return s, nil
 	}
-	p.ObservedRevision = "" // a Stage has no Receipts, so their history need not be fetched
+	p.ObservedRevision = "" // an EnvironmentState has no Receipts, so their history need not be fetched
 	opened, err := t.reader.Open(ctx, &p)
 	if err != nil {
 		return nil, err
 	}
 	if opened.Lapsed != "" {
-		t.stages[p.DesiredRevision] = nil
+		t.states[p.DesiredRevision] = nil
 		return nil, nil
 	}
 	desired, err := t.reader.Store.SourceSnapshot(ctx, p.DesiredRevision)
 	if err != nil {
 		return nil, err
 	}
-	return t.Stage(p.Environment, desired)
+	return t.At(p.Environment, desired)
 }
 
-// AppliedFrom returns the source commit whose documents gave a Unit of a Stage its present spec, or "" if that is not recorded.
-func (t *Tracer) AppliedFrom(ctx context.Context, s *Stage, unit string) (string, error) {
+// AppliedFrom returns the source commit whose documents gave a Unit of s its present spec, or "" if that is not recorded.
+func (t *Tracer) AppliedFrom(ctx context.Context, s *EnvironmentState, unit string) (string, error) {
 	u := s.State.Unit(unit)
 	if u == nil || origin.RecordsAt(s.Desired).Proven() {
 		return s.promotions.Unit(unit).Promotion.SpecificationRevision, nil
