@@ -80,7 +80,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
 	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer}
-	restorer := rollback.Builder{Store: e.store, Runner: e.runner}
+	restorer := rollback.Preparer{Store: e.store, Runner: e.runner}
 
 	applier := &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}

@@ -32,7 +32,7 @@ type Service struct {
 	Environments *environment.Repository
 	Apply        *apply.Service
 	Promote      *promote.Service
-	Rollbacks    rollback.Builder
+	Rollbacks    rollback.Preparer
 	Report       operation.Reporter
 }
 

@@ -20,7 +20,7 @@ import (
 
 // rebind returns the spec of the present Stack (is), with the bindings that its restored Units had in the earlier Stack (was).
 // It also restores the records of the Artifacts that those Units imported (docs/spec/stacks.md, section 7.7).
-func (b *Candidate) rebind(is, was *observed.Root) *document.Node {
+func (b *Builder) rebind(is, was *observed.Root) *document.Node {
 	bindings := is.ActiveUnits()
 	imports := is.Spec.Get("resolvedArtifactImports")
 	for _, f := range bindings.Fields() {
@@ -53,7 +53,7 @@ func (b *Candidate) rebind(is, was *observed.Root) *document.Node {
 
 // replaceRoots writes the Stacks and templates that selectRoots chose into the tree. Each gets its earlier spec, or only
 // earlier bindings, and keeps its present metadata.
-func (b *Candidate) replaceRoots(t tree) error {
+func (b *Builder) replaceRoots(t tree) error {
 	now, then, err := b.roots()
 	if err != nil {
 		return err
@@ -93,7 +93,7 @@ func (b *Candidate) replaceRoots(t tree) error {
 
 // withPresentUIDs returns the earlier spec of a Stack, with the UIDs in its bindings updated. A Unit that was deleted or
 // recreated since the target is restored with another UID than it had then.
-func (b *Candidate) withPresentUIDs(was *observed.Root) *document.Node {
+func (b *Builder) withPresentUIDs(was *observed.Root) *document.Node {
 	bindings := was.ActiveUnits()
 	changed := false
 	for _, f := range bindings.Fields() {
@@ -110,7 +110,7 @@ func (b *Candidate) withPresentUIDs(was *observed.Root) *document.Node {
 
 // withJoinedUnits adds the present bindings of the Units that have joined a Stack since the target to its earlier spec. They keep
 // running although that spec does not declare them (docs/spec/stacks.md, section 7.7).
-func (b *Candidate) withJoinedUnits(spec *document.Node, is *observed.Root) *document.Node {
+func (b *Builder) withJoinedUnits(spec *document.Node, is *observed.Root) *document.Node {
 	for _, name := range b.joined(is.Name) {
 		local := b.current.Unit(name).Metadata.Name
 		binding := is.Binding(local)

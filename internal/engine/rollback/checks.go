@@ -14,7 +14,7 @@ import (
 )
 
 // checkLeases refuses a rollback while the driver of a Unit that it covers may be running. A full rollback covers all.
-func (b *Candidate) checkLeases(ctx context.Context, view *environment.View) error {
+func (b *Builder) checkLeases(ctx context.Context, view *environment.View) error {
 	reasons, err := b.locks(ctx, view, func(unit string) bool { return !b.request.limited() || b.restores(unit) })
 	if err != nil || len(reasons) == 0 {
 		return err
@@ -23,7 +23,7 @@ func (b *Candidate) checkLeases(ctx context.Context, view *environment.View) err
 }
 
 // locks describes the leases that lock some Units, by Unit.
-func (b *Candidate) locks(ctx context.Context, view *environment.View, covers func(unit string) bool) (map[string]reason.List, error) {
+func (b *Builder) locks(ctx context.Context, view *environment.View, covers func(unit string) bool) (map[string]reason.List, error) {
 	reasons := map[string]reason.List{}
 	for _, l := range b.leases {
 		if !covers(l.QualifiedName) {
@@ -78,7 +78,7 @@ func checkInventory(state *observed.State, units []string) error {
 
 // checkKind refuses to restore a Unit whose kind has changed since the target. why is the reason that the Unit was
 // added to the rollback, or "" if the user requested it.
-func (b *Candidate) checkKind(name, why string) error {
+func (b *Builder) checkKind(name, why string) error {
 	now, then := b.current.Unit(name), b.historic.Unit(name)
 	if now == nil || now.Kind == then.Kind {
 		return nil
@@ -91,7 +91,7 @@ func (b *Candidate) checkKind(name, why string) error {
 }
 
 // checkReturns refuses to bring back a marked Unit that is already torn down. Its deletion must be finalized first.
-func (b *Candidate) checkReturns(view *environment.View, name string) error {
+func (b *Builder) checkReturns(view *environment.View, name string) error {
 	now := b.current.Unit(name)
 	if now == nil || now.Metadata.Deletion == nil {
 		return nil

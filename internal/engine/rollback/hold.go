@@ -24,7 +24,7 @@ type holdPlacer struct {
 }
 
 // place pushes the hold, unless an earlier attempt did and nothing has changed since.
-func (h *holdPlacer) place(ctx context.Context, view *environment.View, b *Candidate, c *publish.Change) error {
+func (h *holdPlacer) place(ctx context.Context, view *environment.View, b *Builder, c *publish.Change) error {
 	hold := b.hold(c)
 	hold.At = h.at
 	hold.By = h.svc.Runner.Controller.By
@@ -66,7 +66,7 @@ func (h *holdPlacer) withdraw(ctx context.Context, view *environment.View) error
 }
 
 // hold returns the hold that protects the rollback.
-func (b *Candidate) hold(c *publish.Change) holds.Hold {
+func (b *Builder) hold(c *publish.Change) holds.Hold {
 	unchanged := slices.DeleteFunc(slices.Clone(b.materialized), func(name string) bool { return slices.Contains(c.Units, name) })
 	return holds.Hold{Environment: b.scope.Environment, From: b.Head.Revision(), Target: b.Target.Revision(), Reason: b.request.Reason,
 		Units: c.Units, Unchanged: unchanged, AddedProducers: b.producersByReader()}
@@ -74,7 +74,7 @@ func (b *Candidate) hold(c *publish.Change) holds.Hold {
 
 // preview returns the view that the rollback and its hold would give. It is used to compare the restored values with
 // the live ones.
-func (b *Candidate) preview(ctx context.Context, view *environment.View, c *publish.Change) (*environment.View, error) {
+func (b *Builder) preview(ctx context.Context, view *environment.View, c *publish.Change) (*environment.View, error) {
 	tree, err := b.Store.Committer.BuildTree(view.Desired, c.Edits)
 	if err != nil {
 		return nil, err

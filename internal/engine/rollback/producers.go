@@ -14,7 +14,7 @@ import (
 // again as soon as its hold is lifted. So the rollback of an independent service restores such producers too.
 
 // addProducers adds the producers of Artifacts that only the restored Units read.
-func (b *Candidate) addProducers(ctx context.Context, view *environment.View) error {
+func (b *Builder) addProducers(ctx context.Context, view *environment.View) error {
 	if !view.Independent() {
 		return nil
 	}
@@ -27,7 +27,7 @@ func (b *Candidate) addProducers(ctx context.Context, view *environment.View) er
 
 // acceptsProducer reports whether the rollback restores a producer that no other Unit of the environment reads. The user has not asked for
 // it, so an obstacle is only a warning.
-func (b *Candidate) acceptsProducer(ctx context.Context, view *environment.View, name string) (bool, error) {
+func (b *Builder) acceptsProducer(ctx context.Context, view *environment.View, name string) (bool, error) {
 	if _, reported := b.leftOut[name]; reported {
 		return false, nil
 	}
@@ -54,7 +54,7 @@ func (b *Candidate) acceptsProducer(ctx context.Context, view *environment.View,
 }
 
 // producerObstacle returns the reason why a producer cannot get its document of the target, or "".
-func (b *Candidate) producerObstacle(ctx context.Context, view *environment.View, name string) (string, error) {
+func (b *Builder) producerObstacle(ctx context.Context, view *environment.View, name string) (string, error) {
 	now, then := b.current.Unit(name), b.historic.Unit(name)
 	target := report.Abbreviate(b.Target.Revision())
 	switch {
@@ -77,7 +77,7 @@ func (b *Candidate) producerObstacle(ctx context.Context, view *environment.View
 }
 
 // driverObstacle returns the reason why a producer's driver cannot deploy the document of the target now, or "".
-func (b *Candidate) driverObstacle(ctx context.Context, view *environment.View, name string) (string, error) {
+func (b *Builder) driverObstacle(ctx context.Context, view *environment.View, name string) (string, error) {
 	locks, err := b.locks(ctx, view, func(unit string) bool { return unit == name })
 	if err != nil {
 		return "", err
@@ -97,7 +97,7 @@ func (b *Candidate) driverObstacle(ctx context.Context, view *environment.View, 
 }
 
 // producersByReader returns the added producers of each restored Unit, or nil if there are none.
-func (b *Candidate) producersByReader() map[string][]string {
+func (b *Builder) producersByReader() map[string][]string {
 	if len(b.producers) == 0 {
 		return nil
 	}

@@ -15,7 +15,7 @@ import (
 
 // restorePromoted resets the restored Units in the record of promoted Units to the commits that they had at the
 // target. Otherwise a run without documents would deploy the newer commits again once the hold is lifted.
-func (b *Candidate) restorePromoted(t tree) error {
+func (b *Builder) restorePromoted(t tree) error {
 	// Keep the present promotion's reviewed plan. Restoring the target's plan would let it approve a second deployment.
 	t.replace(b.Head, promotionrecord.PlanPath)
 	record, err := origin.RecordsAt(b.Head).Promoted()
@@ -38,7 +38,7 @@ func (b *Candidate) restorePromoted(t tree) error {
 // deriveRecords reconstructs the reference records that the target lacks, as a target from an older release may. Such a
 // record lists the references that a Unit's values came from. Under `promote: proven`, a restored Unit without one would get
 // no new values from its producers until it is promoted again.
-func (b *Candidate) deriveRecords(ctx context.Context, view *environment.View) (err error) {
+func (b *Builder) deriveRecords(ctx context.Context, view *environment.View) (err error) {
 	b.derived = map[string][]byte{}
 	if !origin.RecordsAt(b.Head).Proven() {
 		return nil
@@ -60,7 +60,7 @@ func (b *Candidate) deriveRecords(ctx context.Context, view *environment.View) (
 // onlyFilesDiffer reports whether a restored Unit differs from its present declaration only in its source files, and
 // the record of promoted Units pins those. Such a Unit can stay bound to the present Stack, and keeps receiving new
 // values from its producers.
-func (b *Candidate) onlyFilesDiffer(is, was *observed.Root, unit string) bool {
+func (b *Builder) onlyFilesDiffer(is, was *observed.Root, unit string) bool {
 	declared := func(root *observed.Root) *document.Node {
 		return root.ProjectedUnits().Get(unit)
 	}

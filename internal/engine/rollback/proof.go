@@ -27,7 +27,7 @@ func (e *undeployedError) Error() string {
 
 // proveService sets b.proof to an observed commit at which the given Units and their producers were deployed. Other
 // Units need not have been.
-func (b *Candidate) proveService(ctx context.Context, view *environment.View, units []string) (err error) {
+func (b *Builder) proveService(ctx context.Context, view *environment.View, units []string) (err error) {
 	needed := selection.OfState(b.atTarget).WithProducers(units)
 	if b.proof, err = b.prove(ctx, view, needed); err != nil {
 		return err
@@ -47,7 +47,7 @@ func (b *Candidate) proveService(ctx context.Context, view *environment.View, un
 }
 
 // wasDeployed reports whether one Unit's document at the target was ever deployed.
-func (b *Candidate) wasDeployed(ctx context.Context, view *environment.View, unit string) (bool, error) {
+func (b *Builder) wasDeployed(ctx context.Context, view *environment.View, unit string) (bool, error) {
 	if b.provenWhole {
 		return true, nil
 	}
@@ -66,7 +66,7 @@ func (b *Candidate) wasDeployed(ctx context.Context, view *environment.View, uni
 
 // prove returns the newest observed commit with valid Receipts for Units of the target, or an *undeployedError. It returns "" if no
 // driver deploys any of them.
-func (b *Candidate) prove(ctx context.Context, view *environment.View, units []string) (string, error) {
+func (b *Builder) prove(ctx context.Context, view *environment.View, units []string) (string, error) {
 	if err := checkInventory(b.atTarget, units); err != nil {
 		return "", err
 	}

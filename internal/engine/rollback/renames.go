@@ -22,7 +22,7 @@ import (
 // findRenames maps the names that Units had at the target to their present names. A renamed Unit lists its former names in
 // its metadata. A former name counts only if the target has a Unit of that name, and that Unit does not still exist with the
 // same UID. It fails if the mapping is ambiguous.
-func (b *Candidate) findRenames() (references.Renames, error) {
+func (b *Builder) findRenames() (references.Renames, error) {
 	keptName := func(name string) bool {
 		then, now := b.atTarget.Unit(name), b.current.Unit(name)
 		return then != nil && now != nil && then.Metadata.UID == now.Metadata.UID
@@ -64,7 +64,7 @@ func (b *Candidate) findRenames() (references.Renames, error) {
 
 // addFormerMembers adds renames for Units that left a Stack after the Stack was renamed. No present Unit lists their
 // earlier names, so they get the new Stack name of the other members.
-func (b *Candidate) addFormerMembers(renames references.Renames) {
+func (b *Builder) addFormerMembers(renames references.Renames) {
 	for _, former := range slices.Sorted(maps.Keys(renames)) {
 		was, is := resource.StackOf(former), resource.StackOf(renames[former])
 		if was == "" || is == "" || b.liveStack(was) != nil {
@@ -79,13 +79,13 @@ func (b *Candidate) addFormerMembers(renames references.Renames) {
 	}
 }
 
-func (b *Candidate) ambiguous(why string) error {
+func (b *Builder) ambiguous(why string) error {
 	return fmt.Errorf("cannot match the Units of %s with the present ones: %s; choose a later revision, or revert the source instead",
 		report.Abbreviate(b.Target.Revision()), why)
 }
 
 // translate sets b.files and b.historic to the target with the present names of its Units.
-func (b *Candidate) translate(ctx context.Context, cache *observed.Cache) (err error) {
+func (b *Builder) translate(ctx context.Context, cache *observed.Cache) (err error) {
 	b.files = b.Target
 	b.historic = b.atTarget
 	if b.renames, err = b.findRenames(); err != nil || len(b.renames) == 0 {
@@ -114,7 +114,7 @@ func (b *Candidate) translate(ctx context.Context, cache *observed.Cache) (err e
 
 // translateUnit writes the files of a Unit that was renamed or refers to a renamed one. Its present metadata is added
 // later, by adopt.
-func (b *Candidate) translateUnit(t tree, u *observed.Unit) error {
+func (b *Builder) translateUnit(t tree, u *observed.Unit) error {
 	name := b.renames.Of(u.Name)
 	renamed := u.With(u.Metadata)
 	renamed.Metadata.Name = path.Base(name)

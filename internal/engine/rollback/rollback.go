@@ -26,7 +26,7 @@ import (
 type Service struct {
 	Environments *environment.Repository
 	Apply        *apply.Service
-	Rollbacks    Builder
+	Rollbacks    Preparer
 	Runner       *runner.Executor
 	Analyzer     *ownership.Analyzer
 	Inspect      *inspect.Reader
@@ -100,7 +100,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 }
 
 // deployment describes the converge that deploys the rollback. With a selection, it runs only the restored Units and their consumers.
-func (b *Candidate) deployment(t environment.Target, restored *observed.State) *operation.Deployment {
+func (b *Builder) deployment(t environment.Target, restored *observed.State) *operation.Deployment {
 	d := &operation.Deployment{Request: apply.Request{Target: t}, Restored: b.materialized}
 	if b.request.limited() {
 		d.Units = selection.OfState(restored).Deployment(b.materialized)

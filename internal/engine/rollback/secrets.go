@@ -16,7 +16,7 @@ import (
 // have been revoked.
 type olderSecrets map[string][]string
 
-func (svc *Service) findOlderSecrets(ctx context.Context, b *Candidate) olderSecrets {
+func (svc *Service) findOlderSecrets(ctx context.Context, b *Builder) olderSecrets {
 	found := olderSecrets{}
 	for _, name := range b.materialized {
 		if files := svc.changedSopsFiles(ctx, b.historic.Unit(name), b.current.Unit(name)); len(files) > 0 {

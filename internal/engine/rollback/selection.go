@@ -24,7 +24,7 @@ const (
 )
 
 // selectRequested chooses the requested Units, their transitive consumers and the producers of their own Artifacts.
-func (b *Candidate) selectRequested(ctx context.Context, view *environment.View) error {
+func (b *Builder) selectRequested(ctx context.Context, view *environment.View) error {
 	if err := b.expandRequest(view); err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (b *Candidate) selectRequested(ctx context.Context, view *environment.View)
 
 // expandRequest replaces the Stacks in the request with their Units, including Units that have left the Stack since
 // the target. Requesting such a Unit selects its whole Stack, because it cannot be restored alone.
-func (b *Candidate) expandRequest(view *environment.View) error {
+func (b *Builder) expandRequest(view *environment.View) error {
 	stacks := slices.Clone(b.request.Stacks)
 	var units []string
 	for _, name := range b.request.Units {
@@ -94,7 +94,7 @@ func (b *Candidate) expandRequest(view *environment.View) error {
 // withConsumers returns the requested Units and their present transitive consumers, each with the reason to restore
 // it. It leaves out a consumer whose document at the target was never deployed, and the Units that are reached only
 // through that consumer.
-func (b *Candidate) withConsumers(ctx context.Context, view *environment.View) (selection.Result, error) {
+func (b *Builder) withConsumers(ctx context.Context, view *environment.View) (selection.Result, error) {
 	options := selection.RollbackOptions{Independent: view.Independent(),
 		Restorable: func(unit string) (bool, error) { return b.restorable(ctx, view, unit) }}
 	if b.wholeStacks {
@@ -104,7 +104,7 @@ func (b *Candidate) withConsumers(ctx context.Context, view *environment.View) (
 }
 
 // restorable reports whether the selection may include a consumer. It records one that is left out as undeployed.
-func (b *Candidate) restorable(ctx context.Context, view *environment.View, unit string) (bool, error) {
+func (b *Builder) restorable(ctx context.Context, view *environment.View, unit string) (bool, error) {
 	if b.current.Unit(unit).Metadata.Deletion != nil {
 		return false, nil
 	}
@@ -119,7 +119,7 @@ func (b *Candidate) restorable(ctx context.Context, view *environment.View, unit
 }
 
 // selectAll chooses the Units of a full rollback: all of the target, apart from the services that were deleted since.
-func (b *Candidate) selectAll(ctx context.Context, view *environment.View) (err error) {
+func (b *Builder) selectAll(ctx context.Context, view *environment.View) (err error) {
 	if b.proof, err = b.prove(ctx, view, b.atTarget.Names()); err != nil {
 		return err
 	}
@@ -148,7 +148,7 @@ func (b *Candidate) selectAll(ctx context.Context, view *environment.View) (err 
 }
 
 // leaveOutDeletedStacks leaves out the Units of the target's Stacks that are deleted now, and the Units that depended on them.
-func (b *Candidate) leaveOutDeletedStacks() error {
+func (b *Builder) leaveOutDeletedStacks() error {
 	edges, err := teardown.Edges(b.historic)
 	if err != nil {
 		return err
@@ -167,7 +167,7 @@ func (b *Candidate) leaveOutDeletedStacks() error {
 }
 
 // accept sets the Units to restore. It leaves out the selected ones that the target does not have.
-func (b *Candidate) accept(view *environment.View, selected selection.Result) error {
+func (b *Builder) accept(view *environment.View, selected selection.Result) error {
 	why := map[string]string{}
 	for _, added := range selected.Added {
 		why[added.Unit] = added.Why()
@@ -191,13 +191,13 @@ func (b *Candidate) accept(view *environment.View, selected selection.Result) er
 }
 
 // restores reports whether the rollback takes a Unit's document from the target.
-func (b *Candidate) restores(unit string) bool {
+func (b *Builder) restores(unit string) bool {
 	_, found := slices.BinarySearch(b.materialized, unit)
 	return found
 }
 
 // nameAtTarget returns the name that a Unit had at the target.
-func (b *Candidate) nameAtTarget(unit string) string {
+func (b *Builder) nameAtTarget(unit string) string {
 	for former, name := range b.renames {
 		if name == unit {
 			return former

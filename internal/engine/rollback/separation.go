@@ -9,7 +9,7 @@ import (
 )
 
 // separationWarnings warns if the rollback restores Units only because they share an undeclared producer with the requested ones.
-func (b *Candidate) separationWarnings(view *environment.View) []report.Problem {
+func (b *Builder) separationWarnings(view *environment.View) []report.Problem {
 	if !b.request.limited() {
 		return nil
 	}

@@ -10,7 +10,7 @@ import (
 
 // checkSources refuses a rollback whose drivers could not check out their source. The server drops a commit some time
 // after a force-push or a squash.
-func (b *Candidate) checkSources(ctx context.Context) error {
+func (b *Builder) checkSources(ctx context.Context) error {
 	checked := map[string]bool{"": true}
 	for _, name := range b.materialized {
 		u := b.historic.Unit(name)
@@ -36,7 +36,7 @@ func (b *Candidate) checkSources(ctx context.Context) error {
 }
 
 // checkSource returns an error if the source commit of a Unit cannot be fetched.
-func (b *Candidate) checkSource(ctx context.Context, u *observed.Unit) error {
+func (b *Builder) checkSource(ctx context.Context, u *observed.Unit) error {
 	revision := u.Source().Revision
 	if b.historic.Roots.SourceRepository(u) != "." {
 		_, err := b.Store.SourceSnapshot(ctx, revision)

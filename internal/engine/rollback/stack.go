@@ -19,7 +19,7 @@ import (
 // Stack keeps its document, and only the bindings of the restored Units change; see rebind.
 
 // roots returns the current and the historic Stacks and StackTemplates.
-func (b *Candidate) roots() (now, then observed.RootIndex, err error) {
+func (b *Builder) roots() (now, then observed.RootIndex, err error) {
 	if now, err = b.current.Roots.All(); err != nil {
 		return now, nil, err
 	}
@@ -28,7 +28,7 @@ func (b *Candidate) roots() (now, then observed.RootIndex, err error) {
 }
 
 // liveStack returns a present Stack, or nil if there is none or it is being deleted.
-func (b *Candidate) liveStack(name string) *observed.Root {
+func (b *Builder) liveStack(name string) *observed.Root {
 	roots, _ := b.current.Roots.All() // the selection reports an unreadable root
 	if root := roots.Stack(name); root != nil && root.Metadata.Deletion == nil {
 		return root
@@ -37,13 +37,13 @@ func (b *Candidate) liveStack(name string) *observed.Root {
 }
 
 // members returns the present Units of a Stack that are not being deleted, sorted.
-func (b *Candidate) members(stack string) []string {
+func (b *Builder) members(stack string) []string {
 	return slices.DeleteFunc(b.current.Members(stack), func(name string) bool { return b.current.Unit(name).Metadata.Deletion != nil })
 }
 
 // canReturn reports whether a rollback would bring a Unit back: it exists at the target, and has since left a Stack
 // that still exists. Its deletion may still be pending.
-func (b *Candidate) canReturn(unit string) bool {
+func (b *Builder) canReturn(unit string) bool {
 	stack := resource.StackOf(unit)
 	if stack == "" || b.historic.Unit(unit) == nil || b.liveStack(stack) == nil {
 		return false
@@ -53,29 +53,29 @@ func (b *Candidate) canReturn(unit string) bool {
 }
 
 // returning returns the Units that have left a Stack since the target, sorted.
-func (b *Candidate) returning(stack string) []string {
+func (b *Builder) returning(stack string) []string {
 	return slices.DeleteFunc(b.historic.Members(stack), func(name string) bool { return !b.canReturn(name) })
 }
 
 // broughtBack returns the Units that have left a Stack and that this rollback restores, sorted.
-func (b *Candidate) broughtBack(stack string) []string {
+func (b *Builder) broughtBack(stack string) []string {
 	return slices.DeleteFunc(b.returning(stack), func(name string) bool { return !b.restores(name) })
 }
 
 // joined returns the Units that have joined a Stack since the target, sorted.
-func (b *Candidate) joined(stack string) []string {
+func (b *Builder) joined(stack string) []string {
 	return slices.DeleteFunc(b.members(stack), func(name string) bool { return b.historic.Unit(name) != nil })
 }
 
 // needsDocument reports whether a Stack needs its earlier document because the rollback brings back a Unit that only that
 // document declares. It is also true if another Stack brings one back and shares a changed template with this one.
-func (b *Candidate) needsDocument(stack string) bool {
+func (b *Builder) needsDocument(stack string) bool {
 	stacks := append(b.sharingChangedTemplate(stack), stack)
 	return slices.ContainsFunc(stacks, func(name string) bool { return len(b.broughtBack(name)) > 0 })
 }
 
 // hasRegrouped reports whether the Stacks, the templates or the Units of Stacks are no longer those of the target.
-func (b *Candidate) hasRegrouped() (bool, error) {
+func (b *Builder) hasRegrouped() (bool, error) {
 	now, then, err := b.roots()
 	if err != nil {
 		return false, err
@@ -100,7 +100,7 @@ func sameIncarnation(now, then *observed.Unit) bool {
 }
 
 // changedTemplate returns the name of the template that a Stack had at the target, if it has changed since.
-func (b *Candidate) changedTemplate(stackName string) string {
+func (b *Builder) changedTemplate(stackName string) string {
 	now, then, err := b.roots()
 	if err != nil || then.Stack(stackName) == nil {
 		return "" // selectRoots reports both
@@ -114,7 +114,7 @@ func (b *Candidate) changedTemplate(stackName string) string {
 }
 
 // companions returns the Units that restoring a Stack's document affects: its own, and those of the other Stacks of a changed template.
-func (b *Candidate) companions(stackName string) []string {
+func (b *Builder) companions(stackName string) []string {
 	units := b.members(stackName)
 	for _, other := range b.sharingChangedTemplate(stackName) {
 		units = append(units, b.members(other)...)
@@ -123,7 +123,7 @@ func (b *Candidate) companions(stackName string) []string {
 }
 
 // sharingChangedTemplate returns the other Stacks that use the template which a Stack had at the target, if it has changed since.
-func (b *Candidate) sharingChangedTemplate(stackName string) (others []string) {
+func (b *Builder) sharingChangedTemplate(stackName string) (others []string) {
 	template := b.changedTemplate(stackName)
 	if template == "" {
 		return nil
@@ -138,7 +138,7 @@ func (b *Candidate) sharingChangedTemplate(stackName string) (others []string) {
 }
 
 // selectRoots decides for each Stack of the restored Units whether its document and its template are restored, or only bindings.
-func (b *Candidate) selectRoots() error {
+func (b *Builder) selectRoots() error {
 	now, then, err := b.roots()
 	if err != nil {
 		return err
@@ -161,7 +161,7 @@ func (b *Candidate) selectRoots() error {
 
 // selectRoot decides whether one Stack gets its earlier document or only new bindings. It fails if a Unit has to
 // return to the Stack and the earlier document, which declares that Unit, cannot be restored.
-func (b *Candidate) selectRoot(name string, now, then observed.RootIndex) error {
+func (b *Builder) selectRoot(name string, now, then observed.RootIndex) error {
 	returning := b.broughtBack(name)
 	obstacle := b.documentObstacle(name, now, then)
 	var others []string // the Stacks that share the changed template and cannot go back with it
@@ -197,7 +197,7 @@ func sameText(is, was *observed.Root) bool {
 }
 
 // documentObstacle returns the reason why a Stack cannot get the document that it had at the target, or "" if it can.
-func (b *Candidate) documentObstacle(name string, now, then observed.RootIndex) string {
+func (b *Builder) documentObstacle(name string, now, then observed.RootIndex) string {
 	is, was := now.Stack(name), then.Stack(name)
 	switch {
 	case b.translated[name]:

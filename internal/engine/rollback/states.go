@@ -11,7 +11,7 @@ import (
 
 // checkStates refuses a rollback that would give a Unit another Terraform state than that of its last successful deployment. A state that
 // was moved usually leaves a copy behind. The rollback would succeed against that copy, and leave the newer resources unmanaged.
-func (svc *Service) checkStates(ctx context.Context, b *Candidate) error {
+func (svc *Service) checkStates(ctx context.Context, b *Builder) error {
 	var errs []error
 	for _, name := range b.materialized {
 		errs = append(errs, svc.checkState(ctx, b, name))
@@ -19,7 +19,7 @@ func (svc *Service) checkStates(ctx context.Context, b *Candidate) error {
 	return errors.Join(errs...)
 }
 
-func (svc *Service) checkState(ctx context.Context, b *Candidate, name string) error {
+func (svc *Service) checkState(ctx context.Context, b *Builder, name string) error {
 	restored := b.historic.Unit(name)
 	if b.current.Unit(name) == nil || !svc.Runner.Drivers.Capabilities(restored.Kind).Stateful {
 		return nil
@@ -43,7 +43,7 @@ func (svc *Service) checkState(ctx context.Context, b *Candidate, name string) e
 }
 
 // stateOf returns the state of a version of a Unit, which may be nil. An unknown state has no location, and so stops no rollback.
-func (svc *Service) stateOf(ctx context.Context, b *Candidate, u *resource.Unit) driver.Claim {
+func (svc *Service) stateOf(ctx context.Context, b *Builder, u *resource.Unit) driver.Claim {
 	if u == nil {
 		return driver.Claim{}
 	}

@@ -39,8 +39,8 @@ type steps struct {
 
 // A draft is a rollback that is built on one view and not published.
 type draft struct {
-	candidate *Candidate
-	change    *publish.Change
+	builder *Builder
+	change  *publish.Change
 	// after is the view with the change.
 	after   *environment.View
 	older   olderSecrets
@@ -63,12 +63,12 @@ func (s *steps) build(ctx context.Context, view *environment.View) (*publish.Cha
 	}
 	s.last = d
 	restored := d.after.State
-	s.warn.announce(d.candidate, restored, d.change.Units)
+	s.warn.announce(d.builder, restored, d.change.Units)
 	s.warn.problems(d.notices)
 	if !s.asksToDeploy {
 		return d.change, nil
 	}
-	actions, err := s.svc.Converge.PossibleActions(view, restored, d.candidate.deployment(s.request.Target, restored).Units)
+	actions, err := s.svc.Converge.PossibleActions(view, restored, d.builder.deployment(s.request.Target, restored).Units)
 	d.change.Actions = append(d.change.Actions, actions...)
 	return d.change, err
 }
@@ -76,16 +76,16 @@ func (s *steps) build(ctx context.Context, view *environment.View) (*publish.Cha
 // checkedDraft returns the draft for a view, unless one of the checks refuses it.
 func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d draft, err error) {
 	svc := s.svc
-	if d.candidate, err = svc.Rollbacks.Prepare(ctx, view, s.request.Selection); err != nil {
+	if d.builder, err = svc.Rollbacks.Prepare(ctx, view, s.request.Selection); err != nil {
 		return d, err
 	}
-	if err := svc.checkStates(ctx, d.candidate); err != nil {
+	if err := svc.checkStates(ctx, d.builder); err != nil {
 		return d, err
 	}
-	if d.change, err = d.candidate.Change(); err != nil {
+	if d.change, err = d.builder.Change(); err != nil {
 		return d, err
 	}
-	if d.after, err = d.candidate.preview(ctx, view, d.change); err != nil {
+	if d.after, err = d.builder.preview(ctx, view, d.change); err != nil {
 		return d, err
 	}
 	restored := d.after.State
@@ -93,13 +93,13 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 	if err := s.images.run(ctx, view, restored); err != nil {
 		return d, err
 	}
-	d.older = svc.findOlderSecrets(ctx, d.candidate)
-	d.change.Review = d.candidate.review(restoredUnits(d.candidate.Head, d.change), restored, d.older)
+	d.older = svc.findOlderSecrets(ctx, d.builder)
+	d.change.Review = d.builder.review(restoredUnits(d.builder.Head, d.change), restored, d.older)
 	if err := svc.Apply.Publisher.CheckChange(ctx, view, d.change); err != nil {
 		return d, err
 	}
-	d.notices = slices.Concat(d.candidate.omissionNotices(), s.images.warnings, d.candidate.bypassWarnings(view, restored),
-		d.candidate.separationWarnings(view))
+	d.notices = slices.Concat(d.builder.omissionNotices(), s.images.warnings, d.builder.bypassWarnings(view, restored),
+		d.builder.separationWarnings(view))
 	return d, nil
 }
 
@@ -109,7 +109,7 @@ func (s *steps) publish(ctx context.Context, view *environment.View) (publish.Ou
 	editor := apply.Editor{
 		Build: func(view *environment.View) (*publish.Change, error) { return s.build(ctx, view) },
 		BeforePush: func(view *environment.View, c *publish.Change) error {
-			return hold.place(ctx, view, s.last.candidate, c)
+			return hold.place(ctx, view, s.last.builder, c)
 		},
 	}
 	if s.asksToDeploy {
@@ -138,7 +138,7 @@ func (s *steps) concludeDry(run report.Run, view *environment.View) (operation.O
 	units := publish.Units(s.base, s.last.change.Edits)
 	s.svc.Report.Diffs(units)
 	s.svc.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
-		view.Refs.Desired, report.Abbreviate(s.last.candidate.Target.Revision()), describeUnits(units)))
+		view.Refs.Desired, report.Abbreviate(s.last.builder.Target.Revision()), describeUnits(units)))
 	run.Result = report.RunPlanned
 	return s.finish(operation.Outcome{Run: run, Rollback: s.preview()}, s.last.after.State, units)
 }
@@ -148,7 +148,7 @@ func (s *steps) conclude(ctx context.Context, run report.Run, done publish.Outco
 	view := done.View
 	s.svc.Apply.Tidy(ctx, view)
 	run.DesiredRevision = view.Desired.Revision()
-	deployment := s.last.candidate.deployment(s.request.Target, s.last.after.State)
+	deployment := s.last.builder.deployment(s.request.Target, s.last.after.State)
 	if done.Publication.Revision == "" { // a rollback without changes reports the current publication
 		run.Result = report.RunUnchanged
 		current := publish.Publication{Revision: view.Desired.Revision(), TargetRef: view.Refs.Desired, Status: "published"}
@@ -164,7 +164,7 @@ func (s *steps) conclude(ctx context.Context, run report.Run, done publish.Outco
 
 // finish adds the Units of a state to an outcome, and ends its run. planned are the Units that a dry run would change.
 func (s *steps) finish(outcome operation.Outcome, state *observed.State, planned []report.ProposedUnit) (_ operation.Outcome, err error) {
-	outcome.Provenance = document.EncodeJSON(s.last.candidate.Provenance())
+	outcome.Provenance = document.EncodeJSON(s.last.builder.Provenance())
 	run := &outcome.Run
 	if run.Units, err = inspect.Results(state, state.Names()); err != nil {
 		return operation.Outcome{}, err
@@ -183,5 +183,5 @@ func (s *steps) addFindings(run *report.Run) {
 }
 
 func (s *steps) preview() *report.RollbackPreview {
-	return &report.RollbackPreview{Target: s.last.candidate.Target.Revision(), Reason: s.request.Reason, Units: restoredUnits(s.base, s.last.change)}
+	return &report.RollbackPreview{Target: s.last.builder.Target.Revision(), Reason: s.request.Reason, Units: restoredUnits(s.base, s.last.change)}
 }

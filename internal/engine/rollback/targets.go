@@ -124,7 +124,7 @@ func (svc *Service) restorable(ctx context.Context, view *environment.View, s Se
 }
 
 // rehearse builds a rollback and checks it, without publishing it.
-func (svc *Service) rehearse(ctx context.Context, view *environment.View, b *Candidate) (*publish.Change, error) {
+func (svc *Service) rehearse(ctx context.Context, view *environment.View, b *Builder) (*publish.Change, error) {
 	if err := b.choose(ctx, view); err != nil {
 		return nil, err
 	}

@@ -20,11 +20,11 @@ import (
 
 // Provenance describes the rollback. It is part of the candidate ID, and is stored only in the commit message
 // (docs/spec/promotion-git-action.md, section 4.4 and 4.5).
-func (b *Candidate) Provenance() *document.Node {
+func (b *Builder) Provenance() *document.Node {
 	return b.provenanceOf(b.Head.Revision(), b.Target.Revision())
 }
 
-func (b *Candidate) provenanceOf(from, target string) *document.Node {
+func (b *Builder) provenanceOf(from, target string) *document.Node {
 	requested := document.NewString("all")
 	if len(b.request.Units) > 0 {
 		requested = document.NewStrings(b.requested())
@@ -40,7 +40,7 @@ func (b *Candidate) provenanceOf(from, target string) *document.Node {
 }
 
 // message returns the commit message. The specification fixes its exact format.
-func (b *Candidate) message() string {
+func (b *Builder) message() string {
 	return publish.Rollback{
 		Environment: b.scope.Environment, From: b.Head.Revision(), Target: b.Target.Revision(), Proof: b.proof,
 		Requested: b.requested(), Materialized: b.materialized, Reason: b.request.Reason,
@@ -48,7 +48,7 @@ func (b *Candidate) message() string {
 }
 
 // review returns the pull request.
-func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State, older olderSecrets) *forge.PullRequest {
+func (b *Builder) review(units []report.ProposedUnit, restored *observed.State, older olderSecrets) *forge.PullRequest {
 	proof := b.proof
 	requested := strings.Join(b.requested(), ", ")
 	if proof == "" {
@@ -126,7 +126,7 @@ func describeUnits(units []report.ProposedUnit) string {
 }
 
 // omissions describes the Units that the rollback leaves out.
-func (b *Candidate) omissions() (texts []string) {
+func (b *Builder) omissions() (texts []string) {
 	for _, notice := range b.omissionNotices() {
 		texts = append(texts, notice.Message)
 	}
@@ -134,7 +134,7 @@ func (b *Candidate) omissions() (texts []string) {
 }
 
 // omissionNotices returns a notice for each Unit that the rollback leaves out.
-func (b *Candidate) omissionNotices() (notices []report.Problem) {
+func (b *Builder) omissionNotices() (notices []report.Problem) {
 	target := report.Abbreviate(b.Target.Revision())
 	for _, name := range slices.Sorted(maps.Keys(b.leftOut)) {
 		notice := report.Problem{Severity: report.Notice, Unit: name}

@@ -31,7 +31,7 @@ func TestProvenanceIsTheRecordedOne(t *testing.T) {
 	if want, got := "e193ebbe52bb", identity.ID(); got != want {
 		t.Errorf("candidate id %s, want %s", got, want)
 	}
-	b := &Candidate{scope: &environment.Scope{Target: environment.Target{Environment: "staging"}}, request: Selection{Reason: "bad release"},
+	b := &Builder{scope: &environment.Scope{Target: environment.Target{Environment: "staging"}}, request: Selection{Reason: "bad release"},
 		materialized: []string{"app"}, proof: context.Get("targetObservedRevision").Str()}
 	got := b.provenanceOf(context.Get("fromDesiredRevision").Str(), context.Get("targetDesiredRevision").Str())
 	if diff := cmp.Diff(string(document.CanonicalJSON(context)), string(document.CanonicalJSON(got))); diff != "" {

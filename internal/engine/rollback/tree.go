@@ -73,7 +73,7 @@ func (t tree) keepForeign(s *gitstate.Snapshot) {
 // Change builds the rollback's commit (docs/spec/promotion-git-action.md, section 4.1 steps 9 to 12). A full rollback starts
 // from the target's files, and a partial one from the present files with the restored Units replaced. Both then put back the
 // things that must not go back in time, such as deletions, leases and UIDs.
-func (b *Candidate) Change() (*publish.Change, error) {
+func (b *Builder) Change() (*publish.Change, error) {
 	t := tree{}
 	if len(b.request.Units) == 0 {
 		t.copyFrom(b.Head, references.Dir) // a target from an older release has no reference records, so start with the present ones
@@ -120,7 +120,7 @@ func (b *Candidate) Change() (*publish.Change, error) {
 
 // keepLeftOut puts back the present files of the Units that a full rollback leaves out. If b.regrouped is set, it
 // also puts back the present Stacks and templates, which replaceRoots then restores one by one.
-func (b *Candidate) keepLeftOut(t tree) {
+func (b *Builder) keepLeftOut(t tree) {
 	for name := range b.leftOut {
 		t.replaceUnit(b.Head, name)
 		t.replace(b.Head, references.Path(name))
@@ -134,7 +134,7 @@ func (b *Candidate) keepLeftOut(t tree) {
 
 // keepCleanup puts back the present tombstones, opaque cleanup roots, leases and Units that are marked for deletion, so that
 // a rollback does not undo a deletion. It returns those Units.
-func (b *Candidate) keepCleanup(t tree) map[string]bool {
+func (b *Builder) keepCleanup(t tree) map[string]bool {
 	t.copyFrom(b.Head, resource.TombstonesPath)
 	t.replace(b.Head, resource.CleanupPath)
 	t.replace(b.Head, leasesDir)
@@ -155,7 +155,7 @@ const leasesDir = ".gitopsctr/effect-leases"
 // keepBlocks writes the transition blocks, which are the stored reasons why Units wait. It drops those of the restored Units
 // and Stacks, so that they run, and keeps the others. kept has the Units that keep their present documents; with
 // keepWaiting, the waiting Units are added to it.
-func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
+func (b *Builder) keepBlocks(t tree, kept map[string]bool) error {
 	blocks := resource.TransitionBlocks{}
 	restoresAllStacks := len(b.request.Units) == 0 && !b.regrouped
 	for name, reason := range b.current.Blocks {
@@ -183,7 +183,7 @@ func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
 }
 
 // metadataOf returns the identity of a restored Unit: its present one, or a new UID if it was finalized since.
-func (b *Candidate) metadataOf(name string) resource.Metadata {
+func (b *Builder) metadataOf(name string) resource.Metadata {
 	if now := b.current.Unit(name); now != nil {
 		metadata := now.Metadata
 		metadata.Deletion = nil // cancels the pending deletion of a Unit that returns to its Stack
@@ -200,7 +200,7 @@ func (b *Candidate) metadataOf(name string) resource.Metadata {
 }
 
 // adopt writes a restored Unit with its present identity.
-func (b *Candidate) adopt(t tree, name string) error {
+func (b *Builder) adopt(t tree, name string) error {
 	u := b.historic.Unit(name)
 	data, err := u.With(b.metadataOf(name)).Encode(document.FormatOf(u.Path))
 	if err != nil {

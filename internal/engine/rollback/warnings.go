@@ -41,7 +41,7 @@ func (w warner) emit(event report.Event) {
 }
 
 // announce logs the producers that a rollback adds to the changed Units, and the outdated values of all Units that it restores.
-func (w warner) announce(b *Candidate, restored *observed.State, changed []string) {
+func (w warner) announce(b *Builder, restored *observed.State, changed []string) {
 	for _, added := range b.producers {
 		if slices.Contains(changed, added.Unit) {
 			w.emit(report.Notef("INCLUDES", "%s is rolled back too, because %s", added.Unit, added.Why()))
@@ -53,7 +53,7 @@ func (w warner) announce(b *Candidate, restored *observed.State, changed []strin
 }
 
 // bypassWarnings returns a warning for each restored Unit of an independent service that does not wait for an unfinished producer.
-func (b *Candidate) bypassWarnings(view *environment.View, restored *observed.State) (warnings []report.Problem) {
+func (b *Builder) bypassWarnings(view *environment.View, restored *observed.State) (warnings []report.Problem) {
 	if !view.Independent() {
 		return nil
 	}

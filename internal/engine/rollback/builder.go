@@ -28,17 +28,17 @@ type Selection struct {
 // limited reports whether the selection names Units or Stacks.
 func (s Selection) limited() bool { return len(s.Units)+len(s.Stacks) > 0 }
 
-// A Builder builds rollback candidates.
-type Builder struct {
+// A Preparer makes the Builder of a new rollback, or of one that a gate replays.
+type Preparer struct {
 	Store *gitstate.Store
 	// Runner reads the leases.
 	Runner *runner.Executor
 }
 
-// A Candidate is a rollback that is being built. It has the present desired state, the earlier one to restore (the
+// A Builder builds the change of one rollback. It has the present desired state, the earlier one to restore (the
 // target), the Units to restore, and the proof that they were once deployed.
-type Candidate struct {
-	Builder
+type Builder struct {
+	Preparer
 	scope   *environment.Scope
 	request Selection
 	// Head is the present desired state, Target the historic one.
@@ -85,12 +85,12 @@ type Candidate struct {
 	wholeStacks bool
 }
 
-func (m Builder) begin(view *environment.View, r Selection) *Candidate {
-	return &Candidate{Builder: m, scope: view.Scope, request: r, Head: view.Desired, current: view.State, leftOut: map[string]omission{}}
+func (m Preparer) begin(view *environment.View, r Selection) *Builder {
+	return &Builder{Preparer: m, scope: view.Scope, request: r, Head: view.Desired, current: view.State, leftOut: map[string]omission{}}
 }
 
 // Prepare chooses the Units to restore, and runs the checks of docs/spec/promotion-git-action.md, section 4.1.
-func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selection) (_ *Candidate, err error) {
+func (m Preparer) Prepare(ctx context.Context, view *environment.View, r Selection) (_ *Builder, err error) {
 	b := m.begin(view, r)
 	if b.leases, err = b.Runner.Leases.List(ctx, b.scope); err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selectio
 }
 
 // choose reads the target, and selects the Units, Stacks and templates to restore.
-func (b *Candidate) choose(ctx context.Context, view *environment.View) error {
+func (b *Builder) choose(ctx context.Context, view *environment.View) error {
 	if err := b.openTarget(ctx, view); err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ type Recorded struct {
 
 // Replay returns the edits of a rollback in each variant that this release or an earlier one would propose. Package
 // gate compares them with a candidate. Leases are not checked, because they do not affect the edits.
-func (m Builder) Replay(ctx context.Context, view *environment.View, r Recorded) ([][]gitstate.Edit, error) {
+func (m Preparer) Replay(ctx context.Context, view *environment.View, r Recorded) ([][]gitstate.Edit, error) {
 	variants, err := m.begin(view, r.Selection).replay(ctx, view, r)
 	if err != nil || len(r.Units) == 0 {
 		return variants, err
@@ -140,7 +140,7 @@ func (m Builder) Replay(ctx context.Context, view *environment.View, r Recorded)
 	return append(variants, more...), ctx.Err()
 }
 
-func (b *Candidate) replay(ctx context.Context, view *environment.View, r Recorded) (variants [][]gitstate.Edit, err error) {
+func (b *Builder) replay(ctx context.Context, view *environment.View, r Recorded) (variants [][]gitstate.Edit, err error) {
 	b.replayed = &r
 	if err := b.choose(ctx, view); err != nil {
 		return nil, err
@@ -156,7 +156,7 @@ func (b *Candidate) replay(ctx context.Context, view *environment.View, r Record
 }
 
 // openTarget loads the target commit from the history of the desired branch.
-func (b *Candidate) openTarget(ctx context.Context, view *environment.View) error {
+func (b *Builder) openTarget(ctx context.Context, view *environment.View) error {
 	s := b.scope
 	full, err := b.Store.ResolveIn(ctx, b.Head.Revision(), b.request.ToDesiredRevision)
 	if err != nil {
@@ -178,6 +178,6 @@ func (b *Candidate) openTarget(ctx context.Context, view *environment.View) erro
 }
 
 // requested returns the selected Units, sorted and without duplicates.
-func (b *Candidate) requested() []string {
+func (b *Builder) requested() []string {
 	return slices.Compact(slices.Sorted(slices.Values(b.request.Units)))
 }
