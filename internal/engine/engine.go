@@ -106,7 +106,7 @@ type Engine struct {
 	Checkout *Checkout
 	Inspect  *inspect.Reader
 	// Stages checks the jobs of the generated workflow.
-	Stages *stage.Service
+	Stages *stage.Operation
 	// Services turns the names of services into the selection of a request.
 	Services *ServiceSelector
 
@@ -131,12 +131,12 @@ type Engine struct {
 	warned warned
 
 	report    operation.Reporter
-	gate      *gate.Service
-	plan      *plan.Service
-	converge  *converge.Service
-	reconcile *reconcile.Service
-	repair    *repair.Service
-	rollback  *rollback.Service
+	gate      *gate.Operation
+	plan      *plan.Operation
+	converge  *converge.Operation
+	reconcile *reconcile.Operation
+	repair    *repair.Operation
+	rollback  *rollback.Operation
 }
 
 // Open prepares the engine: it finds the repository and opens the private object store.

@@ -26,8 +26,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// The Engine embeds these interfaces to expose the operations of each Service. A Service's other methods are only for
-// other Services, and stay hidden.
+// The Engine embeds these interfaces to expose the entry points of each Operation. An Operation's other methods are only for
+// other Operations, and stay hidden.
 type (
 	applies interface {
 		Apply(context.Context, apply.Request) (operation.Outcome, error)
@@ -76,35 +76,35 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Inputs: func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error) {
 			return source.NewIndex(builder.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
 		}}
-	e.Stages = &stage.Service{Environments: e.environments, Apply: e.newPreviewer().apply}
+	e.Stages = &stage.Operation{Environments: e.environments, Apply: e.newPreviewer().apply}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
 	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer}
 	restorer := rollback.Preparer{Store: e.store, Runner: e.runner}
 
-	applier := &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
+	applier := &apply.Operation{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
-	promoter := &promote.Service{Environments: e.environments, Apply: applier, Trials: e.newPreviewer().apply, Report: e.report,
+	promoter := &promote.Operation{Environments: e.environments, Apply: applier, Trials: e.newPreviewer().apply, Report: e.report,
 		Sources: promotionsource.Reader{Store: e.store, Emit: e.emit}}
-	e.gate = &gate.Service{Environments: e.environments, Apply: applier, Promote: promoter, Rollbacks: restorer,
+	e.gate = &gate.Operation{Environments: e.environments, Apply: applier, Promote: promoter, Rollbacks: restorer,
 		Report: e.report}
-	e.plan = &plan.Service{Environments: e.environments, Apply: applier, Drafts: e.silent(applier), Gate: e.gate, Drivers: drivers, Inspect: e.Inspect,
+	e.plan = &plan.Operation{Environments: e.environments, Apply: applier, Drafts: e.silent(applier), Gate: e.gate, Drivers: drivers, Inspect: e.Inspect,
 		Report: e.report}
 	promoter.Plan = e.plan.PlanPromotion
-	e.converge = &converge.Service{Environments: e.environments, Apply: applier, Gate: e.gate, Plan: e.plan, Drivers: drivers,
+	e.converge = &converge.Operation{Environments: e.environments, Apply: applier, Gate: e.gate, Plan: e.plan, Drivers: drivers,
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
-	e.reconcile = &reconcile.Service{Environments: e.environments, Apply: applier, Drivers: drivers, Inspect: e.Inspect,
+	e.reconcile = &reconcile.Operation{Environments: e.environments, Apply: applier, Drivers: drivers, Inspect: e.Inspect,
 		Confirm: confirm, Report: e.report}
-	e.repair = &repair.Service{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
-	e.deletions = &deletion.Service{Environments: e.environments, Apply: applier, Runner: e.runner, Analyzer: e.analyzer,
+	e.repair = &repair.Operation{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
+	e.deletions = &deletion.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
-	e.rollback = &rollback.Service{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
+	e.rollback = &rollback.Operation{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
 		Inspect: e.Inspect, Report: e.report, Converge: e.converge,
 		Plan: func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error) {
 			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: candidate, RolledBack: restored})
 		}}
-	e.holding = &hold.Service{Environments: e.environments, Apply: applier, Runner: e.runner, Inspect: e.Inspect, Report: e.report}
-	e.recoveries = &recovery.Service{Environments: e.environments, Runner: e.runner, Report: e.report}
+	e.holding = &hold.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Inspect: e.Inspect, Report: e.report}
+	e.recoveries = &recovery.Operation{Environments: e.environments, Runner: e.runner, Report: e.report}
 	e.Services = &ServiceSelector{environments: e.environments, apply: e.newPreviewer().apply, promote: promoter, plan: e.plan, emit: e.emit}
 	e.applies = applier
 	e.rollbacks = e.rollback
@@ -114,9 +114,9 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.driverCalls = e.reconcile
 }
 
-// silent returns a copy of a Service that logs nothing.
-func (e *Engine) silent(svc *apply.Service) *apply.Service {
-	silent := *svc
+// silent returns a copy of an Operation that logs nothing.
+func (e *Engine) silent(op *apply.Operation) *apply.Operation {
+	silent := *op
 	silent.Report.Emit = func(report.Event) {}
 	silent.Builder = e.newDocumentReader(silent.Report.Emit)
 	return &silent

@@ -15,8 +15,8 @@ import (
 
 // A previewer implements inspect.Previewer with Services of its own, which log nothing, render nothing and cannot publish.
 type previewer struct {
-	apply   *apply.Service
-	promote *promote.Service
+	apply   *apply.Operation
+	promote *promote.Operation
 }
 
 func (e *Engine) newPreviewer() previewer {
@@ -24,8 +24,8 @@ func (e *Engine) newPreviewer() previewer {
 	documents := e.newDocumentReader(discard)
 	documents.Inspecting = true
 	silent := operation.Reporter{Emit: discard, Now: e.Now, Offline: e.Offline}
-	applier := &apply.Service{Environments: e.environments, Builder: documents, Runner: e.runner, Report: silent}
-	return previewer{apply: applier, promote: &promote.Service{Environments: e.environments, Apply: applier, Trials: applier, Report: silent,
+	applier := &apply.Operation{Environments: e.environments, Builder: documents, Runner: e.runner, Report: silent}
+	return previewer{apply: applier, promote: &promote.Operation{Environments: e.environments, Apply: applier, Trials: applier, Report: silent,
 		Sources: promotionsource.Reader{Store: e.store, Emit: discard}}}
 }
 

@@ -25,9 +25,9 @@ import (
 // Each method looks for the services among the Units that its operation accepts. Without names, it reads nothing.
 type ServiceSelector struct {
 	environments *environment.Repository
-	apply        *apply.Service // logs nothing, because the operation reads the documents again
-	promote      *promote.Service
-	plan         *plan.Service
+	apply        *apply.Operation // logs nothing, because the operation reads the documents again
+	promote      *promote.Operation
+	plan         *plan.Operation
 	emit         func(report.Event)
 }
 

@@ -13,7 +13,7 @@ import (
 
 // StageSession returns the session in which a stage.Router examines a converge with its approval codes.
 func (e *Engine) StageSession(r converge.Request, codes []string) stage.Session {
-	return stage.Session{Service: e.Stages, Converge: r, Codes: codes, Plan: e.planStage,
+	return stage.Session{Operation: e.Stages, Converge: r, Codes: codes, Plan: e.planStage,
 		Status: func(ctx context.Context, t environment.Target) (operation.Outcome, error) {
 			return e.Status(ctx, StatusRequest{Target: t})
 		}}

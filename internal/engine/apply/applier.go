@@ -38,7 +38,7 @@ type Applier struct {
 	// Reported maps waiting Units to the reason that was last logged.
 	Reported map[string]string
 
-	svc             *Service
+	op              *Operation
 	purpose         Purpose
 	selected        []string             // the Units that a proposal is limited to, sorted; nil for all
 	excluded        selection.Exclusions // the services that the last build left out
@@ -56,12 +56,12 @@ type Applier struct {
 // Documents returns the documents as the last build or Expand has expanded them.
 func (a *Applier) Documents() *builder.Documents { return a.Builder.Documents() }
 
-// DryCopy returns an Applier of this Service that builds the same candidates as a, but publishes none. A plan can give it predicted values
+// DryCopy returns an Applier of this Operation that builds the same candidates as a, but publishes none. A plan can give it predicted values
 // without affecting a.
-func (svc *Service) DryCopy(a *Applier, view *environment.View) *Applier {
+func (op *Operation) DryCopy(a *Applier, view *environment.View) *Applier {
 	request := a.Builder.Request
 	request.Dry = true
-	dry := svc.New(a.Scope, request, a.Documents(), a.purpose)
+	dry := op.New(a.Scope, request, a.Documents(), a.purpose)
 	dry.GateCovers = a.GateCovers
 	dry.Chain = a.Chain
 	dry.selected = a.selected
@@ -99,7 +99,7 @@ func (a *Applier) apply(ctx context.Context, view *environment.View, confirm Gua
 		a.reportUnpublished(view, candidate)
 		return candidate, publish.Outcome{View: view}, nil
 	}
-	done, err := a.svc.Publisher.Publish(ctx, view, publish.Maker{
+	done, err := a.op.Publisher.Publish(ctx, view, publish.Maker{
 		Approved: !a.Proposes(view),
 		Moved: func(view *environment.View) (prepared *environment.View, err error) {
 			candidate, prepared, err = a.prepare(ctx, view, confirm)

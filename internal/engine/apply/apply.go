@@ -31,8 +31,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
-// A Service builds and publishes desired state.
-type Service struct {
+// An Operation builds and publishes desired state.
+type Operation struct {
 	Environments *environment.Repository
 	Builder      *builder.Reader
 	Publisher    *publish.Publisher
@@ -46,14 +46,14 @@ type Service struct {
 type Request = builder.Request
 
 // Apply builds the desired state from the given documents and publishes it (docs/spec/apply-references.md).
-func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, error) {
-	start := svc.Report.Now()
-	s, err := svc.Environments.Open(ctx, r.Target)
+func (op *Operation) Apply(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := op.Report.Now()
+	s, err := op.Environments.Open(ctx, r.Target)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Report.Emit(report.RunStarted{Operation: report.OpApply, Environment: r.Environment})
-	a, view, err := svc.Read(ctx, s, r)
+	op.Report.Emit(report.RunStarted{Operation: report.OpApply, Environment: r.Environment})
+	a, view, err := op.Read(ctx, s, r)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -67,21 +67,21 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 		}
 		return question.Ask(ctx, view, c)
 	}
-	svc.Report.Refs(view)
+	op.Report.Refs(view)
 	run := operation.NewRun(report.OpApply, view)
 	run.SourceRevision = a.Documents().Revision
 	candidate, done, err := question.Apply(ctx, view, confirm)
 	if err != nil {
-		return svc.Abort(run, start, err)
+		return op.Abort(run, start, err)
 	}
 	if err := a.Conclude(ctx, &run, candidate, done); err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Inspect.ReportInvalid(run.Units)
-	svc.ReportLineage(ctx, &run, done.View.Desired)
-	run.Duration = svc.Report.Now().Sub(start)
+	op.Inspect.ReportInvalid(run.Units)
+	op.ReportLineage(ctx, &run, done.View.Desired)
+	run.Duration = op.Report.Now().Sub(start)
 	err = cmp.Or(FailUnrenderable(&run, candidate), a.InvalidInPreview(&run))
-	svc.Report.Emit(report.RunFinished{Run: run})
+	op.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run, Publication: done.Publication}, err
 }
 
@@ -97,33 +97,33 @@ func FailUnrenderable(run *report.Run, c *desired.Candidate) error {
 }
 
 // Open reads the documents of a request and returns their Applier.
-func (svc *Service) Open(ctx context.Context, s *environment.Scope, r Request) (*Applier, error) {
+func (op *Operation) Open(ctx context.Context, s *environment.Scope, r Request) (*Applier, error) {
 	// A plan pushes nothing, but it should fail if the converge that it previews could not push.
-	if err := svc.Environments.Store.Publisher.CheckPushURL(); err != nil {
+	if err := op.Environments.Store.Publisher.CheckPushURL(); err != nil {
 		return nil, err
 	}
-	in, err := svc.ReadDocuments(ctx, s, r)
+	in, err := op.ReadDocuments(ctx, s, r)
 	if err != nil {
 		return nil, err
 	}
-	a := svc.New(s, r, in, DocumentsPurpose(s.Environment, in, r.Partition))
+	a := op.New(s, r, in, DocumentsPurpose(s.Environment, in, r.Partition))
 	a.ReportsClone = true
 	return a, nil
 }
 
 // New returns an Applier for documents that are already read.
-func (svc *Service) New(s *environment.Scope, r Request, in *builder.Documents, p Purpose) *Applier {
-	return svc.applier(svc.Builder.New(s, svc.withPlannedHolds(r), in, p.Promoting), p)
+func (op *Operation) New(s *environment.Scope, r Request, in *builder.Documents, p Purpose) *Applier {
+	return op.applier(op.Builder.New(s, op.withPlannedHolds(r), in, p.Promoting), p)
 }
 
-func (svc *Service) applier(b *builder.Builder, p Purpose) *Applier {
+func (op *Operation) applier(b *builder.Builder, p Purpose) *Applier {
 	return &Applier{Scope: b.Scope, Builder: b, Guards: builder.NewGuards(b), GateCovers: b.Request.GateCovers,
-		Reported: map[string]string{}, svc: svc, purpose: p, loggedLocks: map[string]bool{}, loggedConsumers: map[string]bool{}}
+		Reported: map[string]string{}, op: op, purpose: p, loggedLocks: map[string]bool{}, loggedConsumers: map[string]bool{}}
 }
 
 // ReadDocuments reads the documents of a request.
-func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r Request) (*builder.Documents, error) {
-	in, err := svc.Builder.Read(ctx, s, r)
+func (op *Operation) ReadDocuments(ctx context.Context, s *environment.Scope, r Request) (*builder.Documents, error) {
+	in, err := op.Builder.Read(ctx, s, r)
 	var selection *authored.SelectionError
 	switch {
 	case errors.As(err, &selection):
@@ -134,7 +134,7 @@ func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r R
 		return in, err
 	}
 	if in.Empty() && r.Partition == "" {
-		svc.Report.NothingToDo(s, "apply")
+		op.Report.NothingToDo(s, "apply")
 	}
 	return in, nil
 }
@@ -142,8 +142,8 @@ func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r R
 // WithoutDocuments returns an Applier for a run that reads no documents. The desired branch can have unfinished work of its
 // own: Units of a Stack, a rollback or a promotion that still wait for their producers. The Applier updates those Units from
 // new Receipts. It is nil if the environment has nothing of that kind.
-func (svc *Service) WithoutDocuments(ctx context.Context, s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
-	in, err := svc.Builder.ForStacks(ctx, s, view, svc.withPlannedHolds(r))
+func (op *Operation) WithoutDocuments(ctx context.Context, s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
+	in, err := op.Builder.ForStacks(ctx, s, view, op.withPlannedHolds(r))
 	if in == nil || err != nil {
 		return nil, err
 	}
@@ -158,17 +158,17 @@ func (svc *Service) WithoutDocuments(ctx context.Context, s *environment.Scope, 
 	}
 	purpose.Context = purpose.Context.With("durableProjection", document.NewBool(true)).With("observedRevision",
 		document.TextOrNull(view.Observed.Revision()))
-	return svc.applier(in, purpose), nil
+	return op.applier(in, purpose), nil
 }
 
 // readWithView reads the documents and the branches concurrently. Errors in the documents take precedence.
-func (svc *Service) readWithView(ctx context.Context, s *environment.Scope,
+func (op *Operation) readWithView(ctx context.Context, s *environment.Scope,
 	read func() (*Applier, error)) (a *Applier, view *environment.View, err error) {
 	reading, stop := context.WithCancel(ctx)
 	defer stop()
 	var group errgroup.Group
 	group.Go(func() (err error) {
-		view, err = svc.Environments.Read(reading, s)
+		view, err = op.Environments.Read(reading, s)
 		return err
 	})
 	if a, err = read(); err != nil {
@@ -179,25 +179,25 @@ func (svc *Service) readWithView(ctx context.Context, s *environment.Scope,
 }
 
 // Tidy cleans up the hold, candidate branches and source pins at the end of a run. Failures are only logged; the next run retries.
-func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
+func (op *Operation) Tidy(ctx context.Context, view *environment.View) {
 	if ctx.Err() != nil || view == nil {
 		return
 	}
-	if err := svc.liftDeleted(ctx, view); err != nil {
-		svc.Report.CleanupFailed("remove deleted Units from the hold", err)
+	if err := op.liftDeleted(ctx, view); err != nil {
+		op.Report.CleanupFailed("remove deleted Units from the hold", err)
 	}
-	if err := svc.Publisher.Tidy(ctx, view); err != nil {
-		svc.Report.CleanupFailed("remove merged and outdated candidates", err)
+	if err := op.Publisher.Tidy(ctx, view); err != nil {
+		op.Report.CleanupFailed("remove merged and outdated candidates", err)
 	}
-	if err := svc.Environments.TidyPins(ctx, view); err != nil {
-		svc.Report.CleanupFailed("update the pins of source commits", err)
+	if err := op.Environments.TidyPins(ctx, view); err != nil {
+		op.Report.CleanupFailed("update the pins of source commits", err)
 	}
 }
 
 // ReportLineage logs the chain of promotions that led to a desired commit, and stores it in the run's report.
-func (svc *Service) ReportLineage(ctx context.Context, run *report.Run, head *gitstate.Snapshot) {
-	promotions := promotionsource.Reader{Store: svc.Environments.Store, Emit: svc.Report.Emit}
+func (op *Operation) ReportLineage(ctx context.Context, run *report.Run, head *gitstate.Snapshot) {
+	promotions := promotionsource.Reader{Store: op.Environments.Store, Emit: op.Report.Emit}
 	if run.Lineage = promotions.Lineage(ctx, run.Environment, head); run.Lineage != nil {
-		svc.Report.Emit(report.Notef("LINEAGE", "%v", run.Lineage).AsRoutine())
+		op.Report.Emit(report.Notef("LINEAGE", "%v", run.Lineage).AsRoutine())
 	}
 }

@@ -205,12 +205,12 @@ func (a *Applier) advanceChain(view *environment.View, c *desired.Candidate, p p
 	switch {
 	case protected(err):
 		a.Chain.PushRejected = true
-		a.svc.Report.Emit(report.Notef("PROTECTED", "%s rejects direct pushes (%s), so %s of the approved change will be proposed with the proof of its approval",
+		a.op.Report.Emit(report.Notef("PROTECTED", "%s rejects direct pushes (%s), so %s of the approved change will be proposed with the proof of its approval",
 			view.Refs.Desired, err, a.Chain.LevelText(c.ChangedUnits())))
 		return nil
 	case p.Revision != "":
 		a.Chain.Over = view.Desired.BlobID(resource.ApprovalPath) == ""
-		a.svc.Report.Emit(report.Notef("APPROVED", "%s, by the merge of %s: %s",
+		a.op.Report.Emit(report.Notef("APPROVED", "%s, by the merge of %s: %s",
 			a.Chain.LevelText(p.Units), report.Abbreviate(a.Chain.Merge.Revision()), wording.List(p.Units)))
 	}
 	return err

@@ -27,14 +27,14 @@ type Editor struct {
 }
 
 // PublishChange is Edit for an Editor that only builds.
-func (svc *Service) PublishChange(ctx context.Context, view *environment.View,
+func (op *Operation) PublishChange(ctx context.Context, view *environment.View,
 	build func(*environment.View) (*publish.Change, error)) (publish.Outcome, error) {
-	return svc.Edit(ctx, view, Editor{Build: build})
+	return op.Edit(ctx, view, Editor{Build: build})
 }
 
 // Edit builds a change, asks the user to confirm it and publishes it. It fails if a lease locks an edited Unit.
-func (svc *Service) Edit(ctx context.Context, view *environment.View, e Editor) (publish.Outcome, error) {
-	confirmation := svc.Confirm.Begin("", view.Environment)
+func (op *Operation) Edit(ctx context.Context, view *environment.View, e Editor) (publish.Outcome, error) {
+	confirmation := op.Confirm.Begin("", view.Environment)
 	var refused error // the user's refusal, kept so that a retry does not ask again
 	confirmed := func(view *environment.View) (*publish.Change, error) {
 		if refused != nil {
@@ -47,7 +47,7 @@ func (svc *Service) Edit(ctx context.Context, view *environment.View, e Editor) 
 		if c.Edits, err = view.RecordServices(c.Edits, nil); err != nil || len(c.Edits) == 0 {
 			return c, err
 		}
-		refused = svc.askAbout(ctx, confirmation, view, c, e)
+		refused = op.askAbout(ctx, confirmation, view, c, e)
 		return c, refused
 	}
 	view, err := askBeforeWriting(ctx, confirmation, view, func(view *environment.View) error {
@@ -57,7 +57,7 @@ func (svc *Service) Edit(ctx context.Context, view *environment.View, e Editor) 
 	if err != nil {
 		return publish.Outcome{View: view}, err
 	}
-	return svc.Publisher.Publish(ctx, view, publish.Maker{
+	return op.Publisher.Publish(ctx, view, publish.Maker{
 		Make: func(view *environment.View) (*publish.Change, error) {
 			c, err := confirmed(view)
 			if err != nil || len(c.Edits) == 0 || e.BeforePush == nil {
@@ -66,7 +66,7 @@ func (svc *Service) Edit(ctx context.Context, view *environment.View, e Editor) 
 			return c, e.BeforePush(view, c)
 		},
 		Admit: func(view *environment.View, pinned map[string]*gitstate.Snapshot, c *publish.Change) ([]gitstate.Edit, error) {
-			return c.Edits, svc.refuseLeased(ctx, view, pinned, c.Edits)
+			return c.Edits, op.refuseLeased(ctx, view, pinned, c.Edits)
 		},
 	})
 }
@@ -85,13 +85,13 @@ func askBeforeWriting(ctx context.Context, c *operation.Confirmation, view *envi
 }
 
 // askAbout asks the user to confirm an Editor's change, as far as no earlier answer covers it.
-func (svc *Service) askAbout(ctx context.Context, confirmation *operation.Confirmation, view *environment.View, c *publish.Change, e Editor) error {
+func (op *Operation) askAbout(ctx context.Context, confirmation *operation.Confirmation, view *environment.View, c *publish.Change, e Editor) error {
 	confirmation.Operation = report.Operation(c.Operation.Command())
 	act := report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired, Reason: reason.Text(publish.FirstLine(c.Message))}
 	if view.Gated() {
 		act.Verb = report.WillPropose
 	}
-	acts := slices.Concat([]report.PlannedAction{act}, c.Actions, svc.editedActs(view.Desired, c))
+	acts := slices.Concat([]report.PlannedAction{act}, c.Actions, op.editedActs(view.Desired, c))
 	answered := confirmation.Stands(view, append(editedUnits(c.Edits), report.DriverUnits(acts)...))
 	if answered || e.Plan == nil || !confirmation.AsksAboutPlans() {
 		return confirmation.Ask(ctx, acts...)
@@ -104,7 +104,7 @@ func (svc *Service) askAbout(ctx context.Context, confirmation *operation.Confir
 }
 
 // editedActs returns an action for each Unit that a change marks for deletion.
-func (svc *Service) editedActs(base *gitstate.Snapshot, c *publish.Change) []report.PlannedAction {
+func (op *Operation) editedActs(base *gitstate.Snapshot, c *publish.Change) []report.PlannedAction {
 	var acts []report.PlannedAction
 	for _, edit := range c.Edits {
 		name, ok := resource.QualifiedNameOf(edit.Path, resource.UnitsPath)
@@ -118,7 +118,7 @@ func (svc *Service) editedActs(base *gitstate.Snapshot, c *publish.Change) []rep
 		if markedAtPath(base, edit.Path) {
 			continue
 		}
-		why := reason.Text(svc.Runner.Drivers.Retention(u.Kind, u.Spec)).Or(reason.NextConvergeDestroys.List())
+		why := reason.Text(op.Runner.Drivers.Retention(u.Kind, u.Spec)).Or(reason.NextConvergeDestroys.List())
 		acts = append(acts, report.PlannedAction{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: why})
 	}
 	return acts
@@ -145,7 +145,7 @@ type Question struct {
 
 // NewQuestion returns the Question of an operation.
 func (a *Applier) NewQuestion(operation report.Operation) Question {
-	return Question{a, a.svc.Confirm.Begin(operation, a.Scope.Environment)}
+	return Question{a, a.op.Confirm.Begin(operation, a.Scope.Environment)}
 }
 
 // Ask is the guard that asks the user to confirm a candidate, as far as no earlier answer covers it.
@@ -229,7 +229,7 @@ func (a *Applier) MarkActs(verb report.Verb, view *environment.View, c *desired.
 		if u := view.State.Unit(d.Unit); u != nil {
 			act.Kind = u.Kind
 			act.Reason = MarkReason(u, d).And(reason.Text(a.Retention(u)))
-			if !a.svc.Runner.Drivers.Destroys(u.Kind, u.Spec) {
+			if !a.op.Runner.Drivers.Destroys(u.Kind, u.Spec) {
 				act.Verb = report.WillMark
 			}
 		}
@@ -240,7 +240,7 @@ func (a *Applier) MarkActs(verb report.Verb, view *environment.View, c *desired.
 
 // Retention says why deleting a Unit leaves its resources in place, or returns "" if it destroys them.
 func (a *Applier) Retention(u *observed.Unit) string {
-	return a.svc.Runner.Drivers.Retention(u.Kind, u.Spec)
+	return a.op.Runner.Drivers.Retention(u.Kind, u.Spec)
 }
 
 // MarkReason says why a candidate marks a Unit for deletion.

@@ -15,7 +15,7 @@ import (
 
 // LiftHolds ends holds, entirely or for some of their Units. It updates the hold branch and logs each affected hold. It returns the view
 // with the holds that remain, and the affected ones as they were.
-func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift holds.Lift) (*environment.View, holds.List, error) {
+func (op *Operation) LiftHolds(ctx context.Context, view *environment.View, lift holds.Lift) (*environment.View, holds.List, error) {
 	lifted := view.Holds.ChangedBy(lift)
 	if len(lifted) == 0 {
 		return view, nil, nil
@@ -25,7 +25,7 @@ func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift 
 	}
 	view = view.WithHolds(view.Holds.After(lift))
 	for _, h := range lifted {
-		svc.Report.Emit(liftedNote(h, lift, view))
+		op.Report.Emit(liftedNote(h, lift, view))
 	}
 	return view, lifted, nil
 }
@@ -45,9 +45,9 @@ func liftedNote(h holds.Hold, lift holds.Lift, view *environment.View) report.No
 // liftDeleted removes deleted Units from their holds. A hold lists Units by name, so it would otherwise also freeze a
 // later Unit of that name, such as a preview environment that is created again. A hold on the whole environment is
 // left alone, because it is meant to keep new Units out too.
-func (svc *Service) liftDeleted(ctx context.Context, view *environment.View) error {
+func (op *Operation) liftDeleted(ctx context.Context, view *environment.View) error {
 	for _, h := range view.Holds {
-		deleted := svc.deletedSince(ctx, view, h)
+		deleted := op.deletedSince(ctx, view, h)
 		if h.All || len(deleted) == 0 {
 			continue
 		}
@@ -60,10 +60,10 @@ func (svc *Service) liftDeleted(ctx context.Context, view *environment.View) err
 
 // deletedSince returns the Units of a hold that existed when it was placed and are gone now. A hold can also list a Unit
 // that did not exist then, such as one that its rollback is about to restore. That Unit must stay frozen.
-func (svc *Service) deletedSince(ctx context.Context, view *environment.View, h holds.Hold) (deleted []string) {
+func (op *Operation) deletedSince(ctx context.Context, view *environment.View, h holds.Hold) (deleted []string) {
 	for _, name := range h.Units {
 		gone := view.State.Unit(name) == nil
-		if gone && svc.Environments.UnitAt(ctx, h.From, name) != nil {
+		if gone && op.Environments.UnitAt(ctx, h.From, name) != nil {
 			deleted = append(deleted, name)
 		}
 	}
@@ -85,7 +85,7 @@ func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 	}
 	fact := "the documents match the rollback, but its hold remains and will stop the next change to " + wording.Some(reverted.Units(), 5)
 	note := report.Notef("NOTE", "%s; to lift it: %s (%s)", fact, reverted.LiftCommand(), holds.LiftInForm)
-	return []report.Problem{a.svc.Report.Problem(report.Notice, note).Explained(fact, reverted.Remedy())}
+	return []report.Problem{a.op.Report.Problem(report.Notice, note).Explained(fact, reverted.Remedy())}
 }
 
 // declaresAll reports whether the documents of the run declare each of the Units.

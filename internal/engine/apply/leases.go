@@ -31,19 +31,19 @@ type Lock struct {
 func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
 	c *desired.Candidate) ([]gitstate.Edit, error) {
 	if !a.Builder.Request.Deploys {
-		return c.Edits(), a.svc.refuseLeased(ctx, view, pinned, c.Edits())
+		return c.Edits(), a.op.refuseLeased(ctx, view, pinned, c.Edits())
 	}
-	all, err := a.svc.Runner.Leases.Blocking(ctx, view.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
+	all, err := a.op.Runner.Leases.Blocking(ctx, view.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
 	if err != nil {
 		return nil, err
 	}
 	for name := range c.Moves() {
 		if all[name] != nil { // a rename cannot be left out of the candidate, so the whole publication is refused
-			return nil, a.svc.refuseLeased(ctx, view, pinned, c.Edits())
+			return nil, a.op.refuseLeased(ctx, view, pinned, c.Edits())
 		}
 	}
 	for name, l := range all {
-		a.Locked[name] = Lock{Reason: a.svc.Runner.Leases.Reason(ctx, view.Scope, l, ""), Outcome: a.svc.Runner.Leases.Outcome(ctx, l)}
+		a.Locked[name] = Lock{Reason: a.op.Runner.Leases.Reason(ctx, view.Scope, l, ""), Outcome: a.op.Runner.Leases.Outcome(ctx, l)}
 	}
 	if err := a.keepLocked(view, c); err != nil {
 		return nil, err
@@ -89,9 +89,9 @@ func (a *Applier) reportLocked() {
 		switch lock := a.Locked[name]; {
 		case a.loggedLocks[name]:
 		case lock.Dependency != "":
-			a.svc.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency).AsWarning())
+			a.op.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency).AsWarning())
 		default:
-			a.svc.Report.Emit(report.Notef("LOCKED", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason).AsWarning())
+			a.op.Report.Emit(report.Notef("LOCKED", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason).AsWarning())
 		}
 		a.loggedLocks[name] = true
 	}
@@ -112,15 +112,15 @@ func editedUnits(edits []gitstate.Edit) []string {
 }
 
 // refuseLeased refuses edits of Units that a lease locks.
-func (svc *Service) refuseLeased(ctx context.Context, view *environment.View, heads map[string]*gitstate.Snapshot,
+func (op *Operation) refuseLeased(ctx context.Context, view *environment.View, heads map[string]*gitstate.Snapshot,
 	edits []gitstate.Edit) error {
-	all, err := svc.Runner.Leases.Blocking(ctx, view.Scope, heads, view.Desired, view.Observed, editedUnits(edits))
+	all, err := op.Runner.Leases.Blocking(ctx, view.Scope, heads, view.Desired, view.Observed, editedUnits(edits))
 	if err != nil || len(all) == 0 {
 		return err
 	}
 	refusal := &leases.LeasedError{Ref: view.Refs.Desired, Reasons: map[string]reason.List{}}
 	for name, l := range all {
-		refusal.Reasons[name] = svc.Runner.Leases.Reason(ctx, view.Scope, l, "")
+		refusal.Reasons[name] = op.Runner.Leases.Reason(ctx, view.Scope, l, "")
 	}
 	return refusal
 }

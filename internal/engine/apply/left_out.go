@@ -30,7 +30,7 @@ func (a *Applier) ReportLeftOut(run *report.Run) {
 		run.LeftOut = append(run.LeftOut, service)
 		run.Problems = append(run.Problems, service.Problem())
 		if !slices.Contains(a.announced, service.Service) {
-			a.svc.Report.Emit(service.Note())
+			a.op.Report.Emit(service.Note())
 		}
 	}
 }
@@ -41,7 +41,7 @@ func (a *Applier) AnnounceSeparations() {
 	for _, service := range a.excluded.Report() {
 		if service.Separation != "" && !slices.Contains(a.announced, service.Service) {
 			a.announced = append(a.announced, service.Service)
-			a.svc.Report.Emit(service.Note())
+			a.op.Report.Emit(service.Note())
 		}
 	}
 }
@@ -56,7 +56,7 @@ func ReportStopped(run *report.Run, cause error) {
 
 // Again returns a new Applier for the same request, which has left nothing out yet.
 func (a *Applier) Again() *Applier {
-	again := a.svc.New(a.Scope, a.Builder.Request, a.Documents(), a.purpose)
+	again := a.op.New(a.Scope, a.Builder.Request, a.Documents(), a.purpose)
 	again.GateCovers = a.GateCovers
 	return again
 }

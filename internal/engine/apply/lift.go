@@ -20,9 +20,9 @@ import (
 const reinstateTimeout = 30 * time.Second
 
 // withPlannedHolds limits the lift of a request to the holds that the reviewed plans have seen, unless it names holds itself.
-func (svc *Service) withPlannedHolds(r Request) Request {
+func (op *Operation) withPlannedHolds(r Request) Request {
 	if r.LiftHold && r.LiftOnly == nil {
-		r.LiftOnly = plannedHolds(svc.Runner.Review.Files)
+		r.LiftOnly = plannedHolds(op.Runner.Review.Files)
 	}
 	return r
 }
@@ -47,7 +47,7 @@ func (a *Applier) HoldLift(view *environment.View) holds.Lift { return a.Guards.
 
 // lift ends the holds that the request lifts, and keeps them for reinstateHolds. It returns the view without them.
 func (a *Applier) lift(ctx context.Context, view *environment.View) (*environment.View, error) {
-	view, affected, err := a.svc.LiftHolds(ctx, view, a.HoldLift(view))
+	view, affected, err := a.op.LiftHolds(ctx, view, a.HoldLift(view))
 	a.lifted = slices.Concat(a.lifted, affected.After(holds.Lift{IDs: a.lifted.IDs()}))
 	return view, err
 }
@@ -62,7 +62,7 @@ func (a *Applier) reinstateHolds(ctx context.Context, view *environment.View, ba
 	defer cancel()
 	view, err := a.reinstate(ctx, view, base)
 	if err != nil {
-		a.svc.Report.Problem(report.Warning, report.Notef("LIFTED", "the holds may stay lifted although the publication failed: %s; "+
+		a.op.Report.Problem(report.Warning, report.Notef("LIFTED", "the holds may stay lifted although the publication failed: %s; "+
 			"check gitopsctr status -e %s", err, view.Environment))
 	}
 	return view
@@ -83,7 +83,7 @@ func (a *Applier) reinstate(ctx context.Context, view *environment.View, base *g
 		return view, err
 	}
 	for _, h := range earlier {
-		a.svc.Report.Emit(report.Notef("HELD", "the hold on %s (%s) is in force again, because the change was not published", view.Environment, h.Reason))
+		a.op.Report.Emit(report.Notef("HELD", "the hold on %s (%s) is in force again, because the change was not published", view.Environment, h.Reason))
 	}
 	return view.WithCurrentHolds(ctx)
 }

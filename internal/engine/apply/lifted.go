@@ -20,13 +20,13 @@ type Lifted struct {
 
 // Lifted returns the effect of a lift on the rollbacks of a view, which must still have the holds. It returns nil if the lift frees no Unit
 // that was rolled back. The hold need not be that of the rollback: a manual one may have replaced it.
-func (svc *Service) Lifted(ctx context.Context, view *environment.View, lift holds.Lift) (*Lifted, error) {
+func (op *Operation) Lifted(ctx context.Context, view *environment.View, lift holds.Lift) (*Lifted, error) {
 	after := view.WithHolds(view.Holds.After(lift)).Origins()
 	freed := slices.DeleteFunc(view.Holds.ChangedBy(lift).Units(), func(unit string) bool { return after.Hold(unit).Frozen() })
 	if len(freed) == 0 {
 		return nil, nil
 	}
-	rollbacks, err := history.RecentRollbacks(ctx, svc.Environments.Store, view.Desired)
+	rollbacks, err := history.RecentRollbacks(ctx, op.Environments.Store, view.Desired)
 	l := &Lifted{units: freed}
 	l.rollbacks = slices.DeleteFunc(rollbacks, func(r holds.Rollback) bool { return !slices.ContainsFunc(r.Units, l.frees) })
 	if err != nil || len(l.rollbacks) == 0 {
@@ -38,20 +38,20 @@ func (svc *Service) Lifted(ctx context.Context, view *environment.View, lift hol
 func (l *Lifted) frees(unit string) bool { return slices.Contains(l.units, unit) }
 
 // ComebacksAfter returns the rolled-back releases that a candidate gives to the Units of a lift.
-func (svc *Service) ComebacksAfter(ctx context.Context, view *environment.View, l *Lifted, c *desired.Candidate) ([]Comeback, error) {
-	files, err := svc.Builder.NewComparer().WithoutDocuments(view.Project, cmp.Or(view.Tree, svc.Environments.Work))
+func (op *Operation) ComebacksAfter(ctx context.Context, view *environment.View, l *Lifted, c *desired.Candidate) ([]Comeback, error) {
+	files, err := op.Builder.NewComparer().WithoutDocuments(view.Project, cmp.Or(view.Tree, op.Environments.Work))
 	if err != nil {
 		return nil, err
 	}
-	past := history.New(svc.Environments.Store, view.State, view.Cache)
+	past := history.New(op.Environments.Store, view.State, view.Cache)
 	returns, err := past.Returning(ctx, l.rollbacks, history.Offer{Candidate: c, Includes: l.frees, Files: files})
 	return Comebacks(view.Environment, returns), err
 }
 
 // Unchecked returns the warning for a failed search for rolled-back releases, which must not prevent a lift.
-func (svc *Service) Unchecked(err error) report.Problem {
+func (op *Operation) Unchecked(err error) report.Problem {
 	return report.Problem{Severity: report.Warning,
-		Message: "could not check whether the lift lets a rolled-back release return: " + svc.Runner.Masker.String(err.Error())}
+		Message: "could not check whether the lift lets a rolled-back release return: " + op.Runner.Masker.String(err.Error())}
 }
 
 // warnOfComebacks warns once about each rolled-back release that --lift-hold lets the documents bring back. A promotion has its own warning.
@@ -61,7 +61,7 @@ func (a *Applier) warnOfComebacks(ctx context.Context, view *environment.View, c
 	}
 	comebacks, err := a.findComebacks(ctx, view, c)
 	if err != nil {
-		a.warnOnce(a.svc.Unchecked(err))
+		a.warnOnce(a.op.Unchecked(err))
 	}
 	for _, comeback := range comebacks {
 		a.warnOnce(report.Problem{Severity: report.Warning, Message: comeback.Message("this")})
@@ -70,17 +70,17 @@ func (a *Applier) warnOfComebacks(ctx context.Context, view *environment.View, c
 
 func (a *Applier) findComebacks(ctx context.Context, view *environment.View, c *desired.Candidate) (_ []Comeback, err error) {
 	if a.freed == nil { // it is kept for the later levels of a converge, which find no holds
-		if a.freed, err = a.svc.Lifted(ctx, view, a.HoldLift(view)); a.freed == nil {
+		if a.freed, err = a.op.Lifted(ctx, view, a.HoldLift(view)); a.freed == nil {
 			return nil, err
 		}
 	}
-	return a.svc.ComebacksAfter(ctx, view, a.freed, c)
+	return a.op.ComebacksAfter(ctx, view, a.freed, c)
 }
 
 // warnOnce logs a warning about a lift, unless the Applier has done so before.
 func (a *Applier) warnOnce(warning report.Problem) {
 	if !slices.Contains(a.returning, warning) {
 		a.returning = append(a.returning, warning)
-		a.svc.Report.Emit(warning)
+		a.op.Report.Emit(warning)
 	}
 }

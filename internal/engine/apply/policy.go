@@ -12,12 +12,12 @@ import (
 
 // Read returns the Applier for a request and the current view. In an environment that changes only by promotion, a request
 // that names no documents reads none: its Applier continues the last promotion instead.
-func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (*Applier, *environment.View, error) {
-	a, view, err := svc.readWithView(ctx, s, func() (*Applier, error) {
+func (op *Operation) Read(ctx context.Context, s *environment.Scope, r Request) (*Applier, *environment.View, error) {
+	a, view, err := op.readWithView(ctx, s, func() (*Applier, error) {
 		if r.Default && s.Configuration.Policy.ChangesBy == resource.ChangesByPromotion {
 			return nil, nil // the documents will not be used, so an error in them must not stop the run
 		}
-		return svc.Open(ctx, s, r)
+		return op.Open(ctx, s, r)
 	})
 	if err != nil {
 		return nil, nil, err
@@ -27,7 +27,7 @@ func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (
 		return nil, nil, err
 	}
 	if r.Default && policy.ByPromotion() {
-		a, err = svc.WithoutDocuments(ctx, s, view, r)
+		a, err = op.WithoutDocuments(ctx, s, view, r)
 		return a, view, err
 	}
 	a.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
@@ -37,7 +37,7 @@ func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (
 // ReportPolicy logs and returns two effects of the policy that a user may not expect: that a looser policy in the
 // run's own Environment document is not in force yet, and that edited documents wait for a promotion. The Applier may
 // be nil.
-func (svc *Service) ReportPolicy(rep operation.Reporter, view *environment.View, a *Applier) (problems []report.Problem, err error) {
+func (op *Operation) ReportPolicy(rep operation.Reporter, view *environment.View, a *Applier) (problems []report.Problem, err error) {
 	s := view.Scope
 	policy, err := view.Rules.Policy()
 	if err != nil {

@@ -43,7 +43,7 @@ func (a *Applier) underReview(ctx context.Context, view *environment.View) (open
 	if !a.Proposes(view) {
 		return nil, nil
 	}
-	store := a.svc.Environments.Store
+	store := a.op.Environments.Store
 	all, err := publish.Candidates(ctx, store, view.Scope, view.Desired)
 	if err != nil {
 		return nil, err

@@ -33,7 +33,7 @@ func (a *Applier) Conclude(ctx context.Context, run *report.Run, c *desired.Cand
 		run.Units, err = a.preview(ctx, view, c)
 		return err
 	}
-	a.svc.Tidy(ctx, view)
+	a.op.Tidy(ctx, view)
 	if p.Revision != "" {
 		run.Result = p.Result()
 		run.Proposed = run.Result == report.RunProposed
@@ -138,17 +138,17 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 		if d.Err != nil {
 			for _, problem := range report.Problems(d.Err) {
 				problem.Unit = d.Unit
-				a.svc.Report.Emit(problem)
+				a.op.Report.Emit(problem)
 			}
 			continue
 		}
-		a.svc.Report.Emit(report.UnitState{Unit: d.Unit, State: report.Wait, Reason: waitReason(d)})
+		a.op.Report.Emit(report.UnitState{Unit: d.Unit, State: report.Wait, Reason: waitReason(d)})
 	}
 	if len(consumers) > 0 {
-		a.svc.Report.Emit(report.Notef("WAIT", "until their producers have run: %s", wording.Some(consumers, 10)).AsRoutine())
+		a.op.Report.Emit(report.Notef("WAIT", "until their producers have run: %s", wording.Some(consumers, 10)).AsRoutine())
 	}
 	for _, d := range c.Decisions {
-		a.svc.Report.Fallbacks(d)
+		a.op.Report.Fallbacks(d)
 	}
 }
 
@@ -185,12 +185,12 @@ func valuesWillArrive(c *desired.Candidate, waits []*expression.Unavailable, kno
 func (a *Applier) reportUnpublished(view *environment.View, c *desired.Candidate) {
 	switch {
 	case a.Builder.Request.Dry:
-		a.svc.Report.Emit(DryRunEvent(c, a.Scope))
+		a.op.Report.Emit(DryRunEvent(c, a.Scope))
 	case a.Chain != nil: // the caller reports the chain's progress instead
 	case view.Gated() && len(c.Waiting()) > 0:
-		a.svc.Report.Emit(report.Notef("KEEP", "nothing is proposed for %s until its Units' references resolve", view.Refs.Desired))
+		a.op.Report.Emit(report.Notef("KEEP", "nothing is proposed for %s until its Units' references resolve", view.Refs.Desired))
 	default:
-		a.svc.Report.Emit(report.RefKept{Ref: view.Refs.Desired})
+		a.op.Report.Emit(report.RefKept{Ref: view.Refs.Desired})
 	}
 }
 

@@ -22,21 +22,21 @@ func Declined(err error) report.Result {
 }
 
 // RecordDeclined sets the result of a run whose documents were declined, and logs and records the cause.
-func (svc *Service) RecordDeclined(run *report.Run, cause error) {
+func (op *Operation) RecordDeclined(run *report.Run, cause error) {
 	ReportStopped(run, cause)
 	if run.Result = Declined(cause); run.Result == report.RunHeld {
-		run.Problems = append(run.Problems, svc.Report.Refusal(report.Warning, "HELD", "", cause))
+		run.Problems = append(run.Problems, op.Report.Refusal(report.Warning, "HELD", "", cause))
 	} else {
-		run.Problems = append(run.Problems, svc.Report.Refusal(report.Notice, "STALE", "", cause))
+		run.Problems = append(run.Problems, op.Report.Refusal(report.Notice, "STALE", "", cause))
 	}
 }
 
 // Abort finishes a run that published nothing because of err. Declined documents are not an error.
-func (svc *Service) Abort(run report.Run, start time.Time, err error) (operation.Outcome, error) {
+func (op *Operation) Abort(run report.Run, start time.Time, err error) (operation.Outcome, error) {
 	if Declined(err) == "" {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
-	svc.RecordDeclined(&run, err)
-	svc.Report.Finish(&run, start)
+	op.RecordDeclined(&run, err)
+	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run}, nil
 }

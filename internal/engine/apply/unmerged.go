@@ -36,11 +36,11 @@ func (a *Applier) Unmerged(ctx context.Context, view *environment.View, units []
 	if isPreview, err := a.isPreview(ctx, head); isPreview || err != nil {
 		return nil, err
 	}
-	files, err := a.svc.Builder.NewComparer().WithoutDocuments(a.Scope.Project, a.Documents().Source)
+	files, err := a.op.Builder.NewComparer().WithoutDocuments(a.Scope.Project, a.Documents().Source)
 	if err != nil {
 		return nil, err
 	}
-	sources := promotionsource.Reader{Store: a.svc.Environments.Store, Emit: a.svc.Report.Emit}
+	sources := promotionsource.Reader{Store: a.op.Environments.Store, Emit: a.op.Report.Emit}
 	lacking := map[string]string{}
 	for name, contents := range a.contentsOf(sources, files, units) {
 		var found []string
@@ -63,7 +63,7 @@ func (a *Applier) isPreview(ctx context.Context, head string) (bool, error) {
 	if a.Builder.Request.Partition == "" || a.Builder.Request.Authored {
 		return false, nil
 	}
-	commit, err := a.svc.Environments.Store.SourceSnapshot(ctx, head)
+	commit, err := a.op.Environments.Store.SourceSnapshot(ctx, head)
 	if err != nil {
 		return false, err
 	}

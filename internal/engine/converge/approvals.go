@@ -18,11 +18,11 @@ func (l *loop) previewWaitingTeardowns(ctx context.Context) error {
 	}
 	state := l.view().State
 	waiting := slices.DeleteFunc(completable(state, pendingDeletions(l.source.units(state))), func(name string) bool {
-		return l.ledger.tried(name) || !l.svc.Inspect.TearsDown(state.Unit(name))
+		return l.ledger.tried(name) || !l.op.Inspect.TearsDown(state.Unit(name))
 	})
 	var tasks []runner.Task
 	for _, name := range waiting {
-		t, err := l.svc.Drivers.Runner.NewTask(ctx, l.view(), report.Plan, name)
+		t, err := l.op.Drivers.Runner.NewTask(ctx, l.view(), report.Plan, name)
 		if err != nil {
 			return err
 		}

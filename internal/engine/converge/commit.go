@@ -10,12 +10,12 @@ import (
 )
 
 // commitOf names the commit whose documents a request applies, for the heading. It returns the zero value if the run reads no commit.
-func (svc *Service) commitOf(ctx context.Context, scope *environment.Scope, r Request) report.ReleaseName {
+func (op *Operation) commitOf(ctx context.Context, scope *environment.Scope, r Request) report.ReleaseName {
 	deploysPromotion := r.Default && scope.Configuration.Policy.ChangesBy == resource.ChangesByPromotion
 	if !r.hasDocuments() || r.SourceRevision == "" || deploysPromotion {
 		return report.ReleaseName{}
 	}
-	commit, known := svc.Environments.Store.Known(ctx, r.SourceRevision)
+	commit, known := op.Environments.Store.Known(ctx, r.SourceRevision)
 	if !known {
 		return report.ReleaseName{}
 	}

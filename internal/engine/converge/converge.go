@@ -23,12 +23,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Service converges environments.
-type Service struct {
+// An Operation converges environments.
+type Operation struct {
 	Environments *environment.Repository
-	Apply        *apply.Service
-	Gate         *gate.Service
-	Plan         *plan.Service
+	Apply        *apply.Operation
+	Gate         *gate.Operation
+	Plan         *plan.Operation
 	Drivers      operation.Drivers
 	Inspect      *inspect.Reader
 	Confirm      operation.Confirmer
@@ -89,25 +89,25 @@ func (r Request) checkRules(rules environment.Rules) error {
 }
 
 // Converge applies the documents of the request, if any, and runs drivers until nothing is left to do.
-func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome, error) {
-	start := svc.Report.Now()
-	scope, err := svc.Environments.Open(ctx, r.Target)
+func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := op.Report.Now()
+	scope, err := op.Environments.Open(ctx, r.Target)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	if r.MaxSteps < 0 {
 		return operation.Outcome{}, &operation.UsageError{Message: "--max-steps must be 1 or more"}
 	}
-	svc.Report.Emit(report.RunStarted{Operation: report.OpConverge, Environment: r.Environment, Commit: svc.commitOf(ctx, scope, r)})
-	confirm := &confirmation{Confirmation: svc.Confirm.Begin(report.OpConverge, scope.Environment, r.Confirmed...), known: map[string]string{}}
-	src := &source{apply: svc.Apply, gate: svc.Gate, request: r, confirm: confirm}
+	op.Report.Emit(report.RunStarted{Operation: report.OpConverge, Environment: r.Environment, Commit: op.commitOf(ctx, scope, r)})
+	confirm := &confirmation{Confirmation: op.Confirm.Begin(report.OpConverge, scope.Environment, r.Confirmed...), known: map[string]string{}}
+	src := &source{apply: op.Apply, gate: op.Gate, request: r, confirm: confirm}
 	if err := src.open(ctx, scope); err != nil {
 		return operation.Outcome{}, err
 	}
-	r.background(svc.Report).Refs(src.view)
+	r.background(op.Report).Refs(src.view)
 	run := operation.NewRun(report.OpConverge, src.view)
 
-	l := &loop{svc: svc, request: src.request, source: src, confirm: confirm}
+	l := &loop{op: op, request: src.request, source: src, confirm: confirm}
 	l.ledger = newLedger(l.view)
 	l.ledger.drifted = r.Drifted
 	err = l.converge(ctx)
@@ -119,7 +119,7 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 	}
 	begun := !operation.RefusedAtOnce(err) // if the user refused the first prompt, nothing ran and no result is logged
 
-	res := result{svc: svc, view: view, source: src, ledger: l.ledger}
+	res := result{op: op, view: view, source: src, ledger: l.ledger}
 	// An earlier error takes precedence, and a stale run must not fail just because its Units cannot be listed.
 	if fillErr := res.fill(ctx, &run, err != nil); err == nil && !stale {
 		err = fillErr
@@ -128,19 +128,19 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 		res.emit(run.Units)
 	}
 	if stale {
-		svc.Apply.RecordDeclined(&run, older)
+		op.Apply.RecordDeclined(&run, older)
 	}
 	src.report(&run)
 	if begun {
-		svc.Apply.Tidy(ctx, view)
+		op.Apply.Tidy(ctx, view)
 	}
 	if err == nil {
-		svc.Apply.ReportLineage(ctx, &run, view.Desired)
+		op.Apply.ReportLineage(ctx, &run, view.Desired)
 		res.emitIdleLeases(ctx, run.Units)
 		err = operation.DriversFailed(run.Units)
 	}
 	if begun {
-		svc.Report.Finish(&run, start)
+		op.Report.Finish(&run, start)
 	}
 	moved := run.DesiredBefore != run.DesiredRevision || l.ledger.progressed
 	return operation.Outcome{Run: run, Publication: src.publication, Reconciled: &moved, Gated: view.Gated()}, err

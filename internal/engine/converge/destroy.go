@@ -35,7 +35,7 @@ func (l *loop) startDeletions(ctx context.Context, due []string) (deleting bool,
 }
 
 func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
-	drivers := l.svc.Drivers.Runner.Drivers
+	drivers := l.op.Drivers.Runner.Drivers
 	act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind,
 		Reason: reason.Marked.List().And(reason.Text(drivers.Retention(u.Kind, u.Spec)))}
 	if drivers.Destroys(u.Kind, u.Spec) { // otherwise the task runs no driver
@@ -83,7 +83,7 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 	}
 	for _, root := range roots {
 		message := fmt.Sprintf("Finalize deletion of %s %s", root.Kind, root.Name)
-		result, err := l.svc.Environments.Store.Publisher.Update(ctx, l.view().Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		result, err := l.op.Environments.Store.Publisher.Update(ctx, l.view().Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 			if current.BlobID(root.Path) != root.Blob { // another run has changed or finalized it
 				return nil, nil
 			}
@@ -95,7 +95,7 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 		}
 		if len(result.Commits) > 0 {
 			l.ledger.progressed = true
-			l.svc.Report.Emit(report.RefUpdated{Plane: "desired", Ref: l.view().Refs.Desired, Old: result.Before.Revision(),
+			l.op.Report.Emit(report.RefUpdated{Plane: "desired", Ref: l.view().Refs.Desired, Old: result.Before.Revision(),
 				New: result.After.Revision(), Message: message})
 		}
 		if err := l.source.refresh(ctx, result.After); err != nil {

@@ -20,7 +20,7 @@ func (l *loop) refuseFutile(p preview, acts []report.PlannedAction, plans []repo
 	}
 	for _, r := range failures {
 		l.ledger.records[r.Unit] = &record{blob: l.ledger.blob(r.Unit), result: r}
-		l.svc.Report.Emit(report.UnitFinished{Result: r})
+		l.op.Report.Emit(report.UnitFinished{Result: r})
 	}
 	return &operation.RefusedError{Cause: fmt.Errorf("no Unit can proceed, because the plan of %s failed", wording.Some(failed, 10))}
 }

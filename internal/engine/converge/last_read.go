@@ -25,7 +25,7 @@ func (l *loop) excuseLastRead(ctx context.Context, err error) error {
 // finished reports whether every covered Unit of the view is clean, and none is still to be reapplied or deleted.
 func (l *loop) finished(ctx context.Context) bool {
 	var run report.Run
-	if err := (result{svc: l.svc, view: l.view(), source: l.source, ledger: l.ledger}).fill(ctx, &run, false); err != nil {
+	if err := (result{op: l.op, view: l.view(), source: l.source, ledger: l.ledger}).fill(ctx, &run, false); err != nil {
 		return false
 	}
 	notReapplied := func(name string) bool { return l.ledger.records[name] == nil }

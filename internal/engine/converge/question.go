@@ -25,7 +25,7 @@ func (l *loop) askFirst(ctx context.Context, p preview, acts []report.PlannedAct
 		l.shown = l.request.Shown
 		return l.confirm.Ask(ctx, acts...)
 	}
-	plans, shown, err := l.svc.plan(ctx, l.deployment(p, acts))
+	plans, shown, err := l.op.plan(ctx, l.deployment(p, acts))
 	if err != nil {
 		return err
 	}
@@ -39,15 +39,15 @@ func (l *loop) askFirst(ctx context.Context, p preview, acts []report.PlannedAct
 }
 
 // plan returns the plans for a question, and the Shown that holds the tasks to them. It fails only if the run is cancelled.
-func (svc *Service) plan(ctx context.Context, d plan.Deployment) ([]report.UnitResult, *review.Shown, error) {
-	d.Shown = svc.Drivers.Runner.NewShown(review.AllChanges)
+func (op *Operation) plan(ctx context.Context, d plan.Deployment) ([]report.UnitResult, *review.Shown, error) {
+	d.Shown = op.Drivers.Runner.NewShown(review.AllChanges)
 	if len(d.Units) == 0 {
 		return nil, d.Shown, nil
 	}
-	plans, err := svc.Plan.PlanDeployment(ctx, d)
+	plans, err := op.Plan.PlanDeployment(ctx, d)
 	if err != nil && ctx.Err() == nil {
-		svc.Report.Emit(report.Notef("WARN", "the run cannot be planned, so each Unit is asked about in its turn: %s", err))
-		d.Shown = svc.Drivers.Runner.NewShown(review.AllChanges) // the finished plans are not shown
+		op.Report.Emit(report.Notef("WARN", "the run cannot be planned, so each Unit is asked about in its turn: %s", err))
+		d.Shown = op.Drivers.Runner.NewShown(review.AllChanges) // the finished plans are not shown
 	}
 	return plans, d.Shown, ctx.Err()
 }

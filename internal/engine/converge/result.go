@@ -21,7 +21,7 @@ import (
 
 // A result turns the final view, source and ledger of a run into its report.
 type result struct {
-	svc    *Service
+	op     *Operation
 	view   *environment.View
 	source *source
 	ledger *ledger
@@ -96,14 +96,14 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 	switch {
 	case src.held != nil: // the run has dropped its documents, so there is nothing to compare with
 	case src.request.WholeEnvironment():
-		inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.NotRemovedIn(ctx, set.Documents, res.view, state))
+		inspect.MarkUnauthored(units, state, res.view.Environment, res.op.Inspect.NotRemovedIn(ctx, set.Documents, res.view, state))
 	case !src.request.hasDocuments() && !set.Limited():
-		files, err := res.svc.Inspect.UnitFiles(res.view.Scope)
+		files, err := res.op.Inspect.UnitFiles(res.view.Scope)
 		if err != nil {
 			break // the marks are only hints, and this run did not need the documents
 		}
 		if len(files) == 0 || src.policy.ByPromotion() {
-			inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.Authored(ctx, res.view, files))
+			inspect.MarkUnauthored(units, state, res.view.Environment, res.op.Inspect.Authored(ctx, res.view, files))
 		}
 	}
 	return units, nil
@@ -198,14 +198,14 @@ func (res result) emit(units []report.UnitResult) {
 		// Skip a wait that the applier has logged, unless dependents block the Unit's deletion: only this reason names them.
 		logged := res.source.mode != desiredOnly && res.source.applier.Reported[r.Unit] != ""
 		if !logged || (marked(state.Unit(r.Unit)) && len(teardown.Blockers(state, r.Unit)) > 0) {
-			res.svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: r.Reason})
+			res.op.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: r.Reason})
 		}
 	}
-	res.svc.Inspect.ReportUnauthored(units)
-	res.svc.Report.PinnedInputs(state, units)
-	res.svc.Inspect.ReportInvalid(units)
+	res.op.Inspect.ReportUnauthored(units)
+	res.op.Report.PinnedInputs(state, units)
+	res.op.Inspect.ReportInvalid(units)
 	if len(res.ledger.restamped) > 0 {
-		res.svc.Report.Emit(report.Notef("SAME", "%s re-stamped, as the values are the same: %s",
+		res.op.Report.Emit(report.Notef("SAME", "%s re-stamped, as the values are the same: %s",
 			wording.Count(len(res.ledger.restamped), "Unit"), wording.List(res.ledger.restamped)))
 	}
 }
@@ -220,7 +220,7 @@ func (res result) emitIdleLeases(ctx context.Context, units []report.UnitResult)
 	for _, u := range units {
 		clean[u.Unit] = u.State == report.Clean
 	}
-	if err := res.svc.Drivers.Runner.Leases.Report(ctx, res.view, func(unit string) bool { return clean[unit] }, false); err != nil {
-		res.svc.Report.CleanupFailed("check the leases of clean Units", err)
+	if err := res.op.Drivers.Runner.Leases.Report(ctx, res.view, func(unit string) bool { return clean[unit] }, false); err != nil {
+		res.op.Report.CleanupFailed("check the leases of clean Units", err)
 	}
 }

@@ -42,8 +42,8 @@ const (
 // Its mode says where the documents come from, and can change during the run. For example, if a hold refuses the documents
 // of the request, the run continues with the state that is already on the desired branch.
 type source struct {
-	apply     *apply.Service
-	gate      *gate.Service
+	apply     *apply.Operation
+	gate      *gate.Operation
 	request   Request
 	confirm   *confirmation
 	view      *environment.View // the run's own, which only the source replaces

@@ -37,7 +37,7 @@ func (l *loop) startReady(ctx context.Context) error {
 	if l.ledger.contended {
 		// If competing runs started the Units in the same order, they would race for each lease. So each run shuffles them.
 		rank := func(a report.PlannedAction) string {
-			return document.SHA256Hex([]byte(l.svc.Environments.LeaseOwner + "\x00" + a.On))
+			return document.SHA256Hex([]byte(l.op.Environments.LeaseOwner + "\x00" + a.On))
 		}
 		slices.SortFunc(acts, func(a, b report.PlannedAction) int { return cmp.Compare(rank(a), rank(b)) })
 	}
@@ -100,7 +100,7 @@ func (l *loop) newTask(ctx context.Context, action report.Action, name string, w
 	if limit := l.request.MaxSteps; limit > 0 && l.ledger.steps >= limit && !l.ledger.deferred(name) {
 		return runner.Task{}, fmt.Errorf("the limit of %d driver runs is reached with work left (next: %s); raise --max-steps or run converge again", limit, name)
 	}
-	t, err := l.svc.Drivers.Runner.NewTask(ctx, l.view(), action, name)
+	t, err := l.op.Drivers.Runner.NewTask(ctx, l.view(), action, name)
 	documents := l.source.units(l.view().State).Documents
 	t.Reason = why
 	t.Shown = l.shown

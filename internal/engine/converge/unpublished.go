@@ -19,9 +19,9 @@ import (
 
 // PossibleActions returns everything that a converge without documents may do once next, a successor of the view's state, is published.
 // units are the Units that it covers, or nil for all. No candidate is built, so every consumer counts as one that may get new values.
-func (svc *Service) PossibleActions(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error) {
+func (op *Operation) PossibleActions(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error) {
 	set := workset.Set{Selection: workset.Selection{Units: units, WithoutDependencies: true}, State: next, Documents: &builder.Documents{}}
-	acts, err := preview{view: view, next: set}.actions(nil, svc.Drivers.Runner.Drivers)
+	acts, err := preview{view: view, next: set}.actions(nil, op.Drivers.Runner.Drivers)
 	if err != nil {
 		return nil, err
 	}
@@ -36,16 +36,16 @@ func (svc *Service) PossibleActions(view *environment.View, next *observed.State
 }
 
 // PlanActions plans the result of PossibleActions. The view after has the unpublished commit. The converge must be given the Shown.
-func (svc *Service) PlanActions(ctx context.Context, view, after *environment.View,
+func (op *Operation) PlanActions(ctx context.Context, view, after *environment.View,
 	acts []report.PlannedAction) ([]report.UnitResult, *review.Shown, error) {
 	policy, err := view.Rules.Policy()
 	if err != nil {
 		return nil, nil, err
 	}
-	a, err := svc.Plan.Drafts.WithoutDocuments(ctx, view.Scope, after, apply.Request{Target: view.Target, Dry: true, Deploys: true})
+	a, err := op.Plan.Drafts.WithoutDocuments(ctx, view.Scope, after, apply.Request{Target: view.Target, Dry: true, Deploys: true})
 	if err != nil { // it must not prevent the rollback
-		svc.Report.Emit(report.Notef("WARN", "the consumers are planned without new values: %s", err))
+		op.Report.Emit(report.Notef("WARN", "the consumers are planned without new values: %s", err))
 	}
 	units := unitsToPlan(view, after.State, acts, observed.ChangedUnits(view.Desired, after.Desired))
-	return svc.plan(ctx, plan.Deployment{View: view, After: after, Applier: a, Units: units, EqualInputs: runner.EqualInputs(policy.EqualInputs)})
+	return op.plan(ctx, plan.Deployment{View: view, After: after, Applier: a, Units: units, EqualInputs: runner.EqualInputs(policy.EqualInputs)})
 }

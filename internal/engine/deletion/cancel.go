@@ -18,7 +18,7 @@ import (
 
 // cancelDeletion removes deletion marks. This is safe even after a partial teardown: its attempt record keeps the Unit from
 // being clean, so the next converge recreates whatever is missing.
-func (svc *Service) cancelDeletion(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
+func (op *Operation) cancelDeletion(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
 	c, err := CancelChange(view, r)
 	if err != nil {
 		return publish.Outcome{}, err
@@ -29,18 +29,18 @@ func (svc *Service) cancelDeletion(ctx context.Context, view *environment.View, 
 			return publish.Outcome{}, err
 		}
 		if attempt.Invalidates() && attempt.Operation == resource.AttemptTeardown {
-			svc.Report.Emit(report.Problem{Severity: report.Warning, Unit: name,
+			op.Report.Emit(report.Problem{Severity: report.Warning, Unit: name,
 				Message: "its teardown may have destroyed resources already; changed: " + report.FailureOf(attempt).Impact(),
 				Fix:     "run plan to see which resources the next converge recreates"})
 		}
 	}
 	switch {
 	case len(c.Edits) == 0:
-		svc.Report.Emit(report.Notef("KEEP", "%s is not marked for deletion", r.Name))
+		op.Report.Emit(report.Notef("KEEP", "%s is not marked for deletion", r.Name))
 	case r.Dry:
-		svc.Report.Emit(report.Notef("DRY", "the deletion of %s would be cancelled", r.Name))
+		op.Report.Emit(report.Notef("DRY", "the deletion of %s would be cancelled", r.Name))
 	default:
-		return svc.Apply.PublishChange(ctx, view, func(view *environment.View) (*publish.Change, error) { return CancelChange(view, r) })
+		return op.Apply.PublishChange(ctx, view, func(view *environment.View) (*publish.Change, error) { return CancelChange(view, r) })
 	}
 	return publish.Outcome{View: view}, nil
 }

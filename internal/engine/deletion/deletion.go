@@ -27,10 +27,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// A Service marks resources for deletion.
-type Service struct {
+// An Operation marks resources for deletion.
+type Operation struct {
 	Environments *environment.Repository
-	Apply        *apply.Service
+	Apply        *apply.Operation
 	Runner       *runner.Executor
 	Analyzer     *ownership.Analyzer
 	Confirm      operation.Confirmer
@@ -63,9 +63,9 @@ func (r Request) identity() *document.Node {
 
 // Delete marks a resource and the Units that it owns for deletion. Converge and reconcile tear them down once they have no
 // consumers.
-func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, error) {
-	start := svc.Report.Now()
-	view, err := svc.Report.StartChange(ctx, svc.Environments,
+func (op *Operation) Delete(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := op.Report.Now()
+	view, err := op.Report.StartChange(ctx, op.Environments,
 		operation.Change{Target: r.Target, Operation: report.OpDelete, Unit: r.Name, Candidate: "delete", Dry: r.Dry})
 	if err != nil {
 		return operation.Outcome{}, err
@@ -80,28 +80,28 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	var removed []string
 	switch {
 	case r.Removed:
-		done, removed, err = svc.deleteRemoved(ctx, view, r.Dry)
+		done, removed, err = op.deleteRemoved(ctx, view, r.Dry)
 	case retainedAlready(view, r):
-		svc.Report.Emit(report.Notef("SKIP", "%s is deleted already, and its artifacts stay in their registries", r.Name))
+		op.Report.Emit(report.Notef("SKIP", "%s is deleted already, and its artifacts stay in their registries", r.Name))
 	case r.Cancel:
-		done, err = svc.cancelDeletion(ctx, view, r)
+		done, err = op.cancelDeletion(ctx, view, r)
 	case r.TornDownByHand:
-		done.View, err = svc.deleteByHand(ctx, view, r)
+		done.View, err = op.deleteByHand(ctx, view, r)
 	case r.KeepResources:
-		done, err = svc.deleteKeepingResources(ctx, view, r)
+		done, err = op.deleteKeepingResources(ctx, view, r)
 	default:
-		run.Problems = append(run.Problems, svc.warnOfDocument(ctx, view, r)...)
-		done, err = svc.checkAndMark(ctx, view, r)
+		run.Problems = append(run.Problems, op.warnOfDocument(ctx, view, r)...)
+		done, err = op.checkAndMark(ctx, view, r)
 	}
 	if err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
 	view, publication := done.View, done.Publication
 	var effects *report.Effects
 	if r.Dry {
-		effects = svc.effectsOf(view, r, removed)
+		effects = op.effectsOf(view, r, removed)
 	} else {
-		svc.Apply.Tidy(ctx, view)
+		op.Apply.Tidy(ctx, view)
 	}
 	run.Result = report.RunUnchanged
 	run.DesiredRevision = view.Desired.Revision()
@@ -113,18 +113,18 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 			return operation.Outcome{}, err
 		}
 	}
-	svc.Report.Finish(&run, start)
+	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Publication: publication, Effects: effects}, nil
 }
 
 // checkAndMark marks a resource for deletion. For a Unit it first checks that its teardown would be allowed.
-func (svc *Service) checkAndMark(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
+func (op *Operation) checkAndMark(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
 	if r.Kind == "" || r.Kind == "Unit" {
-		if err := svc.checkMark(ctx, view, r); err != nil {
+		if err := op.checkMark(ctx, view, r); err != nil {
 			return publish.Outcome{}, err
 		}
 	}
-	return svc.markForDeletion(ctx, view, r)
+	return op.markForDeletion(ctx, view, r)
 }
 
 // presentUID returns the UID of the resource that has the name now, "" when there is none.
@@ -161,14 +161,14 @@ func deletable(view *environment.View, r Request) (*observed.Unit, error) {
 }
 
 // markForDeletion publishes the deletion mark, or proposes it behind a change gate. A Unit that has one is left alone.
-func (svc *Service) markForDeletion(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
+func (op *Operation) markForDeletion(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
 	kind := cmp.Or(r.Kind, "Unit")
 	build := func(view *environment.View) (*publish.Change, error) {
 		edits, units, err := MarkEdits(view, r)
 		if err != nil || len(edits) == 0 {
 			return &publish.Change{}, err
 		}
-		if err := svc.checkNotMoving(view, r); err != nil {
+		if err := op.checkNotMoving(view, r); err != nil {
 			return nil, err
 		}
 		return &publish.Change{
@@ -177,7 +177,7 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 		}, nil
 	}
 	if !r.Dry {
-		return svc.Apply.PublishChange(ctx, view, build)
+		return op.Apply.PublishChange(ctx, view, build)
 	}
 	c, err := build(view)
 	if err != nil {
@@ -187,10 +187,10 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 		return publish.Outcome{}, err
 	}
 	if len(c.Edits) == 0 {
-		svc.Report.Emit(report.Notef("DRY", "%s is marked for deletion already", r.Name))
+		op.Report.Emit(report.Notef("DRY", "%s is marked for deletion already", r.Name))
 	} else {
-		svc.Report.Emit(wouldMark(r.Name, view.Refs.Desired, teardown.Blockers(view.State, r.Name)))
-		svc.noteRetentions(view.State, c.Units)
+		op.Report.Emit(wouldMark(r.Name, view.Refs.Desired, teardown.Blockers(view.State, r.Name)))
+		op.noteRetentions(view.State, c.Units)
 	}
 	return publish.Outcome{View: view}, nil
 }
@@ -230,7 +230,7 @@ func markUnit(u *observed.Unit) (gitstate.Edit, error) {
 }
 
 // deleteByHand finalizes a marked Unit that an operator tore down manually, and returns the view after that.
-func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r Request) (*environment.View, error) {
+func (op *Operation) deleteByHand(ctx context.Context, view *environment.View, r Request) (*environment.View, error) {
 	u, err := deletable(view, r)
 	if err != nil {
 		return nil, err
@@ -244,23 +244,23 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 	if blockers := teardown.Blockers(view.State, r.Name); len(blockers) > 0 {
 		return nil, fmt.Errorf("Unit %s is still needed by %s; delete that first, or remove its reference", r.Name, wording.List(blockers))
 	}
-	t, err := svc.Runner.NewTask(ctx, view, runner.Finalize, u.Name)
+	t, err := op.Runner.NewTask(ctx, view, runner.Finalize, u.Name)
 	if err != nil {
 		return nil, err
 	}
 	if r.Dry {
-		svc.Report.Emit(report.Notef("DRY", "%s would be recorded as torn down and be finalized", r.Name))
+		op.Report.Emit(report.Notef("DRY", "%s would be recorded as torn down and be finalized", r.Name))
 		return view, nil
 	}
 	act := report.PlannedAction{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: reason.RemovedByHand.List()}
-	if err := svc.Confirm.Begin(report.OpDelete, view.Environment).Ask(ctx, act); err != nil {
+	if err := op.Confirm.Begin(report.OpDelete, view.Environment).Ask(ctx, act); err != nil {
 		return nil, err
 	}
-	if err := svc.Runner.FinalizeByHand(ctx, t); err != nil {
+	if err := op.Runner.FinalizeByHand(ctx, t); err != nil {
 		return nil, err
 	}
-	svc.Report.Emit(report.Notef(string(report.WillFinalize), "%s is recorded as torn down, and its deletion is finished", r.Name))
-	heads, err := svc.Environments.Store.Remote.Fetch(ctx, view.Refs.Desired)
+	op.Report.Emit(report.Notef(string(report.WillFinalize), "%s is recorded as torn down, and its deletion is finished", r.Name))
+	heads, err := op.Environments.Store.Remote.Fetch(ctx, view.Refs.Desired)
 	if err != nil {
 		return nil, err
 	}
@@ -273,22 +273,22 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 // checkMark runs the ownership check of a teardown before the Unit is marked, so that the user does not publish a deletion
 // that a converge would refuse. The check concerns the Unit's claim: the state or bucket that it manages, which another Unit
 // may use too.
-func (svc *Service) checkMark(ctx context.Context, view *environment.View, r Request) error {
+func (op *Operation) checkMark(ctx context.Context, view *environment.View, r Request) error {
 	u := view.State.Unit(r.Name)
 	if u == nil || u.Metadata.Deletion != nil {
 		return nil
 	}
-	if err := svc.checkNotMoving(view, r); err != nil { // first, because the renamed Unit has the same claim
+	if err := op.checkNotMoving(view, r); err != nil { // first, because the renamed Unit has the same claim
 		return err
 	}
-	analysis, err := svc.Analyzer.AnalyzeDesired(ctx, view.Environment, view.Environment, u.Unit)
+	analysis, err := op.Analyzer.AnalyzeDesired(ctx, view.Environment, view.Environment, u.Unit)
 	if err != nil || analysis.Claim == nil {
 		return nil //nolint:nilerr // if the source cannot be analyzed, the teardown reports that
 	}
-	present, err := svc.Analyzer.Index(ctx, u.Source().Revision)
+	present, err := op.Analyzer.Index(ctx, u.Source().Revision)
 	if err != nil {
 		return err
 	}
-	return ownership.NewGuard(svc.Analyzer, view.Scope).Check(ctx, r.Name, report.Destroy, *analysis.Claim, present.FileSystem(),
+	return ownership.NewGuard(op.Analyzer, view.Scope).Check(ctx, r.Name, report.Destroy, *analysis.Claim, present.FileSystem(),
 		path.Clean(u.Source().Path), nil)
 }

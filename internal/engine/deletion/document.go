@@ -11,7 +11,7 @@ import (
 
 // warnOfDocument logs and returns a warning if a Unit or Stack that is about to be marked still has its document. It is no refusal,
 // because deleting a Unit is also a way to recreate it.
-func (svc *Service) warnOfDocument(ctx context.Context, view *environment.View, r Request) []report.Problem {
+func (op *Operation) warnOfDocument(ctx context.Context, view *environment.View, r Request) []report.Problem {
 	if r.UID == "" || r.Kind == "StackTemplate" { // other environments may need the document of a template
 		return nil
 	}
@@ -21,19 +21,19 @@ func (svc *Service) warnOfDocument(ctx context.Context, view *environment.View, 
 		consequence = "that document is refused until the Stack is destroyed, and then creates it again"
 		dir = authored.StacksOf(view.Project.EnvironmentsPath, view.Environment)
 	}
-	file := svc.findDocument(ctx, dir, r.Name)
+	file := op.findDocument(ctx, dir, r.Name)
 	if file == "" {
 		return nil
 	}
 	note := report.Notef("WARN", "%s still defines %s %s: %s; to delete it permanently, remove that file and push before the next converge",
 		file, cmp.Or(r.Kind, "Unit"), r.Name, consequence)
-	return []report.Problem{svc.Report.Problem(report.Warning, note)}
+	return []report.Problem{op.Report.Problem(report.Warning, note)}
 }
 
 // findDocument returns the file of a named document below dir in the worktree or at HEAD, or "".
-func (svc *Service) findDocument(ctx context.Context, dir, name string) string {
-	trees := []*authored.Tree{svc.Environments.Work}
-	if head, known := svc.Environments.Store.Known(ctx, "HEAD"); known {
+func (op *Operation) findDocument(ctx context.Context, dir, name string) string {
+	trees := []*authored.Tree{op.Environments.Work}
+	if head, known := op.Environments.Store.Known(ctx, "HEAD"); known {
 		trees = append(trees, authored.Follow(head))
 	}
 	for _, tree := range trees {

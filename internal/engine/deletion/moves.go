@@ -9,9 +9,9 @@ import (
 )
 
 // checkNotMoving refuses to mark a Unit or Stack that a document of the worktree takes over with movedFrom.
-func (svc *Service) checkNotMoving(view *environment.View, r Request) error {
+func (op *Operation) checkNotMoving(view *environment.View, r Request) error {
 	kind := cmp.Or(r.Kind, "Unit")
-	heir := inspect.NewPendingMoves(svc.Environments.Work, view.Scope, view.State, nil).NewName(kind, r.Name)
+	heir := inspect.NewPendingMoves(op.Environments.Work, view.Scope, view.State, nil).NewName(kind, r.Name)
 	if heir == "" {
 		return nil
 	}

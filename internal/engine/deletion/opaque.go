@@ -45,8 +45,8 @@ type ResolveOpaqueRequest struct {
 }
 
 // RecoverOpaqueUnit writes an opaque cleanup root back as a desired Unit.
-func (svc *Service) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueRequest) (operation.Outcome, error) {
-	return svc.changeOpaque(ctx, r.Target, report.OpRecoverOpaque, r.Unit, func(view *environment.View) (*publish.Change, error) {
+func (op *Operation) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueRequest) (operation.Outcome, error) {
+	return op.changeOpaque(ctx, r.Target, report.OpRecoverOpaque, r.Unit, func(view *environment.View) (*publish.Change, error) {
 		root, file, err := opaqueRoot(view, r.Unit, r.UID)
 		if err != nil {
 			return nil, err
@@ -59,7 +59,7 @@ func (svc *Service) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueReques
 			return nil, fmt.Errorf("the document in %s is that of Unit %s with UID %s; it does not match the root", file,
 				u.Metadata.Name, u.Metadata.UID)
 		}
-		kind, err := AuthoredKind(ctx, svc.Environments, view.Scope, r.SourceRevision, r.Unit)
+		kind, err := AuthoredKind(ctx, op.Environments, view.Scope, r.SourceRevision, r.Unit)
 		if err != nil {
 			return nil, err
 		}
@@ -116,12 +116,12 @@ func AuthoredKind(ctx context.Context, repository *environment.Repository, s *en
 const maxOpaqueReason = 500
 
 // ResolveOpaqueUnit removes a marked opaque cleanup root and leaves a tombstone.
-func (svc *Service) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueRequest) (operation.Outcome, error) {
+func (op *Operation) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueRequest) (operation.Outcome, error) {
 	reason := strings.TrimSpace(r.Reason)
 	if reason == "" || utf8.RuneCountInString(reason) > maxOpaqueReason || strings.ContainsFunc(reason, unicode.IsControl) {
 		return operation.Outcome{}, &operation.UsageError{Message: fmt.Sprintf("--reason must be one line of 1 to %d characters", maxOpaqueReason)}
 	}
-	return svc.changeOpaque(ctx, r.Target, report.OpResolveOpaque, r.Unit, func(view *environment.View) (*publish.Change, error) {
+	return op.changeOpaque(ctx, r.Target, report.OpResolveOpaque, r.Unit, func(view *environment.View) (*publish.Change, error) {
 		root, file, err := opaqueRoot(view, r.Unit, r.UID)
 		if err != nil {
 			return nil, err
@@ -164,24 +164,24 @@ func tombstoneKind(payload *document.Node) resource.GVK {
 
 // changeOpaque runs the operation called name: it publishes the change that build returns, or proposes it behind a change
 // gate.
-func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name report.Operation, unit string,
+func (op *Operation) changeOpaque(ctx context.Context, t environment.Target, name report.Operation, unit string,
 	build func(*environment.View) (*publish.Change, error)) (operation.Outcome, error) {
-	start := svc.Report.Now()
-	view, err := svc.Report.StartChange(ctx, svc.Environments,
+	start := op.Report.Now()
+	view, err := op.Report.StartChange(ctx, op.Environments,
 		operation.Change{Target: t, Operation: name, Unit: unit, Candidate: "resolve-opaque-unit"})
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	run := operation.NewRun(name, view)
-	done, err := svc.Apply.PublishChange(ctx, view, build)
+	done, err := op.Apply.PublishChange(ctx, view, build)
 	if err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
-	svc.Apply.Tidy(ctx, done.View)
+	op.Apply.Tidy(ctx, done.View)
 	run.Result = done.Result()
 	run.DesiredRevision = done.View.Desired.Revision()
-	run.Duration = svc.Report.Now().Sub(start)
-	svc.Report.Emit(report.RunFinished{Run: run})
+	run.Duration = op.Report.Now().Sub(start)
+	op.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run, Publication: done.Publication}, nil
 }
 

@@ -19,7 +19,7 @@ import (
 
 // deleteKeepingResources stops managing a Unit, or a Stack and its Units. One commit replaces the documents by tombstones, so no
 // run ever sees a deletion mark and no driver runs. Consumers keep their values until they are applied again.
-func (svc *Service) deleteKeepingResources(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
+func (op *Operation) deleteKeepingResources(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
 	if r.Kind == "StackTemplate" {
 		return publish.Outcome{}, &operation.UsageError{Message: "--keep-resources is for Units and Stacks; a StackTemplate has no resources"}
 	}
@@ -40,12 +40,12 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 		if _, err := build(view); err != nil {
 			return publish.Outcome{}, err
 		}
-		svc.Report.Emit(report.Notef("DRY", "%s would be removed from %s; its resources would be kept", r.Name, view.Refs.Desired))
+		op.Report.Emit(report.Notef("DRY", "%s would be removed from %s; its resources would be kept", r.Name, view.Refs.Desired))
 		return publish.Outcome{View: view}, nil
 	}
 	desiredRevision := view.Desired.Revision()
 	before := view.State
-	done, err := svc.Apply.PublishChange(ctx, view, build)
+	done, err := op.Apply.PublishChange(ctx, view, build)
 	if err != nil || view.Gated() {
 		return done, err
 	}
@@ -55,7 +55,7 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 			DesiredRevision: desiredRevision, EffectLeaseRef: view.LeaseRef(),
 			Details: document.NewMap(document.NewField("resourcesKept", document.NewBool(true))),
 		}
-		if err := svc.Runner.RecordTeardown(ctx, view.Scope, evidence, before.Predecessors(u.Name)); err != nil {
+		if err := op.Runner.RecordTeardown(ctx, view.Scope, evidence, before.Predecessors(u.Name)); err != nil {
 			return done, fmt.Errorf("%s is gone from %s, but its Receipt is still on %s, which does no harm: %w", u.Name,
 				view.Refs.Desired, view.Refs.Observed, err)
 		}

@@ -16,7 +16,7 @@ func (r Request) OfUnit() bool { return !r.Removed && (r.Kind == "" || r.Kind ==
 
 // effectsOf describes a deletion that has passed its dry run, together with the converge that follows it. removed are the Units that a
 // request with Removed would mark. It returns nil for a request that only cancels or finishes a deletion.
-func (svc *Service) effectsOf(view *environment.View, r Request, removed []string) *report.Effects {
+func (op *Operation) effectsOf(view *environment.View, r Request, removed []string) *report.Effects {
 	if r.Cancel || r.TornDownByHand || retainedAlready(view, r) {
 		return nil
 	}
@@ -38,15 +38,15 @@ func (svc *Service) effectsOf(view *environment.View, r Request, removed []strin
 		return e
 	}
 	if r.OfUnit() {
-		e.Add(report.EffectTearDown, svc.teardownReason(view.State, r.Name, why, units), r.Name)
+		e.Add(report.EffectTearDown, op.teardownReason(view.State, r.Name, why, units), r.Name)
 		return e
 	}
-	svc.addConverge(e, view.State, units, why)
+	op.addConverge(e, view.State, units, why)
 	return e
 }
 
 // addConverge adds the effects of converging a whole environment after some Units were marked. It also finishes other published work.
-func (svc *Service) addConverge(e *report.Effects, state *observed.State, marked []string, why reason.Kind) {
+func (op *Operation) addConverge(e *report.Effects, state *observed.State, marked []string, why reason.Kind) {
 	leaving := slices.Concat(marked, state.Deleting())
 	ready := slices.DeleteFunc(slices.Clone(state.Names()), func(name string) bool {
 		status, err := state.Status(name)
@@ -56,9 +56,9 @@ func (svc *Service) addConverge(e *report.Effects, state *observed.State, marked
 	for _, name := range state.Names() {
 		switch {
 		case slices.Contains(marked, name):
-			e.Add(report.EffectTearDown, svc.teardownReason(state, name, why, leaving), name)
+			e.Add(report.EffectTearDown, op.teardownReason(state, name, why, leaving), name)
 		case slices.Contains(leaving, name):
-			e.Add(report.EffectTearDown, svc.teardownReason(state, name, reason.MarkedAlready, leaving), name)
+			e.Add(report.EffectTearDown, op.teardownReason(state, name, reason.MarkedAlready, leaving), name)
 		case slices.Contains(ready, name):
 			e.Add(report.EffectDeploy, reason.PublishedPending.List(), name)
 		case slices.Contains(following, name):
@@ -69,8 +69,8 @@ func (svc *Service) addConverge(e *report.Effects, state *observed.State, marked
 
 // teardownReason extends the cause of a Unit's teardown by the resources that stay, and by the dependents that delay it because they are
 // not leaving themselves.
-func (svc *Service) teardownReason(state *observed.State, unit string, cause reason.Kind, leaving []string) reason.List {
-	why := cause.List().And(reason.Text(svc.retention(state, unit)))
+func (op *Operation) teardownReason(state *observed.State, unit string, cause reason.Kind, leaving []string) reason.List {
+	why := cause.List().And(reason.Text(op.retention(state, unit)))
 	staying := slices.DeleteFunc(teardown.Blockers(state, unit), func(name string) bool { return slices.Contains(leaving, name) })
 	if len(staying) == 0 {
 		return why
@@ -79,19 +79,19 @@ func (svc *Service) teardownReason(state *observed.State, unit string, cause rea
 }
 
 // noteRetentions logs which of the Units would keep their resources if they were deleted.
-func (svc *Service) noteRetentions(state *observed.State, units []string) {
+func (op *Operation) noteRetentions(state *observed.State, units []string) {
 	for _, name := range units {
-		if retention := svc.retention(state, name); retention != "" {
-			svc.Report.Emit(report.Notef("DRY", "%s: %s", name, retention))
+		if retention := op.retention(state, name); retention != "" {
+			op.Report.Emit(report.Notef("DRY", "%s: %s", name, retention))
 		}
 	}
 }
 
 // retention says why deleting a Unit leaves its resources in place. It returns "" if they are destroyed, or if the Unit is unreadable.
-func (svc *Service) retention(state *observed.State, unit string) string {
+func (op *Operation) retention(state *observed.State, unit string) string {
 	u := state.Unit(unit)
 	if u == nil {
 		return ""
 	}
-	return svc.Runner.Drivers.Retention(u.Kind, u.Spec)
+	return op.Runner.Drivers.Retention(u.Kind, u.Spec)
 }

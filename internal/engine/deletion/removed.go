@@ -20,22 +20,22 @@ import (
 // deleteRemoved implements `delete removed`. In one commit, it marks every desired Unit and Stack that has no document at
 // HEAD. The plan of the pull request that removed a document lists the same resources, so their teardown has been reviewed
 // there. A dry run returns the Units that it would mark.
-func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Outcome, []string, error) {
-	documents, err := svc.readHead(ctx, view)
+func (op *Operation) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Outcome, []string, error) {
+	documents, err := op.readHead(ctx, view)
 	if err != nil {
 		return publish.Outcome{}, nil, err
 	}
-	build := func(view *environment.View) (*publish.Change, error) { return svc.removalChange(ctx, view, documents) }
+	build := func(view *environment.View) (*publish.Change, error) { return op.removalChange(ctx, view, documents) }
 	c, err := build(view)
 	switch {
 	case err != nil:
 		return publish.Outcome{}, nil, err
 	case len(c.Edits) == 0:
-		svc.Report.Emit(report.Notef("SKIP", "every Unit of %s has a document at HEAD, is being renamed, belongs to a partition or is marked already",
+		op.Report.Emit(report.Notef("SKIP", "every Unit of %s has a document at HEAD, is being renamed, belongs to a partition or is marked already",
 			view.Environment))
 		return publish.Outcome{View: view}, nil, nil
 	case !dry:
-		done, err := svc.Apply.PublishChange(ctx, view, build)
+		done, err := op.Apply.PublishChange(ctx, view, build)
 		return done, nil, err
 	}
 	if view, err = view.WithConsumers(ctx); err != nil {
@@ -43,27 +43,27 @@ func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, d
 	}
 	for _, name := range c.Units {
 		staying := slices.DeleteFunc(teardown.Blockers(view.State, name), func(consumer string) bool { return slices.Contains(c.Units, consumer) })
-		svc.Report.Emit(wouldMark(name, view.Refs.Desired, staying))
+		op.Report.Emit(wouldMark(name, view.Refs.Desired, staying))
 	}
-	svc.noteRetentions(view.State, c.Units)
+	op.noteRetentions(view.State, c.Units)
 	return publish.Outcome{View: view}, c.Units, nil
 }
 
 // readHead returns the environment's documents at HEAD. It fetches the templates of other repositories, which may rename Units too.
-func (svc *Service) readHead(ctx context.Context, view *environment.View) (*builder.Documents, error) {
+func (op *Operation) readHead(ctx context.Context, view *environment.View) (*builder.Documents, error) {
 	r := apply.Request{Target: view.Target, Authored: true, SourceRevision: "HEAD"}
-	documents, err := svc.Apply.Builder.Read(ctx, view.Scope, r)
+	documents, err := op.Apply.Builder.Read(ctx, view.Scope, r)
 	if err != nil {
 		return nil, err
 	}
-	return svc.Apply.Builder.New(view.Scope, r, documents, nil).FetchTemplates(ctx, view)
+	return op.Apply.Builder.New(view.Scope, r, documents, nil).FetchTemplates(ctx, view)
 }
 
 // removalChange returns the change that marks the Units and Stacks without a document for deletion. It has no edits
 // if there are none.
-func (svc *Service) removalChange(ctx context.Context, view *environment.View, documents *builder.Documents) (*publish.Change, error) {
+func (op *Operation) removalChange(ctx context.Context, view *environment.View, documents *builder.Documents) (*publish.Change, error) {
 	var requests []Request
-	isAuthored := svc.Apply.Inspect.AuthoredIn(documents, view.Scope, view.State)
+	isAuthored := op.Apply.Inspect.AuthoredIn(documents, view.Scope, view.State)
 	for _, name := range view.State.Names() {
 		root, removed := inspect.Unauthored(view.State, name, isAuthored)
 		if r := (Request{Kind: root.Kind, Name: root.Name, UID: root.UID}); removed && !slices.Contains(requests, r) {
@@ -74,13 +74,13 @@ func (svc *Service) removalChange(ctx context.Context, view *environment.View, d
 	if err != nil || len(edits) == 0 {
 		return &publish.Change{}, err
 	}
-	if err := svc.Apply.Builder.CheckRemovedAt(ctx, view, documents.Revision, units); err != nil {
+	if err := op.Apply.Builder.CheckRemovedAt(ctx, view, documents.Revision, units); err != nil {
 		return nil, err
 	}
 	identities := document.NewList()
 	for _, r := range requests {
 		if r.Kind == "Unit" {
-			if err := svc.checkMark(ctx, view, r); err != nil {
+			if err := op.checkMark(ctx, view, r); err != nil {
 				return nil, err
 			}
 		}

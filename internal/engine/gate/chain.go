@@ -17,22 +17,22 @@ import (
 // OpenChain returns the chain that is in progress on the desired branch, or nil. A chain is a change of several dependency
 // levels that one merge approved; see apply.Chain. OpenChain verifies its approval record first, and returns an
 // *apply.UncoveredError if the record is invalid.
-func (svc *Service) OpenChain(ctx context.Context, s *environment.Scope, view *environment.View) (*apply.Chain, error) {
-	c, err := svc.recordedChain(ctx, view)
+func (op *Operation) OpenChain(ctx context.Context, s *environment.Scope, view *environment.View) (*apply.Chain, error) {
+	c, err := op.recordedChain(ctx, view)
 	if c == nil || err != nil {
 		return nil, err
 	}
 	if c.Before == nil {
 		return nil, apply.Uncovered("%s was not merged into %s", resource.ApprovalPath, view.Refs.Desired)
 	}
-	if err := svc.proveChain(ctx, s, view, c); err != nil {
+	if err := op.proveChain(ctx, s, view, c); err != nil {
 		return nil, err
 	}
 	return c, nil
 }
 
 // recordedChain reads the approval record of a desired branch without verifying it. It is nil if there is none.
-func (svc *Service) recordedChain(ctx context.Context, view *environment.View) (*apply.Chain, error) {
+func (op *Operation) recordedChain(ctx context.Context, view *environment.View) (*apply.Chain, error) {
 	blob := view.Desired.BlobID(resource.ApprovalPath)
 	if blob == "" {
 		return nil, nil
@@ -46,23 +46,23 @@ func (svc *Service) recordedChain(ctx context.Context, view *environment.View) (
 		return nil, apply.Uncovered("%s", err)
 	}
 	c := &apply.Chain{Approval: approval, Blob: blob}
-	c.Merge, c.Before, err = svc.introducedBy(ctx, view.Desired, resource.ApprovalPath, blob)
+	c.Merge, c.Before, err = op.introducedBy(ctx, view.Desired, resource.ApprovalPath, blob)
 	return c, err
 }
 
 // ReportChain adds the progress of an approved chain to a run.
-func (svc *Service) ReportChain(ctx context.Context, view *environment.View, run *report.Run) {
-	c, err := svc.recordedChain(ctx, view)
+func (op *Operation) ReportChain(ctx context.Context, view *environment.View, run *report.Run) {
+	c, err := op.recordedChain(ctx, view)
 	if c == nil || err != nil {
 		return // the next converge reports the error
 	}
-	run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, c.Status(view.State.Blocks)))
+	run.Problems = append(run.Problems, op.Report.Problem(report.Notice, c.Status(view.State.Blocks)))
 }
 
 // introducedBy finds the first-parent commit that gave a file its current content, and its parent, which is nil for a root commit.
-func (svc *Service) introducedBy(ctx context.Context, head *gitstate.Snapshot, file, blob string) (since, before *gitstate.Snapshot, err error) {
+func (op *Operation) introducedBy(ctx context.Context, head *gitstate.Snapshot, file, blob string) (since, before *gitstate.Snapshot, err error) {
 	next := head.Revision()
-	err = svc.Environments.Store.History.Walk(ctx, next, func(at *gitstate.Snapshot) (bool, error) {
+	err = op.Environments.Store.History.Walk(ctx, next, func(at *gitstate.Snapshot) (bool, error) {
 		if at.Revision() != next { // skip commits that are not first parents
 			return true, nil
 		}
@@ -82,17 +82,17 @@ func (svc *Service) introducedBy(ctx context.Context, head *gitstate.Snapshot, f
 
 // proveChain verifies an approval record by replaying the candidate that introduced it, with the documents and
 // Receipts that the record names. It returns an *apply.UncoveredError unless the replay reproduces the merged tree.
-func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *environment.View, c *apply.Chain) error {
-	heads, err := svc.Environments.Store.Remote.Heads(ctx, "")
+func (op *Operation) proveChain(ctx context.Context, s *environment.Scope, view *environment.View, c *apply.Chain) error {
+	heads, err := op.Environments.Store.Remote.Heads(ctx, "")
 	if err != nil {
 		return err
 	}
-	branch := svc.Environments.Store.Remote.DefaultBranch()
+	branch := op.Environments.Store.Remote.DefaultBranch()
 	if heads[branch] == "" {
 		return apply.Uncovered("the remote has no default branch to read the Project from")
 	}
 	// The record is untrusted, so its commits must be on the default branch and on the observed branch.
-	accepted, err := svc.Environments.Store.History.IsAncestor(ctx, c.Approval.SourceRevision, heads[branch])
+	accepted, err := op.Environments.Store.History.IsAncestor(ctx, c.Approval.SourceRevision, heads[branch])
 	if err != nil || !accepted {
 		return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, the source of its documents, is not on %s",
 			report.Abbreviate(c.Approval.SourceRevision), branch))
@@ -101,13 +101,13 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	if revision := c.Approval.ObservedRevision; revision != "" {
 		recorded := view.Observed.Revision() != ""
 		if recorded {
-			recorded, err = svc.Environments.Store.History.IsAncestor(ctx, revision, view.Observed.Revision())
+			recorded, err = op.Environments.Store.History.IsAncestor(ctx, revision, view.Observed.Revision())
 		}
 		if err != nil || !recorded {
 			return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, the source of its Receipts, is not on %s",
 				report.Abbreviate(revision), view.Refs.Observed))
 		}
-		if evidence, err = svc.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
+		if evidence, err = op.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
 			return err
 		}
 	}
@@ -119,12 +119,12 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 		return apply.Uncovered("%s", err)
 	}
 	// The holds decide only which values the left-out Units took.
-	then, err := svc.Environments.ReadReplay(ctx, view.Rules,
+	then, err := op.Environments.ReadReplay(ctx, view.Rules,
 		environment.Replay{Candidate: c.Merge, Base: c.Before, Observed: evidence, WithoutHolds: len(leftOut) == 0})
 	if err != nil {
 		return err
 	}
-	r := &replay{svc: svc, scope: s, view: then, head: c.Merge, heads: heads, approval: c.Approval,
+	r := &replay{op: op, scope: s, view: then, head: c.Merge, heads: heads, approval: c.Approval,
 		changed: observed.ChangedUnits(c.Before, c.Merge)}
 	for _, attempt := range []func(context.Context) (string, error){r.promotion, r.apply} {
 		if made, err := attempt(ctx); err != nil || made != "" {
@@ -137,12 +137,12 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 
 // ChainApplier returns an Applier for the documents that a chain approves. deploys is the value for
 // apply.Request.Deploys.
-func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *apply.Chain, deploys bool) (*apply.Applier, error) {
-	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, c.Approval.SourceRevision)
+func (op *Operation) ChainApplier(ctx context.Context, s *environment.Scope, c *apply.Chain, deploys bool) (*apply.Applier, error) {
+	snapshot, err := op.Environments.Store.SourceSnapshot(ctx, c.Approval.SourceRevision)
 	if err != nil {
 		return nil, err
 	}
-	tree := authored.Follow(snapshot).Of(svc.Environments.Work.Home())
+	tree := authored.Follow(snapshot).Of(op.Environments.Work.Home())
 	project, err := environment.LoadProject(tree)
 	if err != nil {
 		return nil, err
@@ -155,14 +155,14 @@ func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *a
 	scope := *s
 	scope.Project = then.Project
 	scope.Configuration = then.Configuration
-	request := svc.approvedRequest(s.Target, c.Approval)
+	request := op.approvedRequest(s.Target, c.Approval)
 	request.Deploys = deploys
 	leftOut, err := environment.LeftOutOf(c.Merge)
 	if err != nil {
 		return nil, err
 	}
 	request.LeaveOut = selection.Unreviewed(leftOut, "the approved change does not include it")
-	a, err := svc.Apply.Open(ctx, &scope, request)
+	a, err := op.Apply.Open(ctx, &scope, request)
 	if err != nil {
 		return nil, err
 	}
@@ -171,7 +171,7 @@ func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *a
 }
 
 // approvedRequest returns the request for the documents of an approval.
-func (svc *Service) approvedRequest(target environment.Target, approval *resource.Approval) apply.Request {
+func (op *Operation) approvedRequest(target environment.Target, approval *resource.Approval) apply.Request {
 	return apply.Request{Target: target, SourceRevision: approval.SourceRevision, Partition: approval.Partition,
-		Files: svc.absolute(approval.Files), Authored: len(approval.Files) == 0, GateCovers: apply.CoversChain}
+		Files: op.absolute(approval.Files), Authored: len(approval.Files) == 0, GateCovers: apply.CoversChain}
 }

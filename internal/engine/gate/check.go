@@ -27,11 +27,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Service verifies candidates and approvals.
-type Service struct {
+// An Operation verifies candidates and approvals.
+type Operation struct {
 	Environments *environment.Repository
-	Apply        *apply.Service
-	Promote      *promote.Service
+	Apply        *apply.Operation
+	Promote      *promote.Operation
 	Rollbacks    rollback.Preparer
 	Report       operation.Reporter
 }
@@ -74,7 +74,7 @@ var objectID = lazyregexp.New(`^([0-9a-fA-F]{40}|[0-9a-fA-F]{64})$`)
 
 // CheckCandidate verifies the checked-out commit of a pull request into a desired branch. The commit must sit directly on
 // the head of that branch, its documents must be readable, and replaying an operation must give the same tree.
-func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error {
+func (op *Operation) CheckCandidate(ctx context.Context, c CandidateCheck) error {
 	for name, revision := range map[string]string{"head": c.Head, "base": c.Base} {
 		if !objectID.MatchString(revision) {
 			return &operation.UsageError{Message: fmt.Sprintf("the %s revision must be a full commit id, not %q", name, revision)}
@@ -82,7 +82,7 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 	}
 	c.Head = strings.ToLower(c.Head)
 	c.Base = strings.ToLower(c.Base)
-	checkedOut, err := svc.Environments.Store.Resolve(ctx, "HEAD")
+	checkedOut, err := op.Environments.Store.Resolve(ctx, "HEAD")
 	if err != nil {
 		return err
 	}
@@ -90,14 +90,14 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 		return fmt.Errorf("the checked-out commit is %s, and the candidate is %s: check out the head of the pull request (with: ref: its head.sha), not the forge's merge commit",
 			report.Abbreviate(checkedOut), report.Abbreviate(c.Head))
 	}
-	head, err := svc.Environments.Store.SourceSnapshot(ctx, c.Head)
+	head, err := op.Environments.Store.SourceSnapshot(ctx, c.Head)
 	if err != nil {
 		return err
 	}
-	if err := CheckParent(ctx, svc.Environments.Store, head, c.Base); err != nil {
+	if err := CheckParent(ctx, op.Environments.Store, head, c.Base); err != nil {
 		return err
 	}
-	base, err := svc.Environments.Store.SourceSnapshot(ctx, c.Base)
+	base, err := op.Environments.Store.SourceSnapshot(ctx, c.Base)
 	if err != nil {
 		return err
 	}
@@ -109,11 +109,11 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 	if err := state.CheckGraph(); err != nil {
 		return fmt.Errorf("the candidate cannot be read: %w", err)
 	}
-	made, err := svc.replay(ctx, head, base, c)
+	made, err := op.replay(ctx, head, base, c)
 	if err != nil {
 		return err
 	}
-	svc.Report.Emit(report.Notef("CANDIDATE", "%s is based directly on %s and is %s",
+	op.Report.Emit(report.Notef("CANDIDATE", "%s is based directly on %s and is %s",
 		report.Abbreviate(c.Head), report.Abbreviate(c.Base), made))
 	return nil
 }
@@ -121,20 +121,20 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 // environmentOf returns the environment whose desired branch is the candidate's base, and the heads of all remote
 // branches. It reads the configuration from the remote's default branch, because the checked-out candidate contains
 // none.
-func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*environment.Scope, map[string]string, error) {
-	heads, err := svc.Environments.Store.Remote.Heads(ctx, "")
+func (op *Operation) environmentOf(ctx context.Context, c CandidateCheck) (*environment.Scope, map[string]string, error) {
+	heads, err := op.Environments.Store.Remote.Heads(ctx, "")
 	if err != nil {
 		return nil, nil, err
 	}
-	branch := svc.Environments.Store.Remote.DefaultBranch()
+	branch := op.Environments.Store.Remote.DefaultBranch()
 	if heads[branch] == "" {
 		return nil, nil, fmt.Errorf("the remote has no default branch to read the Project from: set its default branch (HEAD)")
 	}
-	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, heads[branch])
+	snapshot, err := op.Environments.Store.SourceSnapshot(ctx, heads[branch])
 	if err != nil {
 		return nil, nil, err
 	}
-	scopes, err := svc.scopesAt(snapshot)
+	scopes, err := op.scopesAt(snapshot)
 	if err != nil {
 		return nil, nil, fmt.Errorf("the branch %s: %w", branch, err)
 	}
@@ -149,7 +149,7 @@ func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*envir
 				s.Refs.Desired, report.Abbreviate(heads[s.Refs.Desired]), report.Abbreviate(c.Base))
 		}
 		// A replayed deletion may write tombstones, which contain the name of the lease branch.
-		s.Leases, err = svc.Environments.OpenLeases(s.Project, s.Environment, s.Refs)
+		s.Leases, err = op.Environments.OpenLeases(s.Project, s.Environment, s.Refs)
 		return s, heads, err
 	}
 	what := c.BaseRef
@@ -170,13 +170,13 @@ func (c CandidateCheck) targets(branch string, heads map[string]string) bool {
 // candidateBranches returns the names of the branches that the candidate may have been pushed to, and its commit messages.
 // They guide the replay's guesses: a branch name contains the candidate ID, and the message of a rollback names its target.
 // For a merge queue's commit, it returns all candidate branches of the environment.
-func (svc *Service) candidateBranches(ctx context.Context, s *environment.Scope, head *gitstate.Snapshot,
+func (op *Operation) candidateBranches(ctx context.Context, s *environment.Scope, head *gitstate.Snapshot,
 	heads map[string]string, c CandidateCheck) (refs, messages []string) {
 	commits := []string{head.Revision()}
 	messages = []string{head.Message()}
 	if parents := head.Parents(); len(parents) == 2 {
 		commits = append(commits, parents[1])
-		if merged, err := svc.Environments.Store.SourceSnapshot(ctx, parents[1]); err == nil {
+		if merged, err := op.Environments.Store.SourceSnapshot(ctx, parents[1]); err == nil {
 			messages = append(messages, merged.Message())
 		}
 	}
@@ -225,17 +225,17 @@ func CheckParent(ctx context.Context, store *gitstate.Store, head *gitstate.Snap
 // EnvironmentBehind returns the name of the environment that has the given desired branch, or "". It also returns the
 // commit of the default branch that configures the environment, because the checkout of a candidate contains no
 // configuration.
-func (svc *Service) EnvironmentBehind(ctx context.Context, branch string) (name, revision string, err error) {
-	heads, err := svc.Environments.Store.Remote.Heads(ctx, "")
-	if err != nil || heads[svc.Environments.Store.Remote.DefaultBranch()] == "" || branch == svc.Environments.Store.Remote.DefaultBranch() {
+func (op *Operation) EnvironmentBehind(ctx context.Context, branch string) (name, revision string, err error) {
+	heads, err := op.Environments.Store.Remote.Heads(ctx, "")
+	if err != nil || heads[op.Environments.Store.Remote.DefaultBranch()] == "" || branch == op.Environments.Store.Remote.DefaultBranch() {
 		return "", "", err
 	}
-	revision = heads[svc.Environments.Store.Remote.DefaultBranch()]
-	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, revision)
+	revision = heads[op.Environments.Store.Remote.DefaultBranch()]
+	snapshot, err := op.Environments.Store.SourceSnapshot(ctx, revision)
 	if err != nil {
 		return "", "", err
 	}
-	scopes, _ := svc.scopesAt(snapshot) // without a Project no branch is a desired one
+	scopes, _ := op.scopesAt(snapshot) // without a Project no branch is a desired one
 	for _, s := range scopes {
 		if s.Refs.Desired == branch {
 			return s.Environment, revision, nil
@@ -245,8 +245,8 @@ func (svc *Service) EnvironmentBehind(ctx context.Context, branch string) (name,
 }
 
 // scopesAt returns the environments that a commit configures. It skips invalid ones, which validate reports.
-func (svc *Service) scopesAt(commit *gitstate.Snapshot) (scopes []*environment.Scope, err error) {
-	tree := authored.Follow(commit).Of(svc.Environments.Work.Home())
+func (op *Operation) scopesAt(commit *gitstate.Snapshot) (scopes []*environment.Scope, err error) {
+	tree := authored.Follow(commit).Of(op.Environments.Work.Home())
 	p, err := environment.LoadProject(tree)
 	if err != nil {
 		return nil, err

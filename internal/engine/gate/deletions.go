@@ -175,7 +175,7 @@ func (r *replay) recoverOpaque(ctx context.Context, c changedResource) ([]gitsta
 		return nil, nil
 	}
 	u := c.readable()
-	repository := r.svc.Environments
+	repository := r.op.Environments
 	kind, err := deletion.AuthoredKind(ctx, repository, r.scope, r.heads[repository.Store.Remote.DefaultBranch()], c.Name)
 	if err != nil {
 		return nil, err

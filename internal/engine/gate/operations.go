@@ -64,7 +64,7 @@ func (r *replay) promotion(ctx context.Context) (string, error) {
 // promotesHead reports whether a promotion without `promote: proven` reproduces the candidate. The record does not
 // say which documents the promotion was given, so the likely selections are tried.
 func (r *replay) promotesHead(ctx context.Context, recorded *resource.Promotion) (bool, error) {
-	scope, purpose, err := r.svc.Promote.Recorded(ctx, r.scope.Environment, recorded)
+	scope, purpose, err := r.op.Promote.Recorded(ctx, r.scope.Environment, recorded)
 	if err != nil {
 		return false, r.recordFailure(ctx, "promote", err)
 	}
@@ -93,7 +93,7 @@ func (r *replay) repeatsProven(ctx context.Context, recorded *resource.Promotion
 	if r.approval != nil {
 		covers = apply.CoversChain
 	}
-	a, err := r.svc.Promote.RecordedProven(ctx, r.view, recorded, selection, covers, variant)
+	a, err := r.op.Promote.RecordedProven(ctx, r.view, recorded, selection, covers, variant)
 	if err != nil {
 		return false, r.recordFailure(ctx, "promote", err)
 	}
@@ -111,7 +111,7 @@ func (r *replay) repeatsProven(ctx context.Context, recorded *resource.Promotion
 // have been limited to a partition.
 func (r *replay) progress(ctx context.Context) (string, error) {
 	for _, partition := range append([]string{""}, r.partitions()...) {
-		a, err := r.svc.Apply.WithoutDocuments(ctx, r.scope, r.view, apply.Request{Target: r.scope.Target, Partition: partition})
+		a, err := r.op.Apply.WithoutDocuments(ctx, r.scope, r.view, apply.Request{Target: r.scope.Target, Partition: partition})
 		if a == nil || err != nil {
 			return "", err
 		}

@@ -23,7 +23,7 @@ import (
 // Its methods for the operations return a description of the candidate, such as "the rollback to 1a2b3c4", if they reproduce
 // it, and "" if they do not.
 type replay struct {
-	svc   *Service
+	op    *Operation
 	scope *environment.Scope
 	// view is the environment at the candidate's base, and head is the candidate.
 	view *environment.View
@@ -47,26 +47,26 @@ type replay struct {
 }
 
 // replay describes the operation that produces the candidate, or returns a *CandidateContentError.
-func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c CandidateCheck) (string, error) {
-	s, heads, err := svc.environmentOf(ctx, c)
+func (op *Operation) replay(ctx context.Context, head, base *gitstate.Snapshot, c CandidateCheck) (string, error) {
+	s, heads, err := op.environmentOf(ctx, c)
 	if err != nil {
 		return "", err
 	}
-	fetched, err := svc.Environments.Store.Remote.Fetch(ctx, s.Refs.Observed)
+	fetched, err := op.Environments.Store.Remote.Fetch(ctx, s.Refs.Observed)
 	if err != nil {
 		return "", err
 	}
-	approval, seen, err := svc.recordedEvidence(ctx, head, base, fetched[s.Refs.Observed])
+	approval, seen, err := op.recordedEvidence(ctx, head, base, fetched[s.Refs.Observed])
 	if err != nil {
 		return "", err
 	}
 	// The holds affect which Units a run without documents updates.
-	view, err := svc.Environments.ReadReplay(ctx, svc.Environments.ReadRules(ctx, s), environment.Replay{Candidate: head, Base: base, Observed: seen})
+	view, err := op.Environments.ReadReplay(ctx, op.Environments.ReadRules(ctx, s), environment.Replay{Candidate: head, Base: base, Observed: seen})
 	if err != nil {
 		return "", err
 	}
-	r := &replay{svc: svc, scope: s, view: view, head: head, heads: heads, approval: approval, changed: observed.ChangedUnits(base, head)}
-	r.refs, r.messages = svc.candidateBranches(ctx, s, head, heads, c)
+	r := &replay{op: op, scope: s, view: view, head: head, heads: heads, approval: approval, changed: observed.ChangedUnits(base, head)}
+	r.refs, r.messages = op.candidateBranches(ctx, s, head, heads, c)
 	if made, err := r.followUp(ctx); err != nil || made != "" {
 		return made, err
 	}
@@ -80,7 +80,7 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 
 // recordedEvidence returns a candidate's new approval record and the observed commit that the record names. Without a
 // new record it returns nil and the present observed commit.
-func (svc *Service) recordedEvidence(ctx context.Context, head, base,
+func (op *Operation) recordedEvidence(ctx context.Context, head, base,
 	present *gitstate.Snapshot) (*resource.Approval, *gitstate.Snapshot, error) {
 	blob := head.BlobID(resource.ApprovalPath)
 	if blob == "" || blob == base.BlobID(resource.ApprovalPath) {
@@ -97,10 +97,10 @@ func (svc *Service) recordedEvidence(ctx context.Context, head, base,
 	if present == nil {
 		return nil, nil, fmt.Errorf("the candidate was built with the Receipts of %s, and the observed branch does not exist; propose it again", report.Abbreviate(approval.ObservedRevision))
 	}
-	if known, err := svc.Environments.Store.History.IsAncestor(ctx, approval.ObservedRevision, present.Revision()); err != nil || !known {
+	if known, err := op.Environments.Store.History.IsAncestor(ctx, approval.ObservedRevision, present.Revision()); err != nil || !known {
 		return nil, nil, cmp.Or(err, fmt.Errorf("the candidate was built with the Receipts of %s, which is not on the observed branch; propose it again", report.Abbreviate(approval.ObservedRevision)))
 	}
-	seen, err := svc.Environments.Store.SourceSnapshot(ctx, approval.ObservedRevision)
+	seen, err := op.Environments.Store.SourceSnapshot(ctx, approval.ObservedRevision)
 	return approval, seen, err
 }
 
@@ -110,7 +110,7 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 	if r.approval != nil {
 		return "", nil
 	}
-	chain, err := r.svc.OpenChain(ctx, r.scope, r.view)
+	chain, err := r.op.OpenChain(ctx, r.scope, r.view)
 	if err != nil {
 		return "", r.recordFailure(ctx, "the next level of an approved change", err)
 	}
@@ -118,7 +118,7 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 		return "", nil
 	}
 	for _, deploys := range []bool{true, false} { // as converge would build it, and then as apply would
-		a, err := r.svc.ChainApplier(ctx, r.scope, chain, deploys)
+		a, err := r.op.ChainApplier(ctx, r.scope, chain, deploys)
 		if err != nil {
 			return "", r.recordFailure(ctx, "the next level of an approved change", err)
 		}
@@ -148,7 +148,7 @@ func (r *replay) reproduces(ctx context.Context, edits []gitstate.Edit) (bool, e
 	if err != nil {
 		return false, err
 	}
-	made, err := r.svc.Environments.Store.Committer.Draft(ctx, r.view.Desired, publish.Comparable(edits, r.view.Desired, r.head))
+	made, err := r.op.Environments.Store.Committer.Draft(ctx, r.view.Desired, publish.Comparable(edits, r.view.Desired, r.head))
 	if err != nil {
 		return false, err
 	}

@@ -18,7 +18,7 @@ import (
 // of them, or others than the environment's own.
 func (r *replay) builds(ctx context.Context, s *environment.Scope, revision string, p apply.Purpose) (bool, error) {
 	if r.approval != nil { // the record names its documents, so no guess is needed
-		return r.buildsRequest(ctx, s, revision, r.svc.approvedRequest(s.Target, r.approval), p)
+		return r.buildsRequest(ctx, s, revision, r.op.approvedRequest(s.Target, r.approval), p)
 	}
 	if ok, err := r.buildsFromOwn(ctx, s, revision, p); err != nil || ok {
 		return ok, err
@@ -29,7 +29,7 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 // buildsFromOwn tries the environment's own documents: the likely requests, and then the Units that --unit may have selected.
 func (r *replay) buildsFromOwn(ctx context.Context, s *environment.Scope, revision string, p apply.Purpose) (bool, error) {
 	whole := apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}
-	all, err := r.svc.Apply.Builder.Read(ctx, s, whole)
+	all, err := r.op.Apply.Builder.Read(ctx, s, whole)
 	if err != nil {
 		return false, r.recordFailure(ctx, "", err)
 	}
@@ -48,11 +48,11 @@ func (r *replay) buildsFromOwn(ctx context.Context, s *environment.Scope, revisi
 func (r *replay) buildsRequest(ctx context.Context, s *environment.Scope, revision string, request apply.Request, p apply.Purpose) (bool, error) {
 	request.Target = s.Target
 	request.SourceRevision = revision
-	in, err := r.svc.Apply.Builder.Read(ctx, s, request)
+	in, err := r.op.Apply.Builder.Read(ctx, s, request)
 	if err != nil {
 		return false, r.recordFailure(ctx, "", err)
 	}
-	return r.applies(ctx, request, func(request apply.Request) *apply.Applier { return r.svc.Apply.New(s, request, in, p) })
+	return r.applies(ctx, request, func(request apply.Request) *apply.Applier { return r.op.Apply.New(s, request, in, p) })
 }
 
 // buildsSelection reports whether converge --unit reproduces the candidate from the documents of a request.
@@ -60,7 +60,7 @@ func (r *replay) buildsSelection(ctx context.Context, s *environment.Scope, requ
 	p apply.Purpose) (bool, error) {
 	for _, units := range r.selections() {
 		selected := in.Restrict(units)
-		newApplier := func(request apply.Request) *apply.Applier { return r.svc.Apply.New(s, request, selected, p) }
+		newApplier := func(request apply.Request) *apply.Applier { return r.op.Apply.New(s, request, selected, p) }
 		if ok, err := r.applies(ctx, request, newApplier); err != nil || ok {
 			return ok, err
 		}
@@ -80,7 +80,7 @@ func (r *replay) likelyRequests(all *builder.Documents, s *environment.Scope) []
 				partition = u.Metadata.Partition()
 			}
 			if wanted(d.Name(), partition) {
-				out = append(out, filepath.Join(r.svc.Environments.Store.Clone.Root(), filepath.FromSlash(d.File)))
+				out = append(out, filepath.Join(r.op.Environments.Store.Clone.Root(), filepath.FromSlash(d.File)))
 			}
 		}
 		return out
@@ -175,7 +175,7 @@ func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []str
 	}
 	var out []string
 	add := func(file string) {
-		out = append(out, filepath.Join(r.svc.Environments.Store.Clone.Root(), filepath.FromSlash(file)))
+		out = append(out, filepath.Join(r.op.Environments.Store.Clone.Root(), filepath.FromSlash(file)))
 	}
 	for _, st := range in.Stacks {
 		if changes(resource.StacksPath, st.Name) {

@@ -14,7 +14,7 @@ import (
 // buildsFromFiles reports whether a run with --file reproduces the candidate. It looks for the documents by name, in the whole source
 // commit (docs/spec/review-rules.md, "Candidates"). The candidate thus chooses only among committed documents, as --file does.
 func (r *replay) buildsFromFiles(ctx context.Context, s *environment.Scope, revision string, p apply.Purpose) (bool, error) {
-	commit, err := r.svc.Environments.Store.SourceSnapshot(ctx, revision)
+	commit, err := r.op.Environments.Store.SourceSnapshot(ctx, revision)
 	if err != nil {
 		return false, r.recordFailure(ctx, "", err)
 	}
@@ -32,7 +32,7 @@ func (r *replay) buildsFromFiles(ctx context.Context, s *environment.Scope, revi
 	for _, partition := range append(r.partitions(), "") {
 		for _, files := range index.choices(neededDocuments(r.view.State, after, r.changed, partition)) {
 			for _, list := range fileLists(s, index, files, partition) {
-				request := apply.Request{Target: s.Target, SourceRevision: revision, Files: r.svc.absolute(list), Partition: partition}
+				request := apply.Request{Target: s.Target, SourceRevision: revision, Files: r.op.absolute(list), Partition: partition}
 				if ok, err := r.buildsWholeOrSelected(ctx, s, request, p); err != nil || ok {
 					r.directories = directoriesOf(files)
 					return ok, err
@@ -45,11 +45,11 @@ func (r *replay) buildsFromFiles(ctx context.Context, s *environment.Scope, revi
 
 // buildsWholeOrSelected tries the documents of a request, without and with --unit.
 func (r *replay) buildsWholeOrSelected(ctx context.Context, s *environment.Scope, request apply.Request, p apply.Purpose) (bool, error) {
-	in, err := r.svc.Apply.Builder.Read(ctx, s, request)
+	in, err := r.op.Apply.Builder.Read(ctx, s, request)
 	if err != nil {
 		return false, r.recordFailure(ctx, "", err)
 	}
-	ok, err := r.applies(ctx, request, func(request apply.Request) *apply.Applier { return r.svc.Apply.New(s, request, in, p) })
+	ok, err := r.applies(ctx, request, func(request apply.Request) *apply.Applier { return r.op.Apply.New(s, request, in, p) })
 	if err != nil || ok || request.Partition != "" {
 		return ok, err
 	}
@@ -113,9 +113,9 @@ func fileLists(s *environment.Scope, index documentIndex, files []string, partit
 }
 
 // absolute returns paths of the repository as the file arguments of a request.
-func (svc *Service) absolute(files []string) (paths []string) {
+func (op *Operation) absolute(files []string) (paths []string) {
 	for _, file := range files {
-		paths = append(paths, filepath.Join(svc.Environments.Store.Clone.Root(), filepath.FromSlash(file)))
+		paths = append(paths, filepath.Join(op.Environments.Store.Clone.Root(), filepath.FromSlash(file)))
 	}
 	return paths
 }

@@ -38,14 +38,14 @@ func (r *replay) apply(ctx context.Context) (string, error) {
 		return "", err
 	}
 	for _, revision := range revisions {
-		snapshot, err := r.svc.Environments.Store.SourceSnapshot(ctx, revision)
+		snapshot, err := r.op.Environments.Store.SourceSnapshot(ctx, revision)
 		if err != nil {
 			if err := r.recordFailure(ctx, "", err); err != nil {
 				return "", err
 			}
 			continue
 		}
-		tree := authored.Follow(snapshot).Of(r.svc.Environments.Work.Home())
+		tree := authored.Follow(snapshot).Of(r.op.Environments.Work.Home())
 		p, err := environment.LoadProject(tree)
 		if err != nil {
 			continue // from before there was a Project
@@ -86,7 +86,7 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 			out = append(out, u.Source().Revision)
 		}
 	}
-	branch := r.heads[r.svc.Environments.Store.Remote.DefaultBranch()]
+	branch := r.heads[r.op.Environments.Store.Remote.DefaultBranch()]
 	fits := r.matchesID()
 	n := 0
 	visit := func(revision string) bool {
@@ -100,7 +100,7 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 		}
 		return n < idRevisions
 	}
-	if err := r.svc.Environments.Store.History.Ancestors(ctx, branch, visit); err != nil {
+	if err := r.op.Environments.Store.History.Ancestors(ctx, branch, visit); err != nil {
 		return nil, err
 	}
 	for _, id := range r.heads { // the source commit may be the head of a branch that is not merged yet
@@ -162,7 +162,7 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 		}
 	}
 	for _, request := range requests {
-		variants, err := r.svc.Rollbacks.Replay(ctx, r.view, request)
+		variants, err := r.op.Rollbacks.Replay(ctx, r.view, request)
 		if err != nil {
 			if err := r.recordFailure(ctx, "rollback to "+report.Abbreviate(request.ToDesiredRevision), err); err != nil {
 				return "", err
@@ -192,7 +192,7 @@ func (r *replay) earlier(ctx context.Context) ([]rollback.Selection, error) {
 		return nil, nil
 	}
 	n := 0
-	err := r.svc.Environments.Store.History.Walk(ctx, r.view.Desired.Revision(), func(at *gitstate.Snapshot) (bool, error) {
+	err := r.op.Environments.Store.History.Walk(ctx, r.view.Desired.Revision(), func(at *gitstate.Snapshot) (bool, error) {
 		n++
 		contains := slices.ContainsFunc(wanted, func(path string) bool {
 			blob, ok := at.Blob(path)

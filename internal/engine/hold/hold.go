@@ -20,10 +20,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
-// A Service places and lifts holds.
-type Service struct {
+// An Operation places and lifts holds.
+type Operation struct {
 	Environments *environment.Repository
-	Apply        *apply.Service
+	Apply        *apply.Operation
 	Runner       *runner.Executor
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
@@ -43,13 +43,13 @@ type Request struct {
 }
 
 // Hold freezes Units as they are desired now. Without a selection it also keeps new Units out.
-func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, error) {
-	start := svc.Report.Now()
-	reason, err := operation.Reason(r.Reason, svc.Runner.Masker.String)
+func (op *Operation) Hold(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := op.Report.Now()
+	reason, err := operation.Reason(r.Reason, op.Runner.Masker.String)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, report.OpHold, "")
+	view, err := op.Report.Start(ctx, op.Environments, r.Target, report.OpHold, "")
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -63,16 +63,16 @@ func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, err
 		return operation.Outcome{Effects: holdEffects(h)}, nil
 	}
 	h.At = start
-	h.By = svc.Runner.Controller.By
+	h.By = op.Runner.Controller.By
 	h.Nonce = rand.Text()
 	run := operation.NewRun(report.OpHold, view)
 	if err := view.HoldBranch().Place(ctx, h); err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
-	svc.Report.HoldPlaced(h, "", h.LiftCommand())
+	op.Report.HoldPlaced(h, "", h.LiftCommand())
 	run.Result = report.RunPublished
-	run.Problems = append(operation.HoldNotices(view.Holds.With(h)), svc.reportPublishedWork(ctx, view, h)...)
-	svc.Report.Finish(&run, start)
+	run.Problems = append(operation.HoldNotices(view.Holds.With(h)), op.reportPublishedWork(ctx, view, h)...)
+	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: new(true)}, nil
 }
 
@@ -91,12 +91,12 @@ func newHold(view *environment.View, units []string) holds.Hold {
 }
 
 // LiftHold frees Units of the named holds, or of all their holds. It applies nothing.
-func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome, error) {
-	start := svc.Report.Now()
+func (op *Operation) LiftHold(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := op.Report.Now()
 	if err := r.checkIDs(); err != nil {
 		return operation.Outcome{}, err
 	}
-	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, report.OpLiftHold, "")
+	view, err := op.Report.Start(ctx, op.Environments, r.Target, report.OpLiftHold, "")
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -104,11 +104,11 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	lift := holds.Lift{IDs: svc.selectHolds(view, r.IDs), Units: units}
-	warnings := svc.liftWarnings(ctx, view, lift)
+	lift := holds.Lift{IDs: op.selectHolds(view, r.IDs), Units: units}
+	warnings := op.liftWarnings(ctx, view, lift)
 	if r.Dry {
 		effects := liftEffects(view, lift, len(r.IDs) > 0, warnings)
-		if next := svc.Inspect.AfterLift(ctx, view.WithHolds(view.Holds.After(lift))); next != "" {
+		if next := op.Inspect.AfterLift(ctx, view.WithHolds(view.Holds.After(lift))); next != "" {
 			effects.Notes = append(effects.Notes, "Afterwards, "+next+".")
 		}
 		return operation.Outcome{Effects: effects}, nil
@@ -117,9 +117,9 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{}, err
 	}
 	run := operation.NewRun(report.OpLiftHold, view)
-	view, affected, err := svc.Apply.LiftHolds(ctx, view, lift)
+	view, affected, err := op.Apply.LiftHolds(ctx, view, lift)
 	if err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
 	lifted := len(affected) > 0
 	run.Result = report.RunPublished
@@ -127,19 +127,19 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 		run.Result = report.RunUnchanged
 	}
 	if !lifted && len(r.IDs) == 0 {
-		svc.Report.Emit(report.Notef("NONE", "nothing holds %s", cmp.Or(wording.Some(units, 5), r.Environment)))
+		op.Report.Emit(report.Notef("NONE", "nothing holds %s", cmp.Or(wording.Some(units, 5), r.Environment)))
 	}
 	for _, h := range view.Holds {
-		svc.Report.Emit(report.Notef("HELD", "%s; to lift it: %s", h.Text(), h.LiftCommand()))
+		op.Report.Emit(report.Notef("HELD", "%s; to lift it: %s", h.Text(), h.LiftCommand()))
 	}
 	for _, warning := range warnings {
-		svc.Report.Emit(warning)
+		op.Report.Emit(warning)
 	}
 	run.Problems = append(operation.HoldNotices(view.Holds), warnings...)
-	if next := svc.Inspect.AfterLift(ctx, view); lifted && next != "" {
-		run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, report.Notef("NOTE", "%s", next)))
+	if next := op.Inspect.AfterLift(ctx, view); lifted && next != "" {
+		run.Problems = append(run.Problems, op.Report.Problem(report.Notice, report.Notef("NOTE", "%s", next)))
 	}
-	svc.Report.Finish(&run, start)
+	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: &lifted}, nil
 }
 
@@ -154,14 +154,14 @@ func (r Request) checkIDs() error {
 }
 
 // selectHolds returns the IDs of the holds to lift, and logs the named ones that are not in force.
-func (svc *Service) selectHolds(view *environment.View, named []string) []string {
+func (op *Operation) selectHolds(view *environment.View, named []string) []string {
 	inForce := view.Holds.IDs()
 	if len(named) == 0 {
 		return inForce
 	}
 	for _, id := range named {
 		if !slices.Contains(inForce, id) {
-			svc.Report.Emit(report.Notef("NONE", "the hold %s is not in force in %s", id, view.Environment))
+			op.Report.Emit(report.Notef("NONE", "the hold %s is not in force in %s", id, view.Environment))
 		}
 	}
 	return named

@@ -16,14 +16,14 @@ import (
 // reportPublishedWork logs and returns warnings about changes that a new hold does not stop: published changes that
 // are not deployed yet, and open pull requests. The hold is already in place, so an error is also reported as a
 // warning.
-func (svc *Service) reportPublishedWork(ctx context.Context, view *environment.View, h holds.Hold) (warnings []report.Problem) {
+func (op *Operation) reportPublishedWork(ctx context.Context, view *environment.View, h holds.Hold) (warnings []report.Problem) {
 	warn := func(format string, arguments ...any) {
-		warnings = append(warnings, svc.Report.Problem(report.Warning, report.Notef("PENDING", format, arguments...)))
+		warnings = append(warnings, op.Report.Problem(report.Warning, report.Notef("PENDING", format, arguments...)))
 	}
 	if pending := pendingUnits(view, h); len(pending) > 0 {
 		warn("the next converge still deploys the published changes of %s; to undo them, roll back", wording.Some(pending, 10))
 	}
-	proposals, err := svc.openProposals(ctx, view, h)
+	proposals, err := op.openProposals(ctx, view, h)
 	if err != nil {
 		warn("could not check for open pull requests: %s", err)
 	}
@@ -48,11 +48,11 @@ func pendingUnits(view *environment.View, h holds.Hold) []string {
 }
 
 // openProposals returns the frozen Units that each open candidate changes, by its branch.
-func (svc *Service) openProposals(ctx context.Context, view *environment.View, h holds.Hold) (map[string][]string, error) {
+func (op *Operation) openProposals(ctx context.Context, view *environment.View, h holds.Hold) (map[string][]string, error) {
 	if !view.Gated() {
 		return nil, nil
 	}
-	store := svc.Environments.Store
+	store := op.Environments.Store
 	candidates, err := publish.Candidates(ctx, store, view.Scope, view.Desired)
 	if err != nil {
 		return nil, err

@@ -12,31 +12,31 @@ import (
 )
 
 // liftWarnings returns a warning for each rolled-back Artifact or release that a lift lets return.
-func (svc *Service) liftWarnings(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem) {
+func (op *Operation) liftWarnings(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem) {
 	for _, r := range apply.ReturningArtifacts(ctx, view, lift) {
 		warnings = append(warnings, r.Warning(fmt.Sprintf("release a fix of %s next, or %s", r.Producer, holdAgain(view, r.Unit))))
 	}
-	pushed, err := svc.warnOfPushedReleases(ctx, view, lift)
+	pushed, err := op.warnOfPushedReleases(ctx, view, lift)
 	if err != nil {
-		pushed = []report.Problem{svc.Apply.Unchecked(err)}
+		pushed = []report.Problem{op.Apply.Unchecked(err)}
 	}
 	return append(warnings, pushed...)
 }
 
 // warnOfPushedReleases returns the warnings about the rolled-back releases that the source branch still has, if its pushes deploy.
-func (svc *Service) warnOfPushedReleases(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem, _ error) {
-	if svc.Inspect.IsPromoted(view) {
+func (op *Operation) warnOfPushedReleases(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem, _ error) {
+	if op.Inspect.IsPromoted(view) {
 		return nil, nil
 	}
-	lifted, err := svc.Apply.Lifted(ctx, view, lift)
+	lifted, err := op.Apply.Lifted(ctx, view, lift)
 	if lifted == nil {
 		return nil, err
 	}
-	branch, candidate, err := svc.Inspect.NextDeployment(ctx, view)
+	branch, candidate, err := op.Inspect.NextDeployment(ctx, view)
 	if candidate == nil || err != nil {
 		return nil, err
 	}
-	comebacks, err := svc.Apply.ComebacksAfter(ctx, view, lifted, candidate)
+	comebacks, err := op.Apply.ComebacksAfter(ctx, view, lifted, candidate)
 	for _, c := range comebacks {
 		warnings = append(warnings, report.Problem{Severity: report.Warning, Message: c.Message("the next deployment of " + branch),
 			Fix: fmt.Sprintf("revert or fix it on %s first, or %s", branch, holdAgain(view, c.Units...))})

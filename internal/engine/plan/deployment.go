@@ -30,17 +30,17 @@ type Deployment struct {
 // PlanDeployment returns the plans of the Units that have something to do, for the question of a converge. It plans like a promotion, with
 // unknown values for the outputs that an apply will produce. It runs no guard, because the converge has, and it reads other environments
 // as they are deployed.
-func (svc *Service) PlanDeployment(ctx context.Context, d Deployment) ([]report.UnitResult, error) {
+func (op *Operation) PlanDeployment(ctx context.Context, d Deployment) ([]report.UnitResult, error) {
 	view := cmp.Or(d.After, d.View)
 	request := Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: d.Units, WithoutDependencies: true}
-	a := svc.Drafts.New(view.Scope, request.ApplyRequest, builder.NoDocuments(), apply.Purpose{})
+	a := op.Drafts.New(view.Scope, request.ApplyRequest, builder.NoDocuments(), apply.Purpose{})
 	if d.Applier != nil {
-		a = svc.Drafts.DryCopy(d.Applier, view)
+		a = op.Drafts.DryCopy(d.Applier, view)
 	}
 	origins := view.WithHolds(view.Holds.After(a.HoldLift(view))).Origins()
 	request.RolledBack = slices.DeleteFunc(origins.Frozen(), func(name string) bool { return !origins.Hold(name).RolledBack })
 
-	p := svc.newPlanning(view.Scope, request, a, d.View)
+	p := op.newPlanning(view.Scope, request, a, d.View)
 	p.shown = d.Shown
 	p.reapplied = d.Reapplied
 	p.equalInputs = d.EqualInputs
@@ -64,7 +64,7 @@ func (svc *Service) PlanDeployment(ctx context.Context, d Deployment) ([]report.
 
 // runDeployment is run for a Deployment.
 func (p *planning) runDeployment(ctx context.Context, d Deployment) (err error) {
-	if p.session, err = p.svc.Drivers.OpenSession(p.view); err != nil {
+	if p.session, err = p.op.Drivers.OpenSession(p.view); err != nil {
 		return err
 	}
 	p.workers = p.session.NewPool()

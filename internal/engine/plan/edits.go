@@ -79,7 +79,7 @@ func (p *planning) allEdited() edits {
 
 // candidateEdits returns the edits of a proposed candidate and its chain.
 func (p *planning) candidateEdits(ctx context.Context) edits {
-	files := p.svc.Apply.Builder.NewComparer().WithoutForeignSettings(p.scope.Tree, p.svc.Environments.Work)
+	files := p.op.Apply.Builder.NewComparer().WithoutForeignSettings(p.scope.Tree, p.op.Environments.Work)
 	units := map[string]inputs.Edit{}
 	for _, name := range p.units().Known() {
 		switch {

@@ -120,15 +120,15 @@ func (p *planning) openNested(ctx context.Context, env string, units []string, k
 	r := Request{Units: units, Unmerged: p.request.Unmerged, Base: p.request.Base, ApplyRequest: apply.Request{
 		Target:   environment.Target{Environment: env, Revision: p.request.Revision},
 		Authored: true, Default: true, SourceRevision: p.request.SourceRevision, Dry: true, Untrusted: p.request.Untrusted}}
-	scope, err := p.svc.Environments.Open(ctx, r.Target)
+	scope, err := p.op.Environments.Open(ctx, r.Target)
 	if err != nil {
 		return nil, err
 	}
-	a, view, err := p.svc.read(ctx, scope, r)
+	a, view, err := p.op.read(ctx, scope, r)
 	if a == nil || err != nil {
 		return nil, err
 	}
-	nested := p.svc.nested(env).newPlanning(scope, r, a, view)
+	nested := p.op.nested(env).newPlanning(scope, r, a, view)
 	nested.callers = append(slices.Clone(p.callers), key)
 	if err := nested.openSession(ctx); err != nil {
 		return nil, err
@@ -136,15 +136,15 @@ func (p *planning) openNested(ctx context.Context, env string, units []string, k
 	return nested, nested.rebuild(ctx)
 }
 
-// nested returns a copy of the Service for a plan inside another plan. It logs its Units under a prefix, and has its own
+// nested returns a copy of the Operation for a plan inside another plan. It logs its Units under a prefix, and has its own
 // runner, so that its plans do not enter the outer plan's record.
-func (svc *Service) nested(prefix string) *Service {
-	nested := *svc
-	config := svc.Drivers.Runner.Config
+func (op *Operation) nested(prefix string) *Operation {
+	nested := *op
+	config := op.Drivers.Runner.Config
 	config.Emit = withExternalNames(prefix, config.Emit)
 	config.Review = review.Policy{Mode: review.Warn} // makes it a recorded plan, in which unknown values stay unknown
 	nested.Drivers.Runner = runner.New(config)
-	nested.Report.Emit = withExternalNames(prefix, svc.Report.Emit)
+	nested.Report.Emit = withExternalNames(prefix, op.Report.Emit)
 	return &nested
 }
 

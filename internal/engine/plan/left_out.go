@@ -22,7 +22,7 @@ func (p *planning) addAfterLift(ctx context.Context, run *report.Run) {
 	var err error
 	if run.AfterLift, err = p.planAfterLift(ctx); err != nil {
 		note := report.Notef("HELD", "the changes on hold cannot be planned: %s", err)
-		run.Problems = append(run.Problems, p.svc.Report.Problem(report.Warning, note))
+		run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, note))
 	}
 }
 
@@ -32,7 +32,7 @@ func (p *planning) planAfterLift(ctx context.Context) ([]report.UnitResult, erro
 	r.ReportDir = ""
 	r.Replace = nil
 	a := p.applier.Again()
-	next := p.svc.nested("after-lift").newPlanning(p.scope, r, a, p.view.WithHolds(nil))
+	next := p.op.nested("after-lift").newPlanning(p.scope, r, a, p.view.WithHolds(nil))
 	if err := next.openSession(ctx); err != nil {
 		return nil, err
 	}
@@ -87,5 +87,5 @@ func (p *planning) reportHolds(ctx context.Context, run *report.Run) {
 			u.Forecast.Held = true
 		}
 	}
-	run.Problems = append(run.Problems, p.svc.Report.Refusal(report.Warning, "HELD", "converge would stop at the new values of frozen Units: ", held))
+	run.Problems = append(run.Problems, p.op.Report.Refusal(report.Warning, "HELD", "converge would stop at the new values of frozen Units: ", held))
 }

@@ -39,7 +39,7 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 	}
 	if err != nil {
 		note := report.Notef("NEXT", "the next promotion to %s cannot be planned: %s", p.scope.Environment, err)
-		run.Problems = append(run.Problems, p.svc.Report.Problem(report.Warning, note))
+		run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, note))
 	}
 	return documents, nil
 }
@@ -49,7 +49,7 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]report.UnitResult, error) {
 	r := Request{ApplyRequest: p.request.ApplyRequest, Units: p.request.Units, WithoutDependencies: p.request.WithoutDependencies,
 		Stacks: p.request.Stacks, Static: p.request.Static, Unmerged: p.request.Unmerged}
-	next := p.svc.nested("next-promotion").newPlanning(p.scope, r, a, p.view)
+	next := p.op.nested("next-promotion").newPlanning(p.scope, r, a, p.view)
 	next.known.next = p.view.State
 	edited, err := next.editedUnits(ctx, a)
 	if err != nil || !next.narrow(edited) {
@@ -66,7 +66,7 @@ func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]r
 	if !next.narrow(edited) {
 		return nil, nil
 	}
-	p.svc.Report.Emit(report.Notef("NEXT", "planning the next promotion to %s", p.scope.Environment))
+	p.op.Report.Emit(report.Notef("NEXT", "planning the next promotion to %s", p.scope.Environment))
 	defer next.redactChanged(ctx)
 	if err := next.planUnits(ctx); err != nil {
 		return nil, err
@@ -89,11 +89,11 @@ func (p *planning) readAuthored(ctx context.Context, s *environment.Scope, revis
 	r.Deploys = true
 	r.NextPromotion = true
 	r.SourceRevision = revision
-	documents, err := p.svc.Apply.Builder.Read(ctx, s, r)
+	documents, err := p.op.Apply.Builder.Read(ctx, s, r)
 	if err != nil {
 		return nil, err
 	}
-	a := p.svc.Apply.New(s, r, documents, apply.DocumentsPurpose(s.Environment, documents, r.Partition))
+	a := p.op.Apply.New(s, r, documents, apply.DocumentsPurpose(s.Environment, documents, r.Partition))
 	_, err = a.Expand(ctx, p.view)
 	return a, err
 }
@@ -110,7 +110,7 @@ func endsPromotions(before, after *resource.Environment) bool {
 func (p *planning) authoredAt(ctx context.Context, revision string) *apply.Applier {
 	target := p.scope.Target
 	target.Revision = revision
-	scope, err := p.svc.Environments.Open(ctx, target)
+	scope, err := p.op.Environments.Open(ctx, target)
 	if err != nil {
 		return nil
 	}
@@ -135,7 +135,7 @@ func (p *planning) forkOf(ctx context.Context, revision string) (f fork, err err
 		return fork{}, err
 	}
 	f.branch = cmp.Or(p.request.Base, policy.Branch)
-	if f.head, _, err = p.svc.Environments.Store.Remote.Head(ctx, f.branch); err != nil || f.head == "" {
+	if f.head, _, err = p.op.Environments.Store.Remote.Head(ctx, f.branch); err != nil || f.head == "" {
 		return fork{}, err
 	}
 	f.point, err = p.forkPoint(ctx, revision, f.head)
@@ -146,7 +146,7 @@ func (p *planning) forkPoint(ctx context.Context, revision, head string) (base s
 	if head == revision {
 		return head, nil
 	}
-	store := p.svc.Environments.Store
+	store := p.op.Environments.Store
 	// GitHub plans a merge with the head of the base, for which a shallow checkout need not fetch any history.
 	if commit, known := store.Known(ctx, revision); known && slices.Contains(commit.Parents(), head) {
 		return head, nil

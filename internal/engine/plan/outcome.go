@@ -16,7 +16,7 @@ import (
 
 // outcome builds the report of the finished plan, logs its findings and ends the run.
 func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time) (operation.Outcome, error) {
-	svc := p.svc
+	op := p.op
 	s := p.newSummary()
 	var err error
 	p.applier.ReportWaits(p.known.candidate)
@@ -36,12 +36,12 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	run.Gated = p.view.Gated() && p.proposed == nil
 	run.Recorded = p.known.recorded
 	s.reportApproximate(run)
-	svc.Inspect.ReportUnauthored(run.Units)
-	svc.Inspect.ReportInvalid(run.Units)
+	op.Inspect.ReportUnauthored(run.Units)
+	op.Inspect.ReportInvalid(run.Units)
 	p.dropReviewableCodes(run.Units)
 	run.DriversRan = p.ran
 	p.reportHolds(ctx, &run)
-	run = report.MaskedRun(run, svc.Drivers.Runner.Masker.String)
+	run = report.MaskedRun(run, op.Drivers.Runner.Masker.String)
 	run.Result = report.ResultOf(report.OpPlan, run.Units)
 	published := cmp.Or(p.certain, p.known.candidate)
 	if p.proposed != nil {
@@ -49,16 +49,16 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 		run.Problems = append(run.Problems, p.proposed.problems...)
 	}
 	run.WouldPublish = len(published.Edits()) > 0
-	svc.Report.Routine().Emit(apply.DryRunEvent(published, p.scope)) // the plans name the changed Units
+	op.Report.Routine().Emit(apply.DryRunEvent(published, p.scope)) // the plans name the changed Units
 	run.Problems = append(run.Problems, s.blockedTeardowns(run.Units)...)
 	// Behind a gate, later levels have their own pull requests unless the merge approves the chain.
 	reviewedLater := p.view.Gated() && (p.proposed == nil || p.proposed.chainView == nil)
 	run.Problems = append(run.Problems, s.approvalWarnings(run.Units, p.units().Schedule().Order(), reviewedLater)...)
 	if p.declined != nil {
-		run.Problems = append(run.Problems, svc.Report.Refusal(report.Warning, "STALE", "converge would stop here: ", p.declined))
+		run.Problems = append(run.Problems, op.Report.Refusal(report.Warning, "STALE", "converge would stop here: ", p.declined))
 	}
 	run.Problems = append(run.Problems, p.applier.Findings()...)
-	svc.Report.Finish(&run, start)
+	op.Report.Finish(&run, start)
 	record := p.session.Record()
 	if record != nil {
 		record.Holds = p.view.Holds.IDs()
@@ -72,8 +72,8 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 }
 
 func (p *planning) newSummary() *summary {
-	return &summary{known: p.known, applier: p.applier, report: p.svc.Report, teardowns: p.teardowns, certain: cmp.Or(p.certainNext, p.known.next),
-		unverified: p.proposed != nil && p.proposed.unverified, changedLine: p.svc.Inspect.ChangedLine(p.scope)}
+	return &summary{known: p.known, applier: p.applier, report: p.op.Report, teardowns: p.teardowns, certain: cmp.Or(p.certainNext, p.known.next),
+		unverified: p.proposed != nil && p.proposed.unverified, changedLine: p.op.Inspect.ChangedLine(p.scope)}
 }
 
 // results combines the candidate's decisions with the plans of the selected Units.
@@ -106,7 +106,7 @@ func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult
 
 // nameReleases names the releases of the Units that will run. A waiting Unit may wait for its image, so it is named only by new files.
 func (p *planning) nameReleases(ctx context.Context, results []report.UnitResult) {
-	namer := p.svc.Inspect.NewNamer(p.scope)
+	namer := p.op.Inspect.NewNamer(p.scope)
 	candidate := cmp.Or(p.certain, p.known.candidate)
 	state := cmp.Or(p.certainNext, p.known.next)
 	for i, r := range results {
@@ -132,6 +132,6 @@ func (p *planning) redactChanged(ctx context.Context) {
 		if next == nil || (old != nil && old.Blob == next.Blob) {
 			continue
 		}
-		p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.units().Producers(name), cmp.Or(old, next).Name)...)
+		p.op.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.units().Producers(name), cmp.Or(old, next).Name)...)
 	}
 }

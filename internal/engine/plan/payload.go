@@ -29,15 +29,15 @@ func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, do
 	if err != nil || !plan.Changes.Any() { // the document diff is still shown
 		return
 	}
-	svc := p.svc
+	op := p.op
 	r.Changes = plan.Changes
-	r.PlanText = svc.Drivers.Runner.Masker.String(plan.Text)
+	r.PlanText = op.Drivers.Runner.Masker.String(plan.Text)
 	if !documentsOnly {
 		r.Outcome, r.Action, r.Reason = report.Planned, report.Plan, reason.PublishedForDelivery.List()
 	}
-	svc.Report.Emit(report.UnitStarted{Unit: r.Unit, Kind: r.Kind, Action: report.Plan, Reason: r.Reason})
+	op.Report.Emit(report.UnitStarted{Unit: r.Unit, Kind: r.Kind, Action: report.Plan, Reason: r.Reason})
 	for line := range strings.Lines(r.PlanText) {
-		svc.Report.Emit(report.UnitOutput{Unit: r.Unit, Line: strings.TrimSuffix(line, "\n")})
+		op.Report.Emit(report.UnitOutput{Unit: r.Unit, Line: strings.TrimSuffix(line, "\n")})
 	}
-	svc.Report.Emit(report.UnitFinished{Result: *r, Previewed: p.shown != nil})
+	op.Report.Emit(report.UnitFinished{Result: *r, Previewed: p.shown != nil})
 }

@@ -31,16 +31,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Service plans environments.
-type Service struct {
+// An Operation plans environments.
+type Operation struct {
 	Environments *environment.Repository
-	Apply        *apply.Service
-	Gate         *gate.Service
+	Apply        *apply.Operation
+	Gate         *gate.Operation
 	Drivers      operation.Drivers
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
 	// Drafts is like Apply, but logs nothing. It builds the candidates of a converge that has reported its own.
-	Drafts *apply.Service
+	Drafts *apply.Operation
 }
 
 // ApplyRequest selects the documents.
@@ -75,61 +75,61 @@ type Request struct {
 //
 // In a recorded plan, an input that is known only after an apply stays unknown. Other plans use its last recorded value, and
 // leave the Unit unplanned if there is none.
-func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, error) {
-	start := svc.Report.Now()
-	s, err := svc.Environments.Open(ctx, r.Target)
+func (op *Operation) Plan(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := op.Report.Now()
+	s, err := op.Environments.Open(ctx, r.Target)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Report.Emit(report.RunStarted{Operation: report.OpPlan, Environment: r.Environment})
+	op.Report.Emit(report.RunStarted{Operation: report.OpPlan, Environment: r.Environment})
 	r.Dry = true
-	a, view, err := svc.read(ctx, s, r)
+	a, view, err := op.read(ctx, s, r)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	if err := view.Rules.CheckGate("apply"); err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Report.Refs(view)
+	op.Report.Refs(view)
 	// If the environment changes only by promotion, read has ignored the authored documents. They get a second plan below.
 	unpromoted := r.Authored && a.Documents().FromDesiredState
 	whole := r.WholeEnvironment()
 	r.Authored = r.Authored && !unpromoted
-	p := svc.newPlanning(s, r, a, view)
+	p := op.newPlanning(s, r, a, view)
 	run := operation.NewRun(report.OpPlan, view)
 	run.SourceRevision = a.Documents().Revision
-	notices, err := svc.Apply.ReportPolicy(svc.Report, view, a)
+	notices, err := op.Apply.ReportPolicy(op.Report, view, a)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	run.Problems = append(run.Problems, notices...)
-	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	if err := op.Apply.Publisher.CheckMerged(ctx, view); err != nil {
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
 	if r.Candidate != "" {
 		if err := p.propose(ctx, r.Candidate); err != nil {
-			return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+			return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 		}
 	}
 	if err := p.run(ctx); err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
 	p.addAfterLift(ctx, &run)
 	documents := a.Documents()
 	if unpromoted {
 		if documents, err = p.addNextPromotion(ctx, &run); err != nil {
-			return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+			return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 		}
 	}
 	if whole && documents != nil {
-		p.isAuthored = svc.Inspect.NotRemovedIn(ctx, documents, view, p.known.next)
+		p.isAuthored = op.Inspect.NotRemovedIn(ctx, documents, view, p.known.next)
 	}
 	return p.outcome(ctx, run, start)
 }
 
 // planning is one Plan in progress. It builds the candidates and runs the drivers.
 type planning struct {
-	svc     *Service
+	op      *Operation
 	scope   *environment.Scope
 	request Request
 	applier *apply.Applier
@@ -173,10 +173,10 @@ type planning struct {
 	throttle   workset.Throttle
 }
 
-func (svc *Service) newPlanning(s *environment.Scope, r Request, a *apply.Applier, view *environment.View) *planning {
+func (op *Operation) newPlanning(s *environment.Scope, r Request, a *apply.Applier, view *environment.View) *planning {
 	return &planning{
-		svc: svc, scope: s, request: r, applier: a, view: view,
-		known: &forecast{view: view, drivers: svc.Drivers.Runner.Drivers, static: r.Static, plans: map[string]*unitPlan{},
+		op: op, scope: s, request: r, applier: a, view: view,
+		known: &forecast{view: view, drivers: op.Drivers.Runner.Drivers, static: r.Static, plans: map[string]*unitPlan{},
 			predicted: map[string]*document.Node{}, states: map[string]driver.PlannedState{}, external: map[string]externalProducer{},
 			externalImpacts: map[string]impact{}},
 	}
@@ -214,7 +214,7 @@ func canPlanDespite(refusal error) bool {
 
 // openSession prepares the driver runs and, if they are recorded, plans the producers in other environments.
 func (p *planning) openSession(ctx context.Context) (err error) {
-	if p.session, err = p.svc.Drivers.OpenSession(p.view); err != nil {
+	if p.session, err = p.op.Drivers.OpenSession(p.view); err != nil {
 		return err
 	}
 	p.workers = p.session.NewPool()

@@ -13,18 +13,18 @@ import (
 // PlanPromotion plans a promotion and the converge that follows it. The view after contains the unpublished commit of
 // the promotion, and the Applier builds the later dependency levels on it. units limits the plan; nil plans all. shown receives the
 // plans, and may be nil.
-func (svc *Service) PlanPromotion(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier,
+func (op *Operation) PlanPromotion(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier,
 	units []string, shown *review.Shown) (operation.Outcome, error) {
-	start := svc.Report.Now()
-	p := svc.newPlanning(view.Scope, Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: units,
+	start := op.Report.Now()
+	p := op.newPlanning(view.Scope, Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: units,
 		WithoutDependencies: true}, a, view)
 	p.shown = shown
 	if err := p.startFrom(ctx, after.Desired); err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
 	p.proposed.chainView = after.WithExternal(p.known.next.External())
 	if err := p.run(ctx); err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
 	if units == nil {
 		p.isAuthored = p.authoredAtHead(ctx)
@@ -40,9 +40,9 @@ func (p *planning) authoredAtHead(ctx context.Context) func(unit string) bool {
 	if err != nil || !policy.ByPromotion() {
 		return nil
 	}
-	documents, err := p.svc.Apply.Builder.Read(ctx, p.scope, apply.Request{Target: p.scope.Target, Authored: true, SourceRevision: "HEAD"})
+	documents, err := p.op.Apply.Builder.Read(ctx, p.scope, apply.Request{Target: p.scope.Target, Authored: true, SourceRevision: "HEAD"})
 	if err != nil {
 		return nil // an invalid document at HEAD must not stop a hotfix
 	}
-	return p.svc.Inspect.NotRemovedIn(ctx, documents, p.view, p.known.next)
+	return p.op.Inspect.NotRemovedIn(ctx, documents, p.view, p.known.next)
 }

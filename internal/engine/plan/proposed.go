@@ -36,29 +36,29 @@ type proposal struct {
 }
 
 // Candidate returns the commit that a value of Request.Candidate names.
-func (svc *Service) Candidate(ctx context.Context, revision string) (*gitstate.Snapshot, error) {
-	id, err := svc.Environments.Store.Resolve(ctx, revision)
+func (op *Operation) Candidate(ctx context.Context, revision string) (*gitstate.Snapshot, error) {
+	id, err := op.Environments.Store.Resolve(ctx, revision)
 	if err != nil {
 		// The revision may name a candidate branch, which the clone has usually not fetched.
-		branch, on, remoteErr := svc.Environments.Store.Remote.Head(ctx, revision)
+		branch, on, remoteErr := op.Environments.Store.Remote.Head(ctx, revision)
 		if remoteErr != nil || !on {
 			return nil, fmt.Errorf("the candidate: %w", err)
 		}
 		id = branch
 	}
-	return svc.Environments.Store.SourceSnapshot(ctx, id)
+	return op.Environments.Store.SourceSnapshot(ctx, id)
 }
 
 // propose selects an existing candidate to plan. It must be based on the desired head.
 func (p *planning) propose(ctx context.Context, revision string) error {
-	commit, err := p.svc.Candidate(ctx, revision)
+	commit, err := p.op.Candidate(ctx, revision)
 	if err != nil {
 		return err
 	}
-	if err := gate.CheckParent(ctx, p.svc.Environments.Store, commit, p.view.Desired.Revision()); err != nil {
+	if err := gate.CheckParent(ctx, p.op.Environments.Store, commit, p.view.Desired.Revision()); err != nil {
 		return err
 	}
-	p.svc.Report.Emit(report.Notef("PROPOSED", "%s: %s", report.Abbreviate(commit.Revision()), commit.Subject()))
+	p.op.Report.Emit(report.Notef("PROPOSED", "%s: %s", report.Abbreviate(commit.Revision()), commit.Subject()))
 	if err := p.startFrom(ctx, commit); err != nil || commit.BlobID(resource.ApprovalPath) == "" {
 		return err
 	}
@@ -67,7 +67,7 @@ func (p *planning) propose(ctx context.Context, revision string) error {
 		p.proposed.unverified = true
 		note := report.Notef("CHAIN", "the later levels of this change are not planned, because its approval record cannot be verified: %s",
 			uncovered)
-		p.proposed.problems = append(p.proposed.problems, p.svc.Report.Problem(report.Warning, note))
+		p.proposed.problems = append(p.proposed.problems, p.op.Report.Problem(report.Warning, note))
 		return nil
 	}
 	return err
@@ -80,7 +80,7 @@ func (p *planning) startFrom(ctx context.Context, commit *gitstate.Snapshot) err
 	if err != nil {
 		return fmt.Errorf("the candidate cannot be read: %w", err)
 	}
-	if next, err = p.svc.Environments.ReadExternal(ctx, p.scope, next); err != nil {
+	if next, err = p.op.Environments.ReadExternal(ctx, p.scope, next); err != nil {
 		return err
 	}
 	p.useExternal(next.External())
@@ -104,16 +104,16 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 	if p.request.Untrusted != nil { // verifying it would render the documents
 		return apply.Uncovered("the candidate is untrusted")
 	}
-	merged, err := p.svc.Environments.ReadUnder(p.view.Rules, commit, p.view.Observed)
+	merged, err := p.op.Environments.ReadUnder(p.view.Rules, commit, p.view.Observed)
 	if err != nil {
 		return err
 	}
 	merged = merged.WithExternal(p.known.next.External())
-	chain, err := p.svc.Gate.OpenChain(ctx, p.scope, merged)
+	chain, err := p.op.Gate.OpenChain(ctx, p.scope, merged)
 	if err != nil {
 		return err
 	}
-	a, err := p.svc.Gate.ChainApplier(ctx, p.scope, chain, true)
+	a, err := p.op.Gate.ChainApplier(ctx, p.scope, chain, true)
 	if err != nil {
 		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
 	}
@@ -122,7 +122,7 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
 	}
 	p.useExternal(next.External)
-	p.applier = p.svc.Apply.DryCopy(a, merged)
+	p.applier = p.op.Apply.DryCopy(a, merged)
 	p.proposed.chainView = merged
 	return nil
 }
@@ -141,11 +141,11 @@ func (p *proposal) addCauses(c *desired.Candidate) {
 }
 
 // read returns the plan's Applier and view. The Applier has no documents if an existing candidate is planned.
-func (svc *Service) read(ctx context.Context, s *environment.Scope, r Request) (*apply.Applier, *environment.View, error) {
+func (op *Operation) read(ctx context.Context, s *environment.Scope, r Request) (*apply.Applier, *environment.View, error) {
 	r.Deploys = true
 	if r.Candidate == "" {
-		return svc.Apply.Read(ctx, s, r.ApplyRequest)
+		return op.Apply.Read(ctx, s, r.ApplyRequest)
 	}
-	view, err := svc.Environments.Read(ctx, s)
-	return svc.Apply.New(s, r.ApplyRequest, builder.NoDocuments(), apply.Purpose{}), view, err
+	view, err := op.Environments.Read(ctx, s)
+	return op.Apply.New(s, r.ApplyRequest, builder.NoDocuments(), apply.Purpose{}), view, err
 }

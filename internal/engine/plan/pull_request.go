@@ -42,7 +42,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 			p.judgeFailure(r, graph, affected)
 		}
 	}
-	return p.lagOf(ctx, edited).correct(run, p.svc.Report), nil
+	return p.lagOf(ctx, edited).correct(run, p.op.Report), nil
 }
 
 // hasWork reports whether a plan shows anything for a Unit.
@@ -78,7 +78,7 @@ func (p *planning) judgeFailure(r *report.UnitResult, graph *selection.Graph, af
 	}
 	if advice := p.view.Separation(graph, environment.Spread{Causes: []string{r.Unit}, Affected: affected}); advice != "" {
 		r.Warnings = append(slices.Clone(r.Warnings), advice)
-		p.svc.Report.Emit(report.Notef("NOTE", "%s fails; %s", r.Unit, advice))
+		p.op.Report.Emit(report.Notef("NOTE", "%s fails; %s", r.Unit, advice))
 	}
 }
 
@@ -92,5 +92,5 @@ func (p *planning) tolerateFailure(r *report.UnitResult) {
 	r.Reason = reason.UnrelatedFailure.List()
 	r.Warnings = append(slices.Clone(r.Warnings), r.Reason.String()+":\n"+r.Err)
 	r.Err = ""
-	p.svc.Report.Emit(report.Notef("NOTE", "%s: %s", r.Unit, r.Reason))
+	p.op.Report.Emit(report.Notef("NOTE", "%s: %s", r.Unit, r.Reason))
 }

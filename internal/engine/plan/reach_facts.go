@@ -59,7 +59,7 @@ func (p *planning) noteImpacts(ctx context.Context, nested *planning, producers 
 // if the documents of base, which may be nil, would publish it anew or cannot be built.
 func (p *planning) pendingOn(ctx context.Context, base *apply.Applier) func(name string) bool {
 	build := sync.OnceValues(func() (*forecast, error) {
-		without := p.svc.newPlanning(p.scope, p.request, base.Again(), p.view.WithHolds(nil))
+		without := p.op.newPlanning(p.scope, p.request, base.Again(), p.view.WithHolds(nil))
 		return without.known, without.rebuild(ctx)
 	})
 	return func(name string) bool {

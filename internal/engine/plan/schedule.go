@@ -85,8 +85,8 @@ func (p *planning) forces(name string) bool {
 // newTask returns the task that plans a Unit of the candidate.
 func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error) {
 	// A plan may print recorded outputs. Look up which are secret in the published state, whose source code produced them.
-	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.known.next.Unit(name).Producers(), name)...)
-	t, err := p.svc.Drivers.Runner.NewTask(ctx, p.view.WithState(p.known.next), report.Plan, name)
+	p.op.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.known.next.Unit(name).Producers(), name)...)
+	t, err := p.op.Drivers.Runner.NewTask(ctx, p.view.WithState(p.known.next), report.Plan, name)
 	t.Shown = p.shown
 	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: p.restores(name)}
 	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {

@@ -17,20 +17,20 @@ import (
 //
 // Behind a change gate, all Units that need a review share one group. Several jobs would open several pull requests, and
 // merging one would outdate the others. Jobs that only plan open none, so a dry request skips this rule.
-func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]string, error) {
-	s, err := svc.Environments.Open(ctx, r.Target)
+func (op *Operation) Shards(ctx context.Context, r apply.Request, n int) ([][]string, error) {
+	s, err := op.Environments.Open(ctx, r.Target)
 	if err != nil {
 		return nil, err
 	}
 	r.Deploys = true
-	a, view, err := svc.Apply.Read(ctx, s, r)
+	a, view, err := op.Apply.Read(ctx, s, r)
 	if err != nil {
 		return nil, err
 	}
 	// A failure is only a warning: this job may lack access to a template that the jobs which converge can read.
 	documents, err := a.Expand(ctx, view)
 	if err != nil {
-		svc.Report.Emit(report.Problem{Severity: report.Warning, Message: "new Units of Stacks are in no shard: " + err.Error(),
+		op.Report.Emit(report.Problem{Severity: report.Warning, Message: "new Units of Stacks are in no shard: " + err.Error(),
 			Fix: "correct the Stack, or set template-token for prepare too"})
 	}
 	set := workset.Set{State: view.State, Documents: documents}
@@ -52,7 +52,7 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 	if view.Gated() && !r.Dry {
 		pending, err := needReview(ctx, a, view)
 		if err != nil {
-			svc.Report.Emit(report.Problem{Severity: report.Warning, Message: "all Units share a shard, because the changes are unknown: " + err.Error(),
+			op.Report.Emit(report.Problem{Severity: report.Warning, Message: "all Units share a shard, because the changes are unknown: " + err.Error(),
 				Fix: "correct the documents, or give prepare the same access to templates and charts as converge"})
 			n = 1
 		}

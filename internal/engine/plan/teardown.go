@@ -26,7 +26,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		if u == nil || u.Metadata.Deletion == nil {
 			continue
 		}
-		drivers := p.svc.Drivers.Runner.Drivers
+		drivers := p.op.Drivers.Runner.Drivers
 		_, plans := drivers[u.Kind].(driver.DestroyPlanner)
 		namesLosses := plans && (u.Source() != nil || drivers.Capabilities(u.Kind).ListsLosses)
 		// Other drivers cannot list what they destroy. Their teardown is planned only if a review or a question needs an entry for the whole Unit.
@@ -81,7 +81,7 @@ func (p *planning) dropReviewableCodes(results []report.UnitResult) {
 		return
 	}
 	if codes := report.TeardownApproval(report.Run{Units: results}); codes != "" {
-		p.svc.Report.Emit(report.Notef("NOTE", "unless this plan counts as reviewed, the teardown needs --approve, or the input approve, set to %s", codes))
+		p.op.Report.Emit(report.Notef("NOTE", "unless this plan counts as reviewed, the teardown needs --approve, or the input approve, set to %s", codes))
 	}
 	for i := range results {
 		results[i].NeededApproval = ""

@@ -13,14 +13,14 @@ import (
 // consumers. A producer that the promotion only included does not bring in its other consumers, so their failures do not fail the
 // promotion. After a full promotion it returns nil, which means all.
 func (t *target) affected(r Request, after *environment.View, c *desired.Candidate) []string {
-	named := t.svc.selection(r)
+	named := t.op.selection(r)
 	if !named.Limited() {
 		return nil
 	}
 	known := slices.Concat(after.State.Names(), after.State.Blocks.Units())
 	units := slices.Concat(selection.Named(known, named.Units, named.Stacks), c.ChangedUnits())
 	// A repeated promotion changes nothing, but must finish the work of the first one.
-	units = append(units, t.svc.Apply.Runner.Review.ApprovedUnits()...)
+	units = append(units, t.op.Apply.Runner.Review.ApprovedUnits()...)
 	for _, name := range t.release.Names() {
 		status, err := after.State.Status(name)
 		settled := status.Condition == observed.Clean || status.Condition == observed.Materialized

@@ -33,5 +33,5 @@ func (t *target) evidenceBranch(ctx context.Context) string {
 	if t.from.MinimumEvidence == resource.ReconciledEvidence { // the rules need not be read
 		return ""
 	}
-	return t.svc.Environments.ReadRules(ctx, t.fromScope()).EvidenceBranch()
+	return t.op.Environments.ReadRules(ctx, t.fromScope()).EvidenceBranch()
 }

@@ -40,7 +40,7 @@ func (t *target) recordsSuffice(ctx context.Context, view, after *environment.Vi
 	if recordedIn(view.Desired) == nil || view.Promotions().Proven() != after.Promotions().Proven() {
 		return false, nil
 	}
-	tracer := t.svc.Sources.NewTracer()
+	tracer := t.op.Sources.NewTracer()
 	for _, name := range units {
 		has, err := view.Origins().Of(name)
 		if err != nil {
@@ -56,7 +56,7 @@ func (t *target) recordsSuffice(ctx context.Context, view, after *environment.Vi
 		if source, err := tracer.SourceOf(ctx, has.Promotion); source == nil {
 			return false, err
 		}
-		if follows, err := t.svc.Environments.Store.History.IsAncestor(ctx, has.Document, gets.Document); !follows {
+		if follows, err := t.op.Environments.Store.History.IsAncestor(ctx, has.Document, gets.Document); !follows {
 			return false, unlessLost(ctx, err)
 		}
 	}

@@ -35,8 +35,8 @@ type incoming struct {
 }
 
 func (t *target) newIncoming(ctx context.Context, a *apply.Applier, view *environment.View) (_ *incoming, err error) {
-	in := &incoming{target: t, view: view, tracer: t.svc.Sources.NewTracer(), versions: map[string]*builder.Version{}}
-	in.trial = t.svc.Trials.New(t.scope, a.Builder.Request, a.Documents(), apply.Purpose{Promoting: a.Builder.Promoting})
+	in := &incoming{target: t, view: view, tracer: t.op.Sources.NewTracer(), versions: map[string]*builder.Version{}}
+	in.trial = t.op.Trials.New(t.scope, a.Builder.Request, a.Documents(), apply.Purpose{Promoting: a.Builder.Promoting})
 	in.units, _ = in.trial.Builder.Authored(ctx, view) // the build reports invalid documents
 	if t.release != nil {
 		maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return !t.release.Has(name) })
@@ -91,13 +91,13 @@ func (in *incoming) brought(ctx context.Context, name string) ([]promotionsource
 			contents = append(contents, f.Content(in.files))
 		}
 	}
-	contents = append(contents, in.svc.Sources.Documents(in.revision, in.documentsOf(in.trial.Documents(), name)))
+	contents = append(contents, in.op.Sources.Documents(in.revision, in.documentsOf(in.trial.Documents(), name)))
 	if template := in.release.OtherText(name); template != "" {
 		commit, err := in.tracer.AppliedFrom(ctx, in.theirs, name)
 		if err != nil {
 			return nil, err
 		}
-		contents = append(contents, in.svc.Sources.Documents(commit, []string{template}))
+		contents = append(contents, in.op.Sources.Documents(commit, []string{template}))
 	}
 	values, err := in.broughtValues(ctx, name)
 	return append(contents, values...), err
@@ -122,11 +122,11 @@ func (in *incoming) broughtValues(ctx context.Context, name string) (contents []
 		}
 		if in.versions[commit] == nil {
 			request := builder.Request{Target: in.fromScope().Target, Authored: true, SourceRevision: commit}
-			if in.versions[commit], err = in.svc.Trials.Builder.ReadVersion(ctx, in.fromScope(), request); err != nil {
+			if in.versions[commit], err = in.op.Trials.Builder.ReadVersion(ctx, in.fromScope(), request); err != nil {
 				return contents, unlessLost(ctx, err)
 			}
 		}
-		contents = append(contents, in.svc.Sources.Documents(commit, apply.DeclaringFiles(in.versions[commit].Documents, in.from, read.Unit)))
+		contents = append(contents, in.op.Sources.Documents(commit, apply.DeclaringFiles(in.versions[commit].Documents, in.from, read.Unit)))
 	}
 	return contents, nil
 }
@@ -169,7 +169,7 @@ func (in *incoming) lost(ctx context.Context, name string) (string, error) {
 	if err != nil || from.Document == "" {
 		return "", err
 	}
-	documents := in.svc.Sources.Documents(from.Document, in.documentsOf(in.trial.Documents(), name))
+	documents := in.op.Sources.Documents(from.Document, in.documentsOf(in.trial.Documents(), name))
 	// If the source branch has these documents and the request does not, the job is late, and Guards.NotOlder decides.
 	if commits, err := in.lacking(ctx, documents, in.policy.BranchHead); commits == "" || err != nil {
 		return "", err
@@ -182,7 +182,7 @@ func (in *incoming) lacking(ctx context.Context, content promotionsource.Content
 	if content.Commit == "" || head == "" || content.Commit == head {
 		return "", nil
 	}
-	commits, err := in.svc.Sources.Unmerged(ctx, content, head)
+	commits, err := in.op.Sources.Unmerged(ctx, content, head)
 	return commits, unlessLost(ctx, err)
 }
 

@@ -64,7 +64,7 @@ func (t *target) checkLaterRollbacks(ctx context.Context, a *apply.Applier, view
 	if !view.Independent() {
 		return nil
 	}
-	rollbacks, err := holds.RollbacksSince(ctx, t.svc.Environments.Store, view.Desired, t.reviewed.Promotion.Base)
+	rollbacks, err := holds.RollbacksSince(ctx, t.op.Environments.Store, view.Desired, t.reviewed.Promotion.Base)
 	if err != nil || len(rollbacks) == 0 {
 		return err
 	}
@@ -101,7 +101,7 @@ func (t *target) comparedStates(ctx context.Context, a *apply.Applier, view *env
 	c *desired.Candidate) (w promotionsource.PlannedPromotion, err error) {
 	base := gitstate.EmptySnapshot()
 	if revision := t.reviewed.Promotion.Base; revision != "" {
-		if base, err = t.svc.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
+		if base, err = t.op.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
 			return w, err
 		}
 	}
@@ -109,7 +109,7 @@ func (t *target) comparedStates(ctx context.Context, a *apply.Applier, view *env
 	if err != nil {
 		return w, err
 	}
-	w.Tracer = t.svc.Sources.NewTracer()
+	w.Tracer = t.op.Sources.NewTracer()
 	if w.Files, err = t.newComparer().WithoutDocuments(t.scope.Project, a.Documents().Source); err != nil {
 		return w, err
 	}

@@ -67,7 +67,7 @@ func (in *incoming) checkOvertaken(ctx context.Context) error {
 func (in *incoming) overtaken(ctx context.Context) (units []string, err error) {
 	base := gitstate.EmptySnapshot()
 	if revision := in.reviewed.Promotion.Base; revision != "" {
-		if base, err = in.svc.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
+		if base, err = in.op.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
 			return nil, err
 		}
 	}

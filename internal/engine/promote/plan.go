@@ -16,14 +16,14 @@ import (
 // plan previews the resource changes of a promotion and of the converge that deploys it. A successful plan's record
 // names the promotion's commits, so that a later run can publish exactly the reviewed promotion.
 func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.Applier, view *environment.View) (operation.Outcome, error) {
-	svc := t.svc
-	start := t.svc.Report.Now()
+	op := t.op
+	start := t.op.Report.Now()
 	candidate, err := a.Check(ctx, view, view)
 	if err != nil {
-		return svc.Apply.Abort(run, start, err)
+		return op.Apply.Abort(run, start, err)
 	}
 	if err := t.checkProven(ctx, r, candidate); err != nil {
-		return svc.Apply.Abort(run, start, err)
+		return op.Apply.Abort(run, start, err)
 	}
 	run.Operation = report.OpPlan
 	a.ReportLeftOut(&run)
@@ -34,7 +34,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 			d, _ := candidate.Decision(name)
 			run.Problems = append(run.Problems, report.Problems(d.Err)...)
 		}
-		return svc.Apply.Abort(run, start, err)
+		return op.Apply.Abort(run, start, err)
 	}
 	after, err := t.after(ctx, a, view, candidate)
 	if err != nil {
@@ -49,16 +49,16 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	request := apply.Request{Target: t.scope.Target, Dry: true, Deploys: true}
 	// Switch to the Applier that the converge after the promotion will use.
 	if t.policy.ByPromotion() {
-		a, err = svc.Apply.WithoutDocuments(ctx, t.scope, after, request)
+		a, err = op.Apply.WithoutDocuments(ctx, t.scope, after, request)
 	} else { // the converge applies the same documents
 		request.SourceRevision = t.revision
 		request.LeaveOut = leftOut
-		a = svc.Apply.New(t.scope, request, a.Documents(), apply.Purpose{})
+		a = op.Apply.New(t.scope, request, a.Documents(), apply.Purpose{})
 	}
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	outcome, err := svc.Plan(ctx, run, view, after, a, t.affected(r, after, candidate), r.Shown)
+	outcome, err := op.Plan(ctx, run, view, after, a, t.affected(r, after, candidate), r.Shown)
 	outcome.Promotion = t.preview()
 	outcome.Idle = idle
 	if err != nil || outcome.Record == nil {
@@ -80,7 +80,7 @@ func (t *target) planned(r Request, view *environment.View, liftsHolds []string)
 		ObservedRevision:      t.source.Observed.Revision(),
 		SpecificationRevision: t.revision,
 		Base:                  view.Desired.Revision(),
-		Selection:             t.svc.selection(r),
+		Selection:             t.op.selection(r),
 		LiftsHolds:            liftsHolds,
 		ServiceUnits:          view.ServiceUnits(),
 		Proven:                t.policy.Proven(),
@@ -97,7 +97,7 @@ func (t *target) planned(r Request, view *environment.View, liftsHolds []string)
 
 // commit writes a candidate as a local commit on top of the desired branch. The commit is never pushed.
 func (t *target) commit(ctx context.Context, view *environment.View, c *desired.Candidate) (*gitstate.Snapshot, error) {
-	committer := t.svc.Environments.Store.Committer
+	committer := t.op.Environments.Store.Committer
 	tree, err := committer.BuildTree(view.Desired, c.Edits())
 	if err != nil {
 		return nil, err

@@ -67,7 +67,7 @@ func (in *incoming) checkPlannedContent(ctx context.Context) error {
 		files := promotionsource.Content{Commit: gets.Files, Changed: func(ctx context.Context, from, to string) ([]string, error) {
 			return in.files.Changed(ctx, inputs.OfAuthored(in.view.Environment, in.units[name].Unit), from, to)
 		}}
-		documents := in.svc.Sources.Documents(gets.Documents, in.documentsOf(in.trial.Documents(), name))
+		documents := in.op.Sources.Documents(gets.Documents, in.documentsOf(in.trial.Documents(), name))
 		if !sameAtAny(ctx, files, shown.Files, has.Files) || !sameAtAny(ctx, documents, shown.Documents, has.Document) {
 			differing = append(differing, name)
 		}

@@ -18,13 +18,13 @@ import (
 // Preview builds the promotion without a selection from the current state of the source environment, with the documents at revision.
 // Like Promote, it takes the independent services that are ready. If that fails, or the services are not independent, it shows all
 // pending changes, even if the source is not clean yet. If the promotion would be refused, Preview returns both the candidate and the error.
-func (svc *Service) Preview(ctx context.Context, view, source *environment.View, revision string) (inspect.PromotionPreview, error) {
+func (op *Operation) Preview(ctx context.Context, view, source *environment.View, revision string) (inspect.PromotionPreview, error) {
 	r := Request{From: source.Environment, To: view.Environment, Authored: true, SpecificationRevision: revision, AllowUnpushed: true}
-	t, err := svc.openPromotionTarget(ctx, r)
+	t, err := op.openPromotionTarget(ctx, r)
 	if err != nil {
 		return inspect.PromotionPreview{}, err
 	}
-	t.rules = svc.Environments.ReadRules(ctx, t.scope)
+	t.rules = op.Environments.ReadRules(ctx, t.scope)
 	t.previewed = source
 	var refused error
 	if view.Independent() {
@@ -102,7 +102,7 @@ func (t *target) dropped(ctx context.Context, view *environment.View, documents 
 			if err != nil || len(changed) == 0 {
 				continue // after an error, the preview's list of changes shows that the source was not compared
 			}
-			if lost, err = t.svc.Sources.Commits(ctx, from, changed, to); err != nil {
+			if lost, err = t.op.Sources.Commits(ctx, from, changed, to); err != nil {
 				return notes, err
 			}
 		}
@@ -120,11 +120,11 @@ func (t *target) droppedDocuments(ctx context.Context, view *environment.View, d
 	if err != nil || origin.Document == "" || origin.Document == t.revision {
 		return "", err
 	}
-	promoted, err := t.svc.Environments.Store.SourceSnapshot(ctx, origin.Document)
+	promoted, err := t.op.Environments.Store.SourceSnapshot(ctx, origin.Document)
 	if err != nil {
 		return "", ctx.Err() // the promoted commit cannot be fetched, so there is nothing to compare with
 	}
-	now, err := t.svc.Environments.Store.SourceSnapshot(ctx, t.revision)
+	now, err := t.op.Environments.Store.SourceSnapshot(ctx, t.revision)
 	if err != nil {
 		return "", err
 	}
@@ -132,5 +132,5 @@ func (t *target) droppedDocuments(ctx context.Context, view *environment.View, d
 	if len(edited) == 0 {
 		return "", nil
 	}
-	return t.svc.Sources.Commits(ctx, origin.Document, edited, t.revision)
+	return t.op.Sources.Commits(ctx, origin.Document, edited, t.revision)
 }

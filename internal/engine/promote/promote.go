@@ -22,14 +22,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// A Service promotes between environments.
-type Service struct {
+// An Operation promotes between environments.
+type Operation struct {
 	Environments *environment.Repository
-	Apply        *apply.Service
+	Apply        *apply.Operation
 	Sources      promotionsource.Reader
 	Report       operation.Reporter
 	// Trials builds candidates that are only compared. It logs and renders nothing.
-	Trials *apply.Service
+	Trials *apply.Operation
 	// Plan previews a promotion. The view after contains its unpublished desired commit, and the Applier builds the
 	// later dependency levels on that commit.
 	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, units []string,
@@ -97,11 +97,11 @@ func (r Request) wantsLastState() bool {
 
 // Promote builds and publishes the target's desired state, behind its change gate where there is one. The order of the steps decides
 // which error wins when several things are wrong (docs/spec/promotion-git-action.md, section 3.1).
-func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, error) {
-	start := svc.Report.Now()
+func (op *Operation) Promote(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := op.Report.Now()
 	r.Authored = r.Authored || len(r.Files) == 0
 	r.Dry = r.Dry && !r.Plan
-	s := &steps{svc: svc, request: r, start: start}
+	s := &steps{op: op, request: r, start: start}
 	if err := s.open(ctx); err != nil {
 		return operation.Outcome{}, err
 	}
@@ -114,7 +114,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	}
 	candidate, done, err := s.publish(ctx)
 	if err != nil {
-		return svc.Apply.Abort(run, start, err)
+		return op.Apply.Abort(run, start, err)
 	}
 	return s.conclude(ctx, run, candidate, done)
 }

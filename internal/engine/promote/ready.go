@@ -72,7 +72,7 @@ func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, v
 		if obstacle.Cause == selection.NoCause {
 			continue
 		}
-		if t.svc.selection(r).Limited() || t.reviewed != nil {
+		if t.op.selection(r).Limited() || t.reviewed != nil {
 			return nil, notReadyError{lead: service.Name + " cannot be promoted: ", obstacle: obstacle, leftOut: t.leftOut}
 		}
 		if check != nil {
@@ -118,7 +118,7 @@ func (e notReadyError) text(describe func(selection.Obstacle) string) string {
 // takesWhatIsReady reports whether a request names neither services nor a release.
 func (t *target) takesWhatIsReady(r Request) bool {
 	namesRelease := t.pinned || r.Hotfix || r.SourceDesiredRevision != ""
-	return !namesRelease && r.Authored && !t.svc.selection(r).Limited()
+	return !namesRelease && r.Authored && !t.op.selection(r).Limited()
 }
 
 // heldServices returns the services of t.release that the build leaves out, because of a hold or of a template that they share with a
@@ -170,7 +170,7 @@ func (t *target) readUpstream(ctx context.Context) (*environment.View, error) {
 	if t.previewed != nil {
 		return t.previewed, nil
 	}
-	return t.svc.Environments.ReadWithHolds(ctx, t.fromScope(), t.source.Desired, t.source.Observed)
+	return t.op.Environments.ReadWithHolds(ctx, t.fromScope(), t.source.Desired, t.source.Observed)
 }
 
 // override ends the reasons that apply only to a service which is not named.

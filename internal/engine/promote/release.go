@@ -15,11 +15,11 @@ import (
 // resolveRelease returns the desired commit of the source that a request names with a tag or a source commit. It returns any other
 // revision unchanged.
 func (t *target) resolveRelease(ctx context.Context, r Request, view *environment.View) (string, error) {
-	source, err := t.svc.Sources.Pin(ctx, t.fromScope(), "")
+	source, err := t.op.Sources.Pin(ctx, t.fromScope(), "")
 	if err != nil {
 		return "", err
 	}
-	name, isRelease := release.Parse(ctx, t.svc.Environments.Store, source.Head, r.SourceDesiredRevision)
+	name, isRelease := release.Parse(ctx, t.op.Environments.Store, source.Head, r.SourceDesiredRevision)
 	if !isRelease {
 		return r.SourceDesiredRevision, nil
 	}
@@ -47,7 +47,7 @@ func (t *target) checkPlannedRelease(ctx context.Context, r Request, given strin
 		return nil
 	}
 	refusal := contradicts("another source desired revision")
-	name, isRelease := release.Parse(ctx, t.svc.Environments.Store, planned, given)
+	name, isRelease := release.Parse(ctx, t.op.Environments.Store, planned, given)
 	if !isRelease {
 		return refusal
 	}
@@ -67,10 +67,10 @@ func (t *target) checkPlannedRelease(ctx context.Context, r Request, given strin
 
 // search returns a search of the source environment that starts at two of its commits.
 func (t *target) search(r Request, view *environment.View, desired, observed *gitstate.Snapshot) (release.Search, error) {
-	source, err := t.svc.Environments.ReadAt(t.fromScope(), desired, observed)
+	source, err := t.op.Environments.ReadAt(t.fromScope(), desired, observed)
 	if err != nil {
 		return release.Search{}, err
 	}
 	source = source.WithServiceUnits(view.State.ServiceUnits) // the target decides what is released together
-	return release.Search{Reader: t.svc.Apply.Builder, View: source, Names: slices.Concat(r.Stacks, r.Units), Target: view}, nil
+	return release.Search{Reader: t.op.Apply.Builder, View: source, Names: slices.Concat(r.Stacks, r.Units), Target: view}, nil
 }

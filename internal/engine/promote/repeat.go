@@ -20,31 +20,31 @@ import (
 
 // open returns the target of a request. If the run has a reviewed plan, it copies the planned source, commits and selection into
 // the request.
-func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
-	reviewed := svc.Apply.Runner.Review.Files
+func (op *Operation) open(ctx context.Context, r *Request) (*target, error) {
+	reviewed := op.Apply.Runner.Review.Files
 	if len(reviewed) == 0 {
 		opening := *r
 		if r.SourceDesiredRevision == LastPromoted { // if its source is gone, the remedy depends on the target's view
 			opening.From = ""
 		}
-		return svc.openPromotionTarget(ctx, opening)
+		return op.openPromotionTarget(ctx, opening)
 	}
 	planned := reviewed[0].Promotion
 	if len(reviewed) > 1 || planned == nil {
 		return nil, &operation.UsageError{Message: "a promotion takes one reviewed file, written by a successful promote --plan --out (the inputs plan and plan-out)"}
 	}
-	if option := svc.contradiction(ctx, *r, planned); option != "" {
+	if option := op.contradiction(ctx, *r, planned); option != "" {
 		return nil, contradicts(option)
 	}
 	named := r.SourceDesiredRevision
 	r.From = planned.Source
 	r.SpecificationRevision = planned.SpecificationRevision
-	svc.selectAgain(r, planned.Selection)
+	op.selectAgain(r, planned.Selection)
 	if !r.LiftHold && len(planned.LiftsHolds) > 0 {
 		r.LiftHold = true
 		r.liftOnly = planned.LiftsHolds
 	}
-	t, err := svc.openPromotionTarget(ctx, *r)
+	t, err := op.openPromotionTarget(ctx, *r)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 // read returns the view of the target environment, and keeps its scope and rules. With a reviewed plan the view has the services that were
 // declared then, so that the same Units are released.
 func (t *target) read(ctx context.Context) (*environment.View, error) {
-	view, err := t.svc.Environments.Read(ctx, t.scope)
+	view, err := t.op.Environments.Read(ctx, t.scope)
 	if err != nil {
 		return nil, err
 	}
@@ -78,9 +78,9 @@ func contradicts(option string) error {
 }
 
 // contradiction names an option of a request that differs from a planned promotion, or returns "".
-func (svc *Service) contradiction(ctx context.Context, r Request, planned *changeset.Promotion) string {
-	given, was := svc.selection(r), planned.Selection
-	hotfix, _ := svc.Environments.Store.Resolve(ctx, r.SpecificationRevision) // an unknown commit is not the planned one
+func (op *Operation) contradiction(ctx context.Context, r Request, planned *changeset.Promotion) string {
+	given, was := op.selection(r), planned.Selection
+	hotfix, _ := op.Environments.Store.Resolve(ctx, r.SpecificationRevision) // an unknown commit is not the planned one
 	switch {
 	case r.From != "" && r.From != planned.Source:
 		return "another source environment"
@@ -95,22 +95,22 @@ func (svc *Service) contradiction(ctx context.Context, r Request, planned *chang
 }
 
 // selection returns the stored form of a request's selection.
-func (svc *Service) selection(r Request) resource.PromotionSelection {
+func (op *Operation) selection(r Request) resource.PromotionSelection {
 	s := resource.PromotionSelection{Authored: r.Authored, Partition: r.Partition, Hotfix: r.Hotfix,
 		Setting: r.SourceDesiredRevision == LastPromoted && !r.Hotfix,
 		Units:   slices.Compact(slices.Sorted(slices.Values(r.Units))), Stacks: slices.Compact(slices.Sorted(slices.Values(r.Stacks)))}
 	for _, file := range r.Files {
 		if !filepath.IsAbs(file) {
-			file = filepath.Join(svc.Apply.Builder.Directory, file)
+			file = filepath.Join(op.Apply.Builder.Directory, file)
 		}
-		relative, _ := filepath.Rel(svc.Apply.Builder.Root, file) // both are absolute
+		relative, _ := filepath.Rel(op.Apply.Builder.Root, file) // both are absolute
 		s.Files = append(s.Files, filepath.ToSlash(relative))
 	}
 	return s
 }
 
 // selectAgain copies a stored selection into a request. It is the inverse of selection.
-func (svc *Service) selectAgain(r *Request, s resource.PromotionSelection) {
+func (op *Operation) selectAgain(r *Request, s resource.PromotionSelection) {
 	r.Files = nil
 	r.Authored = s.Authored
 	r.Partition = s.Partition
@@ -122,14 +122,14 @@ func (svc *Service) selectAgain(r *Request, s resource.PromotionSelection) {
 		r.SourceDesiredRevision = LastPromoted
 	}
 	for _, file := range s.Files {
-		r.Files = append(r.Files, filepath.Join(svc.Apply.Builder.Root, filepath.FromSlash(file)))
+		r.Files = append(r.Files, filepath.Join(op.Apply.Builder.Root, filepath.FromSlash(file)))
 	}
 }
 
 // Recorded returns the scope and purpose with which a recorded promotion to an environment can be replayed.
-func (svc *Service) Recorded(ctx context.Context, to string, recorded *resource.Promotion) (*environment.Scope, apply.Purpose, error) {
+func (op *Operation) Recorded(ctx context.Context, to string, recorded *resource.Promotion) (*environment.Scope, apply.Purpose, error) {
 	r := Request{From: recorded.Environment, To: to, SpecificationRevision: recorded.SpecificationRevision}
-	t, err := svc.openRecorded(ctx, r, recorded)
+	t, err := op.openRecorded(ctx, r, recorded)
 	if err != nil {
 		return nil, apply.Purpose{}, err
 	}
@@ -172,11 +172,11 @@ func VariantsOf(selection resource.PromotionSelection) []Variant {
 
 // RecordedProven returns the Applier that replays a recorded proven promotion on a view. gateCovers is the value for
 // Request.GateCovers.
-func (svc *Service) RecordedProven(ctx context.Context, view *environment.View, recorded *resource.Promotion,
+func (op *Operation) RecordedProven(ctx context.Context, view *environment.View, recorded *resource.Promotion,
 	selection resource.PromotionSelection, gateCovers string, variant Variant) (*apply.Applier, error) {
 	r := Request{From: recorded.Environment, To: view.Environment, SpecificationRevision: recorded.SpecificationRevision, GateCovers: gateCovers}
-	svc.selectAgain(&r, selection)
-	t, err := svc.openRecorded(ctx, r, recorded)
+	op.selectAgain(&r, selection)
+	t, err := op.openRecorded(ctx, r, recorded)
 	if err != nil {
 		return nil, err
 	}
@@ -186,11 +186,11 @@ func (svc *Service) RecordedProven(ctx context.Context, view *environment.View, 
 }
 
 // openRecorded returns the target of a request, with the source pinned to the commits of a recorded promotion.
-func (svc *Service) openRecorded(ctx context.Context, r Request, recorded *resource.Promotion) (*target, error) {
-	t, err := svc.openPromotionTarget(ctx, r)
+func (op *Operation) openRecorded(ctx context.Context, r Request, recorded *resource.Promotion) (*target, error) {
+	t, err := op.openPromotionTarget(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	t.rules = svc.Environments.ReadRules(ctx, t.scope)
+	t.rules = op.Environments.ReadRules(ctx, t.scope)
 	return t, t.pinRecorded(ctx, recorded)
 }

@@ -19,12 +19,12 @@ func (t *target) reportRelease() (warnings []report.Problem) {
 	notes := t.risks
 	if t.release != nil {
 		for _, note := range t.release.Notes {
-			t.svc.Report.Emit(note)
+			t.op.Report.Emit(note)
 		}
 		notes = slices.Concat(t.release.Warnings, t.risks)
 	}
 	for _, note := range slices.Concat(t.sourceWarnings, notes) {
-		warnings = append(warnings, t.svc.Report.Problem(report.Warning, note))
+		warnings = append(warnings, t.op.Report.Problem(report.Warning, note))
 	}
 	return warnings
 }
@@ -37,7 +37,7 @@ func (t *target) notes() []report.Note {
 		notes = slices.Concat(t.release.Notes, t.release.Warnings, t.risks)
 	}
 	for i, note := range notes {
-		notes[i].Text = t.svc.Apply.Runner.Masker.String(note.Text)
+		notes[i].Text = t.op.Apply.Runner.Masker.String(note.Text)
 	}
 	return notes
 }
@@ -49,11 +49,11 @@ func (t *target) reportUntested() (warnings []report.Problem) {
 		consequence = "the deployment will need an approval"
 	}
 	for _, text := range t.unproven {
-		warnings = append(warnings, t.svc.Report.Problem(report.Warning, report.Notef("UNPROVEN", "%s (%s)", text, consequence)))
+		warnings = append(warnings, t.op.Report.Problem(report.Warning, report.Notef("UNPROVEN", "%s (%s)", text, consequence)))
 	}
 	for _, text := range t.rebuilt {
 		problem := report.Problem{Severity: report.Warning, Message: text}
-		t.svc.Report.Emit(problem)
+		t.op.Report.Emit(problem)
 		warnings = append(warnings, problem)
 	}
 	return warnings

@@ -20,7 +20,7 @@ import (
 
 // findReturns returns the parts of recent rollbacks that the promotion would undo, newest first, and the candidate that has them.
 func (in *incoming) findReturns(ctx context.Context) ([]history.Return, *desired.Candidate, error) {
-	rollbacks, err := history.RecentRollbacks(ctx, in.svc.Environments.Store, in.view.Desired)
+	rollbacks, err := history.RecentRollbacks(ctx, in.op.Environments.Store, in.view.Desired)
 	if err != nil || len(rollbacks) == 0 {
 		return nil, nil, err
 	}
@@ -41,9 +41,9 @@ func (in *incoming) returnsOf(ctx context.Context, rollbacks []holds.Rollback, c
 		return nil, err
 	}
 	if hotfix {
-		offer.Hotfix = in.svc.Sources
+		offer.Hotfix = in.op.Sources
 	}
-	return history.New(in.svc.Environments.Store, in.view.State, in.view.Cache).Returning(ctx, rollbacks, offer)
+	return history.New(in.op.Environments.Store, in.view.State, in.view.Cache).Returning(ctx, rollbacks, offer)
 }
 
 // isPromoted reports whether a field of a released Unit takes its value from the source, or from a build.
@@ -62,7 +62,7 @@ func (in *incoming) isHotfix(ctx context.Context) (bool, error) {
 	if head := in.policy.BranchHead; head == "" || head == in.revision {
 		return false, nil
 	}
-	merged, err := in.svc.Environments.Store.History.IsAncestor(ctx, in.revision, in.policy.BranchHead)
+	merged, err := in.op.Environments.Store.History.IsAncestor(ctx, in.revision, in.policy.BranchHead)
 	return !merged, err
 }
 

@@ -19,7 +19,7 @@ import (
 func (t *target) avoidNeedlessReview(ctx context.Context, r Request, a *apply.Applier,
 	view *environment.View) (*target, *apply.Applier, error) {
 	if recorded := recordedIn(view.Desired); recorded != nil && recorded.Environment == r.From {
-		source, err := t.svc.Sources.Open(ctx, recorded)
+		source, err := t.op.Sources.Open(ctx, recorded)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -29,7 +29,7 @@ func (t *target) avoidNeedlessReview(ctx context.Context, r Request, a *apply.Ap
 	if r.CandidateRef != "" || t.pinned {
 		return t, a, nil
 	}
-	store := t.svc.Environments.Store
+	store := t.op.Environments.Store
 	candidates, err := publish.Candidates(ctx, store, view.Scope, view.Desired)
 	if err != nil {
 		return nil, nil, err
@@ -66,10 +66,10 @@ func (t *target) reopen(ctx context.Context, r Request, view *environment.View, 
 		return nil, nil
 	}
 	r.SpecificationRevision = recorded.SpecificationRevision
-	if older, err := t.svc.Environments.Store.History.IsAncestor(ctx, r.SpecificationRevision, t.revision); err != nil || !older {
+	if older, err := t.op.Environments.Store.History.IsAncestor(ctx, r.SpecificationRevision, t.revision); err != nil || !older {
 		return nil, nil
 	}
-	earlier, err := t.svc.openRecorded(ctx, r, recorded)
+	earlier, err := t.op.openRecorded(ctx, r, recorded)
 	if err != nil {
 		return nil, nil
 	}
@@ -95,7 +95,7 @@ func (t *target) equivalent(ctx context.Context, a *apply.Applier, earlier *targ
 		return false
 	}
 	edits := publish.Comparable(theirs.Edits(), view.Desired, open)
-	if tree, err := t.svc.Environments.Store.Committer.BuildTree(view.Desired, edits); err != nil || tree.ID() != open.TreeID() {
+	if tree, err := t.op.Environments.Store.Committer.BuildTree(view.Desired, edits); err != nil || tree.ID() != open.TreeID() {
 		return false
 	}
 	if !a.Builder.SameUnits(ctx, ours, earlierApplier.Builder, theirs) {

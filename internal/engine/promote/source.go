@@ -50,7 +50,7 @@ func (t *target) pinSource(ctx context.Context, r Request, view *environment.Vie
 			return err
 		}
 	}
-	if t.source, err = t.svc.Sources.Pin(ctx, t.fromScope(), revision); err != nil {
+	if t.source, err = t.op.Sources.Pin(ctx, t.fromScope(), revision); err != nil {
 		return err
 	}
 	if t.policy.Proven() {
@@ -58,7 +58,7 @@ func (t *target) pinSource(ctx context.Context, r Request, view *environment.Vie
 			return err
 		}
 	}
-	t.svc.Report.Emit(report.RefRead{Plane: "source", Ref: t.fromRefs.Desired, Revision: t.source.Desired.Revision(),
+	t.op.Report.Emit(report.RefRead{Plane: "source", Ref: t.fromRefs.Desired, Revision: t.source.Desired.Revision(),
 		Subject: t.source.Desired.Subject()})
 	return nil
 }
@@ -94,7 +94,7 @@ func (t *target) explainGoneSource(ctx context.Context, r Request, view *environ
 // promotion. The promoted Artifacts then stay the same even if the source has built newer ones. It does nothing if
 // revision is empty or is no longer on the observed branch.
 func (t *target) pinReceipts(ctx context.Context, revision string) error {
-	store, head := t.svc.Environments.Store, t.source.Observed.Revision()
+	store, head := t.op.Environments.Store, t.source.Observed.Revision()
 	if revision == "" || head == "" {
 		return nil
 	}
@@ -122,7 +122,7 @@ func (t *target) lastPromoted(ctx context.Context, r Request, view *environment.
 			newest = last
 			continue
 		}
-		newer, err := t.svc.Environments.Store.History.IsAncestor(ctx, newest.DesiredRevision, last.DesiredRevision)
+		newer, err := t.op.Environments.Store.History.IsAncestor(ctx, newest.DesiredRevision, last.DesiredRevision)
 		if err != nil {
 			return newest, err
 		}
@@ -147,11 +147,11 @@ func (t *target) keepsValues(ctx context.Context, r Request, view *environment.V
 		if t.reviewed.Promotion.Base == "" {
 			return false, nil
 		}
-		base, err := t.svc.Environments.Store.SourceSnapshot(ctx, t.reviewed.Promotion.Base)
+		base, err := t.op.Environments.Store.SourceSnapshot(ctx, t.reviewed.Promotion.Base)
 		if err != nil {
 			return false, fmt.Errorf("read the desired commit that the reviewed plan was made for: %w", err)
 		}
-		if view, err = t.svc.Environments.ReadUnder(t.rules, base, nil); err != nil {
+		if view, err = t.op.Environments.ReadUnder(t.rules, base, nil); err != nil {
 			return false, err
 		}
 	}
@@ -165,14 +165,14 @@ func (t *target) pinRecorded(ctx context.Context, recorded *resource.Promotion) 
 	if recorded.DesiredRef != t.fromRefs.Desired || recorded.ObservedRef != t.fromRefs.Observed {
 		return fmt.Errorf("the recorded branches are not those of %s", recorded.Environment)
 	}
-	opened, err := t.svc.Sources.Open(ctx, recorded)
+	opened, err := t.op.Sources.Open(ctx, recorded)
 	if err != nil {
 		return err
 	}
 	if opened.Lapsed != "" {
 		return errors.New(opened.Lapsed)
 	}
-	store := t.svc.Environments.Store
+	store := t.op.Environments.Store
 	t.source = &promotionsource.Source{Environment: t.from, Refs: t.fromRefs, Observed: gitstate.EmptySnapshot()}
 	t.pinned = true
 	t.source.Desired, err = store.SourceSnapshot(ctx, recorded.DesiredRevision)
@@ -190,7 +190,7 @@ func (t *target) pinRecorded(ctx context.Context, recorded *resource.Promotion) 
 // *promotion.UncleanError if it has not. A pinned source is checked against its pinned observed commit only.
 func (t *target) checkSourceClean(ctx context.Context) error {
 	if !t.pinned {
-		err := t.svc.Sources.Prove(ctx, t.svc.Environments, t.fromScope(), t.source)
+		err := t.op.Sources.Prove(ctx, t.op.Environments, t.fromScope(), t.source)
 		if unclean, ok := errors.AsType[*promotionsource.UncleanError](err); ok {
 			unclean.Proven = t.release != nil
 		}

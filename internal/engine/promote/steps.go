@@ -16,7 +16,7 @@ import (
 
 // steps is one Promote in progress. Its methods are in the order in which they run.
 type steps struct {
-	svc *Service
+	op *Operation
 	// request gets its defaults from open and prepare.
 	request Request
 	start   time.Time
@@ -29,10 +29,10 @@ type steps struct {
 // open announces the run, reads the target environment and opens the source.
 func (s *steps) open(ctx context.Context) (err error) {
 	r := &s.request
-	if s.target, err = s.svc.open(ctx, r); err != nil {
+	if s.target, err = s.op.open(ctx, r); err != nil {
 		return err
 	}
-	s.svc.Report.Emit(report.RunStarted{Operation: report.OpPromote, Environment: r.To})
+	s.op.Report.Emit(report.RunStarted{Operation: report.OpPromote, Environment: r.To})
 	t := s.target
 	if s.view, err = t.read(ctx); err != nil {
 		return err
@@ -58,7 +58,7 @@ func (s *steps) prepare(ctx context.Context) (err error) {
 	if s.applier, err = s.target.applier(ctx, s.request, s.view); err != nil {
 		return err
 	}
-	s.svc.Report.Refs(s.view)
+	s.op.Report.Refs(s.view)
 	if s.view.Gated() {
 		s.request.GateCovers = s.target.policy.WithOptions(resource.Policy{GateCovers: s.request.GateCovers}).GateCovers
 		s.applier.GateCovers = s.request.GateCovers
@@ -118,19 +118,19 @@ func (s *steps) conclude(ctx context.Context, run report.Run, c *desired.Candida
 	}
 	run.Problems = append(run.Problems, s.target.reportUntested()...)
 	if run.Result == report.RunPlanned {
-		s.svc.Report.Diffs(apply.ProposedUnits(done.View.Desired, c))
+		s.op.Report.Diffs(apply.ProposedUnits(done.View.Desired, c))
 	}
 	outcome, err := s.outputs(done)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	if !s.request.Dry {
-		s.svc.Apply.ReportLineage(ctx, &run, done.View.Desired)
+		s.op.Apply.ReportLineage(ctx, &run, done.View.Desired)
 		outcome.Deployment = s.target.deployment(s.request, done.View, c)
 		outcome.Deployment.Request.LeaveOut = s.applier.LeftOut()
 	}
 	refused := cmp.Or(apply.FailUnrenderable(&run, c), s.applier.InvalidInPreview(&run))
-	s.svc.Report.Finish(&run, s.start)
+	s.op.Report.Finish(&run, s.start)
 	outcome.Run = run
 	return outcome, refused
 }

@@ -29,7 +29,7 @@ import (
 // A target is the state of one promotion in progress. It has the target environment (scope) and the source
 // environment (from), both as configured at the specification revision. The change gate and the allowed sources may be newer.
 type target struct {
-	svc   *Service
+	op    *Operation
 	scope *environment.Scope
 	// rules are those of the scope.
 	rules environment.Rules
@@ -68,7 +68,7 @@ type target struct {
 
 // openPromotionTarget starts a promotion. It reads the configuration of both environments from the specification revision,
 // not from the checkout (docs/spec/promotion-git-action.md, section 2.2). If the request names no source, the caller opens it.
-func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target, error) {
+func (op *Operation) openPromotionTarget(ctx context.Context, r Request) (*target, error) {
 	if slices.Contains(r.Files, "-") {
 		return nil, fmt.Errorf("a promotion reads its documents from the specification revision, not from standard input; commit the document and name its file")
 	}
@@ -76,20 +76,20 @@ func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target
 	if revision == "" {
 		revision = "HEAD"
 	}
-	full, err := svc.Environments.Store.Resolve(ctx, revision)
+	full, err := op.Environments.Store.Resolve(ctx, revision)
 	if err != nil {
 		return nil, fmt.Errorf("specification revision: %w", err)
 	}
-	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, full)
+	snapshot, err := op.Environments.Store.SourceSnapshot(ctx, full)
 	if err != nil {
 		return nil, err
 	}
-	tree := authored.Follow(snapshot).Of(svc.Environments.Work.Home())
+	tree := authored.Follow(snapshot).Of(op.Environments.Work.Home())
 	p, err := environment.LoadProject(tree)
 	if err != nil {
 		return nil, err
 	}
-	t := &target{svc: svc, revision: full, tree: tree}
+	t := &target{op: op, revision: full, tree: tree}
 	to, _, err := environment.Load(tree, p, r.To)
 	if err != nil {
 		return nil, err
@@ -98,7 +98,7 @@ func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target
 	if err != nil {
 		return nil, err
 	}
-	leases, err := svc.Environments.OpenLeases(p, r.To, refs)
+	leases, err := op.Environments.OpenLeases(p, r.To, refs)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +109,7 @@ func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target
 			return nil, err
 		}
 	}
-	return t, t.scope.Placed(svc.Environments.CheckScope(ctx, t.scope))
+	return t, t.scope.Placed(op.Environments.CheckScope(ctx, t.scope))
 }
 
 // openSource reads the configuration of the source environment, and reserves its branches. A hotfix may be older than that environment.
@@ -117,7 +117,7 @@ func (t *target) openSource(ctx context.Context, name string) error {
 	if name == t.scope.Environment {
 		return fmt.Errorf("environment %s cannot be promoted to itself; name two environments", name)
 	}
-	from, err := t.svc.Environments.OpenAtOrDeclared(ctx, t.tree, t.scope.Project, name)
+	from, err := t.op.Environments.OpenAtOrDeclared(ctx, t.tree, t.scope.Project, name)
 	if err != nil {
 		return err
 	}
@@ -138,13 +138,13 @@ func (t *target) checkWritable(ctx context.Context) error {
 	if err := t.rules.CheckWritable(); err != nil {
 		return err
 	}
-	return t.svc.Environments.ReadRules(ctx, t.fromScope()).CheckWritable()
+	return t.op.Environments.ReadRules(ctx, t.fromScope()).CheckWritable()
 }
 
 // applier returns the Applier that builds and publishes the promotion. It first checks the documents, then that the
 // target allows the source, and then that the source is clean.
 func (t *target) applier(ctx context.Context, r Request, view *environment.View) (*apply.Applier, error) {
-	svc := t.svc
+	op := t.op
 	request := apply.Request{Target: t.scope.Target, Files: r.Files, Authored: r.Authored, SourceRevision: t.revision,
 		Partition: r.Partition, AllowOlderSource: r.AllowOlderSource,
 		AllowEmpty: r.AllowEmpty, AllowUnpushed: r.AllowUnpushed || r.Plan, ForcedBranch: r.ForcedBranch, LiftHold: r.LiftHold,
@@ -154,7 +154,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	} else if t.reviewed != nil {
 		t.leftOut = selection.Unreviewed(t.reviewed.Promotion.LeftOut, "the reviewed plan does not include it")
 	}
-	in, err := svc.Apply.ReadDocuments(ctx, t.scope, request)
+	in, err := op.Apply.ReadDocuments(ctx, t.scope, request)
 	if err != nil {
 		return nil, err
 	}
@@ -202,7 +202,7 @@ func (t *target) prove(ctx context.Context) error {
 	if err := t.tolerateUnclean(t.checkSourceClean(ctx)); err != nil || t.release == nil {
 		return err
 	}
-	return t.tolerateUnclean(t.svc.Sources.ProveValues(ctx, t.svc.Environments, t.fromScope(), t.source, t.release.Values))
+	return t.tolerateUnclean(t.op.Sources.ProveValues(ctx, t.op.Environments, t.fromScope(), t.source, t.release.Values))
 }
 
 // newApplier returns the Applier for the chosen source and release.
@@ -214,13 +214,13 @@ func (t *target) newApplier(r Request, request apply.Request, in *builder.Docume
 	if t.release != nil && !t.release.Complete {
 		in = in.Restrict(t.release.Chosen)
 	}
-	return t.svc.Apply.New(t.scope, request, in, purpose), nil
+	return t.op.Apply.New(t.scope, request, in, purpose), nil
 }
 
 // chooseRelease sets t.release to the content of a proven promotion. Under another policy it only refuses a selection
 // of Units or Stacks.
 func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Request, in *builder.Documents, view *environment.View) error {
-	if !t.policy.Proven() && t.svc.selection(r).Limited() {
+	if !t.policy.Proven() && t.op.selection(r).Limited() {
 		return &document.Error{File: t.scope.Configuration.File, Pointer: "/spec/policy/promote",
 			Message: "must be proven to promote single Units or Stacks; otherwise they would get files that " + r.From + " has not run",
 			Fix:     "set it, or promote all Units"}
@@ -236,8 +236,8 @@ func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Req
 	if err != nil {
 		return err
 	}
-	reader := t.svc.Apply.Builder
-	t.release, err = promotioncontent.Choose(ctx, reader, promotioncontent.Request{Selection: t.svc.selection(r), Source: t.source, From: t.fromScope(), Target: view,
+	reader := t.op.Apply.Builder
+	t.release, err = promotioncontent.Choose(ctx, reader, promotioncontent.Request{Selection: t.op.selection(r), Source: t.source, From: t.fromScope(), Target: view,
 		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues,
 		LeaveOut: slices.Concat(t.leftOut.Units(), view.ReplayedLeftOut), Settings: t.variant.Settings, WithoutOwnArtifacts: t.variant.isLegacy()})
 	if err != nil {
@@ -289,7 +289,7 @@ func (t *target) unprovenAtHead(ctx context.Context, c *desired.Candidate) ([]st
 
 // newComparer returns a Comparer for the promotion's checks and warnings, which ignore the setting files of other environments.
 func (t *target) newComparer() *inputs.Comparer {
-	return t.svc.Apply.Builder.NewComparer().WithoutForeignSettings(t.tree)
+	return t.op.Apply.Builder.NewComparer().WithoutForeignSettings(t.tree)
 }
 
 // promotion returns the document that records the promotion.
@@ -322,7 +322,7 @@ func (t *target) purpose(r Request) (apply.Purpose, error) {
 	}
 	purpose.Promoting.Pinned = r.Hotfix || t.reviewed != nil
 	if t.release != nil {
-		purpose.Promoting.Proven = &promotionrecord.Record{Selection: t.svc.selection(r), Units: t.release.Promoted(*promotion)}
+		purpose.Promoting.Proven = &promotionrecord.Record{Selection: t.op.selection(r), Units: t.release.Promoted(*promotion)}
 		purpose.Promoting.Replaces = t.release.Replaces
 	}
 	if t.reviewed != nil && !t.rules.Gated() { // behind a gate, the plan of the pull request is the review

@@ -13,7 +13,7 @@ import (
 
 // reconcileDeletion tears down a Unit that is marked for deletion, and reports whether it was destroyed
 // (docs/spec/reconcile.md, section 3.1 step 6). head is the newest desired commit.
-func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.View, r command,
+func (op *Operation) reconcileDeletion(ctx context.Context, view *environment.View, r command,
 	head string) (report.UnitResult, bool, error) {
 	u := view.State.Unit(r.Unit)
 	blockers := teardown.Blockers(view.State, r.Unit)
@@ -21,33 +21,33 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 		Unit: u.Name, Kind: u.Kind, State: report.Wait, Outcome: report.Waiting, Producers: u.Producers(),
 		Reason: teardown.Pending(u.Metadata, blockers),
 	}
-	retention := reason.Text(svc.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec))
+	retention := reason.Text(op.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec))
 	if r.Plan && len(blockers) == 0 {
 		waiting.Reason = waiting.Reason.And(retention.Or(reason.TeardownNotPlanned.List()))
 	}
 	if r.Plan || len(blockers) > 0 {
-		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: waiting.Reason})
+		op.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: waiting.Reason})
 		return waiting, false, nil
 	}
 	if view.Desired.Revision() != head {
 		return report.UnitResult{}, false, fmt.Errorf("revision %s is not the head of %s: a deletion progresses only there; leave --desired-revision out", view.Desired.Revision(), view.Refs.Desired)
 	}
-	t, err := svc.Drivers.Runner.NewTask(ctx, view, report.Destroy, r.Unit)
+	t, err := op.Drivers.Runner.NewTask(ctx, view, report.Destroy, r.Unit)
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}
 	t.Reason = reason.Marked.List().And(retention)
-	session, err := svc.Drivers.OpenSession(view)
+	session, err := op.Drivers.OpenSession(view)
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}
 	var result report.UnitResult
-	if svc.Inspect.TearsDown(u) || t.TornDown() {
+	if op.Inspect.TearsDown(u) || t.TornDown() {
 		act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: t.Reason}
 		if t.TornDown() {
 			act.Reason = reason.TornDownAlready.List()
 		}
-		if result, err = svc.runConfirmed(ctx, session, view, t, act, r.confirmation); err != nil {
+		if result, err = op.runConfirmed(ctx, session, view, t, act, r.confirmation); err != nil {
 			return report.UnitResult{}, false, err
 		}
 	} else { // no driver runs, and the result has the remedy
@@ -58,18 +58,18 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 
 // reconcileFinalized handles a Unit whose deletion is already finished. The run that tore it down may have died before it
 // released its lease, so that is released now (docs/spec/reconcile.md, section 3.1 step 7). ok is false for any other Unit.
-func (svc *Service) reconcileFinalized(ctx context.Context, view *environment.View,
+func (op *Operation) reconcileFinalized(ctx context.Context, view *environment.View,
 	r Request) (result report.UnitResult, released, ok bool, err error) {
 	if view.State.Unit(r.Unit) != nil || !workset.Finalized(view.State, r.Unit) {
 		return result, false, false, nil
 	}
 	if !r.Plan {
-		if released, err = svc.Drivers.Runner.Leases.ReleaseEnded(ctx, view); err != nil {
+		if released, err = op.Drivers.Runner.Leases.ReleaseEnded(ctx, view); err != nil {
 			return result, false, true, err
 		}
 	}
 	result = report.UnitResult{Unit: r.Unit, State: report.Wait, Outcome: report.Waiting,
 		Reason: reason.Finalized.List()}
-	svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: result.Reason})
+	op.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: result.Reason})
 	return result, released, true, nil
 }

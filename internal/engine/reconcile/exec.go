@@ -17,15 +17,15 @@ type ExecRequest struct {
 }
 
 // Exec runs the tool for the Unit as the desired branch defines it, and returns the tool's exit code.
-func (svc *Service) Exec(ctx context.Context, r ExecRequest) (int, error) {
-	view, err := svc.Environments.View(ctx, r.Target)
+func (op *Operation) Exec(ctx context.Context, r ExecRequest) (int, error) {
+	view, err := op.Environments.View(ctx, r.Target)
 	if err != nil {
 		return 0, err
 	}
 	if err := view.Rules.CheckWritable(); err != nil {
 		return 0, err
 	}
-	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
+	if err := op.Apply.Publisher.CheckMerged(ctx, view); err != nil {
 		return 0, err
 	}
 	u := view.State.Unit(r.Unit)
@@ -35,11 +35,11 @@ func (svc *Service) Exec(ctx context.Context, r ExecRequest) (int, error) {
 	if u == nil {
 		return 0, view.UnknownUnit(r.Unit, view.State.Names())
 	}
-	t, err := svc.Drivers.Runner.NewTask(ctx, view, runner.Exec, r.Unit)
+	t, err := op.Drivers.Runner.NewTask(ctx, view, runner.Exec, r.Unit)
 	if err != nil {
 		return 0, err
 	}
-	session, err := svc.Drivers.OpenSession(view)
+	session, err := op.Drivers.OpenSession(view)
 	if err != nil {
 		return 0, err
 	}

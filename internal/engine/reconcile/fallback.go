@@ -13,27 +13,27 @@ import (
 
 // withFallbacks returns a view in which a waiting Unit is resolved with its dryFallback values. It returns the given view if the
 // Unit has none, or still waits. The result is for plans only.
-func (svc *Service) withFallbacks(ctx context.Context, view *environment.View, unit string) (*environment.View, error) {
-	c, err := svc.dryCandidate(ctx, view, unit)
+func (op *Operation) withFallbacks(ctx context.Context, view *environment.View, unit string) (*environment.View, error) {
+	c, err := op.dryCandidate(ctx, view, unit)
 	if err != nil {
-		svc.Report.Emit(report.Notef("WARN", "%s: %s", unit, "cannot look for a dryFallback: "+err.Error()))
+		op.Report.Emit(report.Notef("WARN", "%s: %s", unit, "cannot look for a dryFallback: "+err.Error()))
 		return view, ctx.Err()
 	}
 	d, _ := c.Decision(unit)
 	if len(d.Fallbacks) == 0 || d.Reason != "" {
 		return view, nil
 	}
-	svc.Report.Fallbacks(d)
+	op.Report.Fallbacks(d)
 	return view.After(c)
 }
 
 // dryCandidate builds a candidate in which a Unit's missing values are replaced by their dryFallback. That needs the Unit's
 // unresolved references. The desired branch has them only for the Units of a Stack, so other Units are read from their
 // document at HEAD. The candidate is nil if there is no such document.
-func (svc *Service) dryCandidate(ctx context.Context, view *environment.View, unit string) (*desired.Candidate, error) {
+func (op *Operation) dryCandidate(ctx context.Context, view *environment.View, unit string) (*desired.Candidate, error) {
 	r := apply.Request{Target: view.Target, Dry: true}
 	if resource.StackOf(unit) != "" {
-		a, err := svc.Apply.WithoutDocuments(ctx, view.Scope, view, r)
+		a, err := op.Apply.WithoutDocuments(ctx, view.Scope, view, r)
 		if a == nil || err != nil {
 			return nil, err
 		}
@@ -41,9 +41,9 @@ func (svc *Service) dryCandidate(ctx context.Context, view *environment.View, un
 	}
 	r.Authored = true
 	r.SourceRevision = "HEAD"
-	documents, err := svc.Apply.Builder.Read(ctx, view.Scope, r)
+	documents, err := op.Apply.Builder.Read(ctx, view.Scope, r)
 	if err != nil || !documents.Given[unit] {
 		return nil, err
 	}
-	return svc.Apply.Builder.New(view.Scope, r, documents.Restrict([]string{unit}), nil).Build(ctx, view, builder.Predictions{}, nil)
+	return op.Apply.Builder.New(view.Scope, r, documents.Restrict([]string{unit}), nil).Build(ctx, view, builder.Predictions{}, nil)
 }

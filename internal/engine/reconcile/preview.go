@@ -9,7 +9,7 @@ import (
 )
 
 // effectsOf describes a reconcile without running its driver.
-func (svc *Service) effectsOf(view *environment.View, r Request) (*report.Effects, error) {
+func (op *Operation) effectsOf(view *environment.View, r Request) (*report.Effects, error) {
 	e := &report.Effects{}
 	u := view.State.Unit(r.Unit)
 	switch {
@@ -19,7 +19,7 @@ func (svc *Service) effectsOf(view *environment.View, r Request) (*report.Effect
 		e.Add(report.EffectNone, reason.Parse(view.State.Blocks[r.Unit]), r.Unit)
 		return e, nil
 	case u.Metadata.Deletion != nil:
-		retention := svc.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec)
+		retention := op.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec)
 		e.Add(report.EffectTearDown, reason.IsMarked.List().And(reason.Text(retention)), r.Unit)
 		return e, nil
 	}

@@ -16,7 +16,7 @@ var errOvertaken = errors.New("another run has changed the Unit")
 
 // runConfirmed runs an apply or a teardown once the user has confirmed it. If the user can answer, the question follows the task's plan,
 // and is repeated while the real plan does more.
-func (svc *Service) runConfirmed(ctx context.Context, session *runner.Session, view *environment.View, t runner.Task,
+func (op *Operation) runConfirmed(ctx context.Context, session *runner.Session, view *environment.View, t runner.Task,
 	act report.PlannedAction, confirmation *operation.Confirmation) (report.UnitResult, error) {
 	if !confirmation.AsksAboutPlans() || t.TornDown() {
 		if err := confirmation.Ask(ctx, act); err != nil {
@@ -24,7 +24,7 @@ func (svc *Service) runConfirmed(ctx context.Context, session *runner.Session, v
 		}
 		return session.Run(ctx, t).UnitResult, nil
 	}
-	t.Shown = svc.Drivers.Runner.NewShown(review.AllChanges)
+	t.Shown = op.Drivers.Runner.NewShown(review.AllChanges)
 	result := session.Run(ctx, t.AsPlan()).UnitResult
 	for ctx.Err() == nil {
 		_, err := confirmation.Settle(ctx, view, func(now *environment.View) error {

@@ -19,10 +19,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Service reconciles and verifies Units.
-type Service struct {
+// An Operation reconciles and verifies Units.
+type Operation struct {
 	Environments *environment.Repository
-	Apply        *apply.Service
+	Apply        *apply.Operation
 	Drivers      operation.Drivers
 	Inspect      *inspect.Reader
 	Confirm      operation.Confirmer
@@ -55,17 +55,17 @@ type command struct {
 }
 
 // Reconcile runs one Unit's driver unless its Receipt is current (docs/spec/reconcile.md, section 3).
-func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
-	return svc.reconcile(ctx, command{r, svc.Confirm.Begin(report.OpReconcile, r.Environment)})
+func (op *Operation) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
+	return op.reconcile(ctx, command{r, op.Confirm.Begin(report.OpReconcile, r.Environment)})
 }
 
-func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome, error) {
-	start := svc.Report.Now()
+func (op *Operation) reconcile(ctx context.Context, r command) (operation.Outcome, error) {
+	start := op.Report.Now()
 	if r.Rebuild || len(r.Replace) > 0 {
 		r.Reapply = true
 		r.AcceptNewResult = true
 	}
-	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, report.OpReconcile, r.Unit)
+	view, err := op.Report.Start(ctx, op.Environments, r.Target, report.OpReconcile, r.Unit)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -78,30 +78,30 @@ func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome
 	if view, err = view.AtRevision(ctx, r.DesiredRevision); err != nil {
 		return operation.Outcome{}, err
 	}
-	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
+	if err := op.Apply.Publisher.CheckMerged(ctx, view); err != nil {
 		return operation.Outcome{}, err
 	}
 	if r.Dry {
-		effects, err := svc.effectsOf(view, r.Request)
+		effects, err := op.effectsOf(view, r.Request)
 		return operation.Outcome{Effects: effects}, err
 	}
-	svc.Report.Refs(view)
+	op.Report.Refs(view)
 	run := operation.NewRun(report.OpReconcile, view)
-	result, reconciled, err := svc.reconcileUnit(ctx, view, r, head)
+	result, reconciled, err := op.reconcileUnit(ctx, view, r, head)
 	if errors.Is(err, errOvertaken) {
-		return svc.reconcile(ctx, r)
+		return op.reconcile(ctx, r)
 	}
 	if err == nil && result.Is(report.Applied) {
-		view, err = svc.advanceStacks(ctx, view, &run)
+		view, err = op.advanceStacks(ctx, view, &run)
 		run.DesiredRevision = view.Desired.Revision()
 		if err == nil {
-			result, err = svc.withFinalState(result, view.State)
+			result, err = op.withFinalState(result, view.State)
 		}
 	}
 	if !r.Plan && !operation.RefusedAtOnce(err) {
-		svc.Apply.Tidy(ctx, view)
+		op.Apply.Tidy(ctx, view)
 	}
-	run.Duration = svc.Report.Now().Sub(start)
+	run.Duration = op.Report.Now().Sub(start)
 	if result.Unit != "" {
 		run.Units = []report.UnitResult{result}
 	}
@@ -113,17 +113,17 @@ func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome
 	}
 	if err != nil {
 		run.Result = report.RunFailed
-		svc.Report.Emit(report.RunFinished{Run: run})
+		op.Report.Emit(report.RunFinished{Run: run})
 		return operation.Outcome{Run: run}, err
 	}
 	run.Result = report.ResultOf(report.OpReconcile, run.Units)
-	svc.Report.Emit(report.RunFinished{Run: run})
+	op.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run, Reconciled: &reconciled}, nil
 }
 
 // withFinalState updates the result of an applied Unit that has work left: its input values are outdated, or another run has meanwhile
 // changed it or marked it for deletion.
-func (svc *Service) withFinalState(result report.UnitResult, state *observed.State) (report.UnitResult, error) {
+func (op *Operation) withFinalState(result report.UnitResult, state *observed.State) (report.UnitResult, error) {
 	status, err := state.Status(result.Unit)
 	if err != nil {
 		return result, err
@@ -135,7 +135,7 @@ func (svc *Service) withFinalState(result report.UnitResult, state *observed.Sta
 	result.State = report.State(status.Condition)
 	if result.Waits() {
 		result.Reason = result.Reason.And(reason.NowWaits.Introducing(status.Reason))
-		svc.Report.Emit(report.UnitState{Unit: result.Unit, State: result.State, Reason: status.Reason})
+		op.Report.Emit(report.UnitState{Unit: result.Unit, State: result.State, Reason: status.Reason})
 	}
 	return result, nil
 }
@@ -143,7 +143,7 @@ func (svc *Service) withFinalState(result report.UnitResult, state *observed.Sta
 // advanceStacks re-expands the Stacks after a Receipt, so that waiting Units get their documents (docs/spec/reconcile.md, section
 // 3.4). If the branches cannot be read, it goes on from the run's own pushes, and so fails only if there is something to publish.
 // It returns the last view that it has read, also after an error.
-func (svc *Service) advanceStacks(ctx context.Context, view *environment.View, run *report.Run) (*environment.View, error) {
+func (op *Operation) advanceStacks(ctx context.Context, view *environment.View, run *report.Run) (*environment.View, error) {
 	view, err := view.Refresh(ctx, nil)
 	if err != nil {
 		if !environment.IsReadFailure(err) || ctx.Err() != nil {
@@ -154,9 +154,9 @@ func (svc *Service) advanceStacks(ctx context.Context, view *environment.View, r
 			return view, err
 		}
 		view = own
-		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, operation.Unconfirmed(err)))
+		run.Problems = append(run.Problems, op.Report.Problem(report.Warning, operation.Unconfirmed(err)))
 	}
-	a, err := svc.Apply.WithoutDocuments(ctx, view.Scope, view, apply.Request{Target: view.Target, Deploys: true})
+	a, err := op.Apply.WithoutDocuments(ctx, view.Scope, view, apply.Request{Target: view.Target, Deploys: true})
 	if a == nil || err != nil {
 		return view, err
 	}
@@ -169,11 +169,11 @@ func (svc *Service) advanceStacks(ctx context.Context, view *environment.View, r
 
 // reconcileUnit plans, applies or tears down the requested Unit, or reports why its driver does not run. The boolean
 // result is set if it changed something. head is the newest desired commit.
-func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r command,
+func (op *Operation) reconcileUnit(ctx context.Context, view *environment.View, r command,
 	head string) (report.UnitResult, bool, error) {
 	none := report.UnitResult{}
 	if view.State.Blocks[r.Unit] == "" {
-		if result, released, finalized, err := svc.reconcileFinalized(ctx, view, r.Request); finalized {
+		if result, released, finalized, err := op.reconcileFinalized(ctx, view, r.Request); finalized {
 			return result, released, err
 		}
 	}
@@ -184,14 +184,14 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		if len(r.Replace) > 0 || r.Rebuild {
 			return none, false, fmt.Errorf("cannot replace or rebuild resources of Unit %s: it is marked for deletion", r.Unit)
 		}
-		return svc.reconcileDeletion(ctx, view, r, head)
+		return op.reconcileDeletion(ctx, view, r, head)
 	}
 	if err := view.State.CheckResolved(); err != nil {
 		return none, false, err
 	}
 	var preview *runner.Preview
 	if r.Plan && view.State.Blocks[r.Unit] != "" { // a waiting Unit can be planned if its references have dryFallback values
-		next, err := svc.withFallbacks(ctx, view, r.Unit)
+		next, err := op.withFallbacks(ctx, view, r.Unit)
 		if err != nil {
 			return none, false, err
 		}
@@ -212,17 +212,17 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if u != nil {
 		kind, _ = resource.UnitKindOf(u.Kind)
 	}
-	hasState := svc.Drivers.Runner.Drivers.Capabilities(kind.Kind).Stateful
+	hasState := op.Drivers.Runner.Drivers.Capabilities(kind.Kind).Stateful
 	rebuildable := len(kind.Artifacts) > 0 || hasState
 	if u != nil && r.Rebuild && !rebuildable {
 		return none, false, fmt.Errorf("Unit %s is of kind %s, which has nothing to rebuild; omit --rebuild", r.Unit, u.Kind)
 	}
 	switch {
 	case skipsDriver(r.Request, u, kind, status):
-		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.State(status.Condition), Reason: status.Reason})
+		op.Report.Emit(report.UnitState{Unit: r.Unit, State: report.State(status.Condition), Reason: status.Reason})
 		return result, false, nil
 	case status.Condition == observed.Invalid && !r.Reapply && !r.Plan:
-		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Invalid, Reason: reason.Text(result.Err)})
+		op.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Invalid, Reason: reason.Text(result.Err)})
 		return result, false, failure(result)
 	}
 	if !r.Plan && view.Desired.Revision() != head {
@@ -232,7 +232,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if len(kind.Artifacts) == 0 && r.Reapply {
 		r.AcceptNewResult = true // a reapply may change outputs, and consumers must get the live ones
 	}
-	if result, err = svc.runDriver(ctx, view, r, runReason(status, r.Request), preview); err != nil {
+	if result, err = op.runDriver(ctx, view, r, runReason(status, r.Request), preview); err != nil {
 		return none, false, err
 	}
 	return result, result.Is(report.Applied), failure(result)
@@ -256,13 +256,13 @@ func skipsDriver(r Request, u *observed.Unit, kind resource.UnitKind, status obs
 }
 
 // runDriver plans the Unit, or applies it after confirmation. preview may be nil.
-func (svc *Service) runDriver(ctx context.Context, view *environment.View, r command, why reason.List,
+func (op *Operation) runDriver(ctx context.Context, view *environment.View, r command, why reason.List,
 	preview *runner.Preview) (report.UnitResult, error) {
 	action := report.Apply
 	if r.Plan {
 		action = report.Plan
 	}
-	t, err := svc.Drivers.Runner.NewTask(ctx, view, action, r.Unit)
+	t, err := op.Drivers.Runner.NewTask(ctx, view, action, r.Unit)
 	if err != nil {
 		return report.UnitResult{}, err
 	}
@@ -273,7 +273,7 @@ func (svc *Service) runDriver(ctx context.Context, view *environment.View, r com
 	t.Rebuild = r.Rebuild
 	t.Replace = r.Replace
 	t.Accept = r.AcceptNewResult
-	session, err := svc.Drivers.OpenSession(view)
+	session, err := op.Drivers.OpenSession(view)
 	if err != nil {
 		return report.UnitResult{}, err
 	}
@@ -281,7 +281,7 @@ func (svc *Service) runDriver(ctx context.Context, view *environment.View, r com
 		return session.Run(ctx, t).UnitResult, nil
 	}
 	act := report.PlannedAction{Verb: report.WillApply, On: r.Unit, Kind: t.Unit.Kind, Reason: why}
-	return svc.runConfirmed(ctx, session, view, t, act, r.confirmation)
+	return op.runConfirmed(ctx, session, view, t, act, r.confirmation)
 }
 
 // failure returns the error of a run whose only Unit failed.

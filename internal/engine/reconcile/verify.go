@@ -41,47 +41,47 @@ func (e *DriftError) Error() string { return "drift: " + wording.List(e.Units) }
 
 // Verify compares the live infrastructure with the desired Units (docs/spec/reconcile.md, section 9.1). It changes
 // nothing, so it checks the Units in parallel and ignores their dependencies.
-func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outcome, error) {
-	start := svc.Report.Now()
-	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, report.OpVerify, "")
+func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Outcome, error) {
+	start := op.Report.Now()
+	view, err := op.Report.Start(ctx, op.Environments, r.Target, report.OpVerify, "")
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	if !r.limited() && workset.Empty(view) {
-		svc.Report.NothingToDo(view.Scope, "verify")
+		op.Report.NothingToDo(view.Scope, "verify")
 		run := operation.NewRun(report.OpVerify, view)
 		run.Result = report.RunClean
-		svc.Report.Finish(&run, start)
+		op.Report.Finish(&run, start)
 		return operation.Outcome{Run: run}, nil
 	}
 	if err := view.RequireDesired(); err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Report.Refs(view)
+	op.Report.Refs(view)
 	if err := observed.CheckSchemas(view.State.Desired, view.State.Observed); err != nil {
 		return operation.Outcome{}, err
 	}
-	names, err := svc.verifiable(view, r)
+	names, err := op.verifiable(view, r)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	session, err := svc.Drivers.OpenSession(view)
+	session, err := op.Drivers.OpenSession(view)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	run := operation.NewRun(report.OpVerify, view)
-	if err := svc.verifyUnits(ctx, session, view, names, &run); err != nil {
+	if err := op.verifyUnits(ctx, session, view, names, &run); err != nil {
 		return operation.Outcome{}, err
 	}
-	if err := svc.discardOvertaken(ctx, view, run.Units); err != nil {
+	if err := op.discardOvertaken(ctx, view, run.Units); err != nil {
 		return operation.Outcome{}, err
 	}
-	run.Duration = svc.Report.Now().Sub(start)
-	if err := svc.completeVerified(view, run.Units); err != nil {
+	run.Duration = op.Report.Now().Sub(start)
+	if err := op.completeVerified(view, run.Units); err != nil {
 		return operation.Outcome{}, err
 	}
 	run, err = WithVerdict(run)
-	svc.Report.Emit(report.RunFinished{Run: run})
+	op.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run}, err
 }
 
@@ -95,10 +95,10 @@ func WithVerdict(run report.Run) (report.Run, error) {
 }
 
 // verifyUnits verifies the named Units in parallel and stores the results in the run, in order.
-func (svc *Service) verifyUnits(ctx context.Context, session *runner.Session, view *environment.View, names []string, run *report.Run) error {
+func (op *Operation) verifyUnits(ctx context.Context, session *runner.Session, view *environment.View, names []string, run *report.Run) error {
 	var tasks []runner.Task
 	for _, name := range names {
-		result, pending, err := svc.unverified(view, name)
+		result, pending, err := op.unverified(view, name)
 		if err != nil {
 			return err
 		}
@@ -106,7 +106,7 @@ func (svc *Service) verifyUnits(ctx context.Context, session *runner.Session, vi
 		if pending {
 			continue
 		}
-		t, err := svc.Drivers.Runner.NewTask(ctx, view, report.Verify, name)
+		t, err := op.Drivers.Runner.NewTask(ctx, view, report.Verify, name)
 		if err != nil {
 			return err
 		}
@@ -125,12 +125,12 @@ func (svc *Service) verifyUnits(ctx context.Context, session *runner.Session, vi
 // discardOvertaken turns drifted and failed results into waiting ones if another run changed the Unit's desired
 // document during the check. The check may have compared the new infrastructure with the old document, which is not
 // drift.
-func (svc *Service) discardOvertaken(ctx context.Context, view *environment.View, units []report.UnitResult) error {
+func (op *Operation) discardOvertaken(ctx context.Context, view *environment.View, units []report.UnitResult) error {
 	found := func(u report.UnitResult) bool { return u.Is(report.Drifted, report.Failed) }
 	if ctx.Err() != nil || !slices.ContainsFunc(units, found) {
 		return nil
 	}
-	now, err := svc.Environments.Read(ctx, view.Scope)
+	now, err := op.Environments.Read(ctx, view.Scope)
 	if err != nil {
 		return err
 	}
@@ -142,16 +142,16 @@ func (svc *Service) discardOvertaken(ctx context.Context, view *environment.View
 		}
 		units[i] = report.UnitResult{Unit: u.Unit, Kind: u.Kind, State: report.Ready, Outcome: report.Waiting, Producers: u.Producers,
 			Reason: reason.UnverifiedSuperseded.List()}
-		svc.Report.Emit(report.UnitState{Unit: u.Unit, State: report.Ready, Reason: units[i].Reason})
+		op.Report.Emit(report.UnitState{Unit: u.Unit, State: report.Ready, Reason: units[i].Reason})
 	}
 	return nil
 }
 
 // completeVerified sets the final state of each verified Unit, and adds the locations of each Unit's document and
 // Receipt.
-func (svc *Service) completeVerified(view *environment.View, units []report.UnitResult) error {
-	files, _ := svc.Inspect.UnitFiles(view.Scope) // validate reports unreadable files
-	stackFiles, _ := authored.ByName(svc.Environments.Work, authored.StacksOf(view.Project.EnvironmentsPath, view.Environment))
+func (op *Operation) completeVerified(view *environment.View, units []report.UnitResult) error {
+	files, _ := op.Inspect.UnitFiles(view.Scope) // validate reports unreadable files
+	stackFiles, _ := authored.ByName(op.Environments.Work, authored.StacksOf(view.Project.EnvironmentsPath, view.Environment))
 	for i := range units {
 		u := &units[i]
 		if u.Outcome == report.Verified {
@@ -161,7 +161,7 @@ func (svc *Service) completeVerified(view *environment.View, units []report.Unit
 				u.State = report.State(status.Condition)
 				u.Outcome = report.Waiting
 				u.Reason = status.Reason
-				svc.Report.Emit(report.UnitState{Unit: u.Unit, State: u.State, Reason: u.Reason})
+				op.Report.Emit(report.UnitState{Unit: u.Unit, State: u.State, Reason: u.Reason})
 			}
 		}
 		if file := cmp.Or(files[u.Unit], stackFiles[resource.StackOf(u.Unit)]); file != "" {
@@ -184,7 +184,7 @@ func (svc *Service) completeVerified(view *environment.View, units []report.Unit
 
 // unverified returns the result that a Unit has if its driver does not run. pending is set if the Unit's document is
 // not deployed yet. Such a Unit must not be verified, because a difference would not be drift.
-func (svc *Service) unverified(view *environment.View, name string) (result report.UnitResult, pending bool, err error) {
+func (op *Operation) unverified(view *environment.View, name string) (result report.UnitResult, pending bool, err error) {
 	u := view.State.Unit(name)
 	if deployed, err := view.State.Deployed(name, u.Blob); err != nil || deployed {
 		return report.UnitResult{Unit: name, Kind: u.Kind, Outcome: report.Skipped, Reason: reason.RunCancelled.List()}, false, err
@@ -200,13 +200,13 @@ func (svc *Service) unverified(view *environment.View, name string) (result repo
 	if status.Condition == observed.Materialized {
 		result.Reason = reason.UnverifiedExternal.List()
 	}
-	svc.Report.Emit(report.UnitState{Unit: name, State: result.State, Reason: result.Reason})
+	op.Report.Emit(report.UnitState{Unit: name, State: result.State, Reason: result.Reason})
 	return result, true, nil
 }
 
 // verifiable returns the Units to verify, sorted. It fails before any driver runs if a selected Unit is unknown,
 // unresolved or has no drift check.
-func (svc *Service) verifiable(view *environment.View, r VerifyRequest) ([]string, error) {
+func (op *Operation) verifiable(view *environment.View, r VerifyRequest) ([]string, error) {
 	if err := view.State.CheckResolved(); err != nil {
 		return nil, err
 	}
@@ -223,7 +223,7 @@ func (svc *Service) verifiable(view *environment.View, r VerifyRequest) ([]strin
 		u := view.State.Unit(name)
 		kind, _ := resource.UnitKindOf(u.Kind)
 		external := !u.HasReferences() && !kind.Reconciles(u.Spec)
-		return external || svc.Drivers.Runner.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Unverifiable
+		return external || op.Drivers.Runner.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Unverifiable
 	})
 	names = append(names, r.Units...)
 	slices.Sort(names)
@@ -231,7 +231,7 @@ func (svc *Service) verifiable(view *environment.View, r VerifyRequest) ([]strin
 	if r.SkipUnverifiable {
 		names = slices.DeleteFunc(names, func(name string) bool {
 			u := view.State.Unit(name)
-			return u != nil && !svc.Drivers.Runner.Drivers.Verifies(u.Kind, u.Spec)
+			return u != nil && !op.Drivers.Runner.Drivers.Verifies(u.Kind, u.Spec)
 		})
 	}
 	for _, name := range names {
@@ -239,10 +239,10 @@ func (svc *Service) verifiable(view *environment.View, r VerifyRequest) ([]strin
 		if u == nil {
 			return nil, view.UnknownUnit(name, view.State.Names())
 		}
-		if _, ok := svc.Drivers.Runner.Drivers[u.Kind].(driver.Verifier); !ok {
+		if _, ok := op.Drivers.Runner.Drivers[u.Kind].(driver.Verifier); !ok {
 			return nil, fmt.Errorf("Unit %s cannot be verified: kind %s has no verify; name the Units to verify with --unit", name, u.Kind)
 		}
-		if !svc.Drivers.Runner.Drivers.Verifies(u.Kind, u.Spec) {
+		if !op.Drivers.Runner.Drivers.Verifies(u.Kind, u.Spec) {
 			return nil, fmt.Errorf("Unit %s cannot be verified: its document defines no drift check; add one, or leave the Unit out", name)
 		}
 	}

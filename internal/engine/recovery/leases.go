@@ -40,12 +40,12 @@ func (r RecoverLeasesRequest) selects(unit string, members []string) bool {
 
 // RecoverLeases releases the leases of runs that have finished, according to the forge or the caller. A run that the forge reports
 // as active always keeps its leases.
-func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (operation.Outcome, error) {
-	start := svc.Report.Now()
+func (op *Operation) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (operation.Outcome, error) {
+	start := op.Report.Now()
 	if (r.Stopped || r.StateRecovered) && !r.limited() {
 		return operation.Outcome{}, &operation.UsageError{Message: "confirm-stopped and confirm-dealt-with apply to specific Units: name them with unit"}
 	}
-	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, report.OpRecover, "")
+	view, err := op.Report.Start(ctx, op.Environments, r.Target, report.OpRecover, "")
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -55,7 +55,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	}
 	members = append(members, r.Members...)
 	if r.Dry {
-		effects, err := svc.effectsOf(ctx, view, r, members)
+		effects, err := op.effectsOf(ctx, view, r, members)
 		return operation.Outcome{Effects: effects}, err
 	}
 	s := view.Scope
@@ -66,22 +66,22 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 			if !r.StateRecovered {
 				return operation.Outcome{}, fmt.Errorf("the Project has no lease branch (spec.effectLease), so no run can lock Unit %s", unit)
 			}
-			if _, err := svc.Runner.Unsaved.Confirm(s, unit); err != nil {
+			if _, err := op.Runner.Unsaved.Confirm(s, unit); err != nil {
 				return operation.Outcome{}, err
 			}
 			run.Result = report.RunPublished
 		}
-		svc.Report.Emit(report.RunFinished{Run: run})
+		op.Report.Emit(report.RunFinished{Run: run})
 		return operation.Outcome{Run: run}, nil
 	}
-	all, err := svc.Runner.Leases.Own(ctx, s, view.Desired, view.Observed)
+	all, err := op.Runner.Leases.Own(ctx, s, view.Desired, view.Observed)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	released := false
 	if r.StateRecovered {
 		for _, unit := range r.Units {
-			here, err := svc.Runner.Unsaved.Confirm(s, unit)
+			here, err := op.Runner.Unsaved.Confirm(s, unit)
 			if err != nil {
 				return operation.Outcome{}, err
 			}
@@ -92,7 +92,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 		if !r.selects(l.QualifiedName, members) {
 			continue
 		}
-		result, err := svc.recoverLease(ctx, view, r, l.EffectLease, l.Ended)
+		result, err := op.recoverLease(ctx, view, r, l.EffectLease, l.Ended)
 		if err != nil {
 			return operation.Outcome{}, err
 		}
@@ -101,45 +101,45 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	}
 	for _, unit := range r.Units {
 		if !slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.Unit == unit }) {
-			run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, notLeased(s, unit)))
+			run.Problems = append(run.Problems, op.Report.Problem(report.Notice, notLeased(s, unit)))
 		}
 	}
 	run.Result = report.ResultOf(report.OpRecover, run.Units)
 	if released && run.Result == report.RunUnchanged { // only unsaved state on this machine had blocked a Unit
 		run.Result = report.RunPublished
 	}
-	svc.Report.Finish(&run, start)
+	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: &released}, nil
 }
 
 // recoverLease releases one lease if the run that took it has finished, and returns the Unit's result. ended is set if the
 // branches show that the work under the lease is complete.
-func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r RecoverLeasesRequest,
+func (op *Operation) recoverLease(ctx context.Context, view *environment.View, r RecoverLeasesRequest,
 	l *resource.EffectLease, ended bool) (*report.UnitResult, error) {
 	result := &report.UnitResult{Unit: l.QualifiedName, Outcome: report.Waiting, State: report.Wait}
 	if u := view.State.Unit(l.QualifiedName); u != nil {
 		result.Kind = u.Kind
 	}
-	why, stuck := svc.reasonToRelease(ctx, r, l, ended)
+	why, stuck := op.reasonToRelease(ctx, r, l, ended)
 	if why == "" {
-		result.Reason = svc.Runner.Leases.Reason(ctx, view.Scope, l, "")
+		result.Reason = op.Runner.Leases.Reason(ctx, view.Scope, l, "")
 		if stuck {
 			result.Outcome = report.Stuck
 		}
-		svc.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
+		op.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
 		return result, nil
 	}
 	_, err := view.Leases.Recover(ctx, l.QualifiedName, l.UID, l.Token)
 	var other *lease.MismatchError
 	if errors.As(err, &other) { // another run has acquired it since
-		result.Reason = svc.Runner.Leases.Reason(ctx, view.Scope, other.Lease, "")
+		result.Reason = op.Runner.Leases.Reason(ctx, view.Scope, other.Lease, "")
 		return result, nil
 	}
 	if err != nil {
 		return nil, err
 	}
 	owner, _, _ := lease.Kept(l)
-	svc.Report.Emit(report.Notef("RELEASED", "%s: the lease of %s; %s", l.QualifiedName, owner, why))
+	op.Report.Emit(report.Notef("RELEASED", "%s: the lease of %s; %s", l.QualifiedName, owner, why))
 	result.Outcome = report.Unchanged
 	result.State = report.Ready
 	result.Reason = reason.LeaseReleased.With(why)
@@ -147,8 +147,8 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 }
 
 // reasonToRelease returns why a lease can be released, or "". In that case stuck reports that waiting will not end it.
-func (svc *Service) reasonToRelease(ctx context.Context, r RecoverLeasesRequest, l *resource.EffectLease, ended bool) (why string, stuck bool) {
-	held, _ := svc.Runner.Leases.HolderOf(ctx, l)
+func (op *Operation) reasonToRelease(ctx context.Context, r RecoverLeasesRequest, l *resource.EffectLease, ended bool) (why string, stuck bool) {
+	held, _ := op.Runner.Leases.HolderOf(ctx, l)
 	// A run keeps its lease on purpose if its tool could not save its state. Only the user's confirmation releases such a lease.
 	_, _, kept := lease.Kept(l)
 	switch {
@@ -160,17 +160,17 @@ func (svc *Service) reasonToRelease(ctx context.Context, r RecoverLeasesRequest,
 	case held == leases.HolderEnded:
 		why = "its run is over"
 	case r.Stopped:
-		why = "its run has stopped, as " + strings.TrimSpace("confirmed "+by(svc.Runner.Controller.By))
+		why = "its run has stopped, as " + strings.TrimSpace("confirmed "+by(op.Runner.Controller.By))
 	}
 	return why, kept || held != leases.HolderRunning
 }
 
 // effectsOf describes a recovery without releasing a lease. members are the Units of the request's Stacks.
-func (svc *Service) effectsOf(ctx context.Context, view *environment.View, r RecoverLeasesRequest, members []string) (*report.Effects, error) {
+func (op *Operation) effectsOf(ctx context.Context, view *environment.View, r RecoverLeasesRequest, members []string) (*report.Effects, error) {
 	if view.Leases == nil {
 		return &report.Effects{Notes: []string{"The Project has no lease branch, so there is no lease to release."}}, nil
 	}
-	all, err := svc.Runner.Leases.Own(ctx, view.Scope, view.Desired, view.Observed)
+	all, err := op.Runner.Leases.Own(ctx, view.Scope, view.Desired, view.Observed)
 	if err != nil {
 		return nil, err
 	}
@@ -179,10 +179,10 @@ func (svc *Service) effectsOf(ctx context.Context, view *environment.View, r Rec
 		if !r.selects(l.QualifiedName, members) {
 			continue
 		}
-		if why, _ := svc.reasonToRelease(ctx, r, l.EffectLease, l.Ended); why != "" {
+		if why, _ := op.reasonToRelease(ctx, r, l.EffectLease, l.Ended); why != "" {
 			e.Add(report.EffectReleaseLease, reason.Text(why), l.QualifiedName)
 		} else {
-			e.Add(report.EffectNone, svc.Runner.Leases.Reason(ctx, view.Scope, l.EffectLease, ""), l.QualifiedName)
+			e.Add(report.EffectNone, op.Runner.Leases.Reason(ctx, view.Scope, l.EffectLease, ""), l.QualifiedName)
 		}
 	}
 	return e, nil

@@ -17,8 +17,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
-// A Service releases leases.
-type Service struct {
+// An Operation releases leases.
+type Operation struct {
 	Environments *environment.Repository
 	Runner       *runner.Executor
 	Report       operation.Reporter
@@ -33,12 +33,12 @@ type RecoverRequest struct {
 
 // RecoverEffectLease removes exactly the named lease, even of a deleted Unit. It returns the revision of the lease branch, or "" if
 // there was no lease.
-func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (revision string, err error) {
-	s, err := svc.Environments.Open(ctx, r.Target)
+func (op *Operation) RecoverEffectLease(ctx context.Context, r RecoverRequest) (revision string, err error) {
+	s, err := op.Environments.Open(ctx, r.Target)
 	if err != nil {
 		return "", err
 	}
-	s = svc.Environments.WithLeasesInForce(ctx, s)
+	s = op.Environments.WithLeasesInForce(ctx, s)
 	if s.Leases == nil {
 		return "", fmt.Errorf("the Project has no lease branch (spec.effectLease), so Unit %s cannot be leased", r.Unit)
 	}
@@ -50,9 +50,9 @@ func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (r
 	case err != nil:
 		return "", err
 	case revision == "":
-		svc.Report.Emit(notLeased(s, r.Unit))
+		op.Report.Emit(notLeased(s, r.Unit))
 	default:
-		svc.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
+		op.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
 			Message: "Recover abandoned effect lease for " + r.Unit})
 	}
 	return revision, nil
@@ -67,17 +67,17 @@ type ConfirmRecoveryRequest struct {
 // ConfirmRecovery unblocks a Unit after the user has recovered its unsaved state. A run whose tool could not save its state
 // blocks the Unit on its own machine and keeps its lease. ConfirmRecovery removes both. It returns the new revision of the
 // lease branch, or "" if it released no lease.
-func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryRequest) (revision string, err error) {
-	s, err := svc.Environments.Open(ctx, r.Target)
+func (op *Operation) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryRequest) (revision string, err error) {
+	s, err := op.Environments.Open(ctx, r.Target)
 	if err != nil {
 		return "", err
 	}
-	s = svc.Environments.WithLeasesInForce(ctx, s)
-	released, err := svc.Runner.Unsaved.Confirm(s, r.Unit)
+	s = op.Environments.WithLeasesInForce(ctx, s)
+	released, err := op.Runner.Unsaved.Confirm(s, r.Unit)
 	if err != nil || s.Leases == nil {
 		return "", err
 	}
-	heads, err := svc.Environments.Store.Remote.Fetch(ctx, s.Leases.Ref())
+	heads, err := op.Environments.Store.Remote.Fetch(ctx, s.Leases.Ref())
 	if err != nil {
 		return "", err
 	}
@@ -99,14 +99,14 @@ func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReques
 		}
 		return "", fmt.Errorf("Unit %s needs no state recovery, but is leased by %s; to see the next step: gitopsctr status --environment %s", r.Unit, held.Owner, s.Environment)
 	}
-	if err := svc.Runner.Leases.RequireOurs(ctx, s, held); err != nil {
+	if err := op.Runner.Leases.RequireOurs(ctx, s, held); err != nil {
 		return "", err
 	}
 	revision, err = s.Leases.Recover(ctx, r.Unit, held.UID, held.Token)
 	if err != nil {
 		return revision, err
 	}
-	svc.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
+	op.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
 		Message: "Recover abandoned effect lease for " + r.Unit})
 	return revision, nil
 }

@@ -24,33 +24,33 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Service repairs drift.
-type Service struct {
+// An Operation repairs drift.
+type Operation struct {
 	Environments *environment.Repository
-	Converge     *converge.Service
-	Reconcile    *reconcile.Service
+	Converge     *converge.Operation
+	Reconcile    *reconcile.Operation
 }
 
 // Repair reapplies the drifted Units that the request selects. It returns the outcome of that converge, with the
 // drift that remains.
-func (svc *Service) Repair(ctx context.Context, r converge.Request) (operation.Outcome, error) {
-	names, err := svc.selected(ctx, r)
+func (op *Operation) Repair(ctx context.Context, r converge.Request) (operation.Outcome, error) {
+	names, err := op.selected(ctx, r)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	checked := map[string]report.UnitResult{}
-	if err := svc.check(ctx, r.Target, names, checked); err != nil {
+	if err := op.check(ctx, r.Target, names, checked); err != nil {
 		return operation.Outcome{}, err
 	}
 	r.RepairDrift = true
 	r.Drifted = slices.DeleteFunc(names, func(name string) bool { return !repairable(checked[name]) })
-	outcome, failed := svc.Converge.Converge(ctx, r)
+	outcome, failed := op.Converge.Converge(ctx, r)
 	if fatal(failed) {
 		return outcome, failed
 	}
 	applied := report.Named(outcome.Run, report.Applied)
 	outcome.Repaired = slices.DeleteFunc(r.Drifted, func(name string) bool { return !slices.Contains(applied, name) })
-	if err := svc.check(ctx, r.Target, applied, checked); err != nil {
+	if err := op.check(ctx, r.Target, applied, checked); err != nil {
 		return outcome, err
 	}
 	drift, err := reconcile.WithVerdict(remaining(outcome.Run, checked))
@@ -59,8 +59,8 @@ func (svc *Service) Repair(ctx context.Context, r converge.Request) (operation.O
 }
 
 // selected returns the desired Units that the request covers and that a driver delivers.
-func (svc *Service) selected(ctx context.Context, r converge.Request) ([]string, error) {
-	view, err := svc.Environments.View(ctx, r.Target)
+func (op *Operation) selected(ctx context.Context, r converge.Request) ([]string, error) {
+	view, err := op.Environments.View(ctx, r.Target)
 	if err != nil {
 		return nil, err
 	}
@@ -77,11 +77,11 @@ func (svc *Service) selected(ctx context.Context, r converge.Request) ([]string,
 }
 
 // check verifies Units and stores their results.
-func (svc *Service) check(ctx context.Context, target environment.Target, names []string, results map[string]report.UnitResult) error {
+func (op *Operation) check(ctx context.Context, target environment.Target, names []string, results map[string]report.UnitResult) error {
 	if len(names) == 0 {
 		return nil
 	}
-	outcome, err := svc.Reconcile.Verify(ctx, reconcile.VerifyRequest{Target: target, Units: names, SkipUnverifiable: true})
+	outcome, err := op.Reconcile.Verify(ctx, reconcile.VerifyRequest{Target: target, Units: names, SkipUnverifiable: true})
 	if fatal(err) {
 		return err
 	}

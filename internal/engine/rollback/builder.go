@@ -17,7 +17,7 @@ import (
 
 // A Selection names the revision and the Units to roll back.
 type Selection struct {
-	// ToDesiredRevision is a commit in the history of the desired ref. Service.Rollback also takes the name of a release.
+	// ToDesiredRevision is a commit in the history of the desired ref. Operation.Rollback also takes the name of a release.
 	ToDesiredRevision string
 	// Reason is recorded in the commit.
 	Reason string

@@ -15,7 +15,7 @@ import (
 // leaves only a needless hold, which is easy to lift. The other order would leave a rollback that the next push
 // undoes.
 type holdPlacer struct {
-	svc *Service
+	op *Operation
 	// at and nonce identify the rollback in all its attempts.
 	at    time.Time
 	nonce string
@@ -27,7 +27,7 @@ type holdPlacer struct {
 func (h *holdPlacer) place(ctx context.Context, view *environment.View, b *Builder, c *publish.Change) error {
 	hold := b.hold(c)
 	hold.At = h.at
-	hold.By = h.svc.Runner.Controller.By
+	hold.By = h.op.Runner.Controller.By
 	hold.Nonce = h.nonce
 	when := ""
 	if view.Gated() {
@@ -47,7 +47,7 @@ func (h *holdPlacer) place(ctx context.Context, view *environment.View, b *Build
 	}
 	h.placed = hold.ID()
 	// Lifting only the new hold would not release a service that has been rolled back before.
-	h.svc.Report.HoldPlaced(hold, when, view.Holds.LiftCommandWith(hold, selection.OfState(view.State).WholeServices(hold.Units)))
+	h.op.Report.HoldPlaced(hold, when, view.Holds.LiftCommandWith(hold, selection.OfState(view.State).WholeServices(hold.Units)))
 	return nil
 }
 
@@ -58,7 +58,7 @@ func (h *holdPlacer) withdraw(ctx context.Context, view *environment.View) error
 	if h.placed == "" || view.Gated() {
 		return nil
 	}
-	head, _, err := h.svc.Environments.Store.Remote.Head(ctx, view.Refs.Desired)
+	head, _, err := h.op.Environments.Store.Remote.Head(ctx, view.Refs.Desired)
 	if err != nil || head != view.Desired.Revision() {
 		return err
 	}

@@ -21,7 +21,7 @@ import (
 // release would stay live. A producer that is rolled back too may copy or rebuild the image, so it is rehearsed first. If the answer
 // is unknown, the rollback proceeds.
 type imageCheck struct {
-	svc *Service
+	op *Operation
 	// preview is set for a dry run or a plan, which builds nothing and only warns.
 	preview bool
 	// rehearsals caches the results by the blob ID of the producer's document, also for a rollback that loses a race.
@@ -62,7 +62,7 @@ func (c *imageCheck) run(ctx context.Context, view *environment.View, restored *
 		switch restores, err := c.restores(ctx, view, restored, producers, image.uri); {
 		case restores:
 		case err != nil:
-			c.warn(image, "this job could not check whether the rollback restores it: "+c.svc.Runner.Masker.String(err.Error()))
+			c.warn(image, "this job could not check whether the rollback restores it: "+c.op.Runner.Masker.String(err.Error()))
 		default:
 			refusals = append(refusals, image.refusal(producers))
 		}
@@ -72,7 +72,7 @@ func (c *imageCheck) run(ctx context.Context, view *environment.View, restored *
 
 // missingImages returns the newly pinned images that are known to be gone.
 func (c *imageCheck) missingImages(ctx context.Context, now, restored *observed.State) (images []pinnedImage) {
-	if c.svc.Runner.Images == nil {
+	if c.op.Runner.Images == nil {
 		return nil
 	}
 	for _, name := range restored.Names() {
@@ -92,7 +92,7 @@ func (c *imageCheck) missingImages(ctx context.Context, now, restored *observed.
 	group.SetLimit(8)
 	for i := range images {
 		group.Go(func() error {
-			exists, err := c.svc.Runner.Images.Has(ctx, images[i].uri)
+			exists, err := c.op.Runner.Images.Has(ctx, images[i].uri)
 			images[i].gone = err == nil && !exists
 			return nil
 		})
@@ -140,7 +140,7 @@ func (c *imageCheck) restores(ctx context.Context, view *environment.View, resto
 		blob := restored.Unit(name).Blob
 		result, known := c.rehearsals[blob]
 		if !known {
-			c.svc.Report.Emit(report.Notef("IMAGE", "%s is gone from its registry; checking whether %s gives it again", uri, name))
+			c.op.Report.Emit(report.Notef("IMAGE", "%s is gone from its registry; checking whether %s gives it again", uri, name))
 			result.digest, result.err = c.rehearse(ctx, view, restored, name)
 			c.rehearsals[blob] = result
 		}
@@ -154,7 +154,7 @@ func (c *imageCheck) restores(ctx context.Context, view *environment.View, resto
 }
 
 func (c *imageCheck) rehearse(ctx context.Context, view *environment.View, restored *observed.State, name string) (string, error) {
-	session, err := c.svc.Runner.NewSession(view, ownership.NewGuard(c.svc.Analyzer, view.Scope))
+	session, err := c.op.Runner.NewSession(view, ownership.NewGuard(c.op.Analyzer, view.Scope))
 	if err != nil {
 		return "", err
 	}

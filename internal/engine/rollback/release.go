@@ -13,9 +13,9 @@ import (
 
 // resolveTarget returns the desired commit that a selection names with a tag, a source commit or "previous". It returns any other
 // revision unchanged. A rollback calls it once, so that a retried publication restores the same state.
-func (svc *Service) resolveTarget(ctx context.Context, view *environment.View, s Selection) (string, error) {
-	store, head := svc.Environments.Store, view.Desired.Revision()
-	search := release.Search{Reader: svc.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}
+func (op *Operation) resolveTarget(ctx context.Context, view *environment.View, s Selection) (string, error) {
+	store, head := op.Environments.Store, view.Desired.Revision()
+	search := release.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}
 	if s.ToDesiredRevision == release.Previous {
 		if commit, err := store.ResolveIn(ctx, head, release.Previous); err == nil { // a ref with that name
 			return commit, nil

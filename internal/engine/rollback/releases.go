@@ -11,15 +11,15 @@ import (
 )
 
 // Releases returns up to limit releases of the selection of a request, newest first. The selection may name deleted Units and Stacks.
-func (svc *Service) Releases(ctx context.Context, r Request, limit int) ([]inspect.Event, error) {
-	view, err := svc.Environments.View(ctx, r.Target)
+func (op *Operation) Releases(ctx context.Context, r Request, limit int) ([]inspect.Event, error) {
+	view, err := op.Environments.View(ctx, r.Target)
 	if err != nil {
 		return nil, err
 	}
 	if err := view.RequireDesired(); err != nil {
 		return nil, err
 	}
-	events, err := svc.Inspect.Releases(ctx, view, svc.newWalk(view, r.Selection), limit)
+	events, err := op.Inspect.Releases(ctx, view, op.newWalk(view, r.Selection), limit)
 	if err == nil && len(events) == 0 {
 		_, err = workset.Named(view, r.Units, r.Stacks)
 	}
@@ -27,7 +27,7 @@ func (svc *Service) Releases(ctx context.Context, r Request, limit int) ([]inspe
 }
 
 // newWalk starts a walk through the releases of a selection.
-func (svc *Service) newWalk(view *environment.View, s Selection) *history.Walk {
+func (op *Operation) newWalk(view *environment.View, s Selection) *history.Walk {
 	scope := history.Scope(slices.Concat(s.Units, s.Stacks)).WithFormerNames(view.State)
-	return history.New(svc.Environments.Store, view.State, view.Cache).Walk(view.Desired, scope, svc.Apply.Builder.NewComparer())
+	return history.New(op.Environments.Store, view.State, view.Cache).Walk(view.Desired, scope, op.Apply.Builder.NewComparer())
 }

@@ -22,10 +22,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// A Service rolls environments back.
-type Service struct {
+// An Operation rolls environments back.
+type Operation struct {
 	Environments *environment.Repository
-	Apply        *apply.Service
+	Apply        *apply.Operation
 	Rollbacks    Preparer
 	Runner       *runner.Executor
 	Analyzer     *ownership.Analyzer
@@ -60,28 +60,28 @@ type Request struct {
 func (r Request) previews() bool { return r.Dry || r.Plan }
 
 // Rollback publishes a proven historic state as a new commit on top of the present one. No ref moves backwards.
-func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome, error) {
-	start := svc.Report.Now()
+func (op *Operation) Rollback(ctx context.Context, r Request) (operation.Outcome, error) {
+	start := op.Report.Now()
 	if r.ToDesiredRevision == "" {
-		return operation.Outcome{}, svc.noTarget(ctx, r)
+		return operation.Outcome{}, op.noTarget(ctx, r)
 	}
-	reason, err := operation.Reason(r.Reason, svc.Runner.Masker.String)
+	reason, err := operation.Reason(r.Reason, op.Runner.Masker.String)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	r.Reason = reason
-	view, err := svc.Report.StartChange(ctx, svc.Environments,
+	view, err := op.Report.StartChange(ctx, op.Environments,
 		operation.Change{Target: r.Target, Operation: report.OpRollback, Candidate: "rollback", Dry: r.previews()})
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Report.Refs(view)
+	op.Report.Refs(view)
 	run := operation.NewRun(report.OpRollback, view)
-	if r.ToDesiredRevision, err = svc.resolveTarget(ctx, view, r.Selection); err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	if r.ToDesiredRevision, err = op.resolveTarget(ctx, view, r.Selection); err != nil {
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
 
-	s := svc.newSteps(r, view, start)
+	s := op.newSteps(r, view, start)
 	done := publish.Outcome{View: view}
 	if r.previews() {
 		_, err = s.build(ctx, view)
@@ -90,7 +90,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	}
 	switch {
 	case err != nil:
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	case r.Plan:
 		return s.plan(ctx)
 	case r.Dry:

@@ -51,8 +51,8 @@ type releaseCursor struct {
 	stop    func()
 }
 
-func (svc *Service) newReleaseCursor(ctx context.Context, view *environment.View, s Selection) *releaseCursor {
-	c := &releaseCursor{walk: svc.newWalk(view, s), current: &history.Release{}}
+func (op *Operation) newReleaseCursor(ctx context.Context, view *environment.View, s Selection) *releaseCursor {
+	c := &releaseCursor{walk: op.newWalk(view, s), current: &history.Release{}}
 	c.next, c.stop = iter.Pull2(c.walk.Releases(ctx))
 	return c
 }

@@ -16,10 +16,10 @@ import (
 // have been revoked.
 type olderSecrets map[string][]string
 
-func (svc *Service) findOlderSecrets(ctx context.Context, b *Builder) olderSecrets {
+func (op *Operation) findOlderSecrets(ctx context.Context, b *Builder) olderSecrets {
 	found := olderSecrets{}
 	for _, name := range b.materialized {
-		if files := svc.changedSopsFiles(ctx, b.historic.Unit(name), b.current.Unit(name)); len(files) > 0 {
+		if files := op.changedSopsFiles(ctx, b.historic.Unit(name), b.current.Unit(name)); len(files) > 0 {
 			found[name] = files
 		}
 	}
@@ -28,23 +28,23 @@ func (svc *Service) findOlderSecrets(ctx context.Context, b *Builder) olderSecre
 
 // changedSopsFiles returns the encrypted files of the restored Unit that differ in the present one's source. It returns none if a
 // source cannot be read, which must not stop a rollback.
-func (svc *Service) changedSopsFiles(ctx context.Context, restored, present *observed.Unit) []string {
+func (op *Operation) changedSopsFiles(ctx context.Context, restored, present *observed.Unit) []string {
 	if present == nil || present.Source() == nil || restored.Source() == nil {
 		return nil
 	}
 	if present.Source().Revision == restored.Source().Revision {
 		return nil
 	}
-	then, err := svc.Analyzer.Index(ctx, restored.Source().Revision)
+	then, err := op.Analyzer.Index(ctx, restored.Source().Revision)
 	if err != nil {
 		return nil
 	}
-	now, err := svc.Analyzer.Index(ctx, present.Source().Revision)
+	now, err := op.Analyzer.Index(ctx, present.Source().Revision)
 	if err != nil {
 		return nil
 	}
 	tree := then.FileSystem()
-	analysis := svc.Runner.Drivers.Analyze(restored.Kind, driver.Subject{Spec: restored.Spec, Tree: tree})
+	analysis := op.Runner.Drivers.Analyze(restored.Kind, driver.Subject{Spec: restored.Spec, Tree: tree})
 	return slices.DeleteFunc(namedFiles(restored, analysis, tree), func(file string) bool {
 		data, err := tree.ReadFile(file)
 		return err != nil || then.ID(file) == now.ID(file) || driver.SopsFormatOf(file, data) == ""
@@ -80,12 +80,12 @@ func (s olderSecrets) facts() (facts []report.Fact) {
 }
 
 // warnAboutSecrets adds a warning to the result of each Unit that gets older secrets.
-func (svc *Service) warnAboutSecrets(older olderSecrets, results []report.UnitResult) {
+func (op *Operation) warnAboutSecrets(older olderSecrets, results []report.UnitResult) {
 	for i := range results {
 		if r := &results[i]; len(older[r.Unit]) > 0 {
 			text := "the rollback restores older SOPS secrets from " + wording.List(older[r.Unit]) + "; check that they are still valid"
 			r.Warnings = append(r.Warnings, text)
-			svc.Report.Emit(report.Notef("WARN", "%s: %s", r.Unit, text))
+			op.Report.Emit(report.Notef("WARN", "%s: %s", r.Unit, text))
 		}
 	}
 }

@@ -11,25 +11,25 @@ import (
 
 // checkStates refuses a rollback that would give a Unit another Terraform state than that of its last successful deployment. A state that
 // was moved usually leaves a copy behind. The rollback would succeed against that copy, and leave the newer resources unmanaged.
-func (svc *Service) checkStates(ctx context.Context, b *Builder) error {
+func (op *Operation) checkStates(ctx context.Context, b *Builder) error {
 	var errs []error
 	for _, name := range b.materialized {
-		errs = append(errs, svc.checkState(ctx, b, name))
+		errs = append(errs, op.checkState(ctx, b, name))
 	}
 	return errors.Join(errs...)
 }
 
-func (svc *Service) checkState(ctx context.Context, b *Builder, name string) error {
+func (op *Operation) checkState(ctx context.Context, b *Builder, name string) error {
 	restored := b.historic.Unit(name)
-	if b.current.Unit(name) == nil || !svc.Runner.Drivers.Capabilities(restored.Kind).Stateful {
+	if b.current.Unit(name) == nil || !op.Runner.Drivers.Capabilities(restored.Kind).Stateful {
 		return nil
 	}
 	receipt, _ := b.current.LastReceipt(name) // an invalid one names no state
 	if receipt == nil || receipt.UnitBlob == restored.Blob {
 		return nil
 	}
-	then := svc.stateOf(ctx, b, restored.Unit)
-	now := svc.stateOf(ctx, b, svc.Environments.UnitAt(ctx, receipt.DesiredRevision, receipt.Subject.QualifiedName))
+	then := op.stateOf(ctx, b, restored.Unit)
+	now := op.stateOf(ctx, b, op.Environments.UnitAt(ctx, receipt.DesiredRevision, receipt.Subject.QualifiedName))
 	part := then.Location.Difference(now.Location)
 	if part == "" {
 		return nil
@@ -43,11 +43,11 @@ func (svc *Service) checkState(ctx context.Context, b *Builder, name string) err
 }
 
 // stateOf returns the state of a version of a Unit, which may be nil. An unknown state has no location, and so stops no rollback.
-func (svc *Service) stateOf(ctx context.Context, b *Builder, u *resource.Unit) driver.Claim {
+func (op *Operation) stateOf(ctx context.Context, b *Builder, u *resource.Unit) driver.Claim {
 	if u == nil {
 		return driver.Claim{}
 	}
-	analysis, err := svc.Analyzer.AnalyzeDesired(ctx, b.scope.Environment, b.scope.Environment, u)
+	analysis, err := op.Analyzer.AnalyzeDesired(ctx, b.scope.Environment, b.scope.Environment, u)
 	if err != nil || analysis.Claim == nil {
 		return driver.Claim{}
 	}

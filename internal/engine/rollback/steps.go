@@ -21,7 +21,7 @@ import (
 
 // steps is one Rollback in progress, after its target is known. It builds the change, publishes or plans it, and reports the result.
 type steps struct {
-	svc     *Service
+	op      *Operation
 	request Request
 	start   time.Time
 	// base is the desired commit at the start.
@@ -47,11 +47,11 @@ type draft struct {
 	notices []report.Problem
 }
 
-func (svc *Service) newSteps(r Request, view *environment.View, start time.Time) *steps {
+func (op *Operation) newSteps(r Request, view *environment.View, start time.Time) *steps {
 	return &steps{
-		svc: svc, request: r, start: start, base: view.Desired, asksToDeploy: r.ConfirmsDeployment && !view.Gated(),
-		warn:   warner{report: svc.Report, logged: map[string]bool{}},
-		images: imageCheck{svc: svc, preview: r.previews(), rehearsals: map[string]rehearsal{}},
+		op: op, request: r, start: start, base: view.Desired, asksToDeploy: r.ConfirmsDeployment && !view.Gated(),
+		warn:   warner{report: op.Report, logged: map[string]bool{}},
+		images: imageCheck{op: op, preview: r.previews(), rehearsals: map[string]rehearsal{}},
 	}
 }
 
@@ -68,18 +68,18 @@ func (s *steps) build(ctx context.Context, view *environment.View) (*publish.Cha
 	if !s.asksToDeploy {
 		return d.change, nil
 	}
-	actions, err := s.svc.Converge.PossibleActions(view, restored, d.builder.deployment(s.request.Target, restored).Units)
+	actions, err := s.op.Converge.PossibleActions(view, restored, d.builder.deployment(s.request.Target, restored).Units)
 	d.change.Actions = append(d.change.Actions, actions...)
 	return d.change, err
 }
 
 // checkedDraft returns the draft for a view, unless one of the checks refuses it.
 func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d draft, err error) {
-	svc := s.svc
-	if d.builder, err = svc.Rollbacks.Prepare(ctx, view, s.request.Selection); err != nil {
+	op := s.op
+	if d.builder, err = op.Rollbacks.Prepare(ctx, view, s.request.Selection); err != nil {
 		return d, err
 	}
-	if err := svc.checkStates(ctx, d.builder); err != nil {
+	if err := op.checkStates(ctx, d.builder); err != nil {
 		return d, err
 	}
 	if d.change, err = d.builder.Change(); err != nil {
@@ -89,13 +89,13 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 		return d, err
 	}
 	restored := d.after.State
-	d.change.Actions = restoreActions(d.change.Units, svc.Inspect.RestoredChanges(ctx, view, restored, d.change.Units))
+	d.change.Actions = restoreActions(d.change.Units, op.Inspect.RestoredChanges(ctx, view, restored, d.change.Units))
 	if err := s.images.run(ctx, view, restored); err != nil {
 		return d, err
 	}
-	d.older = svc.findOlderSecrets(ctx, d.builder)
+	d.older = op.findOlderSecrets(ctx, d.builder)
 	d.change.Review = d.builder.review(restoredUnits(d.builder.Head, d.change), restored, d.older)
-	if err := svc.Apply.Publisher.CheckChange(ctx, view, d.change); err != nil {
+	if err := op.Apply.Publisher.CheckChange(ctx, view, d.change); err != nil {
 		return d, err
 	}
 	d.notices = slices.Concat(d.builder.omissionNotices(), s.images.warnings, d.builder.bypassWarnings(view, restored),
@@ -105,7 +105,7 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 
 // publish builds the change, asks the user, places the hold and pushes. If that fails, it withdraws the hold.
 func (s *steps) publish(ctx context.Context, view *environment.View) (publish.Outcome, error) {
-	hold := holdPlacer{svc: s.svc, at: s.start, nonce: rand.Text()}
+	hold := holdPlacer{op: s.op, at: s.start, nonce: rand.Text()}
 	editor := apply.Editor{
 		Build: func(view *environment.View) (*publish.Change, error) { return s.build(ctx, view) },
 		BeforePush: func(view *environment.View, c *publish.Change) error {
@@ -114,11 +114,11 @@ func (s *steps) publish(ctx context.Context, view *environment.View) (publish.Ou
 	}
 	if s.asksToDeploy {
 		editor.Plan = func(view *environment.View) (plans []report.UnitResult, err error) {
-			plans, s.shown, err = s.svc.Converge.PlanActions(ctx, view, s.last.after, s.last.change.Actions)
+			plans, s.shown, err = s.op.Converge.PlanActions(ctx, view, s.last.after, s.last.change.Actions)
 			return plans, err
 		}
 	}
-	done, err := s.svc.Apply.Edit(ctx, view, editor)
+	done, err := s.op.Apply.Edit(ctx, view, editor)
 	if err != nil {
 		return done, errors.Join(err, hold.withdraw(context.WithoutCancel(ctx), done.View))
 	}
@@ -128,7 +128,7 @@ func (s *steps) publish(ctx context.Context, view *environment.View) (publish.Ou
 // plan asks the drivers for the changes of the draft.
 func (s *steps) plan(ctx context.Context) (operation.Outcome, error) {
 	preview := s.preview()
-	planned, err := s.svc.Plan(ctx, s.request.Target, s.last.after.State.Desired.Revision, s.last.change.Units)
+	planned, err := s.op.Plan(ctx, s.request.Target, s.last.after.State.Desired.Revision, s.last.change.Units)
 	s.addFindings(&planned.Run)
 	return operation.Outcome{Run: planned.Run, Rollback: preview}, err
 }
@@ -136,8 +136,8 @@ func (s *steps) plan(ctx context.Context) (operation.Outcome, error) {
 // concludeDry reports the changes of the draft to the desired documents.
 func (s *steps) concludeDry(run report.Run, view *environment.View) (operation.Outcome, error) {
 	units := publish.Units(s.base, s.last.change.Edits)
-	s.svc.Report.Diffs(units)
-	s.svc.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
+	s.op.Report.Diffs(units)
+	s.op.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
 		view.Refs.Desired, report.Abbreviate(s.last.builder.Target.Revision()), describeUnits(units)))
 	run.Result = report.RunPlanned
 	return s.finish(operation.Outcome{Run: run, Rollback: s.preview()}, s.last.after.State, units)
@@ -146,7 +146,7 @@ func (s *steps) concludeDry(run report.Run, view *environment.View) (operation.O
 // conclude reports a publication, and describes the converge that deploys it.
 func (s *steps) conclude(ctx context.Context, run report.Run, done publish.Outcome) (operation.Outcome, error) {
 	view := done.View
-	s.svc.Apply.Tidy(ctx, view)
+	s.op.Apply.Tidy(ctx, view)
 	run.DesiredRevision = view.Desired.Revision()
 	deployment := s.last.builder.deployment(s.request.Target, s.last.after.State)
 	if done.Publication.Revision == "" { // a rollback without changes reports the current publication
@@ -171,7 +171,7 @@ func (s *steps) finish(outcome operation.Outcome, state *observed.State, planned
 	}
 	apply.MarkPlanned(run.Units, state, planned)
 	s.addFindings(run)
-	s.svc.Report.Finish(run, s.start)
+	s.op.Report.Finish(run, s.start)
 	return outcome, nil
 }
 
@@ -179,7 +179,7 @@ func (s *steps) finish(outcome operation.Outcome, state *observed.State, planned
 func (s *steps) addFindings(run *report.Run) {
 	run.Problems = append(run.Problems, s.last.notices...)
 	s.warn.pinnedInputs(s.last.after.State, run.Units)
-	s.svc.warnAboutSecrets(s.last.older, run.Units)
+	s.op.warnAboutSecrets(s.last.older, run.Units)
 }
 
 func (s *steps) preview() *report.RollbackPreview {

@@ -17,7 +17,7 @@ import (
 //
 // It logs nothing if no rollback would work, as after a first release. The command names a commit instead of "previous",
 // so that it restores the same state after later releases.
-func (svc *Service) SuggestRollback(ctx context.Context, promoted, deployed report.Run) {
+func (op *Operation) SuggestRollback(ctx context.Context, promoted, deployed report.Run) {
 	var failed []string
 	for _, u := range deployed.Units {
 		if u.Outcome == report.Failed && u.Action == report.Apply {
@@ -27,12 +27,12 @@ func (svc *Service) SuggestRollback(ctx context.Context, promoted, deployed repo
 	if len(failed) == 0 {
 		return
 	}
-	before, knowsBefore := svc.Environments.Store.Stored(promoted.DesiredBefore)
-	after, knowsAfter := svc.Environments.Store.Stored(promoted.DesiredRevision)
+	before, knowsBefore := op.Environments.Store.Stored(promoted.DesiredBefore)
+	after, knowsAfter := op.Environments.Store.Stored(promoted.DesiredRevision)
 	if !knowsBefore || !knowsAfter {
 		return
 	}
-	view, err := svc.Environments.View(ctx, environment.Target{Environment: deployed.Environment})
+	view, err := op.Environments.View(ctx, environment.Target{Environment: deployed.Environment})
 	if err != nil {
 		return // the failed deployment is the command's error
 	}
@@ -40,22 +40,22 @@ func (svc *Service) SuggestRollback(ctx context.Context, promoted, deployed repo
 	if !s.limited() {
 		return
 	}
-	revision, err := release.Search{Reader: svc.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}.Previous(ctx)
+	revision, err := release.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}.Previous(ctx)
 	if err != nil {
 		return
 	}
-	target, err := svc.Environments.Store.SourceSnapshot(ctx, revision)
+	target, err := op.Environments.Store.SourceSnapshot(ctx, revision)
 	if err != nil {
 		return
 	}
 	// A rollback keeps a Unit that is newer than its target, so that one would fail again.
 	keepsFailure := slices.ContainsFunc(failed, func(name string) bool { return observed.UnitIn(target, name) == nil })
-	if valid, _ := svc.restorable(ctx, view, s, target); !valid || keepsFailure {
+	if valid, _ := op.restorable(ctx, view, s, target); !valid || keepsFailure {
 		return
 	}
 	command := fmt.Sprintf("gitopsctr rollback -e %s %s --to %s --reason 'failed promotion' --converge",
 		view.Environment, printed.Flags(), report.Abbreviate(revision))
-	svc.Report.Emit(report.Notef("NEXT", "to restore the previous release: %s", command))
+	op.Report.Emit(report.Notef("NEXT", "to restore the previous release: %s", command))
 }
 
 // servicesToRestore returns the services whose rollback undoes a failure. Independent services that have failed with their own release

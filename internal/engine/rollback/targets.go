@@ -34,8 +34,8 @@ const maxTargets = 200
 // One deployment can make several desired commits, one for each dependency level. Only the last of them is a useful target,
 // because Units still wait in the others. So each target is listed once, with the earlier commits of its deployment folded
 // in.
-func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) ([]inspect.Event, error) {
-	view, err := svc.Environments.View(ctx, r.Target)
+func (op *Operation) RollbackTargets(ctx context.Context, r Request, limit int) ([]inspect.Event, error) {
+	view, err := op.Environments.View(ctx, r.Target)
 	if err != nil {
 		return nil, err
 	}
@@ -46,18 +46,18 @@ func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) (
 		return nil, err
 	}
 	var rows []*row
-	releases := svc.newReleaseCursor(ctx, view, r.Selection)
+	releases := op.newReleaseCursor(ctx, view, r.Selection)
 	defer releases.stop()
 	newer := view.Desired // the state that was listed last
 	searched := 0
-	for event, err := range svc.Inspect.Events(ctx, view.Desired.Revision()) {
+	for event, err := range op.Inspect.Events(ctx, view.Desired.Revision()) {
 		if err != nil {
 			return nil, fmt.Errorf("read the history of %s: %w", view.Refs.Desired, err)
 		}
 		if searched == maxTargets {
 			break
 		}
-		state, err := svc.Environments.Store.SourceSnapshot(ctx, event.Revision)
+		state, err := op.Environments.Store.SourceSnapshot(ctx, event.Revision)
 		if err != nil {
 			return nil, err
 		}
@@ -67,7 +67,7 @@ func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) (
 		}
 		isTarget := false
 		if slices.ContainsFunc(observed.ChangedUnits(state, newer), r.covers) {
-			if isTarget, err = svc.restorable(ctx, view, r.Selection, state); err != nil {
+			if isTarget, err = op.restorable(ctx, view, r.Selection, state); err != nil {
 				return nil, err
 			}
 		}
@@ -86,13 +86,13 @@ func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) (
 		}
 	}
 	var targets []inspect.Event
-	namer := svc.Inspect.NewNamer(view.Scope)
+	namer := op.Inspect.NewNamer(view.Scope)
 	for _, row := range rows {
 		outcome, err := releases.outcomeOf(ctx, row.release)
 		if err != nil {
 			return nil, err
 		}
-		row.What = svc.describeChange(ctx, view.Scope, row.state, row.Event) + remarkOn(outcome)
+		row.What = op.describeChange(ctx, view.Scope, row.state, row.Event) + remarkOn(outcome)
 		row.Release = namer.Row(ctx, row.Event, outcome)
 		targets = append(targets, row.Event)
 	}
@@ -107,13 +107,13 @@ func (s Selection) covers(unit string) bool {
 
 // restorable reports whether a state is a valid rollback target: none of the selected Units was waiting in it, and a
 // rollback to it passes all checks. Leases are not checked.
-func (svc *Service) restorable(ctx context.Context, view *environment.View, s Selection, state *gitstate.Snapshot) (bool, error) {
+func (op *Operation) restorable(ctx context.Context, view *environment.View, s Selection, state *gitstate.Snapshot) (bool, error) {
 	if !s.limited() && state.BlobID(resource.BlocksPath) != "" {
 		return false, nil
 	}
 	s.ToDesiredRevision = state.Revision()
-	b := svc.Rollbacks.begin(view, s)
-	_, err := svc.rehearse(ctx, view, b)
+	b := op.Rollbacks.begin(view, s)
+	_, err := op.rehearse(ctx, view, b)
 	if _, unreachable := errors.AsType[*transport.FetchError](err); unreachable || ctx.Err() != nil {
 		return false, cmp.Or(ctx.Err(), err)
 	}
@@ -124,27 +124,27 @@ func (svc *Service) restorable(ctx context.Context, view *environment.View, s Se
 }
 
 // rehearse builds a rollback and checks it, without publishing it.
-func (svc *Service) rehearse(ctx context.Context, view *environment.View, b *Builder) (*publish.Change, error) {
+func (op *Operation) rehearse(ctx context.Context, view *environment.View, b *Builder) (*publish.Change, error) {
 	if err := b.choose(ctx, view); err != nil {
 		return nil, err
 	}
 	if err := b.checkSources(ctx); err != nil {
 		return nil, err
 	}
-	if err := svc.checkStates(ctx, b); err != nil {
+	if err := op.checkStates(ctx, b); err != nil {
 		return nil, err
 	}
 	c, err := b.Change()
 	if err != nil {
 		return nil, err
 	}
-	return c, svc.Apply.Publisher.CheckChange(ctx, view, c)
+	return c, op.Apply.Publisher.CheckChange(ctx, view, c)
 }
 
 var fullRevision = lazyregexp.New(`\b[0-9a-f]{40}\b`)
 
 // describeChange names a change by its promotion or source commit.
-func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at *gitstate.Snapshot, event inspect.Event) string {
+func (op *Operation) describeChange(ctx context.Context, s *environment.Scope, at *gitstate.Snapshot, event inspect.Event) string {
 	what := fullRevision.ReplaceAllStringFunc(event.What, report.Abbreviate)
 	if event.What != apply.DocumentsPurpose(s.Environment, &builder.Documents{}, "").Message {
 		return what
@@ -158,7 +158,7 @@ func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at
 	if source == "" {
 		return what
 	}
-	commit, err := svc.Environments.Store.SourceSnapshot(ctx, source)
+	commit, err := op.Environments.Store.SourceSnapshot(ctx, source)
 	if err != nil {
 		return what
 	}
@@ -166,8 +166,8 @@ func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at
 }
 
 // noTarget returns the usage error for a missing target revision, with the possible targets.
-func (svc *Service) noTarget(ctx context.Context, r Request) error {
-	targets, err := svc.RollbackTargets(ctx, r, shownTargets)
+func (op *Operation) noTarget(ctx context.Context, r Request) error {
+	targets, err := op.RollbackTargets(ctx, r, shownTargets)
 	if err != nil {
 		return err
 	}
@@ -176,5 +176,5 @@ func (svc *Service) noTarget(ctx context.Context, r Request) error {
 		return &operation.NoTargetError{Listing: fmt.Sprintf("; %s has no earlier state in which %s worked", r.Environment, units)}
 	}
 	return &operation.NoTargetError{Targets: targets, Listing: fmt.Sprintf("; the states of %s in which %s worked:\n", r.Environment, units),
-		Table: svc.Runner.Masker.String(inspect.HistoryTable(targets, svc.Report.Now()))}
+		Table: op.Runner.Masker.String(inspect.HistoryTable(targets, op.Report.Now()))}
 }

@@ -17,7 +17,7 @@ const maxRehearsals = 10
 // WithdrawCommand returns the rollback that gives desired Units their deployed documents back, so that no run deploys their published
 // changes. left are the Units that it does not cover; if those are all, the command is "". It names a commit, so it restores the same
 // state after later releases.
-func (svc *Service) WithdrawCommand(ctx context.Context, view *environment.View, units []string) (command string, left []string) {
+func (op *Operation) WithdrawCommand(ctx context.Context, view *environment.View, units []string) (command string, left []string) {
 	var s Selection
 	for _, name := range units {
 		if receipt, _ := view.State.Receipt(name); receipt != nil { // an invalid one is no evidence of a deployed document
@@ -31,12 +31,12 @@ func (svc *Service) WithdrawCommand(ctx context.Context, view *environment.View,
 	}
 	found := false
 	searched, rehearsed := 0, 0
-	err := svc.Environments.Store.History.Walk(ctx, view.Desired.Revision(), func(at *gitstate.Snapshot) (bool, error) {
+	err := op.Environments.Store.History.Walk(ctx, view.Desired.Revision(), func(at *gitstate.Snapshot) (bool, error) {
 		searched++
 		if hasDeployedDocuments(at, view.State, s.Units) {
 			rehearsed++
 			s.ToDesiredRevision = at.Revision()
-			found = svc.leavesNoWork(ctx, view, s)
+			found = op.leavesNoWork(ctx, view, s)
 		}
 		return !found && searched < maxTargets && rehearsed < maxRehearsals, nil
 	})
@@ -56,9 +56,9 @@ func hasDeployedDocuments(commit *gitstate.Snapshot, now *observed.State, units 
 }
 
 // leavesNoWork reports whether a rollback would be accepted, and would leave the selected Units and all that it changes clean.
-func (svc *Service) leavesNoWork(ctx context.Context, view *environment.View, s Selection) bool {
-	b := svc.Rollbacks.begin(view, s)
-	change, err := svc.rehearse(ctx, view, b)
+func (op *Operation) leavesNoWork(ctx context.Context, view *environment.View, s Selection) bool {
+	b := op.Rollbacks.begin(view, s)
+	change, err := op.rehearse(ctx, view, b)
 	if err != nil || len(change.Edits) == 0 {
 		return false
 	}

@@ -25,8 +25,8 @@ type Approval struct {
 }
 
 // Approve returns the converge that deploys the blocked changes that approval codes name.
-func (svc *Service) Approve(ctx context.Context, job Job, codes []string) (Approval, error) {
-	c, err := svc.open(ctx, job)
+func (op *Operation) Approve(ctx context.Context, job Job, codes []string) (Approval, error) {
+	c, err := op.open(ctx, job)
 	if err != nil {
 		return Approval{}, err
 	}
@@ -90,7 +90,7 @@ const maxCommits = 1000
 
 // appliedCommit returns the source commit that was last applied as of a desired commit, or "".
 func (c *check) appliedCommit(ctx context.Context, desired string) (commit string, err error) {
-	err = c.svc.Environments.Store.History.Messages(ctx, desired, maxCommits, func(message string) bool {
+	err = c.op.Environments.Store.History.Messages(ctx, desired, maxCommits, func(message string) bool {
 		commit = publish.Parse(message).Source
 		return commit == ""
 	})

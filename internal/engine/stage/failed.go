@@ -30,13 +30,13 @@ func (r Router) Rollbacks(ctx context.Context, index int, name string, failed []
 	return rollbacks, err
 }
 
-func (svc *Service) allIndependent(ctx context.Context, names []string) (bool, error) {
+func (op *Operation) allIndependent(ctx context.Context, names []string) (bool, error) {
 	for _, name := range names {
-		scope, err := svc.Environments.Open(ctx, environment.Target{Environment: name})
+		scope, err := op.Environments.Open(ctx, environment.Target{Environment: name})
 		if err != nil {
 			return false, err
 		}
-		if policy, err := svc.Environments.ReadRules(ctx, scope).Policy(); err != nil || !policy.Independent() {
+		if policy, err := op.Environments.ReadRules(ctx, scope).Policy(); err != nil || !policy.Independent() {
 			return false, err
 		}
 	}
@@ -44,7 +44,7 @@ func (svc *Service) allIndependent(ctx context.Context, names []string) (bool, e
 }
 
 // rollbacksOf returns a rollback for each service with failed Units, or none unless they restore all of those.
-func (svc *Service) rollbacksOf(ctx context.Context, view *environment.View, failed []string) (rollbacks []report.ServiceRollback) {
+func (op *Operation) rollbacksOf(ctx context.Context, view *environment.View, failed []string) (rollbacks []report.ServiceRollback) {
 	graph := selection.OfState(view.State)
 	var restored []string
 	for _, unit := range failed {
@@ -52,11 +52,11 @@ func (svc *Service) rollbacksOf(ctx context.Context, view *environment.View, fai
 			continue
 		}
 		service := graph.ServiceOf(unit)
-		revision, err := releases.Search{Reader: svc.Apply.Builder, View: view, Names: service.Units}.Previous(ctx)
+		revision, err := releases.Search{Reader: op.Apply.Builder, View: view, Names: service.Units}.Previous(ctx)
 		if err != nil { // no earlier release has passed
 			return nil
 		}
-		units := slices.DeleteFunc(slices.Clone(service.Units), func(name string) bool { return svc.Environments.UnitAt(ctx, revision, name) == nil })
+		units := slices.DeleteFunc(slices.Clone(service.Units), func(name string) bool { return op.Environments.UnitAt(ctx, revision, name) == nil })
 		if !slices.Contains(units, unit) { // a rollback keeps a newer Unit, which would fail again
 			return nil
 		}

@@ -28,7 +28,7 @@ func (u heldUnit) lastHold() holds.Hold { return u.holds[len(u.holds)-1] }
 
 // versionBefore returns the version that the Unit had when a hold was placed.
 func (u heldUnit) versionBefore(ctx context.Context, h holds.Hold) history.Version {
-	return history.VersionOf(u.in.svc.Environments.UnitAt(ctx, h.From, u.current))
+	return history.VersionOf(u.in.op.Environments.UnitAt(ctx, h.From, u.current))
 }
 
 // followHolds leaves out the service of a change whose counterpart is held. It reports whether the change is unrelated to the held

@@ -15,21 +15,21 @@ import (
 
 // MarkHeld marks the Units in the plan of a pull request that the holds of earlier stages would stop after its merge. It returns a warning
 // for each such stage. documents is the request of the plan.
-func (svc *Service) MarkHeld(ctx context.Context, documents apply.Request, earlier []string, plan report.Run) (warnings []report.Problem, err error) {
+func (op *Operation) MarkHeld(ctx context.Context, documents apply.Request, earlier []string, plan report.Run) (warnings []report.Problem, err error) {
 	planned := report.Named(report.OwnChanges(plan), report.Planned, report.Waiting)
 	if len(planned) == 0 {
 		return nil, nil
 	}
-	c := &check{svc: svc, commit: plan.SourceRevision, files: svc.Apply.Builder.NewComparer()}
-	c.earlier, err = svc.openEarlier(ctx, earlier)
+	c := &check{op: op, commit: plan.SourceRevision, files: op.Apply.Builder.NewComparer()}
+	c.earlier, err = op.openEarlier(ctx, earlier)
 	if !slices.ContainsFunc(c.earlier, func(t *target) bool { return len(t.view.Holds) > 0 }) {
 		return nil, err
 	}
-	view, err := svc.Environments.View(ctx, documents.Target)
+	view, err := op.Environments.View(ctx, documents.Target)
 	if err != nil {
 		return nil, err
 	}
-	if c.own, err = svc.newTarget(view, documents); err != nil {
+	if c.own, err = op.newTarget(view, documents); err != nil {
 		return nil, err
 	}
 	for i, t := range c.earlier {

@@ -59,7 +59,7 @@ func (c *check) chooseReceipt(ctx context.Context, producer string) error {
 			return err
 		}
 	}
-	past := history.New(c.svc.Environments.Store, state, observed.NewCache())
+	past := history.New(c.op.Environments.Store, state, observed.NewCache())
 	if c.head == "" || !past.Current(unit).Exists() {
 		return nil
 	}
@@ -100,7 +100,7 @@ func (c *check) acceptable(ctx context.Context, producer string, r *observed.Rec
 	}
 	// A late job or an operator may have built the files of a newer commit.
 	_, unit := resource.SplitExternal(producer)
-	built := history.VersionOf(c.svc.Environments.UnitAt(ctx, r.DesiredRevision, unit))
+	built := history.VersionOf(c.op.Environments.UnitAt(ctx, r.DesiredRevision, unit))
 	if built.Source == nil {
 		return true, nil
 	}
@@ -113,7 +113,7 @@ func (c *check) isNewer(ctx context.Context, commit string) (bool, error) {
 	if commit == "" || commit == c.commit {
 		return false, nil
 	}
-	commits := c.svc.Environments.Store.History
+	commits := c.op.Environments.Store.History
 	// Asking this first is cheaper: for an old commit, the second question reads all of its history.
 	if older, err := commits.IsAncestor(ctx, commit, c.commit); older && err == nil {
 		return false, nil

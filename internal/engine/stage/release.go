@@ -21,7 +21,7 @@ import (
 
 // A target is the job's environment, or one of an earlier stage.
 type target struct {
-	svc       *Service
+	op        *Operation
 	name      string
 	view      *environment.View
 	policy    *environment.Policy
@@ -30,13 +30,13 @@ type target struct {
 	releases  map[string]*release // by commit
 }
 
-func (svc *Service) newTarget(view *environment.View, documents apply.Request) (*target, error) {
+func (op *Operation) newTarget(view *environment.View, documents apply.Request) (*target, error) {
 	policy, err := view.Rules.Policy()
 	if err != nil {
 		return nil, err
 	}
-	return &target{svc: svc, name: view.Environment, view: view, policy: policy, documents: documents,
-		history: history.New(svc.Environments.Store, view.State, observed.NewCache()), releases: map[string]*release{}}, nil
+	return &target{op: op, name: view.Environment, view: view, policy: policy, documents: documents,
+		history: history.New(op.Environments.Store, view.State, observed.NewCache()), releases: map[string]*release{}}, nil
 }
 
 // A release holds the versions that the documents of one commit give the Units of an environment, regardless of holds.
@@ -118,19 +118,19 @@ func (t *target) applierAt(ctx context.Context, commit string) (*apply.Applier, 
 	request.Revision = commit
 	request.SourceRevision = commit
 	request.Deploys = true
-	scope, err := t.svc.Environments.Open(ctx, request.Target)
+	scope, err := t.op.Environments.Open(ctx, request.Target)
 	if err != nil {
 		return nil, err
 	}
-	documents, err := t.svc.Apply.ReadDocuments(ctx, scope, request)
+	documents, err := t.op.Apply.ReadDocuments(ctx, scope, request)
 	if err != nil {
 		return nil, err
 	}
-	return t.svc.Apply.New(scope, request, documents, apply.Purpose{}), nil
+	return t.op.Apply.New(scope, request, documents, apply.Purpose{}), nil
 }
 
 func (t *target) existsAt(ctx context.Context, commit string) (bool, error) {
-	tree, err := t.svc.Environments.TreeAt(ctx, commit)
+	tree, err := t.op.Environments.TreeAt(ctx, commit)
 	if err != nil {
 		return false, err
 	}
@@ -182,7 +182,7 @@ func (t *target) running(ctx context.Context, name string) history.Version {
 	case receipt == nil:
 		return history.Version{}
 	}
-	return history.VersionOf(cmp.Or(t.svc.Environments.UnitAt(ctx, receipt.DesiredRevision, name), u.Unit))
+	return history.VersionOf(cmp.Or(t.op.Environments.UnitAt(ctx, receipt.DesiredRevision, name), u.Unit))
 }
 
 func sorted(names []string) []string {

@@ -30,7 +30,7 @@ type Router struct {
 
 // A Session is an open engine, and the converge that the job of one environment would run on it.
 type Session struct {
-	*Service
+	*Operation
 	Converge converge.Request
 	// Codes are the approval codes of that converge.
 	Codes []string

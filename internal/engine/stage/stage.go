@@ -23,11 +23,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// A Service checks the jobs of stages.
-type Service struct {
+// An Operation checks the jobs of stages.
+type Operation struct {
 	Environments *environment.Repository
 	// Apply builds candidates that are only inspected.
-	Apply *apply.Service
+	Apply *apply.Operation
 }
 
 // A Job is a converge that is about to start.
@@ -73,8 +73,8 @@ func Describe(findings []Finding) string {
 }
 
 // Check returns the verdict on a job. Invalid documents give no finding, because the converge reports them.
-func (svc *Service) Check(ctx context.Context, job Job) (Verdict, error) {
-	c, err := svc.open(ctx, job)
+func (op *Operation) Check(ctx context.Context, job Job) (Verdict, error) {
+	c, err := op.open(ctx, job)
 	if err != nil {
 		return Verdict{}, err
 	}
@@ -84,7 +84,7 @@ func (svc *Service) Check(ctx context.Context, job Job) (Verdict, error) {
 
 // A check is one Check in progress.
 type check struct {
-	svc    *Service
+	op     *Operation
 	branch string
 	// commit is the job's commit. head is the head of the source branch if that is another commit, and otherwise "".
 	commit, head string
@@ -96,17 +96,17 @@ type check struct {
 	stopped []string
 }
 
-func (svc *Service) open(ctx context.Context, job Job) (_ *check, err error) {
-	c := &check{svc: svc, branch: job.Branch, files: svc.Apply.Builder.NewComparer()}
-	view, err := svc.Environments.View(ctx, job.Documents.Target)
+func (op *Operation) open(ctx context.Context, job Job) (_ *check, err error) {
+	c := &check{op: op, branch: job.Branch, files: op.Apply.Builder.NewComparer()}
+	view, err := op.Environments.View(ctx, job.Documents.Target)
 	if err != nil {
 		return nil, err
 	}
-	if c.own, err = svc.newTarget(view, job.Documents); err != nil {
+	if c.own, err = op.newTarget(view, job.Documents); err != nil {
 		return nil, err
 	}
 	c.verdict.Independent = c.own.policy.Independent()
-	store := svc.Environments.Store
+	store := op.Environments.Store
 	if c.commit, err = store.Resolve(ctx, cmp.Or(job.Documents.SourceRevision, "HEAD")); err != nil {
 		return nil, err
 	}
@@ -117,26 +117,26 @@ func (svc *Service) open(ctx context.Context, job Job) (_ *check, err error) {
 	if head != c.commit {
 		c.head = head
 	}
-	c.earlier, err = svc.openEarlier(ctx, job.Earlier)
+	c.earlier, err = op.openEarlier(ctx, job.Earlier)
 	return c, err
 }
 
 // openEarlier reads those of the named environments that the checkout has.
-func (svc *Service) openEarlier(ctx context.Context, names []string) (targets []*target, err error) {
+func (op *Operation) openEarlier(ctx context.Context, names []string) (targets []*target, err error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
-	existing, err := svc.EnvironmentNames()
+	existing, err := op.EnvironmentNames()
 	if err != nil {
 		return nil, err
 	}
 	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !slices.Contains(existing, name) })
-	views, failures := svc.Environments.ReadAll(ctx, names)
+	views, failures := op.Environments.ReadAll(ctx, names)
 	for _, name := range names {
 		if err := failures[name]; err != nil {
 			return nil, fmt.Errorf("read the earlier stage %s: %w", name, err)
 		}
-		t, err := svc.newTarget(views[name], apply.Request{Target: views[name].Target, Authored: true, Default: true})
+		t, err := op.newTarget(views[name], apply.Request{Target: views[name].Target, Authored: true, Default: true})
 		if err != nil {
 			return nil, err
 		}
@@ -146,12 +146,12 @@ func (svc *Service) openEarlier(ctx context.Context, names []string) (targets []
 }
 
 // EnvironmentNames returns the environments of the checkout.
-func (svc *Service) EnvironmentNames() ([]string, error) {
-	project, err := environment.LoadProject(svc.Environments.Work)
+func (op *Operation) EnvironmentNames() ([]string, error) {
+	project, err := environment.LoadProject(op.Environments.Work)
 	if err != nil {
 		return nil, err
 	}
-	return environment.Names(svc.Environments.Work, project)
+	return environment.Names(op.Environments.Work, project)
 }
 
 func (c *check) run(ctx context.Context) error {
