@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Checkout answers questions about the user's clone and writes new documents into it. It deploys nothing.
+// A Checkout answers questions about the user's clone. It changes nothing.
 type Checkout struct {
 	store        *gitstate.Store
 	environments *environment.Repository

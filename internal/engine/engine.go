@@ -26,6 +26,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -105,6 +106,8 @@ type Engine struct {
 	// Checkout and Inspect answer questions about the clone and about the environments.
 	Checkout *Checkout
 	Inspect  *inspect.Reader
+	// Setup writes new documents into the clone.
+	Setup *setup.Operation
 	// Stages checks the jobs of the generated workflow.
 	Stages *stage.Operation
 	// Services turns the names of services into the selection of a request.

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -71,6 +72,8 @@ type (
 // wire gives each operation its dependencies.
 func (e *Engine) wire(documents *builder.Reader) {
 	e.Checkout = &Checkout{store: e.store, environments: e.environments, work: e.work, root: e.root, directory: e.Directory, emit: e.emit}
+	e.Setup = &setup.Operation{Store: e.store, Work: e.work, Root: e.root, Directory: e.Directory, Drivers: e.Drivers, Validator: e.validator(),
+		EnvironmentNames: e.Checkout.EnvironmentNames}
 	e.Inspect = &inspect.Reader{Environments: e.environments, Runner: e.runner, Analyzer: e.analyzer, Reviews: e.changes.Reviews, Emit: e.emit,
 		Previewer: e.newPreviewer(),
 		Inputs: func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error) {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -37,13 +38,13 @@ func nameArgument(c *cobra.Command, name *string, kind string) {
 }
 
 // createFlags adds the flags of all create commands. replace names the flag that allows overwriting.
-func createFlags(c *cobra.Command, r *engine.CreateRequest, replace string) {
+func createFlags(c *cobra.Command, r *setup.CreateRequest, replace string) {
 	c.Flags().BoolVar(&r.Replace, replace, false, "overwrite an existing document")
 	c.Flags().BoolVar(&r.Dry, "dry-run", false, "print the document and write nothing")
 }
 
 // create writes the request's document and prints its path. A dry run prints the document instead.
-func (o *globalOptions) create(c *cobra.Command, r engine.CreateRequest) error {
+func (o *globalOptions) create(c *cobra.Command, r setup.CreateRequest) error {
 	o.offline = true // it reads no ref
 	return o.withEngine(c, func(_ context.Context, e *engine.Engine) error {
 		if f := c.Flags().Lookup("environment"); f != nil {
@@ -57,7 +58,7 @@ func (o *globalOptions) create(c *cobra.Command, r engine.CreateRequest) error {
 			d.Environment = r.Environment
 			r.Document = d
 		}
-		file, err := e.Checkout.Create(r)
+		file, err := e.Setup.Create(r)
 		if err != nil {
 			return err
 		}
@@ -77,7 +78,7 @@ func (o *globalOptions) printCreated(file string, data []byte, dry bool) (err er
 }
 
 func newCreateProject(o *globalOptions) *cobra.Command {
-	var r engine.CreateRequest
+	var r setup.CreateRequest
 	var d scaffold.Project
 	c := &cobra.Command{
 		Use:     "project NAME",
@@ -100,7 +101,7 @@ func newCreateProject(o *globalOptions) *cobra.Command {
 }
 
 func newCreateEnvironment(o *globalOptions) *cobra.Command {
-	var r engine.CreateRequest
+	var r setup.CreateRequest
 	var d scaffold.Environment
 	c := &cobra.Command{
 		Use:     "environment NAME",
@@ -120,7 +121,7 @@ func newCreateEnvironment(o *globalOptions) *cobra.Command {
 }
 
 func newCreateStackTemplate(o *globalOptions) *cobra.Command {
-	var r engine.CreateRequest
+	var r setup.CreateRequest
 	var d scaffold.StackTemplate
 	var file string
 	c := &cobra.Command{

@@ -11,13 +11,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/application"
 )
 
 func newCreateUnit(o *globalOptions) *cobra.Command {
-	var r engine.CreateRequest
+	var r setup.CreateRequest
 	var d scaffold.Unit
 	var kindName string
 	c := &cobra.Command{
@@ -88,7 +88,7 @@ func unknownKind(name string) error {
 }
 
 func newCreateStack(o *globalOptions) *cobra.Command {
-	var r engine.CreateRequest
+	var r setup.CreateRequest
 	var d scaffold.Stack
 	var units, parameters string
 	c := &cobra.Command{

@@ -6,10 +6,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 )
 
 func newCreateWorkflow(o *globalOptions) *cobra.Command {
-	var r engine.WorkflowRequest
+	var r setup.WorkflowRequest
 	c := &cobra.Command{
 		Use:   "workflow",
 		Short: "Write the CI workflow for the Project's documents",
@@ -27,7 +28,7 @@ the repository and ref of the Action.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			o.offline = true // it reads no ref
 			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
-				file, err := e.CreateWorkflow(ctx, r)
+				file, err := e.Setup.CreateWorkflow(ctx, r)
 				if err != nil {
 					return err
 				}

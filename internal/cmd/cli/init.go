@@ -9,10 +9,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 )
 
 func newInit(o *globalOptions) *cobra.Command {
-	var r engine.InitRequest
+	var r setup.InitRequest
 	var noWorkflow bool
 	c := &cobra.Command{
 		Use:   "init",
@@ -67,9 +68,9 @@ root.`,
 					r.Answers.Environment = r.Environment
 				}
 				if !noWorkflow {
-					r.Workflow = e.Checkout.WorkflowsOf()
+					r.Workflow = e.Setup.WorkflowsOf()
 				}
-				result, err := e.Init(ctx, r)
+				result, err := e.Setup.Init(ctx, r)
 				if err != nil {
 					o.printNotes(result.Notes)
 					return err

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/application"
@@ -20,7 +20,7 @@ or read an OciImages Unit:  image: {fromArtifact: {unit: UNIT, name: containers,
                               apiVersion: artifact.gitopsctr.io/v1, kind: ContainerImages, pointer: /images/NAME/uri}}`
 
 // printInit prints the written paths, or their contents in a dry run, followed by the next steps.
-func (o *globalOptions) printInit(c *cobra.Command, result engine.InitResult, dry bool) error {
+func (o *globalOptions) printInit(c *cobra.Command, result setup.InitResult, dry bool) error {
 	if err := o.printFiles(result.Files, dry); err != nil {
 		return err
 	}
@@ -32,7 +32,7 @@ func (o *globalOptions) printInit(c *cobra.Command, result engine.InitResult, dr
 	o.printGuards(result)
 	o.printPending(c, result)
 	o.printWarnings(result.Warnings)
-	isNewGitHubFile := func(f engine.WrittenFile) bool { return !f.Kept && strings.HasPrefix(f.Path, ".github/") }
+	isNewGitHubFile := func(f setup.WrittenFile) bool { return !f.Kept && strings.HasPrefix(f.Path, ".github/") }
 	if !dry && slices.ContainsFunc(result.Files, isNewGitHubFile) {
 		o.printProse("SET UP", "gitopsctr create workflow lists the GitHub environments to protect before you push")
 	}
@@ -42,7 +42,7 @@ func (o *globalOptions) printInit(c *cobra.Command, result engine.InitResult, dr
 }
 
 // printGuards says which first deployments are compared with what runs.
-func (o *globalOptions) printGuards(result engine.InitResult) {
+func (o *globalOptions) printGuards(result setup.InitResult) {
 	promise := "a first deployment that changes anything needs a reviewed plan or an approval"
 	if result.UncheckedImages {
 		promise += ", except for a connected image: to check that too, add adoption: review to the Environment's policy"
@@ -58,7 +58,7 @@ func (o *globalOptions) printGuards(result engine.InitResult) {
 	}
 }
 
-func (o *globalOptions) printFiles(files []engine.WrittenFile, dry bool) (err error) {
+func (o *globalOptions) printFiles(files []setup.WrittenFile, dry bool) (err error) {
 	for _, f := range files {
 		switch {
 		case f.Kept:
@@ -75,7 +75,7 @@ func (o *globalOptions) printFiles(files []engine.WrittenFile, dry bool) (err er
 	return nil
 }
 
-func nextAfterInit(result engine.InitResult, dry bool) string {
+func nextAfterInit(result setup.InitResult, dry bool) string {
 	next := "gitopsctr validate; then commit, push, and preview the changes: gitopsctr plan"
 	if len(result.Environments) > 1 {
 		next += " -e " + result.Environments[0]
@@ -92,7 +92,7 @@ func nextAfterInit(result engine.InitResult, dry bool) string {
 }
 
 // printPending lists the sources whose Units lack an answer, and prints the command that writes them.
-func (o *globalOptions) printPending(c *cobra.Command, result engine.InitResult) {
+func (o *globalOptions) printPending(c *cobra.Command, result setup.InitResult) {
 	if len(result.Pending) == 0 {
 		return
 	}
@@ -126,7 +126,7 @@ func (o *globalOptions) printSingleCommands(pending []application.Pending) {
 
 // completingCommand returns the command line of this run with the missing answers. It leaves out the answers that hold a secret, which
 // no document gets anyway.
-func completingCommand(c *cobra.Command, result engine.InitResult) string {
+func completingCommand(c *cobra.Command, result setup.InitResult) string {
 	words := []string{"gitopsctr init"}
 	c.Flags().Visit(func(f *pflag.Flag) {
 		values := []string{f.Value.String()}

@@ -1,4 +1,4 @@
-package engine
+package setup
 
 import (
 	"cmp"
@@ -45,26 +45,26 @@ type CreatedFile struct {
 }
 
 // Create writes a new document. Nothing is committed.
-func (co *Checkout) Create(r CreateRequest) (created CreatedFile, err error) {
+func (op *Operation) Create(r CreateRequest) (created CreatedFile, err error) {
 	if u, isUnit := r.Document.(scaffold.Unit); isUnit {
-		fitted, err := co.fitApplication(u, r)
+		fitted, err := op.fitApplication(u, r)
 		if err != nil {
 			return CreatedFile{}, err
 		}
 		created.Notes = fitted.Notes.Distinct()
-		r.Document = adopt.Fit(ownership.Worktree{FS: co.work, Dir: co.root}, fitted.Unit)
+		r.Document = adopt.Fit(ownership.Worktree{FS: op.Work, Dir: op.Root}, fitted.Unit)
 	}
-	created.Path, created.Data, err = co.create(r)
+	created.Path, created.Data, err = op.create(r)
 	return created, err
 }
 
 // create writes the document of a request as it is, and returns its path in the repository and its text.
-func (co *Checkout) create(r CreateRequest) (file string, data []byte, err error) {
-	stem, suffix, err := co.place(r)
+func (op *Operation) create(r CreateRequest) (file string, data []byte, err error) {
+	stem, suffix, err := op.place(r)
 	if err != nil {
 		return "", nil, err
 	}
-	existing, err := authored.Find(co.work, stem)
+	existing, err := authored.Find(op.Work, stem)
 	switch {
 	case err != nil:
 		return "", nil, err
@@ -77,28 +77,28 @@ func (co *Checkout) create(r CreateRequest) (file string, data []byte, err error
 	}
 	switch d := r.Document.(type) {
 	case scaffold.Stack:
-		if err := co.checkStackFits(d, file); err != nil {
+		if err := op.checkStackFits(d, file); err != nil {
 			return "", nil, err
 		}
 	case scaffold.Environment:
-		d.Reviewed = co.WorkflowsOf() != "" // as in Init: without a forge there are no pull requests
+		d.Reviewed = op.WorkflowsOf() != "" // as in Init: without a forge there are no pull requests
 		r.Document = d
 	case scaffold.Unit:
-		r.Document = co.withDefaults(d, path.Dir(stem))
+		r.Document = op.withDefaults(d, path.Dir(stem))
 	}
 	if data, err = scaffold.Text(r.Document, file); err != nil || r.Dry {
 		return file, data, err
 	}
-	return file, data, co.writeDocument(file, data, r.Replace)
+	return file, data, op.writeDocument(file, data, r.Replace)
 }
 
 // withDefaults fills in a new Unit's registry and bundle, if the clone determines them.
-func (co *Checkout) withDefaults(u scaffold.Unit, units string) scaffold.Unit {
-	if server, repository, ok := publish.ForgeOf(co.store.Remote.URL()); ok && server.Host == "github.com" {
+func (op *Operation) withDefaults(u scaffold.Unit, units string) scaffold.Unit {
+	if server, repository, ok := publish.ForgeOf(op.Store.Remote.URL()); ok && server.Host == "github.com" {
 		u.Registry = cmp.Or(u.Registry, "ghcr.io/"+strings.ToLower(repository)) // the job's token may push there
 	}
 	var bundles []string
-	for name, other := range authored.Units(co.work, units) {
+	for name, other := range authored.Units(op.Work, units) {
 		if kind, _ := resource.UnitKindOf(other.Kind); kind.Artifacts["frontend"] != (resource.GVK{}) {
 			bundles = append(bundles, name)
 		}
@@ -110,20 +110,20 @@ func (co *Checkout) withDefaults(u scaffold.Unit, units string) scaffold.Unit {
 }
 
 // checkStackFits refuses a new Stack that its template cannot expand.
-func (co *Checkout) checkStackFits(s scaffold.Stack, file string) error {
-	p, err := environment.LoadProject(co.work)
+func (op *Operation) checkStackFits(s scaffold.Stack, file string) error {
+	p, err := environment.LoadProject(op.Work)
 	if err != nil {
 		return err
 	}
-	env, _, err := environment.Load(co.work, p, s.Environment)
+	env, _, err := environment.Load(op.Work, p, s.Environment)
 	if err != nil {
 		return err
 	}
-	at, err := authored.FindTemplate(co.work, authored.TemplatesOf(p.EnvironmentsPath, s.Environment, p.StackTemplatesPath), s.Template)
+	at, err := authored.FindTemplate(op.Work, authored.TemplatesOf(p.EnvironmentsPath, s.Environment, p.StackTemplatesPath), s.Template)
 	if err != nil || at == "" {
 		return err // a missing template is no error: it may be on the desired branch, or the user may create it next
 	}
-	data, err := co.work.ReadFile(at)
+	data, err := op.Work.ReadFile(at)
 	if err != nil {
 		return err
 	}
@@ -146,16 +146,16 @@ func (co *Checkout) checkStackFits(s scaffold.Stack, file string) error {
 }
 
 // place returns the document's path without a suffix, and the suffix for a new file.
-func (co *Checkout) place(r CreateRequest) (stem, suffix string, err error) {
+func (op *Operation) place(r CreateRequest) (stem, suffix string, err error) {
 	if _, isProject := r.Document.(scaffold.Project); isProject {
-		return co.placeOfProject(r)
+		return op.placeOfProject(r)
 	}
-	p, err := environment.LoadProject(co.work)
+	p, err := environment.LoadProject(op.Work)
 	if err != nil {
 		return "", "", err
 	}
 	if r.Environment != "" {
-		if _, _, err := environment.Load(co.work, p, r.Environment); err != nil {
+		if _, _, err := environment.Load(op.Work, p, r.Environment); err != nil {
 			return "", "", err
 		}
 	}
@@ -167,11 +167,11 @@ func (co *Checkout) place(r CreateRequest) (stem, suffix string, err error) {
 }
 
 // placeOfProject returns the path of the existing Project file, or of a new YAML one.
-func (co *Checkout) placeOfProject(r CreateRequest) (stem, suffix string, err error) {
+func (op *Operation) placeOfProject(r CreateRequest) (stem, suffix string, err error) {
 	stem = r.Document.Stem(scaffold.Layout{})
 	var found []string
 	for _, name := range resource.ProjectFileNames() {
-		if _, err := fs.Stat(co.work, name); err == nil {
+		if _, err := fs.Stat(op.Work, name); err == nil {
 			found = append(found, name)
 		}
 	}
@@ -189,8 +189,8 @@ func (co *Checkout) placeOfProject(r CreateRequest) (stem, suffix string, err er
 }
 
 // writeDocument writes a file in the worktree. Symbolic links cannot lead outside it.
-func (co *Checkout) writeDocument(file string, data []byte, replace bool) (err error) {
-	root, err := os.OpenRoot(co.root)
+func (op *Operation) writeDocument(file string, data []byte, replace bool) (err error) {
+	root, err := os.OpenRoot(op.Root)
 	if err != nil {
 		return err
 	}

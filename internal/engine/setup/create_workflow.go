@@ -1,4 +1,4 @@
-package engine
+package setup
 
 import (
 	"bytes"
@@ -37,18 +37,18 @@ type WorkflowRequest struct {
 }
 
 // CreateWorkflow writes the workflow that follows from the Project's documents.
-func (e *Engine) CreateWorkflow(ctx context.Context, r WorkflowRequest) (file WorkflowFile, err error) {
+func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (file WorkflowFile, err error) {
 	action, err := parseAction(r.Action)
 	if err != nil {
 		return file, err
 	}
-	dir := e.Checkout.WorkflowsOf()
+	dir := op.WorkflowsOf()
 	if dir == "" {
 		return file, &operation.UsageError{Message: "the forge is unknown; create the directory .github, .gitea or .forgejo"}
 	}
 	// Refuse invalid documents, because the workflow would lack the steps that an invalid Unit needs.
 	var invalid document.Errors
-	for _, p := range e.validator().Validate(ctx, validation.Request{}).Problems {
+	for _, p := range op.Validator.Validate(ctx, validation.Request{}).Problems {
 		if at := p.Position; p.Severity == report.Error {
 			invalid = append(invalid, &document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer,
 				Message: p.Message, Fix: p.Fix})
@@ -57,7 +57,7 @@ func (e *Engine) CreateWorkflow(ctx context.Context, r WorkflowRequest) (file Wo
 	if invalid != nil {
 		return file, invalid
 	}
-	w, err := e.newWorkflow(dir, e.workflowEnvironments(ctx))
+	w, err := op.newWorkflow(dir, op.workflowEnvironments(ctx))
 	if err != nil {
 		return file, err
 	}
@@ -65,8 +65,8 @@ func (e *Engine) CreateWorkflow(ctx context.Context, r WorkflowRequest) (file Wo
 		return file, &operation.UsageError{Message: "the Project has no environment; create one with gitopsctr create environment"}
 	}
 	w.Action = action
-	file.Path = e.workflowPath(dir)
-	existing, err := e.work.ReadFile(file.Path)
+	file.Path = op.workflowPath(dir)
+	existing, err := op.Work.ReadFile(file.Path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return file, err
 	}
@@ -83,7 +83,7 @@ func (e *Engine) CreateWorkflow(ctx context.Context, r WorkflowRequest) (file Wo
 		return file, fmt.Errorf("%s differs from the workflow for the current documents; compare them with gitopsctr create workflow --dry-run | "+
 			"diff %[1]s -; update it with --force, which keeps your steps and jobs", file.Path)
 	}
-	return file, e.Checkout.writeDocument(file.Path, file.Data, r.Replace)
+	return file, op.writeDocument(file.Path, file.Data, r.Replace)
 }
 
 func parseAction(text string) (scaffold.Action, error) {
@@ -96,10 +96,10 @@ func parseAction(text string) (scaffold.Action, error) {
 
 // workflowPath returns the path of the Project's workflow in a forge's workflow directory. A Project in a
 // subdirectory gets a file named after that directory, unless gitopsctr.yml already uses it as its working-directory.
-func (e *Engine) workflowPath(dir string) string {
+func (op *Operation) workflowPath(dir string) string {
 	file := path.Join(dir, "gitopsctr.yml")
-	home := e.work.Home()
-	existing, _ := e.work.ReadFile(file) // it may be missing
+	home := op.Work.Home()
+	existing, _ := op.Work.ReadFile(file) // it may be missing
 	if home == "." || regexp.MustCompile(`(?m)working-directory: ["']?`+regexp.QuoteMeta(home)+`/?(["',}]|\s*$)`).Match(existing) {
 		return file
 	}
@@ -109,8 +109,8 @@ func (e *Engine) workflowPath(dir string) string {
 func slug(dir string) string { return regexp.MustCompile(`\W+`).ReplaceAllString(dir, "-") }
 
 // workflowEnvironments reads the environments of the worktree.
-func (e *Engine) workflowEnvironments(ctx context.Context) (all []scaffold.WorkflowEnvironment) {
-	for _, in := range e.validator().Inventories(ctx) {
+func (op *Operation) workflowEnvironments(ctx context.Context) (all []scaffold.WorkflowEnvironment) {
+	for _, in := range op.Validator.Inventories(ctx) {
 		env := scaffold.WorkflowEnvironment{Name: in.Environment.Name, PlanCheck: in.Environment.Policy.PlanCheck,
 			Promoted: len(in.Environment.AllowedSources) > 0, Units: map[string]scaffold.WorkflowUnit{}}
 		for name, u := range in.Units {
@@ -122,29 +122,29 @@ func (e *Engine) workflowEnvironments(ctx context.Context) (all []scaffold.Workf
 }
 
 // newWorkflow returns the workflow for a forge's workflow directory. It needs the driver of each Unit, which knows the Unit's tools.
-func (e *Engine) newWorkflow(dir string, environments []scaffold.WorkflowEnvironment) (scaffold.Workflow, error) {
+func (op *Operation) newWorkflow(dir string, environments []scaffold.WorkflowEnvironment) (scaffold.Workflow, error) {
 	for _, env := range environments {
 		for _, name := range slices.Sorted(maps.Keys(env.Units)) {
-			if err := e.Drivers.CheckBuiltIn(env.Units[name].Kind); err != nil {
+			if err := op.Drivers.CheckBuiltIn(env.Units[name].Kind); err != nil {
 				return scaffold.Workflow{}, fmt.Errorf("Unit %s of %s: %w", name, env.Name, err)
 			}
 		}
 	}
-	w := scaffold.NewWorkflow(ownership.Worktree{FS: e.work, Dir: e.root}, e.Drivers, environments)
-	w.Branch = e.Checkout.trunk()
+	w := scaffold.NewWorkflow(ownership.Worktree{FS: op.Work, Dir: op.Root}, op.Drivers, environments)
+	w.Branch = op.trunk()
 	w.Gitea = path.Dir(dir) != ".github"
-	w.SelfHosted = w.Gitea || isSelfHosted(e.store.Remote.URL())
+	w.SelfHosted = w.Gitea || isSelfHosted(op.Store.Remote.URL())
 	// Without a Project, use the settings of the one that init is about to write.
 	w.Layout = defaultLayout
 	w.Leases = true
-	if p, err := environment.LoadProject(e.work); err == nil {
+	if p, err := environment.LoadProject(op.Work); err == nil {
 		w.EnvironmentsPath = p.EnvironmentsPath
 		w.StackTemplatesPath = p.StackTemplatesPath
 		w.Leases = p.LeaseTemplate != ""
 	}
-	if home := e.work.Home(); home != "." {
+	if home := op.Work.Home(); home != "." {
 		w.Directory = home
-		if len(environment.NeighbourRefs(e.work)) > 0 {
+		if len(environment.NeighbourRefs(op.Work)) > 0 {
 			w.Prefix = slug(home) + "-"
 		}
 	}

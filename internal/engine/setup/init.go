@@ -1,4 +1,4 @@
-package engine
+package setup
 
 import (
 	"context"
@@ -75,55 +75,54 @@ func (f WrittenFile) isNewUnit() bool { return !f.Kept && path.Base(path.Dir(f.P
 
 // Init writes the Project, Environments, Units and workflow for the root modules and applications in the worktree. It overwrites
 // nothing. The result holds notes even if there is an error.
-func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
-	co := e.Checkout
+func (op *Operation) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 	var err error
 	if r.Answers.Promoting, err = promotingEnvironments(r.Promotions); err != nil {
 		return InitResult{}, err
 	}
 	layout := defaultLayout
 	var unmanaged []string
-	if p, err := environment.LoadProject(co.work); err == nil {
+	if p, err := environment.LoadProject(op.Work); err == nil {
 		unmanaged = p.Unmanaged
 		layout = layoutOf(p)
 	}
-	applications := application.Scan(co.work, application.Scope{Exclude: slices.Concat(r.Answers.Exclude, unmanaged), Layout: layout})
-	options := e.adoptionOptions(ctx, r, layout, unmanaged, applications)
-	proposal, err := co.proposeRoots(options)
+	applications := application.Scan(op.Work, application.Scope{Exclude: slices.Concat(r.Answers.Exclude, unmanaged), Layout: layout})
+	options := op.adoptionOptions(ctx, r, layout, unmanaged, applications)
+	proposal, err := op.proposeRoots(options)
 	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, MarkedExisting: proposal.MarkedExisting, Unmarked: proposal.Unmarked,
 		Environments: slices.Concat(proposal.Stages...), SecretAnswers: proposal.SecretAnswers}
 	if err != nil {
 		return result, err
 	}
-	sources, notes, err := co.promotionSources(r.Promotions, proposal.Environments)
+	sources, notes, err := op.promotionSources(r.Promotions, proposal.Environments)
 	result.Notes = append(result.Notes, notes...)
 	if err != nil {
 		return result, err
 	}
-	if result.Files, err = co.proposedFiles(proposedDocuments(r, proposal, sources), layout); err != nil {
+	if result.Files, err = op.proposedFiles(proposedDocuments(r, proposal, sources), layout); err != nil {
 		return result, err
 	}
 	survey := application.Survey{Repository: applications, Project: r.Project, Answers: r.Applications, Assignments: r.Answers.Environments,
 		Automated: proposal.Automated, KubernetesJob: proposal.KubernetesJob, JobFiles: proposal.JobFiles, AtAdoption: options.AtAdoption,
-		Environments: e.surveyEnvironments(ctx, proposal, result.Files, sources)}
-	if err := co.addApplications(&result, survey, layout); err != nil {
+		Environments: op.surveyEnvironments(ctx, proposal, result.Files, sources)}
+	if err := op.addApplications(&result, survey, layout); err != nil {
 		return result, err
 	}
 	if slices.ContainsFunc(result.Files, WrittenFile.isNewUnit) && len(proposal.DeployingJobs) > 0 {
 		result.Notes = append(result.Notes, scaffold.Note{Places: proposal.DeployingJobs, Text: adopt.NoteDeployingJob})
 	}
 	if r.Workflow != "" && len(survey.Environments) > 0 {
-		if err := e.addWorkflow(ctx, &result, r, proposal.Stages, slices.Collect(maps.Keys(sources))); err != nil {
+		if err := op.addWorkflow(ctx, &result, r, proposal.Stages, slices.Collect(maps.Keys(sources))); err != nil {
 			return result, err
 		}
 	}
 	if len(result.Environments) == 0 { // the Project has them already
-		names, _ := co.EnvironmentNames() // there are none without a Project
+		names, _ := op.EnvironmentNames() // there are none without a Project
 		result.Environments = scaffold.InReleaseOrder(names)
 	}
 	for _, f := range result.Files {
 		if !f.Kept && !r.Dry {
-			if err := co.writeDocument(f.Path, f.Data, false); err != nil {
+			if err := op.writeDocument(f.Path, f.Data, false); err != nil {
 				return result, err
 			}
 		}
@@ -132,16 +131,16 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 }
 
 // adoptionOptions combines a request with the Environments and Units that the Project already has.
-func (e *Engine) adoptionOptions(ctx context.Context, r InitRequest, layout scaffold.Layout, unmanaged []string,
+func (op *Operation) adoptionOptions(ctx context.Context, r InitRequest, layout scaffold.Layout, unmanaged []string,
 	applications *application.Repository) adopt.Options {
 	o := adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
-		Existing: adopt.ExistingUnits(e.Checkout.work, layout), Unmanaged: unmanaged,
+		Existing: adopt.ExistingUnits(op.Work, layout), Unmanaged: unmanaged,
 		Applications: adopt.Applications{Paths: applications.Paths(), Found: applications.HasApplication(), Answered: !r.Applications.IsEmpty()}}
 	o.Applications.FindEnvironments = func() []string {
 		return application.Survey{Repository: applications, Project: r.Project, Answers: r.Applications}.FindEnvironments(r.Environment)
 	}
 	var units []*resource.AuthoredUnit
-	for _, in := range e.validator().Inventories(ctx) {
+	for _, in := range op.Validator.Inventories(ctx) {
 		o.Environments = append(o.Environments, in.Environment.Name)
 		units = slices.AppendSeq(units, maps.Values(in.Units))
 		// Add the Units that Stacks declare, which have no file of their own.
@@ -149,13 +148,13 @@ func (e *Engine) adoptionOptions(ctx context.Context, r InitRequest, layout scaf
 		o.Existing = append(o.Existing, adopt.Existing(in.Environment.Name, in.Units)...)
 	}
 	o.HasMarkedUnit = slices.ContainsFunc(units, (*resource.AuthoredUnit).Existing)
-	o.AtAdoption = sync.OnceValues(func() (driver.Tree, error) { return e.Checkout.treeAtAdoption(ctx, units) })
+	o.AtAdoption = sync.OnceValues(func() (driver.Tree, error) { return op.treeAtAdoption(ctx, units) })
 	return o
 }
 
 // proposeRoots returns the environments and the Terraform Units. It fails if the repository has nothing to adopt.
-func (co *Checkout) proposeRoots(o adopt.Options) (adopt.Proposal, error) {
-	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root}, o)
+func (op *Operation) proposeRoots(o adopt.Options) (adopt.Proposal, error) {
+	proposal, err := adopt.Propose(ownership.Worktree{FS: op.Work, Dir: op.Root}, o)
 	switch empty := len(proposal.Units)+proposal.Skipped == 0 && !o.Applications.Found; {
 	case err != nil:
 		return proposal, asUsageError(err)
@@ -178,7 +177,7 @@ func asUsageError(err error) error {
 }
 
 // addApplications adds the Units of the images, charts and manifests to the result, or lists them as pending.
-func (co *Checkout) addApplications(result *InitResult, survey application.Survey, layout scaffold.Layout) error {
+func (op *Operation) addApplications(result *InitResult, survey application.Survey, layout scaffold.Layout) error {
 	proposal, err := survey.Propose()
 	if err != nil {
 		return asUsageError(err)
@@ -187,7 +186,7 @@ func (co *Checkout) addApplications(result *InitResult, survey application.Surve
 	for _, u := range proposal.Units {
 		documents = append(documents, u)
 	}
-	files, err := co.proposedFiles(documents, layout)
+	files, err := op.proposedFiles(documents, layout)
 	result.Files = append(result.Files, files...)
 	result.Notes = append(result.Notes, proposal.Notes...)
 	result.Skipped += proposal.Skipped
@@ -214,8 +213,8 @@ func promotingEnvironments(promotions []string) (names []string, err error) {
 }
 
 // promotionSources returns the sources of each promotion target, and a note for each existing target that lacks its source.
-func (co *Checkout) promotionSources(promotions, adopted []string) (sources map[string][]string, notes []scaffold.Note, err error) {
-	existing, _ := co.EnvironmentNames() // there are none without a Project
+func (op *Operation) promotionSources(promotions, adopted []string) (sources map[string][]string, notes []scaffold.Note, err error) {
+	existing, _ := op.EnvironmentNames() // there are none without a Project
 	known := slices.Compact(slices.Sorted(slices.Values(slices.Concat(adopted, existing))))
 	sources = map[string][]string{}
 	for _, promotion := range promotions {
@@ -226,7 +225,7 @@ func (co *Checkout) promotionSources(promotions, adopted []string) (sources map[
 				promotion, wording.List(known), source, target)}
 		}
 		sources[target] = append(sources[target], source)
-		if slices.Contains(existing, target) && !co.isPromotedFrom(target, source) {
+		if slices.Contains(existing, target) && !op.isPromotedFrom(target, source) {
 			notes = append(notes, scaffold.Note{Places: []string{target}, Text: "--promote-from does not change an existing Environment; " +
 				"to overwrite it, run gitopsctr create environment " + target + " --force --promote-from " + source})
 		}
@@ -235,12 +234,12 @@ func (co *Checkout) promotionSources(promotions, adopted []string) (sources map[
 }
 
 // isPromotedFrom reports whether an existing environment allows promotions from a source.
-func (co *Checkout) isPromotedFrom(target, source string) bool {
-	p, err := environment.LoadProject(co.work)
+func (op *Operation) isPromotedFrom(target, source string) bool {
+	p, err := environment.LoadProject(op.Work)
 	if err != nil {
 		return false
 	}
-	env, _, err := environment.Load(co.work, p, target)
+	env, _, err := environment.Load(op.Work, p, target)
 	return err == nil && slices.Contains(env.AllowedSources, source)
 }
 
@@ -260,8 +259,8 @@ func proposedDocuments(r InitRequest, proposal adopt.Proposal, sources map[strin
 }
 
 // proposedFiles returns the file of each document, or the existing one.
-func (co *Checkout) proposedFiles(documents []scaffold.Document, layout scaffold.Layout) (files []WrittenFile, err error) {
-	existing := &authored.Finder{Tree: co.work}
+func (op *Operation) proposedFiles(documents []scaffold.Document, layout scaffold.Layout) (files []WrittenFile, err error) {
+	existing := &authored.Finder{Tree: op.Work}
 	for _, d := range documents {
 		file, err := propose(d, layout, existing)
 		if err != nil {

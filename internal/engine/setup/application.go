@@ -1,4 +1,4 @@
-package engine
+package setup
 
 import (
 	"context"
@@ -16,13 +16,13 @@ import (
 
 // surveyEnvironments returns the environments with the Units that they will have once Init has written the files. sources are the
 // promotion sources of the new ones.
-func (e *Engine) surveyEnvironments(ctx context.Context, proposal adopt.Proposal, files []WrittenFile,
+func (op *Operation) surveyEnvironments(ctx context.Context, proposal adopt.Proposal, files []WrittenFile,
 	sources map[string][]string) (environments []application.Environment) {
 	byName := map[string]application.Environment{}
 	for _, name := range proposal.Environments {
 		byName[name] = application.Environment{Sources: sources[name], ReviewsAdoption: true, Units: map[string]*resource.AuthoredUnit{}}
 	}
-	for _, in := range e.validator().Inventories(ctx) {
+	for _, in := range op.Validator.Inventories(ctx) {
 		env := application.Environment{Sources: provenSources(in.Environment), ReviewsAdoption: in.Environment.Policy.ReviewsAdoption(),
 			Units: map[string]*resource.AuthoredUnit{}}
 		maps.Copy(env.Units, in.Units)
@@ -52,27 +52,27 @@ func provenSources(env *resource.Environment) []string {
 }
 
 // fitApplication completes a new Unit from its Dockerfile, chart or manifests.
-func (co *Checkout) fitApplication(u scaffold.Unit, r CreateRequest) (application.Fitted, error) {
-	p, err := environment.LoadProject(co.work)
+func (op *Operation) fitApplication(u scaffold.Unit, r CreateRequest) (application.Fitted, error) {
+	p, err := environment.LoadProject(op.Work)
 	if err != nil {
 		return application.Fitted{}, err
 	}
-	env, _, err := environment.Load(co.work, p, u.Environment)
+	env, _, err := environment.Load(op.Work, p, u.Environment)
 	if err != nil {
 		return application.Fitted{}, err
 	}
-	f := application.Fitter{Answers: r.Answers, Units: authored.Units(co.work, authored.UnitsOf(p.EnvironmentsPath, env.Name)),
+	f := application.Fitter{Answers: r.Answers, Units: authored.Units(op.Work, authored.UnitsOf(p.EnvironmentsPath, env.Name)),
 		Promoted: map[string]*resource.AuthoredUnit{}}
-	if f.Environments, err = environment.Names(co.work, p); err != nil {
+	if f.Environments, err = environment.Names(op.Work, p); err != nil {
 		return application.Fitted{}, err
 	}
-	if dir, inside := authored.Within(co.root, co.directory); inside {
+	if dir, inside := authored.Within(op.Root, op.Directory); inside {
 		f.Directory = dir
 	}
 	for _, source := range provenSources(env) {
-		maps.Copy(f.Promoted, authored.Units(co.work, authored.UnitsOf(p.EnvironmentsPath, source)))
+		maps.Copy(f.Promoted, authored.Units(op.Work, authored.UnitsOf(p.EnvironmentsPath, source)))
 	}
-	f.Repository = application.Scan(co.work, application.Scope{Layout: layoutOf(p),
+	f.Repository = application.Scan(op.Work, application.Scope{Layout: layoutOf(p),
 		Include: []string{path.Clean(u.SourcePath), path.Join(f.Directory, u.SourcePath)}})
 	fitted, err := f.Fit(u, r.Images)
 	return fitted, asUsageError(err)

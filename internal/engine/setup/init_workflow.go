@@ -1,4 +1,4 @@
-package engine
+package setup
 
 import (
 	"bytes"
@@ -19,20 +19,20 @@ var defaultLayout = scaffold.Layout{EnvironmentsPath: "deployment/environments",
 
 // addWorkflow adds a new workflow to the result. If the file exists, it is listed as kept. stages is the deployment
 // order of the adopted environments.
-func (e *Engine) addWorkflow(ctx context.Context, result *InitResult, r InitRequest, stages [][]string, promoted []string) error {
+func (op *Operation) addWorkflow(ctx context.Context, result *InitResult, r InitRequest, stages [][]string, promoted []string) error {
 	action, err := parseAction(r.Action)
 	if err != nil {
 		return err
 	}
-	file := WrittenFile{Path: e.workflowPath(r.Workflow)}
-	existing, err := e.work.ReadFile(file.Path)
+	file := WrittenFile{Path: op.workflowPath(r.Workflow)}
+	existing, err := op.Work.ReadFile(file.Path)
 	file.Kept = !errors.Is(err, fs.ErrNotExist)
 	isNew := func(f WrittenFile) bool { return !f.Kept }
 	if file.Kept && r.Action == "" && !slices.ContainsFunc(result.Files, isNew) {
 		result.Files = append(result.Files, file)
 		return nil
 	}
-	w, err := e.newWorkflow(r.Workflow, withProposed(e.workflowEnvironments(ctx), result.Files))
+	w, err := op.newWorkflow(r.Workflow, withProposed(op.workflowEnvironments(ctx), result.Files))
 	if err != nil {
 		return err
 	}
@@ -113,8 +113,8 @@ func isSelfHosted(remote string) bool {
 }
 
 // trunk returns the default branch.
-func (co *Checkout) trunk() string {
-	for _, name := range []string{co.store.Clone.KnownDefaultBranch("origin"), co.store.Clone.CurrentBranch()} {
+func (op *Operation) trunk() string {
+	for _, name := range []string{op.Store.Clone.KnownDefaultBranch("origin"), op.Store.Clone.CurrentBranch()} {
 		if name != "" {
 			return name
 		}
@@ -123,13 +123,13 @@ func (co *Checkout) trunk() string {
 }
 
 // WorkflowsOf returns the workflow directory of the repository's forge, or "" if the forge is unknown.
-func (co *Checkout) WorkflowsOf() string {
+func (op *Operation) WorkflowsOf() string {
 	for _, dir := range []string{".github", ".gitea", ".forgejo"} {
-		if info, err := fs.Stat(co.work, dir); err == nil && info.IsDir() {
+		if info, err := fs.Stat(op.Work, dir); err == nil && info.IsDir() {
 			return dir + "/workflows"
 		}
 	}
-	remote := co.store.Remote.URL()
+	remote := op.Store.Remote.URL()
 	switch {
 	case strings.Contains(remote, "github"):
 		return ".github/workflows"

@@ -1,4 +1,4 @@
-package engine
+package setup
 
 import (
 	"context"
@@ -13,15 +13,15 @@ import (
 // treeAtAdoption implements adopt.Options.AtAdoption. It returns the files of the repository at the time when it adopted
 // gitopsctr, or nil if no Unit is committed. To find that commit, it follows first parents from HEAD as long as they contain
 // the document of one of the Units. In a shallow clone it may stop too early, and more Units are then marked as existing.
-func (co *Checkout) treeAtAdoption(ctx context.Context, units []*resource.AuthoredUnit) (driver.Tree, error) {
+func (op *Operation) treeAtAdoption(ctx context.Context, units []*resource.AuthoredUnit) (driver.Tree, error) {
 	var oldest *gitstate.Snapshot
-	commit, known := co.store.Known(ctx, "HEAD")
+	commit, known := op.Store.Known(ctx, "HEAD")
 	for known && slices.ContainsFunc(units, func(u *resource.AuthoredUnit) bool { return commit.BlobID(u.File) != "" }) {
 		oldest = commit
 		if len(commit.Parents()) == 0 {
 			break
 		}
-		commit, known = co.store.Known(ctx, commit.Parents()[0])
+		commit, known = op.Store.Known(ctx, commit.Parents()[0])
 	}
 	if oldest == nil {
 		return nil, nil
