@@ -125,7 +125,8 @@ func TestThePageShowsTheLayers(t *testing.T) {
 
 // faults says what is wrong with the imports of one package.
 func faults(p goPackage) []string {
-	if p.ImportPath == fixture {
+	onlyDescribes := slices.Equal(p.GoFiles, []string{"doc.go"}) && len(p.Imports) == 0
+	if p.ImportPath == fixture || onlyDescribes {
 		return nil
 	}
 	layer, ok := layerOf(p.ImportPath)

@@ -1,5 +1,3 @@
-// Package environment reads an environment: its configuration (Scope) and a consistent snapshot of its branches (View), including its
-// producers and consumers in other environments. It refuses branches that have another use, and decides no work.
 package environment
 
 import (

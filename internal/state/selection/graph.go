@@ -1,8 +1,3 @@
-// Package selection decides which Units belong to a request. It reads no branch and changes nothing.
-//
-// A selection starts with the Units that the user names, and grows along the edges of a Graph: to producers, consumers, tests or the
-// other Units of a Stack. Each operation has one method in operations.go, which lists its steps. The Result says why each Unit was
-// added. Exclusions are the opposite: the services that a request leaves out, each with its cause.
 package selection
 
 import (

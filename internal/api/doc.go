@@ -1,0 +1,9 @@
+// Package api has no code. Its subpackages define the document formats (docs/spec/documents.md), and know nothing of Git or of drivers.
+// Each may import those before it:
+//
+//   - document: YAML and JSON trees with positions, and the emitter whose bytes determine digests
+//   - shape: the schema language, with checks, defaults and normal forms
+//   - resource: the typed documents, such as a Unit and a Receipt, with their digests and UIDs
+//   - expression: the references, such as fromReceipt
+//   - changeset: normalised plans, their stored records and their comparison
+package api

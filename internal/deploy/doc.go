@@ -1,0 +1,16 @@
+// Package deploy has no code. Its subpackages are the steps that the operations in package engine combine.
+//
+// A deployment takes these in order:
+//
+//   - validation and ownership check the documents, and which Unit manages which state.
+//   - builder turns documents into a candidate, and has the guards that may refuse it.
+//   - publish pushes a candidate, or proposes it behind a change gate.
+//   - runner runs one driver on one Unit and records the result. It asks review whether a plan may be applied.
+//
+// Promotions and rollbacks also need these:
+//
+//   - promotionsource reads the environment that is promoted from.
+//   - promotioncontent chooses the files and documents that a promotion brings.
+//   - history says what an environment has run, and release finds the desired commit that a tag names.
+//   - inputs compares the input files of Units between commits.
+package deploy
