@@ -73,13 +73,10 @@ func (e *HeldError) Error() string {
 }
 
 // reasonOf says who placed the holds, when and why.
-func reasonOf(list holds.List) (text string) {
-	for i, h := range list {
-		if i == 0 {
-			text = h.Text()
-		} else {
-			text += report.QuoteHold(h.Text())
-		}
+func reasonOf(list holds.List) string {
+	text := list[0].Text()
+	for _, h := range list[1:] {
+		text += report.QuoteHold(h.Text())
 	}
 	return text
 }
