@@ -64,7 +64,7 @@ func TestOnlyABlockedUnitIsReleased(t *testing.T) {
 	if released, err := b.Confirm(dev, "db"); released || !strings.HasPrefix(fmt.Sprint(err), want) {
 		t.Errorf("want the error %q, got %t and %v", want, released, err)
 	}
-	if why, err := b.Reason(dev, "app"); why == "" || err != nil {
+	if why, err := b.Reason(dev, "app"); why == nil || err != nil {
 		t.Errorf("want app to stay blocked, got %q and %v", why, err)
 	}
 	if released, err := b.Confirm(dev, "app"); !released || err != nil {
