@@ -96,7 +96,7 @@ func fill(v reflect.Value) {
 // texts are the places below v where the canary can be read.
 func texts(v reflect.Value, at string) []string {
 	var found []string
-	switch v.Kind() { //nolint:exhaustive // the others hold no text
+	switch v.Kind() {
 	case reflect.String:
 		if strings.Contains(v.String(), canary) {
 			found = []string{at}

@@ -142,7 +142,7 @@ func (s *steps) outputs(done publish.Outcome) (outcome operation.Outcome, err er
 	switch head := done.View.Desired.Revision(); {
 	case s.request.Dry:
 		outcome.Promotion = t.preview()
-	case done.Publication.Revision != "":
+	case done.Revision != "":
 		outcome.Promotion, err = t.record(done.Publication)
 	case head != "": // a promotion without changes reports the current publication
 		outcome.Publication = publish.Publication{Revision: head, TargetRef: t.scope.Refs.Desired, Status: "published"}

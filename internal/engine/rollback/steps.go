@@ -149,7 +149,7 @@ func (s *steps) conclude(ctx context.Context, run report.Run, done publish.Outco
 	s.op.Apply.Tidy(ctx, view)
 	run.DesiredRevision = view.Desired.Revision()
 	deployment := s.last.builder.deployment(s.request.Target, s.last.after.State)
-	if done.Publication.Revision == "" { // a rollback without changes reports the current publication
+	if done.Revision == "" { // a rollback without changes reports the current publication
 		run.Result = report.RunUnchanged
 		current := publish.Publication{Revision: view.Desired.Revision(), TargetRef: view.Refs.Desired, Status: "published"}
 		return s.finish(operation.Outcome{Run: run, Publication: current, Deployment: deployment}, view.State, nil)
@@ -158,7 +158,7 @@ func (s *steps) conclude(ctx context.Context, run report.Run, done publish.Outco
 		deployment.Shown = s.shown
 		deployment.Confirmed = append(slices.Clip(s.last.change.Actions), report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired})
 	}
-	run.Result = done.Publication.Result()
+	run.Result = done.Result()
 	return s.finish(operation.Outcome{Run: run, Publication: done.Publication, Deployment: deployment}, view.State, nil)
 }
 

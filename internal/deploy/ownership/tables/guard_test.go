@@ -51,7 +51,13 @@ func (c claimer) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 
 var claimSteps = map[string]enginetest.Step{
 	"claim-at-run-time": func(w *enginetest.World, _ string) {
-		w.Configure = func(c *engine.Config) { c.Drivers["Terraform"] = claimer{c.Drivers["Terraform"].(simulator)} }
+		w.Configure = func(c *engine.Config) {
+			simulated, ok := c.Drivers["Terraform"].(simulator)
+			if !ok {
+				w.T.Fatalf("the driver %T cannot be wrapped", c.Drivers["Terraform"])
+			}
+			c.Drivers["Terraform"] = claimer{simulated}
+		}
 	},
 	// share ENV/NAME adds a Unit with the state of dev/db.
 	"share": enginetest.Macro("unit $1; set $1 spec.terraform.backend.path /state/dev/db"),
