@@ -25,5 +25,5 @@ other_light_packages() {
 
 # complete_packages: prints the packages that need the complete build, for all of their tests or for some.
 complete_packages() {
-    go list -e -find ./... | grep -E -e "$heavy_packages" -e '/internal/cmd/app$' -e '/test/(releases|scripts)$'
+    go list -e -find ./... | grep -E -e "$heavy_packages" -e '/internal/cmd/app$' -e '/test/(faults|releases|scripts)$'
 }

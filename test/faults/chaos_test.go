@@ -1,3 +1,5 @@
+//go:build !light
+
 package faults
 
 import (
@@ -22,7 +24,7 @@ var chaosRounds = flag.Uint("chaos", 0, "number of steps of the chaos test, each
 // a world: the states of the stub for terraform. Effects never overlap, a run never tears down beside its applies, no evidence
 // and no state is lost, and whenever the writers rest the environment settles.
 //
-//	go test -tags faults ./test/faults/ -run Chaos -chaos 1000 -timeout 0 -v
+//	GITOPSCTR_TESTS=full go test ./test/faults -run Chaos -chaos 1000 -timeout 0 -v
 func TestChaos(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()

@@ -17,6 +17,7 @@ import (
 // with leases its effect happens once, whoever is first, and the Receipts go out in groups.
 func TestContention(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	const processes = 8
 	count := 16
 	if isFull(t) {

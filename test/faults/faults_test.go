@@ -74,6 +74,7 @@ func (s *shop) changeAll(t *testing.T) {
 // converges. No effect is repeated unless its Receipt could not be published.
 func TestFaults(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	want := map[bool]outcome{false: undisturbed(t, true, faultShop), true: undisturbedChange(t)}
 	for _, q := range requests {
@@ -146,6 +147,7 @@ func undisturbedChange(t *testing.T) outcome {
 // A server that is away for some seconds when a Receipt is to be published costs no evidence: no effect is repeated.
 func TestOutageBetweenEffectAndReceipt(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	s := newShop(t, true, faultShop)
 	var mu sync.Mutex
@@ -181,6 +183,7 @@ func TestOutageBetweenEffectAndReceipt(t *testing.T) {
 // lost by that.
 func TestOutage(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	want := undisturbed(t, true, faultShop)
 	for _, q := range requests {

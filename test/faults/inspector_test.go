@@ -13,6 +13,7 @@ import (
 // TestInspector makes sure that the inspector finds what it is for: each case breaks one thing on the remote.
 func TestInspector(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	converged := newShop(t, true, map[string]string{"alone": "one"})
 	told := converged.converge(t, "--output", "json")

@@ -34,6 +34,7 @@ var deleteMatrix = []struct {
 // tombstone and without a lease.
 func TestKillDeletion(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	for _, leases := range []bool{true, false} {
 		undisturbed := deletingShop(t, leases)

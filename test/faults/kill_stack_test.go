@@ -100,6 +100,7 @@ func (s *shop) checkPins(t *testing.T, when string, exactly bool) {
 // the desired branch needs. The next run converges to the same state, and leaves no pin that nobody needs.
 func TestKillWhileStacksMove(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	calm := stackShop(t)
 	calm.settle(t)

@@ -59,6 +59,7 @@ var killMatrix = []struct {
 // one command when it was killed while a driver worked.
 func TestKill(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	for _, leases := range []bool{true, false} {
 		want := undisturbed(t, leases, killShop)

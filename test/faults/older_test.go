@@ -13,6 +13,7 @@ import (
 // stale, and goes on with what the desired ref holds.
 func TestOlderRunIsStale(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		newer func(*testing.T, *shop)
@@ -72,6 +73,7 @@ func TestOlderRunIsStale(t *testing.T) {
 // So it is when the newer commit was applied while the older run tore down what stands in the way of its documents.
 func TestOlderRunIsStaleAfterATeardown(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	s := newShop(t, false, killShop)
 	s.settle(t)

@@ -25,6 +25,7 @@ func (s *shop) refuseJointPushes(t *testing.T) {
 
 func TestPushesForOneChangedUnit(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	const start, end = leaseRef + " " + observedRef, observedRef + " " + leaseRef
 	for name, test := range map[string]struct {

@@ -11,6 +11,7 @@ import (
 // then the Unit, and then the documents are applied.
 func TestUnitIsBackBeforeItsConsumerIsGone(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	s := newShop(t, true, killShop)
 	s.settle(t)

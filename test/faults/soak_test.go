@@ -45,6 +45,7 @@ func isDefaultRun(requestedSteps uint) bool { return requestedSteps == 0 && *soa
 // after each step. Now and then everything must settle.
 func TestSoak(t *testing.T) {
 	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	steps, seed := chosenSteps(t, *soakSteps, 8, 100), chosenSeed(t)
 	g := newGenerator(t, seed)
