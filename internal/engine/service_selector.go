@@ -59,7 +59,7 @@ func (s *ServiceSelector) ForPlan(ctx context.Context, r *plan.Request, names []
 
 // ForPromotion selects among the target's documents, because the target may have no Units yet.
 func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, names []string) error {
-	return s.expand(names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
+	return s.expandWith((*workset.Catalog).SelectRelease, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
 		view, request, err := s.promote.Specification(ctx, *r)
 		if err != nil {
 			return nil, err
@@ -125,6 +125,13 @@ type catalogReader func() (*workset.Catalog, error)
 
 // expand appends the named services to the Units and Stacks of a request.
 func (s *ServiceSelector) expand(names []string, units, stacks *[]string, read catalogReader) error {
+	return s.expandWith((*workset.Catalog).Select, names, units, stacks, read)
+}
+
+// A catalogRule is a method of Catalog that turns names into a selection.
+type catalogRule func(c *workset.Catalog, names []string) (workset.Selection, []report.Note, error)
+
+func (s *ServiceSelector) expandWith(rule catalogRule, names []string, units, stacks *[]string, read catalogReader) error {
 	if len(names) == 0 {
 		return nil
 	}
@@ -132,7 +139,7 @@ func (s *ServiceSelector) expand(names []string, units, stacks *[]string, read c
 	if err != nil {
 		return err
 	}
-	selected, notes, err := catalog.Select(names)
+	selected, notes, err := rule(catalog, names)
 	if err != nil {
 		return err
 	}

@@ -111,6 +111,8 @@ func (e Environment) YAML() string {
 		policy += `
     # proven deploys only promotions, with the files that the source environment runs.
     promote: proven
+    # named promotes a service without the Units that only share a producer with it.
+    promoteService: named
     # approve blocks a plan that destroys or replaces resources until an operator approves it.
     destroy: approve`
 	} else {

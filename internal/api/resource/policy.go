@@ -12,7 +12,7 @@ import (
 
 // A Policy holds the deployment rules of an Environment (docs/spec/policy.md). An empty field is not set.
 type Policy struct {
-	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, GateCovers, EqualInputs, Adoption, Services string
+	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, PromoteService, GateCovers, EqualInputs, Adoption, Services string
 	// ServiceUnits applies only if the services are Independent.
 	ServiceUnits ServiceUnits
 }
@@ -26,6 +26,9 @@ func (p Policy) Independent() bool { return p.Services == ServicesIndependent }
 // ReviewsAdoption reports whether a first deployment is compared with the application that it finds, also without spec.existing.
 func (p Policy) ReviewsAdoption() bool { return p.Adoption == AdoptionReview }
 
+// PromotesNamedService reports whether a promotion of one service leaves out the Units that only share a producer with the named one.
+func (p Policy) PromotesNamedService() bool { return p.PromoteService == PromoteNamed }
+
 // Values of a Policy's fields.
 const (
 	ReviewWarn          = "warn"
@@ -33,6 +36,7 @@ const (
 	DestroyApprove      = "approve"
 	ChangesByPromotion  = "promotion"
 	PromoteProven       = "proven"
+	PromoteNamed        = "named"
 	ServicesIndependent = "independent"
 	AdoptionReview      = "review"
 )
@@ -60,6 +64,8 @@ var policyRules = []policyRule{
 		"promotion: only promote releases new documents and source files, and converge deploys the last promotion.", shape.Omitted},
 	{"promote", func(p *Policy) *string { return &p.Promote }, []string{"head", PromoteProven}, "head",
 		"A promotion brings the files of its commit (head), or those that the source environment runs (proven, which implies changesBy: promotion).", shape.Omitted},
+	{"promoteService", func(p *Policy) *string { return &p.PromoteService }, []string{"connected", PromoteNamed}, "connected",
+		"named: promote --service NAME leaves out the undeclared direct Units that only share a producer or a test with NAME.", shape.Added},
 	{"gateCovers", func(p *Policy) *string { return &p.GateCovers }, []string{"chain", "step"}, "step",
 		"A merge behind the change gate approves one proposal (step), or also the resulting updates of consumers (chain).", shape.Omitted},
 	{"equalInputs", func(p *Policy) *string { return &p.EqualInputs }, []string{"carry", "plan", "run"}, "run",

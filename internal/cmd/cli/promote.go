@@ -41,6 +41,9 @@ changes of a branch, which converge blocks until they are approved. --settings
 ships only the target's own changes. Without the policy, the files come from
 HEAD even if the source has not run them.
 
+Under the policy promoteService: named, --service leaves out the Units that only
+share a producer with the service.
+
 --plan publishes nothing and prints the resource changes. With --out, it records
 them and the commits. --reviewed publishes that promotion, with the record as
 its review. It is refused if it would drop a commit that the target has got

@@ -1,16 +1,12 @@
 package workset
 
 import (
-	"fmt"
 	"maps"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -103,61 +99,4 @@ func (c *Catalog) add(unit string, edges selection.Unit) {
 
 func (c *Catalog) graph() *selection.Graph {
 	return selection.New(c.direct).WithServices(c.view.State.ServiceUnits)
-}
-
-// Names returns the names of the services, sorted.
-func (c *Catalog) Names() []string {
-	names := slices.Collect(maps.Keys(c.stacks))
-	for _, service := range c.graph().AllServices() {
-		names = append(names, service.Name)
-	}
-	return sorted(names)
-}
-
-// Select returns the Stacks and the direct Units of the named services. A name without Units is an error, because an empty selection
-// would mean the whole environment. The notes are about undeclared services that reach further than their names suggest.
-func (c *Catalog) Select(names []string) (selected Selection, notes []report.Note, _ error) {
-	graph := c.graph()
-	for _, name := range names {
-		service, _ := graph.Service(name)
-		switch {
-		case c.stacks[name]:
-			selected.Stacks = append(selected.Stacks, name)
-		case len(service.Units) > 0:
-			selected.Units = append(selected.Units, service.Units...)
-			notes = append(notes, c.explain(graph, name, service)...)
-		case c.branchesHaveStack(name): // the operation decides whether it can use this Stack
-			selected.Stacks = append(selected.Stacks, name)
-		default:
-			return Selection{}, nil, c.unknown(name)
-		}
-	}
-	return selected, notes, nil
-}
-
-// explain returns a warning if a service has Units that only share an undeclared producer with the named one.
-func (c *Catalog) explain(graph *selection.Graph, name string, service selection.Service) []report.Note {
-	spread := environment.Spread{Causes: []string{name}, Affected: service.Units}
-	if _, shared := graph.Separation(spread.Causes, spread.Affected); !shared {
-		return nil
-	}
-	advice := "to separate them, set services: independent and serviceUnits in the environment's policy"
-	if c.view.Independent() {
-		advice = c.view.Separation(graph, spread)
-	}
-	return []report.Note{report.Notef("SHARED", "the service of %s consists of %s; %s", name, wording.Some(service.Units, 10), advice).AsWarning()}
-}
-
-func (c *Catalog) branchesHaveStack(name string) bool {
-	_, err := Named(c.view, nil, []string{name})
-	return err == nil
-}
-
-func (c *Catalog) unknown(name string) error {
-	known := c.Names()
-	if len(known) == 0 {
-		return fmt.Errorf("environment %s has no service %q; add Units to it and deploy them first", c.view.Environment, name)
-	}
-	return fmt.Errorf("environment %s has no service %q; %sit has %s", c.view.Environment, name,
-		environment.DidYouMean(name, known), wording.Some(known, 20))
 }

@@ -58,10 +58,7 @@ func (g *Graph) sharedProducers(units []string) []string {
 // usersOf returns the undeclared direct consumers of a producer, apart from its tests and the readers of its Artifacts. Those belong to
 // its release.
 func (g *Graph) usersOf(producer string) []string {
-	return where(g.consumersOf(producer), func(name string) bool {
-		u := g.unit(name)
-		return !g.declared.Assigned(name) && !slices.Contains(u.Tested, producer) && !slices.Contains(u.Artifacts, producer)
-	})
+	return where(g.consumersWithoutTests(producer), func(name string) bool { return !slices.Contains(g.unit(name).Artifacts, producer) })
 }
 
 // declaring returns the Graph in which some producers are declared too.

@@ -80,6 +80,28 @@ func (g *Graph) Services(units []string) []Service {
 	return services
 }
 
+// ServiceNames returns the names under which a report lists the services of some Units, in the order of Services. A group has no name of
+// its own, and its first Unit may be another application. It is therefore listed by the given Units, apart from their images and tests.
+func (g *Graph) ServiceNames(units []string) (names []string) {
+	given := setOf(units)
+	for _, service := range g.Services(units) {
+		if service.Stack || service.Declared {
+			names = append(names, service.Name)
+			continue
+		}
+		applications := where(service.Units, func(unit string) bool {
+			isTest := slices.ContainsFunc(g.unit(unit).Tested, func(tested string) bool { return given[tested] })
+			return given[unit] && !isTest
+		})
+		var images []string
+		for _, unit := range applications {
+			images = append(images, g.unit(unit).Artifacts...)
+		}
+		names = append(names, without(applications, images)...)
+	}
+	return names
+}
+
 // WholeServices returns some Units together with the other Units of their services, sorted.
 func (g *Graph) WholeServices(units []string) []string {
 	all := slices.Clone(units)

@@ -6,6 +6,7 @@ spec:
   promotion: {allowedSources: [dev]}
   policy:
     promote: proven # the files and the template that dev runs
+    promoteService: named
     destroy: approve
     equalInputs: carry
     services: independent

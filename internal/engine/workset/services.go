@@ -1,0 +1,118 @@
+package workset
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// Select returns the Stacks and the direct Units of the named services. A name without Units is an error, because an empty selection
+// would mean the whole environment. The notes are about undeclared services that reach further than their names suggest.
+func (c *Catalog) Select(names []string) (selected Selection, notes []report.Note, _ error) {
+	graph := c.graph()
+	selected, undeclared, err := c.resolve(graph, names)
+	if err != nil {
+		return Selection{}, nil, err
+	}
+	selected.Units = append(selected.Units, graph.WholeServices(undeclared)...)
+	for _, name := range undeclared {
+		notes = append(notes, c.explain(graph, name, graph.ServiceOf(name))...)
+	}
+	return selected, notes, nil
+}
+
+// SelectRelease is Select for a promotion. Under policy.promoteService: named, the name of an undeclared direct Unit
+// selects only its own Units. The note names the neighbours, which are left out under that policy and released otherwise.
+func (c *Catalog) SelectRelease(names []string) (Selection, []report.Note, error) {
+	policy, err := c.view.Rules.Policy()
+	if err != nil {
+		return Selection{}, nil, err
+	}
+	graph := c.graph()
+	selected, undeclared, err := c.resolve(graph, names)
+	if err != nil {
+		return Selection{}, nil, err
+	}
+	subject, neighbours := wording.All(undeclared), graph.Neighbours(undeclared...)
+	var note report.Note
+	if policy.PromotesNamedService() {
+		selected.Units = append(selected.Units, graph.OwnUnits(undeclared...)...)
+		note = report.Notef("NOTE", "this promotion of %s leaves out the files and settings of %s", subject, wording.Some(neighbours, 10))
+	} else {
+		whole := graph.WholeServices(undeclared)
+		selected.Units = append(selected.Units, whole...)
+		note = report.Notef("SHARED", "the service of %s consists of %s; to promote it without %s, push this line in spec.policy of %s: promoteService: named",
+			subject, wording.Some(whole, 10), wording.Some(neighbours, 10), c.view.Configuration.File).AsWarning()
+	}
+	if len(neighbours) == 0 {
+		return selected, nil, nil
+	}
+	return selected, []report.Note{note}, nil
+}
+
+// resolve returns the Stacks and the Units of the declared services among some names. The other names are undeclared direct Units.
+func (c *Catalog) resolve(graph *selection.Graph, names []string) (selected Selection, undeclared []string, _ error) {
+	for _, name := range names {
+		service, found := graph.Service(name)
+		switch {
+		case c.stacks[name]:
+			selected.Stacks = append(selected.Stacks, name)
+		case service.Declared:
+			selected.Units = append(selected.Units, service.Units...)
+		case found:
+			undeclared = append(undeclared, name)
+		case c.branchesHaveStack(name): // the operation decides whether it can use this Stack
+			selected.Stacks = append(selected.Stacks, name)
+		default:
+			return Selection{}, nil, c.unknown(name)
+		}
+	}
+	return selected, undeclared, nil
+}
+
+// Names returns the names of the services, sorted. A group in which Units have neighbours is listed under each of its applications.
+func (c *Catalog) Names() []string {
+	names := slices.Collect(maps.Keys(c.stacks))
+	graph := c.graph()
+	hasNeighbours := func(unit string) bool { return len(graph.Neighbours(unit)) > 0 }
+	for _, service := range graph.AllServices() {
+		if !service.Declared && slices.ContainsFunc(service.Units, hasNeighbours) {
+			names = append(names, graph.ServiceNames(service.Units)...)
+			continue
+		}
+		names = append(names, service.Name)
+	}
+	return sorted(names)
+}
+
+// explain returns a warning if a service has Units that only share an undeclared producer with the named one.
+func (c *Catalog) explain(graph *selection.Graph, name string, service selection.Service) []report.Note {
+	spread := environment.Spread{Causes: []string{name}, Affected: service.Units}
+	if _, shared := graph.Separation(spread.Causes, spread.Affected); !shared {
+		return nil
+	}
+	advice := "to separate them, set services: independent and serviceUnits in the environment's policy"
+	if c.view.Independent() {
+		advice = c.view.Separation(graph, spread)
+	}
+	return []report.Note{report.Notef("SHARED", "the service of %s consists of %s; %s", name, wording.Some(service.Units, 10), advice).AsWarning()}
+}
+
+func (c *Catalog) branchesHaveStack(name string) bool {
+	_, err := Named(c.view, nil, []string{name})
+	return err == nil
+}
+
+func (c *Catalog) unknown(name string) error {
+	known := c.Names()
+	if len(known) == 0 {
+		return fmt.Errorf("environment %s has no service %q; add Units to it and deploy them first", c.view.Environment, name)
+	}
+	return fmt.Errorf("environment %s has no service %q; %sit has %s", c.view.Environment, name,
+		environment.DidYouMean(name, known), wording.Some(known, 20))
+}
