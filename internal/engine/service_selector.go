@@ -73,6 +73,11 @@ func (s *ServiceSelector) ForRollback(ctx context.Context, r *rollback.Request, 
 	return s.expand(names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
 }
 
+// ForHistory selects among the same Units as ForRollback, but a name means what it does for a promotion.
+func (s *ServiceSelector) ForHistory(ctx context.Context, r *rollback.Request, names []string) error {
+	return s.expandWith((*workset.Catalog).SelectHistory, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
+}
+
 // ForHold selects among the published Units, for a hold or a lift.
 func (s *ServiceSelector) ForHold(ctx context.Context, r *hold.Request, names []string) error {
 	return s.expand(names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.PublishedCatalog))

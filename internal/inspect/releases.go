@@ -77,9 +77,7 @@ func (n *Namer) Row(ctx context.Context, e Event, o history.Outcome) report.Rele
 		e = n.reader.eventOf(o.Start)
 		n.describe(ctx, &row, o.Change, e)
 	}
-	for _, service := range o.Services {
-		row.Services = append(row.Services, service.Name)
-	}
+	row.Services = slices.Clone(o.ServiceNames)
 	row.Time = e.Time
 	row.By = n.reader.redact(e.By)
 	row.Prefix = n.reader.redact(row.Prefix)

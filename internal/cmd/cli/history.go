@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 func newHistory(o *globalOptions) *cobra.Command {
@@ -76,7 +78,11 @@ func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h hi
 	forPeople := screen.Brief && !o.structured()
 	ofServices := len(h.Stacks)+len(o.services) > 0 && !h.complete
 	ofOne := len(h.Units)+len(h.Stacks)+len(o.services) == 1
-	if err := e.Services.ForRollback(ctx, &h.Request, o.services); err != nil {
+	selectServices := e.Services.ForHistory
+	if h.complete {
+		selectServices = e.Services.ForRollback
+	}
+	if err := selectServices(ctx, &h.Request, o.services); err != nil {
 		return err
 	}
 	listsReleases := forPeople || ofServices
@@ -100,7 +106,9 @@ func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h hi
 	var table string
 	switch {
 	case forPeople && !h.complete:
-		table = screen.Releases(inspect.ServiceRows(events, h.limit), !ofOne)
+		rows := inspect.ServiceRows(events, h.limit)
+		differs := func(row report.ReleaseRow) bool { return !slices.Equal(row.Services, rows[0].Services) }
+		table = screen.Releases(rows, !ofOne || slices.ContainsFunc(rows, differs))
 	case listsReleases:
 		table = screen.Releases(inspect.ReleaseRows(events), !ofOne)
 	default:

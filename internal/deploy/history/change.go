@@ -22,6 +22,8 @@ type Change struct {
 	// Units are sorted by name.
 	Units    []ChangedUnit
 	Services []selection.Service
+	// ServiceNames are the names under which a report lists them.
+	ServiceNames []string
 	// Restoring is the rollback that made the change, or nil.
 	Restoring *holds.Rollback
 }
@@ -61,6 +63,7 @@ func (w *Walk) ChangeOf(ctx context.Context, r *Release) (c Change, err error) {
 		}
 	}
 	c.Services = w.history.Graph().Services(c.UnitNames())
+	c.ServiceNames = w.history.Graph().ServiceNames(c.UnitNames())
 	return c, nil
 }
 
@@ -72,6 +75,7 @@ func (c Change) of(service selection.Service, graph *selection.Graph) Change {
 	}
 	c.Services = []selection.Service{service}
 	c.Units = slices.DeleteFunc(slices.Clone(c.Units), isForeign)
+	c.ServiceNames = graph.ServiceNames(c.UnitNames())
 	return c
 }
 

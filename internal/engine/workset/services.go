@@ -55,6 +55,17 @@ func (c *Catalog) SelectRelease(names []string) (Selection, []report.Note, error
 	return selected, []report.Note{note}, nil
 }
 
+// SelectHistory is SelectRelease without notes. If the policy cannot be read, it selects whole services, because history must work during
+// an incident.
+func (c *Catalog) SelectHistory(names []string) (Selection, []report.Note, error) {
+	rule := c.SelectRelease
+	if _, err := c.view.Rules.Policy(); err != nil {
+		rule = c.Select
+	}
+	selected, _, err := rule(names)
+	return selected, nil, err
+}
+
 // resolve returns the Stacks and the Units of the declared services among some names. The other names are undeclared direct Units.
 func (c *Catalog) resolve(graph *selection.Graph, names []string) (selected Selection, undeclared []string, _ error) {
 	for _, name := range names {
