@@ -243,6 +243,11 @@ func (b *Builder) build(ctx context.Context, view *environment.View, values Pred
 	return candidate, nil
 }
 
+// readsUnborn reports whether the documents are those of a worktree before its first commit.
+func (b *Builder) readsUnborn(ctx context.Context) bool {
+	return b.documents.Revision == "" && b.reader.Store.Unborn(ctx)
+}
+
 // buildCandidate is build without the review of the documents.
 func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, values Predictions, leftOut desired.LeftOut) (*desired.Candidate, error) {
 	from, err := b.promoted(ctx, view)
@@ -264,7 +269,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Declarations: b.documents.Declarations,
 		Projection:   projection,
 		Source: desired.Source{Tree: b.documents.Index, Revision: b.documents.Revision, At: b.reader.Analyzer.Index, Hasher: b.cache.hasher,
-			Usable: b.revisionUsable, ExternalInputs: b.changedExternalInputs},
+			Usable: b.revisionUsable, ExternalInputs: b.changedExternalInputs, Unborn: b.readsUnborn(ctx)},
 		Materializer:      b.materializer(),
 		State:             view.State,
 		Promotion:         from,

@@ -44,7 +44,7 @@ func (b *Builder) project(ctx context.Context, view *environment.View, leftOut d
 	docs := b.documents
 	input := desired.ProjectionInput{
 		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: docs.Templates, Stacks: docs.Stacks,
-		SourceRevision: docs.Revision, Partition: b.Request.Partition, Context: record,
+		SourceRevision: docs.Revision, Unborn: b.readsUnborn(ctx), Partition: b.Request.Partition, Context: record,
 		StacksOnly: docs.FromDesiredState, OnlyPartition: docs.stacksOf,
 		Promotion:     func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
 		SourceChanged: func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },

@@ -29,6 +29,15 @@ func (s *Store) Resolve(ctx context.Context, revision string) (string, error) {
 	return s.resolveInClone(ctx, commit)
 }
 
+// errUnborn is the error for the revision HEAD before the first commit.
+var errUnborn = errors.New("HEAD has no commit yet; commit the documents and their source files first")
+
+// Unborn reports whether the clone's HEAD has no commit yet.
+func (s *Store) Unborn(ctx context.Context) bool {
+	_, err := s.resolveInClone(ctx, "HEAD")
+	return errors.Is(err, errUnborn)
+}
+
 // resolveInClone is like Resolve, but knows only the clone's tags and branches.
 func (s *Store) resolveInClone(ctx context.Context, revision string) (string, error) {
 	if plumbing.IsHash(revision) {
@@ -53,6 +62,8 @@ func (c *Clone) resolveCommit(ctx context.Context, o *objects, revision string) 
 	switch {
 	case errors.Is(err, errAmbiguous):
 		return "", fmt.Errorf("revision %q: %w; use more digits", revision, err)
+	case revision == "HEAD" && errors.Is(err, plumbing.ErrReferenceNotFound):
+		return "", errUnborn
 	case err != nil:
 		return "", fmt.Errorf("revision %q does not name a commit in the clone; use a branch, a tag or a full commit id", revision)
 	}

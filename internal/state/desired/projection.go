@@ -38,6 +38,8 @@ type ProjectionInput struct {
 	Stacks      []StackInput
 	// SourceRevision is the commit of the request, "" for the worktree.
 	SourceRevision, Partition string
+	// Unborn has the same meaning as in Source.
+	Unborn bool
 	// Context is the request's projection context: the record of the configuration that its Stacks are expanded with. It is nil with
 	// StacksOnly.
 	Context *document.Node

@@ -119,7 +119,7 @@ func (p *projector) registerTemplate(in *TemplateInput) error {
 	default:
 		return &document.Error{File: in.File, Pointer: "/spec/unitTemplates",
 			Message: "a Unit takes files of the repository, but no source revision is given to pin them to",
-			Fix:     "give --source-revision, for example HEAD"}
+			Fix:     pinRemedy(p.Unborn)}
 	}
 	p.templates[in.Name] = t
 	p.out.given[observed.TemplateKey(in.Name)] = true

@@ -20,6 +20,8 @@ type Source struct {
 	Tree *source.Index
 	// Revision is the commit of Tree, "" for the worktree.
 	Revision string
+	// Unborn is set for the worktree of a clone that has no commit yet.
+	Unborn bool
 	// At opens the tree of a revision that a declaration names; nil when none does.
 	At func(ctx context.Context, revision string) (*source.Index, error)
 	// Hasher caches file hashes over several builds of one run.
@@ -29,6 +31,14 @@ type Source struct {
 	Usable func(ctx context.Context, revision, other string) (bool, error)
 	// ExternalInputs, if set, returns a Unit's external inputs that differ between a revision and the one it would move to.
 	ExternalInputs func(ctx context.Context, d *Declaration, revision string) ([]string, error)
+}
+
+// pinRemedy returns the remedy for files that need a commit, in a request that reads the worktree.
+func pinRemedy(unborn bool) string {
+	if unborn {
+		return "commit the documents and their source files first"
+	}
+	return "give --source-revision, for example HEAD"
 }
 
 // pin sets in.source: it computes the input hash and chooses the source revision (docs/spec/apply-references.md, section 3.4).
@@ -42,8 +52,7 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit,
 	}
 	revision := cmp.Or(in.doc.SourceRevision(), s.Revision)
 	if revision == "" {
-		return in.errorAt("/spec/source", "the Unit has a source, but no source revision is given to pin it to",
-			"give --source-revision, for example HEAD")
+		return in.errorAt("/spec/source", "the Unit has a source, but no source revision is given to pin it to", pinRemedy(s.Unborn))
 	}
 	hash, err := s.inputHash(ctx, in)
 	if err != nil {
