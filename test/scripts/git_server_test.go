@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 
 	"github.com/rogpeppe/go-internal/testscript"
 )
@@ -18,6 +19,7 @@ func cmdGitServer(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: git-server")
 	}
 	remote, log := ts.Getenv("REMOTE"), filepath.Join(ts.Getenv("STATE"), "requests")
+	tokenFile := filepath.Join(ts.Getenv("STATE"), "push-token")
 	git(ts, remote, "config", "uploadpack.allowFilter", "true")
 	program, err := exec.LookPath("git")
 	ts.Check(err)
@@ -28,10 +30,24 @@ func cmdGitServer(ts *testscript.TestScript, neg bool, args []string) {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
+		if !mayAccess(r, tokenFile) {
+			http.Error(w, "You are not allowed to upload code.", http.StatusForbidden)
+			return
+		}
 		backend.ServeHTTP(w, r)
 	}))
 	ts.Defer(server.Close)
 	ts.Setenv("GIT_URL", server.URL+"/"+filepath.Base(remote))
+}
+
+// mayAccess reports whether a request only reads, or has the password in tokenFile. Without that file, anybody may push.
+func mayAccess(r *http.Request, tokenFile string) bool {
+	token, err := os.ReadFile(tokenFile)
+	if err != nil || !strings.HasSuffix(r.URL.String(), "git-receive-pack") {
+		return true
+	}
+	_, password, _ := r.BasicAuth()
+	return password == strings.TrimSpace(string(token))
 }
 
 func appendLine(name, line string) error {

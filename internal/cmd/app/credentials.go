@@ -13,6 +13,7 @@ func credentials(s *cli.IO, settings cli.Settings, token string) transport.Crede
 		SSHKeyPassphrase: s.Getenv("GITOPSCTR_SSH_KEY_PASSPHRASE"),
 		UserSSH:          userSSH(s, settings),
 		GitFallback:      true,
+		GitLabJob:        s.Getenv("GITLAB_CI") != "",
 		Web: transport.HTTPSettings{
 			CAFile: s.Getenv("GIT_SSL_CAINFO"), CADir: s.Getenv("GIT_SSL_CAPATH"), CertificateFile: s.Getenv("GIT_SSL_CERT"),
 			KeyFile:    s.Getenv("GIT_SSL_KEY"),

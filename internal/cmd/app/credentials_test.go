@@ -24,6 +24,23 @@ func TestNamedKeysExcludeTheUsersSSH(t *testing.T) {
 	}
 }
 
+func TestRefusalOnGitLab(t *testing.T) {
+	t.Parallel()
+	for _, status := range []int{http.StatusUnauthorized, http.StatusForbidden} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }))
+		t.Cleanup(server.Close)
+		c := credentials(&cli.IO{Environ: []string{"GITLAB_CI=true"}}, cli.Settings{}, "")
+		remote, err := transport.New(server.URL+"/shop.git", transport.Options{Credentials: c})
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := "with the scope read_repository, and GITOPSCTR_TOKEN_URL=" + server.URL + "/"
+		if err := remote.Fetch(t.Context(), nil, nil); err == nil || !strings.HasSuffix(err.Error(), want) {
+			t.Errorf("%d: want the remedy %q, got %v", status, want, err)
+		}
+	}
+}
+
 func TestRefusalNamesTheUnusedToken(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

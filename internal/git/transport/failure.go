@@ -27,7 +27,7 @@ func (r *Remote) fetchError(ctx context.Context, err error) error {
 	if kind.appliesOnlyToPushes() {
 		kind = Other
 	}
-	fix := remedy(readRemedies[kind], kind, detail, err)
+	fix := remedy(cmp.Or(r.auth.gitLabRemedy(kind, "read_repository"), readRemedies[kind]), kind, detail, err)
 	if c, known := r.diagnose(err, detail); known {
 		kind = c.kind
 		detail = cmp.Or(c.detail, detail)
@@ -45,7 +45,7 @@ func (r *Remote) pushError(ctx context.Context, ref string, err error, output st
 	}
 	detail = r.redactor.clean(detail)
 	kind := classify(err, detail)
-	fix := remedy(pushRemedies[kind], kind, detail, err)
+	fix := remedy(cmp.Or(r.auth.gitLabRemedy(kind, "write_repository"), pushRemedies[kind]), kind, detail, err)
 	if text := unreachable(err); text != "" {
 		detail = r.redactor.clean(text)
 	}

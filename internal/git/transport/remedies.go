@@ -1,5 +1,7 @@
 package transport
 
+import "strings"
+
 // pushRemedies are the default remedies for failed pushes.
 var pushRemedies = map[Kind]string{
 	Moved:         "another run published at the same time; run again",
@@ -28,4 +30,19 @@ var readRemedies = map[Kind]string{
 	Unavailable:   pushRemedies[Unavailable],
 	Limited:       pushRemedies[Limited],
 	NotGit:        pushRemedies[NotGit],
+}
+
+// gitLabRemedy returns the remedy for a refusal by GitLab over HTTP, where the default one would describe GitHub. It returns "" in other
+// cases. scope is the scope of an access token that allows the request.
+func (a *authenticator) gitLabRemedy(kind Kind, scope string) string {
+	if a == nil || a.url == nil {
+		return ""
+	}
+	switch onGitLab := a.credentials.GitLabJob || strings.Contains(a.url.Hostname(), "gitlab"); {
+	case onGitLab && (kind == Auth || kind == Denied):
+		return "set GITOPSCTR_TOKEN to a GitLab access token with the scope " + scope + ", and GITOPSCTR_TOKEN_URL=" + a.url.Scheme + "://" + a.url.Host + "/"
+	case onGitLab && kind == Protected:
+		return "allow the token's role to push to this protected branch, or configure a ref outside the rule"
+	}
+	return ""
 }
