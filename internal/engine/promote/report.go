@@ -63,7 +63,8 @@ func (t *target) reportUntested() (warnings []report.Problem) {
 func (t *target) noDocuments() error {
 	environments := t.scope.Project.EnvironmentsPath
 	return &operation.UsageError{Message: fmt.Sprintf("%s has no documents at commit %s, and a promotion does not copy those of %s; "+
-		"copy its units and stacks directories from %s to %s, change the state backends, names and other settings that must differ, and commit them",
+		"copy its units and stacks directories from %s to %s, change the state backends, names and other settings that must differ, and commit them; "+
+		"to avoid the copies, put the Units in a StackTemplate and give each environment a Stack: gitopsctr create stack NAME -e %[1]s --template TEMPLATE",
 		t.scope.Environment, report.Abbreviate(t.revision), t.from.Name, path.Join(environments, t.from.Name), path.Join(environments, t.scope.Environment))}
 }
 

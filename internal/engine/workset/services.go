@@ -33,6 +33,9 @@ func (c *Catalog) SelectRelease(names []string) (Selection, []report.Note, error
 	if err != nil {
 		return Selection{}, nil, err
 	}
+	if len(c.direct)+len(c.stacks) == 0 { // the promotion refuses a target without documents, and has the remedy
+		return Selection{Units: names}, nil, nil
+	}
 	graph := c.graph()
 	selected, undeclared, err := c.resolve(graph, names)
 	if err != nil {

@@ -9,6 +9,8 @@ import (
 
 func TestPromotionRequest(t *testing.T) {
 	enginetest.Table{
+		// add makes the next commit include a file that a command has written.
+		Steps: map[string]enginetest.Step{"add": func(w *enginetest.World, file string) { w.Write(file, w.Read(file)) }},
 		Given: `unit dev/app; unit prod/app; tag v1; deploy dev; copy dev deployment/environments/qa/environment.yaml
 			set qa metadata.name qa; push`,
 		Rows: []enginetest.Row{{
@@ -64,6 +66,14 @@ func TestPromotionRequest(t *testing.T) {
 			Exit:    cli.ExitUsage,
 			Says:    "prod has no documents at commit",
 			Allows:  "unit prod/app; push; promote -e prod",
+		}, {
+			Name:    "a target without documents, and a source with a Stack",
+			Given:   "remove prod/app; set prod spec.policy {promote: proven}; stack dev/shop; deploy dev",
+			Refuses: "promote -e prod --service shop",
+			Exit:    cli.ExitUsage,
+			Says:    "prod has no documents at commit…gitopsctr create stack NAME -e prod --template TEMPLATE",
+			Allows: `create stack shop -e prod --template service; add deployment/environments/prod/stacks/shop.yaml; push
+				promote -e prod --service shop; deploy prod; live prod/shop/api v1`,
 		}, {
 			Name:    "a document in desired form",
 			Given:   "set prod/app metadata.uid d1-app; set prod/app spec.source.revision '${v1}'; push",
