@@ -58,7 +58,7 @@ func TestFaultsOfAuthoredUnits(t *testing.T) {
 		{"reference with a sibling", head + "spec: {source: {path: a}, inputs: {x: {fromReceipt: {unit: b}, y: 1}}}\n",
 			[]string{`u.yaml:5:64: /spec/inputs/x/y: unknown field "y"; known here: fromReceipt`}},
 		{"reference with a wrong pointer", head + "spec: {source: {path: a}, inputs: {x: {fromReceipt: {unit: b, pointer: outputs}}}}\n",
-			[]string{`u.yaml:5:72: /spec/inputs/x/fromReceipt/pointer: "outputs" is not a JSON Pointer: empty, or "/" and keys separated by "/" ("~" is written ~0, "/" is written ~1)`}},
+			[]string{`u.yaml:5:72: /spec/inputs/x/fromReceipt/pointer: "outputs" is not a JSON Pointer: empty, or "/" and keys separated by "/" ("~" is written ~0, "/" is written ~1); did you mean "/outputs"?`}},
 		{"reference in an unused fallback", head + "spec: {source: {path: a}, inputs: {x: {fromReceipt: {unit: b, dryFallback: [{fromReceipt: {}}]}}}}\n",
 			[]string{`u.yaml:5:91: /spec/inputs/x/fromReceipt/dryFallback/0/fromReceipt: missing field "unit"; add it: a string`}},
 		{"parameter outside a StackTemplate", head + "spec: {source: {path: a}, inputs: {x: {fromParameter: {name: p}}}}\n",

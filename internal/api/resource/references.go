@@ -41,11 +41,13 @@ func newReference(parameters bool) *shape.Shape {
 	}
 	inArtifact := at("the artifact document", "/images/app/uri")
 	inArtifact.Shape = shape.Widened(shape.Text(storedPointer), inArtifact.Shape)
+	inReceipt := at("status.result of the Unit's Receipt", "/outputs/id")
+	inReceipt.Shape = text(receiptPointer)
 	ref := shape.Union("A reference to a value in another document. It must be the only key of its mapping.", "",
 		shape.Case("fromReceipt", shape.Object("Reads a Unit's recorded result, such as a Terraform output.",
 			shape.Required("fromReceipt", shape.Object("", environment,
 				shape.Required("unit", text(qualifiedName), "The Unit that is read: NAME, or STACK/NAME."),
-				at("status.result of the Unit's Receipt", "/outputs/id"), fallback), "A value from the Receipt of another Unit."))),
+				inReceipt, fallback), "A value from the Receipt of another Unit."))),
 		shape.Case("fromArtifact", shape.Object("A value from an artifact that a Unit published.",
 			shape.Required("fromArtifact", shape.Object("", environment,
 				shape.Required("unit", text(qualifiedName), "The Unit that publishes the artifact: NAME, or STACK/NAME."),
@@ -78,6 +80,23 @@ func newReference(parameters bool) *shape.Shape {
 // interpolated is like shape.Text, but also accepts any string with ${{ }}. In a StackTemplate, such a string is checked after
 // expansion.
 func interpolated(rule *shape.Rule) *shape.Shape {
-	return shape.Text(&shape.Rule{Pattern: rule.Pattern + `|\$\{\{`, Description: rule.Description,
+	return shape.Text(&shape.Rule{Pattern: rule.Pattern + `|\$\{\{`, Description: rule.Description, Fix: rule.Fix,
 		OK: func(s string) bool { return rule.OK(s) || strings.Contains(s, "${{") }})
+}
+
+// receiptPointer is jsonPointer with a remedy for the name of an output.
+var receiptPointer = &shape.Rule{Pattern: jsonPointer.Pattern, Description: jsonPointer.Description, OK: jsonPointer.OK, Fix: suggestOutput}
+
+// suggestOutput returns the remedy for an invalid pointer such as "id", "outputs/id" or "outputs.id". It returns "" if the correction
+// would be invalid too.
+func suggestOutput(invalid string) string {
+	keys := strings.FieldsFunc(invalid, func(r rune) bool { return r == '/' || r == '.' })
+	if len(keys) > 0 && keys[0] == "outputs" {
+		keys = keys[1:]
+	}
+	pointer := strings.Join(append([]string{"/outputs"}, keys...), "/")
+	if !jsonPointer.OK(pointer) {
+		return ""
+	}
+	return "did you mean " + shape.Quote(pointer) + "?"
 }

@@ -201,7 +201,11 @@ func (c *Checker) text(s *Shape, n *document.Node) {
 	}
 	switch {
 	case s.Rule != nil && !s.Rule.OK(n.Text):
-		c.AddError(n, Quote(n.Text)+" is not "+s.Rule.Description, "")
+		fix := ""
+		if s.Rule.Fix != nil {
+			fix = s.Rule.Fix(n.Text)
+		}
+		c.AddError(n, Quote(n.Text)+" is not "+s.Rule.Description, fix)
 	case s.Allowed != nil && !slices.Contains(s.Allowed, n.Text):
 		c.AddError(n, "must be "+s.expects()+", not "+Quote(n.Text), "")
 	}

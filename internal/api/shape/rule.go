@@ -16,6 +16,8 @@ type Rule struct {
 	// Description describes a valid string for error messages. It completes the sentence "VALUE is not …".
 	Description string
 	OK          func(string) bool
+	// Fix returns the remedy for an invalid string. It may be nil.
+	Fix func(string) string
 }
 
 // Pattern returns a rule that checks a regular expression. Values that are checked often in a run should have a handwritten OK

@@ -34,7 +34,7 @@ var commandSynonyms = []struct {
 }
 
 // flagSynonyms maps the flags of other tools to ours.
-var flagSynonyms = map[string]string{"env": "environment", "auto-approve": "yes", "target": "unit", "parallelism": "max-parallel"}
+var flagSynonyms = map[string]string{"env": "environment", "auto-approve": "yes", "target": "unit", "parallelism": "max-parallel", "force": "reapply"}
 
 // flagCaveat returns a line that says how a synonym differs from the flag of the other tool, or "".
 func flagCaveat(c *cobra.Command, name string) string {
@@ -74,6 +74,10 @@ func suggestCommand(c *cobra.Command, name string) string {
 func suggestFlag(c *cobra.Command, name string) string {
 	if f := c.Flags().Lookup(flagSynonyms[name]); f != nil {
 		return didYouMean("--"+f.Name) + flagCaveat(c, name)
+	}
+	deploysChanges := c.Name() == "converge" || c.Name() == "apply"
+	if deploysChanges && (name == "force" || name == "reapply") {
+		return "\nto run an unchanged Unit again: gitopsctr reconcile -e ENVIRONMENT --unit UNIT --reapply"
 	}
 	var known, abbreviated []string
 	c.Flags().VisitAll(func(f *pflag.Flag) {

@@ -25,6 +25,8 @@ func TestUsageErrorsSuggest(t *testing.T) {
 		"converge -yx":            "unknown flag: -x\n",
 		"output -raw url":         "gitopsctr get receipt UNIT -o jsonpath=",
 		"converge --allow":        "unknown flag: --allow\n",
+		"reconcile --force":       `did you mean "--reapply"?`,
+		"plan --force":            "unknown flag: --force\nsee ",
 		"converge dev":            "use --environment dev\n",
 		"converge -e dev app":     "use --unit app\n",
 		"promote dev prod":        "use --to-environment NAME\n",

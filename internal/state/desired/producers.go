@@ -96,7 +96,11 @@ func (c *referenceChecker) producer(ref *expression.Reference) {
 	if len(kind.Artifacts) > 0 {
 		fix = artifactsOf(kind) + ", to be read with fromArtifact"
 	}
-	c.pointer(ref, resource.CheckResultPointer(kindName, spec, ref.Pointer), fix)
+	err := resource.CheckResultPointer(kindName, spec, ref.Pointer)
+	if output := "/outputs" + ref.Pointer; err != nil && resource.CheckResultPointer(kindName, spec, output) == nil {
+		fix = fmt.Sprintf("did you mean %q?", output)
+	}
+	c.pointer(ref, err, fix)
 }
 
 // output checks the producer of a fromOutput.
