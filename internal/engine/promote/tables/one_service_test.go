@@ -189,3 +189,30 @@ func TestWhatNamedServicesShare(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+// Printed commands use --service only for Stacks and declared services, whose Units do not depend on the policy.
+func TestAdviceForNamedServices(t *testing.T) {
+	const released = "live prod/shop/api v2; " + onlyOrders
+	enginetest.Table{
+		Steps: neighbourSteps,
+		Given: neighbours + "; both stack shop; start; release shop v2; work; hold -e prod --unit billing --reason audit",
+		Rows: []enginetest.Row{{
+			Name:     "of status",
+			Given:    "unset prod spec.policy.services; push",
+			Succeeds: "status -e prod",
+			Prints:   "gitopsctr promote --from-environment dev --to-environment prod --service shop --unit orders --converge",
+			Then:     "promote --from-environment dev --to-environment prod --service shop --unit orders --converge --yes; " + released,
+		}, {
+			Name:   "of a promotion that a hold stops",
+			Given:  "unset prod spec.policy.services; push",
+			Skips:  "promote -e prod",
+			Says:   "gitopsctr promote --environment prod --service shop --unit orders",
+			Allows: "promote --environment prod --service shop --unit orders; deploy prod; " + released,
+		}, {
+			Name:     "of a promotion that leaves the group out",
+			Succeeds: "promote -e prod",
+			Says:     "gitopsctr promote --environment prod --unit orders",
+			Then:     "promote --environment prod --unit orders; deploy prod; " + released,
+		}},
+	}.Run(t)
+}
