@@ -58,6 +58,8 @@ type Process struct {
 	Forge func(api, repository, token string) (*forge.Repository, error)
 	// Pause waits between forge requests; nil uses the real clock.
 	Pause func(context.Context, time.Duration) error
+	// Warnings are problems of the runner, which the step reports first.
+	Warnings []report.Problem
 }
 
 // Run executes a step and returns its exit code: 1 for a failure or an outcome in fail-on, and 2 for a wrong input.
@@ -69,6 +71,7 @@ func Run(ctx context.Context, p Process, ops Operations) int {
 	}
 	s.log.mask(gh.GetInput("github-token"))
 	s.all.Environment = gh.GetInput("environment")
+	s.raise(report.Serial(newSink(s.log)), p.Warnings...)
 	code := s.run(ctx, ops)
 	s.writeSummary()
 	for _, a := range export.Annotations(s.all) {

@@ -23,7 +23,7 @@ import (
 // OpenEngine builds the engine of one command, with its drivers and Git access, from the settings and the environment. done
 // closes the engine and removes its temporary directory.
 func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engine.Engine, done func() error, err error) {
-	parent := cmp.Or(s.Getenv("RUNNER_TEMP"), os.TempDir())
+	parent := tempParent(s)
 	sweepWarnings := sweepTemp(parent)
 	temp, remove, err := makeTemp(parent)
 	if err != nil {

@@ -23,11 +23,12 @@ func runAction(ctx context.Context, s *cli.IO, open cli.Open) int {
 	if workspace := s.Getenv("GITHUB_WORKSPACE"); workspace != "" {
 		dir = workspace
 	}
+	s, warnings := relocateRunnerTemp(s)
 	ctx, stop := abortBeforeKill(ctx, s)
 	defer stop()
 	defer restoreMountOwners(s, time.Now())
 	return action.Run(ctx, action.Process{Getenv: s.Getenv, Environ: s.Environ, Dir: dir, Stdout: s.Out,
-		Forge: tokenScopeOf(s).Open}, action.Engine{Open: openFor(s, open)})
+		Forge: tokenScopeOf(s).Open, Warnings: warnings}, action.Engine{Open: openFor(s, open)})
 }
 
 // openFor returns the function that builds an engine for each Request of the Action.
