@@ -33,9 +33,11 @@ var clouds = []*cloud{
 		variables: []string{"AWS_ROLE", "AWS_REGION"}, inputs: []string{"role-to-assume", "aws-region"}},
 	{name: "Google Cloud", signs: lazyregexp.New(`\.pkg\.dev|[/"]google["_]|backend[ =]*"gcs"|gcloud`), action: "google-github-actions/auth@v3",
 		variables: []string{"GCP_PROVIDER", "GCP_SERVICE_ACCOUNT"}, inputs: []string{"workload_identity_provider", "service_account"}},
-	{name: "Azure", signs: lazyregexp.New(`azurecr\.io|[/"](azurerm|azuread|azapi)["_]|"az |kubelogin`), action: "azure/login@v3", host: true,
-		variables: []string{"AZURE_CLIENT_ID", "AZURE_TENANT_ID", "AZURE_SUBSCRIPTION_ID"}, inputs: []string{"client-id", "tenant-id", "subscription-id"}},
+	azure,
 }
+
+var azure = &cloud{name: "Azure", signs: lazyregexp.New(`azurecr\.io|[/"](azurerm|azuread|azapi)["_]|"az |kubelogin`), action: "azure/login@v3", host: true,
+	variables: []string{"AZURE_CLIENT_ID", "AZURE_TENANT_ID", "AZURE_SUBSCRIPTION_ID"}, inputs: []string{"client-id", "tenant-id", "subscription-id"}}
 
 // login returns the cloud's step, which runs only if the conditions hold.
 func (c *cloud) login(conditions []string) setupStep {

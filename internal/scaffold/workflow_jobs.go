@@ -35,6 +35,9 @@ type job struct {
 	Steps      []setupStep
 	// Secrets holds the expressions that pass repository secrets to the job, by the name of the environment variable.
 	Secrets map[string]expression
+	// Azure and DriverEnv are the variables and the input driver-env with which the Action's tools use the Azure login.
+	Azure     []variable
+	DriverEnv []string
 	// Permissions are YAML entries, in addition to the job's fixed ones.
 	Permissions []string
 	// CachedDocuments are the arguments of hashFiles that select the documents, or "" if the job has no cache.
@@ -126,6 +129,9 @@ func (w workflowData) newJob(id, selector string, environments []string) job {
 			j.Steps = append(j.Steps, c.login(logsIn))
 			j.Permissions = []string{"id-token: write # the cloud login"}
 		}
+	}
+	if slices.Contains(needs.Clouds, azure) && !w.Gitea {
+		j.passAzureLogin(needs.Secrets)
 	}
 	if needs.Packages == "write" && deploys {
 		j.Permissions = append(j.Permissions, "packages: write")

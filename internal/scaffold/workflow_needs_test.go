@@ -166,6 +166,7 @@ func environmentOf(t *testing.T, name string, units ...string) WorkflowEnvironme
 type step struct {
 	Name, Uses, Run string
 	With            map[string]any
+	Env             map[string]string
 }
 
 type parsedJob struct {

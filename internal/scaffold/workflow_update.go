@@ -237,6 +237,7 @@ func (u *update) carryJob(job, workflow *yaml.Node, source string) {
 	}
 	overlay(field(job, "permissions"), permissions, "")
 	u.removeGeneratedSecrets(field(old, "env"), field(oldStep, "env"))
+	mergeAzureLogin(step, oldStep, old, workflow)
 	remove(field(step, "env"), keys(field(old, "env"))...) // a step's variables would hide the team's values in the job
 	field(job, "steps").Content = u.mergeSteps(stepsOf(job), stepsOf(old), step, oldStep)
 	removeGeneratedOutputs(field(old, "outputs"))
@@ -262,6 +263,7 @@ func (u *update) removeGeneratedSecrets(envs ...*yaml.Node) {
 	for _, variable := range u.needs(u.checked()...).Secrets {
 		generated := regexp.MustCompile(`(?s)^\$\{\{ (.*\s&& )?secrets\.` + regexp.QuoteMeta(secretName(variable)) + `( \|\| '')? \}\}$`)
 		for _, env := range envs {
+			removeAzureVariable(env, variable)
 			if generated.MatchString(textOf(field(env, variable))) {
 				remove(env, variable)
 			}
