@@ -7,28 +7,41 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
-const noteRequiredVersion = "required_version demands this version, but the Unit is not pinned to it. Set terraform.tool and terraform.version"
-
-var (
-	// exactConstraint matches a constraint that allows one version, and captures MAJOR.MINOR and the rest.
-	exactConstraint = lazyregexp.New(`(?:^|,)\s*=?\s*v?(\d+\.\d+)(\.\d+(?:-[0-9A-Za-z.]+)?)?\s*(?:,|$)`)
-	// beforeOpenTofu matches the versions that only Terraform has.
-	beforeOpenTofu = lazyregexp.New(`^(0|1\.[0-5])\.`)
+const (
+	noteRequiredVersion     = "required_version demands this version, but the Unit is not pinned to it. Set terraform.tool and terraform.version"
+	noteRequiredOfTerraform = "required_version in a .tf file may name a Terraform release, so it does not pin OpenTofu. " +
+		"Check the version that runs, which terraform.version or .opentofu-version chooses"
 )
 
-// followRequiredVersion pins the exact required_version of an instance, if its tool is known and nothing else pins it. It notes a
-// required version with which the instance may not run.
+// exactConstraint matches a constraint that allows one version, and captures MAJOR.MINOR and the rest.
+var exactConstraint = lazyregexp.New(`(?:^|,)\s*=?\s*v?(\d+\.\d+)(\.\d+(?:-[0-9A-Za-z.]+)?)?\s*(?:,|$)`)
+
+// followRequiredVersion pins the exact required_version of an instance, if it names a release of the instance's tool and nothing else
+// pins that. It notes a required version with which the instance may not run.
 func (in *instance) followRequiredVersion(versionFiles evidence) {
-	match := exactConstraint.FindStringSubmatch(strings.Join(in.module.RequiredVersions, ","))
-	if match == nil {
+	ofTofu := onlyVersion(in.module.RequiredTofuVersions)
+	required := cmp.Or(ofTofu, onlyVersion(in.module.RequiredVersions))
+	if required == "" {
 		return
 	}
-	required := match[1] + cmp.Or(match[2], ".0")
-	isInstallable := in.tool == terraformProgram || (in.tool == openTofuProgram && !beforeOpenTofu.MatchString(required))
-	if isInstallable && !versionFiles.mentions(in.tool) {
+	isAmbiguous := in.tool == openTofuProgram && ofTofu == ""
+	if in.tool != "" && !isAmbiguous && !versionFiles.mentions(in.tool) {
 		in.version = cmp.Or(in.version, required)
 	}
-	if cmp.Or(in.version, versionFiles.version(in.tool)) != required {
+	switch {
+	case cmp.Or(in.version, versionFiles.version(in.tool)) == required:
+	case isAmbiguous:
+		in.remarks.Add(noteRequiredOfTerraform, in.place(required))
+	default:
 		in.remarks.Add(noteRequiredVersion, in.place(required))
 	}
+}
+
+// onlyVersion returns the version that one of the constraints demands exactly, or "".
+func onlyVersion(constraints []string) string {
+	match := exactConstraint.FindStringSubmatch(strings.Join(constraints, ","))
+	if match == nil {
+		return ""
+	}
+	return match[1] + cmp.Or(match[2], ".0")
 }

@@ -37,6 +37,8 @@ type Module struct {
 	Constants bool
 	// RequiredVersions are the values of required_version, all of which the tool must satisfy.
 	RequiredVersions []string
+	// RequiredTofuVersions are those of them that are in .tofu files, and so cannot mean a release of Terraform.
+	RequiredTofuVersions []string
 	// Calls maps the names of local modules to their sources, such as "../../modules/m".
 	Calls map[string]string
 	// Paths are the relative paths with ".." in the module's strings. They name files that it may read outside its directory.
@@ -99,7 +101,7 @@ func ReadModule(tree fs.FS, dir string, tofu bool) *Module {
 			m.Complete = false
 			continue
 		}
-		m.addFile(f.name, data)
+		m.addFile(f, data)
 	}
 	maps.DeleteFunc(m.Calls, func(_, source string) bool { return !isLocalSource(source) })
 	return m

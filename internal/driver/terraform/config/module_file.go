@@ -11,7 +11,8 @@ import (
 )
 
 // addFile merges a file into the module. A broken file still contributes, for example its sensitive variables.
-func (m *Module) addFile(name string, data []byte) {
+func (m *Module) addFile(f moduleFile, data []byte) {
+	name := f.name
 	defer func() {
 		if recover() != nil { // tfconfig is not designed for untrusted files
 			m.Complete = false
@@ -30,8 +31,12 @@ func (m *Module) addFile(name string, data []byte) {
 	m.merge(declared)
 	if isOverrideFile(name) && len(declared.RequiredCore) > 0 {
 		m.RequiredVersions = nil
+		m.RequiredTofuVersions = nil
 	}
 	m.RequiredVersions = append(m.RequiredVersions, declared.RequiredCore...)
+	if _, isTofu := terraformName(f.path); isTofu {
+		m.RequiredTofuVersions = append(m.RequiredTofuVersions, declared.RequiredCore...)
+	}
 	m.readBlocks(file.Body)
 	if native, ok := file.Body.(*hclsyntax.Body); ok {
 		m.Providers = m.Providers || slices.ContainsFunc(native.Blocks, func(b *hclsyntax.Block) bool { return b.Type == "provider" })
