@@ -11,6 +11,8 @@ type ProgramLister interface {
 type Programs struct {
 	// Named are the programs that the driver starts.
 	Named []Program
+	// DefaultTool reports that the Unit runs with Terraform or OpenTofu, whichever PATH has.
+	DefaultTool bool
 	// Scripts are the user's shell commands, which run in source.path and may start any program.
 	Scripts []string
 	// Kubeconfig reports that the Unit reads the job's kubeconfig. KubeContext is its context, or "" if a reference supplies it.

@@ -42,6 +42,8 @@ type Workflow struct {
 	// Action is the version of the gitopsctr Action that the user chose. With the zero value, an update keeps the existing file's
 	// version, and a new file gets that of this binary's release.
 	Action Action
+	// DefaultTool is the tool that a new file gives the Units that name none; the zero value means OpenTofu. An update ignores it.
+	DefaultTool DefaultTool
 
 	// host selects the variant of the Action that runs directly on the runner, even if no Unit needs it.
 	host bool
@@ -109,7 +111,7 @@ func (w workflowData) Host() bool {
 // unitsNeedHost reports whether the container lacks something that a Unit needs. It has its own home directory, and so no kubeconfig.
 func (w workflowData) unitsNeedHost() bool {
 	needs := w.needs(w.checked()...)
-	return needs.Host || (needs.Kubeconfig && !w.passesKubeconfig)
+	return needs.Host || w.DefaultTool.needsSetup() || (needs.Kubeconfig && !w.passesKubeconfig)
 }
 
 // Uses returns the value of "uses" for the Action.

@@ -46,7 +46,9 @@ func mergeAzureLogin(step, old *yaml.Node, scopes ...*yaml.Node) {
 	if field(step, "with", "driver-env") == nil {
 		return
 	}
-	hasIdentity := func(scope *yaml.Node) bool { return slices.ContainsFunc(keys(field(scope, "env")), choosesAzureIdentity) }
+	hasIdentity := func(scope *yaml.Node) bool {
+		return slices.ContainsFunc(keys(field(scope, "env")), choosesAzureIdentity)
+	}
 	if hasIdentity(old) || slices.ContainsFunc(scopes, hasIdentity) {
 		remove(field(step, "with"), "driver-env")
 		for _, v := range azureVariables {

@@ -122,7 +122,7 @@ func (w workflowData) newJob(id, selector string, environments []string) job {
 		logsIn = []string{isTrusted, runsDrivers}
 	}
 	if w.unitsNeedHost() {
-		j.Steps = setupSteps(needs.Toolchains)
+		j.Steps = setupSteps(w.toolchains(needs))
 	}
 	for _, c := range clouds {
 		if slices.Contains(needs.Clouds, c) && !w.Gitea {
@@ -143,6 +143,15 @@ func (w workflowData) newJob(id, selector string, environments []string) job {
 		j.CachedDocuments = literal(documents+"/**") + ", " + literal(w.StackTemplatesPath+"/**")
 	}
 	return j
+}
+
+// toolchains returns the tools that a job installs. All jobs install a chosen default tool, so that an update can recognise it, and
+// a job that gains a Unit has it.
+func (w workflowData) toolchains(needs Needs) []Toolchain {
+	if len(needs.DefaultToolDirs) == 0 && !w.DefaultTool.needsSetup() {
+		return needs.Toolchains
+	}
+	return append([]Toolchain{w.DefaultTool.toolchain()}, needs.Toolchains...)
 }
 
 // secrets returns the expression for each secret variable that the environments use. The expression yields the repository secret only

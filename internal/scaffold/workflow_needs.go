@@ -30,13 +30,15 @@ type Needs struct {
 	Logins []string
 	// Kubeconfig reports that a Unit reads the job's kubeconfig.
 	Kubeconfig bool
+	// DefaultToolDirs are the source paths of the Units that run with the job's DefaultTool. They may repeat.
+	DefaultToolDirs []string
 }
 
 // with returns the union of two Needs. For Packages, "write" sorts after "read" and so wins.
 func (n Needs) with(other Needs) Needs {
 	return Needs{n.Host || other.Host, slices.Concat(n.Toolchains, other.Toolchains), slices.Concat(n.Secrets, other.Secrets),
 		slices.Concat(n.Clouds, other.Clouds), max(n.Packages, other.Packages), n.Downloads || other.Downloads,
-		slices.Concat(n.Logins, other.Logins), n.Kubeconfig || other.Kubeconfig}
+		slices.Concat(n.Logins, other.Logins), n.Kubeconfig || other.Kubeconfig, slices.Concat(n.DefaultToolDirs, other.DefaultToolDirs)}
 }
 
 // A WorkflowEnvironment is an environment as its documents describe it.
@@ -127,6 +129,9 @@ func needsOf(tree driver.Tree, drivers driver.Registry, u *resource.AuthoredUnit
 	if programs.Kubeconfig {
 		n.Kubeconfig = true
 		n.Logins = append(n.Logins, "a kubeconfig with the context "+cmp.Or(programs.KubeContext, "of "+u.Name))
+	}
+	if programs.DefaultTool {
+		n.DefaultToolDirs = []string{dir}
 	}
 	for _, p := range programs.Named {
 		// The container image includes OpenTofu, and gitopsctr downloads a pinned version of Terraform. Other programs need the runner.

@@ -42,17 +42,24 @@ type setup struct {
 	// steps install the tool. setupSteps adds the input that selects the version.
 	steps []setupStep
 	// versionFiles are searched from source.path upwards. Without one, the version is latest. Both are empty for a tool whose
-	// step takes no version.
+	// step needs no version.
 	versionFiles []string
 	latest       string
+	// optionalInput selects a version, for a tool whose step installs the latest one by default.
+	optionalInput string
 }
+
+const (
+	setupTerraform = "hashicorp/setup-terraform"
+	setupOpenTofu  = "opentofu/setup-opentofu"
+)
 
 // setups are in the order of their steps.
 var setups = []setup{
-	{tool: terraformTool, programs: []string{"terraform"},
-		steps: []setupStep{{Name: "Set up Terraform", Uses: "hashicorp/setup-terraform@v4", With: []string{"terraform_wrapper: false"}}}},
-	{tool: openTofuTool, programs: []string{"tofu"},
-		steps: []setupStep{{Name: "Set up OpenTofu", Uses: "opentofu/setup-opentofu@v2", With: []string{"tofu_wrapper: false"}}}},
+	{tool: terraformTool, programs: []string{"terraform"}, optionalInput: "terraform_version",
+		steps: []setupStep{{Name: "Set up Terraform", Uses: setupTerraform + "@v4", With: []string{"terraform_wrapper: false"}}}},
+	{tool: openTofuTool, programs: []string{"tofu"}, optionalInput: "tofu_version",
+		steps: []setupStep{{Name: "Set up OpenTofu", Uses: setupOpenTofu + "@v2", With: []string{"tofu_wrapper: false"}}}},
 	{tool: goTool, programs: []string{"go"}, versionFiles: []string{"go.mod"}, latest: "stable",
 		steps: []setupStep{{Name: "Set up Go", Uses: "actions/setup-go@v7", With: []string{"cache: false"}}}},
 	{tool: nodeTool, programs: []string{"node", "npm", "npx", "pnpm", "yarn", "corepack"},
@@ -113,18 +120,25 @@ func setupSteps(toolchains []Toolchain) (steps []setupStep) {
 		if !needed {
 			continue
 		}
-		input := fmt.Sprintf("%s-version: %s", s.tool, strconv.Quote(cmp.Or(version, s.latest)))
-		if version == "" && file != "" {
-			input = fmt.Sprintf("%s-version-file: %s", s.tool, scalar(file))
-		}
 		for _, step := range s.steps {
-			if s.latest != "" {
-				step.With = append([]string{input}, step.With...)
-			}
+			step.With = append(s.versionInputs(version, file), step.With...)
 			steps = append(steps, step)
 		}
 	}
 	return steps
+}
+
+// versionInputs returns the YAML entry that selects a version or a version file, if the tool's step needs one.
+func (s setup) versionInputs(version, file string) []string {
+	switch {
+	case s.optionalInput != "" && version != "":
+		return []string{s.optionalInput + ": " + strconv.Quote(version)}
+	case s.latest == "":
+		return nil
+	case version == "" && file != "":
+		return []string{fmt.Sprintf("%s-version-file: %s", s.tool, scalar(file))}
+	}
+	return []string{fmt.Sprintf("%s-version: %s", s.tool, strconv.Quote(cmp.Or(version, s.latest)))}
 }
 
 // Warnings returns the problems that the user must resolve: conflicting or missing tool versions, and ambiguous environment names.

@@ -36,6 +36,9 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 		return nil, nil, err
 	}
 	u.carrySettings(fresh)
+	if err := u.checkDefaultTools(fresh); err != nil {
+		return nil, nil, err
+	}
 	if text, err = encodeWorkflow(fresh); err != nil {
 		return nil, nil, err
 	}
@@ -74,6 +77,9 @@ func newUpdate(w Workflow, existing string) *update {
 	u.existingAction = actionIn(jobs)
 	u.Action = cmp.Or(w.Action, u.existingAction)
 	u.host = u.existingAction.host || strings.Contains(existing, "/host@")
+	if old != nil {
+		u.DefaultTool = keptDefaultTool(old)
+	}
 	u.passesKubeconfig = !u.host && containerKubeconfig.MatchString(existing)
 	u.warnOfStages(textOf(field(old, "env", stagesVariable)), w.Stages)
 	u.classify(jobs)

@@ -20,8 +20,8 @@ which toolchains it installs, and each job's secrets and permissions. It also
 lists the GitHub environments, secrets and cloud trust to set up.
 
 Run it again after adding environments or Units. It changes an existing file
-only with --force, and keeps the steps, jobs and settings that you added, and
-the repository and ref of the Action.`,
+only with --force, and keeps the steps, jobs and settings that you added, the
+repository and ref of the Action, and the choice of Terraform or OpenTofu.`,
 		Example: `  gitopsctr create workflow
   gitopsctr create workflow --dry-run`,
 		Args: noArgs,
@@ -32,6 +32,7 @@ the repository and ref of the Action.`,
 				if err != nil {
 					return err
 				}
+				o.printNotes(file.Notes)
 				o.printWarnings(file.Warnings)
 				for _, line := range file.Setup {
 					o.printProse("SET UP", line)

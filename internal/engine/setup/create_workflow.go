@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -24,6 +25,8 @@ import (
 type WorkflowFile struct {
 	WrittenFile
 	Warnings []string
+	// Notes are about the tool of the Terraform Units that name none.
+	Notes []scaffold.Note
 	// Setup lists the settings that the user has to make on the forge.
 	Setup []string
 }
@@ -70,10 +73,20 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return file, err
 	}
-	if file.Data, file.Warnings, err = w.Update(existing); err != nil {
+	tools, err := op.chooseTools(w, file.Path)
+	if err != nil {
+		return file, err
+	}
+	w.DefaultTool = tools.Common()
+	file.Data, file.Warnings, err = w.Update(existing)
+	if errors.As(err, new(*scaffold.ToolChangeError)) {
+		return file, err
+	}
+	if err != nil {
 		return file, fmt.Errorf("cannot update %s: %w; correct it, or remove it to start again", file.Path, err)
 	}
 	w = w.WithStagesOf(file.Data)
+	file.Notes = tools.Notes(w.DefaultToolsIn(file.Data), existing == nil)
 	file.Warnings = append(file.Warnings, w.Warnings()...)
 	file.Setup = w.Setup()
 	switch {
@@ -84,6 +97,11 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 			"diff %[1]s -; update it with --force, which keeps your steps and jobs", file.Path)
 	}
 	return file, op.writeDocument(file.Path, file.Data, r.Replace)
+}
+
+// chooseTools chooses the tools of those Units of a workflow that name none. file is the workflow's path.
+func (op *Operation) chooseTools(w scaffold.Workflow, file string) (adopt.ToolChoice, error) {
+	return adopt.ChooseTools(ownership.Worktree{FS: op.Work, Dir: op.Root}, w.DefaultToolDirs(), file)
 }
 
 func parseAction(text string) (scaffold.Action, error) {

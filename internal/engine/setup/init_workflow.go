@@ -52,9 +52,29 @@ func (op *Operation) addWorkflow(ctx context.Context, result *InitResult, r Init
 		return nil
 	}
 	w.Action = action
-	file.Data, result.Warnings, err = w.Update(nil)
+	return op.addNewWorkflow(ctx, result, w, file)
+}
+
+// addNewWorkflow renders a workflow and adds its file to the result. The new Units have their tool and notes already, so only the
+// existing ones choose the workflow's default tool.
+func (op *Operation) addNewWorkflow(ctx context.Context, result *InitResult, w scaffold.Workflow, file WrittenFile) error {
+	before, err := op.newWorkflow(path.Dir(file.Path), op.workflowEnvironments(ctx))
+	if err != nil {
+		return err
+	}
+	tools, err := op.chooseTools(before, file.Path)
+	if err != nil {
+		return err
+	}
+	w.DefaultTool = tools.Common()
+	if file.Data, result.Warnings, err = w.Update(nil); err != nil {
+		return err
+	}
+	notes := scaffold.Notes(result.Notes)
+	notes.Merge(tools.Notes(w.DefaultToolsIn(file.Data), true))
+	result.Notes = notes.Distinct()
 	result.Files = append(result.Files, file)
-	return err
+	return nil
 }
 
 // adviseUpdate says how to update an existing workflow, if the new files would change it. w is the workflow for all documents.

@@ -103,7 +103,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 			return Proposal{}, err
 		}
 	}
-	tools := newToolChooser(a.repository, a.Workflow)
+	tools := newToolChooser(a.repository, a.jobFiles(), a.Workflow)
 	checker := answerChecker{instanceSet: a.instanceSet, answers: o.Answers, environment: o.Environment, applications: o.Applications}
 	if err := checker.checkAnswers(); err != nil {
 		return Proposal{}, err

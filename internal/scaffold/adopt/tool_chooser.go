@@ -46,8 +46,7 @@ type pins struct {
 	mise evidence
 }
 
-func newToolChooser(repo *repository, forAction bool) *toolChooser {
-	jobFiles := repo.jobFiles()
+func newToolChooser(repo *repository, jobFiles []string, forAction bool) *toolChooser {
 	return &toolChooser{
 		repo:      repo,
 		forAction: forAction,

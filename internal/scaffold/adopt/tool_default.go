@@ -1,0 +1,95 @@
+package adopt
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+)
+
+// Notes on existing Units that name no tool.
+const (
+	noteInstalledTool   = "the Units name no tool, so the jobs install the one that the repository uses, and run directly on the runner"
+	noteLatestTerraform = "the Units name no tool, so the jobs install the latest Terraform. Write its version to .terraform-version"
+	noteOtherTool       = "the Units name no tool, and the jobs run another tool or version than the repository uses. " +
+		"Set terraform.tool and terraform.version before an apply rewrites the state"
+)
+
+// A ToolChoice holds the tools that Propose would write into existing Units that name none. Their documents are not changed, so the
+// workflow has to provide the tool.
+type ToolChoice struct {
+	instances []*instance
+}
+
+// ChooseTools chooses the tool of the modules in dirs. workflow is the path of the generated workflow, which is no evidence.
+func ChooseTools(tree config.Tree, dirs []string, workflow string) (ToolChoice, error) {
+	if len(dirs) == 0 {
+		return ToolChoice{}, nil
+	}
+	finder := newRootFinder(tree, nil, nil)
+	if err := finder.findRoots(); err != nil {
+		return ToolChoice{}, err
+	}
+	finder.readAtlantis()
+	chooser := newToolChooser(finder.repository, filter(finder.jobFiles(), func(file string) bool { return file != workflow }), false)
+	var choice ToolChoice
+	for _, dir := range dirs {
+		roots := filter(finder.roots, func(r *root) bool { return r.dir == dir })
+		if len(roots) == 0 { // it has no backend block, or is hidden
+			roots = []*root{finder.root(dir)}
+		}
+		for _, r := range roots {
+			in := &instance{root: r, configuration: r.terragrunt}
+			chooser.choose(in)
+			choice.instances = append(choice.instances, in)
+		}
+	}
+	return choice, nil
+}
+
+// Common returns the tool of all modules whose tool is known, and its version if they agree on that too. Otherwise it returns the zero value.
+func (c ToolChoice) Common() scaffold.DefaultTool {
+	found := evidence{}
+	for _, in := range c.instances {
+		found.add(in.tool, in.version)
+	}
+	if tool := found.tool(); tool != "" {
+		return scaffold.DefaultTool{Name: string(tool), Version: found.version(tool)}
+	}
+	return scaffold.DefaultTool{}
+}
+
+// Notes compares the choice with the tools that a workflow provides, by source path. For a new workflow it also names the tools that agree.
+func (c ToolChoice) Notes(provided map[string][]scaffold.DefaultTool, isNew bool) []scaffold.Note {
+	var notes scaffold.Notes
+	for _, in := range c.instances {
+		// An unknown tool is the team's own choice.
+		tools := filter(provided[in.dir], func(t scaffold.DefaultTool) bool { return t.Name != "" })
+		for _, t := range tools {
+			switch {
+			case in.contradicts(t):
+				notes.Add(noteOtherTool, in.place(toolLabel(string(in.tool), in.version), "not "+toolLabel(t.Name, t.Version)))
+			case in.tool == "" && t == scaffold.DefaultTool{Name: string(openTofuProgram)}:
+				notes.Add(noteUnknownTool, in.home)
+			case t == scaffold.DefaultTool{Name: string(terraformProgram)}:
+				notes.Add(noteLatestTerraform, in.home)
+			case isNew && t.Version != "":
+				notes.Add(noteInstalledTool, in.place(toolLabel(t.Name, t.Version)))
+			}
+		}
+		if slices.ContainsFunc(tools, func(t scaffold.DefaultTool) bool { return !in.contradicts(t) }) {
+			notes.Merge(in.remarks)
+		}
+	}
+	return notes.Distinct()
+}
+
+// contradicts reports whether the instance has another tool or version than a job. A range or an expression in the job may mean any version.
+func (in *instance) contradicts(t scaffold.DefaultTool) bool {
+	isComparable := t.Version == "" || exactVersion.MatchString(t.Version)
+	hasOtherVersion := in.version != "" && isComparable && in.version != t.Version
+	return in.tool != "" && (string(in.tool) != t.Name || hasOtherVersion)
+}
+
+func toolLabel(name, version string) string { return strings.TrimSpace(name + " " + version) }
