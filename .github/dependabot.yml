@@ -1,13 +1,18 @@
+# Each pull request runs all CI jobs, and a new copy of the repository gets all pending updates at once. So they are grouped.
 version: 2
 updates:
   - package-ecosystem: gomod
     directory: /
-    schedule: {interval: weekly}
+    schedule: {interval: monthly}
     groups:
       go: {patterns: ["*"]}
   - package-ecosystem: github-actions
     directories: [/, /.github/workflows, /examples/workflows]
-    schedule: {interval: weekly}
+    schedule: {interval: monthly}
+    groups:
+      actions: {patterns: ["*"]}
   - package-ecosystem: docker
     directory: /
-    schedule: {interval: weekly}
+    schedule: {interval: monthly}
+    groups:
+      images: {patterns: ["*"]}
