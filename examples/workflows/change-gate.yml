@@ -29,10 +29,14 @@ jobs:
     if: github.event_name == 'pull_request'
     runs-on: ubuntu-latest
     environment: production-plan
-    permissions: {contents: read, pull-requests: write}
+    permissions: {contents: read, pull-requests: write, id-token: write}
     steps:
       - {uses: actions/checkout@v7, with: {ref: main, persist-credentials: false}}
-      # Log in to your cloud here, with a read-only role.
+      # The read-only role of production-plan. For the variables and other clouds, see docs/guides/cloud-login.md.
+      - uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
       - uses: gitopsctr/gitopsctr@v1
         with: {operation: plan, environment: production}
 
@@ -40,11 +44,15 @@ jobs:
     if: github.event_name == 'push'
     runs-on: ubuntu-latest
     environment: production # its branch rule must also allow the desired branch
-    permissions: {contents: write, pull-requests: write, actions: read}
+    permissions: {contents: write, pull-requests: write, actions: read, id-token: write}
     concurrency: gitopsctr-production
     steps:
       - {uses: actions/checkout@v7, with: {ref: main, persist-credentials: false}}
-      # Log in to your cloud here.
+      # The role of production, which can deploy.
+      - uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
       - uses: gitopsctr/gitopsctr@v1
         with: {operation: converge, environment: production, authored: "false"}
       # Saves state that Terraform could not store. It contains secrets: in a public repository, copy it to private storage instead.

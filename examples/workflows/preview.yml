@@ -15,6 +15,7 @@ permissions:
   contents: write
   pull-requests: write # posts the URLs
   actions: read
+  id-token: write # the cloud login
 
 jobs:
   preview:
@@ -28,6 +29,10 @@ jobs:
       group: gitopsctr-preview-${{ github.event.number }}
       cancel-in-progress: false
     runs-on: ubuntu-latest
+    # It holds the role's variables, and gives the job an OIDC subject that plans do not have.
+    environment:
+      name: preview
+      deployment: false
     timeout-minutes: 60
     env:
       NAME: pr-${{ github.event.number }}
@@ -53,7 +58,11 @@ jobs:
           GIT_AUTHOR_DATE=$date GIT_COMMITTER_DATE=$date \
             git -c user.name=preview -c user.email=preview@localhost commit --quiet --message "Preview $NAME"
 
-      # Log in to your cloud here, with a role for previews.
+      # A role that can change only previews. For the variables and other clouds, see docs/guides/cloud-login.md.
+      - uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
 
       - name: Bring the preview up to date
         id: gitopsctr

@@ -9,6 +9,7 @@ permissions:
   contents: write
   pull-requests: write # reads the reviewed plans and reports the result
   actions: read # checks whether the run that holds a lease has ended
+  id-token: write # the cloud login
 
 concurrency:
   group: gitopsctr-prod
@@ -50,7 +51,11 @@ jobs:
         with:
           persist-credentials: false
 
-      # Log in to your cloud here.
+      # For the variables and other clouds, see docs/guides/cloud-login.md.
+      - uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
 
       - name: Converge the group
         uses: gitopsctr/gitopsctr@v1

@@ -46,6 +46,7 @@ func newRepository(t *testing.T, r *remote, image string, workflows ...string) *
 		repo.write(t, filepath.Join(".github", "workflows", name), useLocalAction(t, name, text))
 	}
 	repo.write(t, filepath.Join(actionDir, "upload", "action.yml"), uploadStandIn)
+	repo.write(t, filepath.Join(actionDir, "login", "action.yml"), loginStandIn)
 	repo.write(t, filepath.Join(actionDir, "action.yml"),
 		usePrebuiltImage(t, readFile(t, filepath.Join(projectRoot, "action.yml")), image))
 
@@ -95,6 +96,9 @@ runs:
       shell: bash
 `
 
+// loginStandIn replaces aws-actions/configure-aws-credentials. The job has the credentials of the state store already.
+const loginStandIn = `runs: {using: composite, steps: [{run: "true", shell: bash}]}`
+
 // useLocalAction makes an example workflow use the Action of the test repository in place of the released one.
 func useLocalAction(t *testing.T, name, workflow string) string {
 	t.Helper()
@@ -103,6 +107,7 @@ func useLocalAction(t *testing.T, name, workflow string) string {
 		t.Fatalf("%s does not use gitopsctr/gitopsctr", name)
 	}
 	workflow = regexp.MustCompile(`uses: actions/(upload-artifact|cache)@[\w.]+`).ReplaceAllString(workflow, "uses: ./"+actionDir+"/upload")
+	workflow = regexp.MustCompile(`uses: aws-actions/configure-aws-credentials@[\w.]+`).ReplaceAllString(workflow, "uses: ./"+actionDir+"/login")
 	workflow = strings.ReplaceAll(workflow, "      deployment: false\n", "") // act does not know this key
 	return released.ReplaceAllString(workflow, "uses: ./"+actionDir)
 }

@@ -47,6 +47,15 @@ runs:
 // cacheStandIn replaces actions/cache, and always misses.
 const cacheStandIn = `runs: {using: composite, steps: [{run: "true", shell: bash}]}`
 
+// loginStandIn replaces aws-actions/configure-aws-credentials, and prints the role.
+const loginStandIn = `
+inputs:
+  role-to-assume: {description: role}
+runs:
+  using: composite
+  steps: [{run: 'echo "assumed ${{ inputs.role-to-assume }}"', shell: bash}]
+`
+
 // checkoutStandIn replaces actions/checkout with a ref. Without one, act copies its own directory.
 const checkoutStandIn = `
 inputs:
@@ -115,7 +124,7 @@ func (w *runner) act(t *testing.T, job task) (result, log string, outputs map[st
 	for name, data := range map[string]string{
 		"event.json": string(event), "workflow.yml": withNeeds(t, job, dir+"/outputs.json"), "act/actrc": "",
 		"checkout/action.yml": checkoutStandIn, "upload/action.yml": uploadStandIn,
-		"download/action.yml": downloadStandIn, "cache/action.yml": cacheStandIn,
+		"download/action.yml": downloadStandIn, "cache/action.yml": cacheStandIn, "login/action.yml": loginStandIn,
 		"host/action.yml": content("../../host/action.yml"), "host/main.mjs": content("../../host/main.mjs"),
 		"host/host/action.yml": content("../../host/action.yml"), "host/host/main.mjs": content("../../host/main.mjs"),
 	} {
@@ -129,6 +138,7 @@ func (w *runner) act(t *testing.T, job task) (result, log string, outputs map[st
 		"gitopsctr/gitopsctr@v1": "host", "actions/checkout@v7": "checkout", "actions/cache@v6": "cache",
 		"actions/upload-artifact@v3.2.2": "upload", "actions/upload-artifact@v7": "upload",
 		"actions/download-artifact@v3.1.0-node20": "download", "actions/download-artifact@v8": "download",
+		"aws-actions/configure-aws-credentials@v6": "login",
 	} {
 		cmd.Args = append(cmd.Args, "--local-repository", action+"="+filepath.Join(dir, standIn))
 	}

@@ -36,7 +36,7 @@ func TestReadmeWorkflow(t *testing.T) {
 	live := filepath.Join(a.states, "app.txt")
 	a.write(t, workflowFile, block)
 	a.push(t, "main", "Add the workflow")
-	a.wantJobs(t, "deploy=success")
+	wants(t, "the log of the push", a.wantJobs(t, "deploy=success"), "role/shop-deploy", "!role/shop-plan")
 	wants(t, "the app after the push", content(live), "dev.example.test")
 
 	a.replace(t, unitFile("dev", "infrastructure"), "dev.example.test", "new.example.test")
@@ -44,7 +44,7 @@ func TestReadmeWorkflow(t *testing.T) {
 	a.admin(t, "manager", "flush-queues") // Gitea registers pushes in the background
 	var opened pull
 	a.api(t, "POST", a.path("/pulls"), map[string]any{"title": "Move to a new domain", "head": "domain", "base": "main"}, &opened)
-	a.wantJobs(t, "deploy=success")
+	wants(t, "the log of the plan", a.wantJobs(t, "deploy=success"), "role/shop-plan", "!role/shop-deploy")
 	wants(t, "the plan", a.comment(t, opened.Number, "dev"), "talks to https://api.new.example.test")
 	wants(t, "the app after the plan", content(live), "dev.example.test")
 
