@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// differingCommits lists the source commits of the Units that are pinned to different commits in different environments. alignVersions
+// differingCommits lists the source commits of the Units that are pinned to different commits in different environments. alignNames
 // compares those commits, so the overview fetches them together beforehand.
 func differingCommits(views map[string]*environment.View) (commits []string) {
 	byUnit := map[string][]string{}
@@ -32,12 +32,10 @@ func differingCommits(views map[string]*environment.View) (commits []string) {
 	return slices.Compact(commits)
 }
 
-// alignVersions makes the overview show the same version for a Unit in all environments that run the same files.
-//
-// A Unit without a version number or an image is labelled with its source commit. Suppose that dev runs commit A and prod runs commit
-// B, and that the Unit's files are equal in both. Two labels would suggest that prod is out of date, so the Unit gets the label of the
-// earlier environment, A, in both.
-func (r *Reader) alignVersions(ctx context.Context, overview report.Overview, views map[string]*environment.View) {
+// alignNames gives a Unit the same release name in all environments that run the same files, even if the search for its last change
+// has given up. Suppose that dev runs commit A and prod runs commit B, and that the Unit's files are equal in both. Two names would
+// suggest that prod is out of date, so the Unit gets the name of the earlier environment in both. Its Version stays its own commit.
+func (r *Reader) alignNames(ctx context.Context, overview report.Overview, views map[string]*environment.View) {
 	earlier := map[string][]*report.Deployment{} // the deployments that label each Unit
 	for _, e := range overview {
 		view := views[e.Name]
@@ -67,7 +65,6 @@ func (r *Reader) alignVersions(ctx context.Context, overview report.Overview, vi
 				continue
 			}
 			first := earlier[u.Name][same]
-			d.Version = first.Version
 			if d.Release.Subject == "" { // the commit that changed the files is not known
 				d.Release.Revision, d.Release.Subject = first.Release.Revision, first.Release.Subject
 			}

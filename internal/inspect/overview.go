@@ -27,7 +27,9 @@ func (r *Reader) overview(ctx context.Context, names []string) report.Overview {
 			commits = append(commits, r.deployedCommits(view.State)...)
 		}
 	}
-	commits = append(commits, differingCommits(views)...)
+	if !r.OmitNames {
+		commits = append(commits, differingCommits(views)...)
+	}
 	if !r.Environments.Offline {
 		r.Environments.Store.Remote.Prefetch(ctx, commits)
 	}
@@ -43,7 +45,9 @@ func (r *Reader) overview(ctx context.Context, names []string) report.Overview {
 		}
 		overview = append(overview, status)
 	}
-	r.alignVersions(ctx, overview, views)
+	if !r.OmitNames {
+		r.alignNames(ctx, overview, views)
+	}
 	return overview
 }
 

@@ -51,8 +51,7 @@ func WriteJSON(w io.Writer, run report.Run) error {
 		out.AfterLift = append(out.AfterLift, jsonUnitOf(u))
 	}
 	if run.Status != nil {
-		out.Undeployed = run.Status.Undeployed
-		out.Promotion = run.Status.Promotion
+		out.addStatus(*run.Status)
 	}
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
@@ -61,6 +60,25 @@ func WriteJSON(w io.Writer, run report.Run) error {
 		return fmt.Errorf("write the run as JSON: %w", err)
 	}
 	return nil
+}
+
+// addStatus adds the fields that the environment and its Units have in the overview. A Unit keeps its own state, reason and details.
+func (out *jsonRun) addStatus(status report.EnvironmentStatus) {
+	out.Hold = status.Hold
+	out.Holds = status.Holds
+	out.Undeployed = status.Undeployed
+	out.Promotion = status.Promotion
+	rows := map[string]report.UnitStatus{}
+	for _, row := range status.Units {
+		rows[row.Unit] = row
+	}
+	for i := range out.Units {
+		u := &out.Units[i]
+		row := rows[u.Unit]
+		u.Flags = append([]report.Flag{}, row.Flags...)
+		u.Deployed = row.Deployed
+		u.LastRun = row.LastRun
+	}
 }
 
 type jsonRun struct {
@@ -79,6 +97,8 @@ type jsonRun struct {
 	LeftOut        []report.LeftOut         `json:"leftOut,omitempty"`
 	AfterLift      []jsonUnit               `json:"afterLift,omitempty"`
 	Stopped        bool                     `json:"stopped,omitempty"`
+	Hold           string                   `json:"hold,omitempty"`
+	Holds          []report.HoldStatus      `json:"holds,omitempty"`
 	Undeployed     *report.Undeployed       `json:"undeployed,omitempty"`
 	Promotion      *report.PendingPromotion `json:"promotion,omitempty"`
 	Leases         []jsonLease              `json:"leases"`
@@ -103,26 +123,29 @@ type jsonRef struct {
 }
 
 type jsonUnit struct {
-	Unit           string           `json:"unit"`
-	Kind           string           `json:"kind"`
-	Outcome        report.Outcome   `json:"outcome"`
-	State          report.State     `json:"state"`
-	Reason         reason.List      `json:"reason"`
-	Action         report.Action    `json:"action"`
-	DurationMS     int64            `json:"durationMs"`
-	Changes        driver.Changes   `json:"changes"`
-	Plan           string           `json:"plan"`
-	Error          string           `json:"error"`
-	Receipt        jsonReceipt      `json:"receipt"`
-	Position       report.Position  `json:"position"`
-	Producers      []string         `json:"producers"`
-	LastFailure    *report.Failure  `json:"lastFailure,omitempty"`
-	Tool           string           `json:"tool,omitempty"`
-	DeleteWith     *remedy.Remedy   `json:"deleteWith,omitempty"`
-	NeededApproval string           `json:"neededApproval,omitempty"`
-	Template       string           `json:"template,omitempty"`
-	Details        []jsonNote       `json:"details,omitempty"`
-	Forecast       *report.Forecast `json:"foresight,omitempty"`
+	Unit           string             `json:"unit"`
+	Kind           string             `json:"kind"`
+	Outcome        report.Outcome     `json:"outcome"`
+	State          report.State       `json:"state"`
+	Reason         reason.List        `json:"reason"`
+	Action         report.Action      `json:"action"`
+	DurationMS     int64              `json:"durationMs"`
+	Changes        driver.Changes     `json:"changes"`
+	Plan           string             `json:"plan"`
+	Error          string             `json:"error"`
+	Receipt        jsonReceipt        `json:"receipt"`
+	Position       report.Position    `json:"position"`
+	Producers      []string           `json:"producers"`
+	LastFailure    *report.Failure    `json:"lastFailure,omitempty"`
+	Tool           string             `json:"tool,omitempty"`
+	DeleteWith     *remedy.Remedy     `json:"deleteWith,omitempty"`
+	NeededApproval string             `json:"neededApproval,omitempty"`
+	Template       string             `json:"template,omitempty"`
+	Flags          []report.Flag      `json:"flags,omitzero"`
+	Deployed       *report.Deployment `json:"deployed,omitempty"`
+	LastRun        string             `json:"lastRun,omitempty"`
+	Details        []jsonNote         `json:"details,omitempty"`
+	Forecast       *report.Forecast   `json:"foresight,omitempty"`
 }
 
 type jsonReceipt struct {
