@@ -3,6 +3,7 @@ package enginetest
 import (
 	"context"
 	"encoding/json"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -23,7 +24,8 @@ func (w *World) FormJob(form map[string]string, inputs ...string) int {
 	event := filepath.Join(w.temp, "event.json")
 	gittest.Write(w.T, event, string(payload))
 	variables := map[string]string{"GITHUB_EVENT_NAME": "workflow_dispatch", "GITHUB_EVENT_PATH": event,
-		"GITHUB_REF": "refs/heads/" + w.branch, "GITHUB_SHA": w.head, "GITOPSCTR_STAGES": "dev prod"}
+		"GITHUB_REF": "refs/heads/" + w.branch, "GITHUB_SHA": w.head, "GITOPSCTR_STAGES": "dev prod", "GITHUB_OUTPUT": w.outputFile()}
+	gittest.Write(w.T, w.outputFile(), "")
 	for _, input := range inputs {
 		name, value, _ := strings.Cut(input, "=")
 		variables["INPUT_"+strings.ToUpper(name)] = value
@@ -38,3 +40,17 @@ func (w *World) FormJob(form map[string]string, inputs ...string) int {
 	w.Stdout, w.Stderr = log.String(), ""
 	return exit
 }
+
+// JobOutput returns the last value that the last job gave an output, or "".
+func (w *World) JobOutput(name string) (value string) {
+	outputs, err := os.ReadFile(w.outputFile())
+	w.Check(err)
+	for line := range strings.SplitSeq(string(outputs), "\n") {
+		if text, found := strings.CutPrefix(line, name+"="); found {
+			value = text
+		}
+	}
+	return value
+}
+
+func (w *World) outputFile() string { return filepath.Join(w.temp, "outputs") }

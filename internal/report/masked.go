@@ -110,6 +110,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Approver = hide(u.Approver)
 	u.NeededApproval = hide(u.NeededApproval)
 	u.Changes = maskedChanges(u.Changes, hide)
+	u.Earlier.Destroyed = maskedChanges(u.Earlier.Destroyed, hide)
 	if u.Earlier.Applied != nil {
 		u.Earlier.Applied = new(maskedChanges(*u.Earlier.Applied, hide))
 	}

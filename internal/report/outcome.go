@@ -108,6 +108,8 @@ type Progress struct {
 	TornDown bool
 	// Deleted reports that the run has torn down a Unit that is desired again. The rest of the result describes its successor.
 	Deleted bool
+	// Destroyed has the changes of a teardown that succeeded, unless the outcome is Destroyed.
+	Destroyed driver.Changes
 }
 
 // WasDeleted reports whether the run has deleted the Unit, even if it has then created it again.

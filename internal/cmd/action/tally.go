@@ -84,6 +84,7 @@ func (t *tally) add(run report.Run) {
 	t.reconciled = t.reconciled || changedAnything(run)
 	t.destroys += report.CountPlan(run).Destroys()
 	for _, u := range run.Units {
+		t.changes = sumChanges(t.changes, u.Earlier.Destroyed)
 		if u.Earlier.Applied != nil {
 			t.changes = sumChanges(t.changes, *u.Earlier.Applied)
 		}

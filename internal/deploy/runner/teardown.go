@@ -69,6 +69,7 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 	defer cancel()
 	if err := e.finishTeardown(finishCtx, t, e.withApproval(details, result.Approval)); err != nil {
 		result.Outcome = report.Failed
+		result.Earlier.Destroyed, result.Changes = result.Changes, driver.Changes{}
 		result.Err = e.Masker.String(fmt.Sprintf("it is torn down, but the deletion was not finished: %s", err))
 	} else {
 		result.State = ""
@@ -110,7 +111,10 @@ func (w *Session) destroy(ctx context.Context, t Task) (result report.UnitResult
 			return callReport{}, failure
 		}
 		details, failure = destroyer.Destroy(ctx, u)
-		return callReport{}, failure
+		if failure != nil {
+			return callReport{}, failure
+		}
+		return callReport{changes: t.journal.Announced()}, nil
 	})
 	if result.Is(report.Failed) && failure == nil {
 		failure = errors.New(result.Err)

@@ -42,7 +42,8 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 		return nil, err
 	}
 	s.logText(site.text(spec.Inputs.Bucket))
-	if err := u.BeginChange(ctx, driver.Change{Step: "remove the site"}); err != nil {
+	planned := difference{removed: site.removed()}.changes(spec.Inputs.Bucket)
+	if err := u.BeginChange(ctx, driver.Change{Step: "remove the site", Planned: planned}); err != nil {
 		return nil, err
 	}
 	// Pages are removed first, so that no page refers to a removed file.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -140,6 +141,16 @@ func (l *ledger) deletedFirst(name string) bool {
 		deleted = deleted || r.result.Earlier.TornDown
 	}
 	return deleted && !marked(l.view().State.Unit(name))
+}
+
+// destroyedResources returns the changes of this run's teardown of a Unit, even if its deletion could not be recorded.
+func (l *ledger) destroyedResources(name string) driver.Changes {
+	for r := l.records[name]; r != nil; r = r.previous {
+		if r.result.Earlier.Destroyed.Any() {
+			return r.result.Earlier.Destroyed
+		}
+	}
+	return l.destroyed[name].Changes
 }
 
 func (l *ledger) noDriverRan(name string) {

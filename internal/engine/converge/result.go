@@ -48,6 +48,7 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) error 
 		r := &units[i]
 		res.explain(r, idleUnit{stoppedProducer: failedProducer[r.Unit], leasedProducer: lockedProducer[r.Unit], waitingProducer: waitingProducer[r.Unit]})
 		r.Earlier.Deleted = res.ledger.deletedFirst(r.Unit)
+		r.Earlier.Destroyed = res.ledger.destroyedResources(r.Unit)
 	}
 	res.cycles(units).Fail(units, res.source.candidate)
 	res.failStuckRollbacks(units)

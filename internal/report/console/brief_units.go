@@ -117,7 +117,7 @@ func accomplished(r report.UnitResult) string {
 	switch {
 	case runsCommand(r):
 		done = "ran"
-	case r.Outcome == report.Destroyed && !r.Changes.Any():
+	case r.Outcome == report.Destroyed:
 		done = "deleted"
 	}
 	if r.Approver != "" {

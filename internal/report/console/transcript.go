@@ -180,12 +180,9 @@ func unitFinished(r report.UnitResult, why string) Line {
 	//exhaustive:enforce
 	switch r.Outcome {
 	case report.Destroyed:
-		done := r.Changes.String()
-		if !r.Changes.Any() {
-			done = "torn down"
-			if r.Action == "" {
-				done = "its deletion is finalized"
-			}
+		done := "torn down"
+		if r.Action == "" {
+			done = "its deletion is finalized"
 		}
 		return Line{Word: cmp.Or(word, "DESTROY"),
 			spans: []span{{text, "SUCCEEDED: "}, {entity, r.Unit}, {text, " (" + done + ", " + report.Duration(r.Duration) + ")"}}}

@@ -64,6 +64,8 @@ type Journal struct {
 	// series is the DesiredRevision in this task's attempt record. If the stored record has another one when the task ends,
 	// a run for another document came in between.
 	series string
+	// announced are the first changes that the driver planned.
+	announced driver.Changes
 
 	// These fields collect the driver's reports for the attempt record. See driver.Change and driver.Unit.Changed.
 	step, planned      string
@@ -99,6 +101,9 @@ func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
 	j.step = j.recordable(c.Step)
 	if c.Planned.Any() {
 		j.planned = c.Planned.String()
+	}
+	if !j.announced.Any() {
+		j.announced = c.Planned
 	}
 	inventory := sortedUnion(j.inventory, c.Inventory)
 	addsInventory := len(inventory) != len(j.inventory)
@@ -160,6 +165,13 @@ func (j *Journal) Begun() bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.begun
+}
+
+// Announced returns the changes that the driver planned first. A retry plans only those that are left.
+func (j *Journal) Announced() driver.Changes {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.announced
 }
 
 // Changed implements driver.Journal.
