@@ -3,13 +3,16 @@ package enginetest
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/action"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -19,13 +22,19 @@ func (w *World) Job(inputs ...string) int { return w.FormJob(nil, inputs...) }
 
 // FormJob is Job for a run of the generated workflow, whose form has these fields. Its stages are dev and prod.
 func (w *World) FormJob(form map[string]string, inputs ...string) int {
-	payload, err := json.Marshal(map[string]any{"inputs": form})
+	variables := map[string]string{"GITHUB_EVENT_NAME": "workflow_dispatch", "GITOPSCTR_STAGES": "dev prod"}
+	return w.EventJob(map[string]any{"inputs": form}, variables, inputs...)
+}
+
+// EventJob is Job for any event. The variables must name it, and may name the repository on a forge.
+func (w *World) EventJob(event any, more map[string]string, inputs ...string) int {
+	payload, err := json.Marshal(event)
 	w.Check(err)
-	event := filepath.Join(w.temp, "event.json")
-	gittest.Write(w.T, event, string(payload))
-	variables := map[string]string{"GITHUB_EVENT_NAME": "workflow_dispatch", "GITHUB_EVENT_PATH": event,
-		"GITHUB_REF": "refs/heads/" + w.branch, "GITHUB_SHA": w.head, "GITOPSCTR_STAGES": "dev prod", "GITHUB_OUTPUT": w.outputFile()}
+	file := filepath.Join(w.temp, "event.json")
+	gittest.Write(w.T, file, string(payload))
 	gittest.Write(w.T, w.outputFile(), "")
+	variables := map[string]string{"GITHUB_EVENT_PATH": file, "GITHUB_OUTPUT": w.outputFile(), "GITHUB_REF": "refs/heads/" + w.branch, "GITHUB_SHA": w.head}
+	maps.Copy(variables, more)
 	for _, input := range inputs {
 		name, value, _ := strings.Cut(input, "=")
 		variables["INPUT_"+strings.ToUpper(name)] = value
@@ -35,7 +44,11 @@ func (w *World) FormJob(form map[string]string, inputs ...string) int {
 	}
 	w.cloud.forgetRuns()
 	var log strings.Builder
-	process := action.Process{Getenv: func(name string) string { return variables[name] }, Dir: w.Dir, Stdout: &log}
+	process := action.Process{Getenv: func(name string) string { return variables[name] }, Dir: w.Dir, Stdout: &log,
+		Pause: func(context.Context, time.Duration) error { return nil },
+		Forge: func(api, repository, token string) (*forge.Repository, error) {
+			return forge.Open(forge.Options{APIURL: api, Repository: repository, Token: token})
+		}}
 	exit := action.Run(w.T.Context(), process, action.Engine{Open: open})
 	w.Stdout, w.Stderr = log.String(), ""
 	return exit

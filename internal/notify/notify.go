@@ -35,6 +35,8 @@ type Notifier struct {
 	Recreate bool
 	// OnlyChanges adds no comment for a plan that has nothing to review.
 	OnlyChanges bool
+	// Selective is set if the run covers only the Units that it names.
+	Selective bool
 	// Pause waits between requests.
 	Pause func(context.Context, time.Duration) error
 	// Log receives messages that are not warnings.

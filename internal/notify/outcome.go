@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
@@ -21,9 +20,20 @@ type Deployment struct {
 	// Commit and Branch are those that the workflow runs on. Pushed reports that a push of that commit started the workflow.
 	Commit, Branch string
 	Pushed         bool
-	// Merged is the pull request whose merge started the workflow, or 0.
-	Merged int
+	// Merged is the pull request whose merge started the workflow, if any.
+	Merged forge.Merge
 	Recent RecentCommits
+	// Reverted returns those of the Recent commits whose changes a later one has undone. It may fetch, so it is called only for an
+	// outcome about an earlier commit.
+	Reverted func() ([]string, error)
+}
+
+func (d Deployment) isReverted(commit string) (bool, error) {
+	if slices.Index(d.Recent.Source, commit) < 1 && slices.Index(d.Recent.Desired, commit) < 1 {
+		return false, nil
+	}
+	reverted, err := d.Reverted()
+	return slices.Contains(reverted, commit), err
 }
 
 // RecentCommits holds the recent first-parent commits of the source branch and the desired branch, newest first. Desired is set
@@ -39,12 +49,9 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 	if err != nil {
 		return "", nil // the token belongs to another forge
 	}
-	d := &delivery{notifier: n, forge: repo, run: deployed.Run, seen: map[int]bool{}, text: comments.Text{
-		Key: n.key(), By: n.runAt(deployed.Commit), Line: markdown.Headline(deployed.Run),
-	}}
-	hasApproval := slices.ContainsFunc(deployed.Run.Units, func(u report.UnitResult) bool { return u.Approval != "" })
-	d.resolves = markdown.Settled(d.text.Line) || hasApproval
-	if err = d.announce(ctx, deployed); err == nil {
+	d := &delivery{notifier: n, forge: repo, deployed: deployed, seen: map[int]bool{},
+		judge: judge{run: deployed.Run, by: n.runAt(deployed.Commit), selective: n.Selective}}
+	if err = d.announce(ctx); err == nil {
 		err = d.foldOtherPlans(ctx)
 	}
 	if denied(err) {
@@ -53,21 +60,21 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 	return d.url, err
 }
 
-// A delivery posts one outcome on pull requests.
+// A delivery posts the outcomes of one deployment on pull requests.
 type delivery struct {
 	notifier Notifier
 	forge    *forge.Repository
-	run      report.Run
-	text     comments.Text      // without a body, which differs between pull requests
+	deployed Deployment
+	judge    judge
 	seen     map[int]bool       // the pull requests that were already handled
 	threads  []*comments.Thread // those that it has posted on
 	url      string             // of the first comment that was posted
-	resolves bool               // the deployment succeeded or was approved, so its outcome replaces earlier failures
 }
 
 // announce posts on the pull request whose merge started the run, then on earlier ones.
-func (d *delivery) announce(ctx context.Context, deployed Deployment) error {
-	pull := forge.Merge{Number: deployed.Merged}
+func (d *delivery) announce(ctx context.Context) error {
+	deployed := d.deployed
+	pull := deployed.Merged
 	if deployed.Pushed {
 		found, err := d.forge.Merges.Find(ctx, deployed.Commit, deployed.Branch)
 		if err != nil {
@@ -77,7 +84,7 @@ func (d *delivery) announce(ctx context.Context, deployed Deployment) error {
 	}
 	d.seen[pull.Number] = true
 	if pull.Number != 0 {
-		if err := d.post(ctx, d.thread(pull.Number), pull.Time); err != nil {
+		if err := d.post(ctx, pull, deployed.Commit, true); err != nil {
 			return err
 		}
 	}
@@ -87,11 +94,11 @@ func (d *delivery) announce(ctx context.Context, deployed Deployment) error {
 	return d.catchUp(ctx, deployed.Run.DesiredRef, deployed.Recent.Desired)
 }
 
-// catchUp posts the outcome on the pull requests of earlier commits, whose changes this deployment has delivered too. For example, #1 and
-// #2 are merged in quick succession, and the run for #1 is cancelled. The run for #2 then reports on both.
+// catchUp posts on the pull requests of earlier commits, whose changes this deployment has delivered too. For example, #1 and #2 are
+// merged in quick succession, and the run for #1 is cancelled. The run for #2 then reports on both.
 //
-// It goes through the commits newest first, and posts where a plan has changes but no outcome. If d.resolves is set, it also replaces the
-// failures of other runs. It stops at the first outcome of another run that stays, because that run has reported on the older commits.
+// It goes through the commits newest first. It stops at the outcome of another run that left nothing to deploy, because that run has
+// reported on the older commits.
 func (d *delivery) catchUp(ctx context.Context, branch string, commits []string) error {
 	for _, commit := range commits {
 		pull, err := d.forge.Merges.Find(ctx, commit, branch)
@@ -108,19 +115,16 @@ func (d *delivery) catchUp(ctx context.Context, branch string, commits []string)
 		} else if err != nil {
 			return err
 		}
-		thread := d.thread(pull.Number)
-		status, err := thread.Status(ctx, all, d.text.Key)
+		status, err := d.thread(pull.Number).Status(ctx, all, d.notifier.key())
 		if err != nil {
 			return err
 		}
-		settled := markdown.Settled(status.Line)
-		reportedByOtherRun := status.HasOutcome && status.By.ID != d.text.By.ID
-		if reportedByOtherRun && (settled || !d.resolves) {
+		reportedByOtherRun := status.HasOutcome && status.By.ID != d.judge.by.ID
+		if reportedByOtherRun && markdown.Settled(status.Line) && !status.Scope.Partial {
 			return nil
 		}
-		awaitsOutcome := status.Line != "" && !settled
-		if status.HasOutcome || awaitsOutcome {
-			if err := d.post(ctx, thread, pull.Time); err != nil {
+		if _, wanted := d.judge.outcomeFor(atMerge(status, pull), false); wanted {
+			if err := d.post(ctx, pull, commit, false); err != nil {
 				return err
 			}
 		}
@@ -132,17 +136,37 @@ func (d *delivery) thread(number int) *comments.Thread {
 	return &comments.Thread{Forge: d.forge, Number: number, Pause: d.notifier.Pause}
 }
 
-// post adds the outcome to one pull request, unless a newer run has already reported there.
-func (d *delivery) post(ctx context.Context, thread *comments.Thread, merged time.Time) error {
-	text := d.text
-	text.Body = func(limit int) string { return markdown.Outcome(d.run, merged, d.notifier.page(limit)) }
-	url, err := thread.PutOutcome(ctx, text, markdown.WithoutNextSteps)
+// post adds the outcome to the pull request that a commit merged, unless the run has nothing to say about its change or a newer run has
+// reported there. It reads the comment again, because another job may have reported since the deployment began.
+func (d *delivery) post(ctx context.Context, pull forge.Merge, commit string, started bool) error {
+	thread := d.thread(pull.Number)
+	status, err := thread.ReadStatus(ctx, d.notifier.key())
+	if err != nil {
+		return err
+	}
+	o, wanted := d.judge.outcomeFor(atMerge(status, pull), started)
+	if !wanted {
+		return nil
+	}
+	if reverted, err := d.deployed.isReverted(commit); reverted || err != nil {
+		return err
+	}
+	url, err := thread.PutOutcome(ctx, comments.Text{Key: d.notifier.key(), By: d.judge.by, Line: o.line, Scope: o.scope,
+		Body: func(limit int) string { return markdown.Outcome(o.run, pull.Time, d.notifier.page(limit)) }}, markdown.WithoutNextSteps)
 	d.url = cmp.Or(d.url, url)
 	d.threads = append(d.threads, thread)
 	if errors.As(err, new(*comments.OutdatedError)) {
 		return nil
 	}
 	return err
+}
+
+// atMerge returns the status of a comment without its Units, if those were planned for another commit than the merged one.
+func atMerge(status comments.Status, pull forge.Merge) comments.Status {
+	if !status.HasOutcome && status.By.SHA != pull.Head {
+		status.Scope.Units = nil
+	}
+	return status
 }
 
 // foldOtherPlans marks the plans of the other environments as merged, on the pull requests that got the outcome. Their own jobs may
@@ -152,7 +176,7 @@ func (d *delivery) foldOtherPlans(ctx context.Context) error {
 	for _, thread := range d.threads {
 		for _, plan := range thread.OpenPlans() {
 			environment, ofProject := d.notifier.environmentOf(plan.Key)
-			if !ofProject || plan.Key == d.text.Key || markdown.Settled(plan.Line) {
+			if !ofProject || plan.Key == d.notifier.key() || markdown.Settled(plan.Line) {
 				continue
 			}
 			account, err := lookUpAccount()

@@ -13,7 +13,8 @@ import (
 // deploy posts the outcome of the push that merged a pull request, after the merges of those with lower numbers.
 func deploy(t *testing.T, n notify.Notifier, number int, units string) {
 	t.Helper()
-	deployed := notify.Deployment{Run: runOf("converge", units), Commit: mergeOf(number), Branch: "main", Pushed: true}
+	deployed := notify.Deployment{Run: runOf("converge", units), Commit: mergeOf(number), Branch: "main", Pushed: true,
+		Reverted: func() ([]string, error) { return nil, nil }}
 	for earlier := number; earlier > 0; earlier-- {
 		deployed.Recent.Source = append(deployed.Recent.Source, mergeOf(earlier))
 	}
@@ -28,11 +29,12 @@ func TestOutcomeReachesEarlierPullRequests(t *testing.T) {
 		plan, earlier, now string
 		wantUpdate         bool
 	}{
-		"a plan with changes gets it":           {plan: "app=planned", now: "web=applied", wantUpdate: true},
+		"a plan with changes gets it":           {plan: "app=planned", now: "app=applied web=applied", wantUpdate: true},
 		"a plan without changes does not":       {plan: "app=unchanged", now: "web=applied"},
 		"nor does a pull request without one":   {now: "web=applied"},
 		"an earlier success stays":              {plan: "app=planned", earlier: "app=applied", now: "web=applied"},
-		"a success replaces an earlier failure": {plan: "app=planned", earlier: "app=failed", now: "web=applied", wantUpdate: true},
+		"a success replaces an earlier failure": {plan: "app=planned", earlier: "app=failed", now: "app=applied web=applied", wantUpdate: true},
+		"the success of another Unit does not":  {plan: "app=planned", earlier: "app=failed", now: "web=applied"},
 		"another failure does not":              {plan: "app=planned", earlier: "app=failed", now: "web=failed"},
 	} {
 		t.Run(name, func(t *testing.T) {

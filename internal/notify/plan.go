@@ -170,9 +170,17 @@ func unaffected(run report.Run) bool {
 	return report.CountPlan(run).Unchanged == len(run.Units) && len(run.NextPromotion)+len(run.LeftOut) == 0
 }
 
+// scope returns the Units that the pull request changes, if the plan is trusted and complete.
+func (c *PlanComment) scope(run report.Run) comments.Scope {
+	if c.page.Untrusted || c.notifier.Selective || run.Result == report.RunFailed {
+		return comments.Scope{}
+	}
+	return comments.Scope{Units: plannedUnits(run)}
+}
+
 // post writes the comment and returns its URL, or "" if a newer run has already reported.
 func (c *PlanComment) post(ctx context.Context, run report.Run) (string, error) {
-	url, err := c.thread.Put(ctx, comments.Text{Key: c.notifier.key(), By: c.by, Record: c.record, Line: markdown.Headline(run),
+	url, err := c.thread.Put(ctx, comments.Text{Key: c.notifier.key(), By: c.by, Record: c.record, Line: markdown.Headline(run), Scope: c.scope(run),
 		Body: func(limit int) string {
 			c.page.Limit = limit
 			return markdown.Comment(run, c.page)

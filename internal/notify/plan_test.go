@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -94,7 +95,7 @@ func TestTokenThatMayNotComment(t *testing.T) {
 			return err
 		},
 		"an outcome": func(t *testing.T, n notify.Notifier) error {
-			_, err := n.PostOutcome(t.Context(), notify.Deployment{Run: runOf("converge", "app=applied"), Merged: 1})
+			_, err := n.PostOutcome(t.Context(), notify.Deployment{Run: runOf("converge", "app=applied"), Merged: forge.Merge{Number: 1}})
 			return err
 		},
 		"a preview": func(t *testing.T, n notify.Notifier) error {

@@ -93,7 +93,8 @@ func (w *reviewedWorld) deliver(f fault, version, problem string) {
 	j := w.start(w.required(n, w.deploy()), f)
 	commits, err := w.git.History.FirstParents(w.t.Context(), head, 30)
 	w.check(err)
-	_, err = n.PostOutcome(w.t.Context(), notify.Deployment{Run: j.outcome.Run, Commit: head, Branch: "main", Pushed: true, Recent: notify.RecentCommits{Source: commits}})
+	_, err = n.PostOutcome(w.t.Context(), notify.Deployment{Run: j.outcome.Run, Commit: head, Branch: "main", Pushed: true, Recent: notify.RecentCommits{Source: commits},
+		Reverted: func() ([]string, error) { return nil, nil }})
 	w.check(err)
 	live, got := w.cloud.values()["dev/net"][1], j.outcome.Run.Units[0].Err
 	if live != version+"()" || (got == "") != (problem == "") || !strings.Contains(got, problem) {

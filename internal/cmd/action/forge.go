@@ -33,7 +33,7 @@ func (s *step) notifier(req Request) notify.Notifier {
 		Open: s.openForge, ServerURL: s.event.ServerURL, APIURL: s.event.APIURL, Repository: s.event.Repository,
 		Environment: req.Environment, Directory: filepath.ToSlash(directory), RunID: s.event.RunID, Attempt: s.event.Attempt,
 		Recreate: req.CommentMode == "recreate", OnlyChanges: req.CommentMode == "changes", Pause: s.process.Pause, Log: s.note,
-		Checkout: s.event.SHA,
+		Checkout: s.event.SHA, Selective: isSelective(req.Call),
 	}
 	inStages := stage.ParseSequence(s.gh.Getenv(stagesVariable)).Index(req.Environment) >= 0
 	n.Workflow = n.FindWorkflow(s.gh.Getenv("GITHUB_WORKSPACE"), inStages)

@@ -4,10 +4,13 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -35,9 +38,10 @@ func (s *step) postOutcomeOrDrift(ctx context.Context, req Request, done Result)
 func (s *step) postOutcome(ctx context.Context, req Request, done Result) {
 	e := s.event
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
-	d := notify.Deployment{Run: done.Run, Commit: e.SHA, Branch: branch, Pushed: e.Name == "push" && isBranch, Recent: done.Commits}
+	d := notify.Deployment{Run: done.Run, Commit: e.SHA, Branch: branch, Pushed: e.Name == "push" && isBranch, Recent: done.Commits,
+		Reverted: done.Reverted}
 	if e.Closed && e.Proposal.Merged {
-		d.Merged = e.PullRequest
+		d.Merged = forge.Merge{Number: e.PullRequest, Head: e.HeadSHA}
 	}
 	var err error
 	s.tally.commentURL, err = s.notifier(req).PostOutcome(ctx, d)
@@ -84,4 +88,29 @@ func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
 	if r.Gated {
 		r.Commits.Desired = list(r.Run.DesiredBefore)
 	}
+}
+
+// revertsIn returns the function for Result.Reverted. Few runs need it, so it opens the engine again.
+func revertsIn(ctx context.Context, ops Operations, req Request, recent notify.RecentCommits) func() ([]string, error) {
+	return sync.OnceValues(func() (reverted []string, err error) {
+		req.Queued = QueuedRun{}
+		req.Review.Approvals = nil // the deployment has used them
+		req.Call = readCall(func(e *engine.Engine) (err error) {
+			reverted, err = e.Checkout.Reverted(ctx, recent.Source, recent.Desired)
+			return err
+		})
+		_, err = ops.Run(ctx, req, report.Serial())
+		return reverted, err
+	})
+}
+
+// isSelective reports whether a plan or converge covers only the Units that it names.
+func isSelective(call Call) bool {
+	switch c := call.(type) {
+	case *planCall:
+		return len(c.Units)+len(c.Stacks) > 0
+	case *engineCall[converge.Request]:
+		return len(c.Request.Units)+len(c.Request.Stacks) > 0
+	}
+	return false
 }

@@ -68,6 +68,8 @@ type Result struct {
 	Forbidden []report.Problem
 	// Commits are the recent commits that a converge may have delivered.
 	Commits notify.RecentCommits
+	// Reverted returns those of the Commits whose changes a later one has undone.
+	Reverted func() ([]string, error)
 }
 
 // A Job holds the Requests of a step, in order. After a failure the remaining Requests are skipped, except for a drift check.

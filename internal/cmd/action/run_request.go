@@ -28,6 +28,7 @@ func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int 
 	s.addEarlierStages(req)
 	req.limitTo(s.previous.Outcome)
 	done, err := s.runOnce(ctx, req, bus, ops)
+	done.Reverted = revertsIn(ctx, ops, req, done.Commits)
 	s.previous = done
 	err = errors.Join(err, s.keepRecord(req, comment, &done))
 	run := done.Run

@@ -54,6 +54,9 @@ type script struct {
 }
 
 func (s *script) Run(_ context.Context, req Request, sink report.Sink) (Result, error) {
+	if _, onlyReads := req.Call.(readCall); onlyReads {
+		return Result{}, nil
+	}
 	s.job.requests = append(s.job.requests, req)
 	a := s.answers[len(s.job.requests)-1]
 	for _, e := range a.events {

@@ -53,6 +53,7 @@ type Text struct {
 	// Record is the packed review record, or "". It is hidden in the comment and must not contain white space; see
 	// Trusted.Record.
 	Record string
+	Scope  Scope
 
 	withoutAdvice func(plan string) string // set only by PutOutcome
 }

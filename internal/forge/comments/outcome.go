@@ -40,8 +40,9 @@ func (t *Thread) recordFirst(notes []note, by Run) []note {
 // A Status summarizes the comment of one environment. It is zero if there is none.
 type Status struct {
 	Key string
-	// Line and By are those of the newest Text.
+	// Line, Scope and By are those of the newest Text.
 	Line       string
+	Scope      Scope
 	By         Run
 	HasOutcome bool
 }
@@ -49,15 +50,24 @@ type Status struct {
 // Status finds the comment with a key among all comments of the pull request.
 func (t *Thread) Status(ctx context.Context, all []forge.Comment, key string) (Status, error) {
 	page, err := t.own(ctx, all)
-	notes := page.of(key)
-	if len(notes) == 0 {
-		return Status{}, err
+	return page.status(key), err
+}
+
+// ReadStatus is like Status, but reads the comments.
+func (t *Thread) ReadStatus(ctx context.Context, key string) (Status, error) {
+	page, err := t.read(ctx)
+	return page.status(key), err
+}
+
+func (p page) status(key string) Status {
+	if notes := p.of(key); len(notes) > 0 {
+		return notes[0].status()
 	}
-	return notes[0].status(), nil
+	return Status{}
 }
 
 func (n note) status() Status {
-	return Status{Key: n.key, Line: n.line, By: n.by, HasOutcome: n.hasOutcome()}
+	return Status{Key: n.key, Line: n.line, Scope: n.scope, By: n.by, HasOutcome: n.hasOutcome()}
 }
 
 // Has reports whether the pull request has a comment with a key.

@@ -35,7 +35,7 @@ func normal(body string) string {
 
 // A note is the comment of one environment, with the values from its marker. Its body has these parts, of which only the marker is required:
 //
-//	<!-- gitopsctr:plan attempt=1&digest=…&key=…&line=…&run=7&sha=… -->
+//	<!-- gitopsctr:plan attempt=1&digest=…&key=…&line=…&run=7&sha=…&units=… -->
 //	the outcome of the deployment or a notice that the plan is outdated or merged, and beforeMark
 //	the plan
 //	recordMark and the review record
@@ -44,20 +44,22 @@ func normal(body string) string {
 // The outcome follows outcomeMark in a comment without a plan, and in the comments of earlier releases.
 type note struct {
 	forge.Comment
-	key  string
-	by   Run
-	line string
+	key   string
+	by    Run
+	line  string
+	scope Scope
 	// digest identifies the content. Bodies cannot be compared, because forges change white space.
 	digest string
 }
 
 // noteFor builds a note from the marker for t and the rendered text. The marker's values are escaped, so that none can close it.
 func noteFor(t Text, text string) note {
-	n := note{key: t.Key, by: t.By, line: t.Line, digest: digest(t.Line + text)}
+	n := note{key: t.Key, by: t.By, line: t.Line, scope: t.Scope, digest: digest(t.Line + text)}
 	values := url.Values{
 		"key": {n.key}, "sha": {n.by.SHA}, "run": {strconv.FormatInt(n.by.ID, 10)},
 		"attempt": {strconv.FormatInt(n.by.Attempt, 10)}, "line": {n.line}, "digest": {n.digest},
 	}
+	n.scope.addTo(values)
 	n.Body = noteMark + values.Encode() + markSuffix + text
 	return n
 }
@@ -87,7 +89,7 @@ func noteOf(c forge.Comment) (note, bool) {
 	run, runErr := strconv.ParseInt(values.Get("run"), 10, 64)
 	attempt, attemptErr := strconv.ParseInt(values.Get("attempt"), 10, 64)
 	return note{Comment: c, key: values.Get("key"), by: Run{values.Get("sha"), run, attempt}, line: values.Get("line"),
-		digest: values.Get("digest")}, runErr == nil && attemptErr == nil
+		scope: scopeOf(values), digest: values.Get("digest")}, runErr == nil && attemptErr == nil
 }
 
 // A page is the result of one read of a pull request's comments: the notes of the environments, and the indexes that list them.

@@ -1,0 +1,85 @@
+package notify
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+)
+
+// An outcome is what one converge has to say on one pull request.
+type outcome struct {
+	run   report.Run
+	line  string
+	scope comments.Scope
+}
+
+// A judge decides which outcome a converge gives a pull request (docs/spec/events.md, "Outcomes").
+type judge struct {
+	run report.Run
+	by  comments.Run
+	// selective is set if the run covers only the Units that it names.
+	selective bool
+}
+
+// outcomeFor returns the outcome for a comment, and false if the comment is to stay as it is. started is set for the pull request whose
+// merge started the run.
+func (j judge) outcomeFor(comment comments.Status, started bool) (outcome, bool) {
+	awaited := comment.Line != "" && !markdown.Settled(comment.Line)
+	if !awaited && !started {
+		return outcome{}, false
+	}
+	if comment.Scope.Units == nil {
+		return j.ofWholeRun(), j.reportsWholeRun(comment, started)
+	}
+	own := changeOf(j.run, comment.Scope.Units)
+	o := j.outcomeOf(own.run(), own.pending())
+	if !comment.HasOutcome {
+		return o, started || own.isCovered()
+	}
+	isRepeated := started || comment.By.ID == j.by.ID
+	hasNews := isRepeated || o.line != comment.Line || hasApproval(o.run)
+	wasTried := own.wasTried() || (isRepeated && endedEarly(j.run))
+	return o, awaited && wasTried && hasNews
+}
+
+// ofWholeRun returns the outcome for a pull request whose Units are not known. The Units that it leaves unfinished then count as its own.
+func (j judge) ofWholeRun() outcome {
+	var pending []string
+	if !endedEarly(j.run) && !isStopped(j.run) && j.run.Result != report.RunStale {
+		pending = changeOf(j.run, report.Matching(j.run, func(report.UnitResult) bool { return true })).pending()
+	}
+	if len(pending) == 0 {
+		pending = nil // another job of the run may have more to report
+	}
+	return j.outcomeOf(j.run, pending)
+}
+
+// reportsWholeRun is the decision of outcomeFor for a pull request whose Units are not known.
+func (j judge) reportsWholeRun(comment comments.Status, started bool) bool {
+	switch {
+	case !comment.HasOutcome:
+		return started || !j.selective
+	case comment.By == j.by: // another job of this attempt
+		return true
+	case markdown.Settled(comment.Line), j.run.Result == report.RunStale, isStopped(j.run):
+		return false
+	}
+	return started || comment.By.ID == j.by.ID || j.isComplete() || (hasApproval(j.run) && !j.selective)
+}
+
+func (j judge) outcomeOf(run report.Run, pending []string) outcome {
+	o := outcome{run: run, line: markdown.Headline(run), scope: comments.Scope{Units: pending, Partial: !j.isComplete()}}
+	if len(pending) == 0 && !markdown.Settled(o.line) {
+		o.scope.Units = nil // no Unit explains the result, so only a complete run can replace it
+	}
+	return o
+}
+
+// isComplete reports whether the run has left nothing to deploy in the environment.
+func (j judge) isComplete() bool { return !j.selective && markdown.Settled(markdown.Headline(j.run)) }
+
+func hasApproval(run report.Run) bool {
+	return slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.Approval != "" })
+}
