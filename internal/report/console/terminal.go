@@ -172,6 +172,9 @@ func (t *Terminal) finished(e report.UnitFinished) {
 		t.lastUnit = ""
 		return
 	}
+	if a != nil && !a.shown {
+		e.Result = a.withWarnings(e.Result)
+	}
 	failed := e.Result.Is(report.Failed)
 	// promote --converge asks about its plans, so they are shown like a report even with Quiet.
 	willAsk := t.ThenConverges && !t.Confirmed

@@ -56,7 +56,7 @@ func (t *Terminal) isEssential(event report.Event) bool {
 	case report.Problem:
 		return e.Severity != report.Notice
 	case report.Note:
-		return isProblem(e)
+		return isProblem(e) || e.Warning
 	case report.Preview:
 		return !t.Confirmed
 	case report.RunFinished, report.UnitState, report.StatusTable:

@@ -15,9 +15,9 @@ func TestTerminalPrintsEveryWarningOnce(t *testing.T) {
 	final.Warnings = append([]string{"added later"}, finished.Warnings...)
 	held, logged := report.Notef("HELD", "frozen after rollback"), report.Problem{Severity: report.Warning, Message: "also an event", Fix: "retry"}
 	events := []report.Event{
-		report.RunStarted{Operation: "converge", Environment: "dev"}, held, logged,
+		report.RunStarted{Operation: "converge", Environment: "dev"}, held, logged, report.Notef("LOCAL", "only a note").AsWarning(),
 		report.UnitStarted{Unit: "db", Action: report.Apply},
-		report.UnitOutput{Unit: "db", Line: "Warning: Deprecated\nfirst use\nWarning: Deprecated\nsecond use"},
+		report.UnitOutput{Unit: "db", Line: "Warning: Deprecated\nfirst use\nWarning: Deprecated\nsecond use\nWARN    only logged"},
 		report.UnitFinished{Result: finished},
 		report.RunFinished{Run: report.Run{Operation: "converge", Result: report.RunHeld, Units: []report.UnitResult{final},
 			Problems: []report.Problem{held.Problem(report.Warning), logged, {Severity: report.Warning, Message: "only in the result"}}}},
@@ -35,7 +35,8 @@ func TestTerminalPrintsEveryWarningOnce(t *testing.T) {
 		for _, e := range events {
 			terminal.Event(e)
 		}
-		for _, want := range []string{"first use", "second use", "from the driver", "added later", "frozen after rollback", "also an event", "only in the result"} {
+		for _, want := range []string{"first use", "second use", "from the driver", "added later", "frozen after rollback", "also an event", "only in the result",
+			"only a note", "only logged"} {
 			if n := strings.Count(out.String(), want); n != 1 {
 				t.Errorf("%s: %q is printed %d times", mode, want, n)
 			}
