@@ -38,6 +38,8 @@ func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 		case t.Implied && current != nil:
 			// Only a Stack names this template, and there is no promotion to take it from. Drop it, so that the stored one is used.
 			continue
+		case b.Request.AfterPromotion && current != nil:
+			reuseTemplate(&t, current)
 		default:
 			err = &document.Error{File: t.File, Line: from.Line, Column: from.Column, Pointer: "/spec/source/fromPromotion",
 				Message: "a template is taken from a promotion only by promote",

@@ -76,6 +76,8 @@ type Request struct {
 	// MoveUnits makes every template of the request move the sources of its Units, as earlier releases did. It is set only to replay
 	// the candidate of such a release.
 	MoveUnits bool
+	// AfterPromotion is set for the converge that deploys a promotion of the same documents. Its templates stay as they were promoted.
+	AfterPromotion bool
 	// NextPromotion previews the documents as a later promotion will release them. It ignores the record of promoted Units.
 	NextPromotion bool
 	// Dry is set for a dry run, which publishes nothing. A reference whose value is not available then takes its dryFallback.

@@ -122,6 +122,7 @@ func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.
 func (t *target) deployment(r Request, published *environment.View, c *desired.Candidate) *operation.Deployment {
 	d := &operation.Deployment{Request: apply.Request{Target: environment.Target{Environment: r.To}}, Units: t.affected(r, published, c)}
 	if !t.policy.ByPromotion() { // it applies the same documents
+		d.Request.AfterPromotion = true
 		d.Request.Files = r.Files
 		d.Request.Authored = r.Authored
 		d.Request.Partition = r.Partition
