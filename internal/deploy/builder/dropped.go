@@ -10,6 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -17,7 +19,7 @@ import (
 )
 
 // A feature branch is neither older nor newer than the deployed commit, but it lacks the changes that were merged since it forked. This
-// file finds such changes in the documents that Units have now (docs/spec/policy.md, "Documents that the checkout lacks").
+// file finds such changes in the documents and files that Units have now (docs/spec/policy.md, "Documents that the checkout lacks").
 
 // findDropped returns an OlderError if a promotion would revert merged changes. It only warns if the changes are not merged, or if the user
 // has chosen the commit, as for a hotfix or for the deployment of a branch.
@@ -45,6 +47,9 @@ func (g *Guards) findDropped(ctx context.Context, view *environment.View, c *des
 			dropping[lost.All] = append(dropping[lost.All], name)
 		}
 	}
+	if err := g.addDroppedFiles(ctx, view, origins, dropping); err != nil {
+		return nil, err
+	}
 	for _, commits := range slices.Sorted(maps.Keys(dropping)) {
 		note := report.Notef("DROPS", "%s: this commit lacks %s, which %s has now", wording.Some(dropping[commits], 10), commits, view.Environment)
 		if problem := note.Problem(report.Warning); !slices.Contains(g.dropped, problem) {
@@ -53,6 +58,46 @@ func (g *Guards) findDropped(ctx context.Context, view *environment.View, c *des
 		}
 	}
 	return nil, nil
+}
+
+// addDroppedFiles adds the Units that lose merged changes to their source files. origins is the result of documentOrigins. A promotion
+// chooses the files of its Units, and reports their losses itself.
+func (g *Guards) addDroppedFiles(ctx context.Context, view *environment.View, origins map[string]string, dropping map[string][]string) error {
+	if g.builder.Promoting != nil || len(origins) == 0 {
+		return nil
+	}
+	documents := g.documents()
+	comparer, err := g.reader.NewComparer().WithoutDocuments(g.builder.Scope.Project, documents.Source)
+	if err != nil {
+		return err
+	}
+	comparer = comparer.WithoutForeignSettings(documents.Source)
+	for _, d := range documents.Declarations {
+		name := d.Name()
+		current := view.State.Unit(name)
+		// A commit that the document names is its author's choice.
+		if origins[name] == "" || d.FixedSource || current.Source() == nil || view.State.Roots.SourceRepository(current) != "." {
+			continue
+		}
+		has, gets := current.Source().Revision, cmp.Or(d.SourceRevision(), documents.Revision)
+		if contained, err := g.inHistory(ctx, has); err != nil {
+			return err
+		} else if contained {
+			continue
+		}
+		var lost promotionsource.Loss
+		files, err := comparer.Changed(ctx, inputs.OfDesired(view.Environment, current.Unit), has, gets)
+		if err == nil {
+			lost, err = g.reader.promotions().Dropped(ctx, files, has, gets, view.Rules.MainlineHead())
+		}
+		if err := unlessLost(ctx, err); err != nil {
+			return err
+		}
+		if lost.Merged != "" && !slices.Contains(dropping[lost.All], name) {
+			dropping[lost.All] = append(dropping[lost.All], name)
+		}
+	}
+	return nil
 }
 
 // documentOrigins returns, for each Unit that may lose changes, the commit of the documents that it has now.

@@ -38,3 +38,53 @@ func TestWarningAboutALift(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestWarningAboutMergedCode(t *testing.T) {
+	const fix = "checkout main; release billing v2; commit Fix; deploy dev; checkout feature"
+	enginetest.Table{
+		Given: `unit dev/db; unit dev/orders db; unit dev/billing db; stack dev/shop; deploy dev
+			checkout feature main; release orders trial; push`,
+		Rows: []enginetest.Row{{
+			Name:     "converge",
+			Given:    fix,
+			Succeeds: "converge -e dev --yes --quiet",
+			Says:     `DROPS billing: this commit lacks … "Fix", which dev has now`,
+			Then:     "omits DROPS orders; live dev/billing v1 input=v1; live dev/orders trial input=v1",
+		}, {
+			Name:     "apply of a Stack",
+			Given:    "checkout main; release shop v2; commit Fix; deploy dev; checkout feature",
+			Succeeds: "apply -e dev --authored",
+			Says:     `DROPS shop/api…: this commit lacks … "Fix"`,
+		}, {
+			Name:     "a Unit that waits for its producer",
+			Given:    fix + "; release db v2; push",
+			Succeeds: "converge -e dev --yes",
+			Says:     `DROPS billing: this commit lacks … "Fix"`,
+		}, {
+			Name:     "behind a change gate",
+			Given:    fix + "; checkout main; set dev spec.changeGate pullRequest; push; checkout feature",
+			Succeeds: "apply -e dev --authored",
+			Says:     `DROPS billing: this commit lacks … "Fix"`,
+		}, {
+			Name:     "the branch has a copy of the fix",
+			Given:    fix + "; release billing v2; push",
+			Succeeds: "converge -e dev --yes",
+			Then:     "omits DROPS; live dev/billing v2 input=v1",
+		}, {
+			Name:     "the fix does not run yet",
+			Given:    "checkout main; release billing v2; push; checkout feature",
+			Succeeds: "converge -e dev --yes",
+			Then:     "omits DROPS",
+		}, {
+			Name:     "the code of another branch is not merged",
+			Given:    "checkout other main; release billing trial; deploy dev; checkout main; write README text; push; checkout feature",
+			Succeeds: "converge -e dev --yes",
+			Then:     "omits DROPS; live dev/billing v1 input=v1",
+		}, {
+			Name:     "a promotion is not stale",
+			Given:    "checkout main; unit prod/db; push; checkout topic main; release orders trial; push; checkout main; release db v2; deploy dev; promote -e prod; checkout topic",
+			Succeeds: "promote -e prod --converge --yes",
+			Then:     "omits STALE; live prod/db v1",
+		}},
+	}.Run(t)
+}
