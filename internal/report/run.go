@@ -119,6 +119,8 @@ type Run struct {
 	Lineage *Lineage
 	// DriversRan are the qualified names of the Units whose driver ran, in order of start.
 	DriversRan []string
+	// NextDestroys are the Units of a deletion whose resources the next converge destroys.
+	NextDestroys []string
 	// WouldPublish is set if a dry run found changes to the desired branch.
 	WouldPublish bool
 }

@@ -91,7 +91,7 @@ func (op *Operation) askAbout(ctx context.Context, confirmation *operation.Confi
 	if view.Gated() {
 		act.Verb = report.WillPropose
 	}
-	acts := slices.Concat([]report.PlannedAction{act}, c.Actions, op.editedActs(view.Desired, c))
+	acts := slices.Concat([]report.PlannedAction{act}, c.Actions, op.editedActs(view, c))
 	answered := confirmation.Stands(view, append(editedUnits(c.Edits), report.DriverUnits(acts)...))
 	if answered || e.Plan == nil || !confirmation.AsksAboutPlans() {
 		return confirmation.Ask(ctx, acts...)
@@ -104,7 +104,7 @@ func (op *Operation) askAbout(ctx context.Context, confirmation *operation.Confi
 }
 
 // editedActs returns an action for each Unit that a change marks for deletion.
-func (op *Operation) editedActs(base *gitstate.Snapshot, c *publish.Change) []report.PlannedAction {
+func (op *Operation) editedActs(view *environment.View, c *publish.Change) []report.PlannedAction {
 	var acts []report.PlannedAction
 	for _, edit := range c.Edits {
 		name, ok := resource.QualifiedNameOf(edit.Path, resource.UnitsPath)
@@ -115,10 +115,10 @@ func (op *Operation) editedActs(base *gitstate.Snapshot, c *publish.Change) []re
 		if err != nil || u.Metadata.Deletion == nil {
 			continue
 		}
-		if markedAtPath(base, edit.Path) {
+		if markedAtPath(view.Desired, edit.Path) {
 			continue
 		}
-		why := reason.Text(op.Runner.Drivers.Retention(u.Kind, u.Spec)).Or(reason.NextConvergeDestroys.List())
+		why := op.TeardownObstacles(view, name, c.Units).Or(reason.NextConvergeDestroys.List())
 		acts = append(acts, report.PlannedAction{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: why})
 	}
 	return acts

@@ -102,6 +102,7 @@ func (op *Operation) Delete(ctx context.Context, r Request) (operation.Outcome, 
 		effects = op.effectsOf(view, r, removed)
 	} else {
 		op.Apply.Tidy(ctx, view)
+		run.NextDestroys = op.destroyedNext(ctx, view, r, publication.Units)
 	}
 	run.Result = report.RunUnchanged
 	run.DesiredRevision = view.Desired.Revision()

@@ -1,6 +1,7 @@
 package deletion
 
 import (
+	"context"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -43,6 +44,26 @@ func (op *Operation) effectsOf(view *environment.View, r Request, removed []stri
 	}
 	op.addConverge(e, view.State, units, why)
 	return e
+}
+
+// destroyedNext returns the Units of a finished request whose resources the next converge destroys. edited are those that it has changed.
+func (op *Operation) destroyedNext(ctx context.Context, view *environment.View, r Request, edited []string) []string {
+	if r.Cancel || r.TornDownByHand || r.KeepResources {
+		return nil
+	}
+	view, err := view.WithConsumers(ctx)
+	if err != nil {
+		return nil // a Unit of another environment may need them
+	}
+	units := slices.Clone(edited)
+	switch { // they may have been marked before
+	case r.OfUnit():
+		units = []string{r.Name}
+	case r.Kind == "Stack":
+		units = selection.Named(view.State.Names(), nil, []string{r.Name})
+	}
+	slices.Sort(units)
+	return slices.DeleteFunc(units, func(name string) bool { return len(op.Apply.TeardownObstacles(view, name, nil)) > 0 })
 }
 
 // addConverge adds the effects of converging a whole environment after some Units were marked. It also finishes other published work.

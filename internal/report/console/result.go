@@ -34,6 +34,9 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 		sentence := fmt.Sprintf("once the hold is lifted: %s", report.CountPlan(report.Run{Units: units}))
 		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
 	}
+	if len(run.NextDestroys) > 0 {
+		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, "the next converge destroys the resources of " + many(run.NextDestroys)}}})
+	}
 	if codes := report.TeardownApproval(run); codes != "" {
 		sentence := "to approve the whole teardown, run converge with --approve, or start a manual run with the input approve, set to " + codes
 		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})

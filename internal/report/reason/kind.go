@@ -130,6 +130,9 @@ const (
 	TeardownNotPlanned
 	FallbackSource
 	NextConvergeDestroys
+	TeardownAwaitsMerge
+	TeardownNeedsApproval
+	TeardownNeedsReview
 	NoTeardown
 	RemovedByHand
 	TornDownAlready

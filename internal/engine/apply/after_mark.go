@@ -1,0 +1,57 @@
+package apply
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+)
+
+// TeardownObstacles says why the next converge would not destroy the resources of a Unit after the Units in marked were marked for
+// deletion. It returns nil if that converge would destroy them.
+func (op *Operation) TeardownObstacles(view *environment.View, unit string, marked []string) (why reason.List) {
+	u := view.State.Unit(unit)
+	if u == nil {
+		return reason.Marked.List() // its document cannot be read
+	}
+	if retention := op.Runner.Drivers.Retention(u.Kind, u.Spec); retention != "" {
+		return reason.Text(retention)
+	}
+	if view.Gated() && u.Metadata.Deletion == nil {
+		why = why.And(reason.TeardownAwaitsMerge.List())
+	}
+	if staying := stayingConsumers(view, unit, slices.Concat(marked, view.State.Deleting())); len(staying) > 0 {
+		why = why.And(reason.TeardownAwaits.Naming(staying...))
+	}
+	policy := op.Runner.Review
+	if declared, err := view.Rules.Policy(); err == nil { // the publication reports invalid rules
+		policy = policy.Under(declared)
+	}
+	receipt, _ := view.State.Receipt(unit) // an invalid one is no evidence of a deployment
+	switch {
+	case policy.ForbidDestroy || (review.Subject{Unit: u, Receipt: receipt}).Unadopted():
+		return why.And(reason.TeardownNeedsApproval.List())
+	case policy.Mode == review.Require:
+		return why.And(reason.TeardownNeedsReview.List())
+	}
+	return why
+}
+
+// stayingConsumers returns the Units that delay a teardown, directly or through others that are leaving, and are not leaving themselves.
+func stayingConsumers(view *environment.View, unit string, leaving []string) (staying []string) {
+	queue := []string{unit}
+	for i := 0; i < len(queue); i++ {
+		for _, consumer := range teardown.Blockers(view.State, queue[i]) {
+			switch {
+			case slices.Contains(queue, consumer), slices.Contains(staying, consumer):
+			case slices.Contains(leaving, consumer):
+				queue = append(queue, consumer)
+			default:
+				staying = append(staying, consumer)
+			}
+		}
+	}
+	return staying
+}
