@@ -6,37 +6,83 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// explainRefusal completes the refusal of a later question. The declined changes are on the desired branch by then, so the next run
-// applies them, in CI without a question. It returns other errors unchanged.
+// Apply publishes documents.
+func (e *Engine) Apply(ctx context.Context, r apply.Request) (operation.Outcome, error) {
+	outcome, err := e.applies.Apply(ctx, r)
+	return outcome, e.explainRefusal(ctx, r.Target, err)
+}
+
+// Promote publishes or previews a promotion.
+func (e *Engine) Promote(ctx context.Context, r promote.Request) (operation.Outcome, error) {
+	outcome, err := e.promotions.Promote(ctx, r)
+	return outcome, e.explainRefusal(ctx, environment.Target{Environment: r.To}, err)
+}
+
+// Rollback publishes or previews a rollback.
+func (e *Engine) Rollback(ctx context.Context, r rollback.Request) (operation.Outcome, error) {
+	outcome, err := e.rollbacks.Rollback(ctx, r)
+	return outcome, e.explainRefusal(ctx, r.Target, err)
+}
+
+// Delete publishes or previews a deletion.
+func (e *Engine) Delete(ctx context.Context, r deletion.Request) (operation.Outcome, error) {
+	outcome, err := e.deletions.Delete(ctx, r)
+	return outcome, e.explainRefusal(ctx, r.Target, err)
+}
+
+// explainRefusal completes the refusal of a question. Its Units may have work on the desired branch, from an earlier question or another
+// run. The next run does that work, in CI without a question. It returns other errors unchanged.
 func (e *Engine) explainRefusal(ctx context.Context, target environment.Target, err error) error {
 	refused, ok := errors.AsType[*operation.RefusedError](err)
-	if !ok || !refused.Begun {
+	if !ok || len(refused.Units) == 0 {
+		return err
+	}
+	if wasAsked := e.ConfirmPlans != nil; !wasAsked && !refused.Begun {
 		return err
 	}
 	view, unread := e.environments.View(ctx, target)
 	if unread != nil {
-		return err // it still says that earlier work is published
+		return err // it still says whether this run has published anything
 	}
-	refused.Published = slices.DeleteFunc(slices.Clone(refused.Units), func(name string) bool { return !isPending(view.State, name) })
+	pending := pendingUnits(view.State, refused)
+	for _, name := range pending {
+		if view.State.Unit(name).Metadata.Deletion != nil {
+			refused.Deleted = append(refused.Deleted, name)
+		} else {
+			refused.Changed = append(refused.Changed, name)
+		}
+	}
 	if target == (environment.Target{Environment: target.Environment}) { // the commands do not name other refs
-		refused.Remedies = e.withdrawals(ctx, view, refused.Published)
+		refused.Remedies = e.withdrawals(ctx, view, pending)
 	}
 	return err
 }
 
-// isPending reports whether a Unit has published work that no driver has done.
-func isPending(state *observed.State, name string) bool {
-	status, err := state.Status(name)
-	if err != nil || state.Unit(name) == nil {
-		return false
+// pendingUnits returns the Units of a refusal that have published work which no driver has done. Before a run has begun, Units that all
+// wait for others have none that the next run is known to do.
+func pendingUnits(state *observed.State, refused *operation.RefusedError) (pending []string) {
+	proceeds := refused.Begun
+	for _, name := range refused.Units {
+		status, err := state.Status(name)
+		if err != nil || state.Unit(name) == nil || (status.Condition != observed.Ready && status.Condition != observed.Wait) {
+			continue
+		}
+		pending = append(pending, name)
+		proceeds = proceeds || status.Condition == observed.Ready || state.Unit(name).Metadata.Deletion != nil
 	}
-	return status.Condition == observed.Ready || status.Condition == observed.Wait
+	if !proceeds {
+		return nil
+	}
+	return pending
 }
 
 // withdrawals returns the steps that keep the next run from deploying the published changes of some Units.

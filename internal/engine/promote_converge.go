@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -13,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // PromoteAndConverge plans a promotion, publishes it once confirm has accepted the plan, and deploys it with that
@@ -21,7 +23,7 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 	e.runner.Review.Mode = review.Require
 	if len(e.runner.Review.Files) > 0 {
 		if err := confirm(ctx); err != nil {
-			return operation.Outcome{}, &operation.RefusedError{Cause: err}
+			return operation.Outcome{}, e.refusePromotion(ctx, r, slices.Sorted(maps.Keys(e.runner.Review.Files[0].Units)), err)
 		}
 		return e.promoteReviewed(ctx, r, e.runner.NewShown(review.OnlyLosses)) // that plan is not on the screen
 	}
@@ -38,7 +40,8 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 			return planned, err
 		}
 		if err := confirm(ctx); err != nil {
-			return operation.Outcome{}, &operation.RefusedError{Cause: err}
+			units := report.Matching(planned.Run, func(report.UnitResult) bool { return true })
+			return operation.Outcome{}, e.refusePromotion(ctx, r, units, err)
 		}
 		overtaken, err := e.overtaken(ctx, planned.Run)
 		if err != nil {
@@ -51,6 +54,11 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 		}
 		e.emit(operation.OvertakenNote(overtaken))
 	}
+}
+
+// refusePromotion returns the error for a promotion of some Units that the user has not confirmed.
+func (e *Engine) refusePromotion(ctx context.Context, r promote.Request, units []string, cause error) error {
+	return e.explainRefusal(ctx, environment.Target{Environment: r.To}, &operation.RefusedError{Cause: cause, Units: units})
 }
 
 // overtaken returns the Units of a plan that another run has changed while the user was asked. Without a terminal it returns none, and the

@@ -40,6 +40,8 @@ type Confirmation struct {
 	// answers counts the questions that the user has confirmed at a terminal. basis is the state that the last one was about, or nil.
 	answers int
 	basis   *Heads
+	// subjects are the Units that the run would change, as Stands was last told.
+	subjects []string
 }
 
 // Begun reports whether an earlier part of the command was confirmed and done.
@@ -89,7 +91,7 @@ func (c *Confirmation) ask(ctx context.Context, prompt func(context.Context, rep
 	c.confirmer.Emit(preview)
 	if asks {
 		if err := prompt(ctx, preview); err != nil {
-			return &RefusedError{Begun: c.begun, Cause: err, Units: report.DriverUnits(acts)}
+			return &RefusedError{Begun: c.begun, Cause: err, Units: c.unitsOf(acts)}
 		}
 		if c.AsksAboutPlans() { // without a terminal, the prompt has not waited
 			c.answers++
@@ -100,4 +102,13 @@ func (c *Confirmation) ask(ctx context.Context, prompt func(context.Context, rep
 	}
 	c.begun = c.begun || needed
 	return nil
+}
+
+// unitsOf returns the Units that a question about some actions concerns.
+func (c *Confirmation) unitsOf(acts []report.PlannedAction) []string {
+	units := report.DriverUnits(acts)
+	if c.begun {
+		return units
+	}
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(units, c.subjects))))
 }

@@ -39,6 +39,7 @@ func (c *Confirmation) Settle(ctx context.Context, view *environment.View, ask f
 // Stands reports whether the user has answered, and none of the Units that the run would change in a view has been overtaken since.
 // Otherwise the caller must ask about that view.
 func (c *Confirmation) Stands(view *environment.View, units []string) bool {
+	c.subjects = units
 	if c.basis != nil && c.answers > 0 {
 		overtaken := HeadsOf(view).Overtaken(*c.basis, units)
 		if len(overtaken) == 0 {

@@ -12,24 +12,40 @@ type RefusedError struct {
 	Begun bool
 	// Cause is the answer, or why there was none.
 	Cause error
-	// Units are those whose drivers the preview would have run.
+	// Units are those that the question was about.
 	Units []string
-	// Published are those of them whose changes stay on the desired branch, and Remedies say how to withdraw these. They are set only
-	// with Begun.
-	Published, Remedies []string
+	// Changed and Deleted are those of them whose changes or deletions stay on the desired branch. Remedies say how to withdraw these.
+	Changed, Deleted, Remedies []string
 }
 
 func (e *RefusedError) Error() string { return e.Cause.Error() + "; " + e.Consequence() }
 
 // Consequence describes the state in which the refusal leaves the environment.
 func (e *RefusedError) Consequence() string {
-	switch {
-	case len(e.Published) > 0:
-		return "the change of " + wording.Some(e.Published, 10) + " is published, and the next run applies it"
+	const untouched = "no ref was moved and nothing was run"
+	switch published := e.published(); {
+	case published != "" && e.Begun:
+		return published
+	case published != "":
+		return untouched + ", but " + published
 	case e.Begun:
 		return "previously approved work is published, and nothing further was started"
 	}
-	return "no ref was moved and nothing was run"
+	return untouched
+}
+
+// published describes the work that the next run will do, or returns "".
+func (e *RefusedError) published() string {
+	change, deletion := "the change of "+wording.Some(e.Changed, 10), "the deletion of "+wording.Some(e.Deleted, 10)
+	switch {
+	case len(e.Changed) > 0 && len(e.Deleted) > 0:
+		return deletion + " and " + change + " are published, and the next run applies them"
+	case len(e.Deleted) > 0:
+		return deletion + " is published, and the next run applies it"
+	case len(e.Changed) > 0:
+		return change + " is published, and the next run applies it"
+	}
+	return ""
 }
 
 // Unwrap returns the cause.

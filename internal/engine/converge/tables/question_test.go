@@ -2,6 +2,7 @@ package tables
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -23,6 +24,13 @@ const (
 	hotfixApp = "checkout fix v1; release app fix; deploy dev --allow-older-source --unit app; checkout main"
 	// unplannable makes the plan of db fail.
 	unplannable = "remove modules/db/release; "
+
+	publishApp     = "release app v2; push; apply -e dev --authored"
+	appIsPublished = "DECLINED no ref was moved and nothing was run, but the change of app is published…gitopsctr rollback"
+	appStays       = "converge -e dev --yes --authored=false; live dev/app v1 input=v1"
+	markCache      = "delete unit cache -e dev --yes"
+	cacheIsMarked  = "the deletion of cache is published, and the next run applies it…--cancel"
+	promoteCache   = "unit prod/cache; push; promote -e prod --converge --yes; release cache v2; deploy dev; promote -e prod"
 )
 
 var dialogues = []dialogue{
@@ -58,6 +66,25 @@ var dialogues = []dialogue{
 		answers: []string{"y drift dev/shop/web v1 input=v1 disk=1", "n"}, exit: 1, prints: "gitopsctr delete stack shop…--cancel",
 		then: "deploy dev; live dev/shop/web v1 disk=1 input=v1"},
 
+	{name: "a first no to a published change", given: publishApp, command: "converge", answers: []string{"n"}, exit: 1,
+		prints: appIsPublished, then: appStays},
+	{name: "a first no to reconcile", given: publishApp, command: "reconcile --unit app", answers: []string{"n"}, exit: 1,
+		prints: appIsPublished, then: appStays},
+	{name: "a no to a rollback", given: publishApp, command: "rollback --to previous --reason slow --unit app", answers: []string{"n"}, exit: 1,
+		prints: appIsPublished, then: appStays},
+	{name: "a no to the deletion of a changed Unit", given: publishApp, command: "delete unit app", answers: []string{"n"}, exit: 1,
+		prints: appIsPublished, then: appStays},
+	{name: "a no about another Unit", given: publishApp, command: "delete unit cache", answers: []string{"n"}, exit: 1,
+		prints: "¶…DECLINED no ref was moved and nothing was run¶"},
+	{name: "a first no to a teardown", given: markCache, command: "converge --authored=false", answers: []string{"n"}, exit: 1,
+		prints: cacheIsMarked, then: "deploy dev; live dev/cache v1"},
+	{name: "a no to cancelling a deletion", given: markCache, command: "delete unit cache --cancel", answers: []string{"n"}, exit: 1,
+		prints: cacheIsMarked, then: "deploy dev; live dev/cache v1"},
+	{name: "a no to a promotion that is published", given: promoteCache, command: "promote --converge -e prod", answers: []string{"n"}, exit: 1,
+		prints: "the change of cache is published…gitopsctr rollback -e prod", then: "converge -e prod --yes --authored=false; live prod/cache v1"},
+	{name: "a no to a further promotion", given: promoteCache + "; release cache v3; deploy dev", command: "promote -e prod", answers: []string{"n"}, exit: 1,
+		prints: "the change of cache is published…gitopsctr rollback -e prod", then: "converge -e prod --yes --authored=false; live prod/cache v1"},
+
 	{name: "no Unit can proceed", given: unplannable + "release app v2", command: "converge",
 		exit: 1, prints: "FAILED db…no Unit can proceed…no ref was moved", then: "converge -e dev --yes --authored=false; live dev/app v1 input=v1"},
 	{name: "another Unit can proceed", given: unplannable + "release cache v2", command: "converge",
@@ -89,6 +116,10 @@ func TestDialogues(t *testing.T) {
 			w := start.Fork(t)
 			w.Do(d.given + "\npush")
 			asked := 0
+			args := strings.Fields(d.command)
+			if !slices.Contains(args, "-e") {
+				args = append(args, "-e", "dev")
+			}
 			exit := w.InTerminal(func(string) bool {
 				if asked++; asked > len(d.answers) {
 					return false
@@ -96,7 +127,7 @@ func TestDialogues(t *testing.T) {
 				answer, meanwhile, _ := strings.Cut(d.answers[asked-1], " ")
 				w.Do(meanwhile)
 				return answer == "y"
-			}, strings.Fields(d.command+" -e dev")...)
+			}, args...)
 			if asked != len(d.answers) || exit != d.exit {
 				t.Fatalf("want %d questions and exit code %d, got %d and %d:\n%s", len(d.answers), d.exit, asked, exit, w.Output())
 			}
