@@ -18,7 +18,7 @@ const canary = "canary-4711"
 // plain are the texts of events that are names, ids or words of our own: programs compare them, so no mask may touch them. Every
 // other text is masked. A field that is new has to be masked, or to be named here.
 var plain = []string{
-	"DriversRan", "Environment", "Kind", "Operation", "Producers", "Result", "Outcome", "State", "Action", "Severity", "Verb", "Word", "Certainty",
+	"DriversRan", "NextDestroys", "Environment", "Kind", "Operation", "Producers", "Result", "Outcome", "State", "Action", "Severity", "Verb", "Word", "Certainty",
 	"Separation", "BriefWord",
 	"Unit", "Units", "Service", "UID", "Token", "On", "Plane", "Holds.ID", "Holds.Scope", "Holds.Lift",
 	"Ref", "DesiredRef", "ObservedRef", "Revision", "Old", "New", "DesiredBefore", "DesiredRevision", "ObservedBefore", "ObservedRevision", "SourceRevision", "ReceiptRevision",
