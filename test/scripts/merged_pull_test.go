@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -71,8 +72,21 @@ func cmdPullRequest(ts *testscript.TestScript, neg bool, args []string) {
 		git(ts, ts.MkAbs("."), "push", "--quiet", "origin", "HEAD:main")
 		ts.Setenv("GITHUB_EVENT_NAME", "push")
 		ts.Setenv("GITHUB_EVENT_PATH", "")
+	case !neg && len(args) == 2 && args[0] == "comments":
+		printComments(ts, args[1])
 	default:
-		ts.Fatalf("usage: pull-request open|merge")
+		ts.Fatalf("usage: pull-request open|merge|comments NUMBER")
+	}
+}
+
+// printComments writes the comments of a pull request to standard output.
+func printComments(ts *testscript.TestScript, pull string) {
+	number, err := strconv.Atoi(pull)
+	ts.Check(err)
+	github, _ := ts.Value(reviewsKey{}).(*forgetest.Server)
+	for _, comment := range github.Comments(number) {
+		_, err := fmt.Fprintln(ts.Stdout(), comment.Body)
+		ts.Check(err)
 	}
 }
 
