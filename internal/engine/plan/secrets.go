@@ -78,12 +78,7 @@ func (k *forecast) rereadReason(name string) reason.List {
 	if uses := k.outputsRead(name, outputReread); len(uses) > 0 {
 		return reason.OutputsWillChange.About(uses[0].Output.Producer())
 	}
-	for _, producer := range k.next.Unit(name).RerunAfter() {
-		if k.willChange(producer) {
-			return reason.RerunsAfter.About(producer)
-		}
-	}
-	return nil
+	return k.rerunReason(name)
 }
 
 // willChange reports whether the deployment of a successfully planned Unit may change something. It returns false for an

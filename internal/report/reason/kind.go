@@ -56,6 +56,7 @@ const (
 	MayFollow
 	OutputsWillChange
 	RerunsAfter
+	MayRerunAfter
 	Approved
 	InputsWillChange
 

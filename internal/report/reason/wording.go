@@ -59,6 +59,7 @@ var wordings = map[Kind]wording{
 	MayFollow:         {text: "it may have to follow a Unit that is deployed"},
 	OutputsWillChange: {text: "outputs of $unit will change"},
 	RerunsAfter:       {text: "it reruns after $unit"},
+	MayRerunAfter:     {text: "it reruns if $unit changes"},
 	Approved:          {text: "approved, or follows an approved Unit"},
 	InputsWillChange:  {text: "its inputs will change"},
 
