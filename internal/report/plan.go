@@ -21,7 +21,7 @@ type Forecast struct {
 	Teardown bool `json:"teardown"`
 	// Retention says why the teardown leaves the Unit's resources in place. If it is empty, they will all be destroyed.
 	Retention string `json:"retention,omitempty"`
-	// Held reports that a hold will stop the change: that of an earlier stage, or the Unit's own, which refuses a new value.
+	// Held reports that a hold will stop the change: that of an earlier stage, one that refuses a new value, or one that stops a promotion.
 	Held bool `json:"held,omitempty"`
 	// Remade reports that the Unit is created again after its teardown.
 	Remade bool `json:"remade,omitempty"`
@@ -73,6 +73,18 @@ func (u UnitResult) Teardown() bool { return u.Forecast != nil && u.Forecast.Tea
 
 // Held reports whether a hold will stop the planned change.
 func (u UnitResult) Held() bool { return u.Forecast != nil && u.Forecast.Held }
+
+// SplitHeld separates the planned changes that a hold will stop from the others.
+func SplitHeld(units []UnitResult) (held, free []UnitResult) {
+	for _, u := range units {
+		if u.Held() {
+			held = append(held, u)
+		} else {
+			free = append(free, u)
+		}
+	}
+	return held, free
+}
 
 // Unrelated reports whether the planned pull request does not reach the Unit; see Forecast.
 func (u UnitResult) Unrelated() bool { return u.Forecast != nil && u.Forecast.Unrelated }

@@ -34,7 +34,7 @@ func (g *Guards) BuildAroundHolds(ctx context.Context, view *environment.View, v
 	b := g.builder
 	built := Result{Excluded: earlier}
 	var err error
-	if b.documents.FromDesiredState || b.Request.NextPromotion {
+	if b.documents.FromDesiredState {
 		built.Candidate, err = b.Build(ctx, view, values, built.Excluded)
 		return built, err
 	}

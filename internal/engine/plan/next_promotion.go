@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -31,6 +32,9 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 		a.Guards.ReportClone(ctx)
 		run.NextPromotion, err = p.planNextPromotion(ctx, a)
 	}
+	if err == nil {
+		err = p.markHeld(ctx, a, run.NextPromotion)
+	}
 	if a != nil {
 		documents = a.Documents()
 	}
@@ -44,13 +48,28 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 	return documents, nil
 }
 
-// planNextPromotion plans the Units that the commit has edited and their consumers, and returns the results that
-// change something.
+// markHeld marks the changes of the next promotion that a hold will stop.
+func (p *planning) markHeld(ctx context.Context, a *apply.Applier, changes []report.UnitResult) error {
+	if len(changes) == 0 {
+		return nil
+	}
+	stoppage, err := p.op.Drafts.DryCopy(a, p.view).Stoppage(ctx, p.view)
+	for _, u := range changes {
+		u.Forecast.Held = stoppage.Stops(u.Unit)
+	}
+	if held := report.Matching(report.Run{Units: changes}, report.UnitResult.Held); len(held) > 0 {
+		p.op.Report.Emit(report.Notef("HELD", "a hold keeps %s out of the next promotion", wording.Some(held, 10)))
+	}
+	return err
+}
+
+// planNextPromotion plans the Units that the commit has edited and their consumers as if no hold were in force, and returns the results
+// that change something.
 func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]report.UnitResult, error) {
 	r := Request{ApplyRequest: p.request.ApplyRequest, Units: p.request.Units, WithoutDependencies: p.request.WithoutDependencies,
 		Stacks: p.request.Stacks, Static: p.request.Static, Unmerged: p.request.Unmerged}
-	next := p.op.nested("next-promotion").newPlanning(p.scope, r, a, p.view)
-	next.known.next = p.view.State
+	next := p.op.nested("next-promotion").newPlanning(p.scope, r, a, p.view.WithHolds(nil))
+	next.known.next = next.view.State
 	edited, err := next.editedUnits(ctx, a)
 	if err != nil || !next.narrow(edited) {
 		return nil, err

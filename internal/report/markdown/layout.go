@@ -51,6 +51,7 @@ func (l layout) page() page {
 	if l.hasOnlyOneError(units) {
 		table = section{}
 	}
+	held, promoted := report.SplitHeld(l.run.NextPromotion)
 	sections := slices.Concat(
 		[]section{risks, l.errors(units, l.namesOnlyTheFailure()), table, earlierApplies(units), endpoints(l.Endpoints), approvals(units), remarks,
 			l.plans(units, openLines), l.checks(units), l.teardowns()},
@@ -58,7 +59,8 @@ func (l layout) page() page {
 		l.later(phrase.Pending(l.run), "Already pending",
 			"This pull request does not cause these changes, and is not their review. The next deployment applies those that are not blocked."),
 		l.later(l.run.AfterLift, "On hold", "These changes are deployed only after the hold is lifted."),
-		l.later(l.run.NextPromotion, "Next promotion",
+		l.later(held, "On hold", "Merging does not deploy these changes, and a hold keeps them out of the next promotion."),
+		l.later(promoted, "Next promotion",
 			"Merging does not deploy or approve these changes. The next promotion brings them, and its own plan is their review."),
 		[]section{l.graph(), stepSection(l.nextSteps()), l.teardownApproval()},
 	)

@@ -265,7 +265,8 @@ func plannedChangesOf(units []report.UnitResult) string {
 
 // laterChanges summarizes all changes of a plan that the merge does not cause.
 func laterChanges(run report.Run) string {
-	return later("already pending", Pending(run)) + later("on hold", run.AfterLift) + later("next promotion", run.NextPromotion)
+	held, promoted := report.SplitHeld(run.NextPromotion)
+	return later("already pending", Pending(run)) + later("on hold", slices.Concat(run.AfterLift, held)) + later("next promotion", promoted)
 }
 
 // Pending returns the work that a plan found on the base of its pull request. It leaves out the Units that only await a deletion.

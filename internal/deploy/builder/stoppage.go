@@ -1,0 +1,43 @@
+package builder
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// A Stoppage is the effect of the holds on a request, as its own guards find it. Predictions and advice use it, so that they never
+// judge a hold themselves. The zero value stops nothing.
+type Stoppage struct {
+	// Refusal is set if the request is declined as a whole.
+	Refusal *HeldError
+	// LeftOut are the held services, and those that cannot be released without them.
+	LeftOut selection.Exclusions
+}
+
+// Stops reports whether the request does not apply the document of a Unit or a Stack.
+func (s Stoppage) Stops(name string) bool {
+	return s.Refusal != nil || s.LeftOut.Has(name) || slices.ContainsFunc(s.LeftOut.Units(), belongsTo(name))
+}
+
+// Spares reports whether a selection can deploy the change of a Unit or a Stack, although the whole request is declined.
+func (s Stoppage) Spares(name string) bool {
+	return s.Refusal != nil && s.Refusal.Others != nil && slices.ContainsFunc(s.Refusal.Others.Covered, belongsTo(name))
+}
+
+// Causes returns the Units whose holds stop the request or a part of it, sorted.
+func (s Stoppage) Causes() []string {
+	held := slices.DeleteFunc(slices.Clone(s.LeftOut), func(service selection.Exclusion) bool { return service.Cause != selection.Held })
+	units := held.Units()
+	if s.Refusal != nil {
+		units = append(units, s.Refusal.Units...)
+	}
+	slices.Sort(units)
+	return slices.Compact(units)
+}
+
+// belongsTo returns a test for the Unit with a name, and for the Units of the Stack with that name.
+func belongsTo(name string) func(unit string) bool {
+	return func(unit string) bool { return unit == name || resource.StackOf(unit) == name }
+}

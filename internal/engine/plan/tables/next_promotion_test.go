@@ -1,0 +1,61 @@
+package tables
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
+)
+
+func TestNextPromotionUnderHold(t *testing.T) {
+	const (
+		promote     = "promote -e prod --converge --yes"
+		independent = "set prod spec.policy.services independent; push; "
+		merge       = "branch main topic; checkout main topic; deploy dev; " + promote
+		held        = "#### On hold Merging does not deploy these changes, and a hold keeps them out of the next promotion."
+		brought     = "#### Next promotion"
+	)
+	enginetest.Table{
+		Steps: map[string]enginetest.Step{
+			// comment STEPS plans a branch with some edits for prod, and prints its comment.
+			"comment": func(w *enginetest.World, edits string) {
+				w.Do("checkout topic main; " + edits + "; push; unchanged plan -e prod --markdown plan.md")
+				w.Stdout, w.Stderr = w.Read("plan.md"), ""
+			},
+			"release-both": enginetest.Macro("release app v2; release shop v2"),
+		},
+		Given: `unit dev/app; stack dev/shop; unit prod/app; stack prod/shop; set prod spec.policy.promote proven; deploy dev
+			` + promote,
+		Rows: []enginetest.Row{{
+			Name:     "a freeze stops everything",
+			Given:    "hold -e prod --reason freeze",
+			Succeeds: "comment release app v2",
+			Prints:   "no changes · on hold: 1 Unit changes…" + held,
+			Then:     "omits " + brought + "; " + merge + "; live prod/app v1; lift-hold -e prod; " + promote + "; live prod/app v2",
+		}, {
+			Name:     "a hold on an unchanged service stops nothing",
+			Given:    "hold -e prod --stack shop --reason audit",
+			Succeeds: "comment release app v2",
+			Prints:   brought,
+			Then:     "omits #### On hold; " + merge + "; live prod/app v2",
+		}, {
+			Name:     "an earlier change of a held service stops the whole promotion",
+			Given:    "hold -e prod --stack shop --reason audit; release shop v2; deploy dev",
+			Succeeds: "comment release app v2",
+			Prints:   held + "…`app`",
+			Then:     "omits " + brought + "; " + merge + "; live prod/app v1",
+		}, {
+			Name:     "an independent service is released around it",
+			Given:    independent + "hold -e prod --stack shop --reason audit",
+			Succeeds: "comment release-both",
+			Prints:   "on hold: 2 Units change · next promotion: 1 Unit changes…" + held + "…`shop/api`…" + brought + "…`app`",
+			Then:     merge + "; live prod/app v2; live prod/shop/api v1",
+		}, {
+			Name: "the fix of a rolled-back service waits",
+			Given: independent + "release shop bad; deploy dev; " + promote +
+				"; rollback -e prod --stack shop --to previous --reason errors --converge --yes",
+			Succeeds: "comment release shop v2",
+			Prints:   held,
+			Then:     "omits " + brought + "; " + merge + "; live prod/shop/api v1; lift-hold -e prod; " + promote + "; live prod/shop/api v2",
+		}},
+	}.Run(t)
+}
