@@ -9,7 +9,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -30,18 +29,23 @@ func (e *Engine) newPreviewer() previewer {
 }
 
 // PreviewApply implements inspect.Previewer.
-func (p previewer) PreviewApply(ctx context.Context, view *environment.View, revision string) (*desired.Candidate, error) {
+func (p previewer) PreviewApply(ctx context.Context, view *environment.View, revision string) (preview inspect.Preview, _ error) {
 	target := environment.Target{Environment: view.Environment, Revision: revision}
 	scope, err := p.apply.Environments.Open(ctx, target)
 	if err != nil {
-		return nil, err
+		return preview, err
 	}
 	request := apply.Request{Target: target, Authored: true, SourceRevision: revision, Deploys: true}
 	documents, err := p.apply.ReadDocuments(ctx, scope, request)
 	if err != nil {
-		return nil, err
+		return preview, err
 	}
-	return p.apply.New(scope, request, documents, apply.Purpose{}).WithLastValues(ctx, view)
+	a := p.apply.New(scope, request, documents, apply.Purpose{})
+	if preview.Stoppage, err = a.Stoppage(ctx, view); err != nil {
+		return preview, err
+	}
+	preview.Candidate, err = a.WithLastValues(ctx, view.WithHolds(nil))
+	return preview, err
 }
 
 // PreviewPromotion implements inspect.Previewer.

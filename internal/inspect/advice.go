@@ -2,10 +2,10 @@ package inspect
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -15,7 +15,7 @@ import (
 )
 
 // An adviser chooses the next step for the rows of a board. It judges by the state that a row shows, and by what would stop a plain
-// converge: a blocked plan, a lease, a hold, a change gate or a missing promotion.
+// converge: a blocked plan, a lease, a hold, a change gate or a missing promotion. The effect of a hold comes from the outlook.
 type adviser struct {
 	reader  *Reader
 	view    *environment.View
@@ -24,8 +24,6 @@ type adviser struct {
 	leases  map[string]LockedUnit
 	// proposed has the open candidate branch that changes each Unit.
 	proposed map[string]string
-	// frozen are the Units whose pushed or promotable changes a hold refuses, sorted.
-	frozen []string
 	// back is the result of returnToSource.
 	back report.Advice
 }
@@ -33,11 +31,6 @@ type adviser struct {
 // newAdviser needs the outlook of all Units, because a hold on one can stop the others.
 func (r *Reader) newAdviser(ctx context.Context, view *environment.View, o outlook, leases map[string]LockedUnit) *adviser {
 	a := &adviser{reader: r, view: view, outlook: o, graph: selection.OfState(view.State), leases: leases, proposed: map[string]string{}}
-	for _, name := range slices.Sorted(maps.Keys(byUnit(o.changes()))) {
-		if view.Origins().Hold(name).Frozen() {
-			a.frozen = append(a.frozen, name)
-		}
-	}
 	a.back = r.returnToSource(ctx, view, o.undeployed)
 	if !view.Gated() || r.Environments.Offline {
 		return a
@@ -78,7 +71,7 @@ func (a *adviser) forUnit(ctx context.Context, row *report.UnitStatus) report.Ad
 		return a.apply(row.Unit)
 	case row.State == report.Wait:
 		return a.forWaiting(row)
-	case row.Has(report.FlagBehind):
+	case row.Has(report.FlagBehind), a.outlook.holdsBack(row.Unit):
 		return a.promote(row.Unit)
 	}
 	return report.Advice{}
@@ -89,7 +82,7 @@ func (a *adviser) forEnvironment(o outlook) report.Advice {
 	switch {
 	case o.undeployed != nil && o.undeployed.Error != "":
 		return report.Advice{Step: report.StepCorrectDocuments}
-	case len(a.frozen) > 0, len(a.proposed) > 0: // the rows have the selection or the candidate
+	case len(a.outlook.applying.Causes()) > 0, len(a.proposed) > 0: // the rows have the selection or the candidate
 		return report.Advice{}
 	case o.promotion != nil && len(o.promotion.Changes) > 0:
 		return a.promote(o.promotion.Changes[0].Unit)
@@ -105,7 +98,7 @@ func (a *adviser) testsOf(row *report.UnitStatus) []string {
 		return nil
 	}
 	return slices.DeleteFunc(a.graph.WithTests([]string{row.Unit}), func(name string) bool {
-		return name == row.Unit || len(a.frozenWith(name)) > 0
+		return name == row.Unit || len(a.heldWith(a.outlook.applying, name)) > 0
 	})
 }
 
@@ -137,13 +130,13 @@ func (a *adviser) hasLockedProducer(unit string) bool {
 
 // apply returns the step that brings a Unit's documents to the desired branch.
 func (a *adviser) apply(unit string) report.Advice {
-	switch stopping := a.frozenWith(unit); {
-	case len(stopping) > 0:
-		return a.lift(stopping)
+	switch stoppage := a.outlook.applying; {
+	case stoppage.Spares(unit):
+		return report.Advice{Step: report.StepApplyFree}
+	case stoppage.Stops(unit):
+		return a.lift(stoppage, unit)
 	case a.outlook.undeployed != nil && a.outlook.undeployed.Error != "":
 		return report.Advice{Step: report.StepCorrectDocuments}
-	case len(a.frozen) > 0 && !a.view.Independent():
-		return report.Advice{Step: report.StepApplyFree}
 	case a.view.Gated():
 		return report.Advice{Step: report.StepPropose}
 	case a.back.Step != 0:
@@ -154,46 +147,62 @@ func (a *adviser) apply(unit string) report.Advice {
 
 // promote returns the step that releases a Unit from the source environment.
 func (a *adviser) promote(unit string) report.Advice {
-	p := a.outlook.promotion
-	switch stopping := a.frozenWith(unit); {
-	case len(stopping) > 0:
-		return a.lift(stopping)
-	case len(p.Unclean) > 0, a.outlook.leftOut.Has(unit), len(p.Changes) == 0 && p.Error == "":
+	p, stoppage := a.outlook.promotion, a.outlook.promoting
+	switch {
+	case stoppage.Stops(unit) && !stoppage.Spares(unit):
+		return a.lift(stoppage, unit)
+	case len(p.Unclean) > 0, a.outlook.leftOut.Has(unit), len(p.Changes)+len(p.Held) == 0 && p.Error == "":
 		return report.Advice{Step: report.StepDeploySource, Object: p.Source}
 	case p.Error != "":
 		return report.Advice{Step: report.StepCorrectPromotion}
-	case len(a.frozen) == 0 || a.view.Independent():
-		return report.Advice{Step: report.StepPromote, Object: p.Source}
-	case a.view.Configuration.Policy.Promote == resource.PromoteProven: // only a proven promotion can select Units
+	case stoppage.Spares(unit):
 		return report.Advice{Step: report.StepPromoteFree, Object: p.Source}
 	}
-	return a.lift(a.frozen)
+	return report.Advice{Step: report.StepPromote, Object: p.Source}
 }
 
-// frozenWith returns the frozen Units without whose changes a Unit cannot be released: itself, and its producers or its service.
-func (a *adviser) frozenWith(unit string) []string {
-	if len(a.frozen) == 0 {
+// heldWith returns the causes of a stoppage that a selection of a Unit includes: the Unit itself, and its producers or its service.
+func (a *adviser) heldWith(stoppage builder.Stoppage, unit string) []string {
+	causes := stoppage.Causes()
+	if len(causes) == 0 {
 		return nil
 	}
 	together := a.graph.WithProducers([]string{unit})
 	if a.view.Independent() {
 		together = a.graph.WholeServices([]string{unit})
 	}
-	together = append(together, unit, resource.StackOf(unit)) // a new Stack has its changes under its own name
-	return slices.DeleteFunc(slices.Clone(a.frozen), func(name string) bool { return !slices.Contains(together, name) })
+	return slices.DeleteFunc(causes, func(name string) bool {
+		return name != unit && resource.StackOf(name) != unit && !slices.Contains(together, name) // unit may be a new Stack
+	})
 }
 
-func (a *adviser) lift(units []string) report.Advice {
-	return report.Advice{Step: report.StepLift, Object: a.view.Origins().Freezing(units).LiftCommand()}
+// lift returns the step that ends the holds which stop a Unit: its own if it has any, and otherwise all that cause the stoppage.
+func (a *adviser) lift(stoppage builder.Stoppage, unit string) report.Advice {
+	causes := a.heldWith(stoppage, unit)
+	if len(causes) == 0 {
+		causes = stoppage.Causes()
+	}
+	freezing := a.view.Origins().Freezing(causes)
+	if len(freezing) == 0 { // the Unit only follows a service that is left out for another reason
+		return report.Advice{}
+	}
+	return report.Advice{Step: report.StepLift, Object: freezing.LiftCommand()}
 }
 
-// changes returns the pushed changes and those of the next promotion.
+// holdsBack reports whether a hold keeps a change of a Unit out of the next promotion.
+func (o outlook) holdsBack(unit string) bool {
+	return o.promotion != nil && slices.ContainsFunc(o.promotion.Held, func(change report.UnitChange) bool {
+		return change.Unit == unit || change.Unit == resource.StackOf(unit)
+	})
+}
+
+// changes returns the pushed changes and those that wait for a promotion.
 func (o outlook) changes() (changes []report.UnitChange) {
 	if o.undeployed != nil {
 		changes = append(changes, o.undeployed.Changes...)
 	}
 	if o.promotion != nil {
-		changes = append(changes, o.promotion.Changes...)
+		changes = slices.Concat(changes, o.promotion.Changes, o.promotion.Held)
 	}
 	return changes
 }

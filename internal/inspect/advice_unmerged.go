@@ -32,8 +32,8 @@ func (r *Reader) returnToSource(ctx context.Context, view *environment.View, pus
 	if comparesSource := pushed.Branch == policy.Branch; comparesSource && len(pushed.Changes) > 0 {
 		needed, _ = r.Environments.Store.History.IsAncestor(ctx, policy.BranchHead, applied) // a lost commit stops no converge
 	} else if !comparesSource && len(pushed.Changes) == 0 {
-		candidate, err := r.Previewer.PreviewApply(ctx, view.WithHolds(nil), policy.BranchHead)
-		needed = err == nil && len(r.changesOf(ctx, view, candidate)) > 0
+		preview, err := r.Previewer.PreviewApply(ctx, view.WithHolds(nil), policy.BranchHead)
+		needed = err == nil && len(r.changesOf(ctx, view, preview.Candidate)) > 0
 	}
 	if !needed {
 		return report.Advice{}

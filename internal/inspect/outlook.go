@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -17,14 +18,21 @@ import (
 // A Previewer computes the desired state, called the candidate, that an apply or a promotion would publish. It uses the code of those
 // operations, but starts no tool, logs nothing and publishes nothing. revision is the source commit whose documents it reads.
 type Previewer interface {
-	PreviewApply(ctx context.Context, view *environment.View, revision string) (*desired.Candidate, error)
+	PreviewApply(ctx context.Context, view *environment.View, revision string) (Preview, error)
 	PreviewPromotion(ctx context.Context, view, source *environment.View, revision string) (PromotionPreview, error)
 }
 
-// A PromotionPreview is the result that a promotion without a selection would have.
-type PromotionPreview struct {
-	// Candidate is nil if it cannot be built. It may be set although a guard refuses it.
+// A Preview is the result that an operation without a selection would have.
+type Preview struct {
+	// Candidate has all pending changes, including those that Stoppage stops. It is nil if it cannot be built, and may be set although a
+	// guard refuses it.
 	Candidate *desired.Candidate
+	Stoppage  builder.Stoppage
+}
+
+// A PromotionPreview is the Preview of a promotion.
+type PromotionPreview struct {
+	Preview
 	// Unclean are the Units that the source must deploy first.
 	Unclean []string
 	// LeftOut are the independent services that are not ready.
@@ -41,6 +49,8 @@ type outlook struct {
 	promotion  *report.PendingPromotion
 	// leftOut are the services that this promotion would not release.
 	leftOut selection.Exclusions
+	// applying and promoting are the effects of the holds on the two operations.
+	applying, promoting builder.Stoppage
 }
 
 // promotionSource returns the environment from which the next promotion is expected: the source of the last promotion, or else the
@@ -58,27 +68,28 @@ func promotionSource(view *environment.View) string {
 // promotion's source, or nil. A preview's error is stored in the result, because the state of the Units must be shown in any case.
 func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) (o outlook) {
 	branch, revision := r.pushedCommit(ctx, view)
-	view = view.WithHolds(nil) // the changes are still due after a hold is lifted
 	if source != nil && source.Environment != view.Environment {
-		o.promotion, o.leftOut = r.nextPromotion(ctx, view, source, cmp.Or(revision, "HEAD"))
+		o = r.nextPromotion(ctx, view, source, cmp.Or(revision, "HEAD"))
 	}
 	if revision == "" || r.IsPromoted(view) {
 		return o
 	}
 	o.undeployed = &report.Undeployed{Branch: branch, Revision: revision, Changes: []report.UnitChange{}}
-	candidate, err := r.Previewer.PreviewApply(ctx, view, revision)
+	preview, err := r.Previewer.PreviewApply(ctx, view, revision)
 	if err != nil {
 		o.undeployed.Error = r.redact(err.Error())
 		return o
 	}
-	o.undeployed.Changes = r.changesOf(ctx, view, candidate)
+	o.undeployed.Changes = r.changesOf(ctx, view, preview.Candidate)
+	o.applying = preview.Stoppage
 	return o
 }
 
-func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.View, revision string) (*report.PendingPromotion, selection.Exclusions) {
+// nextPromotion returns an outlook with only the next promotion.
+func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.View, revision string) outlook {
 	p := &report.PendingPromotion{Source: source.Environment, Unclean: []string{}, Changes: []report.UnitChange{}}
 	if len(source.State.Names()) == 0 {
-		return p, nil // the source has nothing to promote yet
+		return outlook{promotion: p} // the source has nothing to promote yet
 	}
 	preview, err := r.Previewer.PreviewPromotion(ctx, view, source, revision)
 	p.Unclean = append(p.Unclean, preview.Unclean...)
@@ -86,7 +97,13 @@ func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.Vi
 		p.Error = r.redact(err.Error())
 	}
 	if preview.Candidate != nil {
-		p.Changes = r.changesOf(ctx, view, preview.Candidate)
+		for _, change := range r.changesOf(ctx, view, preview.Candidate) {
+			if preview.Stoppage.Stops(change.Unit) {
+				p.Held = append(p.Held, change)
+			} else {
+				p.Changes = append(p.Changes, change)
+			}
+		}
 	}
 	for _, note := range preview.Warnings {
 		p.Warnings = append(p.Warnings, r.redact(note.Word+" "+note.Text))
@@ -94,7 +111,7 @@ func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.Vi
 	for _, service := range preview.LeftOut.Report() {
 		p.Warnings = append(p.Warnings, r.redact(report.LeftOutWord+" "+service.String()))
 	}
-	return p, preview.LeftOut
+	return outlook{promotion: p, leftOut: preview.LeftOut, promoting: preview.Stoppage}
 }
 
 // NextDeployment returns the branch whose pushes deploy an environment, and the candidate that its head gives once the holds are lifted.
@@ -104,8 +121,8 @@ func (r *Reader) NextDeployment(ctx context.Context, view *environment.View) (br
 	if revision == "" {
 		return "", nil, nil
 	}
-	candidate, err := r.Previewer.PreviewApply(ctx, view.WithHolds(nil), revision)
-	return branch, candidate, err
+	preview, err := r.Previewer.PreviewApply(ctx, view.WithHolds(nil), revision)
+	return branch, preview.Candidate, err
 }
 
 // IsPromoted reports whether an environment receives pushed edits through promotions rather than through apply.

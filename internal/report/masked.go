@@ -168,6 +168,7 @@ func maskedStatus(status EnvironmentStatus, hide func(string) string) Environmen
 		promotion.Error = hide(promotion.Error)
 		promotion.Warnings = masked(promotion.Warnings, hide, maskedText)
 		promotion.Changes = masked(promotion.Changes, hide, maskedUnitChange)
+		promotion.Held = masked(promotion.Held, hide, maskedUnitChange)
 		status.Promotion = &promotion
 	}
 	return status

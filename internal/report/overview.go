@@ -132,6 +132,8 @@ type PendingPromotion struct {
 	// Unclean lists the Units of the source that prevent the promotion.
 	Unclean []string     `json:"unclean"`
 	Changes []UnitChange `json:"changes"`
+	// Held are the pending changes that it does not make, because of a hold.
+	Held []UnitChange `json:"held,omitzero"`
 	// Warnings describe its risks, such as a hotfix that it drops. Each begins with the label that promote gives it.
 	Warnings []string `json:"warnings,omitzero"`
 	// Error is the reason why the promotion would be refused, or cannot be previewed.
@@ -329,25 +331,32 @@ func (u *Undeployed) Remarks(environment string) []Remark {
 
 // Remarks describes the next promotion to an environment. p may be nil.
 func (p *PendingPromotion) Remarks(environment string) []Remark {
-	switch {
-	case p == nil, len(p.Changes)+len(p.Warnings) == 0 && p.Error == "":
+	if p == nil {
 		return nil
-	case len(p.Changes) == 0 && p.Error != "":
-		return []Remark{{Text: fmt.Sprintf("Cannot preview the promotion of %s to %s:", p.Source, environment), Warnings: []string{p.Error}}}
+	}
+	warnings := slices.Clone(p.Warnings)
+	if p.Error != "" {
+		warnings = append(warnings, "REFUSED "+p.Error)
 	}
 	condition := ""
 	if len(p.Unclean) > 0 {
 		condition = fmt.Sprintf(", once %s has deployed %s,", p.Source, wording.Some(p.Unclean, 3))
 	}
-	remark := Remark{Text: fmt.Sprintf("Promoting %s to %s%s would bring:", p.Source, environment, condition),
-		Changes: p.Changes, Warnings: slices.Clone(p.Warnings)}
-	if len(p.Changes) == 0 {
-		remark.empty = true
+	brought := Remark{Text: fmt.Sprintf("Promoting %s to %s%s would bring:", p.Source, environment, condition),
+		Changes: p.Changes, Warnings: warnings, empty: len(p.Changes) == 0}
+	held := Remark{Text: fmt.Sprintf("On hold, so promoting %s to %s would not bring:", p.Source, environment), Changes: p.Held}
+	switch {
+	case len(p.Held) > 0 && len(p.Changes) > 0:
+		return []Remark{brought, held}
+	case len(p.Held) > 0:
+		held.Warnings = warnings
+		return []Remark{held}
+	case len(p.Changes)+len(warnings) == 0:
+		return nil
+	case len(p.Changes) == 0 && p.Error != "":
+		return []Remark{{Text: fmt.Sprintf("Cannot preview the promotion of %s to %s:", p.Source, environment), Warnings: []string{p.Error}}}
 	}
-	if p.Error != "" {
-		remark.Warnings = append(remark.Warnings, "REFUSED "+p.Error)
-	}
-	return []Remark{remark}
+	return []Remark{brought}
 }
 
 // Items returns the lines of the list. named selects the form of UnitChange.Named.

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // Preview builds the promotion without a selection from the current state of the source environment, with the documents at revision.
@@ -28,24 +29,55 @@ func (op *Operation) Preview(ctx context.Context, view, source *environment.View
 	t.previewed = source
 	var refused error
 	if view.Independent() {
-		strict := *t
 		var ready inspect.PromotionPreview
-		if ready, refused = strict.previewFrom(ctx, r, view, source); ready.Candidate != nil {
+		if ready, refused = t.previewOn(ctx, r, view); ready.Candidate != nil {
 			return ready, refused
 		}
 	}
 	t.allowsUnclean = true
-	pending, err := t.previewFrom(ctx, r, view, source)
+	pending, err := t.previewOn(ctx, r, view)
 	if err == nil && len(pending.Unclean) == 0 { // waiting for the source would not help
 		return pending, refused
 	}
 	return pending, err
 }
 
-// previewFrom builds the preview of a request from the heads of the source's branches.
-func (t *target) previewFrom(ctx context.Context, r Request, view, source *environment.View) (inspect.PromotionPreview, error) {
-	t.source = &promotionsource.Source{Environment: t.from, Refs: t.fromRefs, Desired: source.Desired, Observed: source.Observed,
-		Head: source.Desired.Revision()}
+// previewOn returns the pending changes of a request, and the effect that the holds of the view have on them.
+func (t *target) previewOn(ctx context.Context, r Request, view *environment.View) (inspect.PromotionPreview, error) {
+	preview, refused := t.forPreview().pending(ctx, r, view.WithHolds(nil))
+	if preview.Candidate == nil || len(view.Holds) == 0 {
+		return preview, refused
+	}
+	stoppage, err := t.forPreview().stoppage(ctx, r, view)
+	stoppage.LeftOut = slices.DeleteFunc(slices.Clone(stoppage.LeftOut), func(service selection.Exclusion) bool {
+		return slices.ContainsFunc(service.Units, preview.LeftOut.Has) // it would be left out without a hold too
+	})
+	preview.Stoppage = stoppage
+	return preview, cmp.Or(refused, err)
+}
+
+// forPreview returns a copy of the target whose source is the previewed one.
+func (t *target) forPreview() *target {
+	fresh := *t
+	fresh.source = &promotionsource.Source{Environment: t.from, Refs: t.fromRefs, Desired: t.previewed.Desired, Observed: t.previewed.Observed,
+		Head: t.previewed.Desired.Revision()}
+	return &fresh
+}
+
+// stoppage makes the promotion's selection under the holds of a view, and asks its guard.
+func (t *target) stoppage(ctx context.Context, r Request, view *environment.View) (builder.Stoppage, error) {
+	a, err := t.applier(ctx, r, view)
+	if notReady, ok := errors.AsType[notReadyError](err); ok { // the remaining services need the held ones
+		return builder.Stoppage{LeftOut: notReady.leftOut}, nil
+	}
+	if err != nil {
+		return builder.Stoppage{}, err
+	}
+	return a.Stoppage(ctx, view)
+}
+
+// pending builds the preview of a request on a view without holds.
+func (t *target) pending(ctx context.Context, r Request, view *environment.View) (inspect.PromotionPreview, error) {
 	a, err := t.applier(ctx, r, view)
 	if err != nil {
 		return inspect.PromotionPreview{}, err

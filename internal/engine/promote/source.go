@@ -31,7 +31,7 @@ func (t *target) fromScope() *environment.Scope {
 // nothing if a record, a plan or a preview has already chosen them. A hotfix under `promote: proven` defaults to the
 // last promoted commits, so that it releases nothing but the fix.
 func (t *target) pinSource(ctx context.Context, r Request, view *environment.View) (err error) {
-	if t.pinned || t.allowsUnclean {
+	if t.pinned || t.previewed != nil {
 		return nil
 	}
 	revision := r.SourceDesiredRevision
