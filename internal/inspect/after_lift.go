@@ -2,43 +2,90 @@ package inspect
 
 import (
 	"context"
-	"fmt"
+	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// AfterLift says which of the changes that were waiting for a lift come next. view has the holds that remain. It returns "" if the
-// changes cannot be previewed.
-func (r *Reader) AfterLift(ctx context.Context, view *environment.View) string {
+// AfterLift previews the operation by which an environment changes. view has the holds that remain after a lift. The result is nil if
+// there is no preview.
+func (r *Reader) AfterLift(ctx context.Context, view *environment.View) *report.Resumption {
 	if r.IsPromoted(view) {
-		return fmt.Sprintf("%s changes with the next promotion from %s; to see what that brings: gitopsctr status -e %[1]s",
-			view.Environment, promotionSource(view))
+		return resumeByPromotion(view, r.readOutlook(ctx, view))
 	}
-	pushed := r.outlookOf(ctx, view, nil).undeployed
-	if pushed == nil || pushed.Error != "" {
-		return ""
+	return resumeByPush(view, r.outlookOf(ctx, view, nil))
+}
+
+func resumeByPush(view *environment.View, o outlook) *report.Resumption {
+	if o.undeployed == nil || o.undeployed.Error != "" {
+		return nil
 	}
-	graph := selection.OfState(view.State)
-	var free, held []string
-	for _, change := range pushed.Changes {
-		covered := []string{change.Unit}
-		if view.Independent() {
-			covered = append(covered, graph.ServiceOf(change.Unit).Units...)
-		}
-		if len(view.Origins().Freezing(covered)) > 0 {
-			held = append(held, change.Unit)
-		} else {
-			free = append(free, change.Unit)
-		}
-	}
+	next := &report.Resumption{Environment: view.Environment, Branch: o.undeployed.Branch, Held: stoppedAt(o.applying, o.undeployed.Changes),
+		Changes: slices.DeleteFunc(changedUnits(o.undeployed.Changes), o.applying.Stops)}
 	switch {
-	case len(held) > 0 && (len(free) == 0 || !view.Independent()):
-		return fmt.Sprintf("the next deployment of %s still stops at the hold on %s", pushed.Branch, wording.Some(slices.Compact(held), 10))
-	case len(free) == 0:
-		return fmt.Sprintf("%s has no edits that wait for a deployment to %s", pushed.Branch, view.Environment)
+	case o.applying.Refusal != nil:
+		next.Next = o.applying.Refusal.Others
+	case len(next.Changes) > 0, len(next.Held) == 0:
+		next.Next = &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+		next.OnlyLaterStages = len(next.Changes) == 0 && !hasPublishedWork(view)
 	}
-	return fmt.Sprintf("the next deployment of %s changes %s in %s", pushed.Branch, wording.Some(slices.Compact(free), 10), view.Environment)
+	return next
+}
+
+func resumeByPromotion(view *environment.View, o outlook) *report.Resumption {
+	p := o.promotion
+	if p == nil {
+		return nil
+	}
+	next := &report.Resumption{Environment: view.Environment, Source: p.Source, Changes: changedUnits(p.Changes),
+		Held: stoppedAt(o.promoting, p.Held), Unclean: p.Unclean, Refused: p.Error != ""}
+	if next.Next = promotionOf(view, o); next.Next == nil && hasPublishedWork(view) {
+		next.Next = &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+	}
+	return next
+}
+
+// promotionOf returns the promotion that releases the changes which no hold stops, or nil if there is none.
+func promotionOf(view *environment.View, o outlook) *remedy.Remedy {
+	p, refusal := o.promotion, o.promoting.Refusal
+	promotion := remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment}
+	switch {
+	case len(p.Unclean) > 0, p.Error != "":
+		return nil
+	case refusal != nil && refusal.Others != nil:
+		promotion = *refusal.Others
+	case len(p.Changes) == 0:
+		return nil
+	}
+	if len(view.Rules.AllowedSources()) > 1 {
+		promotion.Source = p.Source
+	}
+	promotion.Converges = true
+	return &promotion
+}
+
+// hasPublishedWork reports whether the desired state has a Unit that is not deployed with its current inputs.
+func hasPublishedWork(view *environment.View) bool {
+	return slices.ContainsFunc(view.State.Names(), func(name string) bool {
+		status, _ := view.State.Status(name) // a Unit with invalid evidence does not run
+		return status.Condition == observed.Ready || status.Condition == observed.Wait
+	})
+}
+
+// stoppedAt returns the Units whose holds cause a stoppage. It prefers those with changes of their own to the rest of their services.
+func stoppedAt(stoppage builder.Stoppage, changes []report.UnitChange) []string {
+	changed := byUnit(changes)
+	if own := slices.DeleteFunc(stoppage.Causes(), func(name string) bool { return len(changesTo(changed, name)) == 0 }); len(own) > 0 {
+		return own
+	}
+	return stoppage.Causes()
+}
+
+func changedUnits(changes []report.UnitChange) []string {
+	return slices.Sorted(maps.Keys(byUnit(changes)))
 }

@@ -111,6 +111,8 @@ type Run struct {
 	Proposed bool
 	// Gated is set for a plan of documents whose deployment needs a second review. Recorded is set for a plan that counts as a review.
 	Gated, Recorded bool
+	// Next is the operation that should follow the run, as its own preview has found, or nil.
+	Next *remedy.Remedy
 	// Status is set by status.
 	Status *EnvironmentStatus
 	// Leases are sorted by Unit, and read only for machine-readable reports.

@@ -108,8 +108,8 @@ func (op *Operation) LiftHold(ctx context.Context, r Request) (operation.Outcome
 	warnings := op.liftWarnings(ctx, view, lift)
 	if r.Dry {
 		effects := liftEffects(view, lift, len(r.IDs) > 0, warnings)
-		if next := op.Inspect.AfterLift(ctx, view.WithHolds(view.Holds.After(lift))); next != "" {
-			effects.Notes = append(effects.Notes, "Afterwards, "+next+".")
+		if next := op.Inspect.AfterLift(ctx, view.WithHolds(view.Holds.After(lift))); next != nil {
+			effects.Notes = append(effects.Notes, "Afterwards, "+next.String()+".")
 		}
 		return operation.Outcome{Effects: effects}, nil
 	}
@@ -136,11 +136,23 @@ func (op *Operation) LiftHold(ctx context.Context, r Request) (operation.Outcome
 		op.Report.Emit(warning)
 	}
 	run.Problems = append(operation.HoldNotices(view.Holds), warnings...)
-	if next := op.Inspect.AfterLift(ctx, view); lifted && next != "" {
-		run.Problems = append(run.Problems, op.Report.Problem(report.Notice, report.Notef("NOTE", "%s", next)))
+	if lifted {
+		op.reportResumption(ctx, view, &run)
 	}
 	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: &lifted}, nil
+}
+
+// reportResumption logs how the environment continues after a lift, and adds that to the run.
+func (op *Operation) reportResumption(ctx context.Context, view *environment.View, run *report.Run) {
+	resumption := op.Inspect.AfterLift(ctx, view)
+	if resumption == nil {
+		return
+	}
+	run.Problems = append(run.Problems, op.Report.Problem(report.Notice, report.Notef("NOTE", "%s", resumption)))
+	if run.Next = resumption.Next; run.Next != nil && !resumption.OnlyLaterStages {
+		op.Report.Emit(report.Notef("NEXT", "%s", run.Next.Command()))
+	}
 }
 
 // checkIDs refuses a value that cannot be an ID, which would otherwise look like a hold that has ended.

@@ -100,3 +100,64 @@ func TestNextPromotionUnderHold(t *testing.T) {
 const readsNewOutput = `var dev/db size 2; var prod/db size 2; release app v2
 	set dev/db spec.terraform.observeOutputs [release, size]; set prod/db spec.terraform.observeOutputs [release, size]
 	set template spec.unitTemplates.api.spec.terraform.variables.size {fromReceipt: {unit: db, pointer: /outputs/size}}; deploy dev`
+
+func TestAdviceAfterALift(t *testing.T) {
+	const waiting = "hold -e prod --reason freeze; release app v2; release cron v2; deploy dev; "
+	enginetest.Table{
+		Steps: predictionSteps,
+		Given: "unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy.promote proven; deploy dev; " + promote,
+		Rows: []enginetest.Row{{
+			Name:     "a promoted environment is promoted",
+			Given:    waiting,
+			Succeeds: "lift-hold -e prod",
+			Says:     "the next promotion from dev changes app, cron in prod",
+			Then:     "follow; live prod/app v2; live prod/cron v2",
+		}, {
+			Name:     "from the source of its last promotion",
+			Given:    "copy dev deployment/environments/qa/environment.yaml; set qa metadata.name qa; set prod spec.promotion.allowedSources [qa, dev]; " + waiting,
+			Succeeds: "lift-hold -e prod",
+			Then:     "follow; live prod/app v2",
+		}, {
+			Name:     "around the hold that remains",
+			Given:    waiting,
+			Succeeds: "lift-hold -e prod --unit app",
+			Says:     "the next promotion from dev still stops at the hold on cron",
+			Then:     "follow; live prod/app v2; live prod/cron v1",
+		}, {
+			Name:     "not if the source has failed",
+			Given:    waiting + "release app v3; push; break dev/app; ! converge -e dev --yes",
+			Succeeds: "lift-hold -e prod",
+			Says:     "the next promotion waits until dev has deployed app",
+			Then:     "omits NEXT; ! " + promote,
+		}, {
+			Name:     "not if it would bring back a rolled-back release",
+			Given:    independent + "release app v2; deploy dev; " + promote + "; rollback -e prod --unit app --to previous --reason errors --converge --yes",
+			Succeeds: "lift-hold -e prod",
+			Says:     "the next promotion from dev changes nothing in prod",
+			Then:     "omits NEXT; " + promote + "; live prod/app v1",
+		}, {
+			Name:     "published work needs only a converge",
+			Given:    "release app v2; deploy dev; promote -e prod; hold -e prod --reason freeze",
+			Succeeds: "lift-hold -e prod",
+			Then:     "stderr gitopsctr converge; follow; live prod/app v2",
+		}, {
+			Name:     "any other environment is converged",
+			Given:    "hold -e dev --reason freeze; release app v2; push",
+			Succeeds: "lift-hold -e dev",
+			Says:     "the next deployment of main changes app in dev",
+			Then:     "follow; live dev/app v2",
+		}, {
+			Name:     "unless another hold refuses that",
+			Given:    "hold -e dev --reason freeze; release app v2; push",
+			Succeeds: "lift-hold -e dev --unit cron",
+			Says:     "the next deployment of main still stops at the hold on app",
+			Then:     "omits NEXT; deploy dev; stderr RESULT HELD; live dev/app v1",
+		}, {
+			Name:     "or there is nothing to deploy",
+			Given:    "hold -e dev --reason freeze",
+			Succeeds: "lift-hold -e dev",
+			Says:     "main has no edits that wait",
+			Then:     "omits NEXT; deploy dev; ran none",
+		}},
+	}.Run(t)
+}

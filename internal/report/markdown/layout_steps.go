@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // stepsMark is the hidden line above the next steps, and earlierStepsMark their heading in the comments of earlier releases. After
@@ -154,14 +155,22 @@ func (l layout) deploymentSteps() (steps []string) {
 
 // resumeStep says how to deploy the work that a hold or a lock had stopped.
 func (l layout) resumeStep() string {
-	step := "This job deployed nothing. "
+	step, next := "This job deployed nothing.", l.run.Next
+	if l.run.Operation == report.OpLiftHold && next == nil {
+		return step
+	}
 	if slices.ContainsFunc(l.run.Problems, func(p report.Problem) bool { return p.Severity == report.Warning }) {
-		step += "First deal with the warnings above. "
+		step += " First deal with the warnings above."
 	}
-	if !l.Workflow.Generated {
-		return step + "The next push or `converge` starts a deployment."
+	switch {
+	case next != nil && len(next.Covered) > 0:
+		return step + " " + wording.Capitalize(l.advising(prose).Remedy(*next)) + "."
+	case next != nil && next.Operation == remedy.Promote:
+		return step + " To release the changes, " + l.advising(prose).Run(*next) + "."
+	case !l.Workflow.Generated:
+		return step + " The next push or `converge` starts a deployment."
 	}
-	return step + "To start the next deployment, also in the later stages, " + link("run the workflow", l.Workflow.URL) +
+	return step + " To start the next deployment, also in the later stages, " + link("run the workflow", l.Workflow.URL) +
 		" for `all stages` with the operation `converge`."
 }
 

@@ -17,7 +17,7 @@ func (r Remedy) Form() []Entry {
 			return entries("converge", list("unit", r.Covered))
 		}
 	case Promote:
-		return entries("promote", list("unit", r.Covered))
+		return entries("promote", list("unit", r.Covered), Entry{"from", r.Source})
 	case Delete:
 		return entries("delete", Entry{r.Kind, r.Name})
 	case StopManaging:

@@ -18,6 +18,9 @@ type Remedy struct {
 	// Services are selected besides the Units, and Covered are the Units of both. WithoutProducers adds no producer to them.
 	Services, Covered []string
 	WithoutProducers  bool
+	// Source is the environment to promote from, or "" for the only one. Converges makes the command deploy the promotion too.
+	Source    string
+	Converges bool
 	// Kind is "unit" or "stack". Name and UID identify the resource to delete, or the Unit of a lease.
 	Kind, Name, UID string
 	// Token identifies a lease.
@@ -34,7 +37,7 @@ const (
 	// Opaque is a command that is only known as text.
 	Opaque Operation = iota
 	LiftHold
-	// Converge and Promote deploy a selection.
+	// Converge and Promote deploy a selection, or everything.
 	Converge
 	Promote
 	Delete
@@ -68,7 +71,7 @@ func (r Remedy) Command() string {
 	case Converge:
 		return "gitopsctr converge" + target + r.selection()
 	case Promote:
-		return "gitopsctr promote" + target + r.selection()
+		return "gitopsctr promote" + target + r.selection() + r.promotionFlags()
 	case Delete:
 		return deletion
 	case StopManaging:
@@ -91,6 +94,16 @@ func (r Remedy) selection() string {
 	flags := listFlag("service", r.Services) + listFlag("unit", r.Units)
 	if r.WithoutProducers {
 		return flags + " --with-dependencies=false"
+	}
+	return flags
+}
+
+func (r Remedy) promotionFlags() (flags string) {
+	if r.Source != "" {
+		flags = " --from-environment " + r.Source
+	}
+	if r.Converges {
+		flags += " --converge"
 	}
 	return flags
 }
