@@ -60,13 +60,13 @@ func (a *adviser) forUnit(ctx context.Context, row *report.UnitStatus) report.Ad
 	case row.Has(report.FlagPending) && a.hasLockedProducer(row.Unit):
 		return report.Advice{Step: report.StepAwaitProducers}
 	case row.Has(report.FlagPending):
-		return report.Advice{Step: report.StepRun}
+		return a.convergeAll(report.StepRun, row.Unit)
 	case a.proposed[row.Unit] != "":
 		return report.Advice{Step: report.StepMerge, Object: a.proposed[row.Unit]}
 	case row.Has(report.FlagBlocked) && (row.Has(report.FlagHeld) || !row.Has(report.FlagUndeployed)): // a push replaces the blocked plan
-		return report.Advice{Step: report.StepApprove}
+		return a.convergeSelected(report.StepApprove, row.Unit)
 	case row.NeedsOperator():
-		return report.Advice{Step: report.StepRetry}
+		return a.convergeSelected(report.StepRetry, row.Unit)
 	case row.Has(report.FlagUndeployed) && a.view.State.Blocks[row.Unit] == "":
 		return a.apply(row.Unit)
 	case row.State == report.Wait:
@@ -126,6 +126,16 @@ func (a *adviser) hasLockedProducer(unit string) bool {
 		lease, leased := a.leases[name]
 		return leased && !lease.Report.Ended
 	})
+}
+
+// convergeAll returns a step whose converge has no selection, and does the published work of a Unit.
+func (a *adviser) convergeAll(step report.Step, unit string) report.Advice {
+	return report.Advice{Step: step, WithoutDocuments: a.outlook.applying.Stops(unit)}
+}
+
+// convergeSelected is convergeAll for a converge that selects the Unit, which the holds of unrelated Units do not stop.
+func (a *adviser) convergeSelected(step report.Step, unit string) report.Advice {
+	return report.Advice{Step: step, WithoutDocuments: len(a.heldWith(a.outlook.applying, unit)) > 0}
 }
 
 // apply returns the step that brings a Unit's documents to the desired branch.

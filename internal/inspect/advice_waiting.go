@@ -26,7 +26,7 @@ func (a *adviser) forWaiting(row *report.UnitStatus) report.Advice {
 	case deleting && len(teardown.Blockers(state, u.Name)) > 0:
 		return report.Advice{Step: report.StepFreeConsumers}
 	case deleting:
-		return report.Advice{Step: report.StepFinishDeletion}
+		return a.convergeAll(report.StepFinishDeletion, row.Unit)
 	case !unresolved && u == nil:
 		return a.forNew(row)
 	case !unresolved && len(state.OutdatedInputs(row.Unit, observed.ResolveAgain)) > 0:

@@ -14,6 +14,8 @@ type Advice struct {
 	Step Step
 	// Object completes the Step: it is a command, a branch or an environment.
 	Object string
+	// WithoutDocuments makes the converge of the Step deploy only the published state, because a hold would refuse the documents.
+	WithoutDocuments bool
 }
 
 // A Step is a kind of Advice. The zero value means that there is nothing to do.
@@ -105,7 +107,11 @@ func (e EnvironmentStatus) instruction(a Advice, rows ...UnitStatus) Instruction
 	}
 	words := strings.NewReplacer("{env}", e.Name, "{object}", a.Object, "{units}", wording.Some(units, 3),
 		"{selection}", e.Services.Select(selected).Flags())
-	return Instruction{Command: words.Replace(instructions[a.Step].Command), Remark: words.Replace(instructions[a.Step].Remark)}
+	i := Instruction{Command: words.Replace(instructions[a.Step].Command), Remark: words.Replace(instructions[a.Step].Remark)}
+	if a.WithoutDocuments {
+		i.Command += " --authored=false"
+	}
+	return i
 }
 
 // NextStep is Next on one line.

@@ -43,12 +43,14 @@ type Standings struct {
 	Ready, Waits  []string
 	Invalid       []string // their evidence was changed
 	Failed, Other []string // Other have an unknown state
+	Restored      bool     // a rollback has restored one of the Units
 }
 
 // Standing groups Units by their state after the run.
 func Standing(results []UnitResult) Standings {
 	var n Standings
 	for _, r := range results {
+		n.Restored = n.Restored || r.Restored
 		switch {
 		case r.Outcome == Destroyed && r.State == "": // the Unit no longer exists
 		case r.Is(Failed):
@@ -77,7 +79,11 @@ func (n Standings) All() int {
 func (n Standings) Left() string {
 	var parts []string
 	if len(n.Ready) > 0 {
-		parts = append(parts, fmt.Sprintf("%s ready (%s): run converge", wording.Count(len(n.Ready), "unit"), wording.Some(n.Ready, 5)))
+		command := "converge"
+		if n.Restored {
+			command += " --authored=false"
+		}
+		parts = append(parts, fmt.Sprintf("%s ready (%s): run %s", wording.Count(len(n.Ready), "unit"), wording.Some(n.Ready, 5), command))
 	}
 	if len(n.Invalid) > 0 {
 		parts = append(parts, fmt.Sprintf("%s invalid (%s): reconcile --reapply", wording.Count(len(n.Invalid), "unit"), wording.Some(n.Invalid, 5)))

@@ -169,6 +169,9 @@ func (s *steps) finish(outcome operation.Outcome, state *observed.State, planned
 	if run.Units, err = inspect.Results(state, state.Names()); err != nil {
 		return operation.Outcome{}, err
 	}
+	for i, u := range run.Units {
+		run.Units[i].Restored = slices.Contains(s.last.builder.materialized, u.Unit)
+	}
 	apply.MarkPlanned(run.Units, state, planned)
 	s.addFindings(run)
 	s.op.Report.Finish(run, s.start)

@@ -77,8 +77,8 @@ func (b *Builder) review(units []report.ProposedUnit, restored *observed.State, 
 			}, warnings...),
 			Units:   units,
 			Warning: "The rollback leaves out these Units.", Warned: b.omissions(),
-			Next: fmt.Sprintf("%s has to be reconciled after the merge: run converge for it. The authored files are as they were; revert them too, or the next apply rolls forward again.",
-				b.scope.Environment),
+			Next: fmt.Sprintf("After the merge, %s is on hold. If no job deploys the rollback, run converge for it with --authored=false. "+
+				"Revert or fix the change before you lift the hold.", b.scope.Environment),
 		}),
 	}
 }

@@ -161,3 +161,51 @@ func TestAdviceAfterALift(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestAdviceAfterARollback(t *testing.T) {
+	const (
+		rollback = "rollback -e dev --unit app --to previous --reason errors --yes"
+		restored = "stderr RESULT CLEAN; live dev/app v1"
+	)
+	enginetest.Table{
+		Steps: predictionSteps,
+		Given: "unit dev/app; unit dev/cron; deploy dev; release app v2; deploy dev",
+		Rows: []enginetest.Row{{
+			Name:     "the rollback names the converge without documents",
+			Succeeds: rollback,
+			Says:     "1 unit ready (app): run converge --authored=false",
+			Then:     "deploy dev --authored=false; " + restored,
+		}, {
+			Name:     "so does status",
+			Given:    rollback,
+			Succeeds: "next dev",
+			Then:     restored,
+		}, {
+			Name:     "also between independent services",
+			Given:    "set dev spec.policy.services independent; push; " + rollback,
+			Succeeds: "next dev",
+			Then:     restored,
+		}, {
+			Name:     "and after the rollback has failed",
+			Given:    "break dev/app; ! " + rollback + " --converge; mend dev/app",
+			Succeeds: "next dev",
+			Then:     restored,
+		}, {
+			Name:     "the retry of another Unit applies its fix",
+			Given:    "release cron v2; push; break dev/cron; ! converge -e dev --yes; mend dev/cron; " + rollback + " --converge; release cron v3; push",
+			Succeeds: "next dev",
+			Then:     restored + "; live dev/cron v3",
+		}, {
+			Name:     "reverted documents are not refused",
+			Given:    rollback + "; release app v1; push",
+			Succeeds: "status -e dev",
+			Then:     "omits --authored=false; follow; " + restored,
+		}, {
+			Name:     "a plain converge still deploys the rollback, and is held",
+			Given:    rollback,
+			Succeeds: "deploy dev",
+			Says:     "RESULT HELD",
+			Then:     "live dev/app v1",
+		}},
+	}.Run(t)
+}

@@ -34,8 +34,8 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 
 // ServiceRollbacks renders the rollbacks that let the other services continue, as fields of the workflow's form and as commands.
 func ServiceRollbacks(rollbacks []report.ServiceRollback) Topic {
-	head := "\nPush a fix, or roll back each failed service. It is then held, and the next run " +
-		"deploys the other services. To start that run, choose `converge` for `all stages`.\n"
+	head := "\nPush a fix, or roll back each failed service. It is then on hold, and stops no other service. " +
+		"If others have changes that wait, then choose `converge` for `all stages`.\n"
 	s := section{name: "rollback"}
 	for _, r := range rollbacks {
 		field, value, selection := "stack", r.Service, report.Selection{Services: []string{r.Service}}

@@ -177,7 +177,7 @@ func (l layout) resumeStep() string {
 // fixStep returns the remedy for a failed deployment. unfinished are the Units that may have changed something before they failed.
 func (l layout) fixStep(unfinished []string) string {
 	step := "Fix the cause in a new pull request, or " + link("run the job again", l.FullText) + "."
-	if l.run.Operation != report.OpConverge { // a merge would not continue a rollback, a promotion or a reapply
+	if l.run.Operation != report.OpConverge || l.run.Stopped { // a merge would not continue a rollback, a promotion or a reapply, or pass a hold
 		step = "Fix the cause, and " + link("run the job again", l.FullText) + "."
 	}
 	if len(unfinished) > 0 {
