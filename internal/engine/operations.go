@@ -50,7 +50,6 @@ type (
 	rollbacks interface {
 		Rollback(context.Context, rollback.Request) (operation.Outcome, error)
 		Releases(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
-		SuggestRollback(ctx context.Context, promoted, deployed report.Run)
 		RollbackTargets(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
 	}
 	holding interface {
@@ -132,6 +131,9 @@ func (e *Engine) Converge(ctx context.Context, r converge.Request) (operation.Ou
 		run = e.repair.Repair
 	}
 	outcome, err := run(ctx, r)
+	if r.Promoted != "" {
+		outcome.Run.Next = e.rollback.SuggestRollback(ctx, r.Promoted, outcome.Run)
+	}
 	return outcome, e.explainRefusal(ctx, r.Target, err)
 }
 

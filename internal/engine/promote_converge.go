@@ -90,9 +90,8 @@ func (e *Engine) promoteReviewed(ctx context.Context, r promote.Request, shown *
 		return published, err
 	}
 	d := published.Deployment
-	outcome, err := e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true, Shown: shown})
-	e.SuggestRollback(ctx, published.Run, outcome.Run)
-	return outcome, err
+	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true, Shown: shown,
+		Promoted: d.Promoted})
 }
 
 // RollbackAndConverge publishes a rollback and deploys it, after one question for both. It applies no documents, which would undo it.

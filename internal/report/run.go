@@ -66,6 +66,9 @@ type UnitResult struct {
 	Forecast *Forecast
 }
 
+// FailedToApply reports whether the Unit's deployment has failed. A Unit whose plan was blocked has not begun one.
+func (u UnitResult) FailedToApply() bool { return u.Outcome == Failed && u.Action == Apply }
+
 // An AdoptionWarning says that the first plan of a Unit differs from the resources that it adopts.
 type AdoptionWarning struct {
 	// Text is the warning. OnMerge replaces it in a pull request whose plan reviews the differences.

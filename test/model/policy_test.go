@@ -114,8 +114,7 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 		"ConfirmRecovery":    {query((*E).ConfirmRecovery, recovery.ConfirmRecoveryRequest{Target: dev, Unit: "net"})},
 		// These neither publish nor open a driver session.
 		"CheckCandidate": nil, "EnvironmentBehind": nil, "Releases": nil, "ResolveDesired": nil, "RollbackTargets": nil, "Shards": nil,
-		"SuggestRollback": nil,
-		"Close":           nil, "Complete": nil, "Redact": nil, "Init": nil, "CreateWorkflow": nil,
+		"Close": nil, "Complete": nil, "Redact": nil, "Init": nil, "CreateWorkflow": nil,
 	}
 }
 

@@ -46,6 +46,8 @@ type Request struct {
 	WithoutDependencies bool
 	// Restored are the Units of the rollback that the run deploys. It fails if one of them is left waiting for a failed producer.
 	Restored []string
+	// Promoted is the desired commit after the promotion that the run deploys, or "". If that fails, the result names a rollback.
+	Promoted string
 	// Confirmed are the actions that the user has confirmed already.
 	Confirmed []report.PlannedAction
 	// Shown has the plans of that confirmation. If it is nil and the user can answer, the run makes its own.

@@ -69,6 +69,8 @@ type Deployment struct {
 	Request builder.Request
 	// Units are those that it affects, or nil for all.
 	Units []string
+	// Promoted is the desired commit after a promotion.
+	Promoted string
 	// Restored are the Units that a rollback covers.
 	Restored []string
 	// Confirmed are the actions that the user has confirmed together with the publication.

@@ -128,6 +128,7 @@ func (s *steps) conclude(ctx context.Context, run report.Run, c *desired.Candida
 		s.op.Apply.ReportLineage(ctx, &run, done.View.Desired)
 		outcome.Deployment = s.target.deployment(s.request, done.View, c)
 		outcome.Deployment.Request.LeaveOut = s.applier.LeftOut()
+		outcome.Deployment.Promoted = done.View.Desired.Revision()
 	}
 	refused := cmp.Or(apply.FailUnrenderable(&run, c), s.applier.InvalidInPreview(&run))
 	s.op.Report.Finish(&run, s.start)

@@ -2,67 +2,101 @@ package rollback
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// SuggestRollback logs the command that rolls back a promotion whose deployment has failed. promoted is the run that published it, and
-// deployed the converge that followed.
+// maxPromotionAge limits the desired commits that are searched for the promotion which a failed deployment belongs to.
+const maxPromotionAge = 20
+
+// SuggestRollback logs and returns the rollback of a promotion whose deployment has failed. promoted is the desired commit after the
+// promotion, and deployed the converge that followed.
 //
-// It logs nothing if no rollback would work, as after a first release. The command names a commit instead of "previous",
-// so that it restores the same state after later releases.
-func (op *Operation) SuggestRollback(ctx context.Context, promoted, deployed report.Run) {
-	var failed []string
-	for _, u := range deployed.Units {
-		if u.Outcome == report.Failed && u.Action == report.Apply {
-			failed = append(failed, u.Unit)
-		}
-	}
+// It returns nil if no rollback would help: after a first release, for a Unit that was blocked before it changed anything, and for one
+// that the promotion does not reach. The rollback names a commit instead of "previous", so that it restores the same state after later
+// releases.
+func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deployed report.Run) *remedy.Remedy {
+	failed := report.Matching(deployed, report.UnitResult.FailedToApply)
 	if len(failed) == 0 {
-		return
-	}
-	before, knowsBefore := op.Environments.Store.Stored(promoted.DesiredBefore)
-	after, knowsAfter := op.Environments.Store.Stored(promoted.DesiredRevision)
-	if !knowsBefore || !knowsAfter {
-		return
+		return nil
 	}
 	view, err := op.Environments.View(ctx, environment.Target{Environment: deployed.Environment})
 	if err != nil {
-		return // the failed deployment is the command's error
+		return nil // the failed deployment is the command's error
 	}
-	s, printed := selectionOf(servicesToRestore(view, observed.ChangedUnits(before, after), failed))
-	if !s.limited() {
-		return
+	changed := slices.DeleteFunc(op.lastPromotedUnits(ctx, promoted), func(name string) bool {
+		return view.State.Unit(name) == nil || view.Origins().Hold(name).RolledBack
+	})
+	if len(changed) == 0 {
+		return nil
 	}
+	graph := selection.OfState(view.State)
+	reached := graph.Deployment(graph.WholeServices(changed))
+	if failed = slices.DeleteFunc(failed, func(name string) bool { return !slices.Contains(reached, name) }); len(failed) == 0 {
+		return nil
+	}
+	s, rollback := selectionOf(servicesToRestore(view, changed, failed))
 	revision, err := release.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}.Previous(ctx)
 	if err != nil {
-		return
+		return nil
 	}
 	target, err := op.Environments.Store.SourceSnapshot(ctx, revision)
 	if err != nil {
-		return
+		return nil
 	}
 	// A rollback keeps a Unit that is newer than its target, so that one would fail again.
 	keepsFailure := slices.ContainsFunc(failed, func(name string) bool { return observed.UnitIn(target, name) == nil })
 	if valid, _ := op.restorable(ctx, view, s, target); !valid || keepsFailure {
-		return
+		return nil
 	}
-	command := fmt.Sprintf("gitopsctr rollback -e %s %s --to %s --reason 'failed promotion' --converge",
-		view.Environment, printed.Flags(), report.Abbreviate(revision))
-	op.Report.Emit(report.Notef("NEXT", "to restore the previous release: %s", command))
+	rollback.Environment = view.Environment
+	rollback.Revision = report.Abbreviate(revision)
+	rollback.Reason = "failed promotion"
+	op.Report.Emit(report.Notef("NEXT", "to restore the previous release: %s", rollback.Command()))
+	return &rollback
+}
+
+// lastPromotedUnits returns the Units that the last promotion up to a desired commit has changed, or nil if none is found. It skips the
+// promotions that changed no Unit, as that of a repeated job does.
+func (op *Operation) lastPromotedUnits(ctx context.Context, revision string) []string {
+	store := op.Environments.Store
+	for range maxPromotionAge {
+		commit, err := store.SourceSnapshot(ctx, revision)
+		if err != nil || len(commit.Parents()) == 0 {
+			return nil
+		}
+		revision = commit.Parents()[0]
+		parent, err := store.SourceSnapshot(ctx, revision)
+		if err != nil {
+			return nil
+		}
+		if changed := observed.ChangedUnits(parent, commit); recordsPromotion(parent, commit) && len(changed) > 0 {
+			return changed
+		}
+	}
+	return nil
+}
+
+// recordsPromotion reports whether a commit has other promotion records than its parent.
+func recordsPromotion(parent, commit *gitstate.Snapshot) bool {
+	before, after := origin.RecordsAt(parent), origin.RecordsAt(commit)
+	was, _ := before.Last() // an invalid record counts as none
+	is, _ := after.Last()
+	return is != nil && (was == nil || *was != *is || before.PromotedID() != after.PromotedID())
 }
 
 // servicesToRestore returns the services whose rollback undoes a failure. Independent services that have failed with their own release
 // are restored alone. Otherwise the cause may be in any service that the promotion changed.
 func servicesToRestore(view *environment.View, changed, failed []string) []selection.Service {
 	graph := selection.OfState(view.State)
-	changed = slices.DeleteFunc(changed, func(name string) bool { return view.State.Unit(name) == nil })
 	released := graph.WholeServices(changed)
 	failedByProducer := slices.ContainsFunc(failed, func(name string) bool { return !slices.Contains(released, name) })
 	if view.Independent() && !failedByProducer {
@@ -71,8 +105,9 @@ func servicesToRestore(view *environment.View, changed, failed []string) []selec
 	return graph.Services(changed)
 }
 
-// selectionOf returns the selection of some services, for a request and for a printed command.
-func selectionOf(services []selection.Service) (s Selection, printed report.Selection) {
+// selectionOf returns the selection of some services, for a request and for a remedy.
+func selectionOf(services []selection.Service) (s Selection, printed remedy.Remedy) {
+	printed.Operation = remedy.Rollback
 	for _, service := range services {
 		if service.Stack {
 			s.Stacks = append(s.Stacks, service.Name)

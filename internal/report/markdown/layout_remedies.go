@@ -33,6 +33,11 @@ func formEntry(field, value string) string {
 	return codeSpan(field) + " set to " + value
 }
 
+// remedyStep renders a remedy as a sentence.
+func (o Options) remedyStep(r remedy.Remedy) string {
+	return wording.Capitalize(o.advising(prose).Remedy(r)) + "."
+}
+
 // remedies renders the remedies of a problem as a list below its fact.
 func (o Options) remedies(e report.Explanation) (list string) {
 	for _, r := range e.Remedies {

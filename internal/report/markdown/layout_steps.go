@@ -138,6 +138,9 @@ func (l layout) deploymentSteps() (steps []string) {
 	switch {
 	case needsFix || failedAsAWhole:
 		steps = append(steps, l.fixStep(unfinished))
+		if l.run.Next != nil {
+			steps = append(steps, l.remedyStep(*l.run.Next))
+		}
 	case l.run.Result == report.RunHeld:
 		steps = append(steps, "The messages above say why changes were not deployed, and how to release them.")
 	case l.run.Result == report.RunProposed:
@@ -164,7 +167,7 @@ func (l layout) resumeStep() string {
 	}
 	switch {
 	case next != nil && len(next.Covered) > 0:
-		return step + " " + wording.Capitalize(l.advising(prose).Remedy(*next)) + "."
+		return step + " " + l.remedyStep(*next)
 	case next != nil && next.Operation == remedy.Promote:
 		return step + " To release the changes, " + l.advising(prose).Run(*next) + "."
 	case !l.Workflow.Generated:

@@ -10,6 +10,7 @@ var purposes = map[remedy.Operation]string{
 	remedy.LiftHold:        "to lift the hold",
 	remedy.Converge:        "to deploy the other changes",
 	remedy.Promote:         "to promote the other changes",
+	remedy.Rollback:        "to restore the previous release",
 	remedy.Delete:          "to delete it",
 	remedy.StopManaging:    "to stop managing it",
 	remedy.ConfirmTeardown: "once its resources are removed",

@@ -18,6 +18,8 @@ func (r Remedy) Form() []Entry {
 		}
 	case Promote:
 		return entries("promote", list("unit", r.Covered), Entry{"from", r.Source})
+	case Rollback:
+		return entries("rollback", list("stack", r.Services), list("unit", r.Units), Entry{"revision", r.Revision}, Entry{"reason", r.Reason})
 	case Delete:
 		return entries("delete", Entry{r.Kind, r.Name})
 	case StopManaging:

@@ -21,6 +21,8 @@ type Remedy struct {
 	// Source is the environment to promote from, or "" for the only one. Converges makes the command deploy the promotion too.
 	Source    string
 	Converges bool
+	// Revision is the target of a rollback, and Reason its reason.
+	Revision, Reason string
 	// Kind is "unit" or "stack". Name and UID identify the resource to delete, or the Unit of a lease.
 	Kind, Name, UID string
 	// Token identifies a lease.
@@ -40,6 +42,8 @@ const (
 	// Converge and Promote deploy a selection, or everything.
 	Converge
 	Promote
+	// Rollback restores and deploys a selection.
+	Rollback
 	Delete
 	// StopManaging deletes a Unit or a Stack, and keeps its resources.
 	StopManaging
@@ -72,6 +76,8 @@ func (r Remedy) Command() string {
 		return "gitopsctr converge" + target + r.selection()
 	case Promote:
 		return "gitopsctr promote" + target + r.selection() + r.promotionFlags()
+	case Rollback:
+		return "gitopsctr rollback -e " + r.Environment + r.selection() + " --to " + r.Revision + " --reason " + wording.ShellWord(r.Reason) + " --converge"
 	case Delete:
 		return deletion
 	case StopManaging:

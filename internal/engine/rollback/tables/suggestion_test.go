@@ -1,15 +1,35 @@
 package tables
 
 import (
+	"regexp"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
+var printedRollback = regexp.MustCompile(`gitopsctr (rollback .*) --reason`)
+
 // A promotion that fails prints a rollback, if one would work.
 func TestRollbackOfFailedPromotion(t *testing.T) {
 	const promote = "promote -e prod --converge --yes"
+	const failed = promote + "; release app v2; release cron v2; deploy dev; break prod/app; ! " + promote
 	enginetest.Table{
+		Steps: map[string]enginetest.Step{
+			// second-job runs the job that deploys a planned promotion, which must fail.
+			"second-job": func(w *enginetest.World, _ string) {
+				if w.FormJob(map[string]string{"operation": "promote", "environment": "prod"}, "operation=deliver", "environment=prod") == 0 {
+					w.T.Fatalf("the job succeeded:\n%s", w.Output())
+				}
+			},
+			// follow runs the printed rollback.
+			"follow": func(w *enginetest.World, _ string) {
+				command := printedRollback.FindStringSubmatch(w.Output())
+				if command == nil {
+					w.T.Fatalf("no rollback is offered:\n%s", w.Output())
+				}
+				w.Do("mend prod/app; " + command[1] + " --reason failed --converge --yes")
+			},
+		},
 		Given: `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy {promote: proven, services: independent}
 			deploy dev`,
 		Rows: []enginetest.Row{{
@@ -22,6 +42,29 @@ func TestRollbackOfFailedPromotion(t *testing.T) {
 			Given:    "unset prod spec.policy.services; push; " + promote + "; release app v2; release cron v2; deploy dev; break prod/app",
 			Succeeds: "! " + promote,
 			Says:     "gitopsctr rollback -e prod --unit app,cron --to",
+		}, {
+			Name:     "a repeated promotion offers it again",
+			Given:    failed + "; unit dev/idle; deploy dev",
+			Succeeds: "! " + promote,
+			Then:     "follow; live prod/app v1; live prod/cron v2",
+		}, {
+			Name:     "the Action offers it too",
+			Given:    promote + "; release app v2; deploy dev; break prod/app; promote -e prod --plan --out gitopsctr-promotion.json",
+			Succeeds: "second-job",
+			Then:     "follow; live prod/app v1",
+		}, {
+			Name: "a blocked Unit has changed nothing",
+			Given: promote + `; release app v2; deploy dev; promote -e prod --plan --out gitopsctr-promotion.json
+				drift prod/app v1 size=9`,
+			Succeeds: "second-job",
+			Prints:   "blocked",
+			Then:     "omits gitopsctr rollback; live prod/app v1 size=9",
+		}, {
+			Name: "a failure that the promotion has not caused",
+			Given: "unset prod spec.policy.services; push; " + promote + `; break prod/cron; drift prod/cron v0
+				! reconcile -e prod --unit cron --reapply --yes; release app v2; deploy dev`,
+			Succeeds: "! " + promote,
+			Then:     "omits gitopsctr rollback; live prod/app v2",
 		}, {
 			Name:     "a first release has nothing to return to",
 			Given:    "break prod/app",
