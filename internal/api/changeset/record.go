@@ -53,6 +53,8 @@ type Promotion struct {
 	LiftsHolds []string `json:"liftsHolds,omitempty"`
 	// LeftOut lists the Units of the services that the plan left out.
 	LeftOut []string `json:"leftOut,omitempty"`
+	// LeftOutReasons explain LeftOut in reports, and decide nothing. Earlier releases did not record them.
+	LeftOutReasons []LeftOutReason `json:"leftOutReasons,omitempty"`
 	// ServiceUnits are the declared services that the plan used.
 	ServiceUnits resource.ServiceUnits `json:"serviceUnits,omitempty"`
 	// Fork is the commit at which a hotfix branched off. It is "" in plans of earlier releases, whose Units took all their content from
@@ -62,6 +64,16 @@ type Promotion struct {
 	// recorded neither.
 	Proven  bool               `json:"proven,omitempty"`
 	Content map[string]Content `json:"content,omitzero"`
+}
+
+// A LeftOutReason says why a plan left out a service.
+type LeftOutReason struct {
+	Service string   `json:"service"`
+	Units   []string `json:"units"`
+	Reason  string   `json:"reason"`
+	// OnHold is set if a hold is the cause. Holds are the IDs of the target's holds that Reason names.
+	OnHold bool     `json:"onHold,omitempty"`
+	Holds  []string `json:"holds,omitempty"`
 }
 
 // Content names the commits from which a promotion takes the files and the documents of a Unit.

@@ -118,6 +118,8 @@ func (in *incoming) needsCode(name string) bool {
 func (t *target) publishedPlan(view *environment.View, c *desired.Candidate) ([]byte, error) {
 	record := *t.reviewed
 	record.Units = maps.Clone(record.Units)
+	record.Promotion = new(*record.Promotion)
+	record.Promotion.LeftOutReasons = nil // they are only for the reports of this run
 	changed := c.ChangedUnits()
 	for _, name := range selection.OfState(view.State).Deployment(changed) {
 		if plan, planned := record.Units[name]; planned && !slices.Contains(changed, name) {

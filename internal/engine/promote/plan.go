@@ -68,6 +68,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	outcome.Record.Immediate = r.BeforePublication
 	outcome.Record.Promotion = t.planned(r, view, lifted.IDs())
 	outcome.Record.Promotion.LeftOut = leftOut.Units()
+	outcome.Record.Promotion.LeftOutReasons = t.recordedReasons(leftOut)
 	outcome.LeftOut = leftOut.With(a.LeftOut()) // planned values may have reached further held services
 	return outcome, nil
 }

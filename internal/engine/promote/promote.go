@@ -65,7 +65,8 @@ type Request struct {
 	// shown.
 	LiftHold bool
 	liftOnly []string
-	// LeftOut are the services that the reviewed plan left out, if the same command has made it. Its record lacks their reasons.
+	// LeftOut are the services that the reviewed plan left out, if the same command has made it. They include those that only its planned
+	// values reach, which its record lacks.
 	LeftOut selection.Exclusions
 	// RequireProvenSource refuses source files that the source environment has not run.
 	RequireProvenSource bool

@@ -152,7 +152,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	if len(r.LeftOut) > 0 {
 		t.leftOut = r.LeftOut
 	} else if t.reviewed != nil {
-		t.leftOut = selection.Unreviewed(t.reviewed.Promotion.LeftOut, "the reviewed plan does not include it")
+		t.leftOut = plannedExclusions(t.reviewed.Promotion, view)
 	}
 	in, err := op.Apply.ReadDocuments(ctx, t.scope, request)
 	if err != nil {

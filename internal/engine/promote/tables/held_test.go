@@ -31,3 +31,34 @@ func TestPromotionAroundHold(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestPublicationKeepsTheReasonsOfItsPlan(t *testing.T) {
+	const publish = "promote -e prod --reviewed plan.json"
+	enginetest.Table{
+		Steps: releaseSteps,
+		Given: `unit dev/app; stack dev/shop; stack dev/blog; unit prod/app; stack prod/shop; stack prod/blog
+			set prod spec.policy {promote: proven, services: independent}; deploy dev; ship
+			release app v2; release shop v2; release blog v2; push`,
+		Rows: []enginetest.Row{{
+			Name:     "each service has its own",
+			Given:    "break dev/app; ! converge -e dev --yes; hold -e prod --stack shop --reason audit; plan-promotion",
+			Succeeds: publish,
+			Says:     "¶…app is left out: app failed in dev¶",
+			Then: `stderr ¶…shop is left out: prod was put on hold…(audit)…to release it: gitopsctr lift-hold
+				omits does not include it; omits , and prod was put
+				converge -e prod --yes; live prod/app v1; live prod/shop/api v1; live prod/blog/api v2`,
+		}, {
+			Name:     "a hold that has ended needs no lift",
+			Given:    "deploy dev; hold -e prod --stack shop --reason audit; plan-promotion; lift-hold -e prod",
+			Succeeds: publish,
+			Says:     "shop is left out: prod was put on hold",
+			Then:     "omits gitopsctr lift-hold; converge -e prod --yes; live prod/shop/api v1; ship; live prod/shop/api v2",
+		}, {
+			Name:     "the plan of an earlier release has none",
+			Given:    "break dev/app; ! converge -e dev --yes; plan-promotion; replace plan.json leftOutReasons unknown",
+			Succeeds: publish,
+			Says:     "app is left out: the reviewed plan does not include it",
+			Then:     "converge -e prod --yes; live prod/app v1; live prod/blog/api v2",
+		}},
+	}.Run(t)
+}
