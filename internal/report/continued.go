@@ -16,6 +16,7 @@ func (r Run) ContinuedBy(converge Run) Run {
 	whole.SourceRevision = cmp.Or(r.SourceRevision, converge.SourceRevision)
 	whole.Problems = MergeProblems(r.Problems, converge.Problems)
 	whole.Stopped = r.Stopped || converge.Stopped
+	whole.Emptied = r.Emptied
 	if len(r.LeftOut) > 0 {
 		whole.LeftOut = r.LeftOut
 	}

@@ -59,6 +59,9 @@ func MaskedRun(run Run, hide func(string) string) Run {
 		l.Reason = hide(l.Reason)
 		return l
 	})
+	if run.Emptied != nil {
+		run.Emptied = new(run.Emptied.masked(hide))
+	}
 	run.AfterLift = masked(run.AfterLift, hide, MaskedResult)
 	run.NextPromotion = masked(run.NextPromotion, hide, MaskedResult)
 	run.Problems = masked(run.Problems, hide, maskedProblem)

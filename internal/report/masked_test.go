@@ -24,7 +24,8 @@ var plain = []string{
 	"Ref", "DesiredRef", "ObservedRef", "Revision", "Old", "New", "DesiredBefore", "DesiredRevision", "ObservedBefore", "ObservedRevision", "SourceRevision", "ReceiptRevision",
 	"Lineage.Source", "Lineage.Selected", "Lineage.SpecificationRevision", "Lineage.SourceHead",
 	"File", "Document", "SourceDir", "Pointer", "At", "Receipt", "Page", "Template",
-	"Status.Name", "EnvironmentStatus.Name", "Flags", "Deployed.Time", "LastRun", "Undeployed.Branch", "Changes.Files", "Promotion.Source", "Promotion.Unclean",
+	"Status.Name", "EnvironmentStatus.Name", "Flags", "Deployed.Time", "LastRun", "Undeployed.Branch", "Changes.Files", "Promotion.Held.Files",
+	"Promotion.Source", "Promotion.Unclean",
 }
 
 func TestMaskedHidesEveryText(t *testing.T) {

@@ -112,6 +112,8 @@ type Run struct {
 	AfterLift []UnitResult
 	// Stopped is set if a hold refuses all documents of the run.
 	Stopped bool
+	// Emptied is set if the run is an EmptiedPromotion, or the plan of one.
+	Emptied *EmptiedPromotion
 	// Proposed is set if a run with documents has pushed a candidate for a change gate. The result RunHeld does not show that.
 	Proposed bool
 	// Gated is set for a plan of documents whose deployment needs a second review. Recorded is set for a plan that counts as a review.

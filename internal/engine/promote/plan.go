@@ -20,13 +20,14 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	start := t.op.Report.Now()
 	candidate, err := a.Check(ctx, view, view)
 	if err != nil {
-		return op.Apply.Abort(run, start, err)
+		return op.abort(run, start, view, err)
 	}
 	if err := t.checkProven(ctx, r, candidate); err != nil {
 		return op.Apply.Abort(run, start, err)
 	}
 	run.Operation = report.OpPlan
 	a.ReportLeftOut(&run)
+	run.Emptied = emptiedBy(a.LeftOut(), view, candidate)
 	run.Problems = slices.Concat(run.Problems, t.reportUntested(), a.Findings())
 	if err := apply.FailUnrenderable(&run, candidate); err != nil {
 		a.ReportWaits(candidate)

@@ -115,7 +115,7 @@ func (op *Operation) Promote(ctx context.Context, r Request) (operation.Outcome,
 	}
 	candidate, done, err := s.publish(ctx)
 	if err != nil {
-		return op.Apply.Abort(run, start, err)
+		return op.abort(run, start, done.View, err)
 	}
 	return s.conclude(ctx, run, candidate, done)
 }

@@ -117,6 +117,7 @@ func (s *steps) conclude(ctx context.Context, run report.Run, c *desired.Candida
 		return operation.Outcome{}, err
 	}
 	run.Problems = append(run.Problems, s.target.reportUntested()...)
+	run.Emptied = emptiedBy(s.applier.LeftOut(), s.view, c)
 	if run.Result == report.RunPlanned {
 		s.op.Report.Diffs(apply.ProposedUnits(done.View.Desired, c))
 	}

@@ -53,8 +53,8 @@ func (l layout) page() page {
 	}
 	held, promoted := report.SplitHeld(l.run.NextPromotion)
 	sections := slices.Concat(
-		[]section{risks, l.errors(units, l.namesOnlyTheFailure()), table, earlierApplies(units), endpoints(l.Endpoints), approvals(units), remarks,
-			l.plans(units, openLines), l.checks(units), l.teardowns()},
+		[]section{risks, l.errors(units, l.namesOnlyTheFailure()), table, l.heldServices(), earlierApplies(units), endpoints(l.Endpoints),
+			approvals(units), remarks, l.plans(units, openLines), l.checks(units), l.teardowns()},
 		l.lists(units),
 		l.later(phrase.Pending(l.run), "Already pending",
 			"This pull request does not cause these changes, and is not their review. The next deployment applies those that are not blocked."),

@@ -53,6 +53,9 @@ func (l layout) problems() (risks, remarks section) {
 	risks = section{name: "problem", open: "\n"}
 	remarks = section{name: "remark", open: "\n"}
 	all := slices.DeleteFunc(phrase.Problems(l.run), l.isQuoted)
+	if phrase.PromotesNothing(l.run) {
+		all = slices.DeleteFunc(all, l.warnsOfHeldService)
+	}
 	severities := []report.Severity{report.Error, report.Warning, report.Notice}
 	slices.SortStableFunc(all, func(a, b report.Problem) int {
 		return slices.Index(severities, a.Severity) - slices.Index(severities, b.Severity)

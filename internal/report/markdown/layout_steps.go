@@ -49,6 +49,8 @@ func opensFence(line string) bool {
 // nextSteps says what the reader should do.
 func (l layout) nextSteps() (steps []string) {
 	switch {
+	case phrase.PromotesNothing(l.run):
+		steps = l.releaseSteps()
 	case l.groups.Subject == phrase.Plan:
 		steps = l.planSteps()
 	case l.groups.Subject == phrase.DriftCheck:

@@ -26,6 +26,7 @@ const (
 	Failed  Mark = "❌"
 	Risky   Mark = "⚠️"
 	Waiting Mark = "⏳"
+	Paused  Mark = "⏸️"
 	Changes Mark = "📝"
 	// Settled means that nothing is left to deploy. All releases read it from the marker of a comment, to find the pull requests that
 	// still need an outcome.
@@ -34,7 +35,7 @@ const (
 
 // Outranks reports whether a mark needs more attention than another.
 func (m Mark) Outranks(other Mark) bool {
-	urgency := []Mark{Settled, Changes, Waiting, Risky, Failed}
+	urgency := []Mark{Settled, Changes, Paused, Waiting, Risky, Failed}
 	return slices.Index(urgency, m) > slices.Index(urgency, other)
 }
 
@@ -48,6 +49,8 @@ func (s Style) Headline(run report.Run) Headline {
 		return s.validation(run)
 	case SubjectOf(run) == DriftCheck:
 		return s.driftHeadline(run, len(run.Units))
+	case PromotesNothing(run):
+		return s.emptiedHeadline(run)
 	case SubjectOf(run) == Plan:
 		return s.planHeadline(run)
 	}
@@ -252,8 +255,8 @@ func (s Style) planHeadline(run report.Run) Headline {
 
 // PlanOutcome returns the headline of a plan for a place whose title names the plan. It repeats that title only to qualify it.
 func (s Style) PlanOutcome(run report.Run) string {
-	if run.Stopped || hasFailed(run) {
-		return s.planHeadline(run).Text
+	if run.Stopped || hasFailed(run) || PromotesNothing(run) {
+		return s.Headline(run).Text
 	}
 	return plannedChangesOf(report.OwnChanges(run).Units) + laterChanges(run)
 }

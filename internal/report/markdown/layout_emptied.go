@@ -1,0 +1,73 @@
+package markdown
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+)
+
+// The page of a promotion that promotes nothing has a table of the held services, in place of their warnings.
+
+// heldServices returns that table, which has no rows on any other page.
+func (l layout) heldServices() section {
+	t := newTable("Service", "On hold because")
+	if !phrase.PromotesNothing(l.run) {
+		return t
+	}
+	for _, s := range l.run.Emptied.Held {
+		t.addRow(rankProblem, cellCode(shorten(s.Service, 300)), cell.Holds(s.Holds))
+	}
+	return t
+}
+
+// warnsOfHeldService reports whether a problem is about a row of that table.
+func (l layout) warnsOfHeldService(p report.Problem) bool {
+	if l.run.Emptied == nil || p.Explanation == nil || len(l.run.Emptied.Held) == 0 {
+		return false
+	}
+	if l.run.Stopped {
+		return slices.ContainsFunc(p.Explanation.Remedies, isLift)
+	}
+	return slices.ContainsFunc(l.run.LeftOut, func(s report.LeftOut) bool { return l.run.Emptied.Holds(s.Service) && p.SameAs(s.Problem()) })
+}
+
+func isLift(r remedy.Remedy) bool { return r.Operation == remedy.LiftHold }
+
+// releaseSteps says how to release the held services. It ends with the other remedies of the warnings that the table replaces.
+func (l layout) releaseSteps() (steps []string) {
+	then := ", and then promote again."
+	if l.Workflow.Generated {
+		then = ", and then with `promote`."
+	}
+	var distinct []report.HeldService
+	services := map[string][]string{} // by the command of their lift
+	for _, s := range l.run.Emptied.Held {
+		command := s.Lift.Command()
+		if services[command] == nil {
+			distinct = append(distinct, s)
+		}
+		services[command] = append(services[command], s.Service)
+	}
+	for _, s := range distinct {
+		purpose := "To release "
+		if slices.ContainsFunc(s.Holds, func(h report.HoldEvent) bool { return h.Rollback }) { // a lift does not bring back a withdrawn release
+			purpose = "To release a fix of "
+		}
+		steps = append(steps, purpose+prose.Names(services[s.Lift.Command()], 5)+", "+l.advising(prose).Run(s.Lift)+then)
+	}
+	for _, p := range l.run.Problems {
+		if !l.warnsOfHeldService(p) {
+			continue
+		}
+		for _, r := range slices.DeleteFunc(slices.Clone(p.Explanation.Remedies), isLift) {
+			steps = append(steps, l.remedyStep(r))
+		}
+		for _, advice := range p.Explanation.Advice {
+			steps = append(steps, prose.Text(wording.Capitalize(shorten(advice, 2000))))
+		}
+	}
+	return steps
+}
