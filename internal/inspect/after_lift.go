@@ -83,6 +83,7 @@ func stoppedAt(stoppage builder.Stoppage, changes []report.UnitChange) []string 
 	if own := slices.DeleteFunc(stoppage.Causes(), func(name string) bool { return len(changesTo(changed, name)) == 0 }); len(own) > 0 {
 		return own
 	}
+	stoppage.Later = nil // without changes of their own, they are refused only if a value differs
 	return stoppage.Causes()
 }
 

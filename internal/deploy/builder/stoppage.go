@@ -14,11 +14,13 @@ type Stoppage struct {
 	Refusal *HeldError
 	// LeftOut are the held services, and those that cannot be released without them.
 	LeftOut selection.Exclusions
+	// Later are frozen Units that wait for a producer at first. The guard refuses their documents once that has run.
+	Later []string
 }
 
 // Stops reports whether the request does not apply the document of a Unit or a Stack.
 func (s Stoppage) Stops(name string) bool {
-	return s.Refusal != nil || s.LeftOut.Has(name) || slices.ContainsFunc(s.LeftOut.Units(), belongsTo(name))
+	return s.Refusal != nil || s.LeftOut.Has(name) || slices.ContainsFunc(slices.Concat(s.LeftOut.Units(), s.Later), belongsTo(name))
 }
 
 // Spares reports whether a selection can deploy the change of a Unit or a Stack, although the whole request is declined.
@@ -29,7 +31,7 @@ func (s Stoppage) Spares(name string) bool {
 // Causes returns the Units whose holds stop the request or a part of it, sorted.
 func (s Stoppage) Causes() []string {
 	held := slices.DeleteFunc(slices.Clone(s.LeftOut), func(service selection.Exclusion) bool { return service.Cause != selection.Held })
-	units := held.Units()
+	units := slices.Concat(held.Units(), s.Later)
 	if s.Refusal != nil {
 		units = append(units, s.Refusal.Units...)
 	}

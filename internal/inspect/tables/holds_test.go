@@ -88,6 +88,13 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Succeeds: "predicts | app",
 			Then:     promote + "; live prod/app v1; next prod; next prod; live prod/app v3",
 		}, {
+			Name: "a held consumer gets no promoted value, although the promotion of its producer starts",
+			Given: `var prod/app size {fromPromotion: {unit: app, pointer: /terraform/variables/size}}; var dev/app size 1
+				var prod/app input {fromReceipt: {unit: shop/api, pointer: /outputs/release}}; deploy dev; ` + promote + `
+				hold -e prod --unit app --reason audit; var dev/app size 2; release shop v2; deploy dev`,
+			Succeeds: "predicts shop/api shop/web | app",
+			Then:     "next prod; live prod/shop/api v2; live prod/app v1 input=v1 size=1",
+		}, {
 			Name:     "a new Stack is kept out",
 			Given:    independent + "hold -e prod --reason freeze; stack dev/blog; stack prod/blog; deploy dev",
 			Succeeds: "predicts | blog",
