@@ -117,7 +117,12 @@ func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index in
 	if ctx.Err() != nil {
 		return
 	}
-	rollbacks, err := router.Rollbacks(ctx, index, environment, report.Named(s.all, report.Failed))
+	// A Unit that was blocked before any change has nothing to undo.
+	failed := report.Matching(s.all, func(u report.UnitResult) bool {
+		_, changed := u.EarlierApply()
+		return u.Outcome == report.Failed || (u.Is(report.Blocked) && changed)
+	})
+	rollbacks, err := router.Rollbacks(ctx, index, environment, failed)
 	if len(rollbacks) > 0 {
 		s.topics = append(s.topics, markdown.ServiceRollbacks(rollbacks))
 	}
