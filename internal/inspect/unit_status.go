@@ -150,6 +150,7 @@ func (o outlook) of(units []string) outlook {
 	if o.promotion != nil {
 		o.promotion = new(*o.promotion)
 		o.promotion.Changes = slices.DeleteFunc(slices.Clone(o.promotion.Changes), unselected)
+		o.promotion.Held = slices.DeleteFunc(slices.Clone(o.promotion.Held), unselected)
 	}
 	return o
 }

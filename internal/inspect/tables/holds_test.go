@@ -78,6 +78,11 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Succeeds: "predicts app | db shop/api",
 			Then:     "next prod; live prod/app v2; live prod/shop/api v1; next prod; next prod; live prod/shop/api v1 size=2",
 		}, {
+			Name:     "a selection lists only its own",
+			Given:    releases + "hold -e prod --reason freeze",
+			Succeeds: "status -e prod --unit app",
+			Then:     "stdout would not bring: app:; omits shop/api: source",
+		}, {
 			Name:     "a hold on an unchanged service stops nothing",
 			Given:    "release app v2; deploy dev; hold -e prod --stack shop --reason audit",
 			Succeeds: "predicts app |",

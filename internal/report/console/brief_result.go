@@ -176,7 +176,7 @@ func (b *briefState) afterFailure(run report.Run) string {
 	if !slices.ContainsFunc(run.Units, failedApply) {
 		return ""
 	}
-	if !b.PlainConverge {
+	if !b.PlainConverge || run.Stopped { // status knows which converge the hold allows
 		return "gitopsctr status -e " + run.Environment
 	}
 	unfinished := report.Named(run, report.Failed, report.Skipped, report.Waiting)

@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -24,13 +25,14 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 		headline(name+" result for ", run.Environment),
 		{Word: "RESULT", spans: []span{{text, verdict(run)}}},
 	}
-	if units := run.NextPromotion; len(units) > 0 {
-		next := report.Run{Units: units}
+	held, promoted := report.SplitHeld(run.NextPromotion)
+	if len(promoted) > 0 {
+		next := report.Run{Units: promoted}
 		sentence := fmt.Sprintf("the next promotion (%s): %s",
 			many(report.Named(next, report.Planned, report.Waiting, report.Failed, report.Unchanged)), report.CountPlan(next))
 		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
 	}
-	if units := run.AfterLift; len(units) > 0 {
+	if units := slices.Concat(run.AfterLift, held); len(units) > 0 {
 		sentence := fmt.Sprintf("once the hold is lifted: %s", report.CountPlan(report.Run{Units: units}))
 		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
 	}

@@ -32,6 +32,12 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Prints:   "no changes · on hold: 1 Unit changes…" + held,
 			Then:     "omits " + brought + "; " + merge + "; live prod/app v1; lift-hold -e prod; " + promote + "; live prod/app v2",
 		}, {
+			Name:   "the log says so too",
+			Given:  "hold -e prod --reason freeze; release app v2; push",
+			Skips:  "plan -e prod",
+			Prints: "NEXT once the hold is lifted: 1 to change",
+			Allows: "omits the next promotion (app); lift-hold -e prod; plan -e prod; prints the next promotion (app)",
+		}, {
 			Name:     "a hold on an unchanged service stops nothing",
 			Given:    "hold -e prod --stack shop --reason audit",
 			Succeeds: "comment release app v2",
