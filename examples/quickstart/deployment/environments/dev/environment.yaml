@@ -7,3 +7,4 @@ spec:
   policy:
     services: independent
     adoption: review
+    equalInputs: carry
