@@ -128,6 +128,7 @@ func scriptParams(t *testing.T) testscript.Params {
 			"engine-name":  cmdEngineName,
 			"image-files":  cmdImageFiles,
 			"http-backend": cmdHTTPBackend,
+			"s3-backend":   cmdS3Backend,
 			"git-server":   cmdGitServer,
 			"page":         cmdPage,
 			"conforms":     cmdConforms,
