@@ -257,6 +257,18 @@ func TestReferences(t *testing.T) {
 			Says:    "/parameters/size",
 			Allows:  "set dev spec.parameters.size 2; validate",
 		}, {
+			Name:    "a pointer through the Environment's spec",
+			Given:   "set dev spec.parameters.size 2; var dev/db size {fromEnvironment: {pointer: /spec/parameters/size}}",
+			Refuses: "validate",
+			Says:    `there is no "spec"`,
+			Allows:  "replace dev/db /spec/parameters /parameters; deploy dev; live dev/db v1 size=2",
+		}, {
+			Name:    "a pointer to the Environment's policy",
+			Given:   "set dev spec.policy.destroy approve; var dev/db size {fromEnvironment: {pointer: /policy/destroy}}",
+			Refuses: "validate",
+			Says:    `there is no "policy"`,
+			Allows:  "replace dev/db /policy/destroy /name; deploy dev; live dev/db v1 size=dev",
+		}, {
 			Name:    "a promoted field that no Unit can have",
 			Given:   "var prod/db size {fromPromotion: {pointer: /nothing}}",
 			Refuses: "validate",
