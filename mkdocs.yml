@@ -131,6 +131,7 @@ nav:
       - reference/concurrency.md
       - reference/branches.md
       - reference/compatibility.md
+      - reference/older-releases.md
   - Internals:
       - internals/architecture.md
       - internals/performance.md
