@@ -42,11 +42,11 @@ If the repository does not determine a root's state or var files, init skips
 the root and prints a LOOK AT line. Answer with a flag and run init again.
 --verbose lists every affected root.
 
-In a repository with CI or Atlantis configuration, the Units of roots, charts
-and manifests get existing: true. For charts and manifests, Argo CD and Flux
-objects count too. Their first deployment is blocked if its plan changes
-anything that was neither reviewed nor approved. Directories and environments
-that you add later are not marked.
+In a repository with CI or Atlantis configuration, the Units of roots get
+existing: true. So do those of charts and manifests if a job, Argo CD or Flux
+seems to deploy to Kubernetes. Their first deployment is blocked if its plan
+changes anything that was neither reviewed nor approved. Directories and
+environments that you add later are not marked.
 
 The answer flags can be repeated. Prefix a value with ROOT: or
 ROOT@ENVIRONMENT: to limit it; ROOT is a directory or a pattern. The narrower
