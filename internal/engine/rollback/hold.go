@@ -75,13 +75,5 @@ func (b *Builder) hold(c *publish.Change) holds.Hold {
 // preview returns the view that the rollback and its hold would give. It is used to compare the restored values with
 // the live ones.
 func (b *Builder) preview(ctx context.Context, view *environment.View, c *publish.Change) (*environment.View, error) {
-	tree, err := b.Store.Committer.BuildTree(view.Desired, c.Edits)
-	if err != nil {
-		return nil, err
-	}
-	commit, err := b.Store.Committer.Commit(ctx, tree, []string{view.Desired.Revision()}, c.Message) // never published
-	if err != nil {
-		return nil, err
-	}
-	return view.WithHolds(view.Holds.With(b.hold(c))).AfterPublishing(ctx, commit)
+	return view.WithHolds(view.Holds.With(b.hold(c))).AfterEdits(ctx, c.Edits, c.Message)
 }

@@ -246,6 +246,20 @@ func (v *View) AfterPublishing(ctx context.Context, desired *gitstate.Snapshot) 
 	return next, next.checkInputs(ctx)
 }
 
+// AfterEdits is AfterPublishing for a new commit with some edits, which stays in the private store.
+func (v *View) AfterEdits(ctx context.Context, edits []gitstate.Edit, message string) (*View, error) {
+	committer := v.repository.Store.Committer
+	tree, err := committer.BuildTree(v.Desired, edits)
+	if err != nil {
+		return nil, err
+	}
+	commit, err := committer.Commit(ctx, tree, []string{v.Desired.Revision()}, message)
+	if err != nil {
+		return nil, err
+	}
+	return v.AfterPublishing(ctx, commit)
+}
+
 // WithState returns the view with a state that was derived from its own, such as that of a candidate. Desired stays the published commit.
 func (v *View) WithState(state *observed.State) *View {
 	next := *v
