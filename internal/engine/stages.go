@@ -2,30 +2,27 @@ package engine
 
 import (
 	"context"
-	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // StageSession returns the session in which a stage.Router examines a converge with its approval codes.
 func (e *Engine) StageSession(r converge.Request, codes []string) stage.Session {
-	return stage.Session{Operation: e.Stages, Converge: r, Codes: codes, Plan: e.planStage,
-		Status: func(ctx context.Context, t environment.Target) (operation.Outcome, error) {
-			return e.Status(ctx, StatusRequest{Target: t})
+	return stage.Session{Operation: e.Stages, Converge: r, Codes: codes,
+		Predict: func(ctx context.Context, r converge.Request) (operation.Outcome, error) {
+			return e.PredictConverge(ctx, r, nil)
 		}}
 }
 
-// planStage implements stage.Session.Plan.
-func (e *Engine) planStage(ctx context.Context, r plan.Request) (operation.Outcome, error) {
-	r.NameReleases = true
-	outcome, err := e.Plan(ctx, r)
-	outcome.Run, err = e.Redact(outcome.Run, err)
-	if errors.As(err, new(*operation.DriverError)) {
-		return outcome, nil
+// PredictConverge returns the redacted result of converge.Operation.Predict.
+func (e *Engine) PredictConverge(ctx context.Context, r converge.Request, after *environment.View) (operation.Outcome, error) {
+	outcome, err := e.converge.Predict(ctx, r, after)
+	if outcome.Effects != nil {
+		*outcome.Effects = outcome.Effects.Masked(e.Masker.String)
 	}
+	outcome.Run, err = e.Redact(outcome.Run, err)
 	return outcome, err
 }

@@ -39,6 +39,7 @@ func (w *World) EventJob(event any, more map[string]string, inputs ...string) in
 		name, value, _ := strings.Cut(input, "=")
 		variables["INPUT_"+strings.ToUpper(name)] = value
 	}
+	variables["GITHUB_STEP_SUMMARY"] = w.emptySummary()
 	open := func(ctx context.Context, _ action.Request, sink report.Sink) (*engine.Engine, func() error, error) {
 		return w.open(ctx, &cli.IO{}, cli.Settings{Sink: sink})
 	}

@@ -1,6 +1,10 @@
 package report
 
-import "github.com/gitopsctr/gitopsctr/internal/report/reason"
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+)
 
 // Effects describe what an operation will do, for the approver of its job.
 type Effects struct {
@@ -14,6 +18,12 @@ type Effect struct {
 	Unit   string
 	Action EffectAction
 	Reason reason.List
+	// Document, SourceDir and Release are those of a UnitResult. Only a converge sets them.
+	Document, SourceDir string
+	Release             ReleaseName
+	// Retention says why a teardown leaves the resources in place, or is "". Recreated is set if a new Unit of this name follows it.
+	Retention string
+	Recreated bool
 }
 
 // An EffectAction names an Effect.
@@ -21,26 +31,55 @@ type EffectAction string
 
 // The actions of Effects.
 const (
-	EffectNone         EffectAction = "none"
-	EffectDeploy       EffectAction = "deploy"
-	EffectTearDown     EffectAction = "tear down"
-	EffectStopManaging EffectAction = "stop managing"
-	EffectHold         EffectAction = "hold"
-	EffectLiftHold     EffectAction = "lift hold"
-	EffectReleaseLease EffectAction = "release lease"
+	EffectNone            EffectAction = "none"
+	EffectDeploy          EffectAction = "deploy"
+	EffectDeployWhenReady EffectAction = "deploy when its inputs are ready"
+	EffectDeployIfChanged EffectAction = "deploy if its inputs change"
+	EffectPropose         EffectAction = "propose"
+	EffectFail            EffectAction = "fails"
+	EffectTearDown        EffectAction = "tear down"
+	EffectTearDownLater   EffectAction = "tear down later"
+	EffectStopManaging    EffectAction = "stop managing"
+	EffectHold            EffectAction = "hold"
+	EffectLiftHold        EffectAction = "lift hold"
+	EffectReleaseLease    EffectAction = "release lease"
 )
+
+// Destroys reports whether the action is a teardown, by this job or a later one.
+func (a EffectAction) Destroys() bool { return a == EffectTearDown || a == EffectTearDownLater }
 
 // Add appends the same Effect for each of the Units.
 func (e *Effects) Add(action EffectAction, why reason.List, units ...string) {
 	for _, unit := range units {
-		e.Units = append(e.Units, Effect{unit, action, why})
+		e.Units = append(e.Units, Effect{Unit: unit, Action: action, Reason: why})
 	}
+}
+
+// Then returns the effects together with those of the converge that follows the operation. That converge decides the action on a Unit
+// that both have, and the operation supplies the reason.
+func (e Effects) Then(converge Effects) Effects {
+	e.Units = slices.Clone(e.Units)
+	position := map[string]int{}
+	for i, u := range e.Units {
+		position[u.Unit] = i
+	}
+	for _, next := range converge.Units {
+		if i, both := position[next.Unit]; both {
+			e.Units[i].Action = next.Action
+		} else {
+			e.Units = append(e.Units, next)
+		}
+	}
+	e.Notes = slices.Concat(e.Notes, converge.Notes)
+	return e
 }
 
 // Masked redacts the effects with hide.
 func (e Effects) Masked(hide func(string) string) Effects {
 	e.Units = masked(e.Units, hide, func(u Effect, hide func(string) string) Effect {
 		u.Reason = u.Reason.Masked(hide)
+		u.Release = u.Release.Masked(hide)
+		u.Retention = hide(u.Retention)
 		return u
 	})
 	e.Notes = masked(e.Notes, hide, func(note string, hide func(string) string) string { return hide(note) })

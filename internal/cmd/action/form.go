@@ -133,7 +133,6 @@ func (f form) preview() []preset {
 	switch params.Operation(p["operation"]) {
 	case params.Rollback, params.Delete:
 		p["dry"] = "true"
-		p["approve"] = ""
 	case params.Status:
 	default:
 		return nil

@@ -1,9 +1,13 @@
 package action
 
 import (
+	"cmp"
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -30,4 +34,34 @@ func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) 
 		done.Effects = &report.Effects{Notes: []string{"The operation cannot be previewed, and will probably fail: " + s.event.Form.reword(err.Error())}}
 	}
 	s.topics = append(s.topics, markdown.Effects(s.operation(), req.Environment, *done.Effects, nil, markdown.Options{}))
+}
+
+// runDry runs the dry run that form.preview names, if any. It uses the approval codes only to select the Units of the predicted converge,
+// because this job may lack the inputs that ask for an approval.
+func (s *step) runDry(ctx context.Context, ops Operations) int {
+	job, err := s.parsePresets(s.event.Form.preview())
+	for i := range job.Requests {
+		job.Requests[i].Review.Approvals = nil
+	}
+	return s.runJob(ctx, ops, job, err)
+}
+
+// predict adds the effects of the converge that would follow a dry run, if one would. A failure does not stop the operation.
+func (r *Result) predict(ctx context.Context, e *engine.Engine, next *Request) {
+	if next == nil || r.Draft == nil {
+		return
+	}
+	call, converges := next.Call.(*engineCall[converge.Request])
+	if !converges {
+		return
+	}
+	next.limitTo(operation.Outcome{Run: r.Run, Deployment: r.Draft.Deployment})
+	predicted, err := e.PredictConverge(ctx, *call.Request, r.Draft.View)
+	if err = cmp.Or(err, predicted.Declined); err != nil {
+		warning := report.Problem{Severity: report.Warning, Message: "the deployment that follows cannot be previewed: " + err.Error()}
+		r.Run.Problems = append(r.Run.Problems, warning)
+	}
+	if predicted.Effects != nil {
+		r.Effects = new(cmp.Or(r.Effects, &report.Effects{}).Then(*predicted.Effects))
+	}
 }

@@ -51,6 +51,9 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 		return Result{}, err
 	}
 	result, err = req.Call.run(ctx, e, sink)
+	if err == nil {
+		result.predict(ctx, e, req.Predicted)
+	}
 	result.Run.Problems = append(result.Run.Problems, req.Queued.warnings(ctx, e, result.Run)...)
 	if req.ListCommits {
 		result.listCommits(ctx, e)

@@ -47,11 +47,16 @@ func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 			continue
 		}
 		p.applyEvent(&req, byEvent)
-		job.Requests = append(job.Requests, req)
-		if next := in.followUp(req.Call); next != nil {
-			req.Operation = params.Converge
-			req.Call = next
+		next := req
+		next.Operation = params.Converge
+		switch next.Call = in.followUp(req.Call); {
+		case next.Call == nil:
 			job.Requests = append(job.Requests, req)
+		case in.boolean("dry"):
+			req.Predicted = &next
+			job.Requests = append(job.Requests, req)
+		default:
+			job.Requests = append(job.Requests, req, next)
 		}
 	}
 	for _, in := range params.Inputs {

@@ -166,8 +166,7 @@ func (in inputs) followUp(first Call) Call {
 	if !params.Named("converge").InputOf(in.op) {
 		return nil
 	}
-	previews := in.boolean("dry") || in.boolean("plan")
-	if previews || in.text("converge") == "false" {
+	if in.boolean("plan") || in.text("converge") == "false" {
 		return nil
 	}
 	next := bound(in, params.ConvergeFields)

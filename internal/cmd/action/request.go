@@ -16,6 +16,8 @@ type Request struct {
 	Environment string
 	// Call is nil for comment, which needs no engine.
 	Call Call
+	// Predicted is the converge that would follow the dry run of a rollback or deletion, or nil. Its effects are added to the Result.
+	Predicted *Request
 	params.Settings
 	// Review holds the conditions for applying a plan. PlanAuthor is a further account whose plan comments count as reviewed plans.
 	Review     review.Policy

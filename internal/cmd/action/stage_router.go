@@ -71,9 +71,9 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 		var plans []markdown.StagePlan
 		for _, work := range next.Pending {
 			names = append(names, work.Environment)
-			plans = append(plans, markdown.StagePlan{Run: work.Plan})
+			plans = append(plans, stagePlan(work))
 		}
-		s.announce(router.Commit, plans)
+		s.announce(plans...)
 		return s.start(next.Index, names)
 	case next.Declined != nil:
 		err := fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", next.Declined.Environment, next.Declined.Reason)
@@ -98,18 +98,43 @@ func (s *step) stopStages(message, fix string) {
 // previewConverge shows the approvers of a manual converge its Units, and marks those that bypass an earlier stage.
 func (s *step) previewConverge(ctx context.Context, router stage.Router) error {
 	name := s.event.Form["environment"]
-	limits, err := router.Limits(ctx, name, router.Stages.Before(router.Stages.Index(name), name))
+	own := router.Stages.Index(name)
+	limits, err := router.Limits(ctx, name, s.bindingStages(router, own, name))
 	if err != nil && s.event.Form["approve"] != "" {
 		return err
 	}
-	s.warnOf(err, "the summary does not compare "+name+" with the earlier stages")
-	warnings := map[string]string{}
-	for _, f := range slices.Concat(limits.Untested, limits.Withdrawn, limits.Stale) {
-		warnings[f.Unit] = f.Reason
+	s.warnOf(err, "the summary does not compare "+name+" with the source branch")
+	plan := stagePlan(router.Preview(ctx, name, limits))
+	for _, text := range limits.Warnings() {
+		plan.Problems = append(plan.Problems, report.Problem{Severity: report.Warning, Message: text})
 	}
-	commit, run := router.Preview(ctx, name, limits)
-	s.announce(commit, []markdown.StagePlan{{Run: run, Warnings: warnings}})
+	if limits.Approval == nil {
+		limits, err = router.Limits(ctx, name, router.Stages.Before(own, name))
+		s.warnOf(err, "the summary does not compare "+name+" with the earlier stages")
+	}
+	plan.Warnings = map[string]string{}
+	for _, f := range slices.Concat(limits.Untested, limits.Withdrawn, limits.Stale) {
+		plan.Warnings[f.Unit] = f.Reason
+	}
+	s.announce(plan)
 	return nil
+}
+
+// bindingStages returns the environments that limit the job of an environment in the stage with the index own.
+func (s *step) bindingStages(router stage.Router, own int, environment string) []string {
+	if form := s.event.Form; !form.followsStages() && form["approve"] == "" { // it bypasses the earlier stages on purpose
+		return nil
+	}
+	return router.Stages.Before(own, environment)
+}
+
+// stagePlan returns the page about a job's work.
+func stagePlan(work stage.Work) markdown.StagePlan {
+	if len(work.Objections) == 0 {
+		return markdown.StagePlan{Run: work.Run, Effects: work.Effects}
+	}
+	return markdown.StagePlan{Run: report.Run{Environment: work.Environment, Result: report.RunStale,
+		Problems: []report.Problem{{Severity: report.Warning, Message: stage.Describe(work.Objections)}}}}
 }
 
 // offerRollbacks adds to the summary of a failed job the rollbacks that let the other services reach the later stages.
@@ -130,8 +155,8 @@ func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index in
 }
 
 // announce writes the work of the next job to the summary.
-func (s *step) announce(commit string, plans []markdown.StagePlan) {
-	s.topics = append(s.topics, markdown.NextStage(commit, plans, s.summaryOptions())...)
+func (s *step) announce(plans ...markdown.StagePlan) {
+	s.topics = append(s.topics, markdown.NextStage(plans, s.summaryOptions())...)
 }
 
 // startSelected starts the job of the form's environment.

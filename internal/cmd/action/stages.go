@@ -49,7 +49,7 @@ func (s *step) route(ctx context.Context, ops Operations) int {
 			s.previewEffects(ctx, ops, req)
 		}
 	}
-	if code := s.runPresets(ctx, ops, form.preview()); code != exitOK || !startsStage {
+	if code := s.runDry(ctx, ops); code != exitOK || !startsStage {
 		return code
 	}
 	if form.deploysCommit() {
@@ -113,11 +113,7 @@ func (s *step) deliver(ctx context.Context, ops Operations) int {
 // deliverStage deploys one environment of the stage with the index own, and starts the next stage if its own has no work left.
 func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Router, own int, environment string) int {
 	form := s.event.Form
-	var earlier []string
-	if form.followsStages() || form["approve"] != "" { // any other manual converge bypasses the earlier stages on purpose
-		earlier = router.Stages.Before(own, environment)
-	}
-	limits, err := router.Limits(ctx, environment, earlier)
+	limits, err := router.Limits(ctx, environment, s.bindingStages(router, own, environment))
 	if err != nil {
 		return s.end(report.RunFailed, err)
 	}

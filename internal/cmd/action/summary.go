@@ -53,10 +53,10 @@ func (s *step) topicsOf(r stepResult) []markdown.Topic {
 	switch {
 	case r.NoTarget != nil && len(r.NoTarget.Targets) > 0:
 		return []markdown.Topic{markdown.RollbackTargets(environment, s.revisionInput(), inspect.ReleaseRows(r.NoTarget.Targets), options)}
+	case r.Rollback != nil && s.gh.GetInput("plan") != "true":
+		return []markdown.Topic{markdown.RollbackPreview(environment, *r.Rollback, r.Effects, report.AllProblems(r.Run), options)}
 	case r.Effects != nil:
 		return []markdown.Topic{markdown.Effects(s.operation(), environment, *r.Effects, report.AllProblems(r.Run), options)}
-	case r.Rollback != nil && s.gh.GetInput("plan") != "true":
-		return []markdown.Topic{markdown.RollbackPreview(environment, *r.Rollback, report.AllProblems(r.Run), options)}
 	}
 	options.Limit = markdown.SummaryLimit / 2
 	details := r.details(options)
@@ -80,7 +80,7 @@ func (s *step) topicsOf(r stepResult) []markdown.Topic {
 func (r stepResult) details(options markdown.Options) []markdown.Topic {
 	switch {
 	case r.Rollback != nil:
-		return []markdown.Topic{markdown.RollbackPreview(r.request.Environment, *r.Rollback, nil, options)}
+		return []markdown.Topic{markdown.RollbackPreview(r.request.Environment, *r.Rollback, nil, nil, options)}
 	case r.Promotion != nil && r.Promotion.Summary != "":
 		return []markdown.Topic{markdown.Promotion(r.Promotion.Summary)}
 	case r.Run.Status != nil:

@@ -23,6 +23,8 @@ type preview struct {
 	view *environment.View
 	// candidate is nil if drivers run on the current desired state.
 	candidate *desired.Candidate
+	// built is the candidate also if it is only proposed.
+	built *desired.Candidate
 	// changed are the Units that the documents change, whether that is published or proposed.
 	changed []string
 	// next has the selected Units in the state that the drivers will run on.
@@ -75,6 +77,7 @@ func (s *source) previewMode(ctx context.Context) (p preview, err error) {
 	}
 	p.next.Documents = s.applier.Documents()
 	s.applier.AnnounceSeparations()
+	p.built = candidate
 	p.changed = candidate.ChangedUnits()
 	p.publishLater = s.applier.PublicationActs(s.view, nil)
 	if len(candidate.Edits()) > 0 {

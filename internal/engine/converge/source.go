@@ -86,15 +86,17 @@ func (s *source) use(a *apply.Applier) {
 	a.Guards.Observe(s.view)
 }
 
-// open reads the branches and the documents, and adjusts the request to the environment's policy.
+// open reads the documents and, unless the source has a view already, the branches. It adjusts the request to the environment's policy.
 func (s *source) open(ctx context.Context, scope *environment.Scope) (err error) {
 	var a *apply.Applier
 	s.request.Deploys = true
 	if s.request.hasDocuments() {
 		a, s.view, err = s.apply.Read(ctx, scope, s.request.ApplyRequest)
 	} else {
-		if s.view, err = s.apply.Environments.Read(ctx, scope); err != nil {
-			return err
+		if s.view == nil {
+			if s.view, err = s.apply.Environments.Read(ctx, scope); err != nil {
+				return err
+			}
 		}
 		a, err = s.apply.WithoutDocuments(ctx, scope, s.view, s.request.ApplyRequest)
 	}

@@ -77,10 +77,10 @@ func (op *Operation) Delete(ctx context.Context, r Request) (operation.Outcome, 
 	}
 	run := operation.NewRun(report.OpDelete, view)
 	done := publish.Outcome{View: view}
-	var removed []string
+	marks := &publish.Change{} // those of a dry run
 	switch {
 	case r.Removed:
-		done, removed, err = op.deleteRemoved(ctx, view, r.Dry)
+		done, marks, err = op.deleteRemoved(ctx, view, r.Dry)
 	case retainedAlready(view, r):
 		op.Report.Emit(report.Notef("SKIP", "%s is deleted already, and its artifacts stay in their registries", r.Name))
 	case r.Cancel:
@@ -91,15 +91,18 @@ func (op *Operation) Delete(ctx context.Context, r Request) (operation.Outcome, 
 		done, err = op.deleteKeepingResources(ctx, view, r)
 	default:
 		run.Problems = append(run.Problems, op.warnOfDocument(ctx, view, r)...)
-		done, err = op.checkAndMark(ctx, view, r)
+		done, marks, err = op.checkAndMark(ctx, view, r)
 	}
 	if err != nil {
 		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
 	view, publication := done.View, done.Publication
-	var effects *report.Effects
+	outcome := operation.Outcome{Publication: publication}
 	if r.Dry {
-		effects = op.effectsOf(view, r, removed)
+		outcome.Effects = op.effectsOf(view, r, marks.Units)
+		if outcome.Draft, err = draftOf(ctx, view, marks); err != nil {
+			return operation.Outcome{Run: op.Report.Fail(run, start)}, err
+		}
 	} else {
 		op.Apply.Tidy(ctx, view)
 		run.NextDestroys = op.destroyedNext(ctx, view, r, publication.Units)
@@ -115,14 +118,15 @@ func (op *Operation) Delete(ctx context.Context, r Request) (operation.Outcome, 
 		}
 	}
 	op.Report.Finish(&run, start)
-	return operation.Outcome{Run: run, Publication: publication, Effects: effects}, nil
+	outcome.Run = run
+	return outcome, nil
 }
 
 // checkAndMark marks a resource for deletion. For a Unit it first checks that its teardown would be allowed.
-func (op *Operation) checkAndMark(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
+func (op *Operation) checkAndMark(ctx context.Context, view *environment.View, r Request) (publish.Outcome, *publish.Change, error) {
 	if r.Kind == "" || r.Kind == "Unit" {
 		if err := op.checkMark(ctx, view, r); err != nil {
-			return publish.Outcome{}, err
+			return publish.Outcome{}, nil, err
 		}
 	}
 	return op.markForDeletion(ctx, view, r)
@@ -161,8 +165,9 @@ func deletable(view *environment.View, r Request) (*observed.Unit, error) {
 	return u, u.CheckMark()
 }
 
-// markForDeletion publishes the deletion mark, or proposes it behind a change gate. A Unit that has one is left alone.
-func (op *Operation) markForDeletion(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
+// markForDeletion publishes the deletion mark, or proposes it behind a change gate. A Unit that has one is left alone. A dry
+// run returns the change instead.
+func (op *Operation) markForDeletion(ctx context.Context, view *environment.View, r Request) (publish.Outcome, *publish.Change, error) {
 	kind := cmp.Or(r.Kind, "Unit")
 	build := func(view *environment.View) (*publish.Change, error) {
 		edits, units, err := MarkEdits(view, r)
@@ -178,14 +183,15 @@ func (op *Operation) markForDeletion(ctx context.Context, view *environment.View
 		}, nil
 	}
 	if !r.Dry {
-		return op.Apply.PublishChange(ctx, view, build)
+		done, err := op.Apply.PublishChange(ctx, view, build)
+		return done, nil, err
 	}
 	c, err := build(view)
 	if err != nil {
-		return publish.Outcome{}, err
+		return publish.Outcome{}, nil, err
 	}
 	if view, err = view.WithConsumers(ctx); err != nil {
-		return publish.Outcome{}, err
+		return publish.Outcome{}, nil, err
 	}
 	if len(c.Edits) == 0 {
 		op.Report.Emit(report.Notef("DRY", "%s is marked for deletion already", r.Name))
@@ -193,7 +199,7 @@ func (op *Operation) markForDeletion(ctx context.Context, view *environment.View
 		op.Report.Emit(wouldMark(r.Name, view.Refs.Desired, teardown.Blockers(view.State, r.Name)))
 		op.noteRetentions(view.State, c.Units)
 	}
-	return publish.Outcome{View: view}, nil
+	return publish.Outcome{View: view}, c, nil
 }
 
 // wouldMark describes a dry run of delete.

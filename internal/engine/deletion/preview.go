@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -15,9 +17,9 @@ import (
 // OfUnit reports whether the request deletes a single Unit. The converge that follows it then runs no other.
 func (r Request) OfUnit() bool { return !r.Removed && (r.Kind == "" || r.Kind == "Unit") }
 
-// effectsOf describes a deletion that has passed its dry run, together with the converge that follows it. removed are the Units that a
-// request with Removed would mark. It returns nil for a request that only cancels or finishes a deletion.
-func (op *Operation) effectsOf(view *environment.View, r Request, removed []string) *report.Effects {
+// effectsOf describes a deletion that has passed its dry run, and would mark some Units. Only a converge tears those down. It returns nil
+// for a request that only cancels or finishes a deletion.
+func (op *Operation) effectsOf(view *environment.View, r Request, marked []string) *report.Effects {
 	if r.Cancel || r.TornDownByHand || retainedAlready(view, r) {
 		return nil
 	}
@@ -25,24 +27,23 @@ func (op *Operation) effectsOf(view *environment.View, r Request, removed []stri
 	if view.Gated() {
 		e.Notes = append(e.Notes, "The job proposes the deletion in a pull request. It takes effect after the merge.")
 	}
-	units, why := removed, reason.DocumentRemoved
+	named, why := []string(nil), reason.DocumentRemoved
 	switch {
 	case r.OfUnit():
-		units, why = []string{r.Name}, reason.UnitDeleted
+		named, why = []string{r.Name}, reason.UnitDeleted
 	case r.Kind == "Stack":
-		units, why = selection.Named(view.State.Names(), nil, []string{r.Name}), reason.StackDeleted
+		named, why = selection.Named(view.State.Names(), nil, []string{r.Name}), reason.StackDeleted
 	case r.Kind == "StackTemplate":
 		e.Notes = append(e.Notes, "The StackTemplate "+r.Name+" is deleted once no Stack uses it.")
 	}
 	if r.KeepResources {
-		e.Add(report.EffectStopManaging, reason.ResourcesKept.List(), units...)
+		e.Add(report.EffectStopManaging, reason.ResourcesKept.List(), named...)
 		return e
 	}
-	if r.OfUnit() {
-		e.Add(report.EffectTearDown, op.teardownReason(view.State, r.Name, why, units), r.Name)
-		return e
+	leaving := slices.Concat(marked, view.State.Deleting())
+	for _, name := range marked {
+		e.Add(report.EffectTearDownLater, op.teardownReason(view.State, name, why, leaving), name)
 	}
-	op.addConverge(e, view.State, units, why)
 	return e
 }
 
@@ -66,26 +67,16 @@ func (op *Operation) destroyedNext(ctx context.Context, view *environment.View, 
 	return slices.DeleteFunc(units, func(name string) bool { return len(op.Apply.TeardownObstacles(view, name, nil)) > 0 })
 }
 
-// addConverge adds the effects of converging a whole environment after some Units were marked. It also finishes other published work.
-func (op *Operation) addConverge(e *report.Effects, state *observed.State, marked []string, why reason.Kind) {
-	leaving := slices.Concat(marked, state.Deleting())
-	ready := slices.DeleteFunc(slices.Clone(state.Names()), func(name string) bool {
-		status, err := state.Status(name)
-		return err != nil || status.Condition != observed.Ready || slices.Contains(leaving, name)
-	})
-	following := selection.OfState(state).Deployment(ready)
-	for _, name := range state.Names() {
-		switch {
-		case slices.Contains(marked, name):
-			e.Add(report.EffectTearDown, op.teardownReason(state, name, why, leaving), name)
-		case slices.Contains(leaving, name):
-			e.Add(report.EffectTearDown, op.teardownReason(state, name, reason.MarkedAlready, leaving), name)
-		case slices.Contains(ready, name):
-			e.Add(report.EffectDeploy, reason.PublishedPending.List(), name)
-		case slices.Contains(following, name):
-			e.Add(report.EffectDeploy, reason.MayFollow.List(), name)
-		}
+// draftOf returns the Draft of a dry run's marks, or nil if they would only be proposed.
+func draftOf(ctx context.Context, view *environment.View, marks *publish.Change) (*operation.Draft, error) {
+	if len(marks.Edits) == 0 {
+		return &operation.Draft{View: view}, nil
 	}
+	if view.Gated() {
+		return nil, nil
+	}
+	after, err := view.AfterEdits(ctx, marks.Edits, marks.Message)
+	return &operation.Draft{View: after}, err
 }
 
 // teardownReason extends the cause of a Unit's teardown by the resources that stay, and by the dependents that delay it because they are

@@ -19,8 +19,8 @@ import (
 
 // deleteRemoved implements `delete removed`. In one commit, it marks every desired Unit and Stack that has no document at
 // HEAD. The plan of the pull request that removed a document lists the same resources, so their teardown has been reviewed
-// there. A dry run returns the Units that it would mark.
-func (op *Operation) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Outcome, []string, error) {
+// there. A dry run returns the change instead.
+func (op *Operation) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Outcome, *publish.Change, error) {
 	documents, err := op.readHead(ctx, view)
 	if err != nil {
 		return publish.Outcome{}, nil, err
@@ -33,7 +33,7 @@ func (op *Operation) deleteRemoved(ctx context.Context, view *environment.View, 
 	case len(c.Edits) == 0:
 		op.Report.Emit(report.Notef("SKIP", "every Unit of %s has a document at HEAD, is being renamed, belongs to a partition or is marked already",
 			view.Environment))
-		return publish.Outcome{View: view}, nil, nil
+		return publish.Outcome{View: view}, c, nil
 	case !dry:
 		done, err := op.Apply.PublishChange(ctx, view, build)
 		return done, nil, err
@@ -46,7 +46,7 @@ func (op *Operation) deleteRemoved(ctx context.Context, view *environment.View, 
 		op.Report.Emit(wouldMark(name, view.Refs.Desired, staying))
 	}
 	op.noteRetentions(view.State, c.Units)
-	return publish.Outcome{View: view}, c.Units, nil
+	return publish.Outcome{View: view}, c, nil
 }
 
 // readHead returns the environment's documents at HEAD. It fetches the templates of other repositories, which may rename Units too.

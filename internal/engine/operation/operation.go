@@ -38,8 +38,10 @@ type Outcome struct {
 	Provenance []byte
 	// Rollback is set by the dry run and the plan of a rollback.
 	Rollback *report.RollbackPreview
-	// Effects is set by the dry run of a deletion, a hold, a lift, a reconcile or a recovery.
+	// Effects is set by the dry run of a deletion, a hold, a lift, a reconcile or a recovery, and by the prediction of a converge.
 	Effects *report.Effects
+	// Draft is set by the dry run of a deletion or a rollback, unless its change would only be proposed.
+	Draft *Draft
 	// Promotion holds the outputs of promote. After a dry run or plan it has at most a summary.
 	Promotion *Promotion
 	// Idle is set by the plan of a promotion that has nothing to deploy, and nothing to record that a later run needs.
@@ -62,6 +64,13 @@ type Outcome struct {
 	Drift *report.Run
 	// Repaired are the drifted Units that were reapplied.
 	Repaired []string
+}
+
+// A Draft is what a converge would find after a change that was not published.
+type Draft struct {
+	View *environment.View
+	// Deployment is that of a rollback, and otherwise nil.
+	Deployment *Deployment
 }
 
 // A Deployment describes the converge that deploys a promotion or a rollback.

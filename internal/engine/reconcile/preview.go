@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // effectsOf describes a reconcile without running its driver.
@@ -19,6 +20,10 @@ func (op *Operation) effectsOf(view *environment.View, r Request) (*report.Effec
 		e.Add(report.EffectNone, reason.Parse(view.State.Blocks[r.Unit]), r.Unit)
 		return e, nil
 	case u.Metadata.Deletion != nil:
+		if blockers := teardown.Blockers(view.State, r.Unit); len(blockers) > 0 {
+			e.Add(report.EffectNone, teardown.Pending(u.Metadata, blockers), r.Unit)
+			return e, nil
+		}
 		retention := op.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec)
 		e.Add(report.EffectTearDown, reason.IsMarked.List().And(reason.Text(retention)), r.Unit)
 		return e, nil

@@ -140,7 +140,11 @@ func (s *steps) concludeDry(run report.Run, view *environment.View) (operation.O
 	s.op.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
 		view.Refs.Desired, report.Abbreviate(s.last.builder.Target.Revision()), describeUnits(units)))
 	run.Result = report.RunPlanned
-	return s.finish(operation.Outcome{Run: run, Rollback: s.preview()}, s.last.after.State, units)
+	outcome := operation.Outcome{Run: run, Rollback: s.preview()}
+	if !view.Gated() || len(s.last.change.Edits) == 0 {
+		outcome.Draft = &operation.Draft{View: s.last.after, Deployment: s.last.builder.deployment(s.request.Target, s.last.after.State)}
+	}
+	return s.finish(outcome, s.last.after.State, units)
 }
 
 // conclude reports a publication, and describes the converge that deploys it.

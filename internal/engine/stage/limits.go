@@ -27,6 +27,15 @@ func (l Limits) Restrict(r *converge.Request) {
 	r.WithoutDependencies = true
 }
 
+// objections returns the findings that forbid a converge whose work has a state.
+func (l Limits) objections(state State) []Finding {
+	// Withdrawn services that are left out do not stop the others, but there may be no others.
+	if len(l.Stale) == 0 && state != Pending {
+		return l.Withdrawn
+	}
+	return l.Stale
+}
+
 // Warnings describes the consumers that an approval does not deploy.
 func (l Limits) Warnings() (warnings []string) {
 	if l.Approval == nil {

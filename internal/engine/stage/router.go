@@ -6,12 +6,10 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/report/reason"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A Router leads one run of the workflow through its stages. Each job asks it for the limits of its converge, and afterwards for the
@@ -34,10 +32,8 @@ type Session struct {
 	Converge converge.Request
 	// Codes are the approval codes of that converge.
 	Codes []string
-	// Plan returns a redacted plan. A Unit that fails is a part of the plan, and no error.
-	Plan func(context.Context, plan.Request) (operation.Outcome, error)
-	// Status returns the state of each published Unit.
-	Status func(context.Context, environment.Target) (operation.Outcome, error)
+	// Predict returns the effects of a converge.
+	Predict func(context.Context, converge.Request) (operation.Outcome, error)
 }
 
 // Limits checks the converge of an environment against the source branch and the environments of earlier stages.
@@ -60,14 +56,10 @@ func (r Router) Limits(ctx context.Context, name string, earlier []string) (l Li
 
 // Objections returns the findings that forbid the converge of an environment, because its changes were withdrawn while the job waited.
 func (r Router) Objections(ctx context.Context, name string, l Limits) []Finding {
-	if len(l.Stale) > 0 {
+	if len(l.Stale) > 0 || len(l.Withdrawn) == 0 {
 		return l.Stale
 	}
-	// Withdrawn services that are left out do not stop the others, but there may be no others.
-	if len(l.Withdrawn) > 0 && r.compare(ctx, name, l).State != Pending {
-		return l.Withdrawn
-	}
-	return nil
+	return r.Preview(ctx, name, l).Objections
 }
 
 // Unfinished returns the environments of a stage that keep later stages from starting, after a job has deployed one of them. That one
@@ -91,19 +83,6 @@ func (r Router) Unfinished(ctx context.Context, index int, deployed string, l Li
 func (r Router) Next(ctx context.Context, first int) (Next, error) {
 	next := r.Stages.next(first, func(index int, name string) Work { return r.workAt(ctx, index, name) })
 	return next, ctx.Err()
-}
-
-// Preview returns the commit and the Units of a manual converge. Only an approval limits them, because any other manual converge
-// bypasses the earlier stages on purpose.
-func (r Router) Preview(ctx context.Context, name string, l Limits) (commit string, run report.Run) {
-	if l.Approval == nil {
-		return r.Commit, r.compare(ctx, name, Limits{}).Plan
-	}
-	run.Environment = name
-	for _, unit := range l.Approval.Units {
-		run.Units = append(run.Units, report.UnitResult{Unit: unit, Outcome: report.Planned, Reason: reason.Approved.List()})
-	}
-	return l.Approval.Commit, run
 }
 
 // Unlisted returns the environments of the checkout that are neither in a stage nor omitted on purpose.
@@ -130,49 +109,43 @@ func (r Router) workWithin(ctx context.Context, name string, l Limits) Work {
 	if len(l.Held) > 0 {
 		return Work{Environment: name, State: Held, Reason: errors.New(Describe(l.Held))}
 	}
-	return r.compare(ctx, name, l)
+	return r.Preview(ctx, name, l)
 }
 
-// compare compares an environment with the documents of the run's commit. No driver runs.
-func (r Router) compare(ctx context.Context, name string, l Limits) Work {
-	work := Work{Environment: name}
+// Preview returns the work of an environment's job, whose converge keeps to the limits. No driver runs.
+func (r Router) Preview(ctx context.Context, name string, l Limits) Work {
+	var work Work
 	err := r.Open(ctx, name, func(s Session) error {
 		s.Environments.FixedProducers = l.Producers
-		l.Restrict(&s.Converge)
-		planned, err := s.Plan(ctx, r.planOf(s.Converge))
+		request := r.commonPart(s.Converge)
+		l.Restrict(&request)
+		predicted, err := s.Predict(ctx, request)
 		if err != nil {
 			return err
 		}
-		r.Log(name + ": " + report.CountPlan(planned.Run).String())
-		work.Plan = planned.Run
-		work.State, work.Reason = stateOf(planned, l.Independent, func() bool { return s.anyReady(ctx) })
+		work = workOf(name, predicted, l.Independent)
+		r.Log(name + ": " + wording.Count(len(work.Effects), "Unit") + " with work")
 		return nil
 	})
 	if err != nil {
-		return r.unplanned(name, err)
+		work = r.unplanned(name, err)
 	}
+	work.Objections = l.objections(work.State)
 	return work
 }
 
-// planOf returns the documents-only plan of a converge. It drops the options for publishing, which another stage's job may not have.
-func (r Router) planOf(c converge.Request) plan.Request {
-	p := plan.Request{ApplyRequest: c.ApplyRequest, Units: c.Units, Stacks: c.Stacks, WithoutDependencies: c.WithoutDependencies, Static: true}
-	p.Authored = len(p.Files) == 0
-	p.SourceRevision = cmp.Or(p.SourceRevision, r.Commit)
-	p.LiftHold = false
-	p.GateCovers = ""
-	p.CandidateRef = ""
-	return p
-}
-
-// anyReady reports whether a published Unit is ready to run. A failure counts, so that the converge reports it.
-func (s Session) anyReady(ctx context.Context) bool {
-	status, err := s.Status(ctx, s.Converge.Target)
-	return err != nil || slices.ContainsFunc(status.Run.Units, func(u report.UnitResult) bool { return u.State == report.Ready })
+// commonPart returns a converge without the options for publishing, which another stage's job may not have.
+func (r Router) commonPart(c converge.Request) converge.Request {
+	c.Authored = len(c.Files) == 0
+	c.SourceRevision = cmp.Or(c.SourceRevision, r.Commit)
+	c.LiftHold = false
+	c.GateCovers = ""
+	c.CandidateRef = ""
+	return c
 }
 
 // unplanned returns the work of an environment that cannot be compared.
 func (r Router) unplanned(name string, err error) Work {
 	r.Log(name + " cannot be planned: " + err.Error())
-	return Work{Environment: name, State: Pending, Plan: report.Run{Environment: name, Result: report.RunFailed}}
+	return Work{Environment: name, State: Pending, Run: report.Run{Environment: name, Result: report.RunFailed}}
 }

@@ -1,7 +1,6 @@
 package stage
 
 import (
-	"cmp"
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -15,8 +14,11 @@ type Work struct {
 	State       State
 	// Reason says why the changed documents would not be applied. It is nil for UpToDate and Pending.
 	Reason error
-	// Plan is the documents-only plan that State is derived from.
-	Plan report.Run
+	// Effects are the rows of the converge, and Run has its commit and its problems.
+	Effects []report.Effect
+	Run     report.Run
+	// Objections are the findings because of which the job would deploy none of that.
+	Objections []Finding
 }
 
 // A State says whether an environment needs a job, and whether later stages may start without it.
@@ -25,7 +27,7 @@ type State int
 const (
 	// UpToDate means that the converge would do nothing.
 	UpToDate State = iota
-	// Pending means that the converge would publish or run something. A failed plan counts, so that the converge reports the error.
+	// Pending means that the converge would publish or run something. A failed prediction counts, so that the converge reports the error.
 	Pending
 	// ServicesHeld means that only held, independent services have changes. Later stages may start, because they check each service.
 	ServicesHeld
@@ -38,23 +40,22 @@ const (
 // stops reports whether the environment keeps later stages from starting, although it has nothing to run.
 func (s State) stops() bool { return s == Held || s == Refused }
 
-// stateOf returns the State and Reason for a documents-only plan. anyReady reports whether a published Unit is ready to run.
-func stateOf(plan operation.Outcome, independent bool, anyReady func() bool) (State, error) {
+// workOf returns the work of a predicted converge.
+func workOf(environment string, predicted operation.Outcome, independent bool) Work {
 	held := Held
 	if independent {
 		held = ServicesHeld
 	}
-	run := plan.Run
-	changes := run.WouldPublish || run.Result == report.RunPlanned || run.Result == report.RunFailed
+	w := Work{Environment: environment, Effects: predicted.Effects.Units, Run: predicted.Run}
 	switch {
-	case !changes && len(run.LeftOut) > 0:
-		return held, cmp.Or(plan.Declined, errors.New(run.LeftOut[0].String()))
-	case !changes:
-		return UpToDate, nil
-	case plan.Declined == nil, anyReady(): // a converge that refuses its documents still deploys published Units, such as a rollback's
-		return Pending, nil
-	case apply.Declined(plan.Declined) == report.RunHeld:
-		return held, plan.Declined
+	case len(w.Effects) > 0, w.Run.WouldPublish: // a converge that sets its documents aside still deploys published Units, such as a rollback's
+		w.State = Pending
+	case apply.Declined(predicted.Declined) == report.RunHeld:
+		w.State, w.Reason = held, predicted.Declined
+	case predicted.Declined != nil:
+		w.State, w.Reason = Refused, predicted.Declined
+	case len(w.Run.LeftOut) > 0:
+		w.State, w.Reason = held, errors.New(w.Run.LeftOut[0].String())
 	}
-	return Refused, plan.Declined
+	return w
 }

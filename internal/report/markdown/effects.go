@@ -15,7 +15,7 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 	mark := phrase.Changes
 	for _, u := range e.Units {
 		action, rank := string(u.Action), rankAttention
-		if u.Action == report.EffectTearDown {
+		if u.Action.Destroys() {
 			action, rank, mark = bold(action), rankDestroyed, phrase.Risky
 		}
 		rows.addRow(rank, cellCode(shorten(u.Unit, 300)), action, inline(shorten(u.Reason.Plain(nil), 500)))

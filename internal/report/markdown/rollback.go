@@ -1,6 +1,7 @@
 package markdown
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -8,19 +9,43 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
-// RollbackPreview renders the target of a rollback and its changes to the desired documents.
-func RollbackPreview(environment string, p report.RollbackPreview, problems []report.Problem, o Options) Topic {
+// RollbackPreview renders the target of a rollback and its changes to the desired documents. converge has the effects of the converge
+// that follows, and may be nil.
+func RollbackPreview(environment string, p report.RollbackPreview, converge *report.Effects, problems []report.Problem, o Options) Topic {
 	title := "Preview of the rollback of " + codeSpan(environment) + " to " + o.site().commitLink(p.Target)
-	head := "\nReason: " + inline(p.Reason) + "\n"
-	if len(p.Units) == 0 {
+	o.Limit = o.limit(SummaryLimit)
+	l := layout{Options: o, run: report.Run{Problems: problems}}
+	further := furtherEffects(p, converge)
+	losses := l.losses(resultsOf(further))
+	head := losses + "\nReason: " + inline(p.Reason) + "\n"
+	switch {
+	case len(p.Units) > 0:
+		head += "\nThe rollback restores these Units and holds them until the hold is lifted.\n"
+	case len(further) == 0:
 		head += "\nNo Unit changes.\n"
-	} else {
-		head += "\nThe rollback restores these Units and holds them until the hold is lifted. Units that read their outputs may run again.\n"
 	}
 	rows, diffs := proposedChanges(p.Units)
 	rows.open = strings.TrimPrefix(rows.open, changesHeading)
-	risks, remarks := layout{Options: o, run: report.Run{Problems: problems}}.problems()
-	return newTopic(phrase.Changes, title, page{head: head, sections: []section{risks, rows, remarks, diffs}}, o.limit(SummaryLimit))
+	others := l.effectTable(further, nil)
+	others.open = "\nThe job also does this:\n" + others.open
+	risks, remarks := l.problems()
+	mark := phrase.Changes
+	if losses != "" {
+		mark = phrase.Risky
+	}
+	return newTopic(mark, title, page{head: head, sections: []section{risks, rows, others, remarks, diffs}}, o.Limit)
+}
+
+// furtherEffects returns the effects of a converge on the Units that its rollback does not restore.
+func furtherEffects(p report.RollbackPreview, converge *report.Effects) []report.Effect {
+	if converge == nil {
+		return nil
+	}
+	restored := map[string]bool{}
+	for _, u := range p.Units {
+		restored[u.Unit] = true
+	}
+	return slices.DeleteFunc(slices.Clone(converge.Units), func(e report.Effect) bool { return restored[e.Unit] && !e.Action.Destroys() })
 }
 
 // RollbackTargets renders the choices of a rollback without a revision. input is the input that takes one of them.

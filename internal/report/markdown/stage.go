@@ -1,8 +1,6 @@
 package markdown
 
 import (
-	"slices"
-
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -10,64 +8,74 @@ import (
 // nextStageLimit is the size of NextStage in bytes. It fits between SummaryLimit and the runner's limit.
 const nextStageLimit = 40_000
 
-// A StagePlan is the documents-only plan of one environment of a stage.
+// A StagePlan is the predicted converge of one environment of a stage.
 type StagePlan struct {
+	// Run has its problems, and the commit whose documents it applies, if any.
 	report.Run
+	Effects []report.Effect
 	// Warnings mark Units, by name.
 	Warnings map[string]string
 }
 
-// NextStage renders the commit and the Units that the next stage deploys, for its approvers. plans has a documents-only plan
-// for each environment of the stage that has work to do.
-func NextStage(commit string, plans []StagePlan, o Options) (topics []Topic) {
-	subject := "the published documents as they are"
-	if commit != "" {
-		subject = "commit " + o.site().commitLink(commit)
-	}
+// NextStage renders the commit and the Units that the next stage deploys, for its approvers. plans has an entry for each environment of
+// the stage that has work to do.
+func NextStage(plans []StagePlan, o Options) (topics []Topic) {
 	o.Limit = nextStageLimit / max(1, len(plans))
 	for _, plan := range plans {
 		l := layout{Options: o, run: plan.Run, groups: phrase.Grouping{Subject: phrase.Plan}}
-		head := l.losses(plan.Units) + "\nThe next job deploys " + subject + ". This list compares documents and source files; no plan has run.\n"
 		risks, remarks := l.problems()
-		body := page{head: head, sections: []section{risks, l.pendingUnits(plan.Warnings), remarks}}
+		body := page{head: l.losses(resultsOf(plan.Effects)) + "\n" + l.nextJob(plan) + "\n", sections: []section{risks, l.effectTable(plan.Effects, plan.Warnings), remarks}}
 		topics = append(topics, newTopic(phrase.Waiting, "Next: deployment to "+codeSpan(plan.Environment), body, o.Limit))
 	}
 	return topics
 }
 
-// pendingUnits lists the Units that a converge would run, wait for or tear down, with their warnings.
-func (l layout) pendingUnits(warnings map[string]string) section {
-	rows := slices.DeleteFunc(slices.Clone(l.run.Units), func(u report.UnitResult) bool { return pendingAction(u) == "" })
-	if len(rows) == 0 {
-		remark := "\nDocuments change, but no Unit is expected to run.\n"
-		if l.run.Result == report.RunFailed {
-			remark = "\nThe documents could not be compared. The log has the error.\n"
-		}
-		return section{name: "remark", parts: []part{{remark, rankFailed}}}
+// nextJob introduces the rows of a plan, or says why it has none.
+func (l layout) nextJob(plan StagePlan) string {
+	subject := "The next job deploys no new commit."
+	if plan.SourceRevision != "" {
+		subject = "The next job deploys commit " + l.site().commitLink(plan.SourceRevision) + "."
 	}
-	action := func(u report.UnitResult) string {
-		if warning := warnings[u.Unit]; warning != "" {
-			return pendingAction(u) + " ⚠️ " + bold(inline(warning))
-		}
-		return pendingAction(u)
+	switch {
+	case plan.Result == report.RunFailed:
+		return "The documents could not be compared. The log has the error."
+	case plan.Result == report.RunStale:
+		return "The next job will deploy nothing, because a change was withdrawn."
+	case len(plan.Effects) == 0:
+		return subject + " No Unit is expected to run."
 	}
-	release := func(u report.UnitResult) string { return l.site().release(u.Release) }
-	return l.unitTable(rows, column{"Action", action}, column{"Because", cell.Because}, column{"Release", release})
+	return subject + " This list compares documents and source files; no plan has run."
 }
 
-// pendingAction returns the action of a converge on a Unit, or "" if it has none.
-func pendingAction(u report.UnitResult) string {
-	switch {
-	case u.Teardown():
-		return bold(string(report.EffectTearDown))
-	case u.Is(report.Failed):
-		return bold("fails")
-	case u.Is(report.Waiting):
-		return "deploy when its inputs are ready"
-	case u.Outcome == report.Planned:
-		return string(report.EffectDeploy)
+// effectTable lists the effects of a converge, with the warnings about their Units.
+func (l layout) effectTable(effects []report.Effect, warnings map[string]string) section {
+	actions := map[string]string{}
+	for _, e := range effects {
+		text := string(e.Action)
+		if e.Action.Destroys() || e.Action == report.EffectFail {
+			text = bold(text)
+		}
+		if warning := warnings[e.Unit]; warning != "" {
+			text += " ⚠️ " + bold(inline(warning))
+		}
+		actions[e.Unit] = text
 	}
-	return ""
+	action := func(u report.UnitResult) string { return actions[u.Unit] }
+	release := func(u report.UnitResult) string { return l.site().release(u.Release) }
+	return l.unitTable(resultsOf(effects), column{"Action", action}, column{"Because", cell.Because}, column{"Release", release})
+}
+
+// resultsOf converts effects into the results of a plan, which a layout can rank, link and warn about.
+func resultsOf(effects []report.Effect) (units []report.UnitResult) {
+	for _, e := range effects {
+		u := report.UnitResult{Unit: e.Unit, Outcome: report.Planned, Reason: e.Reason, Document: e.Document, SourceDir: e.SourceDir, Release: e.Release,
+			Forecast: &report.Forecast{Teardown: e.Action.Destroys(), Retention: e.Retention, Remade: e.Recreated}}
+		if e.Action == report.EffectFail {
+			u.Fail(e.Reason.String())
+		}
+		units = append(units, u)
+	}
+	return units
 }
 
 // Declined is the topic of a deployment that did not start.

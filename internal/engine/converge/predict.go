@@ -1,0 +1,206 @@
+package converge
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+)
+
+// Predict returns the Effects of a converge. It takes the converge's own steps up to its question, so it starts no driver and writes
+// nothing. A guard's refusal is returned as Declined. after, if set, replaces the present branches for a request without documents.
+func (op *Operation) Predict(ctx context.Context, r Request, after *environment.View) (operation.Outcome, error) {
+	scope, err := op.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	src := &source{apply: op.Plan.Drafts, gate: op.Gate, request: r, view: after}
+	if err := src.open(ctx, scope); err != nil {
+		return operation.Outcome{}, err
+	}
+	p := prediction{op: op, source: src, run: operation.NewRun(report.OpConverge, src.view), effects: map[string]report.Effect{}}
+	err = p.fill(ctx)
+	outcome := operation.Outcome{Run: p.run, Effects: &report.Effects{}}
+	switch {
+	case isRefusal(err):
+		outcome.Declined = err
+		outcome.Run.Problems = append(outcome.Run.Problems, src.apply.Report.Refusal(report.Warning, "STALE", "", err))
+		return outcome, nil
+	case err != nil:
+		return operation.Outcome{}, err
+	case src.held != nil:
+		outcome.Declined = src.held
+	}
+	for _, effect := range p.effects {
+		outcome.Effects.Units = append(outcome.Effects.Units, effect)
+	}
+	slices.SortFunc(outcome.Effects.Units, func(a, b report.Effect) int { return strings.Compare(a.Unit, b.Unit) })
+	return outcome, nil
+}
+
+// isRefusal reports whether a guard has stopped valid documents.
+func isRefusal(err error) bool {
+	return apply.Declined(err) != "" || errors.As(err, new(*apply.SelectionError)) || errors.As(err, new(*builder.UnpromotedError))
+}
+
+// A prediction is one Predict in progress.
+type prediction struct {
+	op     *Operation
+	source *source
+	run    report.Run
+	// effects has the first effect that was found for each Unit.
+	effects map[string]report.Effect
+}
+
+func (p *prediction) fill(ctx context.Context) error {
+	src := p.source
+	if err := src.chooseMode(ctx); err != nil {
+		return err
+	}
+	if err := src.apply.Publisher.CheckMerged(ctx, src.view); err != nil {
+		return err
+	}
+	if err := p.addPreview(ctx); err != nil {
+		return err
+	}
+	if src.afterChain != nil { // see source.propose
+		src.use(src.afterChain)
+		if err := p.addPreview(ctx); err != nil {
+			return err
+		}
+	}
+	src.report(&p.run)
+	if src.mode != documents {
+		p.run.SourceRevision = ""
+	}
+	return nil
+}
+
+// addPreview adds the effects of the source's present mode.
+func (p *prediction) addPreview(ctx context.Context) error {
+	src := p.source
+	next, err := src.preview(ctx)
+	if err != nil || (next.built == nil && src.view.Desired.Revision() == "") {
+		return err
+	}
+	if err := src.checkSelection(next.next.State); err != nil {
+		return err
+	}
+	acts, err := next.actions(nil, p.op.Drivers.Runner.Drivers)
+	if err != nil {
+		return err
+	}
+	units, err := p.results(next)
+	if err != nil {
+		return err
+	}
+	p.run.WouldPublish = p.run.WouldPublish || len(next.publishNow) > 0
+	if src.proposes() && src.view.Desired.Revision() == "" { // nothing runs before the first merge
+		acts = nil
+	}
+	byUnit := map[string][]report.PlannedAction{}
+	for _, act := range acts {
+		byUnit[act.On] = append(byUnit[act.On], act)
+	}
+	namer := p.op.Inspect.NewNamer(src.view.Scope)
+	for _, u := range units {
+		effect, affected := p.effectOn(next, u, byUnit)
+		if _, listed := p.effects[u.Unit]; listed || !affected {
+			continue
+		}
+		// A reason or an error may quote a recorded output.
+		p.op.Drivers.Runner.Secrets.RedactRecorded(ctx, src.view.State, append(next.next.Producers(u.Unit), u.Unit)...)
+		if effect.Action == report.EffectDeploy || effect.Action == report.EffectDeployWhenReady {
+			effect.Release = next.releaseOf(ctx, namer, u.Unit)
+		}
+		p.effects[u.Unit] = effect
+	}
+	return nil
+}
+
+// results returns the state of each covered Unit at the start of its drivers, with the errors of its document.
+func (p *prediction) results(next preview) (units []report.UnitResult, err error) {
+	a := p.source.applier
+	covered := slices.Concat(next.next.Covered(), pendingDeletions(next.next))
+	slices.Sort(covered)
+	covered = slices.Compact(covered)
+	if next.built == nil {
+		return inspect.Results(next.next.State, covered)
+	}
+	if units, err = a.Results(next.view.WithState(next.next.State), next.built); err != nil {
+		return nil, err
+	}
+	a.Builder.Cycles(next.view, covered).Fail(units, next.built)
+	return slices.DeleteFunc(units, func(u report.UnitResult) bool {
+		_, found := slices.BinarySearch(covered, u.Unit)
+		return !found
+	}), nil
+}
+
+// effectOn returns the effect of a preview on a Unit, if it has one. acts has the preview's actions by Unit, with a teardown first.
+func (p *prediction) effectOn(next preview, u report.UnitResult, acts map[string][]report.PlannedAction) (report.Effect, bool) {
+	e := report.Effect{Unit: u.Unit, Document: u.Document, SourceDir: u.SourceDir}
+	own, state := acts[u.Unit], next.next.State
+	d, _ := next.built.Decision(u.Unit)
+	lacksDocument := state.Unit(u.Unit) == nil || state.Blocks[u.Unit] != ""
+	getsDocument := lacksDocument && len(own) > 0 && d.Declaration != nil // once its producers have run
+	switch {
+	case len(own) > 0 && own[0].Verb == report.WillDestroy:
+		current := cmp.Or(next.view.State.Unit(u.Unit), state.Unit(u.Unit))
+		e.Action, e.Reason = report.EffectTearDown, own[0].Reason
+		e.Retention = p.op.Drivers.Runner.Drivers.Retention(current.Kind, current.Spec)
+		e.Recreated = len(own) > 1 || slices.Contains(next.blocking, u.Unit)
+	case u.Is(report.Failed):
+		e.Action, e.Reason = report.EffectFail, reason.Text(u.Err)
+	case len(own) > 0 && own[0].Verb == report.WillApply:
+		e.Action, e.Reason = report.EffectDeploy, own[0].Reason
+	case p.source.proposes() && (d.Changed || getsDocument):
+		e.Action, e.Reason = report.EffectPropose, d.Causes.Reason().Or(u.Reason)
+	case getsDocument:
+		e.Action, e.Reason = report.EffectDeployWhenReady, own[0].Reason
+	case len(own) > 0 && !lacksDocument:
+		e.Action, e.Reason = report.EffectDeployIfChanged, followReason(state.Unit(u.Unit), acts)
+	case marked(state.Unit(u.Unit)):
+		e.Action, e.Reason = report.EffectTearDownLater, teardown.Pending(state.Unit(u.Unit).Metadata, teardown.Blockers(state, u.Unit))
+	case d.Changed && u.State == report.Materialized: // its publication is its deployment
+		e.Action, e.Reason = report.EffectDeploy, d.Causes.Reason()
+	}
+	return e, e.Action != ""
+}
+
+// followReason says why a Unit with a current document may run after one of its producers.
+func followReason(u *observed.Unit, acts map[string][]report.PlannedAction) reason.List {
+	for _, tested := range u.RerunAfter() {
+		if len(acts[tested]) > 0 {
+			return reason.RerunsAfter.About(tested)
+		}
+	}
+	return reason.MayFollow.List()
+}
+
+// releaseOf names the release that a Unit gets. A waiting Unit may wait for its image, so it is named only by new files.
+func (p preview) releaseOf(ctx context.Context, namer *inspect.Namer, name string) report.ReleaseName {
+	u := p.next.State.Unit(name)
+	if u != nil && p.next.State.Blocks[name] == "" {
+		return namer.Name(ctx, history.VersionOf(u.Unit))
+	}
+	d, _ := p.candidate.Decision(name)
+	getsFiles := d.Declaration != nil && d.Source != nil && (u == nil || u.SourceRevision() != d.Source.Revision)
+	if !getsFiles {
+		return report.ReleaseName{}
+	}
+	authored := d.Declaration.Unit
+	return namer.Name(ctx, history.Version{Kind: authored.Kind, Source: d.Source, Spec: authored.Spec}).Commit()
+}

@@ -1,0 +1,96 @@
+package tables
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
+)
+
+// formSteps run the two jobs of a manual run for dev. Their arguments are the form's fields, as NAME=VALUE; without any, the run follows the stages.
+var formSteps = map[string]enginetest.Step{
+	"page": printPage,
+	"job": func(w *enginetest.World, fields string) {
+		w.FormJob(formOf(fields), "operation=deliver", "environment=dev")
+	},
+}
+
+func formOf(fields string) map[string]string {
+	form := map[string]string{"operation": "converge", "environment": "dev"}
+	if fields == "" {
+		form["environment"] = "all stages"
+	}
+	for field := range strings.FieldsSeq(fields) {
+		name, value, _ := strings.Cut(field, "=")
+		form[name] = value
+	}
+	return form
+}
+
+var row = regexp.MustCompile("(?m)^\\| `?([a-z/]+)`?(?: `[^`]+`)? \\| \\**([^|*]+?)\\** \\|")
+
+// printPage prints the rows that the approver reads, as one sorted line, and then the whole page.
+func printPage(w *enginetest.World, fields string) {
+	if w.FormJob(formOf(fields), "operation=route", "source-branch=main") != 0 {
+		w.T.Fatalf("the first job failed:\n%s", w.Stdout)
+	}
+	var rows []string
+	for _, match := range row.FindAllStringSubmatch(w.Summary(), -1) {
+		rows = append(rows, match[2]+" "+match[1])
+	}
+	slices.Sort(rows)
+	printLines(w, []string{"rows: [" + strings.Join(rows, ", ") + "]", w.Summary()})
+}
+
+// approved returns a row that reads the page of a form, and then runs its job.
+func approved(name, given, form, rows, then string) enginetest.Row {
+	return enginetest.Row{Name: name, Given: given, Skips: "page " + form, Prints: "rows: [" + rows + "]", Allows: "job " + form + "; " + then}
+}
+
+func TestPageHasTheRowsOfTheApprovedJob(t *testing.T) {
+	const (
+		mark     = "delete unit -e dev --yes --name "
+		rollback = "operation=rollback reason=errors revision=${good}"
+		guarded  = "set dev spec.policy.destroy approve; "
+		gated    = "set dev spec.changeGate pullRequest; push; "
+	)
+	enginetest.Table{
+		Steps: formSteps,
+		Given: "unit dev/db; unit dev/api db; unit dev/cache; deploy dev; mark good desired/dev",
+		Rows: []enginetest.Row{
+			approved("a push", "release db v2; push", "",
+				"deploy db, deploy when its inputs are ready api", "ran dev/db dev/api"),
+			approved("a push whose documents a hold refuses", "release cache v2; push; apply -e dev --authored; hold -e dev --unit db --reason audit; release db v2; push", "",
+				"deploy cache", "ran dev/cache"),
+			approved("a converge whose documents a hold refuses", "hold -e dev --reason audit; release cache v2; push", "operation=converge",
+				"", "ran none"),
+			approved("a push behind a change gate", gated+"release cache v2; push", "",
+				"propose cache", "ran none; prints PROPOSE"),
+			approved("a push after the merge of a candidate", gated+"release cache v2; deploy dev; merge dev; release db v2; push", "",
+				"deploy cache, propose db", "ran dev/cache"),
+			approved("a teardown that a consumer delays", "remove dev/db dev/api; push; "+mark+"db", "",
+				"tear down later db", "ran none"),
+			approved("an approved teardown", guarded+"remove dev/cache; push; job operation=delete-removed; ran none; "+
+				"! converge -e dev --yes; release db v2; push", "approve=${code}",
+				"tear down cache", "ran dev/cache; live dev/cache none"),
+			approved("a deletion of a producer", "remove dev/db dev/api; push", "operation=delete unit=db",
+				"tear down later db", "ran none"),
+			approved("a deletion that finishes that of a consumer", "remove dev/db dev/api; push; "+mark+"api", "operation=delete unit=db",
+				"tear down api, tear down db", "ran dev/api dev/db"),
+			approved("a deletion that finishes published work", "release db v2; push; apply -e dev --authored; remove dev/cache; push", "operation=delete-removed",
+				"deploy db, tear down cache", "ran dev/cache dev/db; live dev/cache none"),
+			approved("a deletion behind a change gate", "release db v2; push; apply -e dev --authored; remove dev/cache; "+gated, "operation=delete-removed",
+				"tear down later cache", "ran none"),
+			approved("a rollback of a producer", "release db v2; deploy dev", rollback+" unit=db",
+				"changed api, changed db", "ran dev/db dev/api"),
+			approved("a rollback that finishes a deletion", "release db v2; deploy dev; remove dev/cache; push; "+mark+"cache", rollback,
+				"changed api, changed db, tear down cache", "live dev/db v1; live dev/cache none"),
+			approved("a rollback that has failed before", "release cache v2; deploy dev; break dev/cache; job "+rollback+" unit=cache; mend dev/cache",
+				rollback+" unit=cache", "deploy cache", "ran dev/cache; live dev/cache v1"),
+			approved("a reapply of a marked producer", "remove dev/db dev/api; push; "+mark+"db", "operation=reapply unit=db",
+				"none db", "ran none"),
+		},
+	}.Run(t)
+}
