@@ -142,16 +142,17 @@ func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index in
 	if ctx.Err() != nil {
 		return
 	}
-	// A Unit that was blocked before any change has nothing to undo.
-	failed := report.Matching(s.all, func(u report.UnitResult) bool {
-		_, changed := u.EarlierApply()
-		return u.Outcome == report.Failed || (u.Is(report.Blocked) && changed)
-	})
-	rollbacks, err := router.Rollbacks(ctx, index, environment, failed)
+	rollbacks, err := router.Rollbacks(ctx, index, environment, report.Matching(s.all, mayBeBroken))
 	if len(rollbacks) > 0 {
 		s.topics = append(s.topics, markdown.ServiceRollbacks(rollbacks))
 	}
 	s.warnOf(err, "the summary offers no rollback")
+}
+
+// mayBeBroken reports whether a Unit has failed, unless it was blocked before any change.
+func mayBeBroken(u report.UnitResult) bool {
+	_, changed := u.EarlierApply()
+	return u.Is(report.Failed) && (changed || !u.Rejected())
 }
 
 // announce writes the work of the next job to the summary.
