@@ -115,6 +115,7 @@ func (p *prediction) addPreview(ctx context.Context) error {
 		byUnit[act.On] = append(byUnit[act.On], act)
 	}
 	namer := p.op.Inspect.NewNamer(src.view.Scope)
+	explainer := p.op.Plan.NewExplainer(src.view, next.candidate, next.next.State)
 	for _, u := range units {
 		effect, affected := p.effectOn(next, u, byUnit)
 		if _, listed := p.effects[u.Unit]; listed || !affected {
@@ -123,6 +124,7 @@ func (p *prediction) addPreview(ctx context.Context) error {
 		// A reason or an error may quote a recorded output.
 		p.op.Drivers.Runner.Secrets.RedactRecorded(ctx, src.view.State, append(next.next.Producers(u.Unit), u.Unit)...)
 		if effect.Action == report.EffectDeploy || effect.Action == report.EffectDeployWhenReady {
+			effect.Reason = explainer.Explain(ctx, u.Unit, effect.Reason)
 			effect.Release = next.releaseOf(ctx, namer, u.Unit)
 		}
 		p.effects[u.Unit] = effect

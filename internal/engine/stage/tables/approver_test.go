@@ -62,6 +62,8 @@ func TestPageHasTheRowsOfTheApprovedJob(t *testing.T) {
 		Rows: []enginetest.Row{
 			approved("a push", "release db v2; push", "",
 				"deploy db, deploy when its inputs are ready api", "ran dev/db dev/api"),
+			{Name: "the reason names the edit", Given: "var dev/db size 2; release cache v2; push", Skips: "page",
+				Prints: "`modules/cache/…` changed…`terraform.variables.size` changed", Allows: "job; live dev/db v1 size=2"},
 			approved("a push whose documents a hold refuses", "release cache v2; push; apply -e dev --authored; hold -e dev --unit db --reason audit; release db v2; push", "",
 				"deploy cache", "ran dev/cache"),
 			approved("a converge whose documents a hold refuses", "hold -e dev --reason audit; release cache v2; push", "operation=converge",
