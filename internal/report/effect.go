@@ -55,6 +55,20 @@ func (e *Effects) Add(action EffectAction, why reason.List, units ...string) {
 	}
 }
 
+// ByUnit joins the reasons of equal actions on a Unit, such as the lifts of its holds.
+func (e Effects) ByUnit() (joined []Effect) {
+	position := map[string]int{}
+	for _, u := range e.Units {
+		if i, listed := position[u.Unit]; listed && joined[i].Action == u.Action {
+			joined[i].Reason = joined[i].Reason.And(u.Reason)
+			continue
+		}
+		position[u.Unit] = len(joined)
+		joined = append(joined, u)
+	}
+	return joined
+}
+
 // Then returns the effects together with those of the converge that follows the operation. That converge decides the action on a Unit
 // that both have, and the operation supplies the reason.
 func (e Effects) Then(converge Effects) Effects {

@@ -13,7 +13,7 @@ import (
 func Effects(operation, environment string, e report.Effects, problems []report.Problem, o Options) Topic {
 	rows := newTable("Unit", "Action", "Because")
 	mark := phrase.Changes
-	for _, u := range e.Units {
+	for _, u := range e.ByUnit() {
 		action, rank := string(u.Action), rankAttention
 		if u.Action.Destroys() {
 			action, rank, mark = bold(action), rankDestroyed, phrase.Risky

@@ -91,6 +91,8 @@ func TestPageHasTheRowsOfTheApprovedJob(t *testing.T) {
 				"changed api, changed db, tear down cache", "live dev/db v1; live dev/cache none"),
 			approved("a rollback that has failed before", "release cache v2; deploy dev; break dev/cache; job "+rollback+" unit=cache; mend dev/cache",
 				rollback+" unit=cache", "deploy cache", "ran dev/cache; live dev/cache v1"),
+			approved("a lift of two holds", "hold -e dev --unit db --reason audit; hold -e dev --unit db --reason freeze", "operation=lift-hold",
+				"lift hold db", "release db v2; deploy dev; live dev/db v2"),
 			approved("a reapply of a marked producer", "remove dev/db dev/api; push; "+mark+"db", "operation=reapply unit=db",
 				"none db", "ran none"),
 		},
