@@ -36,7 +36,7 @@ var (
 // those groups correctly.
 func ReadPage(text string) (Page, error) {
 	p := Page{Text: text, Says: map[string]string{}}
-	text, _, _ = strings.Cut(codeBlock.ReplaceAllString(text, ""), "<summary>The plan before the merge")
+	text = withoutEarlierPlan(codeBlock.ReplaceAllString(text, ""))
 	headlines, footers := topHeading.FindAllStringSubmatch(text, -1), strings.Count(text, "<sub>gitopsctr")
 	var faults []error
 	if len(headlines) != 1 || footers != 1 {
@@ -49,6 +49,12 @@ func ReadPage(text string) (Page, error) {
 	faults = append(faults, p.readGroups(text)...)
 	p.readFailures(text)
 	return p, errors.Join(append(faults, p.checkCounts()...)...)
+}
+
+// withoutEarlierPlan removes the plan that a comment folds below its outcome.
+func withoutEarlierPlan(text string) string {
+	text, _, _ = strings.Cut(text, "<summary>The plan before the merge")
+	return text
 }
 
 func (p Page) readGroups(text string) (faults []error) {
