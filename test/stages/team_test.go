@@ -29,24 +29,37 @@ type team struct {
 	// lastJob runs the last job again.
 	lastJob func() int
 	merged  []pullRequest
+	// held are the environments that may have holds.
+	held []string
+	// allStages makes partner a stage of all runs. Otherwise it is one only of its own, which saves time.
+	allStages bool
 }
 
 // A pullRequest has the plans of its merge commit, and the numbers of deployments at its merge. Both are by environment.
 type pullRequest struct {
-	number  int
-	commit  string
-	plans   map[string]reporttest.Page
-	atMerge map[string]map[string]int
+	number int
+	commit string
+	// versions has the new version of each Unit that it changes.
+	versions map[string]string
+	plans    map[string]reporttest.Page
+	atMerge  map[string]map[string]int
 }
 
 func newTeam(t *testing.T, seed uint64) *team {
 	t.Helper()
-	m := &team{world: newWorld(t, seed%2 == 0, "reports.txtar"), random: rand.New(rand.NewPCG(seed, 0)), github: forgetest.New(t)}
+	m := openTeam(t, seed)
+	m.release("web/app")
+	return m
+}
+
+// openTeam returns a team that has deployed nothing. Its project has the further files of some archives.
+func openTeam(t *testing.T, seed uint64, additions ...string) *team {
+	t.Helper()
+	m := &team{world: newWorld(t, seed%2 == 0, append([]string{"reports.txtar"}, additions...)...), random: rand.New(rand.NewPCG(seed, 0)), github: forgetest.New(t)}
 	m.check(os.Rename(filepath.Join(m.clone, "tool"), filepath.Join(m.dir, "tool")))
 	for _, environment := range jobs[1:] { // it needs only the scripts of the project pipeline
 		m.check(os.RemoveAll(filepath.Join(m.clone, "deployment/environments", environment)))
 	}
-	m.release("web/app")
 	return m
 }
 
@@ -71,8 +84,13 @@ func (m *team) release(unit string) {
 // breakIf makes all commands of a Unit fail until heal is called.
 func (m *team) breakIf(broken bool, environment, unit string) {
 	if broken {
-		gittest.Write(m.t, filepath.Join(m.dir, environment+"."+serviceOf(unit)+".broken"), "yes")
+		gittest.Write(m.t, filepath.Join(m.dir, environment+"."+serviceOf(unit)+".broken"), "all")
 	}
+}
+
+// breakApply makes only the deployments of a Unit fail, and not its plans.
+func (m *team) breakApply(environment, unit string) {
+	gittest.Write(m.t, filepath.Join(m.dir, environment+"."+serviceOf(unit)+".broken"), "apply")
 }
 
 func (m *team) heal() {
@@ -92,16 +110,16 @@ func (m *team) tamper(unit string) {
 // start runs a job of the present run with further variables, and returns the index of the job that it starts.
 func (m *team) start(script, commit, name string, form []string, env ...string) int {
 	stages := "test live"
-	if slices.Contains(form, "environment=partner") { // other runs have no work there
+	if m.allStages || slices.Contains(form, "environment=partner") {
 		stages += " partner"
 	}
 	m.lastJob = func() int {
 		m.env = append([]string{"STAGES=" + stages, "GITOPSCTR_OMITTED=partner", "GITHUB_WORKSPACE=" + m.clone,
 			"GITHUB_SERVER_URL=" + m.github.URL, "GITHUB_API_URL=" + m.github.URL, "GITHUB_REPOSITORY=" + forgetest.Repository,
 			"GITHUB_ACTOR=operator", "TOKEN=job-token", fmt.Sprint("GITHUB_RUN_ID=", m.run), fmt.Sprint("GITHUB_RUN_ATTEMPT=", m.attempt)}, env...)
-		comments := m.outcomes(name)
+		comments, before := m.outcomes(name), m.deployments(name)
 		next, _ := m.runScript(script, commit, name, form...)
-		m.checkOutcomes(name, comments)
+		m.checkOutcomes(name, comments, before)
 		return next
 	}
 	return m.lastJob()
@@ -129,7 +147,16 @@ func (m *team) workflow(form ...string) {
 
 // operate starts a manual run for one environment.
 func (m *team) operate(operation, environment string, fields ...string) {
+	if operation == "hold" || operation == "rollback" {
+		m.noteHold(environment)
+	}
 	m.workflow(append([]string{"operation=" + operation, "environment=" + environment}, fields...)...)
+}
+
+func (m *team) noteHold(environment string) {
+	if !slices.Contains(m.held, environment) {
+		m.held = append(m.held, environment)
+	}
 }
 
 func (m *team) convergeAll() { m.operate("converge", "all stages") }
@@ -183,11 +210,14 @@ func (m *team) schedule(env ...string) {
 // propose opens a pull request with new versions of some Units.
 func (m *team) propose(units ...string) pullRequest {
 	m.git("checkout", "--quiet", "--detach")
+	versions := map[string]string{}
 	for _, unit := range units {
-		gittest.Write(m.t, filepath.Join(m.clone, serviceOf(unit), "version"), m.newVersion()+"\n")
+		versions[unit] = m.newVersion()
+		gittest.Write(m.t, filepath.Join(m.clone, serviceOf(unit), "version"), versions[unit]+"\n")
 	}
 	gittest.Commit(m.t, m.clone, "Change "+strings.Join(units, " and "))
-	p := pullRequest{number: 100 * m.versions, commit: m.git("rev-parse", "HEAD"), plans: map[string]reporttest.Page{}, atMerge: map[string]map[string]int{}}
+	p := pullRequest{number: 100 * m.versions, commit: m.git("rev-parse", "HEAD"), versions: versions,
+		plans: map[string]reporttest.Page{}, atMerge: map[string]map[string]int{}}
 	m.git("push", "--quiet", "origin", fmt.Sprintf("HEAD:refs/pull/%d/merge", p.number))
 	m.git("checkout", "--quiet", "main")
 	return p
@@ -231,34 +261,6 @@ func (m *team) checkPlans(p pullRequest) {
 			m.falsehood(page, "the merge deployed %v", changed)
 		case strings.Contains(page.Text, "Already pending"):
 			m.falsehood(page, "nothing was pending")
-		}
-	}
-}
-
-// outcomes returns the comment with the outcome in an environment for each merged pull request, or "".
-func (m *team) outcomes(environment string) []string {
-	bodies := make([]string, len(m.merged))
-	for i, p := range m.merged {
-		for _, c := range m.github.Comments(p.number) {
-			if strings.Contains(c.Body, "key="+environment+"+") && strings.Contains(c.Body, "gitopsctr:outcome") {
-				bodies[i] = c.Body
-			}
-		}
-	}
-	return bodies
-}
-
-// checkOutcomes checks that no new outcome calls a Unit unchanged that any job has changed since the merge.
-func (m *team) checkOutcomes(environment string, before []string) {
-	for i, body := range m.outcomes(environment) {
-		if body == before[i] {
-			continue
-		}
-		page := m.readPage(body)
-		for _, unit := range m.changedSince(environment, m.merged[i].atMerge[environment]) {
-			if page.Says[unit] == "is unchanged" {
-				m.falsehood(page, "%s was changed after the merge", unit)
-			}
 		}
 	}
 }

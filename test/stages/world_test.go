@@ -43,19 +43,28 @@ type world struct {
 	// log is the output of the last job, and page its summary.
 	log  string
 	page reporttest.Page
+	// announced is the page of the last job about the next one.
+	announced announcement
 }
 
-// newWorld returns the project with the further files of an archive in testdata.
-func newWorld(t *testing.T, independent bool, additions string) *world {
+// newWorld returns the project with the further files of some archives in testdata.
+func newWorld(t *testing.T, independent bool, additions ...string) *world {
 	t.Helper()
 	w := &world{t: t, dir: t.TempDir(), clone: t.TempDir(), remote: gittest.Bare(t), independent: independent}
-	for _, archive := range []string{"../scripts/projects/pipeline.txtar", filepath.Join("testdata", additions)} {
+	archives, policy := []string{"../scripts/projects/pipeline.txtar"}, "together"
+	for _, name := range additions {
+		archives = append(archives, filepath.Join("testdata", name))
+	}
+	if independent {
+		policy = "independent"
+	}
+	for _, archive := range archives {
 		project, err := txtar.ParseFile(archive)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, f := range project.Files {
-			text := strings.NewReplacer("$STATE", w.dir, "$REMOTE_DIR", w.remote).Replace(string(f.Data))
+			text := strings.NewReplacer("$STATE", w.dir, "$REMOTE_DIR", w.remote, "$SERVICES", policy).Replace(string(f.Data))
 			if independent {
 				text = strings.ReplaceAll(text, "spec: {}", "spec: {policy: {services: independent}}")
 			}
@@ -89,6 +98,7 @@ func (w *world) job(commit, name string, form ...string) (next int, succeeded bo
 // runScript runs a job with a script of the project, and checks its reports.
 func (w *world) runScript(script, commit, name string, form ...string) (next int, succeeded bool) {
 	before := w.deployments(name)
+	asAnnounced := w.announced.job == w.identify(commit, name, form)
 	c := w.command("sh", append([]string{script, commit, name}, form...)...)
 	c.Env = append(c.Env, w.env...)
 	out, err := c.CombinedOutput()
@@ -101,6 +111,10 @@ func (w *world) runScript(script, commit, name string, form ...string) (next int
 	}
 	w.t.Logf("  %.7s %s %v: exit %d, next %d %.200s", commit, name, form, c.ProcessState.ExitCode(), next, annotation.Find(out))
 	w.checkReports(name, before, err == nil)
+	if asAnnounced {
+		w.checkAnnouncement(w.announced.page, name, before)
+	}
+	w.announce(commit, form)
 	return next, err == nil
 }
 

@@ -1,0 +1,259 @@
+package stages
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+)
+
+// A story leads to pages that predict or advise something, and lets the reader act on them.
+type story struct {
+	name string
+	play func(*reader)
+}
+
+var (
+	heldPromotion    = story{"held promotion", (*reader).heldPromotion}
+	partialPromotion = story{"partial promotion", (*reader).partialPromotion}
+	failedPromotion  = story{"failed promotion", (*reader).failedPromotion}
+	failedPush       = story{"failed push", (*reader).failedPush}
+	failedRollback   = story{"failed rollback", (*reader).failedRollback}
+	approvedTeardown = story{"approved teardown", (*reader).approvedTeardown}
+	revertedMerge    = story{"reverted merge", (*reader).revertedMerge}
+	repeatedJob      = story{"repeated job", (*reader).repeatedJob}
+	// scripted has the stories of the first seeds. Together they play each story once, with nothing else in the way.
+	scripted = map[uint64][]story{
+		1: {repeatedJob, revertedMerge, failedRollback, failedPromotion},
+		2: {heldPromotion, partialPromotion, failedPush, approvedTeardown},
+	}
+)
+
+// TestPredictionsComeTrue takes the steps that pages and status predict or advise, and compares the live state with what they said. Later
+// seeds draw their stories, and begin most of them with an unrelated hold, rollback or failure.
+func TestPredictionsComeTrue(t *testing.T) {
+	hosttest.Long(t)
+	t.Parallel()
+	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, hosttest.Sized[uint64](t, 2, 2, 8)); seed++ {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			t.Parallel()
+			r := newReader(t, seed)
+			stories, calm := scripted[seed]
+			if !calm {
+				stories = r.draw(cmp.Or(*rounds, 3))
+			}
+			for i, s := range stories {
+				t.Log("story:", s.name)
+				if i > 0 {
+					r.settle()
+				}
+				if r.scripted = calm; !calm {
+					r.disturb()
+				}
+				s.play(r)
+			}
+		})
+	}
+}
+
+func (r *reader) draw(count int) (stories []story) {
+	all := slices.Concat(scripted[1], scripted[2])
+	for range count {
+		stories = append(stories, all[r.random.IntN(len(all))])
+	}
+	return stories
+}
+
+// disturb may leave something in the way of the next story.
+func (r *reader) disturb() {
+	environment, service := r.pick("test", "partner"), r.pick(promoted...)
+	switch r.pick("nothing", "hold", "hold", "rollback", "unpromoted", "failure") {
+	case "hold":
+		r.placeHold(environment, r.pick("", service))
+	case "rollback":
+		r.release(service)
+		r.promote()
+		r.rollBack(environment, service)
+	case "unpromoted":
+		r.release(service)
+	case "failure":
+		r.breakApply("test", service)
+		r.release(service)
+		r.heal()
+	}
+}
+
+// settle ends a story with everything deployed. It uses the command line, which needs fewer processes than the workflow.
+func (r *reader) settle() {
+	r.heal()
+	for _, environment := range r.held {
+		r.cli("lift-hold", "-e", environment)
+	}
+	r.held = nil
+	for _, environment := range []string{"test", "live"} {
+		r.cli("converge", "-e", environment, "--yes")
+	}
+	if len(r.unpromoted()) > 0 {
+		r.cli("promote", "-e", "partner", "--converge", "--yes")
+	}
+}
+
+// heldPromotion merges a release while partner is on hold, and lifts the hold.
+func (r *reader) heldPromotion() {
+	service := r.pick(promoted...)
+	r.placeHold("partner", r.choose(service, ""))
+	r.mergeAndPromote(service)
+	r.lift("partner")
+	r.expect(len(r.unpromoted()) == 0, "the release reaches partner")
+}
+
+// partialPromotion releases both services. One of them has failed in test, is rolled back there, or is on hold in partner.
+func (r *reader) partialPromotion() {
+	service, obstacle := r.pick(promoted...), r.choose("failure", "rollback", "hold")
+	r.breakIf(obstacle == "failure", "test", service)
+	r.commit("shop", r.newVersion())
+	r.release("web/app")
+	r.heal()
+	switch obstacle {
+	case "rollback":
+		r.rollBack("test", service)
+	case "hold":
+		r.placeHold("partner", service)
+	}
+	r.expect(len(r.promoteAsStatusSays()) == 1, "the promotion brings one service")
+	if !r.scripted {
+		r.promoteAsStatusSays()
+		r.lift(r.pick("test", "partner"))
+	}
+}
+
+// failedPromotion takes the rollback that a failed promotion offers, and then the advice of status.
+func (r *reader) failedPromotion() {
+	service := r.pick(promoted...)
+	r.release(service)
+	r.breakApply("partner", service)
+	r.promote()
+	r.heal()
+	if failed := slices.Contains(r.page.Units("failed"), service); r.expect(failed, "the promotion fails") {
+		r.rollBackAsOffered("partner", service)
+	}
+	r.followStatus("partner")
+	if !r.scripted {
+		r.promoteAsStatusSays()
+		r.lift("partner")
+	}
+}
+
+// failedPush takes the rollback that a failed push offers between independent services, and the step after it.
+func (r *reader) failedPush() {
+	service := r.pick("shop/app", "cache")
+	if r.choose("", "another service changes") != "" {
+		r.commit("web", r.newVersion())
+	}
+	r.breakApply("test", service)
+	r.release(service)
+	r.heal()
+	page := r.page
+	if !r.independent || !r.expect(slices.Contains(page.Units("failed"), service), "the push fails") {
+		r.followStatus("test")
+		return
+	}
+	r.rollBackAsOffered("test", service)
+	newest := r.git("show", "HEAD:web/version")
+	othersWait := r.live("test", "web") == newest && r.live("live", "web") != newest
+	for _, step := range r.steps(page, "converge") {
+		if othersWait || !step.Conditional {
+			r.follow(page, step, "test")
+		}
+	}
+}
+
+// failedRollback takes the advice of status after a rollback has failed, and then lifts its hold.
+func (r *reader) failedRollback() {
+	environment, service := r.choose("test", "partner"), r.pick(promoted...)
+	good := r.live(environment, serviceOf(service))
+	r.release(service)
+	if environment == "partner" {
+		r.promote()
+	}
+	r.breakApply(environment, service)
+	r.rollBack(environment, service)
+	r.heal()
+	r.followStatus(environment)
+	r.expect(r.live(environment, serviceOf(service)) == good, "the advice finishes the rollback")
+	r.lift(environment)
+}
+
+// approvedTeardown deletes cache with the approval that its blocked job names. A push meets the blocked Unit first.
+func (r *reader) approvedTeardown() {
+	r.git("rm", cacheDocument)
+	r.commit("shop", r.newVersion())
+	r.operate("delete-removed", "test")
+	page := r.page
+	if r.choose("a push", "") != "" {
+		if r.workflow(); r.hasStopped() { // a hold may decline it
+			page = r.page
+		}
+	}
+	if r.expect(slices.Contains(page.Units("blocked|failed"), "cache"), "the teardown is blocked") {
+		if offers := r.steps(page, "rollback"); len(offers) > 0 {
+			r.falsehood(page, "it offers a rollback, although nothing has changed: %v", offers[0])
+		}
+		for _, step := range r.steps(page, "converge") {
+			if len(step.Fields) > 0 {
+				r.follow(page, step, "test")
+			}
+		}
+		if r.live("test", "cache") != destroyed {
+			r.falsehood(page, "the advice has not destroyed cache")
+		}
+	}
+	r.git("checkout", "HEAD^", "--", cacheDocument)
+	r.commit("cache", r.newVersion())
+}
+
+// revertedMerge reverts a pull request whose deployment has failed. Another Unit is deployed in between.
+func (r *reader) revertedMerge() {
+	unit := r.pick("cache", "shop/app")
+	p := r.propose(unit)
+	r.plan(p, "test")
+	r.breakApply("test", unit)
+	r.merge(p)
+	r.expect(last(r.outcomes("test")) != "", "the pull request has an outcome")
+	merge := r.git("rev-parse", "HEAD")
+	r.commit("db", r.newVersion())
+	r.operate("converge", "test", "unit=db")
+	r.heal()
+	r.git("revert", "--no-edit", merge)
+	r.git("push", "--quiet", "origin", "main")
+	r.workflow()
+}
+
+// repeatedJob merges a change that a test follows. It runs the job of that merge again after a later release.
+func (r *reader) repeatedJob() {
+	p := r.propose(r.choose("db", "api"))
+	r.plan(p, "test")
+	r.merge(p)
+	merge, run := r.git("rev-parse", "HEAD"), r.run
+	r.checkTestsPlanned(p)
+	later := r.choose("cache", "db", "api")
+	r.release(later)
+	if r.choose("another push waits", "") != "" {
+		r.commit(later, r.newVersion())
+	}
+	latest := r.run
+	r.run, r.attempt = run, 2
+	r.start("job", merge, "test", nil)
+	r.run = latest
+}
+
+func newReader(t *testing.T, seed uint64) *reader {
+	t.Helper()
+	r := &reader{team: openTeam(t, seed, "predictions.txtar")}
+	r.allStages = true
+	r.commit("web", r.newVersion())
+	r.settle()
+	return r
+}
