@@ -95,7 +95,10 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 		}},
 		"StageSession": {func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 			session := e.StageSession(converge.Request{ApplyRequest: w.documents()}, nil)
-			return session.Plan(ctx, plan.Request{ApplyRequest: w.documents()})
+			return session.Predict(ctx, session.Converge)
+		}},
+		"PredictConverge": {func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+			return e.PredictConverge(ctx, converge.Request{ApplyRequest: w.documents()}, nil)
 		}},
 		"RollbackAndConverge": {call((*E).RollbackAndConverge, rollback.Request{Target: dev,
 			Selection: rollback.Selection{ToDesiredRevision: good, Reason: "broken", Units: []string{"cron"}}})},
