@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
@@ -173,8 +174,14 @@ func (t *target) readUpstream(ctx context.Context) (*environment.View, error) {
 	return t.op.Environments.ReadWithHolds(ctx, t.fromScope(), t.source.Desired, t.source.Observed)
 }
 
-// override ends the reasons that apply only to a service which is not named.
-const override = " (name the service to promote it anyway)"
+// override returns the end of the reasons that apply only to a service which is not named. The name of an undeclared group may select
+// only some of its Units; see workset.Catalog.SelectRelease.
+func override(service selection.Service) string {
+	if service.Stack || service.Declared || len(service.Units) == 1 {
+		return " (name the service to promote it anyway)"
+	}
+	return " (name the Units " + strings.Join(service.Units, ",") + " to promote it anyway)"
+}
 
 // obstacle returns the reason why a service is not ready, if there is one.
 func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Service) (selection.Obstacle, error) {
@@ -193,11 +200,11 @@ func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Servi
 		}
 		if commits, err := r.tried(ctx, name); commits != "" || err != nil {
 			reason := fmt.Sprintf("%s runs %s, which %s lacks", r.from.Name, commits, r.policy.Branch)
-			return selection.Obstacle{Cause: selection.Unmerged, Reason: reason + override}, err
+			return selection.Obstacle{Cause: selection.Unmerged, Reason: reason + override(service.Service)}, err
 		}
 		if commits, err := r.lost(ctx, name); commits != "" || err != nil {
 			reason := fmt.Sprintf("%s would lose %s, which %s does not run", name, commits, r.from.Name)
-			return selection.Obstacle{Cause: selection.LosesCommits, Reason: reason + override}, err
+			return selection.Obstacle{Cause: selection.LosesCommits, Reason: reason + override(service.Service)}, err
 		}
 	}
 	return r.returning(ctx, service.Service)

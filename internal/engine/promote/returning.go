@@ -91,7 +91,7 @@ func (r *readiness) returning(ctx context.Context, service selection.Service) (s
 		}
 		if !fixed {
 			reason := "it would get " + apply.DescribeRelease(r.view.Environment, back.Rollback)
-			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override}, nil
+			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override(service)}, nil
 		}
 	}
 	return selection.Obstacle{}, nil

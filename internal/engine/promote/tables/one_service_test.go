@@ -216,3 +216,40 @@ func TestAdviceForNamedServices(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+// A group of direct Units has the name of its first one, billing. The obstacles below are those of orders.
+func TestAdviceToPromoteAGroupAnyway(t *testing.T) {
+	const (
+		advice = "(name the Units billing,network,orders to promote it anyway)"
+		follow = "ship --unit billing,network,orders; live prod/orders "
+	)
+	for _, policy := range []string{"named", "connected"} {
+		t.Run(policy, func(t *testing.T) {
+			enginetest.Table{
+				Steps: neighbourSteps,
+				Given: neighbours + "; set prod spec.policy.promoteService " + policy + "; both unit cron; start",
+				Rows: []enginetest.Row{{
+					Name:      "the source runs an unmerged commit",
+					Given:     "checkout topic main; release orders trial; deploy dev; checkout main",
+					LeavesOut: ship,
+					Says:      "which main lacks " + advice,
+					Allows:    follow + "trial input=v1",
+				}, {
+					Name: "it would lose a hotfix",
+					Given: `checkout fix v1; release orders fixed; push; checkout main; ! ` + ship + `--unit orders --hotfix fix
+						converge -e prod --yes --approve ${code}; release orders v2; deploy dev`,
+					LeavesOut: ship,
+					Says:      "which dev does not run " + advice,
+					Allows:    follow + "v2 input=v1",
+				}, {
+					Name: "it was rolled back",
+					Given: `release orders v2; deploy dev; ship; rollback -e prod --to previous --unit orders --reason bad --converge --yes
+						lift-hold -e prod`,
+					LeavesOut: ship,
+					Says:      "(bad) " + advice,
+					Allows:    follow + "v2 input=v1",
+				}},
+			}.Run(t)
+		})
+	}
+}
