@@ -146,6 +146,11 @@ func (e *Engine) Plan(ctx context.Context, r plan.Request) (operation.Outcome, e
 	return e.plan.Plan(ctx, r)
 }
 
+// EditedSince returns the result of plan.Operation.EditedSince.
+func (e *Engine) EditedSince(ctx context.Context, r apply.Request, base string) ([]string, error) {
+	return e.plan.EditedSince(ctx, r, base)
+}
+
 // Reconcile runs the driver of one Unit.
 func (e *Engine) Reconcile(ctx context.Context, r reconcile.Request) (operation.Outcome, error) {
 	r.ReportDir = e.Checkout.reportDirectory(r.ReportDir)

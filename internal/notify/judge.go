@@ -44,6 +44,20 @@ func (j judge) outcomeFor(comment comments.Status, started bool) (outcome, bool)
 	return o, awaited && wasTried && hasNews
 }
 
+// unitsWithoutPlan returns the Units of a pull request that has no plan, if the run may have left the work of others. Otherwise, or if
+// they are unknown, it returns nil.
+func (j judge) unitsWithoutPlan(edited func() []string) []string {
+	if edited == nil || j.ofWholeRun().scope.Units == nil {
+		return nil
+	}
+	units := edited()
+	if j.selective {
+		return units
+	}
+	absent := changeOf(j.run, units).absent // such as a deleted Unit whose document is removed afterwards
+	return slices.DeleteFunc(units, func(unit string) bool { return slices.Contains(absent, unit) && !isLeftOut(j.run, unit) })
+}
+
 // ofWholeRun returns the outcome for a pull request whose Units are not known. The Units that it leaves unfinished then count as its own.
 func (j judge) ofWholeRun() outcome {
 	var pending []string

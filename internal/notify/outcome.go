@@ -26,6 +26,9 @@ type Deployment struct {
 	// Reverted returns those of the Recent commits whose changes a later one has undone. It may fetch, so it is called only for an
 	// outcome about an earlier commit.
 	Reverted func() ([]string, error)
+	// Edited returns the Units that the push has edited, or nil if they are unknown. It may fetch, so it is called only if a pull request
+	// has no plan and the run has left work. It may be nil.
+	Edited func() []string
 }
 
 func (d Deployment) isReverted(commit string) (bool, error) {
@@ -144,7 +147,11 @@ func (d *delivery) post(ctx context.Context, pull forge.Merge, commit string, st
 	if err != nil {
 		return err
 	}
-	o, wanted := d.judge.outcomeFor(atMerge(status, pull), started)
+	status = atMerge(status, pull)
+	if started && !status.HasOutcome && status.Scope.Units == nil {
+		status.Scope.Units = d.judge.unitsWithoutPlan(d.deployed.Edited)
+	}
+	o, wanted := d.judge.outcomeFor(status, started)
 	if !wanted {
 		return nil
 	}

@@ -22,6 +22,8 @@ type Event struct {
 	ServerURL, Repository string
 	// Ref is the Git ref that the workflow runs on, such as "refs/heads/main".
 	Ref string
+	// Before is the commit that a push has replaced. It is "" for other events, and for a new branch.
+	Before string
 	// Forced reports a force-push.
 	Forced bool
 	// Proposal is the event's pull request. For a comment, it is looked up on the forge, and lookupErr is the error of that.
@@ -81,6 +83,9 @@ func readEvent(gh *githubactions.Action) (Event, error) {
 	if event.Name == "push" {
 		event.Forced, _ = valueAt(facts.Event, "forced").(bool)
 		event.Deleted, _ = valueAt(facts.Event, "deleted").(bool)
+		if before, _ := valueAt(facts.Event, "before").(string); strings.Trim(before, "0") != "" {
+			event.Before = before
+		}
 		after, _ := valueAt(facts.Event, "after").(string)
 		if after != "" && strings.Trim(after, "0") == "" { // Gitea reports a deletion only by a commit ID of zeros
 			event.Deleted = true

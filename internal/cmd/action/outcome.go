@@ -39,7 +39,7 @@ func (s *step) postOutcome(ctx context.Context, req Request, done Result) {
 	e := s.event
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
 	d := notify.Deployment{Run: done.Run, Commit: e.SHA, Branch: branch, Pushed: e.Name == "push" && isBranch, Recent: done.Commits,
-		Reverted: done.Reverted}
+		Reverted: done.Reverted, Edited: done.Edited}
 	if e.Closed && e.Proposal.Merged {
 		d.Merged = forge.Merge{Number: e.PullRequest, Head: e.HeadSHA}
 	}
@@ -93,15 +93,43 @@ func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
 // revertsIn returns the function for Result.Reverted. Few runs need it, so it opens the engine again.
 func revertsIn(ctx context.Context, ops Operations, req Request, recent notify.RecentCommits) func() ([]string, error) {
 	return sync.OnceValues(func() (reverted []string, err error) {
-		req.Queued = QueuedRun{}
-		req.Review.Approvals = nil // the deployment has used them
-		req.Call = readCall(func(e *engine.Engine) (err error) {
+		err = askAfter(ctx, ops, req, func(e *engine.Engine) (err error) {
 			reverted, err = e.Checkout.Reverted(ctx, recent.Source, recent.Desired)
 			return err
 		})
-		_, err = ops.Run(ctx, req, report.Serial())
 		return reverted, err
 	})
+}
+
+// editsOfPush returns the function for Result.Edited. Few runs need it, so it opens the engine again.
+func (s *step) editsOfPush(ctx context.Context, ops Operations, req Request) func() []string {
+	return func() (edited []string) {
+		call, converges := req.Call.(*engineCall[converge.Request])
+		if !converges || s.event.Before == "" || s.event.Forced {
+			return nil
+		}
+		documents := call.Request.ApplyRequest
+		if documents.SourceRevision != s.event.SHA {
+			return nil
+		}
+		err := askAfter(ctx, ops, req, func(e *engine.Engine) (err error) {
+			edited, err = e.EditedSince(ctx, documents, s.event.Before)
+			return err
+		})
+		if err != nil {
+			s.note("the outcome is that of the whole run, because the edits of the push are unknown: " + err.Error())
+		}
+		return edited
+	}
+}
+
+// askAfter opens the engine of a finished request for a question.
+func askAfter(ctx context.Context, ops Operations, req Request, question readCall) error {
+	req.Queued = QueuedRun{}
+	req.Review.Approvals = nil // the deployment has used them
+	req.Call = question
+	_, err := ops.Run(ctx, req, report.Serial())
+	return err
 }
 
 // isSelective reports whether a plan or converge covers only the Units that it names.

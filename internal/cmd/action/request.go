@@ -72,6 +72,8 @@ type Result struct {
 	Commits notify.RecentCommits
 	// Reverted returns those of the Commits whose changes a later one has undone.
 	Reverted func() ([]string, error)
+	// Edited returns the Units that the push has edited, or nil.
+	Edited func() []string
 }
 
 // A Job holds the Requests of a step, in order. After a failure the remaining Requests are skipped, except for a drift check.

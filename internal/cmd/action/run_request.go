@@ -29,6 +29,7 @@ func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int 
 	req.limitTo(s.previous.Outcome)
 	done, err := s.runOnce(ctx, req, bus, ops)
 	done.Reverted = revertsIn(ctx, ops, req, done.Commits)
+	done.Edited = s.editsOfPush(ctx, ops, req)
 	s.previous = done
 	err = errors.Join(err, s.keepRecord(req, comment, &done))
 	run := done.Run

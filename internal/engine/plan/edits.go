@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"reflect"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -17,6 +18,36 @@ type edits struct {
 	// base has the documents that the commit started from. It is nil if they are unknown, or if no converge would deploy them.
 	base *apply.Applier
 	fork fork
+}
+
+// EditedSince returns the Units that the commits after base have edited for a converge, sorted. It returns nil if that is unknown, or if
+// the converge does not deploy those documents.
+func (op *Operation) EditedSince(ctx context.Context, r ApplyRequest, base string) ([]string, error) {
+	s, err := op.Environments.Open(ctx, r.Target)
+	if err != nil {
+		return nil, err
+	}
+	a, view, err := op.read(ctx, s, Request{ApplyRequest: r})
+	if err != nil || a.Documents().FromDesiredState {
+		return nil, err
+	}
+	p := op.newPlanning(s, Request{ApplyRequest: r}, a, view)
+	head, err := p.readAuthored(ctx, s, r.SourceRevision)
+	if err != nil {
+		return nil, err
+	}
+	edited, known := p.compareWith(ctx, head, base)
+	if !known {
+		return nil, ctx.Err()
+	}
+	names := []string{}
+	for name, edit := range edited.units {
+		if edit != inputs.Unedited {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names, nil
 }
 
 // pullRequestEdits returns the edits that merging the planned pull request deploys.
@@ -52,11 +83,22 @@ func (p *planning) commitEdits(ctx context.Context, head *apply.Applier) (edits,
 	if f.point == "" || f.point == head.Documents().Revision {
 		return all, nil
 	}
-	before := p.authoredAt(ctx, f.point)
-	if before == nil || endsPromotions(before.Builder.Scope.Configuration, p.scope.Configuration) {
+	edited, known := p.compareWith(ctx, head, f.point)
+	if !known {
 		return all, ctx.Err()
 	}
-	return edits{units: head.Builder.Edited(ctx, before.Builder), base: before, fork: f}, nil
+	edited.fork = f
+	return edited, nil
+}
+
+// compareWith compares the documents of head with those of an earlier commit. It returns false if those are invalid, or were released in
+// another way.
+func (p *planning) compareWith(ctx context.Context, head *apply.Applier, base string) (edits, bool) {
+	before := p.authoredAt(ctx, base)
+	if before == nil || endsPromotions(before.Builder.Scope.Configuration, p.scope.Configuration) {
+		return edits{}, false
+	}
+	return edits{units: head.Builder.Edited(ctx, before.Builder), base: before}, true
 }
 
 // editedUnits returns the Units that have edits of their own in the commit of head.

@@ -15,6 +15,8 @@ const (
 	// failedApp leaves the pull request 1 with a failure.
 	failedApp = "release app v2; break dev/app; land; says 1 failed: `app`; "
 	gated     = "set dev spec.changeGate pullRequest; push; "
+	// heldWeb leaves a pushed change that a hold stops.
+	heldWeb = "set dev spec.policy.services independent; deploy dev; hold -e dev --unit web --reason audit; release web v2; push; "
 )
 
 // stories have the steps of enginetest, and these:
@@ -57,8 +59,16 @@ var stories = map[string]string{
 	"a cancelled job": "release app v2; propose; accept; release web v2; push; form units=web; says 1 Plan for; form; says 1 succeeded",
 	"a held change": "set dev spec.policy.services independent; deploy dev; hold -e dev --unit web --reason audit; release web v2; land" +
 		"; says 1 left out `web`; release app v2; land; says 2 succeeded; lift-hold -e dev; form; says 1 succeeded; live dev/web v2",
-	"jobs that share a run": "release app v2; release web v2; land units=app; says 1 is incomplete; shard units=web; says 1 succeeded",
-	"a plan of some Units":  "release app v2; release web v2; break dev/web; propose units=app; accept; job; says 1 failed: `web`",
+	"an unplanned change beside a held one": heldWeb + "release app v2; propose unplanned; accept; job; says 1 succeeded; hides 1 left out" +
+		"; lift-hold -e dev; form; live dev/web v2; hides 1 | `web`",
+	"an unplanned, held change": heldWeb + "release web v3; propose unplanned; accept; job; says 1 left out `web`" +
+		"; lift-hold -e dev; form; says 1 succeeded; live dev/web v3",
+	"an unplanned change beside a failure": failedApp + "release web v2; propose unplanned; accept; job; says 2 succeeded; shows 2 also failed for app",
+	"an unplanned change of several commits": "release app v2; commit; release web v2; break dev/app; propose unplanned; accept; job" +
+		"; says 1 failed: `app`",
+	"an unplanned change with a failed consumer": "release db v2; break dev/app; propose unplanned; accept; job; says 1 failed: `app`",
+	"jobs that share a run":                      "release app v2; release web v2; land units=app; says 1 is incomplete; shard units=web; says 1 succeeded",
+	"a plan of some Units":                       "release app v2; release web v2; break dev/web; propose units=app; accept; job; says 1 failed: `web`",
 	"a Stack": "stack dev/shop; land; says 1 succeeded; release shop v2; break dev/shop/web; land; says 2 failed: `shop/web`" +
 		"; mend dev/shop/web; form; says 2 succeeded",
 
@@ -92,6 +102,8 @@ type repository struct {
 	// pulls and runs count the pull requests and the workflow runs. runOf has the run that each merge started.
 	pulls, runs int
 	runOf       map[int]int
+	// before is the head of the source branch before the last pull request.
+	before string
 }
 
 func (r *repository) do(step string) {
@@ -119,6 +131,7 @@ func (r *repository) do(step string) {
 		r.job("workflow_dispatch", nil, r.runs, 1, inputs)
 	case "rerun":
 		r.Do("checkout main pull" + inputs[0])
+		r.before = r.Revision("pull" + inputs[0] + "~")
 		r.job("push", nil, r.runOf[r.number(inputs[0])], 2, nil)
 		r.Do("checkout main")
 	case "says", "shows", "hides":
@@ -129,6 +142,7 @@ func (r *repository) do(step string) {
 }
 
 func (r *repository) propose(inputs []string) {
+	r.before = r.Remote.Branches()["main"]
 	r.Do("commit; branch topic HEAD")
 	r.open("main", "topic", r.Revision("HEAD"), inputs)
 }
@@ -160,6 +174,9 @@ func (r *repository) open(base, branch, head string, inputs []string) {
 
 func (r *repository) job(event string, pull map[string]any, run, attempt int, inputs []string) {
 	payload := map[string]any{"repository": map[string]any{"default_branch": "main"}}
+	if event == "push" {
+		payload["before"] = r.before
+	}
 	if pull != nil {
 		payload["pull_request"] = pull
 	}
