@@ -143,10 +143,13 @@ func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index in
 		return
 	}
 	rollbacks, err := router.Rollbacks(ctx, index, environment, report.Matching(s.all, mayBeBroken))
-	if len(rollbacks) > 0 {
-		s.topics = append(s.topics, markdown.ServiceRollbacks(rollbacks))
-	}
 	s.warnOf(err, "the summary offers no rollback")
+	if len(rollbacks) == 0 {
+		return
+	}
+	othersWait, err := router.OthersWait(ctx, environment, rollbacks, report.Named(s.all, report.Failed))
+	s.warnOf(err, "the summary does not say whether other services wait")
+	s.topics = append(s.topics, markdown.ServiceRollbacks(rollbacks, othersWait))
 }
 
 // mayBeBroken reports whether a Unit has failed, unless it was blocked before any change.

@@ -7,6 +7,7 @@ import (
 	releases "github.com/gitopsctr/gitopsctr/internal/deploy/release"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -28,6 +29,53 @@ func (r Router) Rollbacks(ctx context.Context, index int, name string, failed []
 		return nil
 	})
 	return rollbacks, err
+}
+
+// OthersWait reports whether a converge of all stages would deploy something after the rollbacks of an environment. It searches for the
+// next stage as that run would. failed are all Units that have failed there, including the blocked ones.
+func (r Router) OthersWait(ctx context.Context, name string, rollbacks []report.ServiceRollback, failed []string) (bool, error) {
+	var restored []string
+	err := r.Open(ctx, name, func(s Session) error {
+		view, err := s.Environments.View(ctx, s.Converge.Target)
+		if err != nil {
+			return err
+		}
+		graph := selection.OfState(view.State)
+		for _, rollback := range rollbacks {
+			stacks := []string{rollback.Service}
+			if rollback.Units != nil {
+				stacks = nil
+			}
+			restored = append(restored, selection.Named(view.State.Names(), rollback.Units, stacks)...)
+		}
+		r.expected = holds.List{{Environment: name, From: view.Desired.Revision(), Units: graph.WholeServices(restored)}}
+		restored = graph.Deployment(restored)
+		return nil
+	})
+	if err != nil {
+		return false, err
+	}
+	next := r.Stages.next(0, func(index int, environment string) Work {
+		work := r.workAt(ctx, index, environment)
+		if environment == name {
+			return afterRollback(work, restored, failed)
+		}
+		return work
+	})
+	return slices.ContainsFunc(next.Pending, Work.deploys), ctx.Err()
+}
+
+// afterRollback returns the work that remains once the converge of a rollback has run some Units. Any other failed Unit would stop the
+// next run too.
+func afterRollback(w Work, restored, failed []string) Work {
+	w.Effects = slices.DeleteFunc(slices.Clone(w.Effects), func(e report.Effect) bool { return slices.Contains(restored, e.Unit) })
+	switch {
+	case slices.ContainsFunc(w.Effects, func(e report.Effect) bool { return slices.Contains(failed, e.Unit) }):
+		w.State = Refused
+	case w.State == Pending && len(w.Effects) == 0:
+		w.State = ServicesHeld
+	}
+	return w
 }
 
 func (op *Operation) allIndependent(ctx context.Context, names []string) (bool, error) {

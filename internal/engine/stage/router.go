@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
 // A Router leads one run of the workflow through its stages. Each job asks it for the limits of its converge, and afterwards for the
@@ -24,6 +25,8 @@ type Router struct {
 	Open func(ctx context.Context, environment string, use func(Session) error) error
 	// Log receives one line for each environment that is compared.
 	Log func(text string)
+	// expected are the holds of Job.Expected.
+	expected holds.List
 }
 
 // A Session is an open engine, and the converge that the job of one environment would run on it.
@@ -42,7 +45,7 @@ func (r Router) Limits(ctx context.Context, name string, earlier []string) (l Li
 		return l, nil
 	}
 	err = r.Open(ctx, name, func(s Session) (err error) {
-		job := Job{Documents: s.Converge.ApplyRequest, Branch: r.Branch, Earlier: earlier}
+		job := Job{Documents: s.Converge.ApplyRequest, Branch: r.Branch, Earlier: earlier, Expected: r.expected}
 		if len(s.Codes) == 0 {
 			l.Verdict, err = s.Check(ctx, job)
 			return err

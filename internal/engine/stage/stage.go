@@ -20,6 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -38,6 +39,8 @@ type Job struct {
 	Branch string
 	// Earlier are the other environments that the earlier stages deploy.
 	Earlier []string
+	// Expected are holds that those environments will have when the job starts.
+	Expected holds.List
 }
 
 // A Verdict holds the limits within which a Job may deploy.
@@ -118,6 +121,10 @@ func (op *Operation) open(ctx context.Context, job Job) (_ *check, err error) {
 		c.head = head
 	}
 	c.earlier, err = op.openEarlier(ctx, job.Earlier)
+	for _, t := range c.earlier {
+		expected := job.Expected.Where(func(h holds.Hold) bool { return h.Environment == t.name })
+		t.view = t.view.WithHolds(slices.Concat(t.view.Holds, expected))
+	}
 	return c, err
 }
 

@@ -21,6 +21,9 @@ type Work struct {
 	Objections []Finding
 }
 
+// deploys reports whether the job is known to do something.
+func (w Work) deploys() bool { return len(w.Effects) > 0 && len(w.Objections) == 0 }
+
 // A State says whether an environment needs a job, and whether later stages may start without it.
 type State int
 

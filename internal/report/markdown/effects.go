@@ -33,9 +33,12 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 }
 
 // ServiceRollbacks renders the rollbacks that let the other services continue, as fields of the workflow's form and as commands.
-func ServiceRollbacks(rollbacks []report.ServiceRollback) Topic {
-	head := "\nPush a fix, or roll back each failed service. It is then on hold, and stops no other service. " +
-		"If others have changes that wait, then choose `converge` for `all stages`.\n"
+// othersWait adds the step that then deploys those.
+func ServiceRollbacks(rollbacks []report.ServiceRollback, othersWait bool) Topic {
+	head := "\nPush a fix, or roll back each failed service. It is then on hold, and stops no other service.\n"
+	if othersWait {
+		head += "\nOther services wait. After the rollback, choose `converge` for `all stages` to deploy them.\n"
+	}
 	s := section{name: "rollback"}
 	for _, r := range rollbacks {
 		field, value, selection := "stack", r.Service, report.Selection{Services: []string{r.Service}}

@@ -23,6 +23,7 @@ var stageSteps = map[string]enginetest.Step{
 	"limits":      printLimits,
 	"next-stage":  printNextStage,
 	"rollbacks":   printRollbacks,
+	"others-wait": printOthersWait,
 	"plan-merge":  printHeldChanges,
 }
 
@@ -92,6 +93,16 @@ func printRollbacks(w *enginetest.World, failed string) {
 		lines = append(lines, r.Service+" to "+r.Revision)
 	}
 	printLines(w, lines)
+}
+
+// printOthersWait UNIT... prints whether a converge helps after the rollback of the first of some Units that have failed in dev.
+func printOthersWait(w *enginetest.World, units string) {
+	router, failed := newRouter(w), strings.Fields(units)
+	rollbacks, err := router.Rollbacks(w.T.Context(), 0, "dev", failed[:1])
+	w.Check(err)
+	othersWait, err := router.OthersWait(w.T.Context(), "dev", rollbacks, failed)
+	w.Check(err)
+	printLines(w, []string{fmt.Sprint(len(rollbacks), " rollback, others wait: ", othersWait)})
 }
 
 // printHeldChanges prints the warnings in a pull request's plan of prod.

@@ -160,6 +160,63 @@ func TestRollbacksThatLetOtherServicesContinue(t *testing.T) {
 	}.Run(t)
 }
 
+func TestConvergeAfterRollbackIsAdvisedOnlyIfItHelps(t *testing.T) {
+	const (
+		fail     = "; release app v2; push; break dev/app; ! converge -e dev --yes"
+		rollBack = "mend dev/app; rollback -e dev --unit app --to previous --reason bad --converge --yes; next-stage; "
+		helps    = "1 rollback, others wait: true"
+		useless  = "1 rollback, others wait: false"
+	)
+	enginetest.Table{
+		Steps: stageSteps,
+		Given: twoStages + "; independent dev; independent prod",
+		Rows: []enginetest.Row{{
+			Name:     "only the failed service has changed",
+			Given:    "push" + fail,
+			Succeeds: "others-wait app",
+			Prints:   useless,
+			Then:     rollBack + "omits starts",
+		}, {
+			Name:     "another service has passed",
+			Given:    "release cron v2" + fail,
+			Succeeds: "others-wait app",
+			Prints:   helps,
+			Then:     rollBack + "stdout starts prod",
+		}, {
+			Name:     "the other service is held",
+			Given:    "hold -e dev --unit cron --reason audit; release cron v2" + fail,
+			Succeeds: "others-wait app",
+			Prints:   useless,
+			Then:     rollBack + "omits starts",
+		}, {
+			Name:     "the next stage holds the other service",
+			Given:    "hold -e prod --unit cron --reason audit; release cron v2" + fail,
+			Succeeds: "others-wait app",
+			Prints:   useless,
+			Then:     rollBack + "omits starts",
+		}, {
+			Name:     "another service has a setting in the next stage",
+			Given:    "var prod/cron size 2" + fail,
+			Succeeds: "others-wait app",
+			Prints:   helps,
+			Then:     rollBack + "stdout starts prod",
+		}, {
+			Name: "the rollback holds a Unit of the service that has passed",
+			Given: `set dev spec.policy.serviceUnits {shop: [app, cron]}; release cron v2; deploy dev; var dev/app size 2; push
+				break dev/app; ! converge -e dev --yes`,
+			Succeeds: "others-wait app",
+			Prints:   useless,
+			Then:     rollBack + "omits starts",
+		}, {
+			Name:     "another Unit would fail again",
+			Given:    "var prod/cron size 2; unit dev/mail; break dev/mail" + fail,
+			Succeeds: "others-wait app mail",
+			Prints:   useless,
+			Then:     rollBack + "stdout starts dev",
+		}},
+	}.Run(t)
+}
+
 // The removal of a variable of app is blocked in prod, at the commit with the mark blocked. web reads app.
 func TestApprovalContinuesTheBlockedRun(t *testing.T) {
 	enginetest.Table{
