@@ -78,7 +78,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Inputs: func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error) {
 			return source.NewIndex(builder.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
 		}}
-	e.Stages = &stage.Operation{Environments: e.environments, Apply: e.newPreviewer().apply}
+	e.Stages = &stage.Operation{Environments: e.environments, Apply: e.newPreviewer().apply, Previewer: e.Inspect.Previewer}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
 	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer}
@@ -91,7 +91,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.gate = &gate.Operation{Environments: e.environments, Apply: applier, Promote: promoter, Rollbacks: restorer,
 		Report: e.report}
 	e.plan = &plan.Operation{Environments: e.environments, Apply: applier, Drafts: e.silent(applier), Gate: e.gate, Drivers: drivers, Inspect: e.Inspect,
-		Report: e.report}
+		Report: e.report, HeldUpstream: e.Stages.HeldUpstream}
 	promoter.Plan = e.plan.PlanPromotion
 	e.converge = &converge.Operation{Environments: e.environments, Apply: applier, Gate: e.gate, Plan: e.plan, Drivers: drivers,
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}

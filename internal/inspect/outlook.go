@@ -53,9 +53,9 @@ type outlook struct {
 	applying, promoting builder.Stoppage
 }
 
-// promotionSource returns the environment from which the next promotion is expected: the source of the last promotion, or else the
+// PromotionSource returns the environment from which the next promotion is expected: the source of the last promotion, or else the
 // first allowed source. It returns "" if none is allowed.
-func promotionSource(view *environment.View) string {
+func PromotionSource(view *environment.View) string {
 	allowed := view.Rules.AllowedSources()
 	last, _ := view.Promotions().Last() // the promotion reports an invalid record
 	if last != nil && slices.Contains(allowed, last.Environment) {

@@ -71,7 +71,7 @@ func (r *Reader) columnOf(ctx context.Context, view *environment.View, views map
 	if err != nil {
 		return report.EnvironmentStatus{}, err
 	}
-	b, err := r.newBoard(ctx, view, r.outlookOf(ctx, view, views[promotionSource(view)]))
+	b, err := r.newBoard(ctx, view, r.outlookOf(ctx, view, views[PromotionSource(view)]))
 	if err != nil {
 		return report.EnvironmentStatus{}, err
 	}

@@ -122,7 +122,7 @@ func shownDetails(result report.UnitResult, verbose bool) []report.Note {
 // readOutlook returns the outlook of one environment, for which it reads the source of the next promotion.
 func (r *Reader) readOutlook(ctx context.Context, view *environment.View) outlook {
 	var source *environment.View
-	name := promotionSource(view)
+	name := PromotionSource(view)
 	var unreadable error
 	if name != "" {
 		views, failures := r.Environments.ReadAll(ctx, []string{name})

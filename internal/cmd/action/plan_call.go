@@ -22,15 +22,12 @@ type planCall struct {
 	UnderReview underReview
 	// PullRequest is set if the event's pull request may be a candidate. It is one if its base is a desired branch.
 	PullRequest gate.CandidateCheck
-	// Earlier are the environments that the generated workflow deploys before the planned one.
-	Earlier []string
 }
 
 // addEarlierStages gives the plan of a pull request the stages that its merge must pass first.
 func (s *step) addEarlierStages(req Request) {
 	if c, isPlan := req.Call.(*planCall); isPlan && c.Unmerged {
-		stages := stage.ParseSequence(s.gh.Getenv(stagesVariable))
-		c.Earlier = stages.Before(stages.Index(req.Environment), req.Environment)
+		c.Stages = stage.ParseSequence(s.gh.Getenv(stagesVariable))
 	}
 }
 
@@ -80,7 +77,8 @@ func (c *planCall) plan(ctx context.Context, e *engine.Engine) (operation.Outcom
 	if err != nil || c.Candidate != "" {
 		return outcome, err
 	}
-	warnings, err := e.Stages.MarkHeld(ctx, c.ApplyRequest, c.Earlier, outcome.Run)
+	stages := stage.Sequence(c.Stages)
+	warnings, err := e.Stages.MarkHeld(ctx, c.ApplyRequest, stages.Before(stages.Index(c.Environment), c.Environment), outcome.Run)
 	if err != nil {
 		warnings = append(warnings, report.Problem{Severity: report.Warning, Message: "cannot check the holds of earlier stages: " + err.Error()})
 	}

@@ -24,6 +24,16 @@ import (
 // maxBranchCommits bounds the search for the commit at which a change left its branch.
 const maxBranchCommits = 500
 
+// A NextPromotion has the changes that a commit is planned to bring to a promoted environment.
+type NextPromotion struct {
+	View *environment.View
+	// Base is the commit that Commit has started from, or "".
+	Commit, Base string
+	Units        []string
+	// Stages are those of the Request.
+	Stages [][]string
+}
+
 // addNextPromotion adds the plan of the next promotion to a run, or a warning if it cannot be planned. It returns the
 // documents that wait for that promotion, or nil if they cannot be read.
 func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (documents *builder.Documents, _ error) {
@@ -33,7 +43,7 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 		run.NextPromotion, err = p.planNextPromotion(ctx, a)
 	}
 	if err == nil {
-		err = p.markHeld(ctx, a, run.NextPromotion)
+		err = p.markHeld(ctx, a, run)
 	}
 	if a != nil {
 		documents = a.Documents()
@@ -48,19 +58,45 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 	return documents, nil
 }
 
-// markHeld marks the changes of the next promotion that a hold will stop.
-func (p *planning) markHeld(ctx context.Context, a *apply.Applier, changes []report.UnitResult) error {
+// markHeld marks the changes of the next promotion that a hold will stop, in this environment or on their way to it.
+func (p *planning) markHeld(ctx context.Context, a *apply.Applier, run *report.Run) error {
+	changes := run.NextPromotion
 	if len(changes) == 0 {
 		return nil
 	}
 	stoppage, err := p.op.Drafts.DryCopy(a, p.view).Stoppage(ctx, p.view)
+	upstream := p.heldUpstream(ctx, a, run)
 	for _, u := range changes {
-		u.Forecast.Held = stoppage.Stops(u.Unit)
+		u.Forecast.Held = stoppage.Stops(u.Unit) || slices.Contains(upstream, u.Unit)
 	}
 	if held := report.Matching(report.Run{Units: changes}, report.UnitResult.Held); len(held) > 0 {
 		p.op.Report.Emit(report.Notef("HELD", "a hold keeps %s out of the next promotion", wording.Some(held, 10)))
 	}
 	return err
+}
+
+// heldUpstream returns the Units of the next promotion that the holds of other environments stop, and adds the warnings to the run.
+func (p *planning) heldUpstream(ctx context.Context, a *apply.Applier, run *report.Run) (held []string) {
+	next := NextPromotion{View: p.view, Commit: a.Documents().Revision, Stages: p.request.Stages}
+	for _, u := range run.NextPromotion {
+		next.Units = append(next.Units, u.Unit)
+	}
+	f, err := p.forkOf(ctx, next.Commit)
+	if f.point != next.Commit {
+		next.Base = f.point
+	}
+	var warnings []report.Problem
+	if err == nil {
+		held, warnings, err = p.op.HeldUpstream(ctx, next)
+	}
+	if err != nil {
+		warnings = append(warnings, report.Problem{Severity: report.Warning, Message: "cannot check the holds of other environments: " + err.Error()})
+	}
+	for _, warning := range warnings {
+		p.op.Report.Emit(report.Notef("HELD", "%s", warning.Message))
+	}
+	run.Problems = append(run.Problems, warnings...)
+	return held
 }
 
 // planNextPromotion plans the Units that the commit has edited and their consumers as if no hold were in force, and returns the results

@@ -41,6 +41,8 @@ type Operation struct {
 	Report       operation.Reporter
 	// Drafts is like Apply, but logs nothing. It builds the candidates of a converge that has reported its own.
 	Drafts *apply.Operation
+	// HeldUpstream returns the Units that the holds of other environments keep out of a promotion, and warnings about those holds.
+	HeldUpstream func(context.Context, NextPromotion) ([]string, []report.Problem, error)
 }
 
 // ApplyRequest selects the documents.
@@ -69,6 +71,8 @@ type Request struct {
 	Unmerged bool
 	// Base is the branch that the pull request goes into, or "" for the source branch.
 	Base string
+	// Stages has the environments of each stage of the workflow that deploys the merge, if that is known.
+	Stages [][]string
 }
 
 // Plan previews a converge of the documents. It changes neither branches nor live infrastructure.

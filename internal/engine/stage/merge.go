@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // MarkHeld marks the Units in the plan of a pull request that the holds of earlier stages would stop after its merge. It returns a warning
@@ -22,7 +23,7 @@ func (op *Operation) MarkHeld(ctx context.Context, documents apply.Request, earl
 	}
 	c := &check{op: op, commit: plan.SourceRevision, files: op.Apply.Builder.NewComparer()}
 	c.earlier, err = op.openEarlier(ctx, earlier)
-	if !slices.ContainsFunc(c.earlier, func(t *target) bool { return len(t.view.Holds) > 0 }) {
+	if !slices.ContainsFunc(c.earlier, (*target).hasHolds) {
 		return nil, err
 	}
 	view, err := op.Environments.View(ctx, documents.Target)
@@ -44,8 +45,7 @@ func (op *Operation) MarkHeld(ctx context.Context, documents apply.Request, earl
 			u.Forecast.Held = u.Forecast.Held || slices.Contains(stopped.units, u.Unit)
 		}
 		fact := fmt.Sprintf("a hold in the earlier stage %s (%s) stops the changes to %s", t.name, stopped.holds[0].Reason, wording.Some(stopped.units, 5))
-		warning := report.Problem{Severity: report.Warning, Message: fact, Fix: "to lift it: " + stopped.holds.LiftCommand()}
-		warnings = append(warnings, warning.Explained(fact, stopped.holds.Remedy()))
+		warnings = append(warnings, stopped.warning(fact))
 	}
 	return warnings, nil
 }
@@ -56,10 +56,53 @@ type stoppage struct {
 	holds holds.List
 }
 
+func (s stoppage) has(unit string) bool { return slices.Contains(s.units, unit) }
+
+// and adds the Units of another stoppage. It keeps only the holds of the first environment, so that one command lifts them.
+func (s stoppage) and(more stoppage) stoppage {
+	if len(more.units) == 0 {
+		return s
+	}
+	if len(s.units) == 0 {
+		return more
+	}
+	s.units = sorted(slices.Concat(s.units, more.units))
+	s.holds = slices.Concat(s.holds, more.holds.Where(func(h holds.Hold) bool {
+		return len(s.holds) == 0 || (h.Environment == s.holds[0].Environment && !slices.Contains(s.holds.IDs(), h.ID()))
+	}))
+	return s
+}
+
+// warning returns a fact with the remedy that lifts the holds.
+func (s stoppage) warning(fact string) report.Problem {
+	warning := report.Problem{Severity: report.Warning, Message: fact, Fix: "to lift it: " + s.holds.LiftCommand()}
+	return warning.Explained(fact, s.holds.Remedy())
+}
+
+func (t *target) hasHolds() bool { return len(t.view.Holds) > 0 }
+
+// stoppageOf returns those of some Units whose documents at a commit the environment's own holds stop.
+func (t *target) stoppageOf(ctx context.Context, commit string, units []string) (stoppage, error) {
+	if !t.hasHolds() || len(units) == 0 {
+		return stoppage{}, nil
+	}
+	a, err := t.applierAt(ctx, commit)
+	if err != nil {
+		return stoppage{}, err
+	}
+	guard, err := a.Stoppage(ctx, t.view)
+	stopped := slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !guard.Stops(name) })
+	causes := guard.Causes()
+	if own := t.view.Origins().Freezing(selection.OfState(t.view.State).WholeServices(stopped)); guard.Refusal == nil && len(own) > 0 {
+		return stoppage{stopped, own}, err
+	}
+	return stoppage{stopped, t.view.Origins().Freezing(causes)}, err
+}
+
 // stoppedBy returns the planned Units that the holds of the earlier environment with an index stop.
 func (c *check) stoppedBy(ctx context.Context, index int, planned []string) (stoppage, error) {
 	t := c.earlier[index]
-	if len(t.view.Holds) == 0 {
+	if !t.hasHolds() {
 		return stoppage{}, nil
 	}
 	theirs, err := t.releaseAt(ctx, c.commit)

@@ -19,6 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -28,7 +29,8 @@ import (
 type Operation struct {
 	Environments *environment.Repository
 	// Apply builds candidates that are only inspected.
-	Apply *apply.Operation
+	Apply     *apply.Operation
+	Previewer inspect.Previewer
 }
 
 // A Job is a converge that is about to start.

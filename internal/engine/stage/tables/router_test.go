@@ -19,12 +19,13 @@ const twoStages = `unset prod spec.promotion; unit dev/app; unit dev/cron; unit 
 
 // stageSteps ask the Router of a run for the checked-out commit. They print its answer, and change nothing.
 var stageSteps = map[string]enginetest.Step{
-	"independent": enginetest.Macro("set $1 spec.policy.services independent"),
-	"limits":      printLimits,
-	"next-stage":  printNextStage,
-	"rollbacks":   printRollbacks,
-	"others-wait": printOthersWait,
-	"plan-merge":  printHeldChanges,
+	"independent":  enginetest.Macro("set $1 spec.policy.services independent"),
+	"limits":       printLimits,
+	"next-stage":   printNextStage,
+	"rollbacks":    printRollbacks,
+	"others-wait":  printOthersWait,
+	"plan-partner": printNextPromotion,
+	"plan-merge":   printHeldChanges,
 }
 
 func documents(w *enginetest.World, name string) apply.Request {
@@ -115,6 +116,20 @@ func printHeldChanges(w *enginetest.World, _ string) {
 	var lines []string
 	for _, warning := range warnings {
 		lines = append(lines, warning.Message)
+	}
+	printLines(w, lines)
+}
+
+// printNextPromotion prints the changes that a pull request's plan of partner holds back, and its warnings.
+func printNextPromotion(w *enginetest.World, _ string) {
+	planned, err := w.Engine().Plan(w.T.Context(), plan.Request{ApplyRequest: documents(w, "partner"), Stages: stage.ParseSequence("dev prod partner")})
+	w.Check(err)
+	var lines []string
+	for _, u := range planned.Run.NextPromotion {
+		lines = append(lines, fmt.Sprint(u.Unit, " is held: ", u.Held()))
+	}
+	for _, problem := range planned.Run.Problems {
+		lines = append(lines, problem.Message)
 	}
 	printLines(w, lines)
 }
