@@ -19,15 +19,18 @@ var (
 	heldPromotion    = story{"held promotion", (*reader).heldPromotion}
 	partialPromotion = story{"partial promotion", (*reader).partialPromotion}
 	failedPromotion  = story{"failed promotion", (*reader).failedPromotion}
-	failedPush       = story{"failed push", (*reader).failedPush}
+	heldSource       = story{"held source", (*reader).heldSource}
+	failedPush       = story{"failed push", func(r *reader) { r.failedPush(false) }}
+	partlyFailedPush = story{"partly failed push", func(r *reader) { r.failedPush(true) }}
+	unplannedMerge   = story{"unplanned merge", (*reader).unplannedMerge}
 	failedRollback   = story{"failed rollback", (*reader).failedRollback}
 	approvedTeardown = story{"approved teardown", (*reader).approvedTeardown}
 	revertedMerge    = story{"reverted merge", (*reader).revertedMerge}
 	repeatedJob      = story{"repeated job", (*reader).repeatedJob}
 	// scripted has the stories of the first seeds. Together they play each story once, with nothing else in the way.
 	scripted = map[uint64][]story{
-		1: {repeatedJob, revertedMerge, failedRollback, failedPromotion},
-		2: {heldPromotion, partialPromotion, failedPush, approvedTeardown},
+		1: {repeatedJob, revertedMerge, failedRollback, failedPromotion, heldSource},
+		2: {heldPromotion, partialPromotion, failedPush, partlyFailedPush, unplannedMerge, approvedTeardown},
 	}
 )
 
@@ -109,6 +112,15 @@ func (r *reader) heldPromotion() {
 	r.expect(len(r.unpromoted()) == 0, "the release reaches partner")
 }
 
+// heldSource merges a release while test is on hold, so that no promotion can bring it before the lift.
+func (r *reader) heldSource() {
+	service := r.pick(promoted...)
+	r.placeHold("test", r.choose(service, ""))
+	r.mergeAndPromote(service)
+	r.expect(r.live("test", serviceOf(service)) != r.git("show", "HEAD:"+serviceOf(service)+"/version"), "the hold stops the release")
+	r.lift("test")
+}
+
 // partialPromotion releases both services. One of them has failed in test, is rolled back there, or is on hold in partner.
 func (r *reader) partialPromotion() {
 	service, obstacle := r.pick(promoted...), r.choose("failure", "rollback", "hold")
@@ -146,10 +158,10 @@ func (r *reader) failedPromotion() {
 	}
 }
 
-// failedPush takes the rollback that a failed push offers between independent services, and the step after it.
-func (r *reader) failedPush() {
+// failedPush takes the rollback that a failed push offers between independent services, and the step after it. No service may then wait.
+func (r *reader) failedPush(othersChange bool) {
 	service := r.pick("shop/app", "cache")
-	if r.choose("", "another service changes") != "" {
+	if othersChange {
 		r.commit("web", r.newVersion())
 	}
 	r.breakApply("test", service)
@@ -161,12 +173,16 @@ func (r *reader) failedPush() {
 		return
 	}
 	r.rollBackAsOffered("test", service)
-	newest := r.git("show", "HEAD:web/version")
-	othersWait := r.live("test", "web") == newest && r.live("live", "web") != newest
 	for _, step := range r.steps(page, "converge") {
-		if othersWait || !step.Conditional {
-			r.follow(page, step, "test")
+		before := r.everyDeployment()
+		if r.follow(page, step, "test"); r.everyDeployment() == before {
+			r.falsehood(page, "the advised converge has deployed nothing")
 		}
+	}
+	before := r.deployments("live")
+	r.convergeAll()
+	if left := r.changedSince("live", before); len(left) > 0 {
+		r.falsehood(page, "the advice after the rollback has left %v undeployed", left)
 	}
 }
 
@@ -229,6 +245,15 @@ func (r *reader) revertedMerge() {
 	r.git("revert", "--no-edit", merge)
 	r.git("push", "--quiet", "origin", "main")
 	r.workflow()
+}
+
+// unplannedMerge merges a pull request without a plan while a hold stops another change, which is deployed later.
+func (r *reader) unplannedMerge() {
+	r.placeHold("test", "web/app")
+	r.commit("web", r.newVersion())
+	r.merge(r.propose(r.pick("cache", "shop/app")))
+	r.expect(last(r.outcomes("test")) != "", "the pull request has an outcome")
+	r.lift("test")
 }
 
 // repeatedJob merges a change that a test follows. It runs the job of that merge again after a later release.

@@ -155,8 +155,8 @@ func (r *reader) mergeAndPromote(unit string) {
 	r.merge(p)
 	comment := p.plans["partner"].NextPromotion()
 	isPromised := slices.Contains(comment.Units(reporttest.MayDeploy), unit)
-	reachedSource := r.live("test", serviceOf(unit)) == p.versions[unit]
-	if changed := r.promoteAsStatusSays(); reachedSource && isPromised != slices.Contains(changed, unit) {
+	changed := r.promoteAsStatusSays()
+	if wasBrought := r.live("partner", serviceOf(unit)) == p.versions[unit]; isPromised != wasBrought {
 		r.falsehood(comment, "the comment promises %v, and the next promotion brought %v", comment.Units(reporttest.MayDeploy), changed)
 	}
 }

@@ -51,8 +51,6 @@ type Step struct {
 	// Environment is "" if the advice names none. Fields are the other entries of the form, as NAME=VALUE.
 	Environment string
 	Fields      []string
-	// Conditional is set if the advice begins with a condition.
-	Conditional bool
 }
 
 var (
@@ -67,7 +65,7 @@ var (
 func (p Page) Steps(environments ...string) (steps []Step) {
 	_, text, _ := strings.Cut(withoutEarlierPlan(p.Text), p.Headline)
 	for _, sentence := range sentenceEnd.Split(text, -1) {
-		step := Step{Conditional: strings.HasPrefix(sentence, "If ")}
+		var step Step
 		if match := command.FindStringSubmatch(sentence); match != nil {
 			step.Command, step.Operation = match[1], match[2]
 			steps = append(steps, step)

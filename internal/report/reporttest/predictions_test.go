@@ -13,13 +13,13 @@ func TestSteps(t *testing.T) {
 	t.Parallel()
 	page := Page{Headline: code("Preview of 'delete'"), Text: code(`### Preview of 'delete'
 To apply the blocked changes of 'db', [start a manual run](url) for 'prod' with 'approve' set to 'db:12'.
-Run the workflow with the operation 'rollback', the environment 'dev', the stack 'web' and a reason. If others wait, choose 'converge' for 'all stages'.
+Run the workflow with the operation 'rollback', the environment 'dev', the stack 'web' and a reason. Then choose 'converge' for 'all stages'.
 - dev: 'gitopsctr converge -e dev'
 <sub>gitopsctr · commit</sub>`)}
 	want := []Step{
 		{Operation: "converge", Environment: "prod", Fields: []string{"approve=db:12"}},
 		{Operation: "rollback", Environment: "dev", Fields: []string{"stack=web"}},
-		{Operation: "converge", Environment: "all stages", Conditional: true},
+		{Operation: "converge", Environment: "all stages"},
 		{Operation: "converge", Command: "gitopsctr converge -e dev"},
 	}
 	if diff := cmp.Diff(want, page.Steps("dev", "prod")); diff != "" {
