@@ -105,6 +105,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Plan: func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error) {
 			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: candidate, RolledBack: restored})
 		}}
+	e.Stages.Rollback = e.rollback
 	e.holding = &hold.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Inspect: e.Inspect, Report: e.report}
 	e.recoveries = &recovery.Operation{Environments: e.environments, Runner: e.runner, Report: e.report}
 	e.Services = &ServiceSelector{environments: e.environments, apply: e.newPreviewer().apply, promote: promoter, plan: e.plan, emit: e.emit}

@@ -48,13 +48,7 @@ func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deplo
 	if err != nil {
 		return nil
 	}
-	target, err := op.Environments.Store.SourceSnapshot(ctx, revision)
-	if err != nil {
-		return nil
-	}
-	// A rollback keeps a Unit that is newer than its target, so that one would fail again.
-	keepsFailure := slices.ContainsFunc(failed, func(name string) bool { return observed.UnitIn(target, name) == nil })
-	if valid, _ := op.restorable(ctx, view, s, target); !valid || keepsFailure {
+	if s.ToDesiredRevision = revision; !op.Undoes(ctx, view, s, failed) {
 		return nil
 	}
 	rollback.Environment = view.Environment
@@ -62,6 +56,21 @@ func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deplo
 	rollback.Reason = "failed promotion"
 	op.Report.Emit(report.Notef("NEXT", "to restore the previous release: %s", rollback.Command()))
 	return &rollback
+}
+
+// Undoes reports whether a rollback to a desired commit passes its checks, and can end the failure of some Units. Whatever offers a
+// rollback asks this.
+func (op *Operation) Undoes(ctx context.Context, view *environment.View, s Selection, failed []string) bool {
+	target, err := op.Environments.Store.SourceSnapshot(ctx, s.ToDesiredRevision)
+	if err != nil {
+		return false
+	}
+	// A rollback keeps a Unit that is newer than its target, so that one would fail again.
+	if slices.ContainsFunc(failed, func(name string) bool { return observed.UnitIn(target, name) == nil }) {
+		return false
+	}
+	valid, _ := op.restorable(ctx, view, s, target) // an error only costs the offer
+	return valid
 }
 
 // lastPromotedUnits returns the Units that the last promotion up to a desired commit has changed, or nil if none is found. It skips the

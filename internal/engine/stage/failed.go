@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	releases "github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -41,12 +42,11 @@ func (r Router) OthersWait(ctx context.Context, name string, rollbacks []report.
 			return err
 		}
 		graph := selection.OfState(view.State)
-		for _, rollback := range rollbacks {
-			stacks := []string{rollback.Service}
-			if rollback.Units != nil {
-				stacks = nil
+		for _, offer := range rollbacks {
+			if offer.Units == nil {
+				restored = append(restored, selection.Named(view.State.Names(), nil, []string{offer.Service})...)
 			}
-			restored = append(restored, selection.Named(view.State.Names(), rollback.Units, stacks)...)
+			restored = append(restored, offer.Units...)
 		}
 		r.expected = holds.List{{Environment: name, From: view.Desired.Revision(), Units: graph.WholeServices(restored)}}
 		restored = graph.Deployment(restored)
@@ -105,16 +105,17 @@ func (op *Operation) rollbacksOf(ctx context.Context, view *environment.View, fa
 			return nil
 		}
 		units := slices.DeleteFunc(slices.Clone(service.Units), func(name string) bool { return op.Environments.UnitAt(ctx, revision, name) == nil })
-		if !slices.Contains(units, unit) { // a rollback keeps a newer Unit, which would fail again
+		offer := report.ServiceRollback{Environment: view.Environment, Service: service.Name, Revision: revision}
+		request := rollback.Selection{ToDesiredRevision: revision, Stacks: []string{service.Name}}
+		if !service.Stack {
+			request.Stacks, request.Units, offer.Units = nil, units, units
+			offer.Separation = view.Separation(graph, environment.Spread{Causes: failed, Affected: units})
+		}
+		if !op.Rollback.Undoes(ctx, view, request, []string{unit}) {
 			return nil
 		}
 		restored = append(restored, units...)
-		rollback := report.ServiceRollback{Environment: view.Environment, Service: service.Name, Revision: revision}
-		if !service.Stack {
-			rollback.Units = units
-			rollback.Separation = view.Separation(graph, environment.Spread{Causes: failed, Affected: units})
-		}
-		rollbacks = append(rollbacks, rollback)
+		rollbacks = append(rollbacks, offer)
 	}
 	return rollbacks
 }

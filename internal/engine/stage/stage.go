@@ -19,6 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -31,6 +32,8 @@ type Operation struct {
 	// Apply builds candidates that are only inspected.
 	Apply     *apply.Operation
 	Previewer inspect.Previewer
+	// Rollback checks the rollbacks that a failed job offers.
+	Rollback *rollback.Operation
 }
 
 // A Job is a converge that is about to start.

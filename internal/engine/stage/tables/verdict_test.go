@@ -151,6 +151,13 @@ func TestRollbacksThatLetOtherServicesContinue(t *testing.T) {
 			Prints: "¶nothing¶",
 			Allows: "rollbacks app; stdout ¶app to",
 		}, {
+			Name: "none if it would return to another state",
+			Given: `mend dev/app; drift dev/moved v1; set dev/app spec.terraform.backend.path /state/dev/moved; unit dev/mail app; release mail v2
+				push; break dev/mail; ! converge -e dev --yes; ! rollback -e dev --unit app --to ${good} --reason bad --yes; prints it would return to`,
+			Skips:  "rollbacks app",
+			Prints: "¶nothing¶",
+			Allows: "mend dev/mail; deploy dev; release app v3; push; break dev/moved; ! converge -e dev --yes; rollbacks app; stdout ¶app to",
+		}, {
 			Name:   "none if a failed Unit is newer than the earlier release",
 			Given:  "mend dev/app; unit dev/mail app; push; break dev/mail; ! converge -e dev --yes",
 			Skips:  "rollbacks mail",
