@@ -11,11 +11,12 @@ import (
 
 // effectsOf describes a reconcile without running its driver.
 func (op *Operation) effectsOf(view *environment.View, r Request) (*report.Effects, error) {
+	if err := checkUnit(view, r); err != nil {
+		return nil, err
+	}
 	e := &report.Effects{}
 	u := view.State.Unit(r.Unit)
 	switch {
-	case u == nil && view.State.Blocks[r.Unit] == "":
-		return nil, view.UnknownUnit(r.Unit, view.State.Names())
 	case u == nil:
 		e.Add(report.EffectNone, reason.Parse(view.State.Blocks[r.Unit]), r.Unit)
 		return e, nil

@@ -177,17 +177,11 @@ func (op *Operation) reconcileUnit(ctx context.Context, view *environment.View, 
 			return result, released, err
 		}
 	}
-	if _, blocked := view.State.Blocks[r.Unit]; !blocked && view.State.Unit(r.Unit) == nil && !view.State.OpaqueRoot(r.Unit) {
-		return none, false, view.UnknownUnit(r.Unit, view.State.Names())
+	if err := checkUnit(view, r.Request); err != nil {
+		return none, false, err
 	}
 	if u := view.State.Unit(r.Unit); u != nil && u.Metadata.Deletion != nil {
-		if len(r.Replace) > 0 || r.Rebuild {
-			return none, false, fmt.Errorf("cannot replace or rebuild resources of Unit %s: it is marked for deletion", r.Unit)
-		}
 		return op.reconcileDeletion(ctx, view, r, head)
-	}
-	if err := view.State.CheckResolved(); err != nil {
-		return none, false, err
 	}
 	var preview *runner.Preview
 	if r.Plan && view.State.Blocks[r.Unit] != "" { // a waiting Unit can be planned if its references have dryFallback values
@@ -236,6 +230,21 @@ func (op *Operation) reconcileUnit(ctx context.Context, view *environment.View, 
 		return none, false, err
 	}
 	return result, result.Is(report.Applied), failure(result)
+}
+
+// checkUnit refuses a request that the state of its Unit does not allow.
+func checkUnit(view *environment.View, r Request) error {
+	u := view.State.Unit(r.Unit)
+	if _, blocked := view.State.Blocks[r.Unit]; !blocked && u == nil && !view.State.OpaqueRoot(r.Unit) {
+		return view.UnknownUnit(r.Unit, view.State.Names())
+	}
+	if u == nil || u.Metadata.Deletion == nil {
+		return view.State.CheckResolved()
+	}
+	if len(r.Replace) > 0 || r.Rebuild {
+		return fmt.Errorf("cannot replace or rebuild resources of Unit %s: it is marked for deletion", r.Unit)
+	}
+	return nil
 }
 
 // skipsDriver reports whether a reconcile has nothing to run: the Unit waits, is clean, or is delivered by another controller.
