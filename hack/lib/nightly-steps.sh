@@ -20,11 +20,13 @@ step_faults() {
 # The property tests, with all their fixed seeds.
 step_model() { GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./internal/engine/... ./test/{checkouts,model,questions,stages}; }
 
-# In batches, because the test's memory grows with the number of sequences.
+# The model runs in batches, because its memory grows with the number of sequences.
 step_model-seeds() {
     for _ in $(seq "$(sized 1 8)"); do
         go test -tags light -timeout 40m ./test/model -sequences "$(sized 5 250)" -seed "$(first_seed)"
     done
+    GITOPSCTR_TESTS=long go test -tags light -timeout 40m ./test/stages -run TestPredictionsComeTrue \
+        -sequences "$(sized 2 40)" -seed "$(first_seed)"
 }
 
 step_differential() {
