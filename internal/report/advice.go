@@ -97,9 +97,10 @@ var instructions = map[Step]Instruction{
 }
 
 // NextFor returns the words of a Unit's advice, or the zero value if there is nothing to do.
-func (e EnvironmentStatus) NextFor(u UnitStatus) Instruction { return e.instruction(u.Advice, u) }
+func (e EnvironmentStatus) NextFor(u UnitStatus) Instruction { return e.instruction(u.Advice, "", u) }
 
-func (e EnvironmentStatus) instruction(a Advice, rows ...UnitStatus) Instruction {
+// instruction words the advice for some Units. A remark replaces that of the Step.
+func (e EnvironmentStatus) instruction(a Advice, remark string, rows ...UnitStatus) Instruction {
 	var units, selected []string
 	for _, u := range rows {
 		units = append(units, u.Unit)
@@ -107,7 +108,7 @@ func (e EnvironmentStatus) instruction(a Advice, rows ...UnitStatus) Instruction
 	}
 	words := strings.NewReplacer("{env}", e.Name, "{object}", a.Object, "{units}", wording.Some(units, 3),
 		"{selection}", e.Services.Select(selected).Flags())
-	i := Instruction{Command: words.Replace(instructions[a.Step].Command), Remark: words.Replace(instructions[a.Step].Remark)}
+	i := Instruction{Command: words.Replace(instructions[a.Step].Command), Remark: words.Replace(cmp.Or(remark, instructions[a.Step].Remark))}
 	if a.WithoutDocuments {
 		i.Command += " --authored=false"
 	}
@@ -118,7 +119,10 @@ func (e EnvironmentStatus) instruction(a Advice, rows ...UnitStatus) Instruction
 func (e EnvironmentStatus) NextStep() string { return e.Next().String() }
 
 // Next returns the most urgent advice of an environment, for all Units that share it, or the zero value if there is nothing to do.
-func (e EnvironmentStatus) Next() Instruction {
+func (e EnvironmentStatus) Next() Instruction { return e.NextWith(nil) }
+
+// NextWith is Next with other remarks for some Steps. They have the placeholders of instructions.
+func (e EnvironmentStatus) NextWith(remarks map[Step]string) Instruction {
 	all := []Advice{e.Advice}
 	units := map[Advice][]UnitStatus{}
 	for _, u := range e.Units {
@@ -130,7 +134,7 @@ func (e EnvironmentStatus) Next() Instruction {
 		return Instruction{}
 	}
 	first := slices.MinFunc(all, func(a, b Advice) int { return cmp.Compare(a.Step, b.Step) })
-	return e.instruction(first, units[first]...)
+	return e.instruction(first, remarks[first.Step], units[first]...)
 }
 
 // Shown returns the flag that reports show in place of the Unit's state, or "". For a clean or materialized Unit, that is

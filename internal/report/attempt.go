@@ -35,8 +35,17 @@ func FailureOf(a *resource.Attempt) *Failure {
 
 // Headline describes how, when and where the run ended.
 func (f *Failure) Headline() string {
-	verb := string(f.Outcome)
-	remark := ""
+	verb, remark := f.Ending()
+	text := fmt.Sprintf("%s %s at %s", f.Operation, verb, f.Time.Format(time.RFC3339))
+	if f.Step != "" {
+		text += " (step: " + f.Step + ")"
+	}
+	return text + remark
+}
+
+// Ending returns the verb that says how the run ended, and a remark for the end of its sentence, which may be "".
+func (f *Failure) Ending() (verb, remark string) {
+	verb = string(f.Outcome)
 	switch f.Outcome {
 	case resource.AttemptStarted:
 		remark = "; it is still running or was killed"
@@ -53,11 +62,7 @@ func (f *Failure) Headline() string {
 	case resource.AttemptOverlapped:
 		verb = "overlapped with another run"
 	}
-	text := fmt.Sprintf("%s %s at %s", f.Operation, verb, f.Time.Format(time.RFC3339))
-	if f.Step != "" {
-		text += " (step: " + f.Step + ")"
-	}
-	return text + remark
+	return verb, remark
 }
 
 // shownChanges limits the changes that Impact lists.

@@ -37,12 +37,12 @@ const (
 	EffectDeployIfChanged EffectAction = "deploy if its inputs change"
 	EffectPropose         EffectAction = "propose"
 	EffectFail            EffectAction = "fails"
-	EffectTearDown        EffectAction = "tear down"
-	EffectTearDownLater   EffectAction = "tear down later"
+	EffectTearDown        EffectAction = "destroy"
+	EffectTearDownLater   EffectAction = "destroy later"
 	EffectStopManaging    EffectAction = "stop managing"
 	EffectHold            EffectAction = "hold"
 	EffectLiftHold        EffectAction = "lift hold"
-	EffectReleaseLease    EffectAction = "release lease"
+	EffectReleaseLease    EffectAction = "unlock"
 )
 
 // Destroys reports whether the action is a teardown, by this job or a later one.

@@ -262,13 +262,20 @@ func (u *UnitStatus) Cell(now time.Time) (version, age, flags string) {
 	if at, err := time.Parse(time.RFC3339, u.LastRun); err == nil {
 		age = Age(now.Sub(at))
 	}
-	for _, flag := range u.Flags {
-		explainedByLease := u.Has(FlagLocked, FlagRunning) && (flag == FlagUnfinished || flag == FlagPending)
-		if !explainedByLease {
-			flags += "," + string(flag)
-		}
+	for _, flag := range u.CellFlags() {
+		flags += "," + string(flag)
 	}
 	return version, age, strings.TrimPrefix(flags, ",")
+}
+
+// CellFlags returns the flags of a table cell, without those that a lease explains. u may be nil.
+func (u *UnitStatus) CellFlags() []Flag {
+	if u == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(u.Flags), func(flag Flag) bool {
+		return u.Has(FlagLocked, FlagRunning) && (flag == FlagUnfinished || flag == FlagPending)
+	})
 }
 
 // Release returns the name of the deployed release. A Unit without one is said to have run, unless a later run went wrong. u may be nil.

@@ -150,7 +150,7 @@ func aPromotion(t *testing.T, w *team) {
 		if done := w.jobs(t, 1)["converge.yml production"]; done.code != 0 {
 			t.Errorf("the converge after the merge ended with %d", done.code)
 		}
-		wants(t, "what became of it", w.comment(t, request.Number, "production"), "Deployment to", "1 Unit was applied")
+		wants(t, "what became of it", w.comment(t, request.Number, "production"), "Deployment to", "1 Unit was deployed")
 	}
 	wants(t, "production's dns", w.state("production-dns"), "r1 in net-10.3")
 }
@@ -166,7 +166,7 @@ func aRollback(t *testing.T, w *team) {
 	wants(t, "the rollback", back.summary, "rolled back", "r2 loses orders")
 	wants(t, "staging's app", w.state("staging-app"), "r1 in")
 	held := w.operate(t, "converge", "environment=staging").ends(t, 1, "held")
-	wants(t, "a run while it is held", held.summary, "no documents were applied", "lift-hold")
+	wants(t, "a run while it is held", held.summary, "the new changes were left out", "lift-hold")
 	wants(t, "staging's app", w.state("staging-app"), "r1 in")
 	w.operate(t, "lift-hold", "environment=staging").ends(t, 0, "published")
 	w.operate(t, "converge", "environment=staging").ends(t, 0, "clean")

@@ -98,6 +98,7 @@ func scriptParams(t *testing.T) testscript.Params {
 			env.Values[registryKey{}] = newScriptRegistry()
 			env.Values[forgeKey{}] = &scriptForge{}
 			env.Values[reviewsKey{}] = &forgetest.Server{}
+			env.Defer(func() { checkSummaries(t, env.WorkDir) })
 			for _, dir := range []string{home, filepath.Join(env.WorkDir, "state")} {
 				if err := os.MkdirAll(dir, 0o755); err != nil {
 					return err

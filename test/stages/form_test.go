@@ -33,19 +33,19 @@ func TestPreviewShowsTheEffect(t *testing.T) {
 		{"plan-promotion", "environment=live", nil, nil},
 		{"promote", "environment=live", nil, []string{"deploy web/app"}},
 		{"reapply", "unit=dns", nil, []string{"deploy dns"}},
-		{"recover", "unit=dns", func() { gittest.Run(t, w.remote, "branch", "--force", "gitopsctr/leases", "leased") }, []string{"release lease dns"}},
+		{"recover", "unit=dns", func() { gittest.Run(t, w.remote, "branch", "--force", "gitopsctr/leases", "leased") }, []string{"unlock dns"}},
 		{"rollback", "stack=web revision=previous reason=errors", nil, []string{"deploy web/app", "hold web/app"}},
 		{"hold", "unit=db,dns reason=audit", nil, []string{"hold db", "hold dns"}},
 		{"lift-hold", "unit=db", nil, []string{"lift hold db"}},
 		{"lift-hold", "", nil, []string{"lift hold dns", "lift hold web/app"}},
-		{"delete", "unit=cache", func() { w.remove("units/cache", "units/db", "units/queue") }, []string{"tear down cache"}},
+		{"delete", "unit=cache", func() { w.remove("units/cache", "units/db", "units/queue") }, []string{"destroy cache"}},
 		{"delete", "unit=queue approve=keep-resources", nil, []string{"stop managing queue"}},
-		{"delete-removed", "", nil, []string{"tear down db"}},
+		{"delete-removed", "", nil, []string{"destroy db"}},
 		{"delete", "stack=web", func() {
 			w.remove("stacks/web")
 			w.commit("billing", "v1")
 			w.publish()
-		}, []string{"deploy dns", "tear down web/app"}},
+		}, []string{"deploy dns", "destroy web/app"}},
 	} {
 		tested = append(tested, c.operation)
 		if c.prepare != nil {
@@ -161,10 +161,10 @@ func (w *world) effectsSince(before inventory) []string {
 		"stop managing": without(before.managed, after.managed),
 		"hold":          without(after.held, before.held),
 		"lift hold":     without(before.held, after.held),
-		"release lease": without(before.leased, after.leased),
+		"unlock":        without(before.leased, after.leased),
 	} {
 		for _, unit := range units {
-			if !slices.Contains(effects, "tear down "+unit) {
+			if !slices.Contains(effects, "destroy "+unit) {
 				effects = append(effects, action+" "+unit)
 			}
 		}

@@ -40,6 +40,10 @@ func TestSituations(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got := s.shown(t)
+			pages, _, _ := strings.Cut(got, "# The annotations")
+			if err := reporttest.CheckVocabulary(pages); err != nil {
+				t.Error(err)
+			}
 			file := filepath.Join("testdata", "situations", name+".md")
 			if *updateGolden {
 				if err := os.WriteFile(file, []byte(got), 0o600); err != nil {

@@ -87,7 +87,7 @@ func (r stepResult) details(options markdown.Options) []markdown.Topic {
 		return []markdown.Topic{markdown.Overview(report.Overview{*r.Run.Status}, time.Now(), options)}
 	case r.Overview != nil:
 		paragraphs := strings.Split(r.Text, "\n\n") // the overview as text, and then the table of environments
-		return []markdown.Topic{markdown.Overview(r.Overview, time.Now(), options), markdown.Listing("Branches", paragraphs[len(paragraphs)-1])}
+		return []markdown.Topic{markdown.Overview(r.Overview, time.Now(), options).WithFolded("The branches", paragraphs[len(paragraphs)-1])}
 	case r.Text != "":
 		return []markdown.Topic{markdown.Listing("Resources", r.Text)}
 	}

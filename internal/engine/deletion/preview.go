@@ -34,7 +34,7 @@ func (op *Operation) effectsOf(view *environment.View, r Request, marked []strin
 	case r.Kind == "Stack":
 		named, why = selection.Named(view.State.Names(), nil, []string{r.Name}), reason.StackDeleted
 	case r.Kind == "StackTemplate":
-		e.Notes = append(e.Notes, "The StackTemplate "+r.Name+" is deleted once no Stack uses it.")
+		e.Notes = append(e.Notes, "The template "+r.Name+" is deleted once nothing uses it.")
 	}
 	if r.KeepResources {
 		e.Add(report.EffectStopManaging, reason.ResourcesKept.List(), named...)

@@ -13,7 +13,9 @@ import (
 
 // holdEffects describes a hold that is not placed yet.
 func holdEffects(h holds.Hold) *report.Effects {
-	e := &report.Effects{Notes: []string{"Until the hold is lifted, no run applies documents that change " + h.Scope() + "."}}
+	e := &report.Effects{Notes: []string{
+		"Until the hold is lifted, pushes and promotions deploy no new change to " + h.Scope() + ". Rollbacks and deletions still work.",
+	}}
 	e.Add(report.EffectHold, reason.Text(h.Reason), h.Units...)
 	return e
 }
@@ -46,7 +48,7 @@ func liftEffects(view *environment.View, lift holds.Lift, named bool, warnings [
 		e.Notes = append(e.Notes, "No such hold is in force.")
 	}
 	if !named {
-		e.Notes = append(e.Notes, "The run names no hold, so it also lifts those that are placed on its selection before its job starts.")
+		e.Notes = append(e.Notes, "The run names no hold, so it also lifts any that is placed on the selected Units before its job starts.")
 	}
 	return e
 }

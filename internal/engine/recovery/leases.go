@@ -168,7 +168,7 @@ func (op *Operation) reasonToRelease(ctx context.Context, r RecoverLeasesRequest
 // effectsOf describes a recovery without releasing a lease. members are the Units of the request's Stacks.
 func (op *Operation) effectsOf(ctx context.Context, view *environment.View, r RecoverLeasesRequest, members []string) (*report.Effects, error) {
 	if view.Leases == nil {
-		return &report.Effects{Notes: []string{"The Project has no lease branch, so there is no lease to release."}}, nil
+		return &report.Effects{Notes: []string{"This project does not lock its Units, so there is nothing to unlock."}}, nil
 	}
 	all, err := op.Runner.Leases.Own(ctx, view.Scope, view.Desired, view.Observed)
 	if err != nil {

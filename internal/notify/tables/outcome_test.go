@@ -35,7 +35,7 @@ var stories = map[string]string{
 	"a failed producer": "release db v2; break dev/db; land; release app v2; land; says 2 failed: `db`" +
 		"; mend dev/db; form; says 1 succeeded; says 2 succeeded; live dev/app v2 input=v2",
 
-	"the failure of another change": failedApp + "release web v2; land; says 1 failed: `app`; says 2 succeeded: 1 Unit was applied" +
+	"the failure of another change": failedApp + "release web v2; land; says 1 failed: `app`; says 2 succeeded: 1 Unit was deployed" +
 		"; shows 2 also failed for app; live dev/web v2; mend dev/app; form; says 1 succeeded; hides 1 | `web`",
 	"a change to no Unit":           failedApp + "write README text; mend dev/app; land; says 2 nothing to do; says 1 succeeded",
 	"a run for other Units":         failedApp + "release web v2; push; form units=web; live dev/web v2; says 1 failed: `app`",

@@ -18,7 +18,7 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 		if u.Action.Destroys() {
 			action, rank, mark = bold(action), rankDestroyed, phrase.Risky
 		}
-		rows.addRow(rank, cellCode(shorten(u.Unit, 300)), action, inline(shorten(u.Reason.Plain(nil), 500)))
+		rows.addRow(rank, cellCode(shorten(u.Unit, 300)), action, cell.Because(report.UnitResult{Reason: u.Reason}))
 	}
 	head := ""
 	for _, note := range e.Notes {
@@ -42,12 +42,12 @@ func ServiceRollbacks(rollbacks []report.ServiceRollback) Topic {
 		if r.Units != nil {
 			field, value, selection = "unit", strings.Join(r.Units, ","), report.Selection{Units: r.Units}
 		}
-		form := fmt.Sprintf("Run the workflow with the operation `rollback`, the environment %s, the %s %s, the revision %s and a reason, or run:",
-			codeSpan(r.Environment), field, codeSpan(value), codeSpan(r.Revision))
+		form := fmt.Sprintf("Run the workflow with the operation `rollback`, the environment %s, %s, the revision %s and a reason, or run:",
+			codeSpan(r.Environment), formEntry(field, codeSpan(value)), codeSpan(r.Revision))
 		command := fmt.Sprintf("gitopsctr rollback -e %s %s --to %s --reason 'failed deployment' --converge", r.Environment, selection.Flags(), r.Revision)
 		s.parts = append(s.parts, part{"\n##### " + codeSpan(r.Service) + "\n\n" + form + "\n\n" + CodeBlock(command), rankFailed})
 		if r.Separation != "" {
-			s.parts = append(s.parts, part{"\n" + inline(wording.Capitalize(r.Separation)) + "\n", rankFailed})
+			s.parts = append(s.parts, part{"\n" + folded("How to spare the Units that have not failed", inline(wording.Capitalize(r.Separation))+"\n"), rankFailed})
 		}
 	}
 	return newTopic(phrase.Waiting, stagesStopped, page{head: head, sections: []section{s}}, nextStageLimit)

@@ -188,7 +188,7 @@ func mixedRun() report.Run {
 	run.Result, run.Problems = report.RunWaiting, nil
 	run.Units = []report.UnitResult{
 		{Unit: "dns", Kind: "Terraform", Outcome: report.Unchanged, State: report.Clean},
-		{Unit: "mail", Kind: "Terraform", Outcome: report.Stuck, State: report.Ready, Reason: reason.Parse("leased by a run that is over")},
+		{Unit: "mail", Kind: "Terraform", Outcome: report.Stuck, State: report.Ready, Reason: reason.LeasedByEndedWorkflow.Of(reason.Lease{Owner: "ci"})},
 		{Unit: "mx", Kind: "Terraform", Outcome: report.Restamped, State: report.Clean, Reason: reason.Parse("same values as before; its result stands")},
 		{Unit: "net", Kind: "Terraform", Outcome: report.Applied, State: report.Clean, Action: report.Apply, Duration: 3400 * time.Millisecond, Tool: "terraform 1.11.4",
 			PlanText: "Terraform will perform the following actions:\n\n  + resource \"terraform_data\" \"a\" {}\n", Receipt: "units/net.yaml", ReceiptRevision: reporttest.RevC,

@@ -28,6 +28,9 @@ func TestGoldenPages(t *testing.T) {
 			got := Comment(tc.run, Options{ServerURL: "https://forge.test", Repository: "acme/shop", FullText: "https://forge.test/run",
 				Graph: tc.graph, Limit: tc.limit})
 			checkPage(t, tc.run, got, max(tc.limit, CommentLimit))
+			if err := reporttest.CheckVocabulary(got); err != nil {
+				t.Error(err)
+			}
 			compareGolden(t, name+".md", got)
 		})
 	}

@@ -57,7 +57,7 @@ func (l layout) page() page {
 			approvals(units), remarks, l.plans(units, openLines), l.checks(units), l.teardowns()},
 		l.lists(units),
 		l.later(phrase.Pending(l.run), "Already pending",
-			"This pull request does not cause these changes, and is not their review. The next deployment applies those that are not blocked."),
+			"This pull request does not cause these changes, and is not their review. The next deployment makes those that are not blocked."),
 		l.later(l.run.AfterLift, "On hold", "These changes are deployed only after the hold is lifted."),
 		l.later(held, "On hold", "Merging does not deploy these changes, and a hold keeps them out of the next promotion."),
 		l.later(promoted, "Next promotion",
@@ -132,7 +132,7 @@ func (l layout) graph() section {
 	return g
 }
 
-// footer names gitopsctr, and the commits and tools of the run.
+// footer names gitopsctr, and the commits and tools of the run. The commits of a promotion are folded above it.
 func (l layout) footer() string {
 	run, site := l.run, l.site()
 	texts := []string{"gitopsctr"}
@@ -155,7 +155,7 @@ func (l layout) footer() string {
 		if address := site.commit(branch.revision); address != "" {
 			texts = append(texts, link(branch.label, address))
 		} else {
-			add(branch.label, branch.revision)
+			add(codeSpan(branch.label), branch.revision)
 		}
 	}
 	if tools := toolsOf(run); tools != "" {
@@ -164,10 +164,15 @@ func (l layout) footer() string {
 	if run.Duration > 0 {
 		texts = append(texts, report.Duration(run.Duration))
 	}
-	if run.Lineage != nil {
-		texts = append(texts, inline(run.Lineage.String()))
+	return lineage(run.Lineage) + "\n<sub>" + strings.Join(texts, " · ") + "</sub>\n"
+}
+
+// lineage returns a folded part with the commits from which an environment was promoted, or "".
+func lineage(l *report.Lineage) string {
+	if l == nil {
+		return ""
 	}
-	return "\n<sub>" + strings.Join(texts, " · ") + "</sub>\n"
+	return "\n" + folded("The last promotion, from "+codeHTML(l.Source), inline(l.String())+"\n")
 }
 
 // toolsOf lists the tools that the drivers reported.

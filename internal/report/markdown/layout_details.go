@@ -168,7 +168,7 @@ func (l layout) lastFailure(u report.UnitResult) string {
 	case u.Action != "":
 		return "Changed so far: " + inline(shorten(f.Impact(), 2000)) + "\n"
 	}
-	text := inline(shorten(f.Headline()+". Changed: "+f.Impact(), 2000))
+	text := prose.LastRun(f) + ". Changed: " + inline(shorten(f.Impact(), 2000))
 	if address := l.site().workflowRun(f.RunURL); address != "" {
 		text += " (" + link("log", address) + ")"
 	}
@@ -210,16 +210,16 @@ func (l layout) checks(units []report.UnitResult) section {
 
 // teardowns shows what a later deletion would do to the Units whose documents were removed. A plan that the merge approves is expanded.
 func (l layout) teardowns() section {
-	s := section{name: "teardown", open: "\n"}
+	s := section{name: "deletion plan", open: "\n"}
 	for _, u := range l.run.Units {
 		if !phrase.IsRemoved(u) || u.PlanText == "" || u.Withdrawn() {
 			continue
 		}
-		render, title := expanded, "merging approves this teardown, but does not start it"
+		render, title := expanded, "merging approves destroying it, but does not start that"
 		if u.NeededApproval != "" {
-			title = "this teardown will need approval"
+			title = "destroying it will need approval"
 		} else if u.Unrelated() {
-			render, title = folded, "this pull request does not review this teardown"
+			render, title = folded, "this pull request does not review destroying it"
 		}
 		plan := l.block(planDiff(u.PlanText), "diff", 6000)
 		s.parts = append(s.parts, part{render(codeHTML(u.Unit)+": "+title, plan), rankAttention})

@@ -42,6 +42,9 @@ func (l layout) hasRow(u report.UnitResult) bool {
 
 // lists has the Units without a row.
 func (l layout) lists(units []report.UnitResult) (sections []section) {
+	if l.run.Status != nil { // its overview has every Unit, and knows of the changes that are pushed but not deployed
+		return nil
+	}
 	for _, list := range unitLists[l.groups.Subject] {
 		var items []string
 		for _, u := range l.groups.In(units, list.group) {

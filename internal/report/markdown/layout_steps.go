@@ -127,7 +127,7 @@ func (l layout) deploymentSteps() (steps []string) {
 		stuck = stuck || u.NeedsRecovery()
 		switch {
 		case u.Is(report.Blocked) && u.NeededApproval != "":
-			steps = append(steps, "To apply the blocked changes of "+codeSpan(u.Unit)+", "+l.manualRun()+" with `approve` set to "+
+			steps = append(steps, "To deploy the blocked changes of "+codeSpan(u.Unit)+", "+l.manualRun()+" with `approve` set to "+
 				codeSpan(u.NeededApproval)+".")
 		case u.Is(report.Failed):
 			needsFix = true
@@ -201,7 +201,7 @@ func (l layout) fixStep(unfinished []string) string {
 func (l layout) partly(units []string) string {
 	applies := func(u report.UnitResult) bool { return u.Action != report.Destroy && slices.Contains(units, u.Unit) }
 	if slices.ContainsFunc(l.run.Units, applies) {
-		return "applied"
+		return "deployed"
 	}
 	return "destroyed"
 }
@@ -241,7 +241,7 @@ func (l layout) deletionSteps() (steps []string) {
 func (l layout) teardownApproval() section {
 	s := section{name: "list of approval codes"}
 	if codes := report.TeardownApproval(l.run); codes != "" {
-		s.parts = []part{{"\nTo approve the whole teardown, " + l.manualRun() + " with `approve` set to:\n\n" + fenced(codes, ""), rankProblem}}
+		s.parts = []part{{"\nTo approve destroying all these Units, " + l.manualRun() + " with `approve` set to:\n\n" + fenced(codes, ""), rankProblem}}
 	}
 	return s
 }

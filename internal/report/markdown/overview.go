@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
 // Overview renders the table of Units by environment for a job summary. Rows with flags are omitted last.
@@ -17,7 +18,7 @@ func Overview(overview report.Overview, now time.Time, o Options) Topic {
 	}
 	remarks := section{name: "remark"}
 	for _, remark := range overview.Remarks() {
-		text := "\n" + inline(shorten(remark.Text, 2000)) + "\n"
+		text := "\n" + prose.Text(shorten(remark.Text, 2000)) + "\n"
 		for _, item := range slices.Concat(remark.Warnings, remark.Items(true)) {
 			text += "- " + codeSpan(shorten(item, 1000)) + "\n"
 		}
@@ -31,12 +32,12 @@ func Overview(overview report.Overview, now time.Time, o Options) Topic {
 func advice(overview report.Overview) section {
 	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	for _, e := range overview {
-		if step := e.NextStep(); step != "" {
-			s.parts = append(s.parts, part{"- " + inline(e.Name) + ": " + codeSpan(shorten(step, 2000)) + "\n", rankAttention})
+		if step := prose.NextStep(e); step != "" {
+			s.parts = append(s.parts, part{"- " + inline(e.Name) + ": " + step + "\n", rankAttention})
 		}
 		for _, u := range e.Units {
 			if u.NeedsOperator() {
-				s.parts = append(s.parts, part{"  - " + codeSpan(u.Unit) + " " + inline(shorten(u.Headline(), 500)) + "\n", rankWaiting})
+				s.parts = append(s.parts, part{"  - " + prose.Trouble(u) + "\n", rankWaiting})
 			}
 		}
 	}
@@ -53,8 +54,11 @@ func gridSection(grid report.Grid, now time.Time, links site) section {
 		cells := []string{cellCode(row.Unit)}
 		rank := rankUnchanged
 		for _, u := range row.Cells {
-			_, age, flags := u.Cell(now)
-			version := links.release(u.Release())
+			_, age, _ := u.Cell(now)
+			version, flags := links.release(u.Release()), phrase.Flags(u.CellFlags())
+			if age != "" {
+				age += " ago"
+			}
 			if flags != "" {
 				flags = bold(flags)
 				rank = rankAttention

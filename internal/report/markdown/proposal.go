@@ -73,8 +73,12 @@ func proposedChanges(units []report.ProposedUnit) (rows, diffs section) {
 
 // PromotionSummary is the Markdown of a promotion in the job summary; other tools read its bullets.
 func PromotionSummary(p report.PromotionRecord) string {
+	title := fmt.Sprintf("## Promote %s to %s\n", p.From, p.To)
+	return title + promotionNotes(p.Notes) + "\n" + folded("The commits and images of this promotion", promotionBullets(p)) + "\n"
+}
+
+func promotionBullets(p report.PromotionRecord) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "## Promote %s to %s\n\n", p.From, p.To)
 	observed := p.SourceObserved
 	if observed == "" {
 		observed = "None"
@@ -91,7 +95,6 @@ func PromotionSummary(p report.PromotionRecord) string {
 			fmt.Fprintf(&b, "- `%s`\n", sanitize.Line(image))
 		}
 	}
-	b.WriteString(promotionNotes(p.Notes) + "\n")
 	return b.String()
 }
 

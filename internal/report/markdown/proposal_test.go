@@ -57,16 +57,17 @@ func TestProposalBodyFitsAndIsInert(t *testing.T) {
 
 func TestPromotionSummary(t *testing.T) {
 	t.Parallel()
+	const start, end = "## Promote dev to staging\n\n<details><summary>The commits and images of this promotion</summary>\n\n", "\n</details>\n\n"
 	record := report.PromotionRecord{From: "dev", To: "staging", SourceDesired: reporttest.RevA, Specification: reporttest.RevB, PublishedRef: "gitopsctr/desired/staging", PublishedRevision: reporttest.RevB}
-	want := "## Promote dev to staging\n\n- Source desired: `" + reporttest.RevA + "`\n- Source observed: `None`\n- Specification: `" + reporttest.RevB + "`\n" +
-		"- Published: `gitopsctr/desired/staging` (`" + reporttest.RevB + "`)\n\n"
+	want := start + "- Source desired: `" + reporttest.RevA + "`\n- Source observed: `None`\n- Specification: `" + reporttest.RevB + "`\n" +
+		"- Published: `gitopsctr/desired/staging` (`" + reporttest.RevB + "`)\n" + end
 	if diff := cmp.Diff(want, PromotionSummary(record)); diff != "" {
 		t.Errorf("published (-want +got):\n%s", diff)
 	}
 	record.SourceObserved, record.CandidateRef, record.CandidateRevision = reporttest.RevB, "gitopsctr/candidates/staging/1", reporttest.RevA
 	record.Images = []string{"r.test/a@sha256:1"}
-	want = "## Promote dev to staging\n\n- Source desired: `" + reporttest.RevA + "`\n- Source observed: `" + reporttest.RevB + "`\n- Specification: `" + reporttest.RevB + "`\n" +
-		"- Candidate: `gitopsctr/candidates/staging/1` (`" + reporttest.RevA + "`)\n\nArtifacts:\n- `r.test/a@sha256:1`\n\n"
+	want = start + "- Source desired: `" + reporttest.RevA + "`\n- Source observed: `" + reporttest.RevB + "`\n- Specification: `" + reporttest.RevB + "`\n" +
+		"- Candidate: `gitopsctr/candidates/staging/1` (`" + reporttest.RevA + "`)\n\nArtifacts:\n- `r.test/a@sha256:1`\n" + end
 	if diff := cmp.Diff(want, PromotionSummary(record)); diff != "" {
 		t.Errorf("proposed (-want +got):\n%s", diff)
 	}

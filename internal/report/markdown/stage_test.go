@@ -20,7 +20,7 @@ func TestNextStageFitsAndKeepsTeardowns(t *testing.T) {
 	got := JobSummary(Options{}, NextStage([]StagePlan{plan, {Run: report.Run{Environment: "dr", Result: report.RunFailed}}},
 		Options{ServerURL: "https://forge.test", Repository: "o/r"})...)
 
-	for _, want := range []string{"Next: deployment to `prod`", "https://forge.test/o/r/commit/" + commit, "> `db` is deleted", "`db` | **tear down**",
+	for _, want := range []string{"Next: deployment to `prod`", "https://forge.test/o/r/commit/" + commit, "> `db` is deleted", "`db` | **destroy**",
 		"Next: deployment to `dr`", "could not be compared"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("want %q in the summary", want)

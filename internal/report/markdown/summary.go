@@ -2,6 +2,7 @@ package markdown
 
 import (
 	"cmp"
+	"html"
 	"slices"
 	"strings"
 
@@ -63,6 +64,12 @@ func problemTopic(mark phrase.Mark, title string, problems ...report.Problem) To
 // Listing is the topic of a preformatted table.
 func Listing(title, table string) Topic {
 	return Topic{headline: phrase.Headline{Text: inline(title)}, body: "\n" + CodeBlock(table)}
+}
+
+// WithFolded returns the topic with a preformatted table in a folded part at its end.
+func (t Topic) WithFolded(title, table string) Topic {
+	t.body += "\n" + folded(html.EscapeString(title), CodeBlock(table))
+	return t
 }
 
 // Promotion turns a PromotionSummary into a topic.

@@ -124,7 +124,9 @@ func TestLineageIsReported(t *testing.T) {
 	t.Parallel()
 	run := report.Run{Operation: "converge", Environment: "staging", Result: report.RunClean, Lineage: &report.Lineage{Environment: "staging", Source: "dev",
 		SourceRevision: reporttest.RevA, SpecificationRevision: reporttest.RevB, SourceHead: reporttest.RevB, Behind: 3}}
-	if got, want := summaryOf(run, Options{}), " · staging was promoted from dev at aaaaaaaaaaaa (documents of bbbbbbbbbbbb); dev is 3 commits ahead of that</sub>"; !strings.Contains(strings.ReplaceAll(got, `\`, ""), want) {
+	const part = "<details><summary>The last promotion, from <code>dev</code></summary>\n\n" +
+		"staging was promoted from dev at aaaaaaaaaaaa (documents of bbbbbbbbbbbb); dev is 3 commits ahead of that\n"
+	if got, want := summaryOf(run, Options{}), part; !strings.Contains(strings.ReplaceAll(got, `\`, ""), want) {
 		t.Errorf("the summary does not contain %q:\n%s", want, got)
 	}
 	var out bytes.Buffer

@@ -93,7 +93,7 @@ func (s Style) Result(u report.UnitResult, group Group) string {
 	case IsScript(u):
 		return "ran"
 	case !u.Changes.Any():
-		return "applied; no resource changed" + u.RefreshNote()
+		return "deployed; no resource changed" + u.RefreshNote()
 	}
 	parts := resourceChanges(u.Changes, past)
 	if outputs := s.changedOutputs(u.Changes); outputs != "" {

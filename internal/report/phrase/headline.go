@@ -178,7 +178,7 @@ func (s Style) deploymentHeadline(run report.Run) Headline {
 // held says which changes a hold has stopped.
 func (s Style) held(title string, run report.Run, details clauses) string {
 	if run.Stopped || len(run.LeftOut) == 0 {
-		return detailed(title+" is on hold", append(clauses{"no documents were applied"}, details...).String())
+		return detailed(title+" is on hold", append(clauses{"the new changes were left out"}, details...).String())
 	}
 	var services []string
 	for _, l := range run.LeftOut {
@@ -191,7 +191,7 @@ func (s Style) held(title string, run report.Run, details clauses) string {
 func accomplished(run report.Run) (c clauses) {
 	grouping := GroupingOf(run)
 	n := grouping.census(run.Units)
-	c.count(n[Applied], "Unit was applied", "Units were applied")
+	c.count(n[Applied], "Unit was deployed", "Units were deployed")
 	c.count(n[Deleted], "Unit was deleted", "Units were deleted")
 	c.count(n[Recreated], "Unit was deleted and recreated", "Units were deleted and recreated")
 	c.count(n[Unlocked], "Unit was unlocked", "Units were unlocked")

@@ -16,12 +16,14 @@ type Style struct {
 	Text, Code func(string) string
 	// Run says how to start an operation. If it is nil, reasons keep the commands in their words.
 	Run func(remedy.Remedy) string
+	// annotation selects the words of annotations for reasons, in place of those of pages.
+	annotation bool
 }
 
-// Plain returns the Style for text without markup.
+// Plain returns the Style of annotations, which have no markup.
 func Plain() Style {
 	same := func(s string) string { return s }
-	return Style{Text: same, Code: same}
+	return Style{Text: same, Code: same, annotation: true}
 }
 
 // A Subject is the kind of run that a report is about. It decides the tense of the phrases.
@@ -60,6 +62,23 @@ func (s Style) Names(names []string, most int) string {
 		return wording.Some(styled, most)
 	}
 	return wording.All(styled)
+}
+
+// Marked formats text in which backticks enclose code.
+func (s Style) Marked(text string) string {
+	var b strings.Builder
+	for i, part := range strings.Split(text, "`") {
+		words := strings.TrimSpace(part)
+		switch {
+		case i%2 == 1:
+			b.WriteString(s.Code(part))
+		case words == "":
+			b.WriteString(part)
+		default: // Text may remove the spaces around the words
+			b.WriteString(strings.Replace(part, words, s.Text(words), 1))
+		}
+	}
+	return b.String()
 }
 
 // clip cuts text to a number of characters.

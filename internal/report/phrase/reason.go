@@ -35,7 +35,7 @@ func (s Style) Because(u report.UnitResult) string {
 		facts, remedies = facts.Apart()
 	}
 	var parts []string
-	for _, clause := range facts.OnPage() {
+	for _, clause := range s.shown(facts) {
 		parts = append(parts, s.clauses(clause)...)
 	}
 	parts = parts[:min(len(parts), mostClauses)]
@@ -48,6 +48,13 @@ func (s Style) Because(u report.UnitResult) string {
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
 }
 
+func (s Style) shown(reasons reason.List) []reason.Clause {
+	if s.annotation {
+		return reasons.InAnnotation()
+	}
+	return reasons.OnPage()
+}
+
 // clauses escapes and clips the words of one reason.
 func (s Style) clauses(c reason.Clause) (parts []string) {
 	if edited := c.EditedNames(); edited != nil {
@@ -56,15 +63,19 @@ func (s Style) clauses(c reason.Clause) (parts []string) {
 		}
 		return []string{wording.List(parts) + c.Unlisted() + " changed"}
 	}
+	format := s.Marked
+	if s.annotation || c.Kind == reason.Opaque {
+		format = s.Text
+	}
 	for text := range strings.SplitSeq(oneLine(c.Text), reason.Separator) {
-		parts = append(parts, s.Text(clip(Fields(text), longestReason)))
+		parts = append(parts, format(clip(Fields(text), longestReason)))
 	}
 	return parts
 }
 
 // Waiting completes a sentence whose subject is a Unit that waits.
 func (s Style) Waiting(u report.UnitResult) string {
-	if shown := u.Reason.OnPage(); len(shown) > 0 && shown[0].WaitsForProducer() {
+	if shown := s.shown(u.Reason); len(shown) > 0 && shown[0].WaitsForProducer() {
 		return s.Because(u)
 	}
 	return "waits: " + s.Because(u)

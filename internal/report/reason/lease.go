@@ -40,7 +40,11 @@ func (l *Lease) fact(name string) string {
 	case "owner":
 		return l.Owner
 	case "holder":
-		return l.holder()
+		return "leased by " + l.holder()
+	case "locked":
+		return "locked by " + l.holder()
+	case "unlock":
+		return l.Remedy(remedy.Recover).Command()
 	case "recover":
 		return l.RecoverCommands()
 	case "release":
@@ -54,7 +58,7 @@ func (l *Lease) fact(name string) string {
 }
 
 func (l Lease) holder() string {
-	text := "leased by " + l.Owner
+	text := l.Owner
 	switch {
 	case l.Age == "":
 	case l.AtLeast:

@@ -1,7 +1,7 @@
 // Package reason says why a Unit runs, waits or failed. A Reason is a kind and its facts, and a Unit has a List of them.
 //
 // Code branches on the kind and the facts, never on the words. The table in wording.go has all words: the text that is stored, logged
-// and printed as JSON, and the plainer words for a terminal and for a page. Parse turns stored text into values again.
+// and printed as JSON, and the plainer words for a terminal, an annotation and a page. Parse turns stored text into values again.
 package reason
 
 import (

@@ -16,11 +16,19 @@ const Separator = "; "
 const itemSeparator = ", "
 
 // A voice selects a column of wordings.
-type voice func(wording) string
+type voice int
 
-func stored(w wording) string { return w.text }
-func plain(w wording) string  { return cmp.Or(w.plain, w.text) }
-func onPage(w wording) string { return cmp.Or(w.page, w.plain, w.text) }
+const (
+	stored voice = iota
+	plain
+	inAnnotation
+	onPage
+)
+
+// in returns the words of a voice. A voice without its own has those of the one before it.
+func (w wording) in(v voice) string {
+	return cmp.Or([]string{w.page, w.forge, w.plain, w.text}[onPage-v:]...)
+}
 
 // String returns the text that is stored, logged and printed as JSON.
 func (l List) String() string { return l.join(stored, Separator) }
@@ -43,9 +51,14 @@ type Clause struct {
 	Text string
 }
 
-// OnPage returns the reasons that a page shows, with their words.
-func (l List) OnPage() []Clause {
-	return slices.DeleteFunc(l.clauses(onPage, nil), func(c Clause) bool { return wordings[c.Kind].restated })
+// OnPage returns the reasons that a page shows, with their words. Backticks enclose code, unless the reason is Opaque.
+func (l List) OnPage() []Clause { return l.shown(onPage) }
+
+// InAnnotation returns the reasons that an annotation shows, with their words.
+func (l List) InAnnotation() []Clause { return l.shown(inAnnotation) }
+
+func (l List) shown(v voice) []Clause {
+	return slices.DeleteFunc(l.clauses(v, nil), func(c Clause) bool { return wordings[c.Kind].restated })
 }
 
 // clauses words a list for a reader. Several values of one producer make one wait.
@@ -72,7 +85,7 @@ func (l List) join(v voice, separator string) string {
 }
 
 func (r Reason) words(v voice) string {
-	return os.Expand(v(wordings[r.Kind]), func(name string) string { return r.fact(name, v) })
+	return os.Expand(wordings[r.Kind].in(v), func(name string) string { return r.fact(name, v) })
 }
 
 // fact returns the text of the fact that a wording names.
@@ -103,7 +116,7 @@ func (r Reason) fact(name string, v voice) string {
 	case "command":
 		return r.Remedy.Command()
 	case "wait":
-		return r.Wait.String()
+		return r.Wait.words(v)
 	}
 	return r.Lease.fact(name)
 }

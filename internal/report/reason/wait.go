@@ -1,6 +1,7 @@
 package reason
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -82,6 +83,23 @@ func (l List) FirstWait() List {
 
 func (w *Wait) String() string {
 	return (&expression.Unavailable{Cause: w.Cause, Producer: w.Producer}).Error() + w.explanation()
+}
+
+// pageCauses has the words of a page for the causes whose stored text has internal terms.
+var pageCauses = map[expression.Cause]expression.Cause{
+	expression.NoReceipt:    "it reads a Unit that has never been deployed",
+	expression.StaleReceipt: "it reads a Unit that must be deployed first",
+	expression.NotDeployed:  "it reads a Unit that is not deployed",
+	expression.BadArtifact:  "a build output does not match its record",
+	expression.NoImport:     "an imported build output is not available",
+}
+
+func (w *Wait) words(v voice) string {
+	worded := *w
+	if v == onPage {
+		worded.Cause = cmp.Or(pageCauses[w.Cause], w.Cause)
+	}
+	return worded.String()
 }
 
 // explanation returns the text that follows the producer.

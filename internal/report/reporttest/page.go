@@ -32,13 +32,13 @@ var (
 	singular    = strings.NewReplacer("are ", "is ", "were ", "was ", "match ", "matches ", "run without", "runs without")
 )
 
-// ReadPage parses a page. It returns an error unless the page has one headline and one footer, names each Unit in one group, and counts
-// those groups correctly.
+// ReadPage parses a page. It returns an error unless the page has one headline and one footer, names each Unit in one group, counts
+// those groups correctly, and passes CheckVocabulary.
 func ReadPage(text string) (Page, error) {
 	p := Page{Text: text, Says: map[string]string{}}
 	text = withoutEarlierPlan(codeBlock.ReplaceAllString(text, ""))
 	headlines, footers := topHeading.FindAllStringSubmatch(text, -1), strings.Count(text, "<sub>gitopsctr")
-	var faults []error
+	faults := []error{CheckVocabulary(p.Text)}
 	if len(headlines) != 1 || footers != 1 {
 		faults = append(faults, fmt.Errorf("the page has %d headlines and %d footers", len(headlines), footers))
 	}
@@ -101,7 +101,7 @@ func (p Page) readFailures(text string) {
 const (
 	// Applied matches the Units that the job has changed successfully.
 	Applied     = appliedOnly + `|deleted and recreated`
-	appliedOnly = `ran|(applied;|created|updated|replaced|destroyed|changed) .*`
+	appliedOnly = `ran|(deployed;|created|updated|replaced|destroyed|changed) .*`
 	// Untouched matches the Units that the job has not changed, and that have no work left.
 	Untouched = `is unchanged|ran without changes|was deployed by an earlier run`
 	// Unfinished matches the Units that a later job must deploy.
@@ -110,7 +110,7 @@ const (
 
 // counted maps the clauses of a headline to the statements that they count.
 var counted = map[string]string{
-	`was applied`:               appliedOnly,
+	`was deployed`:              appliedOnly,
 	`was unlocked`:              `unlocked`,
 	`was deleted`:               `deleted`,
 	`was deleted and recreated`: `deleted and recreated`,

@@ -12,7 +12,7 @@ const (
 	WillDeploy = `deploy|run the script|run; effects not shown`
 	MayDeploy  = WillDeploy + `|deploy (when|if) .*|perhaps .*|run; not planned|changed|added`
 	// WillDestroy matches the Units that a job destroys.
-	WillDestroy = `tear down|destroy|be deleted.*`
+	WillDestroy = `destroy|be deleted.*`
 )
 
 var (

@@ -12,7 +12,7 @@ func code(text string) string { return strings.ReplaceAll(text, "'", "`") }
 func TestSteps(t *testing.T) {
 	t.Parallel()
 	page := Page{Headline: code("Preview of 'delete'"), Text: code(`### Preview of 'delete'
-To apply the blocked changes of 'db', [start a manual run](url) for 'prod' with 'approve' set to 'db:12'.
+To deploy the blocked changes of 'db', [start a manual run](url) for 'prod' with 'approve' set to 'db:12'.
 Run the workflow with the operation 'rollback', the environment 'dev', the stack 'web' and a reason. If others wait, choose 'converge' for 'all stages'.
 - dev: 'gitopsctr converge -e dev'
 <sub>gitopsctr · commit</sub>`)}
@@ -37,7 +37,7 @@ func TestRowsOfLaterJobs(t *testing.T) {
 #### Next: deployment
 | Unit | Action | Because |
 | --- | --- | --- |
-| ['db'](url) 'infra' | **tear down** | it is marked |
+| ['db'](url) 'infra' | **destroy** | it is marked |
 | 'api' | deploy ⚠️ **untested** | it is new |
 
 #### Next promotion
@@ -45,7 +45,7 @@ func TestRowsOfLaterJobs(t *testing.T) {
 | --- | --- |
 | 'web/app' | run the script |
 `)}
-	if diff := cmp.Diff(map[string]string{"db": "tear down", "api": "deploy", "web/app": "run the script"}, page.NextJob().Says); diff != "" {
+	if diff := cmp.Diff(map[string]string{"db": "destroy", "api": "deploy", "web/app": "run the script"}, page.NextJob().Says); diff != "" {
 		t.Errorf("next job (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff([]string{"web/app"}, page.NextPromotion().Units(WillDeploy)); diff != "" {

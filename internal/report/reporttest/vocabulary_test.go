@@ -1,0 +1,32 @@
+package reporttest
+
+import "testing"
+
+func TestCheckVocabulary(t *testing.T) {
+	t.Parallel()
+	for page, allowed := range map[string]bool{
+		"### ✅ Deployment to `dev` succeeded: 1 Unit was deployed": true,
+		"### ✅ Deployment to `dev` succeeded: 1 Unit was applied":  false,
+
+		"Run `converge`, or <code>reapply</code>.":    true,
+		"Run `a`, converge and `b`.":                  false,
+		"[desired](https://forge.test/a)":             true,
+		"````text\n```\nReceipt\n````\n":              true,
+		"```text\nx\n```\nReceipt\n":                  false,
+		"it reads `db.a`, which is known after apply": true,
+		"Please release it.":                          true,
+
+		"<details><summary>a</summary>\n\n<details open><summary>b</summary>\n</details>\nUID\n</details>\n": true,
+		"<details><summary>a</summary>\n\n</details>\nUID\n":                                                 false,
+		"<details><summary>The teardown</summary>\n\n</details>\n":                                           false,
+		"<details open><summary>a</summary>\n\nUID\n</details>\n":                                            false,
+
+		"| `db` | **failed** | terraform apply failed |":         true,
+		"| `db` | waits | leased by ci |":                        false,
+		"| `db` | ann put it on hold on 3 May: clean the disk |": true,
+	} {
+		if err := CheckVocabulary(page); (err == nil) != allowed {
+			t.Errorf("%q: want allowed %t, got %v", page, allowed, err)
+		}
+	}
+}
