@@ -42,10 +42,6 @@ func (l layout) render(headline phrase.Headline, body page) string {
 // page returns the parts between the headline and the footer.
 func (l layout) page() page {
 	units := arrange(report.OwnChanges(l.run).Units)
-	head := ""
-	if l.Untrusted {
-		head = "\n_This plan was produced by untrusted code from another repository and may be inaccurate._\n"
-	}
 	risks, remarks := l.problems()
 	table := l.table(units)
 	if l.hasOnlyOneError(units) {
@@ -59,12 +55,18 @@ func (l layout) page() page {
 		l.later(phrase.Pending(l.run), "Already pending",
 			"This pull request does not cause these changes, and is not their review. The next deployment makes those that are not blocked."),
 		l.later(l.run.AfterLift, "On hold", "These changes are deployed only after the hold is lifted."),
-		l.later(held, "On hold", "Merging does not deploy these changes, and a hold keeps them out of the next promotion."),
-		l.later(promoted, "Next promotion",
-			"Merging does not deploy or approve these changes. The next promotion brings them, and its own plan is their review."),
+		l.later(held, "On hold", heldText),
+		l.later(promoted, "Next promotion", promotedText),
 		[]section{l.graph(), stepSection(l.nextSteps()), l.teardownApproval()},
 	)
-	return page{head: head + l.losses(units), where: l.where(), sections: sections}
+	return page{head: l.untrustedNote() + l.losses(units), where: l.where(), sections: sections}
+}
+
+func (l layout) untrustedNote() string {
+	if !l.Untrusted {
+		return ""
+	}
+	return "\n_This plan was produced by untrusted code from another repository and may be inaccurate._\n"
 }
 
 // namesOnlyTheFailure reports whether the head of the page is about a single failed Unit, and no other.
@@ -90,11 +92,16 @@ func (l layout) later(units []report.UnitResult, title, text string) []section {
 		return nil
 	}
 	l.Limit /= 2
+	losses, changes := l.laterChanges(units, 0)
+	intro := "\n#### " + title + "\n\n" + text + "\n" + losses
+	return append([]section{{name: "warning", parts: []part{{intro, rankFailed}}}}, changes...)
+}
+
+// laterChanges returns the warning about the losses of such changes, and their other parts. room is that of plans.
+func (l layout) laterChanges(units []report.UnitResult, room int) (losses string, changes []section) {
 	l.groups = phrase.Grouping{Subject: phrase.Plan}
 	units = arrange(units)
-	intro := "\n#### " + title + "\n\n" + text + "\n" + l.losses(units)
-	return append([]section{{name: "warning", parts: []part{{intro, rankFailed}}},
-		l.errors(units, false), l.table(units), l.plans(units, 0), l.checks(units)}, l.lists(units)...)
+	return l.losses(units), append([]section{l.errors(units, false), l.table(units), l.plans(units, room), l.checks(units)}, l.lists(units)...)
 }
 
 // earlierApplies says what the run did with Units before they failed or waited.

@@ -55,7 +55,7 @@ type Workflow struct {
 // omitted parts and always counts the destroyed resources.
 func Comment(run report.Run, o Options) string {
 	l := newLayout(run, o, CommentLimit)
-	return l.render(prose.Headline(run), l.page())
+	return l.render(l.whole())
 }
 
 // Outcome renders a deployment for a pull request that was merged at a time, which is zero if it is unknown.
@@ -78,7 +78,7 @@ func withoutToolOutput(run report.Run) report.Run {
 	return run
 }
 
-// Headline returns the first line of a run's page, without the markup of a heading.
+// Headline returns the outcome of a run in one line, for the marker of its comment and for the index of comments.
 func Headline(run report.Run) string { return prose.Headline(run).String() }
 
 // Settled reports whether a headline, also that of an earlier release, leaves nothing to deploy.

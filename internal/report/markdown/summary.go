@@ -41,7 +41,7 @@ func newTopic(mark phrase.Mark, title string, body page, limit int) Topic {
 // Result is the topic of a run. It has the same parts as a Comment.
 func Result(run report.Run, o Options) Topic {
 	l := newLayout(run, o, SummaryLimit)
-	return l.topic(prose.Headline(run), l.page())
+	return l.topic(l.whole())
 }
 
 func (l layout) topic(h phrase.Headline, body page) Topic {

@@ -284,11 +284,15 @@ func later(label string, units []report.UnitResult) string {
 	if len(units) == 0 {
 		return ""
 	}
-	losses := plannedLosses(units)
-	if len(losses) > 0 || report.CountPlan(report.Run{Units: units}).Failed > 0 {
+	if isRisky(units) {
 		label = string(Risky) + " " + label
 	}
-	return " · " + detailed(label, cmp.Or(slices.Concat(plannedWork(units), losses).String(), "no changes"))
+	return " · " + detailed(label, cmp.Or(slices.Concat(plannedWork(units), plannedLosses(units)).String(), "no changes"))
+}
+
+// isRisky reports whether planned Units lose resources, or have no valid plan.
+func isRisky(units []report.UnitResult) bool {
+	return len(plannedLosses(units)) > 0 || report.CountPlan(report.Run{Units: units}).Failed > 0
 }
 
 // plannedWork counts the Units that a plan would run, apart from deletions.

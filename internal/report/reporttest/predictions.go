@@ -27,7 +27,11 @@ func (p Page) NextJob() Page { return p.withRowsOf(p.Text) }
 
 // NextPromotion returns the plan of a pull request with only the changes that it promises for the next promotion.
 func (p Page) NextPromotion() Page {
-	for _, section := range subheading.Split(p.Text, -1)[1:] {
+	sections := subheading.Split(p.Text, -1)
+	if strings.Contains(p.Headline, "Next promotion") {
+		return p.withRowsOf(sections[0])
+	}
+	for _, section := range sections[1:] {
 		if title, _, _ := strings.Cut(section, "\n"); strings.Contains(title, "promotion") {
 			return p.withRowsOf(section)
 		}

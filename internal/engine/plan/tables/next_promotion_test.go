@@ -12,7 +12,7 @@ func TestNextPromotionUnderHold(t *testing.T) {
 		independent = "set prod spec.policy.services independent; push; "
 		merge       = "branch main topic; checkout main topic; deploy dev; " + promote
 		held        = "#### On hold Merging does not deploy these changes, and a hold keeps them out of the next promotion."
-		brought     = "#### Next promotion"
+		brought     = "The next promotion brings them"
 	)
 	enginetest.Table{
 		Steps: map[string]enginetest.Step{
@@ -53,7 +53,7 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Name:     "an independent service is released around it",
 			Given:    independent + "hold -e prod --stack shop --reason audit",
 			Succeeds: "comment release-both",
-			Prints:   "on hold: 2 Units change · next promotion: 1 Unit changes…" + held + "…`shop/api`…" + brought + "…`app`",
+			Prints:   "Next promotion to `prod`: 1 Unit changes · on hold: 2 Units change…" + brought + "…`app`…" + held + "…`shop/api`",
 			Then:     merge + "; live prod/app v2; live prod/shop/api v1",
 		}, {
 			Name: "the fix of a rolled-back service waits",
