@@ -8,6 +8,8 @@ type Proposal struct {
 	Lead string
 	// Facts are the revisions that the candidate was made from, in order.
 	Facts []Fact
+	// Commits are the revisions of a promotion, which are folded.
+	Commits []Fact
 	// Notes describe the content of a promotion.
 	Notes []Note
 	Units []ProposedUnit

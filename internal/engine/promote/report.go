@@ -92,7 +92,7 @@ func (t *target) review(view *environment.View, c *desired.Candidate) (title str
 		Notes: notes,
 		Warning: fmt.Sprintf("%s has not run all of %s that this brings to %s.", t.from.Name, brought,
 			t.scope.Environment), Warned: slices.Concat(t.unproven, t.rebuilt),
-		Facts: []report.Fact{
+		Commits: []report.Fact{
 			{Name: "Source desired revision", Value: t.source.Desired.Revision()},
 			{Name: "Source observed revision", Value: observedRevision},
 			{Name: "Specification revision", Value: t.revision},

@@ -20,8 +20,9 @@ const maxWarnings = 20
 func ProposalBody(p report.Proposal) string {
 	var head strings.Builder
 	head.WriteString(inline(p.Lead) + "\n\n")
-	for _, f := range p.Facts {
-		fmt.Fprintf(&head, "- %s: `%s`\n", inline(f.Name), strings.ReplaceAll(sanitize.Line(f.Value), "`", "'"))
+	head.WriteString(factList(p.Facts))
+	if len(p.Commits) > 0 {
+		head.WriteString(folded("The commits of this promotion", factList(p.Commits)))
 	}
 	head.WriteString(promotionNotes(p.Notes))
 	if len(p.Warned) > 0 {
@@ -43,6 +44,14 @@ func ProposalBody(p report.Proposal) string {
 		next.parts = []part{{"\n" + inline(p.Next) + "\n", rankFailed}}
 	}
 	return page{head: head.String(), sections: []section{rows, diffs, next}, where: "See the commit."}.render(proposalLimit)
+}
+
+func factList(facts []report.Fact) string {
+	var b strings.Builder
+	for _, f := range facts {
+		fmt.Fprintf(&b, "- %s: `%s`\n", inline(f.Name), strings.ReplaceAll(sanitize.Line(f.Value), "`", "'"))
+	}
+	return b.String()
 }
 
 const changesHeading = "\n### What changes\n"
