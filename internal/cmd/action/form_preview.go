@@ -33,7 +33,8 @@ func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) 
 		s.warnOf(err, "the operation cannot be previewed")
 		done.Effects = &report.Effects{Notes: []string{"The operation cannot be previewed, and will probably fail: " + s.event.Form.reword(err.Error())}}
 	}
-	s.topics = append(s.topics, markdown.Effects(s.operation(), req.Environment, *done.Effects, nil, markdown.Options{}))
+	options := markdown.Options{Workflow: s.notifier(req).Workflow}
+	s.topics = append(s.topics, markdown.Effects(s.operation(), req.Environment, *done.Effects, done.Run.Problems, options))
 }
 
 // runDry runs the dry run that form.preview names, if any. It uses the approval codes only to select the Units of the predicted converge,

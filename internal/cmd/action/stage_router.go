@@ -155,9 +155,11 @@ func mayBeBroken(u report.UnitResult) bool {
 	return u.Is(report.Failed) && (changed || !u.Rejected())
 }
 
-// announce writes the work of the next job to the summary.
+// announce writes the work of the next job to the summary. It needs at least one plan.
 func (s *step) announce(plans ...markdown.StagePlan) {
-	s.topics = append(s.topics, markdown.NextStage(plans, s.summaryOptions())...)
+	options := s.summaryOptions()
+	options.Workflow = s.notifier(Request{Environment: plans[0].Environment}).Workflow
+	s.topics = append(s.topics, markdown.NextStage(plans, options)...)
 }
 
 // startSelected starts the job of the form's environment.

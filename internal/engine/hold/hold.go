@@ -107,11 +107,11 @@ func (op *Operation) LiftHold(ctx context.Context, r Request) (operation.Outcome
 	lift := holds.Lift{IDs: op.selectHolds(view, r.IDs), Units: units}
 	warnings := op.liftWarnings(ctx, view, lift)
 	if r.Dry {
-		effects := liftEffects(view, lift, len(r.IDs) > 0, warnings)
+		effects := liftEffects(view, lift, len(r.IDs) > 0)
 		if next := op.Inspect.AfterLift(ctx, view.WithHolds(view.Holds.After(lift))); next != nil {
 			effects.Notes = append(effects.Notes, "Afterwards, "+next.String()+".")
 		}
-		return operation.Outcome{Effects: effects}, nil
+		return operation.Outcome{Run: report.Run{Problems: warnings}, Effects: effects}, nil
 	}
 	if err := view.Rules.CheckRefNames(); err != nil {
 		return operation.Outcome{}, err

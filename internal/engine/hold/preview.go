@@ -21,7 +21,7 @@ func holdEffects(h holds.Hold) *report.Effects {
 }
 
 // liftEffects describes a lift that has not happened yet. named reports that the operator chose its holds.
-func liftEffects(view *environment.View, lift holds.Lift, named bool, warnings []report.Problem) *report.Effects {
+func liftEffects(view *environment.View, lift holds.Lift, named bool) *report.Effects {
 	e := &report.Effects{}
 	after := view.WithHolds(view.Holds.After(lift)).Origins()
 	lifted := view.Holds.ChangedBy(lift)
@@ -40,9 +40,6 @@ func liftEffects(view *environment.View, lift holds.Lift, named bool, warnings [
 			}
 			e.Add(report.EffectLiftHold, reason.Text(why), unit)
 		}
-	}
-	for _, warning := range warnings {
-		e.Notes = append(e.Notes, "Warning: "+warning.Message+".")
 	}
 	if len(lifted) == 0 {
 		e.Notes = append(e.Notes, "No such hold is in force.")

@@ -22,7 +22,7 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 	}
 	head := ""
 	for _, note := range e.Notes {
-		head += "\n" + inline(shorten(note, 2000)) + "\n"
+		head += "\n" + prose.Text(shorten(note, 2000)) + "\n"
 	}
 	if len(e.Units)+len(e.Notes) == 0 {
 		head += "\nNo Unit changes.\n"
