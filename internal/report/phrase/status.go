@@ -33,12 +33,12 @@ var stepRemarks = map[report.Step]string{
 	report.StepMerge:            "review and merge the pull request of `{object}`",
 	report.StepApply:            "deploys the pushed changes",
 	report.StepApplyFree:        "deploys the changes that are not on hold",
-	report.StepUnlock:           "nothing can be deployed, because another run or unsaved state locks {units}",
+	report.StepUnlock:           "another run or unsaved state locks {units}",
 	report.StepFreeConsumers:    "first delete or change the Units that depend on {units}",
 	report.StepRecover:          "an operator must recover {units}",
 	report.StepCorrectDocuments: "correct the pushed documents, which cannot be compared",
 	report.StepCorrectPromotion: "the next promotion would be refused",
-	report.StepAwaitProducers:   "nothing can be deployed before other Units are",
+	report.StepAwaitProducers:   "{units} must wait for the deployment of other Units",
 }
 
 // longestStep limits the characters of a command or a remark in a status.
