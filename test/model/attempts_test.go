@@ -100,9 +100,9 @@ func TestRecordAccumulatesAndIsReported(t *testing.T) {
 	}
 	run := w.must(call((*engine.Engine).Status, engine.StatusRequest{Target: target("dev")})).Run
 	summary := markdown.Comment(run, markdown.Options{ServerURL: "https://forge.test", Repository: "o/r"})
-	for _, want := range []string{"apply failed at 2027", "update first", a.RunURL} {
-		if details := fmt.Sprint(run.Units[0].Details); !strings.Contains(summary, want) || !strings.Contains(details, want) {
-			t.Errorf("want %q in the status and the summary, got\n%s\n%s", want, details, summary)
+	for want, onPage := range map[string]string{"apply failed at 2027": "Its deployment failed on 2027", "update first": "update first", a.RunURL: a.RunURL} {
+		if details := fmt.Sprint(run.Units[0].Details); !strings.Contains(summary, onPage) || !strings.Contains(details, want) {
+			t.Errorf("want %q in the status and %q in the summary, got\n%s\n%s", want, onPage, details, summary)
 		}
 	}
 }

@@ -6,7 +6,7 @@ func Samples() (all []List) {
 		all = append(all, sample(kind))
 	}
 	for cause := range awaitedFor {
-		all = append(all, Wait{Cause: cause}.List(), NowWaits.Quoting(Wait{Cause: cause, Producer: "db"}.List()))
+		all = append(all, Wait{Cause: cause}.List(), NowWaits.Quoting(Wait{Cause: cause, Producer: "db", File: "stacks/a.yaml"}.List()))
 	}
 	return all
 }

@@ -42,7 +42,7 @@ func TestPlain(t *testing.T) {
 // sample returns a reason with every fact.
 func sample(kind Kind) List {
 	r := Reason{Kind: kind, Unit: "db", Names: []string{"a", "b"}, More: 2, Causes: Text("cause"), Detail: "a detail", Lease: &Lease{Environment: "dev", Unit: "app"},
-		Ref: "gitopsctr/desired/dev", Remedy: &remedy.Remedy{}}
+		Ref: "gitopsctr/desired/dev", File: "stacks/a.yaml", Remedy: &remedy.Remedy{}}
 	if kind == Unresolved {
 		r.Wait = &Wait{Cause: expression.StaleReceipt, Producer: "db", Pointer: "/spec/a", Expression: "fromReceipt db", File: "a.yaml", Line: 3}
 	}

@@ -25,6 +25,14 @@ const (
 	onPage
 )
 
+// code marks text as code, which only a page has.
+func (v voice) code(text string) string {
+	if v != onPage {
+		return text
+	}
+	return "`" + text + "`"
+}
+
 // in returns the words of a voice. A voice without its own has those of the one before it.
 func (w wording) in(v voice) string {
 	return cmp.Or([]string{w.page, w.forge, w.plain, w.text}[onPage-v:]...)
@@ -66,7 +74,7 @@ func (l List) clauses(v voice, stopped Stopped) (clauses []Clause) {
 	for _, r := range l {
 		text := r.words(v)
 		if r.Wait.needsOnlyProducer() {
-			text = r.Wait.plain(stopped)
+			text = r.Wait.plain(v, stopped)
 		}
 		repeated := r.WaitsForProducer() && slices.ContainsFunc(clauses, func(c Clause) bool { return c.Text == text })
 		if !repeated {

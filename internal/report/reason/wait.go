@@ -81,9 +81,7 @@ func (l List) FirstWait() List {
 	return l[:i].And(Wait{Cause: w.Cause, Producer: w.Producer, Detail: w.Detail}.List())
 }
 
-func (w *Wait) String() string {
-	return (&expression.Unavailable{Cause: w.Cause, Producer: w.Producer}).Error() + w.explanation()
-}
+func (w *Wait) String() string { return w.words(stored) }
 
 // pageCauses has the words of a page for the causes whose stored text has internal terms.
 var pageCauses = map[expression.Cause]expression.Cause{
@@ -95,23 +93,23 @@ var pageCauses = map[expression.Cause]expression.Cause{
 }
 
 func (w *Wait) words(v voice) string {
-	worded := *w
+	cause := w.Cause
 	if v == onPage {
-		worded.Cause = cmp.Or(pageCauses[w.Cause], w.Cause)
+		cause = cmp.Or(pageCauses[cause], cause)
 	}
-	return worded.String()
+	return (&expression.Unavailable{Cause: cause, Producer: w.Producer}).Error() + w.explanation(v)
 }
 
 // explanation returns the text that follows the producer.
-func (w *Wait) explanation() (text string) {
+func (w *Wait) explanation(v voice) (text string) {
 	if w.Detail != "" {
 		text += " (" + w.Detail + ")"
 	}
 	if w.Pointer != "" {
-		text += " (" + w.Pointer + ", " + w.Expression + ")"
+		text += " (" + w.Pointer + ", " + v.code(w.Expression) + ")"
 	}
 	if w.File != "" {
-		text += fmt.Sprintf(" at %s:%d", w.File, w.Line)
+		text += " at " + v.code(fmt.Sprintf("%s:%d", w.File, w.Line))
 	}
 	if w.Hint != "" {
 		text += ": " + w.Hint
@@ -133,7 +131,7 @@ const (
 // Stopped has the producers that will not run, by name.
 type Stopped map[string]Stop
 
-func (w *Wait) plain(stopped Stopped) string {
+func (w *Wait) plain(v voice, stopped Stopped) string {
 	text := "waits for " + w.Producer
 	if stop := stopped[w.Producer]; stop != "" {
 		text += ", which " + string(stop)
@@ -141,5 +139,5 @@ func (w *Wait) plain(stopped Stopped) string {
 	if w.Detail == "" && w.Hint == "" { // the reference needs no correction, so its place does not matter
 		return text
 	}
-	return text + w.explanation()
+	return text + w.explanation(v)
 }
