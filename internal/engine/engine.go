@@ -181,7 +181,9 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	e.environments.LostPin = func(pin pins.Pin) {
 		e.emit(report.Problem{Severity: report.Warning,
 			Message: fmt.Sprintf("the source commit %s that %s names is not on the remote, so it cannot be kept", pin.Revision, pin.Name),
-			Fix:     "push it to a branch again, or apply the template at a commit that is there"})
+			Fix:     "push it to a branch again, or apply the template at a commit that is there",
+			Explanation: report.Explain("the commit `%s` is still in use, but is not on the remote, so it cannot be kept", report.Abbreviate(pin.Revision)).
+				Quoting(pin.Name).Advising("push it to a branch again, or deploy the template at a commit that is there")})
 	}
 	if !c.Drivers.Complete() {
 		e.environments.CheckKind = c.Drivers.CheckBuiltIn

@@ -30,7 +30,7 @@ func (w *warned) besides(known []report.Problem) []report.Problem {
 	defer w.mu.Unlock()
 	var out []report.Problem
 	for _, problem := range w.problems {
-		if !slices.Contains(known, problem) && !slices.Contains(out, problem) {
+		if !slices.ContainsFunc(known, problem.SameAs) && !slices.ContainsFunc(out, problem.SameAs) {
 			out = append(out, problem)
 		}
 	}

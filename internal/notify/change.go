@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -97,6 +98,7 @@ func (c change) run() report.Run {
 		return isOther(u.Unit) && (hasWorkLeft(u) || isLeftOut(c.whole, u.Unit) || u.DeleteWith != nil || !u.Is(report.Unchanged) || u.WasDeleted())
 	})
 	run.Problems = slices.DeleteFunc(slices.Clone(run.Problems), func(p report.Problem) bool { return isOther(p.Unit) })
+	run.Focus = slices.AppendSeq([]string{}, maps.Keys(c.units))
 	run.LeftOut = nil
 	for _, service := range c.whole.LeftOut {
 		if slices.ContainsFunc(service.Units, func(unit string) bool { return c.units[unit] }) {
@@ -107,7 +109,8 @@ func (c change) run() report.Run {
 	}
 	if failed := slices.DeleteFunc(report.Named(c.whole, report.Failed), func(unit string) bool { return c.units[unit] }); len(failed) > 0 {
 		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning,
-			Message: "the job also failed for " + wording.Some(failed, 3) + ", which this pull request does not change", Fix: "see its log"})
+			Message: "the job also failed for " + wording.Some(failed, 3) + ", which this pull request does not change", Fix: "see its log",
+			Explanation: report.Explain("the job also failed for %s, which this pull request does not change", report.Names(failed)).Advising("see its log")})
 	}
 	if endedEarly(c.whole) || c.whole.Result == report.RunStale {
 		return run

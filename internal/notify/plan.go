@@ -78,7 +78,9 @@ func (c *PlanComment) Attach(record *changeset.Record, run *report.Run) error {
 	if len(omitted) > 0 {
 		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning,
 			Message: "the plans of " + wording.Some(omitted, 10) + " are too large for a comment and will not count as reviewed",
-			Fix:     "split the change, or approve them after the merge"})
+			Fix:     "split the change, or approve them after the merge",
+			Explanation: report.Explain("the plans of %s are too large for a comment, and are no reviewed plans", report.Names(omitted)).
+				Advising("split the change, or approve them after the merge")})
 	}
 	return err
 }

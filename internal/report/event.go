@@ -130,6 +130,8 @@ type Note struct {
 	Routine bool
 	// Warning marks a risk. Brief output puts WARN before the Word.
 	Warning bool
+	// Explanation is that of its Problem, or nil.
+	Explanation *Explanation `json:"-"`
 }
 
 // Notef returns a Note with a formatted text.
@@ -150,7 +152,9 @@ func (n Note) AsWarning() Note {
 }
 
 // Problem returns the note as a finding for a run's report.
-func (n Note) Problem(severity Severity) Problem { return Problem{Severity: severity, Message: n.Text} }
+func (n Note) Problem(severity Severity) Problem {
+	return Problem{Severity: severity, Message: n.Text, Explanation: n.Explanation}
+}
 
 // RunFinished closes a run.
 type RunFinished struct{ Run Run }

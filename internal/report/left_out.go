@@ -16,6 +16,8 @@ type LeftOut struct {
 	// Reason completes the sentence "SERVICE is left out: ". Remedy removes the cause, and may be nil.
 	Reason string         `json:"reason"`
 	Remedy *remedy.Remedy `json:"remedy,omitempty"`
+	// Because words the Reason for a page. It is nil if only the text is known, as in a saved plan.
+	Because *Explanation `json:"-"`
 	// Separation says how to release those of the Units that only share a producer with the cause, or is "".
 	Separation string `json:"separation,omitempty"`
 	// OnHold is set if a hold is the cause, in this environment or in an earlier one.
@@ -36,20 +38,27 @@ func (l LeftOut) Note() Note {
 
 // Problem returns the warning about the service.
 func (l LeftOut) Problem() Problem {
-	e := &Explanation{Fact: l.fact()}
+	e := l.explanation().Folding(l.Separation).Concerning(l.Units...)
 	if l.Remedy != nil {
-		e.Remedies = []remedy.Remedy{*l.Remedy}
-	}
-	if l.Separation != "" {
-		e.Advice = []string{l.Separation}
+		e = e.Offering(*l.Remedy)
 	}
 	return Problem{Severity: Warning, Message: l.String(), Explanation: e}
 }
 
-func (l LeftOut) fact() string { return l.Service + " is left out: " + l.Reason }
+func (l LeftOut) explanation() *Explanation {
+	switch {
+	case l.Because != nil:
+		e := *l.Because
+		e.Fact = "`" + l.Service + "` is left out, because " + e.Fact
+		return &e
+	case l.OnHold:
+		return Explain("`%s` is left out because of a hold", l.Service).Folding(l.Reason)
+	}
+	return Explain("`%s` is left out", l.Service).Quoting(l.Reason)
+}
 
 func (l LeftOut) String() string {
-	text := l.fact()
+	text := l.Service + " is left out: " + l.Reason
 	if l.Remedy != nil {
 		text += "; to release it: " + l.Remedy.Command()
 	}

@@ -57,6 +57,7 @@ func MaskedRun(run Run, hide func(string) string) Run {
 	run.Units = masked(run.Units, hide, MaskedResult)
 	run.LeftOut = masked(run.LeftOut, hide, func(l LeftOut, hide func(string) string) LeftOut {
 		l.Reason = hide(l.Reason)
+		l.Because = l.Because.masked(hide)
 		return l
 	})
 	if run.Emptied != nil {
@@ -118,8 +119,10 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 		u.Earlier.Applied = new(maskedChanges(*u.Earlier.Applied, hide))
 	}
 	u.Warnings = masked(u.Warnings, hide, maskedText)
+	u.Explained = masked(u.Explained, hide, maskedProblem)
 	if w := u.Adoption; w != nil {
-		u.Adoption = &AdoptionWarning{Text: hide(w.Text), OnMerge: hide(w.OnMerge), EmptyState: w.EmptyState}
+		u.Adoption = &AdoptionWarning{Text: hide(w.Text), OnMerge: hide(w.OnMerge), EmptyState: w.EmptyState,
+			Explanation: w.Explanation.masked(hide), MergeExplanation: w.MergeExplanation.masked(hide)}
 	}
 	if u.Forecast != nil {
 		f := *u.Forecast
@@ -142,15 +145,14 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 func maskedProblem(p Problem, hide func(string) string) Problem {
 	p.Message = hide(p.Message)
 	p.Fix = hide(p.Fix)
-	if p.Explanation != nil {
-		p.Explanation = new(p.Explanation.masked(hide))
-	}
+	p.Explanation = p.Explanation.masked(hide)
 	return p
 }
 
 func maskedNote(n Note, hide func(string) string) Note {
 	n.Text = hide(n.Text)
 	n.Brief = hide(n.Brief)
+	n.Explanation = n.Explanation.masked(hide)
 	return n
 }
 

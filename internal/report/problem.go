@@ -24,7 +24,7 @@ func AllProblems(run Run) []Problem {
 	for _, u := range run.Units {
 		for _, w := range u.Warnings {
 			all = append(all, Problem{Severity: Warning, Unit: u.Unit,
-				Position: Position{File: u.Position.File, Line: u.Position.Line}, Message: w})
+				Position: Position{File: u.Position.File, Line: u.Position.Line}, Message: w, Explanation: u.explanationOf(w)})
 		}
 	}
 	return all
@@ -55,7 +55,7 @@ func Problems(err error) []Problem {
 	if slices.ContainsFunc(inner, func(p Problem) bool { return p.Position != Position{} }) {
 		return inner
 	}
-	return []Problem{Problem{Severity: Error, Message: err.Error()}.ExplainedBy("", err)}
+	return []Problem{{Severity: Error, Message: err.Error(), Explanation: ExplanationOf(err)}}
 }
 
 func problemOf(invalid *document.Error) Problem {

@@ -44,3 +44,24 @@ func (r Resumption) String() string {
 	}
 	return fmt.Sprintf("%s has no edits that wait for a deployment to %s", r.Branch, r.Environment)
 }
+
+// Explain returns the prediction in the words of a page.
+func (r Resumption) Explain() *Explanation {
+	operation := "the next deployment of `" + r.Branch + "`"
+	if r.Source != "" {
+		operation = "the next promotion from `" + r.Source + "`"
+	}
+	switch {
+	case len(r.Changes) == 0 && len(r.Held) > 0:
+		return Explain("%s still stops at the hold on %s", operation, Names(r.Held))
+	case len(r.Unclean) > 0:
+		return Explain("the next promotion waits until `%s` has deployed %s", r.Source, Names(r.Unclean))
+	case r.Refused:
+		return Explain("%s would be refused", operation).Offering(remedy.Remedy{Operation: remedy.ShowStatus, Environment: r.Environment})
+	case len(r.Changes) > 0:
+		return Explain("%s changes %s in `%s`", operation, Names(r.Changes), r.Environment)
+	case r.Source != "":
+		return Explain("%s changes nothing in `%s`", operation, r.Environment)
+	}
+	return Explain("`%s` has no edits that wait for a deployment to `%s`", r.Branch, r.Environment)
+}

@@ -24,8 +24,9 @@ type UnitResult struct {
 	PlanText string
 	// Tool is the program and its version, such as "terraform 1.11.4", or "".
 	Tool string
-	// Warnings come from the driver and its tool.
-	Warnings []string
+	// Warnings come from the run, the driver and its tool. Explained has those of them that have an Explanation.
+	Warnings  []string
+	Explained []Problem
 	// Adoption describes one of the Warnings of a plan, or is nil.
 	Adoption *AdoptionWarning
 	// Err is the whole error text of a failed Unit.
@@ -73,6 +74,8 @@ func (u UnitResult) FailedToApply() bool { return u.Outcome == Failed && u.Actio
 type AdoptionWarning struct {
 	// Text is the warning. OnMerge replaces it in a pull request whose plan reviews the differences.
 	Text, OnMerge string
+	// Explanation and MergeExplanation word them for a page.
+	Explanation, MergeExplanation *Explanation
 	// EmptyState is set if the plan finds none of the resources.
 	EmptyState bool
 }
@@ -102,6 +105,8 @@ type Run struct {
 	SourceRevision   string
 	Units            []UnitResult // sorted by qualified name
 	Problems         []Problem
+	// Focus are the Units of the services that a pull request changes, if the run is reported there. It is nil otherwise.
+	Focus []string
 	// Services shorten the selections in advice. Only a converge sets them.
 	Services Services
 	// NextPromotion are the planned changes that wait for a promotion. They are no part of the Result.

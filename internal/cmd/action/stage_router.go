@@ -81,7 +81,8 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 			s.topics = append(s.topics, markdown.Declined(next.Declined.Environment, problemsOf(err)[0]))
 			return max(s.fail(report.Serial(newSink(s.log)), err), s.end(report.RunFailed, nil))
 		}
-		s.stopStages(err.Error(), "")
+		s.stopStages(err.Error(), "",
+			report.Explain("`%s` cannot be deployed, so no later stage starts", next.Declined.Environment).Quoting(next.Declined.Reason.Error()))
 	case first == 0:
 		s.topics = append(s.topics, markdown.UpToDate())
 		return s.runJob(ctx, ops, Job{Idle: "every environment of the workflow is up to date"}, nil)
@@ -90,9 +91,9 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 }
 
 // stopStages warns that a job starts no later stage, although it has succeeded.
-func (s *step) stopStages(message, fix string) {
+func (s *step) stopStages(message, fix string, e *report.Explanation) {
 	s.warn(message, fix)
-	s.topics = append(s.topics, markdown.StagesStopped(report.Problem{Severity: report.Warning, Message: message, Fix: fix}))
+	s.topics = append(s.topics, markdown.StagesStopped(report.Problem{Severity: report.Warning, Message: message, Fix: fix, Explanation: e}))
 }
 
 // previewConverge shows the approvers of a manual converge its Units, and marks those that bypass an earlier stage.
@@ -134,7 +135,8 @@ func stagePlan(work stage.Work) markdown.StagePlan {
 		return markdown.StagePlan{Run: work.Run, Effects: work.Effects}
 	}
 	return markdown.StagePlan{Run: report.Run{Environment: work.Environment, Result: report.RunStale,
-		Problems: []report.Problem{{Severity: report.Warning, Message: stage.Describe(work.Objections)}}}}
+		Problems: []report.Problem{{Severity: report.Warning, Message: stage.Describe(work.Objections),
+			Explanation: report.Explain("a change of this commit was withdrawn").Quoting(stage.Describe(work.Objections))}}}}
 }
 
 // offerRollbacks adds to the summary of a failed job the rollbacks that let the other services reach the later stages.

@@ -134,7 +134,9 @@ func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Ro
 	}
 	if len(unfinished) > 0 {
 		s.stopStages("this job starts no later stage, because work is left in "+strings.Join(unfinished, ", "),
-			"the job that finishes it continues, or else the next push or scheduled run")
+			"the job that finishes it continues, or else the next push or scheduled run",
+			report.Explain("this job starts no later stage, because work is left in %s", report.Names(unfinished)).
+				Advising("the job that finishes it continues, or else the next push or scheduled run"))
 		return exitOK
 	}
 	return s.startNextStage(ctx, ops, router, own+1)
@@ -159,7 +161,9 @@ func (s *step) deploy(ctx context.Context, ops Operations, name string, limits s
 func (s *step) decline(name string, findings []stage.Finding) int {
 	problem := report.Problem{Severity: report.Error,
 		Message: fmt.Sprintf("commit %s was not deployed: %s", report.Abbreviate(s.event.SHA), stage.Describe(findings)),
-		Fix:     "the run of a newer commit deploys the changes that remain; to start one, run converge for " + allStages}
+		Fix:     "the run of a newer commit deploys the changes that remain; to start one, run converge for " + allStages,
+		Explanation: report.Explain("commit `%s` was not deployed", report.Abbreviate(s.event.SHA)).Quoting(stage.Describe(findings)).
+			Advising("the run of a newer commit deploys the changes that remain; to start one, run the workflow with `converge` for `%s`", allStages)}
 	s.raise(report.Serial(newSink(s.log)), problem)
 	s.topics = append(s.topics, markdown.Declined(name, problem))
 	return max(exitFailed, s.end(report.RunStale, nil))

@@ -90,12 +90,15 @@ func (f FailOn) CommandProblems(done operation.Outcome) []report.Problem {
 func (f FailOn) problems(done operation.Outcome, subject, option string) []report.Problem {
 	run := done.Run
 	var out []report.Problem
-	add := func(format string, values ...any) {
-		out = append(out, report.Problem{Severity: report.Error, Message: fmt.Sprintf(format, values...) + " (see " + option + ")"})
+	add := func(e *report.Explanation, format string, values ...any) {
+		out = append(out, report.Problem{Severity: report.Error, Message: fmt.Sprintf(format, values...) + " (see " + option + ")", Explanation: e})
+	}
+	because := func(cause string) *report.Explanation {
+		return report.Explain("`fail-on` fails %s, because %s", subject, cause)
 	}
 	if run.Operation == report.OpPlan {
 		if text := f.inPlan(run); text != "" {
-			add("%s", text)
+			add(because("of this plan").Quoting(text), "%s", text)
 		}
 		return out
 	}
@@ -103,28 +106,29 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 	onlyWaited := run.Result == report.RunWaiting && len(run.DriversRan) == 0 && done.Publication.CandidateRef == ""
 	switch waiting := report.Matching(run, report.UnitResult.Waits); {
 	case f.Waiting && run.Result == report.RunWaiting:
-		add("units that wait fail %s: %s", subject, strings.Join(waiting, ", "))
+		add(because("Units wait: "+report.Names(waiting)), "units that wait fail %s: %s", subject, strings.Join(waiting, ", "))
 	case f.Stuck && len(stuck) > 0:
-		add("units that need manual recovery fail %s: %s", subject, strings.Join(stuck, ", "))
+		add(because("Units need recovery by hand: "+report.Names(stuck)), "units that need manual recovery fail %s: %s", subject, strings.Join(stuck, ", "))
 	case f.Idle && onlyWaited && run.Operation == report.OpRecover:
 		out = append(out, report.Problem{Severity: report.Error, Message: "units are still locked: " + strings.Join(waiting, ", ")})
 	case f.Idle && onlyWaited:
 		out = append(out, report.Problem{Severity: report.Error, Message: "nothing was deployed, because units wait: " + strings.Join(waiting, ", ")})
 	}
 	if f.Drift && run.Result == report.RunDrifted {
-		add("units that have drifted fail %s: %s", subject, strings.Join(meeting(run, hasDrifted), ", "))
+		add(report.Omitted(), "units that have drifted fail %s: %s", subject, strings.Join(meeting(run, hasDrifted), ", "))
 	}
 	if f.Stale && run.Result == report.RunStale {
-		add("a newer commit was already applied, which fails %s", subject)
+		add(because("a newer commit was already deployed"), "a newer commit was already applied, which fails %s", subject)
 	}
 	if f.Unpublished {
 		deployedOthers := len(run.LeftOut) > 0 && !run.Stopped
 		exempt := f.ExceptHeld || (f.ExceptLeftOut && deployedOthers)
 		switch p := done.Publication; {
 		case run.Result == report.RunHeld && !exempt:
-			add("some changes were not deployed, which fails %s", subject)
+			add(because("some changes were not deployed"), "some changes were not deployed, which fails %s", subject)
 		case p.CandidateRef != "" && p.Status == "manual":
-			add("no pull request was opened for %s, which fails %s: open it by hand, or grant the permission named in the log",
+			add(because("no pull request was opened for `"+p.CandidateRef+"`").Advising("open it by hand, or grant the permission named in the log"),
+				"no pull request was opened for %s, which fails %s: open it by hand, or grant the permission named in the log",
 				p.CandidateRef, subject)
 		}
 	}

@@ -54,7 +54,9 @@ func (g *gitTemplate) read(ctx context.Context, untrusted *driver.Distrust) erro
 		g.reader.Emit(report.Problem{Severity: report.Warning,
 			Position: report.Position{File: t.File, Line: int(g.from.Line), Pointer: "/spec/source/fromGit"},
 			Message: fmt.Sprintf("StackTemplate %s stays at commit %s, since its repository cannot be read: %s", t.Name,
-				report.Abbreviate(g.currentCommit), unreachable)})
+				report.Abbreviate(g.currentCommit), unreachable),
+			Explanation: report.Explain("the template `%s` stays at commit `%s`, because its repository cannot be read", t.Name, report.Abbreviate(g.currentCommit)).
+				Quoting(unreachable.Error())})
 		reuseTemplate(t, g.current)
 		return nil
 	}

@@ -51,8 +51,9 @@ func (g *Guards) findDropped(ctx context.Context, view *environment.View, c *des
 		return nil, err
 	}
 	for _, commits := range slices.Sorted(maps.Keys(dropping)) {
-		note := report.Notef("DROPS", "%s: this commit lacks %s, which %s has now", wording.Some(dropping[commits], 10), commits, view.Environment)
-		if problem := note.Problem(report.Warning); !slices.Contains(g.dropped, problem) {
+		note := report.Notef("DROPS", "%s: this commit lacks %s, which %s has now", wording.Some(dropping[commits], 10), commits, view.Environment).
+			Explained(report.Explain("this removes commits from %s that `%s` has now", report.Names(dropping[commits]), view.Environment).Quoting(commits))
+		if problem := note.Problem(report.Warning); !slices.ContainsFunc(g.dropped, problem.SameAs) {
 			g.dropped = append(g.dropped, problem)
 			g.reader.Emit(note.AsWarning())
 		}

@@ -81,7 +81,7 @@ func withoutErrors(findings, reported []report.Problem) []report.Problem {
 func (r *Reader) warn(findings []report.Problem) {
 	for _, p := range findings {
 		p.Severity = report.Warning
-		if _, repeated := r.warned.LoadOrStore(p, true); !repeated {
+		if _, repeated := r.warned.LoadOrStore(p.Explained(nil), true); !repeated {
 			r.Emit(p)
 		}
 	}

@@ -32,30 +32,37 @@ type HeldError struct {
 }
 
 // Explain implements report.Explainer.
-func (e *HeldError) Explain() report.Explanation {
-	x := report.Explanation{Remedies: []remedy.Remedy{e.Holds.Remedy()},
-		Fact: fmt.Sprintf("%s stays as it is: the documents would change %s%s", e.Ref, wording.Some(e.Units, 5), report.QuoteHold(reasonOf(e.Holds)))}
+func (e *HeldError) Explain() *report.Explanation {
+	x := e.Holds.Explain("a hold stops the deployment: it would change " + report.Names(e.Units)).Offering(e.Holds.Remedy())
 	if e.Others != nil {
-		x.Remedies = append(x.Remedies, *e.Others)
+		x = x.Offering(*e.Others)
 	}
 	if e.Lifting {
-		x.Advice = append(x.Advice, "this run lifts only the holds that it found at its start or in its reviewed plan, for the Units that it selects")
+		x = x.Advising(liftsOnlyKnown)
 	}
+	return x.Folding(e.separations()...)
+}
+
+const liftsOnlyKnown = "this run lifts only the holds that it found at its start or in its reviewed plan, for the Units that it selects"
+
+func (e *HeldError) separations() (advice []string) {
 	for _, service := range e.Services {
 		if service.Separation != "" {
-			x.Advice = append(x.Advice, service.Separation)
+			advice = append(advice, service.Separation)
 		}
 	}
-	return x
+	return advice
 }
 
 func (e *HeldError) Error() string {
-	x := e.Explain()
-	text := fmt.Sprintf("%s; to lift the hold: %s (%s)", x.Fact, e.Holds.LiftCommand(), holds.LiftInForm)
-	if !e.Lifting {
+	text := fmt.Sprintf("%s stays as it is: the documents would change %s%s; to lift the hold: %s (%s)",
+		e.Ref, wording.Some(e.Units, 5), report.QuoteHold(reasonOf(e.Holds)), e.Holds.LiftCommand(), holds.LiftInForm)
+	if e.Lifting {
+		text += "; " + liftsOnlyKnown
+	} else {
 		text += ", or pass --lift-hold to apply in the same run"
 	}
-	for _, advice := range x.Advice {
+	for _, advice := range e.separations() {
 		text += "; " + advice
 	}
 	if e.Others == nil {
@@ -83,7 +90,8 @@ func reasonOf(list holds.List) string {
 
 // heldBy returns the obstacle of a service that some holds freeze.
 func heldBy(freezing holds.List) selection.Obstacle {
-	return selection.Obstacle{Cause: selection.Held, Reason: reasonOf(freezing), Remedy: new(freezing.Remedy())}
+	return selection.Obstacle{Cause: selection.Held, Reason: reasonOf(freezing), Remedy: new(freezing.Remedy()),
+		Because: freezing.Explain("a hold stops changes to this service")}
 }
 
 // NotHeld returns a *HeldError if the documents would change frozen Units, unless the run lifts their holds. It accepts every build

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -93,6 +94,7 @@ func (b *Builder) requestedExclusions(ctx context.Context, view *environment.Vie
 			if freezing := view.Origins().Freezing(service.Units); len(freezing) > 0 && obstacle.Remedy == nil {
 				obstacle.Reason += report.QuoteHold(reasonOf(freezing))
 				obstacle.Remedy = new(freezing.Remedy())
+				obstacle.Because = alsoHeld(requested.Obstacle, freezing)
 			}
 			excluded = excluded.With(obstacle.Exclude(service))
 		}
@@ -132,7 +134,8 @@ func (b *Builder) heldServices(ctx context.Context, view *environment.View, buil
 // waitingForTemplate returns the Stacks that share a template with a left-out Stack which its edit does not fit.
 func (b *Builder) waitingForTemplate(view *environment.View, conflict *desired.TemplateConflictError) selection.Exclusions {
 	units := slices.DeleteFunc(b.knownUnits(view), func(name string) bool { return !slices.Contains(conflict.Others, resource.StackOf(name)) })
-	return selection.Obstacle{Cause: selection.SharesTemplate, Reason: conflict.Error()}.Exclude(b.servicesOf(view, units)...)
+	because := report.Explain("the new version of its template does not fit another service that is left out").Folding(conflict.Error())
+	return selection.Obstacle{Cause: selection.SharesTemplate, Reason: conflict.Error(), Because: because}.Exclude(b.servicesOf(view, units)...)
 }
 
 // waitingForOutputs returns the services that read a Unit or an output which only the release of a left-out service would bring.
@@ -146,7 +149,8 @@ func (b *Builder) waitingForOutputs(view *environment.View, built Result) (servi
 			missing := w.Cause == expression.OutputRolledBack || view.State.Unit(w.Producer) == nil
 			if missing && built.Excluded.Has(w.Producer) {
 				reason := fmt.Sprintf("%s needs the new version of %s, which is left out", d.Unit, w.Producer)
-				obstacle := selection.Obstacle{Cause: selection.NeedsOther, Reason: reason}
+				obstacle := selection.Obstacle{Cause: selection.NeedsOther, Reason: reason,
+					Because: report.Explain("`%s` needs the new version of `%s`, which is left out", d.Unit, w.Producer)}
 				services = append(services, obstacle.Exclude(b.graph(view).ServiceOf(d.Unit))...)
 			}
 		}
@@ -181,4 +185,13 @@ func (b *Builder) addLeftOut(ctx context.Context, view *environment.View, leftOu
 func keepsWaiting(view *environment.View, u *observed.Unit) bool {
 	stopped := view.Origins().Hold(u.Name).Frozen() && !view.Origins().Unfinished(u.Name)
 	return u.Metadata.Owner == nil && view.State.Blocks[u.Name] != "" && !stopped
+}
+
+// alsoHeld words the obstacle of a service that some holds freeze too. A page keeps its first cause, which a lift does not remove.
+func alsoHeld(first selection.Obstacle, freezing holds.List) *report.Explanation {
+	if first.Because == nil {
+		return heldBy(freezing).Because.Folding(first.Reason)
+	}
+	held := freezing.Explain("a hold also stops changes to this service")
+	return first.Because.Advising("%s", held.Fact).Quoting(held.Quotes...)
 }

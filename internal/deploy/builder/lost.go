@@ -54,8 +54,9 @@ func (r *Reader) withoutLost(ctx context.Context, view *environment.View, last s
 	}
 	if len(unreadable) > 0 {
 		r.Emit(report.Problem{Severity: report.Warning,
-			Message: fmt.Sprintf("a promoted commit no longer exists, so new values may not reach %s", wording.Some(unreadable, 5)),
-			Fix:     "promote again"})
+			Message:     fmt.Sprintf("a promoted commit no longer exists, so new values may not reach %s", wording.Some(unreadable, 5)),
+			Fix:         "promote again",
+			Explanation: report.Explain("a promoted commit no longer exists, so new values may not reach %s", report.Names(unreadable)).Advising("promote again")})
 	}
 	return readable, nil
 }

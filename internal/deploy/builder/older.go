@@ -36,16 +36,12 @@ type OlderError struct {
 	Unpulled bool
 }
 
-func (e *OlderError) Error() string { return e.Explain().String() }
-
-// Explain implements report.Explainer.
-func (e *OlderError) Explain() report.Explanation {
+func (e *OlderError) Error() string {
 	const flag = "--allow-older-source (the input allow-older-source)"
 	if e.Lacks != "" {
-		return report.Explanation{
-			Fact:   fmt.Sprintf("commit %s lacks merged changes that %s has now: %s; nothing was changed", report.Abbreviate(e.Ours), e.Unit, e.Lacks),
-			Advice: []string{"check out the newest commit of the deployed branch, or merge it", "to revert them on purpose, use " + flag},
-		}
+		return fmt.Sprintf("commit %s lacks merged changes that %s has now: %s; nothing was changed; "+
+			"check out the newest commit of the deployed branch, or merge it; to revert them on purpose, use %s",
+			report.Abbreviate(e.Ours), e.Unit, e.Lacks, flag)
 	}
 	what := e.Ref
 	if e.Unit != "" {
@@ -55,11 +51,27 @@ func (e *OlderError) Explain() report.Explanation {
 	if e.Unpulled {
 		pull = "run git pull, or "
 	}
-	return report.Explanation{
-		Fact: fmt.Sprintf("commit %s is older than the applied commit: %s comes from the newer commit %s; nothing was changed",
-			report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs)),
-		Advice: []string{pull + "to go back to that commit on purpose, use " + flag + ", or roll back"},
+	return fmt.Sprintf("commit %s is older than the applied commit: %s comes from the newer commit %s; nothing was changed; "+
+		"%sto go back to that commit on purpose, use %s, or roll back", report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs), pull, flag)
+}
+
+// Explain implements report.Explainer.
+func (e *OlderError) Explain() *report.Explanation {
+	lead := "commit `" + report.Abbreviate(e.Ours) + "` is not deployed, because"
+	if e.Lacks != "" {
+		return report.Explain("%s it lacks merged changes that `%s` has now", lead, e.Unit).Quoting(e.Lacks).
+			Advising("check out the newest commit of the deployed branch, or merge it").
+			Advising("to revert them on purpose, set `allow-older-source`")
 	}
+	what := "the environment"
+	if e.Unit != "" {
+		what = "`" + e.Unit + "`"
+	}
+	x := report.Explain("%s %s already has the newer commit `%s`", lead, what, report.Abbreviate(e.Theirs))
+	if e.Unpulled {
+		x = x.Advising("run `git pull`")
+	}
+	return x.Advising("to go back on purpose, roll back, or set `allow-older-source`")
 }
 
 // Older describes a deliberate return to an older commit, for the commit trailers.
@@ -116,7 +128,9 @@ func (g *Guards) Warnings() []report.Problem {
 	if g.Older.Than == "" {
 		return g.dropped
 	}
-	return append(slices.Clip(g.dropped), g.olderNote().Problem(report.Warning))
+	e := report.Explain("commit `%s` replaces the newer commit `%s` on purpose", report.Abbreviate(g.documents().Revision), report.Abbreviate(g.Older.Than)).
+		Quoting(g.Older.Why)
+	return append(slices.Clip(g.dropped), g.olderNote().Problem(report.Warning).Explained(e))
 }
 
 func (g *Guards) olderNote() report.Note {

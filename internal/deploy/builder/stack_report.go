@@ -36,7 +36,9 @@ func templateNote(c desired.TemplateChange) report.Note {
 	}
 	units := 0
 	stacks := make([]string, len(c.Stacks))
+	var names []string
 	for i, s := range c.Stacks {
+		names = append(names, s.Name)
 		units += s.Units
 		stacks[i] = fmt.Sprintf("%s (%d)", s.Name, s.Units)
 		if !s.Asked {
@@ -44,5 +46,6 @@ func templateNote(c desired.TemplateChange) report.Note {
 		}
 	}
 	return report.Notef("STACKS", "the template %s %s: %s of %s run again: %s", c.Template, change, wording.Count(units, "Unit"),
-		wording.Count(len(stacks), "Stack"), strings.Join(stacks, ", "))
+		wording.Count(len(stacks), "Stack"), strings.Join(stacks, ", ")).
+		Explained(report.Explain("the template `%s` %s, which affects %s of %s", c.Template, change, wording.Count(units, "Unit"), report.Names(names)))
 }

@@ -18,18 +18,23 @@ type SupersededError struct {
 	Ours, Theirs string
 }
 
-func (e *SupersededError) Error() string { return e.Explain().String() }
-
-// Explain implements report.Explainer.
-func (e *SupersededError) Explain() report.Explanation {
+func (e *SupersededError) Error() string {
 	what := fmt.Sprintf("its Unit %s is now that of the newer commit %s", e.Unit, report.Abbreviate(e.Theirs))
 	if e.Theirs == "" {
 		what = fmt.Sprintf("its Unit %s was deleted", e.Unit)
 	}
-	return report.Explanation{
-		Fact:   fmt.Sprintf("%s was changed by another run meanwhile: %s, so that of commit %s was not applied", e.Ref, what, report.Abbreviate(e.Ours)),
-		Advice: []string{"to go back to that commit on purpose, run again"},
+	return fmt.Sprintf("%s was changed by another run meanwhile: %s, so that of commit %s was not applied; to go back to that commit on purpose, run again",
+		e.Ref, what, report.Abbreviate(e.Ours))
+}
+
+// Explain implements report.Explainer.
+func (e *SupersededError) Explain() *report.Explanation {
+	what := fmt.Sprintf("given `%s` the newer commit `%s`", e.Unit, report.Abbreviate(e.Theirs))
+	if e.Theirs == "" {
+		what = fmt.Sprintf("deleted `%s`", e.Unit)
 	}
+	return report.Explain("commit `%s` is not deployed, because another run has meanwhile %s", report.Abbreviate(e.Ours), what).
+		Advising("to go back to that commit on purpose, run again")
 }
 
 // NotSuperseded refuses to overwrite newer commits and deletions that other runs published since the last Observe.

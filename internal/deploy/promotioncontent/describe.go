@@ -158,9 +158,26 @@ func (f *findings) add(word, unit, text string) {
 	}
 }
 
+// warningFacts words the warnings for a page, by their label. Each takes the names of the Units, and is followed by the message.
+var warningFacts = map[string]string{
+	"RESTORES": "this promotion gives %s changes that were since reverted",
+	"DROPS":    "this promotion removes commits from %s",
+	"REPLACES": "this promotion replaces a blocked hotfix of %s",
+	"IGNORES":  "this promotion does not bring a changed parameter of %s",
+}
+
+// notPromoted words the warning about a Unit or a Stack that the promotion skips.
+func notPromoted(name, reason string) *report.Explanation {
+	return report.Explain("`%s` is not promoted", name).Quoting(reason)
+}
+
 func (f *findings) notes() (notes []report.Note) {
 	for _, one := range *f {
-		notes = append(notes, report.Notef(one.word, "%s: %s", wording.Some(one.units, 10), one.text))
+		note := report.Notef(one.word, "%s: %s", wording.Some(one.units, 10), one.text)
+		if fact, warns := warningFacts[one.word]; warns {
+			note.Explanation = report.Explain(fact, report.Names(one.units)).Quoting(one.text)
+		}
+		notes = append(notes, note)
 	}
 	return notes
 }

@@ -112,7 +112,8 @@ func (d *draft) collect(selected []string) error {
 		case d.isNamed(name):
 			return fmt.Errorf("%s cannot be promoted: %s", name, u.skipped)
 		default:
-			d.result.Warnings = append(d.result.Warnings, report.Notef("SKIPS", "%s is not promoted: %s", name, u.skipped))
+			d.result.Warnings = append(d.result.Warnings, report.Notef("SKIPS", "%s is not promoted: %s", name, u.skipped).
+				Explained(notPromoted(name, u.skipped)))
 		}
 	}
 	d.result.Complete = len(d.result.Units) == len(d.units) && len(d.skippedStacks) == 0 && len(d.dropped) == 0

@@ -52,7 +52,7 @@ func (h *hotfix) skipProducer(name string, err error) bool {
 		return false
 	}
 	h.ownArtifacts = slices.DeleteFunc(h.ownArtifacts, func(a selection.Addition) bool { return a.Unit == name })
-	h.result.Warnings = append(h.result.Warnings, report.Notef("SKIPS", "%s is not promoted: %s", name, err))
+	h.result.Warnings = append(h.result.Warnings, report.Notef("SKIPS", "%s is not promoted: %s", name, err).Explained(notPromoted(name, err.Error())))
 	return true
 }
 

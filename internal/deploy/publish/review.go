@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,7 +47,9 @@ func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change,
 				fix = "the candidate is published: open the pull request by hand; " + remedy
 			}
 			p.Emit(report.Problem{Severity: report.Warning,
-				Message: fmt.Sprintf("no pull request was opened for %s: %s", ref, p.Mask(err.Error())), Fix: fix})
+				Message: fmt.Sprintf("no pull request was opened for %s: %s", ref, p.Mask(err.Error())), Fix: fix,
+				Explanation: report.Explain("no pull request was opened for the branch `%s`", ref).Quoting(p.Mask(err.Error())).
+					Advising("open it by hand").Advising("%s", cmp.Or(forge.Remedy(err), "or run this again"))})
 		case address != "" && created:
 			p.Emit(report.Notef("REVIEW", "opened %s", address))
 			return statusCreated, address

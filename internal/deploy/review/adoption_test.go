@@ -33,7 +33,10 @@ func newUnit(marked bool) review.Subject {
 }
 
 func warningOf(s review.Subject, p driver.Proposal) string {
-	warnings := reviewerWith().TakeoverWarnings(p)
+	var warnings []string
+	for _, w := range reviewerWith().TakeoverWarnings(p) {
+		warnings = append(warnings, w.Message)
+	}
 	if w := reviewerWith().AdoptionWarning(s, p); w != nil {
 		warnings = append(warnings, w.Text)
 	}

@@ -43,13 +43,23 @@ func (r *Reviewer) AdoptionWarning(s Subject, p driver.Proposal) *report.Adoptio
 	if p.Adoption != nil && !p.EmptyState {
 		differences = strings.Join(r.describeDifferences(p.Adoption), "\n") + "\n"
 	}
+	explain := func(consequence string, advice []string) *report.Explanation {
+		e := report.Explain("the first plan of this Unit differs from what runs already, and %s", consequence).Quoting(lead, differences)
+		for _, sentence := range advice {
+			e = e.Advising("%s", sentence)
+		}
+		return e
+	}
 	if !reviewable {
+		e := explain("its deployment will be blocked unless it is approved", advice)
 		text := lead + unlessApproved + differences + strings.Join(advice, " ")
-		return &report.AdoptionWarning{Text: text, OnMerge: text, EmptyState: p.EmptyState}
+		return &report.AdoptionWarning{Text: text, OnMerge: text, EmptyState: p.EmptyState, Explanation: e, MergeExplanation: e}
 	}
 	return &report.AdoptionWarning{
-		Text:    lead + unlessReviewed + differences + strings.Join(advice, " "),
-		OnMerge: lead + appliedByMerge + differences + strings.Join(likelyCauses(s, p), " "),
+		Text:             lead + unlessReviewed + differences + strings.Join(advice, " "),
+		OnMerge:          lead + appliedByMerge + differences + strings.Join(likelyCauses(s, p), " "),
+		Explanation:      explain("its deployment will be blocked without a reviewed plan or an approval", advice),
+		MergeExplanation: explain("merging deploys the differences", likelyCauses(s, p)),
 	}
 }
 

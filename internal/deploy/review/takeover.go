@@ -2,9 +2,11 @@ package review
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // takeovers returns an objection for each deployer from which a plan takes resources. No review overrides it: the plan shows only that
@@ -26,9 +28,11 @@ func (r *Reviewer) takeovers(p driver.Proposal) (objections []objection) {
 }
 
 // TakeoverWarnings returns the warnings for the preview of a plan that takes resources from another deployer.
-func (r *Reviewer) TakeoverWarnings(p driver.Proposal) (warnings []string) {
+func (r *Reviewer) TakeoverWarnings(p driver.Proposal) (warnings []report.Problem) {
 	for _, o := range r.takeovers(p) {
-		warnings = append(warnings, "This deployment will be blocked unless it is approved, because "+o.String())
+		e := report.Explain("this Unit takes objects from another release, so its deployment will be blocked unless it is approved").
+			Quoting(o.summary, strings.Join(o.lines, ", "), strings.Join(o.notes, " "))
+		warnings = append(warnings, report.Problem{Message: "This deployment will be blocked unless it is approved, because " + o.String(), Explanation: e})
 	}
 	return warnings
 }

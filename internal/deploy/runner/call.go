@@ -23,6 +23,8 @@ type callReport struct {
 	changes  driver.Changes
 	text     string
 	warnings []string
+	// reviewWarnings follow those of the driver.
+	reviewWarnings []report.Problem
 	// adoption, checkOutput, approval and teardownCode come from the review.
 	adoption                            *report.AdoptionWarning
 	checkOutput, approval, teardownCode string
@@ -39,8 +41,8 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 		Producers: t.Unit.Producers()}
 	e.Emit(report.UnitStarted{Unit: t.Unit.Name, Kind: t.Unit.Kind, Action: t.action, Reason: t.Reason})
 	var outcome callReport
-	var warnings []string
-	warn := func(message string) { warnings = append(warnings, message) }
+	var warnings []report.Problem
+	warn := func(warning report.Problem) { warnings = append(warnings, warning) }
 	err := w.withLimits(ctx, t, func(ctx context.Context) error {
 		return w.callDriver(ctx, t, warn, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
 			u.Tool = func(name string) { result.Tool = name }
@@ -51,7 +53,13 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	result.Duration = e.Now().Sub(start)
 	result.Changes = outcome.changes
 	result.PlanText = outcome.text
-	result.Warnings = append(slices.Compact(warnings), outcome.warnings...)
+	for _, warning := range slices.CompactFunc(warnings, report.Problem.SameAs) {
+		result.Warn(warning.Message, warning.Explanation)
+	}
+	result.Warnings = append(result.Warnings, outcome.warnings...)
+	for _, warning := range outcome.reviewWarnings {
+		result.Warn(warning.Message, warning.Explanation)
+	}
 	result.Adoption = outcome.adoption
 	result.CheckOutput = outcome.checkOutput
 	result.Approval = outcome.approval
@@ -75,7 +83,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 
 // callDriver builds the driver.Unit of a task, with its checkout and secrets, and passes it to call. warn collects warnings.
 // If it is nil, the checkout is not checked for missing inputs.
-func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
+func (w *Session) callDriver(ctx context.Context, t Task, warn func(report.Problem),
 	call func(context.Context, driver.Driver, driver.Unit) error) error {
 	e := w.executor
 	action := t.action

@@ -87,8 +87,8 @@ func (r *Renderer) render(ctx context.Context, request desired.Rendering) (drive
 	if src := request.Source; src != nil {
 		_, files, err := r.sources.Open(ctx, checkout.Call{Kind: request.Kind, Spec: request.Spec, Source: src, TempDir: temp,
 			Version: resource.CurrentCheckout,
-			Warn: func(message string) {
-				e.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: message})
+			Warn: func(message string, x *report.Explanation) {
+				e.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: message, Explanation: x})
 			}})
 		if err != nil {
 			return driver.Payload{}, fmt.Errorf("check out its source: %w", err)

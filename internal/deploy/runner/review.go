@@ -68,7 +68,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 				w.reviewer.Add(t.subject(), r.proposal)
 			}
 		}
-		outcome.warnings = append(outcome.warnings, r.warnings...)
+		outcome.reviewWarnings = r.warnings
 		outcome.adoption = r.adoption
 		outcome.checkOutput = r.checkOutput
 		outcome.approval = r.approval
@@ -94,7 +94,7 @@ type unitReview struct {
 	checkOutput, approval string
 	// teardownCode is set by the preview of a teardown that the policy can block.
 	teardownCode string
-	warnings     []string
+	warnings     []report.Problem
 	adoption     *report.AdoptionWarning
 	// rerun is the change of a Unit that runs only because of rerunAfter. It needs no review, but the user must have seen it.
 	rerun *changeset.Resource
@@ -121,7 +121,8 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	case r.failedCheck == nil || policy.Declared:
 		subject.FailedCheck = r.failedCheck // under a declared policy, Admit lets an operator approve a failed check
 	case subject.Rollback:
-		r.warnings = append(r.warnings, "Only a rollback may apply this plan. Any other run would be "+blockedBy(r.failedCheck).Error())
+		r.warn("Only a rollback may apply this plan. Any other run would be "+blockedBy(r.failedCheck).Error(),
+			report.Explain("this plan fails its check, so only a rollback may deploy it").Quoting(r.failedCheck.Error()))
 	default:
 		return blockedBy(r.failedCheck)
 	}
@@ -133,10 +134,12 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 		err = r.checkShown(p)
 	}
 	if verdict.Warning != "" {
-		r.warnings = append(r.warnings, verdict.Warning)
+		r.warn(verdict.Warning, report.Explain("no reviewed plan shows these changes, so `reviewedPlan: require` would block this Unit").
+			Folding(verdict.Warning))
 	}
 	if verdict.RunWarning != "" {
-		e.Emit(report.Problem{Severity: report.Warning, Message: verdict.RunWarning})
+		e.Emit(report.Problem{Severity: report.Warning, Message: verdict.RunWarning,
+			Explanation: report.Explain("some changes are deployed without a reviewed plan, which `reviewedPlan: warn` allows").Folding(verdict.RunWarning)})
 	}
 	if len(verdict.Sources) > 0 {
 		r.log("the plan matches " + strings.Join(verdict.Sources, ", "))
@@ -148,19 +151,24 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	return err
 }
 
+func (r *unitReview) warn(message string, e *report.Explanation) {
+	r.warnings = append(r.warnings, report.Problem{Message: message, Explanation: e})
+}
+
 // warnInPreview adds warnings about the reasons for which the deployment of a plan could be blocked.
 func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) {
 	policy := r.session.policy
 	if p.Incomparable != "" && policy.Mode != review.Off {
-		r.warnings = append(r.warnings, "This plan will not count as reviewed: "+p.Incomparable)
+		r.warn("This plan will not count as reviewed: "+p.Incomparable,
+			report.Explain("this plan will not count as a reviewed plan").Quoting(p.Incomparable))
 	}
 	protected := policy.ForbidDestroy || (subject.Unadopted() && r.unit.DeletionGeneration != 0)
 	if protected && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
-		r.warnings = append(r.warnings, "This plan destroys or replaces resources, so its deployment will need an approval.")
+		r.warn("This plan destroys or replaces resources, so its deployment will need an approval.", nil)
 	}
 	r.warnings = append(r.warnings, r.session.reviewer.TakeoverWarnings(p)...)
 	if r.adoption = r.session.reviewer.AdoptionWarning(subject, p); r.adoption != nil {
-		r.warnings = append(r.warnings, r.adoption.Text)
+		r.warn(r.adoption.Text, r.adoption.Explanation)
 	}
 }
 

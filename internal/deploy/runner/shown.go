@@ -64,7 +64,8 @@ func (r *unitReview) show(p driver.Proposal) {
 	}
 	r.task.Shown.Add(r.task.Unit.Name, p)
 	if p.Incomparable != "" {
-		r.warnings = append(r.warnings, "The apply may do more than this plan shows, and the two cannot be compared: "+p.Incomparable)
+		r.warn("The apply may do more than this plan shows, and the two cannot be compared: "+p.Incomparable,
+			report.Explain("the deployment may do more than this plan shows, and the two cannot be compared").Quoting(p.Incomparable))
 	}
 }
 
@@ -80,7 +81,9 @@ func (r *unitReview) planWhole(ctx context.Context, d driver.Driver) {
 	}
 	r.proposal.Changes = plan.Changes
 	r.proposal.Text = plan.Text
-	r.warnings = append(r.warnings, plan.Warnings...)
+	for _, warning := range plan.Warnings {
+		r.warn(warning, nil)
+	}
 	if err != nil && !errors.Is(err, driver.ErrUnsupported) {
 		r.planFailure = err.Error()
 	}

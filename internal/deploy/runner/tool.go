@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // RunTool runs an operator's command under the Unit's lease and returns its exit code. It publishes no Receipt, and the
@@ -21,7 +22,7 @@ func (w *Session) RunTool(ctx context.Context, t Task, in driver.Invocation) (co
 	if !ok {
 		return 0, fmt.Errorf("cannot lock Unit %s: %s", t.Unit.Name, result.Failure())
 	}
-	err = w.callDriver(driver.WithInheritedLock(ctx, held.file), t, func(string) {},
+	err = w.callDriver(driver.WithInheritedLock(ctx, held.file), t, func(report.Problem) {},
 		func(ctx context.Context, _ driver.Driver, u driver.Unit) (err error) {
 			code, err = tool.RunTool(ctx, u, in)
 			return err

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
@@ -17,6 +18,9 @@ type Comeback struct {
 	Units []string
 	// Subject names the part, for use in a sentence.
 	Subject string
+	// first is the return of the first Unit, in the environment.
+	first       history.Return
+	environment string
 }
 
 // Comebacks groups the returns of an environment for messages. Each Unit is listed once, with its first return.
@@ -34,7 +38,7 @@ func Comebacks(environment string, returns []history.Return) (comebacks []Comeba
 		if i := slices.IndexFunc(comebacks, func(c Comeback) bool { return c.Subject == subject }); i >= 0 {
 			comebacks[i].Units = append(comebacks[i].Units, r.Unit)
 		} else {
-			comebacks = append(comebacks, Comeback{Units: []string{r.Unit}, Subject: subject})
+			comebacks = append(comebacks, Comeback{Units: []string{r.Unit}, Subject: subject, first: r, environment: environment})
 		}
 	}
 	return comebacks
@@ -43,6 +47,20 @@ func Comebacks(environment string, returns []history.Return) (comebacks []Comeba
 // Message says that a cause, such as "this", brings the release back.
 func (c Comeback) Message(cause string) string {
 	return fmt.Sprintf("%s: %s brings back %s", wording.Some(c.Units, 10), cause, c.Subject)
+}
+
+// Explain is Message in the words of a page.
+func (c Comeback) Explain(cause string) *report.Explanation {
+	lead := cause + " gives " + report.Names(c.Units)
+	if c.first.Content {
+		return ExplainReturn(lead, c.environment, c.first.Rollback)
+	}
+	return ExplainReturn(lead+" settings of", c.environment, c.first.Rollback).Quoting(describeSettings(c.first.Settings))
+}
+
+// ExplainReturn is DescribeRelease in the words of a page, after a lead.
+func ExplainReturn(lead, environment string, r holds.Rollback) *report.Explanation {
+	return report.Explain("%s the release that `%s` rolled back on %s", lead, environment, report.Day(r.Commit.Time())).Quoting(r.Reason)
 }
 
 // DescribeRelease names the release that a rollback withdrew, for use in a sentence.

@@ -85,7 +85,9 @@ func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 	}
 	fact := "the documents match the rollback, but its hold remains and will stop the next change to " + wording.Some(reverted.Units(), 5)
 	note := report.Notef("NOTE", "%s; to lift it: %s (%s)", fact, reverted.LiftCommand(), holds.LiftInForm)
-	return []report.Problem{a.op.Report.Problem(report.Notice, note).Explained(fact, reverted.Remedy())}
+	e := report.Explain("Git now matches the rollback, but its hold remains and will stop the next change to %s", report.Names(reverted.Units())).
+		Concerning(reverted.Units()...)
+	return []report.Problem{a.op.Report.Problem(report.Notice, note).Explained(e.Offering(reverted.Remedy()))}
 }
 
 // declaresAll reports whether the documents of the run declare each of the Units.

@@ -51,7 +51,8 @@ func (op *Operation) ComebacksAfter(ctx context.Context, view *environment.View,
 // Unchecked returns the warning for a failed search for rolled-back releases, which must not prevent a lift.
 func (op *Operation) Unchecked(err error) report.Problem {
 	return report.Problem{Severity: report.Warning,
-		Message: "could not check whether the lift lets a rolled-back release return: " + op.Runner.Masker.String(err.Error())}
+		Message:     "could not check whether the lift lets a rolled-back release return: " + op.Runner.Masker.String(err.Error()),
+		Explanation: report.Explain("it is unknown whether lifting the hold lets a rolled-back release return").Quoting(op.Runner.Masker.String(err.Error()))}
 }
 
 // warnOfComebacks warns once about each rolled-back release that --lift-hold lets the documents bring back. A promotion has its own warning.
@@ -64,7 +65,7 @@ func (a *Applier) warnOfComebacks(ctx context.Context, view *environment.View, c
 		a.warnOnce(a.op.Unchecked(err))
 	}
 	for _, comeback := range comebacks {
-		a.warnOnce(report.Problem{Severity: report.Warning, Message: comeback.Message("this")})
+		a.warnOnce(report.Problem{Severity: report.Warning, Message: comeback.Message("this"), Explanation: comeback.Explain("this")})
 	}
 }
 
@@ -79,7 +80,7 @@ func (a *Applier) findComebacks(ctx context.Context, view *environment.View, c *
 
 // warnOnce logs a warning about a lift, unless the Applier has done so before.
 func (a *Applier) warnOnce(warning report.Problem) {
-	if !slices.Contains(a.returning, warning) {
+	if !slices.ContainsFunc(a.returning, warning.SameAs) {
 		a.returning = append(a.returning, warning)
 		a.op.Report.Emit(warning)
 	}

@@ -80,7 +80,8 @@ func (a *Applier) reportAdded(set workset.Set) {
 	named := set.Graph().WholeServices(set.Targets())
 	for _, added := range set.Selected().Added {
 		if !slices.Contains(named, added.Unit) {
-			note := report.Notef("INCLUDES", "%s is deployed too, because %s", added.Unit, added.Why())
+			note := report.Notef("INCLUDES", "%s is deployed too, because %s", added.Unit, added.Why()).
+				Explained(report.Explain("`%s` is deployed too, because %s", added.Unit, added.Why()))
 			a.added = append(a.added, a.op.Report.Problem(report.Notice, note))
 		}
 	}

@@ -112,7 +112,8 @@ func UnmergedNotes(branch string, lacking map[string]string) (notes []report.Not
 		}
 	}
 	for _, commits := range slices.Sorted(maps.Keys(units)) {
-		notes = append(notes, report.Notef("UNMERGED", "%s: %s lacks %s", wording.Some(units[commits], 10), branch, commits))
+		notes = append(notes, report.Notef("UNMERGED", "%s: %s lacks %s", wording.Some(units[commits], 10), branch, commits).
+			Explained(report.Explain("this gives %s commits that `%s` lacks", report.Names(units[commits]), branch).Quoting(commits)))
 	}
 	return notes
 }

@@ -52,6 +52,7 @@ func combine(first, second report.UnitResult) report.UnitResult {
 	second.Duration += first.Duration
 	second.PlanText = first.PlanText + second.PlanText
 	second.Warnings = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Warnings, second.Warnings))))
+	second.Explained = slices.Concat(first.Explained, second.Explained)
 	return second
 }
 

@@ -297,7 +297,8 @@ func (s *source) note(severity report.Severity, note report.Note) {
 
 // noteUncovered reports that an approved chain cannot continue without another review.
 func (s *source) noteUncovered(cause error) {
-	s.note(report.Warning, report.Notef("CHAIN", "the follow-up change on %s needs an approval of its own: %s", s.view.Refs.Desired, cause))
+	s.note(report.Warning, report.Notef("CHAIN", "the follow-up change on %s needs an approval of its own: %s", s.view.Refs.Desired, cause).
+		Explained(report.Explain("the rest of this change needs an approval of its own").Folding(cause.Error())))
 }
 
 // report adds the source's findings to a run.
@@ -314,7 +315,8 @@ func (s *source) report(run *report.Run) {
 	switch {
 	case s.request.hasDocuments() || s.policy.ByPromotion() || s.view.Desired.Revision() == "": // the note does not apply
 	case s.request.Partition != "": // users easily miss that --partition turns off the default documents, so the report says it too
-		s.note(report.Notice, unread)
+		s.note(report.Notice, unread.Explained(report.Explain("this run read no documents, so it deploys no edits").
+			Advising("to deploy them, set `authored` or `files`")))
 	default:
 		s.request.background(s.apply.Report).Emit(unread)
 	}

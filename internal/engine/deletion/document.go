@@ -26,7 +26,9 @@ func (op *Operation) warnOfDocument(ctx context.Context, view *environment.View,
 		return nil
 	}
 	note := report.Notef("WARN", "%s still defines %s %s: %s; to delete it permanently, remove that file and push before the next converge",
-		file, cmp.Or(r.Kind, "Unit"), r.Name, consequence)
+		file, cmp.Or(r.Kind, "Unit"), r.Name, consequence).
+		Explained(report.Explain("`%s` still defines `%s`, so a later deployment or promotion creates it again", file, r.Name).
+			Advising("to delete it permanently, remove that file and push before the next deployment"))
 	return []report.Problem{op.Report.Problem(report.Warning, note)}
 }
 

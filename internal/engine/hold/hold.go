@@ -71,7 +71,7 @@ func (op *Operation) Hold(ctx context.Context, r Request) (operation.Outcome, er
 	}
 	op.Report.HoldPlaced(h, "", h.LiftCommand())
 	run.Result = report.RunPublished
-	run.Problems = append(operation.HoldNotices(view.Holds.With(h)), op.reportPublishedWork(ctx, view, h)...)
+	run.Problems = append(operation.HoldNotices(view.WithHolds(view.Holds.With(h))), op.reportPublishedWork(ctx, view, h)...)
 	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: new(true)}, nil
 }
@@ -135,7 +135,7 @@ func (op *Operation) LiftHold(ctx context.Context, r Request) (operation.Outcome
 	for _, warning := range warnings {
 		op.Report.Emit(warning)
 	}
-	run.Problems = append(operation.HoldNotices(view.Holds), warnings...)
+	run.Problems = append(operation.HoldNotices(view), warnings...)
 	if lifted {
 		op.reportResumption(ctx, view, &run)
 	}
@@ -149,7 +149,7 @@ func (op *Operation) reportResumption(ctx context.Context, view *environment.Vie
 	if resumption == nil {
 		return
 	}
-	run.Problems = append(run.Problems, op.Report.Problem(report.Notice, report.Notef("NOTE", "%s", resumption)))
+	run.Problems = append(run.Problems, op.Report.Problem(report.Notice, report.Notef("NOTE", "%s", resumption).Explained(resumption.Explain())))
 	if run.Next = resumption.Next; run.Next != nil && !resumption.OnlyLaterStages {
 		op.Report.Emit(report.Notef("NEXT", "%s", run.Next.Command()))
 	}

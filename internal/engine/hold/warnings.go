@@ -3,10 +3,10 @@ package hold
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
@@ -14,7 +14,9 @@ import (
 // liftWarnings returns a warning for each rolled-back Artifact or release that a lift lets return.
 func (op *Operation) liftWarnings(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem) {
 	for _, r := range apply.ReturningArtifacts(ctx, view, lift) {
-		warnings = append(warnings, r.Warning(fmt.Sprintf("release a fix of %s next, or %s", r.Producer, holdAgain(view, r.Unit))))
+		keep := holdAgain(view, r.Unit)
+		warning := r.Warning(fmt.Sprintf("release a fix of %s next, or keep the restored one with %s", r.Producer, keep.Command()))
+		warnings = append(warnings, warning.Explained(warning.Explanation.Offering(keep).Advising("or release a fix of `%s` next", r.Producer)))
 	}
 	pushed, err := op.warnOfPushedReleases(ctx, view, lift)
 	if err != nil {
@@ -38,13 +40,15 @@ func (op *Operation) warnOfPushedReleases(ctx context.Context, view *environment
 	}
 	comebacks, err := op.Apply.ComebacksAfter(ctx, view, lifted, candidate)
 	for _, c := range comebacks {
+		keep := holdAgain(view, c.Units...)
 		warnings = append(warnings, report.Problem{Severity: report.Warning, Message: c.Message("the next deployment of " + branch),
-			Fix: fmt.Sprintf("revert or fix it on %s first, or %s", branch, holdAgain(view, c.Units...))})
+			Fix:         fmt.Sprintf("revert or fix it on %s first, or keep the restored one with %s", branch, keep.Command()),
+			Explanation: c.Explain("the next deployment of `"+branch+"`").Offering(keep).Advising("or revert or fix it on `%s` first", branch)})
 	}
 	return warnings, err
 }
 
 // holdAgain returns the remedy that freezes some Units after their lift.
-func holdAgain(view *environment.View, units ...string) string {
-	return fmt.Sprintf("keep the restored one with gitopsctr hold -e %s --unit %s --reason unfixed", view.Environment, strings.Join(units, ","))
+func holdAgain(view *environment.View, units ...string) remedy.Remedy {
+	return remedy.Remedy{Operation: remedy.KeepRestored, Environment: view.Environment, Units: units, Reason: "unfixed"}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A Reporter emits the events that are common to all operations.
@@ -102,20 +103,32 @@ func (rep Reporter) PinnedInputs(state *observed.State, results []report.UnitRes
 		r := &results[i]
 		for _, in := range state.OutdatedInputs(r.Unit, observed.LiftHold) {
 			text := "it keeps its values until the hold is lifted, although " + in.Change
-			r.Warnings = append(r.Warnings, text)
+			r.Warn(text, report.Explain("this Unit keeps its old values until the hold is lifted").Quoting(in.Change).Concerning(r.Unit))
 			rep.Emit(report.Notef("WARN", "%s: %s", r.Unit, text))
 		}
 	}
 }
 
-// HoldNotices returns a notice for each hold, with the command that lifts it.
-func HoldNotices(inForce holds.List) (notices []report.Problem) {
-	for _, h := range inForce {
+// HoldNotices returns a notice for each hold of a view, with the command that lifts it.
+func HoldNotices(view *environment.View) (notices []report.Problem) {
+	for _, h := range view.Holds {
 		notice := report.Problem{Severity: report.Notice, Message: h.Text(),
 			Fix: "when newer documents may be applied again, run " + h.LiftCommand() + " (" + holds.LiftInForm + ")"}
-		notices = append(notices, notice.Explained(h.Text(), holds.List{h}.Remedy()))
+		notices = append(notices, notice.Explained(explainHold(view, h).Offering(holds.List{h}.Remedy())))
 	}
 	return notices
+}
+
+// explainHold words a hold for the pages about its services.
+func explainHold(view *environment.View, h holds.Hold) *report.Explanation {
+	const lead = "a hold stops changes to "
+	switch {
+	case h.All && len(h.Except) > 0:
+		return holds.List{h}.Explain(lead + "all Units but " + report.Names(h.Except) + " in `" + h.Environment + "`")
+	case h.All:
+		return holds.List{h}.Explain(lead + "`" + h.Environment + "`")
+	}
+	return holds.List{h}.Explain(lead + report.Names(h.Units)).Concerning(selection.OfState(view.State).WithServiceMembers(h.Units)...)
 }
 
 // Diffs shows a dry run's planned changes in the log.
@@ -139,7 +152,7 @@ func NewRun(operation report.Operation, view *environment.View) report.Run {
 		DesiredRef: view.Refs.Desired, DesiredBefore: view.Desired.Revision(), DesiredRevision: view.Desired.Revision(),
 		ObservedRef: view.Refs.Observed, ObservedBefore: view.Observed.Revision(), ObservedRevision: view.Observed.Revision(),
 	}
-	run.Problems = HoldNotices(view.Holds)
+	run.Problems = HoldNotices(view)
 	return run
 }
 
@@ -160,12 +173,13 @@ func (rep Reporter) Problem(severity report.Severity, note report.Note) report.P
 
 // Refusal logs an error after a lead, and returns it as a finding for the run's report. word is the label of the log line.
 func (rep Reporter) Refusal(severity report.Severity, word, lead string, err error) report.Problem {
-	return rep.Problem(severity, report.Notef(word, "%s%s", lead, err)).ExplainedBy(lead, err)
+	return rep.Problem(severity, report.Notef(word, "%s%s", lead, err).Explained(report.ExplanationOf(err)))
 }
 
 // Unconfirmed returns the warning for a run whose work is done and recorded, but whose last read of the branches has failed.
 func Unconfirmed(err error) report.Note {
-	return report.Notef("WARN", "every result is recorded, but the branches could not be read afterwards: %s", err)
+	return report.Notef("WARN", "every result is recorded, but the branches could not be read afterwards: %s", err).
+		Explained(report.Explain("every result is recorded, but the branches could not be read afterwards").Quoting(err.Error()))
 }
 
 // Fallbacks logs the dryFallback values in a planned document.

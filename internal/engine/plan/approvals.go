@@ -25,7 +25,8 @@ func (s *summary) approvalWarnings(units []report.UnitResult, order []string, re
 	for _, name := range order {
 		if a.reasons[name] = a.reason(results[name]); a.reasons[name] != "" {
 			warning := report.Problem{Severity: report.Warning, Unit: name,
-				Message: name + " will need approval for any change that is not shown here, because " + a.reasons[name]}
+				Message:     name + " will need approval for any change that is not shown here, because " + a.reasons[name],
+				Explanation: report.Explain("the plan of this Unit is incomplete, so a change that it does not show will need an approval").Quoting(a.reasons[name])}
 			s.report.Emit(warning)
 			warnings = append(warnings, warning)
 		}

@@ -42,7 +42,8 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 		return nil, err
 	}
 	if err != nil {
-		note := report.Notef("NEXT", "the next promotion to %s cannot be planned: %s", p.scope.Environment, err)
+		note := report.Notef("NEXT", "the next promotion to %s cannot be planned: %s", p.scope.Environment, err).
+			Explained(report.Explain("the next promotion to `%s` cannot be planned", p.scope.Environment).Quoting(err.Error()))
 		run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, note))
 	}
 	return documents, nil

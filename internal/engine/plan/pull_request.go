@@ -14,7 +14,11 @@ import (
 // which Units fail the check. It returns the Units whose plans it has removed, because the pull request is behind.
 func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitted []string, _ error) {
 	results, afterLift := run.Units, run.AfterLift
-	if !p.request.Unmerged || !slices.ContainsFunc(slices.Concat(results, afterLift), hasWork) {
+	if !p.request.Unmerged {
+		return nil, nil
+	}
+	run.Focus = []string{}
+	if !slices.ContainsFunc(slices.Concat(results, afterLift), hasWork) {
 		return nil, nil
 	}
 	edited, err := p.pullRequestEdits(ctx)
@@ -29,6 +33,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 		r.Forecast.Unrelated = !reached.includes(r.Unit)
 	}
 	graph := p.units().Graph()
+	run.Focus = append(run.Focus, graph.WithServiceMembers(p.reachedUnits(*run, reached))...)
 	for i := range results {
 		r := &results[i]
 		// Removing a document asks for the Unit's teardown, never for a deployment that it still has pending.
@@ -43,6 +48,15 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 		}
 	}
 	return p.lagOf(ctx, edited).correct(run, p.op.Report), nil
+}
+
+// reachedUnits returns the Units of a plan, including those that it leaves out, that its pull request reaches.
+func (p *planning) reachedUnits(run report.Run, reached reach) []string {
+	names := p.applier.LeftOut().Units()
+	for _, u := range slices.Concat(run.Units, run.AfterLift) {
+		names = append(names, u.Unit)
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return !reached.includes(name) })
 }
 
 // hasWork reports whether a plan shows anything for a Unit.
@@ -66,6 +80,7 @@ func (p *planning) judgeAdoption(r *report.UnitResult) {
 	case p.known.recorded && mergeDeploys:
 		r.Warnings = slices.Clone(r.Warnings)
 		r.Warnings[i] = r.Adoption.OnMerge
+		r.Explained = append(slices.Clip(r.Explained), report.Problem{Message: r.Adoption.OnMerge, Explanation: r.Adoption.MergeExplanation})
 	}
 }
 
@@ -77,7 +92,7 @@ func (p *planning) judgeFailure(r *report.UnitResult, graph *selection.Graph, af
 		return
 	}
 	if advice := p.view.Separation(graph, environment.Spread{Causes: []string{r.Unit}, Affected: affected}); advice != "" {
-		r.Warnings = append(slices.Clone(r.Warnings), advice)
+		r.Warn(advice, report.Explain("the failure of this Unit also stops %s, in the same service", report.Names(affected)).Folding(advice))
 		p.op.Report.Emit(report.Notef("NOTE", "%s fails; %s", r.Unit, advice))
 	}
 }
@@ -90,7 +105,7 @@ func (p *planning) tolerateFailure(r *report.UnitResult) {
 		r.Outcome = report.Skipped
 	}
 	r.Reason = reason.UnrelatedFailure.List()
-	r.Warnings = append(slices.Clone(r.Warnings), r.Reason.String()+":\n"+r.Err)
+	r.Warn(r.Reason.String()+":\n"+r.Err, report.Explain("the plan of this Unit fails, but this pull request does not change its service").Quoting(r.Err))
 	r.Err = ""
 	p.op.Report.Emit(report.Notef("NOTE", "%s: %s", r.Unit, r.Reason))
 }

@@ -118,7 +118,7 @@ func (s *summary) addDestroyPlan(r *report.UnitResult) {
 	}
 	r.Changes = plan.Changes
 	r.PlanText = plan.PlanText
-	r.Warnings = plan.Warnings
+	r.Warnings, r.Explained = plan.Warnings, plan.Explained
 	r.Tool = plan.Tool
 	r.CheckOutput = plan.CheckOutput
 	r.NeededApproval = plan.NeededApproval

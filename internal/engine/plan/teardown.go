@@ -60,9 +60,11 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 		switch plan, planned := plans[r.Unit]; {
 		case r.DeleteWith == nil, r.Withdrawn() && !planned:
 		case !planned:
-			r.Warnings = append(r.Warnings, "Its teardown will need approval, because the Unit has a pending deployment.")
+			r.Warn("Its teardown will need approval, because the Unit has a pending deployment.",
+				report.Explain("destroying this Unit will need an approval, because it has a pending deployment"))
 		case plan.Is(report.Failed):
-			r.Warnings = append(r.Warnings, "Its teardown will need approval, because the destroy plan failed:\n"+plan.Err)
+			r.Warn("Its teardown will need approval, because the destroy plan failed:\n"+plan.Err,
+				report.Explain("destroying this Unit will need an approval, because the plan for that failed").Quoting(plan.Err))
 		default:
 			r.PlanText = plan.PlanText
 			r.NeededApproval = plan.NeededApproval
@@ -131,7 +133,9 @@ func (s *summary) blockedTeardowns(units []report.UnitResult) (warnings []report
 		if consumers := s.known.next.External().Consumers[u.Unit]; u.Teardown() && len(consumers) > 0 {
 			warning := report.Problem{Severity: report.Warning, Unit: u.Unit,
 				Message: "the teardown of " + u.Unit + " will wait, because it is still needed by " + wording.List(consumers),
-				Fix:     "delete those consumers, or remove their references, and converge their environments"}
+				Fix:     "delete those consumers, or remove their references, and converge their environments",
+				Explanation: report.Explain("this Unit will not be destroyed while it is needed by %s", report.Names(consumers)).
+					Advising("delete those Units or remove their references, and deploy their environments")}
 			s.report.Emit(warning)
 			warnings = append(warnings, warning)
 		}

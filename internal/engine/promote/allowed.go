@@ -91,7 +91,8 @@ func (t *target) checkAllowed(ctx context.Context, r Request, view *environment.
 	if r.publishes() || !slices.Contains(t.scope.Configuration.AllowedSources, r.From) {
 		return refusal
 	}
-	t.sourceWarnings = []report.Note{report.Notef("WARN", "this promotion cannot be published: %s", refusal.Message)}
+	t.sourceWarnings = []report.Note{report.Notef("WARN", "this promotion cannot be published: %s", refusal.Message).
+		Explained(report.Explain("this promotion will be refused").Quoting(refusal.Message))}
 	return nil
 }
 

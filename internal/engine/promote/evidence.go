@@ -24,7 +24,8 @@ func (t *target) tightenEvidence(ctx context.Context, r Request, view *environme
 		return nil
 	}
 	t.sourceWarnings = append(t.sourceWarnings, report.Notef("WARN",
-		"%s requires minimumEvidence: reconciled, so a Unit that is only MATERIALIZED in %s cannot be promoted", branch, t.from.Name))
+		"%s requires minimumEvidence: reconciled, so a Unit that is only MATERIALIZED in %s cannot be promoted", branch, t.from.Name).
+		Explained(report.Explain("`%s` requires `minimumEvidence: reconciled`, so a Unit that is only rendered in `%s` cannot be promoted", branch, t.from.Name)))
 	return nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -176,12 +177,16 @@ func (t *target) readUpstream(ctx context.Context) (*environment.View, error) {
 // override ends the reasons that apply only to a service which is not named.
 const override = " (name the service to promote it anyway)"
 
+// overrideAdvice says the same on a page.
+const overrideAdvice = "to promote it anyway, name the service in the promotion"
+
 // obstacle returns the reason why a service is not ready, if there is one.
 func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Service) (selection.Obstacle, error) {
 	for _, name := range service.Counterparts {
 		if h := r.upstream.Origins().Hold(name); h.RolledBack {
 			reason := fmt.Sprintf("%s has rolled back %s (%s)", r.from.Name, name, h.Rollbacks[len(h.Rollbacks)-1].Reason)
-			return selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason}, nil
+			because := report.Explain("`%s` has rolled back `%s`", r.from.Name, name).Quoting(h.Rollbacks[len(h.Rollbacks)-1].Reason)
+			return selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason, Because: because}, nil
 		}
 	}
 	if obstacle := r.unclean(service); obstacle.Cause != selection.NoCause {
@@ -193,11 +198,13 @@ func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Servi
 		}
 		if commits, err := r.tried(ctx, name); commits != "" || err != nil {
 			reason := fmt.Sprintf("%s runs %s, which %s lacks", r.from.Name, commits, r.policy.Branch)
-			return selection.Obstacle{Cause: selection.Unmerged, Reason: reason + override}, err
+			because := report.Explain("`%s` runs commits that `%s` lacks", r.from.Name, r.policy.Branch).Quoting(commits).Advising(overrideAdvice)
+			return selection.Obstacle{Cause: selection.Unmerged, Reason: reason + override, Because: because}, err
 		}
 		if commits, err := r.lost(ctx, name); commits != "" || err != nil {
 			reason := fmt.Sprintf("%s would lose %s, which %s does not run", name, commits, r.from.Name)
-			return selection.Obstacle{Cause: selection.LosesCommits, Reason: reason + override}, err
+			because := report.Explain("`%s` would lose commits that `%s` does not run", name, r.from.Name).Quoting(commits).Advising(overrideAdvice)
+			return selection.Obstacle{Cause: selection.LosesCommits, Reason: reason + override, Because: because}, err
 		}
 	}
 	return r.returning(ctx, service.Service)
@@ -211,13 +218,15 @@ func (r *readiness) unclean(service promotioncontent.Service) (first selection.O
 			continue
 		}
 		if r.failed(status.Unit) {
-			return selection.Obstacle{Cause: selection.NotPassed, Reason: fmt.Sprintf("%s failed in %s", status.Unit, r.from.Name)}
+			return selection.Obstacle{Cause: selection.NotPassed, Reason: fmt.Sprintf("%s failed in %s", status.Unit, r.from.Name),
+				Because: report.Explain("`%s` failed in `%s`", status.Unit, r.from.Name)}
 		}
 		if first.Cause == selection.NoCause {
 			text := func(why string) string {
 				return fmt.Sprintf("%s is not clean in %s (%s)", status.Unit, r.from.Name, why)
 			}
-			first = selection.Obstacle{Cause: selection.NotPassed, Reason: text(status.Reason.String()), Brief: text(status.Reason.Quoted())}
+			first = selection.Obstacle{Cause: selection.NotPassed, Reason: text(status.Reason.String()), Brief: text(status.Reason.Quoted()),
+				Because: report.Explain("`%s` has yet to deploy `%s`", r.from.Name, status.Unit).Folding(status.Reason.String())}
 		}
 	}
 	return first

@@ -45,14 +45,18 @@ func (t *target) notes() []report.Note {
 // reportUntested logs and returns the warnings about files and images that the source has not run.
 func (t *target) reportUntested() (warnings []report.Problem) {
 	consequence := "not proven in " + t.from.Name
+	fact := "this promotion has files that `" + t.from.Name + "` has not run"
 	if t.release != nil {
 		consequence = "the deployment will need an approval"
+		fact += ", so " + consequence
 	}
 	for _, text := range t.unproven {
-		warnings = append(warnings, t.op.Report.Problem(report.Warning, report.Notef("UNPROVEN", "%s (%s)", text, consequence)))
+		note := report.Notef("UNPROVEN", "%s (%s)", text, consequence).Explained(report.Explain("%s", fact).Quoting(text))
+		warnings = append(warnings, t.op.Report.Problem(report.Warning, note))
 	}
 	for _, text := range t.rebuilt {
-		problem := report.Problem{Severity: report.Warning, Message: text}
+		problem := report.Problem{Severity: report.Warning, Message: text,
+			Explanation: report.Explain("this promotion builds an image again, and does not deploy the one that `%s` ran", t.from.Name).Folding(text)}
 		t.op.Report.Emit(problem)
 		warnings = append(warnings, problem)
 	}

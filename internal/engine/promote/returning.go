@@ -69,7 +69,7 @@ func (in *incoming) isHotfix(ctx context.Context) (bool, error) {
 func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, err error) {
 	returns, _, err := in.findReturns(ctx)
 	for _, c := range apply.Comebacks(in.view.Environment, returns) {
-		notes = append(notes, report.Notef("RETURNS", "%s", c.Message("this")))
+		notes = append(notes, report.Notef("RETURNS", "%s", c.Message("this")).Explained(c.Explain("this promotion")))
 	}
 	return notes, err
 }
@@ -91,7 +91,8 @@ func (r *readiness) returning(ctx context.Context, service selection.Service) (s
 		}
 		if !fixed {
 			reason := "it would get " + apply.DescribeRelease(r.view.Environment, back.Rollback)
-			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override}, nil
+			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override,
+				Because: apply.ExplainReturn("it would get", r.view.Environment, back.Rollback).Advising(overrideAdvice)}, nil
 		}
 	}
 	return selection.Obstacle{}, nil

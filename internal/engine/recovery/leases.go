@@ -196,5 +196,6 @@ func by(who string) string {
 }
 
 func notLeased(s *environment.Scope, unit string) report.Note {
-	return report.Notef("KEEP", "%s: Unit %s is not leased; nothing to recover", s.Leases.Ref(), unit)
+	return report.Notef("KEEP", "%s: Unit %s is not leased; nothing to recover", s.Leases.Ref(), unit).
+		Explained(report.Explain("`%s` is not locked, so there is nothing to recover", unit))
 }

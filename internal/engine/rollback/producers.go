@@ -48,7 +48,9 @@ func (b *Builder) acceptsProducer(ctx context.Context, view *environment.View, n
 	if obstacle != "" {
 		b.skippedProducers = append(b.skippedProducers, report.Problem{Severity: report.Warning, Unit: name,
 			Message: fmt.Sprintf("%s is not rolled back with the Units that read its Artifacts, because %s", name, obstacle),
-			Fix:     "keep the hold until you release the fix with --lift-hold"})
+			Fix:     "keep the hold until you release the fix with --lift-hold",
+			Explanation: report.Explain("this Unit is not rolled back with the Units that use its build").Quoting(obstacle).
+				Advising("keep the hold until you release the fix")})
 	}
 	return obstacle == "", nil
 }

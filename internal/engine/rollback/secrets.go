@@ -84,7 +84,8 @@ func (op *Operation) warnAboutSecrets(older olderSecrets, results []report.UnitR
 	for i := range results {
 		if r := &results[i]; len(older[r.Unit]) > 0 {
 			text := "the rollback restores older SOPS secrets from " + wording.List(older[r.Unit]) + "; check that they are still valid"
-			r.Warnings = append(r.Warnings, text)
+			r.Warn(text, report.Explain("the rollback restores older SOPS secrets from %s", report.Names(older[r.Unit])).
+				Advising("check that they are still valid"))
 			op.Report.Emit(report.Notef("WARN", "%s: %s", r.Unit, text))
 		}
 	}

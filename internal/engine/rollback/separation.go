@@ -21,5 +21,6 @@ func (b *Builder) separationWarnings(view *environment.View) []report.Problem {
 	if advice == "" {
 		return nil
 	}
-	return []report.Problem{{Severity: report.Warning, Message: advice}}
+	e := report.Explain("the rollback also restores other Units, only because a Unit that they share joins them into one service").Folding(advice)
+	return []report.Problem{{Severity: report.Warning, Message: advice, Explanation: e}}
 }

@@ -63,7 +63,9 @@ func (b *Builder) bypassWarnings(view *environment.View, restored *observed.Stat
 		if len(producers) > 0 {
 			warnings = append(warnings, report.Problem{Severity: report.Warning, Unit: name,
 				Message: fmt.Sprintf("%s does not wait for %s, whose last change is not deployed", name, wording.All(producers)),
-				Fix:     "check that the restored values still work"})
+				Fix:     "check that the restored values still work",
+				Explanation: report.Explain("this Unit does not wait for %s, whose last change is not deployed", report.Names(producers)).
+					Advising("check that the restored values still work")})
 		}
 	}
 	return warnings

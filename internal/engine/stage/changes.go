@@ -210,7 +210,8 @@ func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *tar
 	switch {
 	case !t.policy.Independent() && !c.hasOtherBuild(ch, t, u):
 	case c.own.policy.Independent():
-		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.NotPassed, Reason: reason})
+		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.NotPassed, Reason: reason,
+			Because: report.Explain("`%s` has not deployed this version of `%s`", t.name, u.name)})
 	default:
 		add(&c.verdict.Held, ch.name, reason+", and the services of "+c.own.name+" are not independent")
 	}

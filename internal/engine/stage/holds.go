@@ -42,7 +42,8 @@ func (c *check) followHolds(ctx context.Context, own *release, ch change, u held
 	}
 	if c.own.policy.Independent() {
 		reason := fmt.Sprintf("it is held in %s (%s)", u.in.name, u.lastHold().Reason)
-		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason, Remedy: new(u.holds.Remedy())})
+		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason, Remedy: new(u.holds.Remedy()),
+			Because: u.holds.Explain("a hold in `" + u.in.name + "` stops this service")})
 		c.adviseOfHold(ch, u)
 	}
 	return false, nil

@@ -45,7 +45,8 @@ func (op *Operation) MarkHeld(ctx context.Context, documents apply.Request, earl
 		}
 		fact := fmt.Sprintf("a hold in the earlier stage %s (%s) stops the changes to %s", t.name, stopped.holds[0].Reason, wording.Some(stopped.units, 5))
 		warning := report.Problem{Severity: report.Warning, Message: fact, Fix: "to lift it: " + stopped.holds.LiftCommand()}
-		warnings = append(warnings, warning.Explained(fact, stopped.holds.Remedy()))
+		e := stopped.holds.Explain("a hold in the earlier stage `" + t.name + "` stops the changes to " + report.Names(stopped.units))
+		warnings = append(warnings, warning.Explained(e.Offering(stopped.holds.Remedy()).Concerning(stopped.units...)))
 	}
 	return warnings, nil
 }

@@ -40,9 +40,12 @@ func ReadPlan(r io.Reader) (report.Run, error) {
 	if !slices.Contains([]report.Result{report.RunClean, report.RunWaiting, report.RunFailed, report.RunPlanned, report.RunUnchanged}, run.Result) {
 		return report.Run{}, errors.New("the plan has an unknown result")
 	}
-	for _, p := range in.Problems {
+	for i, p := range in.Problems {
 		if !slices.Contains([]report.Severity{report.Error, report.Warning, report.Notice}, p.Severity) {
 			return report.Run{}, errors.New("the plan has a problem of an unknown severity")
+		}
+		if p.IsUnreviewed() {
+			run.Problems[i].Explanation = report.Unreviewed().Explanation
 		}
 	}
 	if run.Units, err = resultsOf(in.Units); err != nil {

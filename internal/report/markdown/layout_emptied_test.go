@@ -27,19 +27,19 @@ func TestPageOfAnEmptiedPromotion(t *testing.T) {
 		"the table replaces only the warning about the held service": {
 			run: leavingOut(report.UnitResult{Unit: "web", Outcome: report.Unchanged}),
 			want: []string{"### ⏸️ Nothing is promoted to `prod`: 1 service is on hold, and 1 service is left out\n",
-				"| `orders` | kim rolled it back on 30 December: slow \\| checkout |", "billing is left out: billing/app failed in dev",
+				"| `orders` | kim rolled it back on 30 December: slow \\| checkout |", "`billing` is left out\n  > billing/app failed in dev",
 				"To release a fix of `orders`, run `gitopsctr lift-hold --environment prod --hold a1`, and then promote again."},
-			absent: []string{"orders is left out"},
+			absent: []string{"`orders` is left out"},
 		},
 		"a declined promotion keeps its other remedy": {
 			run: report.Run{Operation: report.OpPromote, Result: report.RunHeld, Stopped: true,
-				Problems: []report.Problem{report.Problem{Severity: report.Warning}.Explained("the branch stays as it is", lift, others)}},
+				Problems: []report.Problem{report.Problem{Severity: report.Warning}.Explained(report.Explain("the branch stays as it is").Offering(lift, others))}},
 			want:   []string{"1 service is on hold\n", "To promote the other changes, run `gitopsctr promote --environment prod --unit web`."},
 			absent: []string{"the branch stays"},
 		},
 		"the work of an earlier promotion comes first": {
 			run:    leavingOut(report.UnitResult{Unit: "web", Outcome: report.Planned}),
-			want:   []string{"Plan for `prod`: 1 Unit changes", "orders is left out"},
+			want:   []string{"Plan for `prod`: 1 Unit changes", "`orders` is left out"},
 			absent: []string{"Nothing is promoted", "| Service |"},
 		},
 	} {

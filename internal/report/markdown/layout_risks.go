@@ -52,7 +52,7 @@ func (l layout) losses(units []report.UnitResult) string {
 func (l layout) problems() (risks, remarks section) {
 	risks = section{name: "problem", open: "\n"}
 	remarks = section{name: "remark", open: "\n"}
-	all := slices.DeleteFunc(phrase.Problems(l.run), l.isQuoted)
+	all := withoutRepeats(phrase.Notices(l.run))
 	if phrase.PromotesNothing(l.run) {
 		all = slices.DeleteFunc(all, l.warnsOfHeldService)
 	}
@@ -72,15 +72,17 @@ func (l layout) problems() (risks, remarks section) {
 	return risks, remarks
 }
 
-// isQuoted reports whether a problem is a notice that a warning includes, as the warning about a hold's effect includes the hold.
-func (l layout) isQuoted(p report.Problem) bool {
-	quotes := func(other report.Problem) bool {
-		return other.Severity == report.Warning && strings.Contains(other.Message, p.Message)
-	}
-	return p.Severity == report.Notice && slices.ContainsFunc(l.run.Problems, quotes)
+// withoutRepeats removes the notices that a warning includes, as the warning about a hold's effect includes the hold.
+func withoutRepeats(problems []report.Problem) []report.Problem {
+	return slices.DeleteFunc(slices.Clone(problems), func(p report.Problem) bool {
+		includes := func(other report.Problem) bool {
+			return other.Severity == report.Warning && strings.Contains(other.Message, p.Message)
+		}
+		return p.Severity == report.Notice && slices.ContainsFunc(problems, includes)
+	})
 }
 
-// problem renders a message, followed by the places that have it and by its remedies.
+// problem renders a fact, followed by the places that have it and by its remedies.
 func (l layout) problem(group report.ProblemGroup) string {
 	const namedPlaces = 5
 	var places []string
@@ -89,16 +91,22 @@ func (l layout) problem(group report.ProblemGroup) string {
 			places = append(places, place)
 		}
 	}
-	e := report.Explanation{Fact: report.Problem{Message: group.First.Message, Fix: group.First.Fix}.String()}
-	if group.First.Explanation != nil {
-		e = *group.First.Explanation
-	}
-	text := prose.Text(phrase.Fields(shorten(e.Fact, 2000)))
+	where := ""
 	if len(places) > 0 {
-		text += " (" + wording.Some(places, namedPlaces) + ")"
+		where = " (" + wording.Some(places, namedPlaces) + ")"
 	}
-	return text + l.remedies(e)
+	switch p := group.First; {
+	case p.Explanation != nil:
+		return withCode(p.Explanation.Fact) + where + l.belowFact(*p.Explanation)
+	case p.Severity == report.Error || p.Fix == "":
+		return logText(report.Problem{Message: p.Message, Fix: p.Fix}.String()) + where
+	default:
+		return logText(p.Message) + where + "\n  - " + logText(wording.Capitalize(p.Fix))
+	}
 }
+
+// logText escapes a text that was written for the log.
+func logText(text string) string { return prose.Text(phrase.Fields(shorten(text, longestText))) }
 
 // place names the Unit or the line of a problem, with a link, and its field.
 func (l layout) place(p report.Problem) string {

@@ -99,8 +99,8 @@ func (l layout) planSteps() (steps []string) {
 	if held := report.Matching(run, report.UnitResult.Held); len(held) > 0 {
 		steps = append(steps, "A hold stops the changes to "+prose.Names(held, 5)+". They are deployed only after it is lifted.")
 	}
-	if len(run.LeftOut) > 0 {
-		steps = append(steps, "The deployment leaves out "+codeSpan(shorten(report.ServicesLeftOut(run.LeftOut), 300))+"; the warnings above say why.")
+	if own := slices.DeleteFunc(slices.Clone(run.LeftOut), func(s report.LeftOut) bool { return !run.Concerns(s.Units) }); len(own) > 0 {
+		steps = append(steps, "The deployment leaves out "+codeSpan(shorten(report.ServicesLeftOut(own), 300))+"; the warnings above say why.")
 	}
 	return steps
 }

@@ -26,6 +26,14 @@ func Problems(run report.Run) []report.Problem {
 	})
 }
 
+// Notices returns the Problems that the page of a run shows.
+func Notices(run report.Run) []report.Problem {
+	return slices.DeleteFunc(Problems(run), func(p report.Problem) bool {
+		omitted := p.Explanation != nil && p.Explanation.Fact == ""
+		return omitted || !run.IsAbout(p)
+	})
+}
+
 // documentPosition matches the location at the start of an error in a document, with its JSON Pointer.
 var documentPosition = lazyregexp.New(`^([^\s:]+):(\d{1,9}):(\d{1,9}): (?:/\S+: )?`)
 

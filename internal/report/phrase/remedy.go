@@ -8,6 +8,7 @@ import "github.com/gitopsctr/gitopsctr/internal/report/remedy"
 var purposes = map[remedy.Operation]string{
 	remedy.Opaque:          "to resolve it",
 	remedy.LiftHold:        "to lift the hold",
+	remedy.KeepRestored:    "to keep the restored release",
 	remedy.Converge:        "to deploy the other changes",
 	remedy.Promote:         "to promote the other changes",
 	remedy.Rollback:        "to restore the previous release",
@@ -18,6 +19,7 @@ var purposes = map[remedy.Operation]string{
 	remedy.ReleaseLease:    "if the lease stays",
 	remedy.ConfirmRecovery: "once its state is recovered",
 	remedy.ShowLeases:      "to see how to release it",
+	remedy.ShowStatus:      "to see why",
 }
 
 // Remedy returns a clause that says why and how to run an operation. The Style must have Run.

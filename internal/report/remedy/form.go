@@ -12,6 +12,8 @@ func (r Remedy) Form() []Entry {
 	switch r.Operation {
 	case LiftHold:
 		return entries("lift-hold", list("revision", r.Holds), list("unit", r.Units))
+	case KeepRestored:
+		return entries("hold", list("unit", r.Units), Entry{"reason", r.Reason})
 	case Converge:
 		if !r.WithoutProducers {
 			return entries("converge", list("unit", r.Covered))
@@ -26,6 +28,8 @@ func (r Remedy) Form() []Entry {
 		return entries("delete", Entry{r.Kind, r.Name}, Entry{"approve", "keep-resources"})
 	case Recover:
 		return entries("recover", Entry{"unit", r.Name})
+	case ShowStatus:
+		return entries("status")
 	case Opaque, ConfirmTeardown, ReleaseLease, ConfirmRecovery, ShowLeases:
 	}
 	return nil

@@ -21,7 +21,7 @@ type Remedy struct {
 	// Source is the environment to promote from, or "" for the only one. Converges makes the command deploy the promotion too.
 	Source    string
 	Converges bool
-	// Revision is the target of a rollback, and Reason its reason.
+	// Revision is the target of a rollback, and Reason the reason of a rollback or a hold.
 	Revision, Reason string
 	// Kind is "unit" or "stack". Name and UID identify the resource to delete, or the Unit of a lease.
 	Kind, Name, UID string
@@ -39,6 +39,8 @@ const (
 	// Opaque is a command that is only known as text.
 	Opaque Operation = iota
 	LiftHold
+	// KeepRestored places a hold on Units that a lift has freed from their rollback.
+	KeepRestored
 	// Converge and Promote deploy a selection, or everything.
 	Converge
 	Promote
@@ -58,6 +60,8 @@ const (
 	ConfirmRecovery
 	// ShowLeases prints the ReleaseLease of each lease.
 	ShowLeases
+	// ShowStatus prints why the next operation would be refused.
+	ShowStatus
 )
 
 // deleteCommand has the kind, the environment, the name and the UID.
@@ -72,6 +76,8 @@ func (r Remedy) Command() string {
 	case Opaque:
 	case LiftHold:
 		return "gitopsctr lift-hold" + target + listFlag("hold", r.Holds) + listFlag("unit", r.Units)
+	case KeepRestored:
+		return "gitopsctr hold -e " + r.Environment + listFlag("unit", r.Units) + " --reason " + wording.ShellWord(r.Reason)
 	case Converge:
 		return "gitopsctr converge" + target + r.selection()
 	case Promote:
@@ -90,6 +96,8 @@ func (r Remedy) Command() string {
 		return "gitopsctr recover-effect-lease" + target + " --unit " + r.Name + " --uid " + r.UID + " --token " + r.Token + " --confirm-stopped"
 	case ConfirmRecovery:
 		return "gitopsctr confirm-recovery" + target + " --unit " + r.Name + " --confirm-dealt-with"
+	case ShowStatus:
+		return "gitopsctr status -e " + r.Environment
 	case ShowLeases:
 		return "gitopsctr status" + target + " --verbose"
 	}

@@ -48,6 +48,7 @@ func ReadPage(text string) (Page, error) {
 	text, _, _ = strings.Cut(text, "\n#### ")
 	faults = append(faults, p.readGroups(text)...)
 	p.readFailures(text)
+	faults = append(faults, CheckNotices(p.Text)...)
 	return p, errors.Join(append(faults, p.checkCounts()...)...)
 }
 

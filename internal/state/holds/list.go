@@ -3,6 +3,7 @@ package holds
 import (
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
@@ -106,4 +107,22 @@ func (l List) reinstating(earlier List) List {
 	all := slices.Concat(earlier, l.After(Lift{IDs: earlier.IDs()}))
 	slices.SortStableFunc(all, func(a, b Hold) int { return a.At.Compare(b.At) })
 	return all
+}
+
+// Explain returns a fact that ends with who placed the newest hold and when, as in "SUBJECT, which `kim` rolled back on 30 December".
+// It quotes the reasons of all holds.
+func (l List) Explain(subject string) *report.Explanation {
+	newest := slices.MaxFunc(l, func(a, b Hold) int { return a.At.Compare(b.At) })
+	who, act := "an unknown user", "put on hold"
+	if newest.By != "" {
+		who = "`" + newest.By + "`"
+	}
+	if newest.IsRollback() {
+		act = "rolled back"
+	}
+	e := report.Explain("%s, which %s %s on %s", subject, who, act, report.Day(newest.At))
+	for _, h := range l {
+		e = e.Quoting(h.Reason)
+	}
+	return e
 }

@@ -23,6 +23,8 @@ type Obstacle struct {
 	// Reason completes the sentence "SERVICE is left out: ". Remedy removes the cause, and may be nil.
 	Reason string
 	Remedy *remedy.Remedy
+	// Because words the Reason for a page: its Fact completes "SERVICE is left out, because ". Without it, a page quotes the Reason.
+	Because *report.Explanation
 	// Brief, if set, replaces Reason in the brief output of a terminal.
 	Brief string
 	// Separation says how to release the Units that only share a producer with the cause, or is "".
@@ -101,7 +103,7 @@ func (e Exclusions) Set() desired.LeftOut { return desired.LeaveOut(e.Units()) }
 func (e Exclusions) Report() (services []report.LeftOut) {
 	for _, service := range e {
 		services = append(services, report.LeftOut{Service: service.Name, Units: service.Units, Reason: service.Reason, Remedy: service.Remedy,
-			Separation: service.Separation, OnHold: service.Cause == Held || service.Cause == HeldUpstream})
+			Because: service.Because, Separation: service.Separation, OnHold: service.Cause == Held || service.Cause == HeldUpstream})
 	}
 	return services
 }

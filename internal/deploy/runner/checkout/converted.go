@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // checkConverted looks for files that Git converted in the user's working tree, for example by decrypting them with git-crypt. The
@@ -53,7 +54,9 @@ func (c *Checkout) checkConverted(ctx context.Context, w worktree) error {
 	}
 	const problem = "files that Git converts in the working tree, but the Unit's checkout has them as they were committed"
 	if len(optional) > 0 {
-		c.call.Warn(fmt.Sprintf("it may use %s: %s; if that matters, %s", problem, wording.Some(optional, 3), fix))
+		c.call.Warn(fmt.Sprintf("it may use %s: %s; if that matters, %s", problem, wording.Some(optional, 3), fix),
+			report.Explain("Git converts %s in the working tree, but this Unit gets the committed content", report.Names(optional)).
+				Advising("if that matters, %s", fix))
 	}
 	if len(required) > 0 {
 		return fmt.Errorf("the tool reads %s: %s; %s", problem, wording.Some(required, 3), fix)

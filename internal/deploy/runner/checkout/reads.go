@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // checkReads warns about the files that were read although a change to them would not redeploy the Unit.
@@ -29,15 +30,20 @@ func (c *Checkout) checkReads(read []string) {
 		return
 	}
 	if scanned(missed, read, c.index) {
-		c.call.Warn("it read the whole repository, so its inputs cannot be checked; list the files that it depends on in source.extraInputs")
+		c.call.Warn("it read the whole repository, so its inputs cannot be checked; list the files that it depends on in source.extraInputs",
+			report.Explain("this Unit read the whole repository, so its inputs cannot be checked").
+				Advising("list the files that it depends on in `source.extraInputs`"))
 		return
 	}
 	verb := "is not an input, so a change to it"
 	if len(missed) > 1 {
 		verb = "are not inputs, so a change to them"
 	}
+	inputs := flowList(src.ExtraInputs, c.summarize(missed, read))
 	c.call.Warn(fmt.Sprintf("it read %s, which %s does not redeploy the Unit; set in spec.source: extraInputs: %s",
-		wording.Some(missed, 3), verb, flowList(src.ExtraInputs, c.summarize(missed, read))))
+		wording.Some(missed, 3), verb, inputs),
+		report.Explain("this Unit read %s, which %s does not deploy it", report.Names(missed), verb).
+			Advising("set `extraInputs: %s` in `spec.source`", inputs))
 }
 
 // metadataNames are files that tools look for in every directory, or load with a package, without using them for the result.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // checkSubmodules warns about the submodules that the call fetched although their updates would not redeploy the Unit.
@@ -19,7 +20,10 @@ func (c *Checkout) checkSubmodules() {
 		}
 	}
 	if len(missed) > 0 {
+		inputs := flowList(c.call.Source.ExtraInputs, missed)
 		c.call.Warn(fmt.Sprintf("it fetched Git submodules that are not inputs, so their updates do not redeploy the Unit: %s; "+
-			"set in spec.source: extraInputs: %s", wording.Some(missed, 3), flowList(c.call.Source.ExtraInputs, missed)))
+			"set in spec.source: extraInputs: %s", wording.Some(missed, 3), inputs),
+			report.Explain("this Unit fetched Git submodules that are not inputs, so their updates do not deploy it: %s", report.Names(missed)).
+				Advising("set `extraInputs: %s` in `spec.source`", inputs))
 	}
 }

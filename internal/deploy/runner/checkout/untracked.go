@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // checkUntracked looks for untracked files that the tool would use, such as the output of an earlier job step.
@@ -75,7 +76,8 @@ func (c *Checkout) warnUntracked(files []driver.LocalFile) {
 	}
 	if len(names) > 0 {
 		c.call.Warn(fmt.Sprintf("it runs without untracked files of the working tree: %s; if it needs them, %s",
-			wording.Some(names, 3), fix))
+			wording.Some(names, 3), fix),
+			report.Explain("this Unit runs without untracked files of the working tree: %s", report.Names(names)).Advising("if it needs them, %s", fix))
 	}
 }
 
@@ -116,7 +118,8 @@ func (c *Checkout) checkExpressions(w worktree) (reported *source.Paths, _ error
 		if read.Listing && len(contentFiles(read, c.Dir())) == 0 {
 			return nil, errors.New(problem)
 		}
-		c.call.Warn(problem)
+		c.call.Warn(problem, report.Explain("`%s` reads untracked files, which this Unit does not get: %s", read.Location, report.Names(missing)).
+			Advising("%s", c.remedy("commit them", "build them")))
 		reported.Add(missing...)
 	}
 	return reported, nil

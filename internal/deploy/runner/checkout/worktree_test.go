@@ -88,7 +88,7 @@ func TestWorkingTreeThatDiffersFromTheCheckout(t *testing.T) {
 			var warnings string
 			ctx, c, err := s.Open(t.Context(), Call{Kind: "Terraform", Spec: document.NewMap(), TempDir: t.TempDir(),
 				Source: &resource.Source{Path: "app", Revision: revision}, Version: resource.CurrentCheckout,
-				Warn: func(message string) { warnings += message }})
+				Warn: func(message string, _ *report.Explanation) { warnings += message }})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -59,7 +59,8 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 	if err != nil {
 		// Only the details are lost: BeginChange has already invalidated the Receipt if that was necessary.
 		j.Emit(report.Problem{Severity: report.Warning, Unit: j.Unit.Name,
-			Message: "the details of its failure were not recorded: " + err.Error()})
+			Message:     "the details of its failure were not recorded: " + err.Error(),
+			Explanation: report.Explain("the details of this Unit's failure were not recorded").Quoting(err.Error())})
 		return
 	}
 	j.early = nil

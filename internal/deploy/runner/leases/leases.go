@@ -256,23 +256,18 @@ type LeasedError struct {
 func (e *LeasedError) Error() string {
 	var lines []string
 	for _, name := range slices.Sorted(maps.Keys(e.Reasons)) {
-		lines = append(lines, e.line(name, e.Reasons[name]))
+		lines = append(lines, fmt.Sprintf("Unit %s cannot be changed on %s now: %s", name, e.Ref, e.Reasons[name]))
 	}
 	return strings.Join(lines, "\n")
 }
 
 // Explain implements report.Explainer.
-func (e *LeasedError) Explain() (x report.Explanation) {
-	var lines []string
-	for _, name := range slices.Sorted(maps.Keys(e.Reasons)) {
+func (e *LeasedError) Explain() *report.Explanation {
+	names := slices.Sorted(maps.Keys(e.Reasons))
+	x := report.Explain("%s cannot be changed now, because of the lock of another run", report.Names(names))
+	for _, name := range names {
 		facts, remedies := e.Reasons[name].Apart()
-		lines = append(lines, e.line(name, facts))
-		x.Remedies = append(x.Remedies, remedies...)
+		x = x.Quoting(name + ": " + facts.String()).Offering(remedies...)
 	}
-	x.Fact = strings.Join(lines, "\n")
 	return x
-}
-
-func (e *LeasedError) line(unit string, why reason.List) string {
-	return fmt.Sprintf("Unit %s cannot be changed on %s now: %s", unit, e.Ref, why)
 }

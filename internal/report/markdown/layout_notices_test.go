@@ -1,0 +1,77 @@
+package markdown
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+)
+
+func TestNoticeIsAFactAndThenItsRemedy(t *testing.T) {
+	t.Parallel()
+	lift := remedy.Remedy{Operation: remedy.LiftHold, Environment: "prod", Holds: []string{"a1"}}
+	warning := func(e *report.Explanation) report.Problem {
+		return report.Problem{Severity: report.Warning, Message: "the text of the log", Explanation: e}
+	}
+	for name, c := range map[string]struct {
+		problem report.Problem
+		want    string
+	}{
+		"all parts": {warning(report.Explain("`a` and `b` wait").Quoting("slow", "wrong").Offering(lift).Advising("or set `x`").Folding("more")),
+			"- **Warning:** `a` and `b` wait\n  > slow\n  >\n  > wrong\n" +
+				"  - To lift the hold, run `gitopsctr lift-hold --environment prod --hold a1`\n  - Or set `x`\n\n" +
+				"  <details><summary>Details</summary>\n\n  More\n\n  </details>\n"},
+		"a quotation stays text": {warning(report.Explain("it waits").Quoting("- `x`\n@kim <b>")),
+			"it waits\n  > &#8203;- &#96;x&#96; @&#8203;kim &lt;b&gt;\n"},
+		"a name cannot leave its code as markup": {warning(report.Explain("%s waits", report.Names([]string{"a`<b>`c``@kim"}))),
+			"`a`&lt;b&gt;`c` `@kim` waits\n"},
+		"a secret is redacted in each part": {warning(report.Explain("`canary` waits").Quoting("canary").Advising("set canary").Folding("a canary")),
+			"`X` waits\n  > X\n  - Set X\n\n  <details><summary>Details</summary>\n\n  A X\n"},
+		"a warning without an Explanation": {report.Problem{Severity: report.Warning, Message: "it is unused", Fix: "remove it"},
+			"- **Warning:** it is unused\n  - Remove it\n"},
+	} {
+		run := report.Run{Operation: report.OpConverge, Environment: "prod", Problems: []report.Problem{c.problem}}
+		run = report.MaskedRun(run, strings.NewReplacer("canary", "X").Replace)
+		if got := Comment(run, Options{}); !strings.Contains(got, c.want) || strings.Contains(got, "the text of the log") {
+			t.Errorf("%s: want %q in:\n%s", name, c.want, got)
+		}
+	}
+}
+
+func TestPageOmitsTheNoticesOfOtherServices(t *testing.T) {
+	t.Parallel()
+	const fact = "something is wrong"
+	about := func(units ...string) report.Problem {
+		return report.Problem{Severity: report.Warning, Explanation: report.Explain(fact).Concerning(units...)}
+	}
+	units := func(name string) []report.UnitResult {
+		return []report.UnitResult{{Unit: name, Outcome: report.Unchanged}}
+	}
+	pending := []report.UnitResult{{Unit: "billing/app", Outcome: report.Planned, Forecast: &report.Forecast{Unrelated: true}}}
+	ofPending := report.Problem{Severity: report.Warning, Unit: "billing/app", Message: fact}
+	orders := []string{"orders/app", "orders/db"}
+	for name, c := range map[string]struct {
+		run     report.Run
+		problem report.Problem
+		want    bool
+	}{
+		"the service of a pull request":      {report.Run{Focus: orders}, about("orders/db"), true},
+		"another service":                    {report.Run{Focus: orders, Units: units("billing/app")}, about("billing/app"), false},
+		"a pull request that changes none":   {report.Run{Focus: []string{}}, about("billing/app"), false},
+		"a service of the next promotion":    {report.Run{Focus: []string{}, NextPromotion: units("billing/app")}, about("billing/app"), true},
+		"the environment":                    {report.Run{Focus: []string{}}, about(), true},
+		"pending work of another service":    {report.Run{Focus: orders, Units: pending}, ofPending, false},
+		"pending work of the same service":   {report.Run{Focus: []string{"billing/app"}, Units: pending}, ofPending, true},
+		"an error of another service":        {report.Run{Focus: orders, Units: pending}, report.Problem{Severity: report.Error, Unit: "billing/app", Message: fact}, true},
+		"a selected service":                 {report.Run{Units: units("orders/app")}, about(orders...), true},
+		"a service that is not selected":     {report.Run{Units: units("orders/app")}, about("billing/app"), false},
+		"a service that the run leaves out":  {report.Run{Units: units("billing/app"), LeftOut: []report.LeftOut{{Units: orders}}}, about(orders...), true},
+		"a run that has ended without Units": {report.Run{}, about(orders...), true},
+	} {
+		c.run.Operation, c.run.Problems = report.OpPlan, []report.Problem{c.problem}
+		if got := Comment(c.run, Options{}); strings.Contains(got, fact) != c.want {
+			t.Errorf("%s: want the notice: %t, got:\n%s", name, c.want, got)
+		}
+	}
+}
