@@ -34,6 +34,9 @@ func Explain(format string, arguments ...any) *Explanation {
 // Omitted returns the Explanation of a problem that pages omit, because their other parts say the same.
 func Omitted() *Explanation { return &Explanation{} }
 
+// FromTool returns the Explanation of a warning that a driver or its tool has worded.
+func FromTool(warning string) *Explanation { return Explain("the tool reports").Quoting(warning) }
+
 // Quoting returns a copy with more Quotes. It ignores empty ones.
 func (e Explanation) Quoting(texts ...string) *Explanation {
 	e.Quotes = withTexts(e.Quotes, texts)
@@ -111,22 +114,20 @@ func (n Note) Explained(e *Explanation) Note {
 	return n
 }
 
-// Warn adds a warning with its Explanation, which may be nil. It does not modify the lists of a copy of the result.
+// Warn adds a warning with its Explanation. It does not modify the lists of a copy of the result.
 func (u *UnitResult) Warn(message string, e *Explanation) {
 	u.Warnings = append(slices.Clip(u.Warnings), message)
-	if e != nil {
-		u.Explained = append(slices.Clip(u.Explained), Problem{Message: message, Explanation: e})
-	}
+	u.Explained = append(slices.Clip(u.Explained), Problem{Message: message, Explanation: e})
 }
 
-// explanationOf returns the Explanation of one of the Warnings, or nil.
+// explanationOf returns the Explanation of one of the Warnings.
 func (u UnitResult) explanationOf(warning string) *Explanation {
 	for _, p := range u.Explained {
 		if p.Message == warning {
 			return p.Explanation
 		}
 	}
-	return nil
+	return FromTool(warning)
 }
 
 // SameAs reports whether two problems have the same place and text.

@@ -24,7 +24,7 @@ type UnitResult struct {
 	PlanText string
 	// Tool is the program and its version, such as "terraform 1.11.4", or "".
 	Tool string
-	// Warnings come from the run, the driver and its tool. Explained has those of them that have an Explanation.
+	// Warnings come from the run, the driver and its tool. Explained has those of the run, with their Explanation.
 	Warnings  []string
 	Explained []Problem
 	// Adoption describes one of the Warnings of a plan, or is nil.

@@ -1,6 +1,7 @@
 package scripts
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
-// checkSummaries checks the vocabulary of the pages that a script has left at the top of its directory.
+// checkSummaries checks the vocabulary and the notices of the pages that a script has left at the top of its directory.
 func checkSummaries(t *testing.T, dir string) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
@@ -22,7 +23,7 @@ func checkSummaries(t *testing.T, dir string) {
 		}
 		data, err := os.ReadFile(filepath.Join(dir, entry.Name()))
 		if isPage := strings.HasPrefix(string(data), "### "); isPage {
-			err = reporttest.CheckVocabulary(string(data))
+			err = errors.Join(reporttest.CheckVocabulary(string(data)), reporttest.CheckNotices(string(data)))
 		}
 		if err != nil {
 			t.Errorf("%s/%s: %v", filepath.Base(dir), entry.Name(), err)

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -20,6 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
 var updateGolden = flag.Bool("update", false, "rewrite the golden files; read them before you commit them")
@@ -41,7 +43,7 @@ func TestSituations(t *testing.T) {
 			t.Parallel()
 			got := s.shown(t)
 			pages, _, _ := strings.Cut(got, "# The annotations")
-			if err := reporttest.CheckVocabulary(pages); err != nil {
+			if err := errors.Join(reporttest.CheckVocabulary(pages), reporttest.CheckNotices(pages)); err != nil {
 				t.Error(err)
 			}
 			file := filepath.Join("testdata", "situations", name+".md")
@@ -236,7 +238,8 @@ func blocked(u report.UnitResult) report.UnitResult {
 func held() report.Run {
 	run := runOf("converge", report.RunHeld, deployed(resize("billing")), resting("orders"))
 	run.LeftOut = []report.LeftOut{{Service: "orders", Units: []string{"orders"}, OnHold: true, Reason: "it is held (loses orders)",
-		Remedy: &remedy.Remedy{Operation: remedy.LiftHold, Environment: "dev", Holds: []string{"1a2b3c4d"}}}}
+		Because: holds.List{{By: "kim", Reason: "loses orders", At: time.Date(2026, 12, 30, 9, 0, 0, 0, time.UTC)}}.Explain("a hold stops changes to this service"),
+		Remedy:  &remedy.Remedy{Operation: remedy.LiftHold, Environment: "dev", Holds: []string{"1a2b3c4d"}}}}
 	run.Problems = []report.Problem{run.LeftOut[0].Problem()}
 	return run
 }

@@ -98,7 +98,7 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 	}
 	if run.Operation == report.OpPlan {
 		if text := f.inPlan(run); text != "" {
-			add(because("of this plan").Quoting(text), "%s", text)
+			add(report.Explain("`fail-on` forbids this plan").Quoting(text), "%s", text)
 		}
 		return out
 	}

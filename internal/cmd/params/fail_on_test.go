@@ -29,7 +29,8 @@ func TestFailOnWaitingNamesAppliedUnitsWithWorkLeft(t *testing.T) {
 		{Unit: "db", Outcome: report.Applied, State: report.Ready},
 		{Unit: "net", Outcome: report.Applied, State: report.Clean},
 	}}
-	want := []report.Problem{{Severity: report.Error, Message: "units that wait fail this command: db (see --fail-on)"}}
+	want := []report.Problem{{Severity: report.Error, Message: "units that wait fail this command: db (see --fail-on)",
+		Explanation: report.Explain("`fail-on` fails this command, because Units wait: `db`")}}
 	if diff := cmp.Diff(want, params.FailOn{Waiting: true}.CommandProblems(operation.Outcome{Run: run})); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

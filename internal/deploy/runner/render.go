@@ -59,7 +59,7 @@ func (r *Renderer) Materialize(ctx context.Context, request desired.Rendering) (
 		return desired.Payload{}, err
 	}
 	for _, warning := range payload.Warnings {
-		r.executor.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: warning})
+		r.executor.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: warning, Explanation: report.FromTool(warning)})
 	}
 	out := desired.Payload{Files: payload.Files, MediaType: payload.MediaType, Metadata: payload.Metadata}
 	r.last[request.Unit] = rendered{spec: request.Spec, payload: out}

@@ -164,7 +164,8 @@ func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) {
 	}
 	protected := policy.ForbidDestroy || (subject.Unadopted() && r.unit.DeletionGeneration != 0)
 	if protected && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
-		r.warn("This plan destroys or replaces resources, so its deployment will need an approval.", nil)
+		r.warn("This plan destroys or replaces resources, so its deployment will need an approval.",
+			report.Explain("this plan destroys or replaces resources, so its deployment will need an approval"))
 	}
 	r.warnings = append(r.warnings, r.session.reviewer.TakeoverWarnings(p)...)
 	if r.adoption = r.session.reviewer.AdoptionWarning(subject, p); r.adoption != nil {

@@ -82,7 +82,7 @@ func (r *unitReview) planWhole(ctx context.Context, d driver.Driver) {
 	r.proposal.Changes = plan.Changes
 	r.proposal.Text = plan.Text
 	for _, warning := range plan.Warnings {
-		r.warn(warning, nil)
+		r.warn(warning, report.FromTool(warning))
 	}
 	if err != nil && !errors.Is(err, driver.ErrUnsupported) {
 		r.planFailure = err.Error()

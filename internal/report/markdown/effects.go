@@ -27,7 +27,7 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 	if len(e.Units)+len(e.Notes) == 0 {
 		head += "\nNo Unit changes.\n"
 	}
-	risks, remarks := layout{Options: o, run: report.Run{Problems: problems}}.problems()
+	risks, remarks := layout{Options: o, run: report.Run{Problems: problems, Units: resultsOf(e.Units)}}.problems()
 	title := "Preview of " + codeSpan(operation) + " in " + codeSpan(environment)
 	return newTopic(mark, title, page{head: head, sections: []section{risks, rows, remarks}}, SummaryLimit)
 }

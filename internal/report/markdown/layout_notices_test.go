@@ -25,7 +25,7 @@ func TestNoticeIsAFactAndThenItsRemedy(t *testing.T) {
 		"a quotation stays text": {warning(report.Explain("it waits").Quoting("- `x`\n@kim <b>")),
 			"it waits\n  > &#8203;- &#96;x&#96; @&#8203;kim &lt;b&gt;\n"},
 		"a name cannot leave its code as markup": {warning(report.Explain("%s waits", report.Names([]string{"a`<b>`c``@kim"}))),
-			"`a`&lt;b&gt;`c` `@kim` waits\n"},
+			"`a`&lt;b&gt;`c``@kim` waits\n"},
 		"a secret is redacted in each part": {warning(report.Explain("`canary` waits").Quoting("canary").Advising("set canary").Folding("a canary")),
 			"`X` waits\n  > X\n  - Set X\n\n  <details><summary>Details</summary>\n\n  A X\n"},
 		"a warning without an Explanation": {report.Problem{Severity: report.Warning, Message: "it is unused", Fix: "remove it"},

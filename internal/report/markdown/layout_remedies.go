@@ -1,7 +1,6 @@
 package markdown
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -48,14 +47,14 @@ const longestText = 2000
 func (o Options) belowFact(e report.Explanation) (text string) {
 	var quotes []string
 	for _, q := range e.Quotes {
-		quotes = append(quotes, "\n  > "+paragraph(phrase.Fields(shorten(q, longestText))))
+		quotes = append(quotes, "\n  > "+paragraph(logText(q)))
 	}
 	text = strings.Join(quotes, "\n  >")
 	for _, r := range e.Remedies {
 		text += "\n  - " + wording.Capitalize(o.advising(prose).Remedy(r))
 	}
 	for _, advice := range e.Advice {
-		text += "\n  - " + withCode(wording.Capitalize(advice))
+		text += "\n  - " + marked(wording.Capitalize(advice))
 	}
 	if len(e.Details) > 0 {
 		text += "\n\n  " + strings.ReplaceAll(strings.TrimSpace(foldedDetails(e.Details)), "\n\n", "\n\n  ")
@@ -72,26 +71,13 @@ func foldedDetails(details []string) string {
 	return folded("Details", strings.TrimSuffix(body, "\n"))
 }
 
-// paragraph escapes untrusted text that begins a line, where a dash or a number could start a list.
+// paragraph keeps escaped text from starting a list, as a dash or a number does at the start of a line.
 func paragraph(text string) string {
-	text = inline(text)
 	if text != "" && strings.ContainsAny(text[:1], "-+0123456789") {
 		return "&#8203;" + text
 	}
 	return text
 }
 
-// withCode escapes the Fact or the Advice of an Explanation, in which backticks enclose code.
-func withCode(text string) string {
-	var b strings.Builder
-	for i, piece := range strings.Split(shorten(text, longestText), "`") {
-		if i%2 == 1 {
-			b.WriteString(cmp.Or(codeSpan(piece), " "))
-			continue
-		}
-		// The dots keep the spaces around a name. Two names must never touch, because their backticks would form one run.
-		escaped := inline("." + piece + ".")
-		b.WriteString(cmp.Or(strings.TrimSuffix(strings.TrimPrefix(escaped, "."), "."), " "))
-	}
-	return strings.TrimSpace(b.String())
-}
+// marked escapes the Fact or the Advice of an Explanation.
+func marked(text string) string { return prose.Marked(shorten(text, longestText)) }

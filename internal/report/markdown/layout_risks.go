@@ -97,7 +97,7 @@ func (l layout) problem(group report.ProblemGroup) string {
 	}
 	switch p := group.First; {
 	case p.Explanation != nil:
-		return withCode(p.Explanation.Fact) + where + l.belowFact(*p.Explanation)
+		return marked(p.Explanation.Fact) + where + l.belowFact(*p.Explanation)
 	case p.Severity == report.Error || p.Fix == "":
 		return logText(report.Problem{Message: p.Message, Fix: p.Fix}.String()) + where
 	default:

@@ -1,6 +1,7 @@
 package reporttest
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -20,8 +21,9 @@ var (
 
 // CheckNotices returns an error for each notice of a page whose fact is too long, or has a command that belongs among its remedies. A
 // list of names counts as one word. An error with nothing below it is exempt, because it may be the text of a tool.
-func CheckNotices(text string) (faults []error) {
-	for _, match := range notice.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
+func CheckNotices(text string) error {
+	var faults []error
+	for _, match := range notice.FindAllStringSubmatch(withoutCodeBlocks(text), -1) {
 		label, fact, continues := match[1], place.ReplaceAllString(match[2], ""), match[3] != ""
 		if label == "Error" && !continues {
 			continue
@@ -33,5 +35,5 @@ func CheckNotices(text string) (faults []error) {
 			faults = append(faults, fmt.Errorf("a notice has a command in its fact: %s", fact))
 		}
 	}
-	return faults
+	return errors.Join(faults...)
 }

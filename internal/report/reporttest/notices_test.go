@@ -1,6 +1,7 @@
 package reporttest
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -20,8 +21,8 @@ func TestCheckNotices(t *testing.T) {
 		{"an error with a remedy", "- **Error:** " + words(30) + "\n  - Fix it\n", 1},
 		{"a command in the fact", "- **Warning:** run `gitopsctr status -e dev`\n", 1},
 	} {
-		if got := CheckNotices(c.page); len(got) != c.want {
-			t.Errorf("%s: want %d errors, got %v", c.name, c.want, got)
+		if err := CheckNotices(c.page); strings.Count(fmt.Sprint(err), "a notice has") != c.want {
+			t.Errorf("%s: want %d errors, got %v", c.name, c.want, err)
 		}
 	}
 }

@@ -33,12 +33,12 @@ var (
 )
 
 // ReadPage parses a page. It returns an error unless the page has one headline and one footer, names each Unit in one group, counts
-// those groups correctly, and passes CheckVocabulary.
+// those groups correctly, and passes CheckVocabulary and CheckNotices.
 func ReadPage(text string) (Page, error) {
 	p := Page{Text: text, Says: map[string]string{}}
 	text = withoutEarlierPlan(codeBlock.ReplaceAllString(text, ""))
 	headlines, footers := topHeading.FindAllStringSubmatch(text, -1), strings.Count(text, "<sub>gitopsctr")
-	faults := []error{CheckVocabulary(p.Text)}
+	faults := []error{CheckVocabulary(p.Text), CheckNotices(p.Text)}
 	if len(headlines) != 1 || footers != 1 {
 		faults = append(faults, fmt.Errorf("the page has %d headlines and %d footers", len(headlines), footers))
 	}
@@ -48,7 +48,6 @@ func ReadPage(text string) (Page, error) {
 	text, _, _ = strings.Cut(text, "\n#### ")
 	faults = append(faults, p.readGroups(text)...)
 	p.readFailures(text)
-	faults = append(faults, CheckNotices(p.Text)...)
 	return p, errors.Join(append(faults, p.checkCounts()...)...)
 }
 

@@ -16,12 +16,14 @@ var internalTerm = regexp.MustCompile(`(?i)\b(?:` + strings.Join([]string{
 	`finaliz\w+`, `(?:un)?authored`, `fingerprints?`, `payloads?`, `lineage`, `stacks?`, `stacktemplates?`, `re-stamped`,
 }, "|") + `)\b`)
 
-// notice matches the paragraph of an error, a warning or a notice, with its remedies. CheckVocabulary does not read those yet.
-var notice = regexp.MustCompile(`(?m)^- \*\*(?:Error|Warning|Notice):\*\* .*(?:\n  - .*)*`)
-
 // notProse matches the parts of a page that may have any word. The first group of each pattern stays.
 var notProse = []*regexp.Regexp{
-	notice,
+	// a quotation below a notice
+	regexp.MustCompile(`(?m)^  > .*`),
+	// the finding about a field or a line of a document, which needs the terms of that document
+	regexp.MustCompile("(?m)^- \\*\\*\\w+:\\*\\* .*(?:field `[^`]*`|:\\d+`(?:\\]\\S*)?)\\)(?:\n  - .*)?$"),
+	// an error with nothing below it, which may be the text of a tool
+	regexp.MustCompile(`(?m)^(?:- \*\*Error:\*\* .*\n)+(\n|-|\z)`),
 	regexp.MustCompile("<!--.*?-->|<code>.*?</code>|``+ .*? ``+|``.*?``|`[^`\n]*`"),
 	regexp.MustCompile(`\[[^\]\n]*\]\([^)\s]*\)|<https?://\S+>`),
 	// Terraform's own phrase
@@ -73,7 +75,7 @@ func withoutFoldedParts(page string) string {
 		if depth == 0 {
 			b.WriteString(line)
 		}
-		switch {
+		switch line = strings.TrimLeft(line, " "); {
 		case strings.HasPrefix(line, "<details>"), depth > 0 && strings.HasPrefix(line, "<details open>"):
 			depth++
 		case depth > 0 && strings.HasPrefix(line, "</details>"):

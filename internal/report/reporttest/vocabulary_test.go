@@ -21,6 +21,14 @@ func TestCheckVocabulary(t *testing.T) {
 		"<details><summary>The teardown</summary>\n\n</details>\n":                                           false,
 		"<details open><summary>a</summary>\n\nUID\n</details>\n":                                            false,
 
+		"- **Warning:** it was applied\n":                                                     false,
+		"- **Warning:** it waits\n  > applied\n":                                              true,
+		"- **Warning:** it waits\n  - Apply it\n":                                             false,
+		"- **Warning:** it waits\n\n  <details><summary>a</summary>\n\n  UID\n  </details>\n": true,
+		"- **Warning:** the Stack has no use (`a.yaml:2`)\n  - Edit the Stack\n":              true,
+		"- **Error:** apply failed\n- **Error:** apply failed\n":                              true,
+		"- **Error:** it was applied\n  - Wait\n":                                             false,
+
 		"| `db` | **failed** | terraform apply failed |":         true,
 		"| `db` | waits | leased by ci |":                        false,
 		"| `db` | ann put it on hold on 3 May: clean the disk |": true,
