@@ -238,7 +238,7 @@ func blocked(u report.UnitResult) report.UnitResult {
 func held() report.Run {
 	run := runOf("converge", report.RunHeld, deployed(resize("billing")), resting("orders"))
 	run.LeftOut = []report.LeftOut{{Service: "orders", Units: []string{"orders"}, OnHold: true, Reason: "it is held (loses orders)",
-		Because: holds.List{{By: "kim", Reason: "loses orders", At: time.Date(2026, 12, 30, 9, 0, 0, 0, time.UTC)}}.Explain("a hold stops changes to this service"),
+		Because: holds.List{{By: "kim", Reason: "loses orders", At: time.Date(2026, 12, 30, 9, 0, 0, 0, time.UTC)}}.Explain("it is on hold"),
 		Remedy:  &remedy.Remedy{Operation: remedy.LiftHold, Environment: "dev", Holds: []string{"1a2b3c4d"}}}}
 	run.Problems = []report.Problem{run.LeftOut[0].Problem()}
 	return run

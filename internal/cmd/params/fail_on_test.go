@@ -17,7 +17,8 @@ func TestFailOnDestroyIgnoresSupersededFiles(t *testing.T) {
 		{Unit: "db", Outcome: report.Planned, Changes: driver.Changes{Replace: 1}},
 		{Unit: "site", Outcome: report.Planned, Changes: driver.Changes{Destroy: 2, Superseded: 2}},
 	}}
-	want := []report.Problem{{Severity: report.Error, Message: "the plan destroys or replaces resources of db (see the input fail-on)"}}
+	want := []report.Problem{{Severity: report.Error, Message: "the plan destroys or replaces resources of db (see the input fail-on)",
+		Explanation: report.Explain("`fail-on` forbids this plan").Quoting("the plan destroys or replaces resources of db")}}
 	if diff := cmp.Diff(want, params.FailOn{Destroy: true}.StepProblems(operation.Outcome{Run: run})); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -33,7 +33,7 @@ type HeldError struct {
 
 // Explain implements report.Explainer.
 func (e *HeldError) Explain() *report.Explanation {
-	x := e.Holds.Explain("a hold stops the deployment: it would change " + report.Names(e.Units)).Offering(e.Holds.Remedy())
+	x := e.Holds.Explain("a hold stops the deployment, which would change " + report.Names(e.Units)).Offering(e.Holds.Remedy())
 	if e.Others != nil {
 		x = x.Offering(*e.Others)
 	}
@@ -91,7 +91,7 @@ func reasonOf(list holds.List) string {
 // heldBy returns the obstacle of a service that some holds freeze.
 func heldBy(freezing holds.List) selection.Obstacle {
 	return selection.Obstacle{Cause: selection.Held, Reason: reasonOf(freezing), Remedy: new(freezing.Remedy()),
-		Because: freezing.Explain("a hold stops changes to this service")}
+		Because: freezing.Explain("it is on hold")}
 }
 
 // NotHeld returns a *HeldError if the documents would change frozen Units, unless the run lifts their holds. It accepts every build

@@ -192,6 +192,6 @@ func alsoHeld(first selection.Obstacle, freezing holds.List) *report.Explanation
 	if first.Because == nil {
 		return heldBy(freezing).Because.Folding(first.Reason)
 	}
-	held := freezing.Explain("a hold also stops changes to this service")
+	held := freezing.Explain("it is also on hold")
 	return first.Because.Advising("%s", held.Fact).Quoting(held.Quotes...)
 }

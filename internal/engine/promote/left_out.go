@@ -36,7 +36,7 @@ func plannedExclusions(planned *changeset.Promotion, view *environment.View) (ex
 		}
 		if inForce := view.Holds.Where(func(h holds.Hold) bool { return slices.Contains(recorded.Holds, h.ID()) }); len(inForce) > 0 {
 			obstacle.Remedy = new(inForce.Remedy())
-			obstacle.Because = inForce.Explain("a hold stops changes to this service").Folding(recorded.Reason)
+			obstacle.Because = inForce.Explain("it is on hold").Folding(recorded.Reason)
 		}
 		excluded = excluded.With(obstacle.Exclude(selection.Service{Name: recorded.Service, Units: units}))
 	}

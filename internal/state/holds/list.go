@@ -109,18 +109,18 @@ func (l List) reinstating(earlier List) List {
 	return all
 }
 
-// Explain returns a fact that ends with who placed the newest hold and when, as in "SUBJECT, which `kim` rolled back on 30 December".
+// Explain returns a fact that ends with who placed the newest hold and when, as in "SUBJECT (rolled back by `kim` on 30 December)".
 // It quotes the reasons of all holds.
 func (l List) Explain(subject string) *report.Explanation {
 	newest := slices.MaxFunc(l, func(a, b Hold) int { return a.At.Compare(b.At) })
-	who, act := "an unknown user", "put on hold"
+	who, act := "an unknown user", "placed"
 	if newest.By != "" {
 		who = "`" + newest.By + "`"
 	}
 	if newest.IsRollback() {
 		act = "rolled back"
 	}
-	e := report.Explain("%s, which %s %s on %s", subject, who, act, report.Day(newest.At))
+	e := report.Explain("%s (%s by %s on %s)", subject, act, who, report.Day(newest.At))
 	for _, h := range l {
 		e = e.Quoting(h.Reason)
 	}
