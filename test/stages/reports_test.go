@@ -137,7 +137,7 @@ func (m *team) rollBack(fails bool) {
 func (m *team) lift() {
 	m.operate("lift-hold", "test")
 	page, before := m.page, m.deployments("test")
-	named := strings.Split(m.want(`the next deployment of main changes ([\w/, ]+) in test`), ", ")
+	named := strings.Fields(strings.NewReplacer("`", "", ",", "", " and ", " ").Replace(m.want("the next deployment of `main` changes (.+) in `test`")))
 	m.want("for `all stages` with the operation `converge`")
 	m.convergeAll()
 	// api also runs when its producer changes.
@@ -282,7 +282,7 @@ func (m *team) branchBehind(fails bool) {
 		m.heal()
 	}
 	m.plan(p, "test")
-	m.want("is behind main")
+	m.want("is behind `main`")
 	m.merge(p)
 	m.checkPlans(p)
 }

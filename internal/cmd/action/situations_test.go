@@ -130,8 +130,9 @@ func situations() map[string]situation {
 		"push_held":    {event: "push", answers: one(held())},
 
 		"schedule_no_drift": {event: "schedule", answers: []answer{idle, {run: runOf("verify", report.RunClean, verified("app"), verified("db"))}}},
-		"schedule_drift":    {event: "schedule", answers: []answer{idle, {run: runOf("verify", report.RunDrifted, drifted("app"), verified("db"))}}},
-		"schedule_repair":   {event: "schedule", inputs: map[string]string{"INPUT_REPAIR-DRIFT": "true"}, answers: []answer{repair()}},
+		"schedule_drift": {event: "schedule", inputs: map[string]string{"INPUT_FAIL-ON": "drift"},
+			answers: []answer{idle, {run: runOf("verify", report.RunDrifted, drifted("app"), verified("db"))}}},
+		"schedule_repair": {event: "schedule", inputs: map[string]string{"INPUT_REPAIR-DRIFT": "true"}, answers: []answer{repair()}},
 		"schedule_failed_deployment": {event: "schedule", answers: []answer{
 			{run: runOf("converge", report.RunFailed, resting("db"), failedScript("migrate"))},
 			{run: runOf("verify", report.RunWaiting, verified("db"), report.UnitResult{Unit: "migrate", Outcome: report.Waiting,

@@ -58,6 +58,9 @@ func (g *Guards) warnAboutJobEdits(ctx context.Context, committed *authored.Tree
 		Message: fmt.Sprintf("%s changed in the job; commit %s is used instead",
 			wording.Some(edited, maxUncommitted), report.Abbreviate(g.documents().Revision)),
 		Fix: "commit and push the changes; for an image tag, see \"Deploy an image that another job built\" in docs/guides/recipes.md",
+		Explanation: report.Explain("the job has changed %s, but the files of commit `%s` are used", report.Names(edited), report.Abbreviate(g.documents().Revision)).
+			Advising("commit and push the changes").
+			Advising("for an image tag, see \"Deploy an image that another job built\" in `docs/guides/recipes.md`"),
 	}})
 }
 

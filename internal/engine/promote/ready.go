@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
@@ -177,8 +178,8 @@ func (t *target) readUpstream(ctx context.Context) (*environment.View, error) {
 // override ends the reasons that apply only to a service which is not named.
 const override = " (name the service to promote it anyway)"
 
-// overrideAdvice says the same on a page.
-const overrideAdvice = "to promote it anyway, name the service in the promotion"
+// overrideAdvice says the same on a page. It takes the service's Units, separated by commas.
+const overrideAdvice = "to promote it anyway, select the Units `%s`"
 
 // obstacle returns the reason why a service is not ready, if there is one.
 func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Service) (selection.Obstacle, error) {
@@ -198,12 +199,14 @@ func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Servi
 		}
 		if commits, err := r.tried(ctx, name); commits != "" || err != nil {
 			reason := fmt.Sprintf("%s runs %s, which %s lacks", r.from.Name, commits, r.policy.Branch)
-			because := report.Explain("`%s` runs commits that `%s` lacks", r.from.Name, r.policy.Branch).Quoting(commits).Advising(overrideAdvice)
+			because := report.Explain("`%s` runs commits that `%s` lacks", r.from.Name, r.policy.Branch).Quoting(commits).
+				Advising(overrideAdvice, strings.Join(service.Units, ","))
 			return selection.Obstacle{Cause: selection.Unmerged, Reason: reason + override, Because: because}, err
 		}
 		if commits, err := r.lost(ctx, name); commits != "" || err != nil {
 			reason := fmt.Sprintf("%s would lose %s, which %s does not run", name, commits, r.from.Name)
-			because := report.Explain("`%s` would lose commits that `%s` does not run", name, r.from.Name).Quoting(commits).Advising(overrideAdvice)
+			because := report.Explain("`%s` would lose commits that `%s` does not run", name, r.from.Name).Quoting(commits).
+				Advising(overrideAdvice, strings.Join(service.Units, ","))
 			return selection.Obstacle{Cause: selection.LosesCommits, Reason: reason + override, Because: because}, err
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -92,7 +93,7 @@ func (r *readiness) returning(ctx context.Context, service selection.Service) (s
 		if !fixed {
 			reason := "it would get " + apply.DescribeRelease(r.view.Environment, back.Rollback)
 			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override,
-				Because: apply.ExplainReturn("it would get", r.view.Environment, back.Rollback).Advising(overrideAdvice)}, nil
+				Because: apply.ExplainReturn("it would get", r.view.Environment, back.Rollback).Advising(overrideAdvice, strings.Join(service.Units, ","))}, nil
 		}
 	}
 	return selection.Obstacle{}, nil

@@ -20,8 +20,7 @@ var internalTerm = regexp.MustCompile(`(?i)\b(?:` + strings.Join([]string{
 var notProse = []*regexp.Regexp{
 	// a quotation below a notice
 	regexp.MustCompile(`(?m)^  > .*`),
-	// the finding about a field or a line of a document, which needs the terms of that document
-	regexp.MustCompile("(?m)^- \\*\\*\\w+:\\*\\* .*(?:field `[^`]*`|:\\d+`(?:\\]\\S*)?)\\)(?:\n  - .*)?$"),
+	documentFinding,
 	// an error with nothing below it, which may be the text of a tool
 	regexp.MustCompile(`(?m)^(?:- \*\*Error:\*\* .*\n)+(\n|-|\z)`),
 	regexp.MustCompile("<!--.*?-->|<code>.*?</code>|``+ .*? ``+|``.*?``|`[^`\n]*`"),
