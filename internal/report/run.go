@@ -105,7 +105,7 @@ type Run struct {
 	SourceRevision   string
 	Units            []UnitResult // sorted by qualified name
 	Problems         []Problem
-	// Focus are the Units of the services that a pull request changes, if the run is reported there. It is nil otherwise.
+	// Focus are the Units of the services that the page of the run is about, such as those of a pull request, or nil.
 	Focus []string
 	// Services shorten the selections in advice. Only a converge sets them.
 	Services Services

@@ -78,11 +78,11 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 	case next.Declined != nil:
 		err := fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", next.Declined.Environment, next.Declined.Reason)
 		if first == 0 || next.Declined.State == stage.Refused {
-			s.topics = append(s.topics, markdown.Declined(next.Declined.Environment, problemsOf(err)[0]))
+			problem := problemsOf(err)[0].Explained(explainDeclined(*next.Declined))
+			s.topics = append(s.topics, markdown.Declined(next.Declined.Environment, problem, s.optionsFor(next.Declined.Environment)))
 			return max(s.fail(report.Serial(newSink(s.log)), err), s.end(report.RunFailed, nil))
 		}
-		s.stopStages(err.Error(), "",
-			report.Explain("`%s` cannot be deployed, so no later stage starts", next.Declined.Environment).Quoting(next.Declined.Reason.Error()))
+		s.stopStages(next.Declined.Environment, err.Error(), "", explainDeclined(*next.Declined))
 	case first == 0:
 		s.topics = append(s.topics, markdown.UpToDate())
 		return s.runJob(ctx, ops, Job{Idle: "every environment of the workflow is up to date"}, nil)
@@ -90,10 +90,24 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 	return exitOK
 }
 
+// explainDeclined words the reason why an environment stops the later stages.
+func explainDeclined(work stage.Work) *report.Explanation {
+	consequence := report.Explain("`%s` cannot be deployed, so no later stage starts", work.Environment)
+	cause := report.ExplanationOf(work.Reason)
+	if cause == nil && work.State != stage.Refused && len(work.Run.LeftOut) > 0 {
+		cause = work.Run.LeftOut[0].Problem().Explanation
+	}
+	if cause == nil {
+		return consequence.Quoting(work.Reason.Error())
+	}
+	return cause.Advising("until then, %s", consequence.Fact)
+}
+
 // stopStages warns that a job starts no later stage, although it has succeeded.
-func (s *step) stopStages(message, fix string, e *report.Explanation) {
+func (s *step) stopStages(environment, message, fix string, e *report.Explanation) {
 	s.warn(message, fix)
-	s.topics = append(s.topics, markdown.StagesStopped(report.Problem{Severity: report.Warning, Message: message, Fix: fix, Explanation: e}))
+	cause := report.Problem{Severity: report.Warning, Message: message, Fix: fix, Explanation: e}
+	s.topics = append(s.topics, markdown.StagesStopped(cause, s.optionsFor(environment)))
 }
 
 // previewConverge shows the approvers of a manual converge its Units, and marks those that bypass an earlier stage.
@@ -159,9 +173,14 @@ func mayBeBroken(u report.UnitResult) bool {
 
 // announce writes the work of the next job to the summary. It needs at least one plan.
 func (s *step) announce(plans ...markdown.StagePlan) {
+	s.topics = append(s.topics, markdown.NextStage(plans, s.optionsFor(plans[0].Environment))...)
+}
+
+// optionsFor returns the options of a topic whose remedies are for an environment.
+func (s *step) optionsFor(environment string) markdown.Options {
 	options := s.summaryOptions()
-	options.Workflow = s.notifier(Request{Environment: plans[0].Environment}).Workflow
-	s.topics = append(s.topics, markdown.NextStage(plans, options)...)
+	options.Workflow = s.notifier(Request{Environment: environment}).Workflow
+	return options
 }
 
 // startSelected starts the job of the form's environment.

@@ -133,7 +133,7 @@ func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Ro
 		return s.end(report.RunFailed, err)
 	}
 	if len(unfinished) > 0 {
-		s.stopStages("this job starts no later stage, because work is left in "+strings.Join(unfinished, ", "),
+		s.stopStages(environment, "this job starts no later stage, because work is left in "+strings.Join(unfinished, ", "),
 			"the job that finishes it continues, or else the next push or scheduled run",
 			report.Explain("this job starts no later stage, because work is left in %s", report.Names(unfinished)).
 				Advising("the job that finishes it continues, or else the next push or scheduled run"))
@@ -165,7 +165,7 @@ func (s *step) decline(name string, findings []stage.Finding) int {
 		Explanation: report.Explain("commit `%s` was not deployed", report.Abbreviate(s.event.SHA)).Quoting(stage.Describe(findings)).
 			Advising("the run of a newer commit deploys the changes that remain; to start one, run the workflow with `converge` for `%s`", allStages)}
 	s.raise(report.Serial(newSink(s.log)), problem)
-	s.topics = append(s.topics, markdown.Declined(name, problem))
+	s.topics = append(s.topics, markdown.Declined(name, problem, s.optionsFor(name)))
 	return max(exitFailed, s.end(report.RunStale, nil))
 }
 

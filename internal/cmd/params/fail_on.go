@@ -110,9 +110,11 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 	case f.Stuck && len(stuck) > 0:
 		add(because("Units need recovery by hand: "+report.Names(stuck)), "units that need manual recovery fail %s: %s", subject, strings.Join(stuck, ", "))
 	case f.Idle && onlyWaited && run.Operation == report.OpRecover:
-		out = append(out, report.Problem{Severity: report.Error, Message: "units are still locked: " + strings.Join(waiting, ", ")})
+		out = append(out, report.Problem{Severity: report.Error, Message: "units are still locked: " + strings.Join(waiting, ", "),
+			Explanation: report.Explain("Units are still locked: %s", report.Names(waiting))})
 	case f.Idle && onlyWaited:
-		out = append(out, report.Problem{Severity: report.Error, Message: "nothing was deployed, because units wait: " + strings.Join(waiting, ", ")})
+		out = append(out, report.Problem{Severity: report.Error, Message: "nothing was deployed, because units wait: " + strings.Join(waiting, ", "),
+			Explanation: report.Explain("nothing was deployed, because Units wait: %s", report.Names(waiting))})
 	}
 	if f.Drift && run.Result == report.RunDrifted {
 		add(report.Omitted(), "units that have drifted fail %s: %s", subject, strings.Join(meeting(run, hasDrifted), ", "))

@@ -128,7 +128,7 @@ func explainHold(view *environment.View, h holds.Hold) *report.Explanation {
 	case h.All:
 		return holds.List{h}.Explain(lead + "`" + h.Environment + "`")
 	}
-	return holds.List{h}.Explain(lead + report.Names(h.Units)).Concerning(selection.OfState(view.State).WithServiceMembers(h.Units)...)
+	return holds.List{h}.Explain(lead + report.Names(h.Units)).Concerning(selection.OfState(view.State).WholeServices(h.Units)...)
 }
 
 // Diffs shows a dry run's planned changes in the log.

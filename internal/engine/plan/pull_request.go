@@ -33,7 +33,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 		r.Forecast.Unrelated = !reached.includes(r.Unit)
 	}
 	graph := p.units().Graph()
-	run.Focus = append(run.Focus, graph.WithServiceMembers(p.reachedUnits(*run, reached))...)
+	run.Focus = append(run.Focus, graph.WholeServices(p.reachedUnits(*run, reached))...)
 	for i := range results {
 		r := &results[i]
 		// Removing a document asks for the Unit's teardown, never for a deployment that it still has pending.

@@ -16,6 +16,12 @@ func RollbackPreview(environment string, p report.RollbackPreview, converge *rep
 	o.Limit = o.limit(SummaryLimit)
 	l := layout{Options: o, run: report.Run{Problems: problems}}
 	further := furtherEffects(p, converge)
+	for _, u := range p.Units {
+		l.run.Focus = append(l.run.Focus, u.Unit)
+	}
+	for _, e := range further {
+		l.run.Focus = append(l.run.Focus, e.Unit)
+	}
 	losses := l.losses(resultsOf(further))
 	head := losses + "\nReason: " + inline(p.Reason) + "\n"
 	switch {

@@ -79,20 +79,20 @@ func resultsOf(effects []report.Effect) (units []report.UnitResult) {
 }
 
 // Declined is the topic of a deployment that did not start.
-func Declined(environment string, cause report.Problem) Topic {
-	return problemTopic(markOf(cause), "Deployment to "+codeSpan(environment)+" was declined", cause)
+func Declined(environment string, cause report.Problem, o Options) Topic {
+	return o.problemTopic(markOf(cause), "Deployment to "+codeSpan(environment)+" was declined", cause)
 }
 
 const stagesStopped = "Later stages are stopped"
 
 // StagesStopped says why a job starts no later stage.
-func StagesStopped(cause report.Problem) Topic {
-	return problemTopic(markOf(cause), stagesStopped, cause)
+func StagesStopped(cause report.Problem, o Options) Topic {
+	return o.problemTopic(markOf(cause), stagesStopped, cause)
 }
 
 // UpToDate is the topic of a run that has no stage to start.
 func UpToDate() Topic {
-	return problemTopic(phrase.Settled, "There is nothing to do: every environment of the workflow is up to date")
+	return Options{}.problemTopic(phrase.Settled, "There is nothing to do: every environment of the workflow is up to date")
 }
 
 func markOf(cause report.Problem) phrase.Mark {

@@ -53,11 +53,11 @@ func (l layout) topic(h phrase.Headline, body page) Topic {
 
 // Failure is the topic of an operation that ended before it had a run.
 func Failure(operation report.Operation, environment string, problems []report.Problem) Topic {
-	return problemTopic(phrase.Failed, prose.Title(operation, environment)+" failed", problems...)
+	return Options{}.problemTopic(phrase.Failed, prose.Title(operation, environment)+" failed", problems...)
 }
 
-func problemTopic(mark phrase.Mark, title string, problems ...report.Problem) Topic {
-	risks, remarks := layout{run: report.Run{Problems: problems}}.problems()
+func (o Options) problemTopic(mark phrase.Mark, title string, problems ...report.Problem) Topic {
+	risks, remarks := layout{Options: o, run: report.Run{Problems: problems}}.problems()
 	return newTopic(mark, title, page{sections: []section{risks, remarks}}, nextStageLimit)
 }
 

@@ -28,7 +28,8 @@ func CheckNotices(text string) error {
 	var faults []error
 	for _, match := range notice.FindAllStringSubmatch(withoutCodeBlocks(text), -1) {
 		label, fact, continues := match[1], place.ReplaceAllString(match[2], ""), match[3] != ""
-		if (label == "Error" && !continues) || documentFinding.MatchString(strings.TrimSpace(match[0])) {
+		mayBeOfTool := label == "Error" && !continues && !strings.Contains(fact, "gitopsctr lift-hold")
+		if mayBeOfTool || documentFinding.MatchString(strings.TrimSpace(match[0])) {
 			continue
 		}
 		if words := len(strings.Fields(nameList.ReplaceAllString(fact, "NAME"))); words > longestFact {

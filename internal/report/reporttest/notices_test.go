@@ -20,6 +20,7 @@ func TestCheckNotices(t *testing.T) {
 		{"quotations and remedies do not count", "- **Notice:** short\n  > " + words(30) + "\n  - " + words(30) + "\n", 0},
 		{"the error of a tool", "- **Error:** " + words(30) + "\n", 0},
 		{"an error with a remedy", "- **Error:** " + words(30) + "\n  - Fix it\n", 1},
+		{"the log text of a hold", "- **Error:** it is held; run `gitopsctr lift-hold -e dev`\n", 1},
 		{"a command in the fact", "- **Warning:** run `gitopsctr status -e dev`\n", 1},
 	} {
 		if err := CheckNotices(c.page); strings.Count(fmt.Sprint(err), "a notice has") != c.want {

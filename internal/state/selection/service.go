@@ -121,13 +121,3 @@ func (g *Graph) idOf(unit string) serviceID {
 	service := g.ServiceOf(unit)
 	return serviceID{name: service.Name, stack: service.Stack, declared: service.Declared}
 }
-
-// WithServiceMembers returns some Units and the other Units of their services, sorted.
-func (g *Graph) WithServiceMembers(units []string) []string {
-	all := slices.Clone(units)
-	for _, unit := range units {
-		all = append(all, g.ServiceOf(unit).Units...)
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
-}
