@@ -230,7 +230,7 @@ func (m *team) recoverLease(fails bool) {
 	if fails {
 		m.github.Answer(killed, `{"status": "in_progress", "run_attempt": 1}`)
 		m.operate("recover", "test", "unit=api")
-		m.want("(?s)^### ⏳ Recovery of `test` is incomplete.*units are still locked: api")
+		m.want("(?s)^### ⏳ Recovery of `test` is incomplete.*Units are still locked: `api`")
 	}
 	m.github.Answer(killed, `{"status": "completed", "run_attempt": 1}`)
 	m.operate("recover", "test", "unit=api")

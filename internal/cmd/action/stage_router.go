@@ -121,7 +121,8 @@ func (s *step) previewConverge(ctx context.Context, router stage.Router) error {
 	s.warnOf(err, "the summary does not compare "+name+" with the source branch")
 	plan := stagePlan(router.Preview(ctx, name, limits))
 	for _, text := range limits.Warnings() {
-		plan.Problems = append(plan.Problems, report.Problem{Severity: report.Warning, Message: text})
+		plan.Problems = append(plan.Problems, report.Problem{Severity: report.Warning, Message: text,
+			Explanation: report.Explain("the approved deployment leaves a Unit as it is").Quoting(text)})
 	}
 	if limits.Approval == nil {
 		limits, err = router.Limits(ctx, name, router.Stages.Before(own, name))

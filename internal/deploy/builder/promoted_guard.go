@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -14,6 +15,12 @@ type UnpromotedError struct{ Environment string }
 func (e *UnpromotedError) Error() string {
 	return fmt.Sprintf("%s has the policy changesBy: promotion, and these documents are not promoted; release them with promote, "+
 		"then run converge without --authored, --file and --source-revision (the inputs authored, files and source-revision)", e.Environment)
+}
+
+// Explain implements report.Explainer.
+func (e *UnpromotedError) Explain() *report.Explanation {
+	return report.Explain("these documents are not deployed, because `%s` has `changesBy: promotion`, and no promotion has released them", e.Environment).
+		Advising("promote them, and then deploy without `authored`, `files` and `source-revision`")
 }
 
 // Promoted refuses, under changesBy: promotion, documents from any commit but that of the last promotion.

@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -173,7 +174,8 @@ func (rep Reporter) Problem(severity report.Severity, note report.Note) report.P
 
 // Refusal logs an error after a lead, and returns it as a finding for the run's report. word is the label of the log line.
 func (rep Reporter) Refusal(severity report.Severity, word, lead string, err error) report.Problem {
-	return rep.Problem(severity, report.Notef(word, "%s%s", lead, err).Explained(report.ExplanationOf(err)))
+	e := cmp.Or(report.ExplanationOf(err), report.Explain("the deployment is refused").Quoting(err.Error()))
+	return rep.Problem(severity, report.Notef(word, "%s%s", lead, err).Explained(e))
 }
 
 // Unconfirmed returns the warning for a run whose work is done and recorded, but whose last read of the branches has failed.
