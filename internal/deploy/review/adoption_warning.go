@@ -44,11 +44,8 @@ func (r *Reviewer) AdoptionWarning(s Subject, p driver.Proposal) *report.Adoptio
 		differences = strings.Join(r.describeDifferences(p.Adoption), "\n") + "\n"
 	}
 	explain := func(consequence string, advice []string) *report.Explanation {
-		e := report.Explain("the first plan of this Unit differs from what runs already, and %s", consequence).Quoting(lead, differences)
-		for _, sentence := range advice {
-			e = e.Advising("%s", sentence)
-		}
-		return e
+		return report.Explain("the first plan of this Unit differs from what runs already, and %s", consequence).
+			Quoting(lead, differences, strings.Join(advice, " "))
 	}
 	if !reviewable {
 		e := explain("its deployment will be blocked unless it is approved", advice)

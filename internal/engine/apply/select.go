@@ -81,7 +81,7 @@ func (a *Applier) reportAdded(set workset.Set) {
 	for _, added := range set.Selected().Added {
 		if !slices.Contains(named, added.Unit) {
 			note := report.Notef("INCLUDES", "%s is deployed too, because %s", added.Unit, added.Why()).
-				Explained(report.Explain("`%s` is deployed too, because %s", added.Unit, added.Why()))
+				Explained(report.Explain("`%s` is deployed too", added.Unit).Quoting(added.Why()))
 			a.added = append(a.added, a.op.Report.Problem(report.Notice, note))
 		}
 	}
