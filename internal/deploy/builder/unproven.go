@@ -53,7 +53,8 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 			Message: fmt.Sprintf("was promoted from %[1]s, but these documents move it to %[2]s at %[3]s, which %[1]s has not run",
 				upstream.Environment, dir, report.Abbreviate(revision)),
 			Fix: "to deploy only files that it has run, set spec.policy.promote to proven",
-			Explanation: report.Explain("this Unit was promoted from `%s`, which has not run the files of `%s` at commit `%s`", upstream.Environment, dir, report.Abbreviate(revision)).
+			Explanation: report.Explain("this Unit was promoted from `%s`, which has not run the files of `%s` at commit `%s`",
+				upstream.Environment, dir, report.Abbreviate(revision)).
 				Advising("to deploy only files that it has run, set `spec.policy.promote` to `proven`")})
 	}
 	return warnings

@@ -50,6 +50,7 @@ func TestPageOmitsTheNoticesOfOtherServices(t *testing.T) {
 	}
 	pending := []report.UnitResult{{Unit: "billing/app", Outcome: report.Planned, Forecast: &report.Forecast{Unrelated: true}}}
 	ofPending := report.Problem{Severity: report.Warning, Unit: "billing/app", Message: fact}
+	failure := report.Problem{Severity: report.Error, Unit: "billing/app", Message: fact}
 	orders := []string{"orders/app", "orders/db"}
 	for name, c := range map[string]struct {
 		run     report.Run
@@ -63,7 +64,7 @@ func TestPageOmitsTheNoticesOfOtherServices(t *testing.T) {
 		"the environment":                    {report.Run{Focus: []string{}}, about(), true},
 		"pending work of another service":    {report.Run{Focus: orders, Units: pending}, ofPending, false},
 		"pending work of the same service":   {report.Run{Focus: []string{"billing/app"}, Units: pending}, ofPending, true},
-		"an error of another service":        {report.Run{Focus: orders, Units: pending}, report.Problem{Severity: report.Error, Unit: "billing/app", Message: fact}, true},
+		"an error of another service":        {report.Run{Focus: orders, Units: pending}, failure, true},
 		"a selected service":                 {report.Run{Units: units("orders/app")}, about(orders...), true},
 		"a service that is not selected":     {report.Run{Units: units("orders/app")}, about("billing/app"), false},
 		"a service that the run leaves out":  {report.Run{Units: units("billing/app"), LeftOut: []report.LeftOut{{Units: orders}}}, about(orders...), true},
