@@ -33,7 +33,8 @@ func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) 
 		s.warnOf(err, "the operation cannot be previewed")
 		done.Effects = &report.Effects{Notes: []string{"The operation cannot be previewed, and will probably fail: " + s.event.Form.reword(err.Error())}}
 	}
-	s.topics = append(s.topics, markdown.Effects(s.operation(), req.Environment, *done.Effects, nil, markdown.Options{}))
+	options := markdown.Options{Workflow: s.notifier(req).Workflow}
+	s.topics = append(s.topics, markdown.Effects(s.operation(), req.Environment, *done.Effects, done.Run.Problems, options))
 }
 
 // runDry runs the dry run that form.preview names, if any. It uses the approval codes only to select the Units of the predicted converge,
@@ -58,7 +59,8 @@ func (r *Result) predict(ctx context.Context, e *engine.Engine, next *Request) {
 	next.limitTo(operation.Outcome{Run: r.Run, Deployment: r.Draft.Deployment})
 	predicted, err := e.PredictConverge(ctx, *call.Request, r.Draft.View)
 	if err = cmp.Or(err, predicted.Declined); err != nil {
-		warning := report.Problem{Severity: report.Warning, Message: "the deployment that follows cannot be previewed: " + err.Error()}
+		warning := report.Problem{Severity: report.Warning, Message: "the deployment that follows cannot be previewed: " + err.Error(),
+			Explanation: cmp.Or(report.ExplanationOf(err), report.Explain("the deployment that follows cannot be previewed").Quoting(err.Error()))}
 		r.Run.Problems = append(r.Run.Problems, warning)
 	}
 	if predicted.Effects != nil {

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -20,6 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
 var updateGolden = flag.Bool("update", false, "rewrite the golden files; read them before you commit them")
@@ -40,6 +42,10 @@ func TestSituations(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got := s.shown(t)
+			pages, _, _ := strings.Cut(got, "# The annotations")
+			if err := errors.Join(reporttest.CheckVocabulary(pages), reporttest.CheckNotices(pages)); err != nil {
+				t.Error(err)
+			}
 			file := filepath.Join("testdata", "situations", name+".md")
 			if *updateGolden {
 				if err := os.WriteFile(file, []byte(got), 0o600); err != nil {
@@ -124,8 +130,9 @@ func situations() map[string]situation {
 		"push_held":    {event: "push", answers: one(held())},
 
 		"schedule_no_drift": {event: "schedule", answers: []answer{idle, {run: runOf("verify", report.RunClean, verified("app"), verified("db"))}}},
-		"schedule_drift":    {event: "schedule", answers: []answer{idle, {run: runOf("verify", report.RunDrifted, drifted("app"), verified("db"))}}},
-		"schedule_repair":   {event: "schedule", inputs: map[string]string{"INPUT_REPAIR-DRIFT": "true"}, answers: []answer{repair()}},
+		"schedule_drift": {event: "schedule", inputs: map[string]string{"INPUT_FAIL-ON": "drift"},
+			answers: []answer{idle, {run: runOf("verify", report.RunDrifted, drifted("app"), verified("db"))}}},
+		"schedule_repair": {event: "schedule", inputs: map[string]string{"INPUT_REPAIR-DRIFT": "true"}, answers: []answer{repair()}},
 		"schedule_failed_deployment": {event: "schedule", answers: []answer{
 			{run: runOf("converge", report.RunFailed, resting("db"), failedScript("migrate"))},
 			{run: runOf("verify", report.RunWaiting, verified("db"), report.UnitResult{Unit: "migrate", Outcome: report.Waiting,
@@ -232,7 +239,8 @@ func blocked(u report.UnitResult) report.UnitResult {
 func held() report.Run {
 	run := runOf("converge", report.RunHeld, deployed(resize("billing")), resting("orders"))
 	run.LeftOut = []report.LeftOut{{Service: "orders", Units: []string{"orders"}, OnHold: true, Reason: "it is held (loses orders)",
-		Remedy: &remedy.Remedy{Operation: remedy.LiftHold, Environment: "dev", Holds: []string{"1a2b3c4d"}}}}
+		Because: holds.List{{By: "kim", Reason: "loses orders", At: time.Date(2026, 12, 30, 9, 0, 0, 0, time.UTC)}}.Explain("it is on hold"),
+		Remedy:  &remedy.Remedy{Operation: remedy.LiftHold, Environment: "dev", Holds: []string{"1a2b3c4d"}}}}
 	run.Problems = []report.Problem{run.LeftOut[0].Problem()}
 	return run
 }

@@ -78,10 +78,11 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 	case next.Declined != nil:
 		err := fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", next.Declined.Environment, next.Declined.Reason)
 		if first == 0 || next.Declined.State == stage.Refused {
-			s.topics = append(s.topics, markdown.Declined(next.Declined.Environment, problemsOf(err)[0]))
+			problem := problemsOf(err)[0].Explained(explainDeclined(*next.Declined))
+			s.topics = append(s.topics, markdown.Declined(next.Declined.Environment, problem, s.optionsFor(next.Declined.Environment)))
 			return max(s.fail(report.Serial(newSink(s.log)), err), s.end(report.RunFailed, nil))
 		}
-		s.stopStages(err.Error(), "")
+		s.stopStages(next.Declined.Environment, err.Error(), "", explainDeclined(*next.Declined))
 	case first == 0:
 		s.topics = append(s.topics, markdown.UpToDate())
 		return s.runJob(ctx, ops, Job{Idle: "every environment of the workflow is up to date"}, nil)
@@ -89,10 +90,24 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 	return exitOK
 }
 
+// explainDeclined words the reason why an environment stops the later stages.
+func explainDeclined(work stage.Work) *report.Explanation {
+	consequence := report.Explain("`%s` cannot be deployed, so no later stage starts", work.Environment)
+	cause := report.ExplanationOf(work.Reason)
+	if cause == nil && work.State != stage.Refused && len(work.Run.LeftOut) > 0 {
+		cause = work.Run.LeftOut[0].Problem().Explanation
+	}
+	if cause == nil {
+		return consequence.Quoting(work.Reason.Error())
+	}
+	return cause.Advising("until then, %s", consequence.Fact)
+}
+
 // stopStages warns that a job starts no later stage, although it has succeeded.
-func (s *step) stopStages(message, fix string) {
+func (s *step) stopStages(environment, message, fix string, e *report.Explanation) {
 	s.warn(message, fix)
-	s.topics = append(s.topics, markdown.StagesStopped(report.Problem{Severity: report.Warning, Message: message, Fix: fix}))
+	cause := report.Problem{Severity: report.Warning, Message: message, Fix: fix, Explanation: e}
+	s.topics = append(s.topics, markdown.StagesStopped(cause, s.optionsFor(environment)))
 }
 
 // previewConverge shows the approvers of a manual converge its Units, and marks those that bypass an earlier stage.
@@ -106,7 +121,8 @@ func (s *step) previewConverge(ctx context.Context, router stage.Router) error {
 	s.warnOf(err, "the summary does not compare "+name+" with the source branch")
 	plan := stagePlan(router.Preview(ctx, name, limits))
 	for _, text := range limits.Warnings() {
-		plan.Problems = append(plan.Problems, report.Problem{Severity: report.Warning, Message: text})
+		plan.Problems = append(plan.Problems, report.Problem{Severity: report.Warning, Message: text,
+			Explanation: report.Explain("the approved deployment leaves a Unit as it is").Quoting(text)})
 	}
 	if limits.Approval == nil {
 		limits, err = router.Limits(ctx, name, router.Stages.Before(own, name))
@@ -134,7 +150,8 @@ func stagePlan(work stage.Work) markdown.StagePlan {
 		return markdown.StagePlan{Run: work.Run, Effects: work.Effects}
 	}
 	return markdown.StagePlan{Run: report.Run{Environment: work.Environment, Result: report.RunStale,
-		Problems: []report.Problem{{Severity: report.Warning, Message: stage.Describe(work.Objections)}}}}
+		Problems: []report.Problem{{Severity: report.Warning, Message: stage.Describe(work.Objections),
+			Explanation: report.Explain("a change of this commit was withdrawn").Quoting(stage.Describe(work.Objections))}}}}
 }
 
 // offerRollbacks adds to the summary of a failed job the rollbacks that let the other services reach the later stages.
@@ -158,9 +175,16 @@ func mayBeBroken(u report.UnitResult) bool {
 	return u.Is(report.Failed) && (changed || !u.Rejected())
 }
 
-// announce writes the work of the next job to the summary.
+// announce writes the work of the next job to the summary. It needs at least one plan.
 func (s *step) announce(plans ...markdown.StagePlan) {
-	s.topics = append(s.topics, markdown.NextStage(plans, s.summaryOptions())...)
+	s.topics = append(s.topics, markdown.NextStage(plans, s.optionsFor(plans[0].Environment))...)
+}
+
+// optionsFor returns the options of a topic whose remedies are for an environment.
+func (s *step) optionsFor(environment string) markdown.Options {
+	options := s.summaryOptions()
+	options.Workflow = s.notifier(Request{Environment: environment}).Workflow
+	return options
 }
 
 // startSelected starts the job of the form's environment.

@@ -13,13 +13,15 @@ import (
 
 // holdEffects describes a hold that is not placed yet.
 func holdEffects(h holds.Hold) *report.Effects {
-	e := &report.Effects{Notes: []string{"Until the hold is lifted, no run applies documents that change " + h.Scope() + "."}}
+	e := &report.Effects{Notes: []string{
+		"Until the hold is lifted, pushes and promotions deploy no new change to " + h.Scope() + ". Rollbacks and deletions still work.",
+	}}
 	e.Add(report.EffectHold, reason.Text(h.Reason), h.Units...)
 	return e
 }
 
 // liftEffects describes a lift that has not happened yet. named reports that the operator chose its holds.
-func liftEffects(view *environment.View, lift holds.Lift, named bool, warnings []report.Problem) *report.Effects {
+func liftEffects(view *environment.View, lift holds.Lift, named bool) *report.Effects {
 	e := &report.Effects{}
 	after := view.WithHolds(view.Holds.After(lift)).Origins()
 	lifted := view.Holds.ChangedBy(lift)
@@ -39,14 +41,11 @@ func liftEffects(view *environment.View, lift holds.Lift, named bool, warnings [
 			e.Add(report.EffectLiftHold, reason.Text(why), unit)
 		}
 	}
-	for _, warning := range warnings {
-		e.Notes = append(e.Notes, "Warning: "+warning.Message+".")
-	}
 	if len(lifted) == 0 {
 		e.Notes = append(e.Notes, "No such hold is in force.")
 	}
 	if !named {
-		e.Notes = append(e.Notes, "The run names no hold, so it also lifts those that are placed on its selection before its job starts.")
+		e.Notes = append(e.Notes, "The run names no hold, so it also lifts any that is placed on the selected Units before its job starts.")
 	}
 	return e
 }

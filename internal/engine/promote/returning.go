@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -69,7 +70,7 @@ func (in *incoming) isHotfix(ctx context.Context) (bool, error) {
 func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, err error) {
 	returns, _, err := in.findReturns(ctx)
 	for _, c := range apply.Comebacks(in.view.Environment, returns) {
-		notes = append(notes, report.Notef("RETURNS", "%s", c.Message("this")))
+		notes = append(notes, report.Notef("RETURNS", "%s", c.Message("this")).Explained(c.Explain("this promotion")))
 	}
 	return notes, err
 }
@@ -91,7 +92,8 @@ func (r *readiness) returning(ctx context.Context, service selection.Service) (s
 		}
 		if !fixed {
 			reason := "it would get " + apply.DescribeRelease(r.view.Environment, back.Rollback)
-			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override(service)}, nil
+			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override(service),
+				Because: apply.ExplainReturn("it would get", r.view.Environment, back.Rollback).Advising(overrideAdvice, strings.Join(service.Units, ","))}, nil
 		}
 	}
 	return selection.Obstacle{}, nil

@@ -1,6 +1,8 @@
 package markdown
 
 import (
+	"strings"
+
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -38,13 +40,44 @@ func (o Options) remedyStep(r remedy.Remedy) string {
 	return wording.Capitalize(o.advising(prose).Remedy(r)) + "."
 }
 
-// remedies renders the remedies of a problem as a list below its fact.
-func (o Options) remedies(e report.Explanation) (list string) {
+// longestText limits the bytes of each part of a problem.
+const longestText = 2000
+
+// belowFact renders the rest of an Explanation, inside the list item of its fact.
+func (o Options) belowFact(e report.Explanation) (text string) {
+	var quotes []string
+	for _, q := range e.Quotes {
+		quotes = append(quotes, "\n  > "+paragraph(logText(q)))
+	}
+	text = strings.Join(quotes, "\n  >")
 	for _, r := range e.Remedies {
-		list += "\n  - " + wording.Capitalize(o.advising(prose).Remedy(r))
+		text += "\n  - " + wording.Capitalize(o.advising(prose).Remedy(r))
 	}
 	for _, advice := range e.Advice {
-		list += "\n  - " + prose.Text(wording.Capitalize(shorten(advice, 2000)))
+		text += "\n  - " + marked(wording.Capitalize(advice))
 	}
-	return list
+	if len(e.Details) > 0 {
+		text += "\n\n  " + strings.ReplaceAll(strings.TrimSpace(foldedDetails(e.Details)), "\n\n", "\n\n  ")
+	}
+	return text
 }
+
+// foldedDetails renders the Details of an Explanation.
+func foldedDetails(details []string) string {
+	body := ""
+	for _, text := range details {
+		body += logText(wording.Capitalize(text)) + "\n\n"
+	}
+	return folded("Details", strings.TrimSuffix(body, "\n"))
+}
+
+// paragraph keeps escaped text from starting a list, as a dash or a number does at the start of a line.
+func paragraph(text string) string {
+	if text != "" && strings.ContainsAny(text[:1], "-+0123456789") {
+		return "&#8203;" + text
+	}
+	return text
+}
+
+// marked escapes the Fact or the Advice of an Explanation.
+func marked(text string) string { return prose.Marked(shorten(text, longestText)) }

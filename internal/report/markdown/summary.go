@@ -2,6 +2,7 @@ package markdown
 
 import (
 	"cmp"
+	"html"
 	"slices"
 	"strings"
 
@@ -40,7 +41,7 @@ func newTopic(mark phrase.Mark, title string, body page, limit int) Topic {
 // Result is the topic of a run. It has the same parts as a Comment.
 func Result(run report.Run, o Options) Topic {
 	l := newLayout(run, o, SummaryLimit)
-	return l.topic(prose.Headline(run), l.page())
+	return l.topic(l.whole())
 }
 
 func (l layout) topic(h phrase.Headline, body page) Topic {
@@ -52,17 +53,23 @@ func (l layout) topic(h phrase.Headline, body page) Topic {
 
 // Failure is the topic of an operation that ended before it had a run.
 func Failure(operation report.Operation, environment string, problems []report.Problem) Topic {
-	return problemTopic(phrase.Failed, prose.Title(operation, environment)+" failed", problems...)
+	return Options{}.problemTopic(phrase.Failed, prose.Title(operation, environment)+" failed", problems...)
 }
 
-func problemTopic(mark phrase.Mark, title string, problems ...report.Problem) Topic {
-	risks, remarks := layout{run: report.Run{Problems: problems}}.problems()
+func (o Options) problemTopic(mark phrase.Mark, title string, problems ...report.Problem) Topic {
+	risks, remarks := layout{Options: o, run: report.Run{Problems: problems}}.problems()
 	return newTopic(mark, title, page{sections: []section{risks, remarks}}, nextStageLimit)
 }
 
 // Listing is the topic of a preformatted table.
 func Listing(title, table string) Topic {
 	return Topic{headline: phrase.Headline{Text: inline(title)}, body: "\n" + CodeBlock(table)}
+}
+
+// WithFolded returns the topic with a preformatted table in a folded part at its end.
+func (t Topic) WithFolded(title, table string) Topic {
+	t.body += "\n" + folded(html.EscapeString(title), CodeBlock(table))
+	return t
 }
 
 // Promotion turns a PromotionSummary into a topic.

@@ -178,7 +178,7 @@ func (s Style) deploymentHeadline(run report.Run) Headline {
 // held says which changes a hold has stopped.
 func (s Style) held(title string, run report.Run, details clauses) string {
 	if run.Stopped || len(run.LeftOut) == 0 {
-		return detailed(title+" is on hold", append(clauses{"no documents were applied"}, details...).String())
+		return detailed(title+" is on hold", append(clauses{"the new changes were left out"}, details...).String())
 	}
 	var services []string
 	for _, l := range run.LeftOut {
@@ -191,7 +191,7 @@ func (s Style) held(title string, run report.Run, details clauses) string {
 func accomplished(run report.Run) (c clauses) {
 	grouping := GroupingOf(run)
 	n := grouping.census(run.Units)
-	c.count(n[Applied], "Unit was applied", "Units were applied")
+	c.count(n[Applied], "Unit was deployed", "Units were deployed")
 	c.count(n[Deleted], "Unit was deleted", "Units were deleted")
 	c.count(n[Recreated], "Unit was deleted and recreated", "Units were deleted and recreated")
 	c.count(n[Unlocked], "Unit was unlocked", "Units were unlocked")
@@ -284,11 +284,15 @@ func later(label string, units []report.UnitResult) string {
 	if len(units) == 0 {
 		return ""
 	}
-	losses := plannedLosses(units)
-	if len(losses) > 0 || report.CountPlan(report.Run{Units: units}).Failed > 0 {
+	if isRisky(units) {
 		label = string(Risky) + " " + label
 	}
-	return " · " + detailed(label, cmp.Or(slices.Concat(plannedWork(units), losses).String(), "no changes"))
+	return " · " + detailed(label, cmp.Or(slices.Concat(plannedWork(units), plannedLosses(units)).String(), "no changes"))
+}
+
+// isRisky reports whether planned Units lose resources, or have no valid plan.
+func isRisky(units []report.UnitResult) bool {
+	return len(plannedLosses(units)) > 0 || report.CountPlan(report.Run{Units: units}).Failed > 0
 }
 
 // plannedWork counts the Units that a plan would run, apart from deletions.

@@ -12,7 +12,7 @@ func TestNextPromotionUnderHold(t *testing.T) {
 		independent = "set prod spec.policy.services independent; push; "
 		merge       = "branch main topic; checkout main topic; deploy dev; " + promote
 		held        = "#### On hold Merging does not deploy these changes, and a hold keeps them out of the next promotion."
-		brought     = "#### Next promotion"
+		brought     = "The next promotion brings them"
 		// throughStaging puts an environment between dev and prod.
 		throughStaging = `copy prod deployment/environments/staging/environment.yaml; set staging metadata.name staging; unit staging/app
 			stack staging/shop; set prod spec.promotion.allowedSources [staging]; push; promote -e staging --converge --yes; ` + promote + "; "
@@ -57,7 +57,7 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Name:     "an independent service is released around it",
 			Given:    independent + "hold -e prod --stack shop --reason audit",
 			Succeeds: "comment release-both",
-			Prints:   "on hold: 2 Units change · next promotion: 1 Unit changes…" + held + "…`shop/api`…" + brought + "…`app`",
+			Prints:   "Next promotion to `prod`: 1 Unit changes · on hold: 2 Units change…" + brought + "…`app`…" + held + "…`shop/api`",
 			Then:     merge + "; live prod/app v2; live prod/shop/api v1",
 		}, {
 			Name: "the fix of a rolled-back service waits",
@@ -70,14 +70,14 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Name:     "a hold in the source stops new files",
 			Given:    "hold -e dev --unit app --reason audit",
 			Succeeds: "comment release-both",
-			Prints:   "a hold in dev (audit)…gitopsctr lift-hold --environment dev…" + held + "…`app`…`shop/api`",
+			Prints:   "a hold in `dev`…> audit…gitopsctr lift-hold --environment dev…" + held + "…`app`…`shop/api`",
 			Then: "omits " + brought + "; " + merge + "; live prod/app v1; live prod/shop/api v1; lift-hold -e dev; deploy dev; " +
 				promote + "; live prod/app v2",
 		}, {
 			Name:     "an independent service passes the hold in the source",
 			Given:    "set dev spec.policy.services independent; push; hold -e dev --stack shop --reason audit",
 			Succeeds: "comment release-both",
-			Prints:   "on hold: 2 Units change · next promotion: 1 Unit changes…" + held + "…`shop/api`…`shop/web`…" + brought + "…`app`",
+			Prints:   "Next promotion to `prod`: 1 Unit changes · on hold: 2 Units change…" + brought + "…`app`…" + held + "…`shop/api`…`shop/web`",
 			Then:     merge + "; live prod/app v2; live prod/shop/api v1",
 		}, {
 			Name:     "a hold in the source stops a shared template",
@@ -96,7 +96,7 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Given: independent + "release app bad; deploy dev; rollback -e dev --unit app --to previous --reason errors --converge --yes" +
 				"; release app v1; push",
 			Succeeds: "comment var prod/app size 2",
-			Prints:   "a hold in dev (errors)…" + held,
+			Prints:   "a hold in `dev`…> errors…" + held,
 			Then:     "omits " + brought + "; " + merge + "; live prod/app v1",
 		}, {
 			Name:     "a promotion that needs no proof takes the files of the source branch",
@@ -108,13 +108,13 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Name:     "a hold before the source",
 			Given:    throughStaging + "hold -e dev --unit app --reason audit",
 			Succeeds: "comment release app v2",
-			Prints:   "a hold in dev (audit)…" + held,
+			Prints:   "a hold in `dev`…> audit…" + held,
 			Then:     "omits " + brought + "; " + mergeThroughStaging + "; live prod/app v1",
 		}, {
 			Name:     "a hold in a promoted source",
 			Given:    throughStaging + "hold -e staging --unit app --reason audit",
 			Succeeds: "comment release app v2",
-			Prints:   "a hold in staging (audit)…" + held,
+			Prints:   "a hold in `staging`…> audit…" + held,
 			Then:     "omits " + brought + "; " + mergeThroughStaging + "; live prod/app v1",
 		}},
 	}.Run(t)
