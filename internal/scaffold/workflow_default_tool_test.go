@@ -70,7 +70,7 @@ func TestUpdateKeepsTheDefaultTool(t *testing.T) {
 func TestUpdateRefusesToChangeTheDefaultTool(t *testing.T) {
 	t.Parallel()
 	plain := func() Workflow { return withDefaultTool(openTofu) }
-	named := func() Workflow { return exampleWorkflow() }
+	named := exampleWorkflow
 	for name, test := range map[string]struct {
 		before, after Workflow
 		// step is the team's, in every job.
