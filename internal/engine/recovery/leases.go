@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
@@ -71,6 +72,7 @@ func (op *Operation) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) 
 			}
 			run.Result = report.RunPublished
 		}
+		run.Next = op.nextAfter(ctx, view, run)
 		op.Report.Emit(report.RunFinished{Run: run})
 		return operation.Outcome{Run: run}, nil
 	}
@@ -108,8 +110,17 @@ func (op *Operation) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) 
 	if released && run.Result == report.RunUnchanged { // only unsaved state on this machine had blocked a Unit
 		run.Result = report.RunPublished
 	}
+	run.Next = op.nextAfter(ctx, view, run)
 	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: &released}, nil
+}
+
+// nextAfter returns the operation that should follow a recovery, or nil.
+func (op *Operation) nextAfter(ctx context.Context, view *environment.View, run report.Run) *remedy.Remedy {
+	if run.Result != report.RunPublished {
+		return nil
+	}
+	return op.Inspect.AfterRecovery(ctx, view)
 }
 
 // recoverLease releases one lease if the run that took it has finished, and returns the Unit's result. ended is set if the

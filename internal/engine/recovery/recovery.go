@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -21,6 +22,7 @@ import (
 type Operation struct {
 	Environments *environment.Repository
 	Runner       *runner.Executor
+	Inspect      *inspect.Reader
 	Report       operation.Reporter
 }
 

@@ -161,16 +161,16 @@ func (l layout) deploymentSteps() (steps []string) {
 // resumeStep says how to deploy the work that a hold or a lock had stopped.
 func (l layout) resumeStep() string {
 	step, next := "This job deployed nothing.", l.run.Next
-	if l.run.Operation == report.OpLiftHold && next == nil {
+	if next == nil {
 		return step
 	}
 	if slices.ContainsFunc(l.run.Problems, func(p report.Problem) bool { return p.Severity == report.Warning }) {
 		step += " First deal with the warnings above."
 	}
 	switch {
-	case next != nil && len(next.Covered) > 0:
+	case len(next.Covered) > 0:
 		return step + " " + l.remedyStep(*next)
-	case next != nil && next.Operation == remedy.Promote:
+	case next.Operation == remedy.Promote:
 		return step + " To release the changes, " + l.advising(prose).Run(*next) + "."
 	case !l.Workflow.Generated:
 		return step + " The next push or `converge` starts a deployment."

@@ -21,6 +21,16 @@ func (r *Reader) AfterLift(ctx context.Context, view *environment.View) *report.
 	return resumeByPush(view, r.outlookOf(ctx, view, nil))
 }
 
+// AfterRecovery returns the converge that continues the work of unlocked Units, or nil if a hold would stop it.
+func (r *Reader) AfterRecovery(ctx context.Context, view *environment.View) *remedy.Remedy {
+	if len(view.Holds) > 0 && !r.IsPromoted(view) { // a hold stops only documents, which the converge of a promotion target does not read
+		if resumption := r.AfterLift(ctx, view); resumption != nil {
+			return resumption.Next
+		}
+	}
+	return &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+}
+
 func resumeByPush(view *environment.View, o outlook) *report.Resumption {
 	if o.undeployed == nil || o.undeployed.Error != "" {
 		return nil
