@@ -2,6 +2,7 @@ package stages
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
@@ -34,5 +35,23 @@ func TestRecoveryAdvisesOnlyAConvergeThatPasses(t *testing.T) {
 		if advised != c.want || passed != c.want {
 			t.Errorf("%s: want %t, but a converge is advised: %t, and passes: %t\n%s", c.name, c.want, advised, passed, page.Text)
 		}
+	}
+}
+
+func TestStatusNamesEachObstacleOnceWithItsRemedy(t *testing.T) {
+	hosttest.Long(t)
+	t.Parallel()
+	w := newWorld(t, false, "form.txtar")
+	w.commit("orders", "v0")
+	w.submit("converge", "")
+	w.submit("hold", "unit=db reason=audit")
+	w.submit("reapply", "unit=dns") // the lease of a first deployment is known to have ended
+	gittest.Run(t, w.remote, "branch", "--force", "gitopsctr/leases", "leased")
+	summary, _, _ := w.submit("status", "")
+	if n := strings.Count(summary, "audit"); n != 1 {
+		t.Errorf("the page gives the hold's reason %d times:\n%s", n, summary)
+	}
+	if !slices.ContainsFunc(w.readPage(summary).Steps("lab"), func(s reporttest.Step) bool { return s.Operation == "recover" }) {
+		t.Errorf("the page has no remedy for the lock:\n%s", summary)
 	}
 }

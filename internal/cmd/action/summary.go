@@ -84,7 +84,9 @@ func (r stepResult) details(options markdown.Options) []markdown.Topic {
 	case r.Promotion != nil && r.Promotion.Summary != "":
 		return []markdown.Topic{markdown.Promotion(r.Promotion.Summary)}
 	case r.Run.Status != nil:
-		return []markdown.Topic{markdown.Overview(report.Overview{*r.Run.Status}, time.Now(), options)}
+		status := *r.Run.Status
+		status.Holds = nil // the run has a notice for each
+		return []markdown.Topic{markdown.Overview(report.Overview{status}, time.Now(), options)}
 	case r.Overview != nil:
 		paragraphs := strings.Split(r.Text, "\n\n") // the overview as text, and then the table of environments
 		return []markdown.Topic{markdown.Overview(r.Overview, time.Now(), options).WithFolded("The branches", paragraphs[len(paragraphs)-1])}

@@ -33,7 +33,7 @@ var stepRemarks = map[report.Step]string{
 	report.StepMerge:            "review and merge the pull request of `{object}`",
 	report.StepApply:            "deploys the pushed changes",
 	report.StepApplyFree:        "deploys the changes that are not on hold",
-	report.StepUnlock:           "another run or unsaved state locks {units}",
+	report.StepUnlock:           "wait for the run that locks {units}, or start the operation `recover` if it has ended",
 	report.StepFreeConsumers:    "first delete or change the Units that depend on {units}",
 	report.StepRecover:          "an operator must recover {units}",
 	report.StepCorrectDocuments: "correct the pushed documents, which cannot be compared",
