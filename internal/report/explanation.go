@@ -35,7 +35,7 @@ func Explain(format string, arguments ...any) *Explanation {
 func Omitted() *Explanation { return &Explanation{} }
 
 // FromTool returns the Explanation of a warning that a driver or its tool has worded.
-func FromTool(warning string) *Explanation { return Explain("the tool reports").Quoting(warning) }
+func FromTool(warning string) *Explanation { return Explain("the Unit reports").Quoting(warning) }
 
 // Quoting returns a copy with more Quotes. It ignores empty ones.
 func (e Explanation) Quoting(texts ...string) *Explanation {

@@ -28,6 +28,7 @@ func TestNoticeIsAFactAndThenItsRemedy(t *testing.T) {
 			"`a`&lt;b&gt;`c``@kim` waits\n"},
 		"a secret is redacted in each part": {warning(report.Explain("`canary` waits").Quoting("canary").Advising("set canary").Folding("a canary")),
 			"`X` waits\n  > X\n  - Set X\n\n  <details><summary>Details</summary>\n\n  A X\n"},
+		"a driver's warning is quoted": {warning(report.FromTool("it is deprecated")), "- **Warning:** the Unit reports\n  > it is deprecated\n"},
 		"a warning without an Explanation": {report.Problem{Severity: report.Warning, Message: "it is unused", Fix: "remove it"},
 			"- **Warning:** it is unused\n  - Remove it\n"},
 	} {
