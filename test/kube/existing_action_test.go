@@ -17,7 +17,7 @@ func TestActionKeepsAnAdoptionBlockedUntilItIsReviewed(t *testing.T) {
 	a := newAdopter(t)
 	plan := a.mergeWorktree()
 	a.contains(plan, "Deployment NS/shop", "Deployment NS/jobs")
-	a.contains(plan, "the image of an Artifact replaces example.test/web:old", "Merging applies them")
+	a.contains(plan, "the image of an Artifact replaces example.test/web:old", "merging deploys the differences")
 	a.runOldJob("live")
 	before := a.snapshot(withoutStatus)
 
