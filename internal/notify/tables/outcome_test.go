@@ -38,7 +38,7 @@ var stories = map[string]string{
 		"; mend dev/db; form; says 1 succeeded; says 2 succeeded; live dev/app v2 input=v2",
 
 	"the failure of another change": failedApp + "release web v2; land; says 1 failed: `app`; says 2 succeeded: 1 Unit was deployed" +
-		"; shows 2 also failed for app; live dev/web v2; mend dev/app; form; says 1 succeeded; hides 1 | `web`",
+		"; shows 2 also failed for `app`; live dev/web v2; mend dev/app; form; says 1 succeeded; hides 1 | `web`",
 	"a change to no Unit":           failedApp + "write README text; mend dev/app; land; says 2 nothing to do; says 1 succeeded",
 	"a run for other Units":         failedApp + "release web v2; push; form units=web; live dev/web v2; says 1 failed: `app`",
 	"a repair by hand":              failedApp + "mend dev/app; deploy dev; release web v2; land; says 1 failed: `app`",
@@ -63,7 +63,7 @@ var stories = map[string]string{
 		"; lift-hold -e dev; form; live dev/web v2; hides 1 | `web`",
 	"an unplanned, held change": heldWeb + "release web v3; propose unplanned; accept; job; says 1 left out `web`" +
 		"; lift-hold -e dev; form; says 1 succeeded; live dev/web v3",
-	"an unplanned change beside a failure": failedApp + "release web v2; propose unplanned; accept; job; says 2 succeeded; shows 2 also failed for app",
+	"an unplanned change beside a failure": failedApp + "release web v2; propose unplanned; accept; job; says 2 succeeded; shows 2 also failed for `app`",
 	"an unplanned change of several commits": "release app v2; commit; release web v2; break dev/app; propose unplanned; accept; job" +
 		"; says 1 failed: `app`",
 	"an unplanned change with a failed consumer": "release db v2; break dev/app; propose unplanned; accept; job; says 1 failed: `app`",
