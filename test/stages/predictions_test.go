@@ -98,8 +98,8 @@ func (r *reader) settle() {
 	for _, environment := range []string{"test", "live"} {
 		r.cli("converge", "-e", environment, "--yes")
 	}
-	if len(r.unpromoted()) > 0 {
-		r.cli("promote", "-e", "partner", "--converge", "--yes")
+	for _, unit := range r.unpromoted() { // only its name promotes a release that was rolled back
+		r.cli("promote", "-e", "partner", "--service", serviceOf(unit), "--converge", "--yes")
 	}
 }
 
