@@ -73,7 +73,8 @@ func pendingUnits(state *observed.State, refused *operation.RefusedError) (pendi
 	proceeds := refused.Begun
 	for _, name := range refused.Units {
 		status, err := state.Status(name)
-		if err != nil || state.Unit(name) == nil || (status.Condition != observed.Ready && status.Condition != observed.Wait) {
+		hasWork := err == nil && (status.Condition == observed.Ready || status.Condition == observed.Wait)
+		if !hasWork || state.Unit(name) == nil {
 			continue
 		}
 		pending = append(pending, name)

@@ -83,7 +83,9 @@ func (c change) wasTried() bool {
 func (c change) pending() []string {
 	early := endedEarly(c.whole) // a Unit may then be clean only because its new document was never published
 	names := report.Matching(c.whole, func(u report.UnitResult) bool {
-		return c.units[u.Unit] && (hasWorkLeft(u) || isWithheld(c.whole, u.Unit) || (early && !wasWorkedOn(c.whole, u)))
+		notReached := early && !wasWorkedOn(c.whole, u)
+		unfinished := hasWorkLeft(u) || isWithheld(c.whole, u.Unit) || notReached
+		return c.units[u.Unit] && unfinished
 	})
 	names = append(names, c.absent...)
 	slices.Sort(names)
@@ -95,7 +97,9 @@ func (c change) run() report.Run {
 	run := c.whole
 	isOther := func(unit string) bool { return unit != "" && !c.units[unit] }
 	run.Units = slices.DeleteFunc(slices.Clone(run.Units), func(u report.UnitResult) bool {
-		return isOther(u.Unit) && (hasWorkLeft(u) || isLeftOut(c.whole, u.Unit) || u.DeleteWith != nil || !u.Is(report.Unchanged) || u.WasDeleted())
+		ran := !u.Is(report.Unchanged) || u.WasDeleted()
+		unfinished := hasWorkLeft(u) || isLeftOut(c.whole, u.Unit) || u.DeleteWith != nil
+		return isOther(u.Unit) && (ran || unfinished)
 	})
 	run.Problems = slices.DeleteFunc(slices.Clone(run.Problems), func(p report.Problem) bool { return isOther(p.Unit) })
 	run.Focus = slices.AppendSeq([]string{}, maps.Keys(c.units))

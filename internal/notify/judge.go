@@ -80,7 +80,8 @@ func (j judge) reportsWholeRun(comment comments.Status, started bool) bool {
 	case markdown.Settled(comment.Line), j.run.Result == report.RunStale, isStopped(j.run):
 		return false
 	}
-	return started || comment.By.ID == j.by.ID || j.isComplete() || (hasApproval(j.run) && !j.selective)
+	isRerun, approvesAll := comment.By.ID == j.by.ID, hasApproval(j.run) && !j.selective
+	return started || isRerun || j.isComplete() || approvesAll
 }
 
 func (j judge) outcomeOf(run report.Run, pending []string) outcome {

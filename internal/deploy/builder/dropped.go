@@ -76,8 +76,10 @@ func (g *Guards) addDroppedFiles(ctx context.Context, view *environment.View, or
 	for _, d := range documents.Declarations {
 		name := d.Name()
 		current := view.State.Unit(name)
-		// A commit that the document names is its author's choice.
-		if origins[name] == "" || d.FixedSource || current.Source() == nil || view.State.Roots.SourceRepository(current) != "." {
+		if origins[name] == "" || d.FixedSource { // a commit that the document names is its author's choice
+			continue
+		}
+		if runsOwnFiles := current.Source() != nil && view.State.Roots.SourceRepository(current) == "."; !runsOwnFiles {
 			continue
 		}
 		has, gets := current.Source().Revision, cmp.Or(d.SourceRevision(), documents.Revision)
