@@ -52,12 +52,10 @@ const (
 	RewritesEvidence
 	AppliesAgain
 	AppliesPublished
-	PublishedPending
 	MayFollow
 	OutputsWillChange
 	RerunsAfter
 	MayRerunAfter
-	Approved
 	InputsWillChange
 
 	// Waits for other Units, and for a review.
@@ -110,7 +108,6 @@ const (
 	// Deletions.
 	Marked
 	IsMarked
-	MarkedAlready
 	DocumentRemoved
 	UnitDeleted
 	StackDeleted

@@ -63,12 +63,10 @@ var wordings = map[Kind]wording{
 	AppliesAgain: {text: "its deployed document is applied again, which undoes changes that were made outside Git",
 		page: "it is deployed again, which undoes changes that were made outside Git"},
 	AppliesPublished:  {text: "its published document is applied: $causes", page: "it has a pending change: $causes"},
-	PublishedPending:  {text: "its published document is not deployed yet", page: "it has a pending change"},
 	MayFollow:         {text: "it may have to follow a Unit that is deployed"},
 	OutputsWillChange: {text: "outputs of $unit will change"},
 	RerunsAfter:       {text: "it reruns after $unit"},
 	MayRerunAfter:     {text: "it reruns if $unit changes"},
-	Approved:          {text: "approved, or follows an approved Unit"},
 	InputsWillChange:  {text: "its inputs will change"},
 
 	Unresolved:        {text: "$wait"},
@@ -135,7 +133,6 @@ var wordings = map[Kind]wording{
 
 	Marked:              {text: "marked for deletion"},
 	IsMarked:            {text: "it is marked for deletion"},
-	MarkedAlready:       {text: "it is marked for deletion already"},
 	DocumentRemoved:     {text: "its document was removed"},
 	UnitDeleted:         {text: "it is deleted", page: "this run deletes it"},
 	StackDeleted:        {text: "its Stack is deleted", page: "this run deletes its `Stack`"},
