@@ -64,6 +64,13 @@ type Resource struct {
 	Predicted *Resource
 	// Incidental is set for an import that needs no review, because it changes no value and displaces no other deployer.
 	Incidental bool
+	// Type is the Kubernetes kind or the Terraform resource type, or "" for something else, such as a Helm release.
+	Type string
+	// HoldsData is set if deleting or replacing the resource can lose data that no deployment restores.
+	HoldsData bool
+	// Contents are the addresses of the things with data that are deleted with the resource, such as the claims in a Namespace.
+	// They are only shown: reviews and approval codes cover the resource.
+	Contents []string
 }
 
 // A Redactor replaces the secrets in a string.
