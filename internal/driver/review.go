@@ -26,11 +26,20 @@ type Proposal struct {
 	Adoption *Adoption
 	// Takeovers are set only if Unit.ReviewsAdoption is.
 	Takeovers []Takeover
+	// Keeping completes the sentence "To keep the data, …" for a plan that deletes some. It may be "".
+	Keeping string
 	// Changes and Text are reported if the plan is blocked.
 	Changes Changes
 	Text    string
 	// JSON writes the plan for a plan check.
 	JSON func(ctx context.Context, w io.Writer) error
+}
+
+// Losses are the resources that the plan of a Unit destroys, although the Unit has not created them. They count as holding data.
+type Losses struct {
+	Addresses []string
+	// Keeping is Proposal.Keeping.
+	Keeping string
 }
 
 // Existing describes a first deployment that is compared with the application that runs already (docs/spec/adoption.md).

@@ -81,9 +81,9 @@ type Unit struct {
 	Existing *Existing
 	// ReviewsAdoption is set if the Reviewer applies the policy "adoption: review" to the Unit. See Analysis.Adoption.
 	ReviewsAdoption bool
-	// ReviewLosses submits the whole Unit for review, with the addresses of the resources that the plan destroys. It may be nil,
+	// ReviewLosses submits the whole Unit for review, with the resources that the plan destroys. It may be nil,
 	// see Capabilities.ListsLosses. After an error the driver must change nothing and return an error that wraps it.
-	ReviewLosses func(ctx context.Context, addresses []string, plan Plan) error
+	ReviewLosses func(ctx context.Context, losses Losses, plan Plan) error
 
 	// Inputs of a plan.
 

@@ -32,14 +32,18 @@ func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy
 		return err
 	}
 	declared, err := e.environments.ReadRules(ctx, scope).Policy()
-	if err != nil || options.Under(declared).TakesApprovals() {
+	if err != nil {
 		return err
+	}
+	policy := options.Under(declared)
+	if policy.TakesApprovals() || policy.GuardsOnlyData() {
+		return nil
 	}
 	view, err := e.environments.Read(ctx, scope)
 	if err != nil {
 		return err
 	}
-	if options.Under(declared).ApprovesAdoption(e.runner.Drivers, view.State) || options.ApprovesPromotion(view) {
+	if policy.ApprovesAdoption(e.runner.Drivers, view.State) || options.ApprovesPromotion(view) {
 		return nil
 	}
 	return review.ErrNothingBlocked

@@ -17,7 +17,7 @@ import (
 )
 
 // A simulator deploys Terraform Units to a cloud. A Unit has one resource for its file "release" and one for each variable, so removing
-// a variable destroys a resource. The capabilities and the analysis are those of the real driver.
+// a variable destroys a resource. Its name is its type, and only "disk" holds data. The capabilities and the analysis are those of the real driver.
 type simulator struct {
 	driver.Driver
 	cloud *cloud
@@ -133,7 +133,8 @@ func difference(live, want resources) driver.Proposal {
 	p := driver.Proposal{EmptyState: len(live) == 0 && len(want) > 0}
 	var listed []driver.JSONChange
 	for _, address := range slices.Sorted(maps.Keys(all)) {
-		r := changeset.Resource{Address: address, Before: attributes(live[address]), After: attributes(want[address])}
+		r := changeset.Resource{Address: address, Before: attributes(live[address]), After: attributes(want[address]),
+			Type: address, HoldsData: address == "disk"}
 		switch {
 		case live[address] == want[address]:
 			continue

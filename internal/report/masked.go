@@ -113,6 +113,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Approval = hide(u.Approval)
 	u.Approver = hide(u.Approver)
 	u.NeededApproval = hide(u.NeededApproval)
+	u.GuardedData = masked(u.GuardedData, hide, maskedText)
 	u.Changes = maskedChanges(u.Changes, hide)
 	u.Earlier.Destroyed = maskedChanges(u.Earlier.Destroyed, hide)
 	if u.Earlier.Applied != nil {

@@ -36,6 +36,8 @@ type UnitResult struct {
 	// Approver is the user who gave the Approval. NeededApproval is the code that would unblock the Unit, if there is one.
 	// In a plan, it is the code that the teardown will need.
 	Approver, NeededApproval string
+	// GuardedData names the things with data that a plan may delete only with an approval.
+	GuardedData []string
 	// CheckOutput is the output of the plan check.
 	CheckOutput string
 	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // A Policy holds the deployment rules of an Environment (docs/spec/policy.md). An empty field is not set.
@@ -15,6 +16,8 @@ type Policy struct {
 	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, PromoteService, GateCovers, EqualInputs, Adoption, Services string
 	// ServiceUnits applies only if the services are Independent.
 	ServiceUnits ServiceUnits
+	// Disposable lists the Kubernetes kinds and Terraform resource types that Destroy does not guard.
+	Disposable []string
 }
 
 // IsZero reports whether no field is set.
@@ -33,6 +36,7 @@ func (p Policy) PromotesNamedService() bool { return p.PromoteService == Promote
 const (
 	ReviewWarn          = "warn"
 	ReviewRequire       = "require"
+	DestroyData         = "data"
 	DestroyApprove      = "approve"
 	ChangesByPromotion  = "promotion"
 	PromoteProven       = "proven"
@@ -58,8 +62,8 @@ type policyRule struct {
 var policyRules = []policyRule{
 	{"reviewedPlan", func(p *Policy) *string { return &p.ReviewedPlan }, []string{"off", ReviewWarn, ReviewRequire}, "off",
 		"require blocks a Unit whose plan does more than was reviewed; warn reports the difference.", shape.Omitted},
-	{"destroy", func(p *Policy) *string { return &p.Destroy }, []string{"allow", DestroyApprove}, "allow",
-		"approve blocks a Unit that would destroy or replace a resource until an operator approves it.", shape.Omitted},
+	{"destroy", func(p *Policy) *string { return &p.Destroy }, []string{"allow", DestroyData, DestroyApprove}, "allow",
+		"Blocks a Unit until an operator approves it, if it would destroy or replace something that holds data (data), or any resource (approve).", shape.Omitted},
 	{"changesBy", func(p *Policy) *string { return &p.ChangesBy }, []string{"commit", ChangesByPromotion}, "commit",
 		"promotion: only promote releases new documents and source files, and converge deploys the last promotion.", shape.Omitted},
 	{"promote", func(p *Policy) *string { return &p.Promote }, []string{"head", PromoteProven}, "head",
@@ -78,9 +82,26 @@ var policyRules = []policyRule{
 func (r policyRule) value(p Policy) string   { return cmp.Or(*r.of(&p), r.fallback) }
 func (r policyRule) strictness(p Policy) int { return slices.Index(r.values, r.value(p)) }
 
-// Tighten returns p with each value that other sets and that is at least as strict. PlanCheck, Services and ServiceUnits have no
-// order, so p keeps its own.
+// Tighten returns p with each value that other sets and that is at least as strict, and with the Disposable types that both list.
+// PlanCheck, Services and ServiceUnits have no order, so p keeps its own.
 func (p Policy) Tighten(other Policy) Policy {
+	p.Disposable, _ = other.splitByDisposable(p.Disposable)
+	return p.withStricterValues(other)
+}
+
+// splitByDisposable separates the types that p lists as disposable from the others.
+func (p Policy) splitByDisposable(types []string) (listed, others []string) {
+	for _, name := range types {
+		if slices.Contains(p.Disposable, name) {
+			listed = append(listed, name)
+		} else {
+			others = append(others, name)
+		}
+	}
+	return listed, others
+}
+
+func (p Policy) withStricterValues(other Policy) Policy {
 	for _, r := range policyRules {
 		if *r.of(&other) != "" && r.strictness(other) >= r.strictness(p) {
 			*r.of(&p) = *r.of(&other)
@@ -95,7 +116,7 @@ func (p Policy) WithOptions(options Policy) Policy {
 	for _, r := range policyRules {
 		*r.of(&p) = cmp.Or(*r.of(&p), *r.of(&options))
 	}
-	return p.Tighten(options)
+	return p.withStricterValues(options)
 }
 
 // LoosenedBy describes each field in which next may allow more than p.
@@ -104,6 +125,9 @@ func (p Policy) LoosenedBy(next Policy) (changes []string) {
 		if r.strictness(next) < r.strictness(p) {
 			changes = append(changes, fmt.Sprintf("%s changes from %s to %s", r.name, r.value(p), r.value(next)))
 		}
+	}
+	if _, added := p.splitByDisposable(next.Disposable); len(added) > 0 {
+		changes = append(changes, "disposable gains "+wording.All(added))
 	}
 	switch {
 	case p.PlanCheck == "" || p.PlanCheck == next.PlanCheck:
@@ -116,6 +140,9 @@ func (p Policy) LoosenedBy(next Policy) (changes []string) {
 
 func policyOf(n *document.Node) Policy {
 	p := Policy{PlanCheck: n.Get("planCheck").Str(), Services: n.Get("services").Str(), ServiceUnits: serviceUnitsOf(n.Get("serviceUnits"))}
+	if types := n.Get("disposable").Strs(); len(types) > 0 {
+		p.Disposable = types
+	}
 	for _, r := range policyRules {
 		*r.of(&p) = n.Get(r.name).Str()
 	}
@@ -136,6 +163,9 @@ func acceptUnquotedOff(environment *document.Node) {
 	}
 }
 
+var disposableType = shape.Pattern(`^[A-Za-z][A-Za-z0-9_-]*$`,
+	"a Kubernetes kind such as Job, or a Terraform resource type such as aws_ecs_task_definition")
+
 func policyField() shape.Field {
 	const doc = "Rules for every deployment to this environment. Flags and Action inputs can only tighten them."
 	var fields []shape.Field
@@ -147,6 +177,8 @@ func policyField() shape.Field {
 			"independent: a release, rollback or hold of one service changes only the values that other services read from it. Default: together."),
 		shape.Added("serviceUnits", serviceUnitsShape,
 			"Under services: independent, the direct Units of each named service. Other direct Units are one service if dependencies connect them."),
+		shape.Added("disposable", shape.List(shape.Text(disposableType)),
+			"Kubernetes kinds and Terraform resource types whose deletion or replacement needs no approval under destroy: data or approve."),
 		shape.Omitted("planCheck", shape.Text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))
 	return shape.Added("policy", shape.Object(doc, fields...), doc)
 }

@@ -37,6 +37,9 @@ func TestInvalidPolicy(t *testing.T) {
 		"{serviceUnits: {a: []}}":              "/spec/policy/serviceUnits/a",
 		"{serviceUnits: {a/b: [db]}}":          "/spec/policy/serviceUnits",
 		"{serviceUnits: [db]}":                 "/spec/policy/serviceUnits",
+		"{destroy: stateful}":                  "/spec/policy/destroy",
+		"{disposable: Job}":                    "/spec/policy/disposable",
+		"{disposable: [batch/Job]}":            "a Kubernetes kind such as Job",
 		"strict":                               "/spec/policy",
 	} {
 		_, err := DecodeEnvironment("environment.yaml",
@@ -72,5 +75,30 @@ func TestAdoptionPolicyOnlyTightens(t *testing.T) {
 	review, allow := Policy{Adoption: AdoptionReview}, Policy{Adoption: "allow"}
 	if !review.Tighten(allow).ReviewsAdoption() || !allow.Tighten(review).ReviewsAdoption() || (Policy{}).ReviewsAdoption() {
 		t.Error("want review to be stricter than allow, which is the default")
+	}
+}
+
+func TestStricterDestroyPolicy(t *testing.T) {
+	t.Parallel()
+	job, both := []string{"Job"}, []string{"ConfigMap", "Job"}
+	for _, tt := range []struct {
+		policy, other, want Policy
+		loosened            string
+	}{
+		{Policy{Destroy: DestroyData}, Policy{}, Policy{Destroy: DestroyData}, "destroy changes from data to allow"},
+		{Policy{Destroy: "allow"}, Policy{Destroy: DestroyData}, Policy{Destroy: DestroyData}, ""},
+		{Policy{Destroy: DestroyApprove}, Policy{Destroy: DestroyData}, Policy{Destroy: DestroyApprove}, "destroy changes from approve to data"},
+		{Policy{Disposable: job}, Policy{Disposable: both}, Policy{Disposable: job}, "disposable gains ConfigMap"},
+		{Policy{Disposable: both}, Policy{Disposable: job}, Policy{Disposable: job}, ""},
+		{Policy{Disposable: job}, Policy{}, Policy{}, ""},
+		{Policy{}, Policy{Disposable: job}, Policy{}, "disposable gains Job"},
+	} {
+		got, loosened := tt.policy.Tighten(tt.other), strings.Join(tt.policy.LoosenedBy(tt.other), "; ")
+		if !reflect.DeepEqual(tt.want, got) || loosened != tt.loosened {
+			t.Errorf("want %+v, got %+v and %q", tt, got, loosened)
+		}
+	}
+	if got := (Policy{Disposable: job}).WithOptions(Policy{GateCovers: "chain"}).Disposable; !reflect.DeepEqual(job, got) {
+		t.Errorf("options have no list, so they must leave it alone: got %q", got)
 	}
 }

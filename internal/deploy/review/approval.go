@@ -31,27 +31,35 @@ func (r *Reviewer) code(s Subject, approved []changeset.Change) (string, error) 
 	return s.Unit.Name + ":" + document.SHA256Hex([]byte(strings.Join(identity, "\n")))[:16], nil
 }
 
-// approval returns the code that overrides the objections to a plan, if the operator has given it. Otherwise it returns an error that
-// wraps ErrBlocked, lists the objections and asks for that code.
-func (r *Reviewer) approval(s Subject, p driver.Proposal, objections []objection) (string, error) {
-	var texts []string
+// codeFor returns the code that overrides the objections to a plan.
+func (r *Reviewer) codeFor(s Subject, p driver.Proposal, objections []objection) (string, error) {
+	if s.tearsDown() {
+		return r.code(s, r.changesOf(p))
+	}
 	var changes []changeset.Change
 	for _, o := range objections {
-		texts = append(texts, o.String())
 		changes = append(changes, o.changes...)
 	}
-	if s.tearsDown() {
-		changes = r.changesOf(p)
-	}
-	code, err := r.code(s, changes)
+	return r.code(s, changes)
+}
+
+// approval returns the code that overrides the objections to a plan, if the operator has given it or an answer takes its place.
+// Otherwise it returns an error that wraps ErrBlocked, lists the objections and asks for that code.
+func (r *Reviewer) approval(s Subject, p driver.Proposal, objections []objection) (string, error) {
+	code, err := r.codeFor(s, p, objections)
 	if err != nil {
 		return "", err
 	}
-	if slices.Contains(r.policy.Approvals, code) {
+	answered := s.Asked && len(objections) == 1 && objections[0].answerable
+	if answered || slices.Contains(r.policy.Approvals, code) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.approved[s.Unit.Name] = true
 		return code, nil
+	}
+	var texts []string
+	for _, o := range objections {
+		texts = append(texts, o.String())
 	}
 	if slices.ContainsFunc(r.policy.Approvals, func(given string) bool { return strings.HasPrefix(given, s.Unit.Name+":") }) {
 		texts = append(texts, "The given approval is for a different plan.")

@@ -41,8 +41,11 @@ type Policy struct {
 	Files        []*changeset.Record
 	PullRequests PullRequests
 	SourceBranch string
-	// ForbidDestroy blocks plans that destroy or replace a resource.
+	// ForbidDestroy blocks plans that destroy or replace any resource, even a disposable one.
 	ForbidDestroy bool
+	// Destroy and Disposable are the Environment's fields of these names.
+	Destroy    string
+	Disposable []string
 	// Approvals are the codes of blocked plans that an operator has approved.
 	Approvals []string
 	// Checks must all accept each plan.
@@ -60,7 +63,8 @@ type Policy struct {
 // Under returns the options of a run combined with the policy of its environment. The stricter setting wins.
 func (p Policy) Under(declared *environment.Policy) Policy {
 	p.Mode = max(p.Mode, map[string]Mode{resource.ReviewWarn: Warn, resource.ReviewRequire: Require}[declared.ReviewedPlan])
-	p.ForbidDestroy = p.ForbidDestroy || declared.Destroy == resource.DestroyApprove
+	p.Destroy = declared.Destroy
+	p.Disposable = declared.Disposable
 	p.Checks = slices.Concat(declared.Checks, p.Checks)
 	p.Declared = declared.Declared()
 	p.SourceBranch = cmp.Or(p.SourceBranch, declared.Branch)
@@ -72,8 +76,14 @@ func (p Policy) Under(declared *environment.Policy) Policy {
 
 // Active reports whether the policy needs to see plans.
 func (p Policy) Active() bool {
-	return p.Mode != Off || len(p.Checks) > 0 || p.TakesApprovals()
+	return p.Mode != Off || len(p.Checks) > 0 || p.GuardsOnlyData() || p.TakesApprovals()
 }
+
+// GuardsLosses reports whether destroying or replacing a resource needs an approval, whether or not it holds data.
+func (p Policy) GuardsLosses() bool { return p.ForbidDestroy || p.Destroy == resource.DestroyApprove }
+
+// GuardsOnlyData reports whether it needs one only if the resource holds data.
+func (p Policy) GuardsOnlyData() bool { return !p.ForbidDestroy && p.Destroy == resource.DestroyData }
 
 // PullRequests finds reviewed plans on a forge. It is not called concurrently.
 type PullRequests interface {
@@ -120,9 +130,10 @@ func (p Policy) ApprovedUnits() (units []string) {
 var ErrNothingBlocked = errors.New("this run would apply unapproved changes too; keep the option that blocked the Unit: " +
 	"--reviewed or --fail-on-destroy (in the Action, reviewed, reviewed-plan: require or fail-on: destroy)")
 
-// TakesApprovals reports whether the policy can block a plan until it is approved.
+// TakesApprovals reports whether the policy can block any plan until it is approved. The guards of adoptions and of data block only
+// some plans, so they do not count; see Reviewer.isStray.
 func (p Policy) TakesApprovals() bool {
-	if p.Mode == Require || p.ForbidDestroy || p.Proven {
+	if p.Mode == Require || p.GuardsLosses() || p.Proven {
 		return true
 	}
 	return p.Declared && len(p.Checks) > 0

@@ -73,6 +73,12 @@ type Subject struct {
 	Preserve bool
 	// Rollback marks the deployment of a rollback, which needs no review.
 	Rollback bool
+	// Restores marks the plan or the deployment of a Unit that a rollback has restored.
+	Restores bool
+	// InPartition is set if the Unit or its Stack belongs to a partition.
+	InPartition bool
+	// Asked is set if the caller applies a plan only after the user has seen its losses on a terminal and answered yes; see Shown.
+	Asked bool
 	// AwaitsReview marks a promotion that its job has blocked. It is compared as in mode Require.
 	AwaitsReview bool
 	// FailedCheck is the error of the plan checks, nil if they passed.
@@ -143,25 +149,23 @@ type objection struct {
 	changes []changeset.Change
 	// runWarning replaces the objection in mode Warn, if its cause is the same for many Units.
 	runWarning string
+	// answerable is set if a typed answer overrides the objection, provided that it is the only one.
+	answerable bool
 }
 
 func (o objection) String() string {
-	return o.summary + "\n  " + strings.Join(slices.Concat(o.lines, o.notes), "\n  ")
+	return strings.Join(slices.Concat([]string{o.summary}, o.lines, o.notes), "\n  ")
 }
 
 // Admit decides whether a plan may be applied. It objects to a failed plan check, changes that were not reviewed, forbidden destruction
 // and unproven files. If there is an objection and no approval code for it, the error wraps ErrBlocked.
 func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Verdict, error) {
 	var verdict Verdict
-	var objections []objection
 	var runWarning string
 	if s.tearsDown() {
 		p.Resources = effectsOf(p)
 	}
-	if s.FailedCheck != nil {
-		objections = append(objections, objection{summary: "the plan check failed", lines: []string{s.FailedCheck.Error()}, changes: r.changesOf(p)})
-	}
-	objections = append(objections, r.takeovers(p)...)
+	objections := slices.Concat(r.checkObjections(s, p), r.takeovers(p))
 	if s.Adopts(p) {
 		var o *objection
 		if verdict.Sources, o = r.checkAdoption(ctx, r.initial(s), p); o != nil {
@@ -180,16 +184,11 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 			objections = append(objections, *o)
 		}
 	}
-	destructive := r.destructive(p)
-	switch {
-	case destructive == nil:
-	case s.Preserve:
+	if destructive := r.destructive(p); destructive != nil && s.Preserve {
 		return verdict, fmt.Errorf("%w: a run that repairs drift never destroys or replaces (converge without repair-drift to allow it): %s", ErrBlocked, destructive)
-	case s.Unadopted() && s.tearsDown():
-		objections = append(objections, destructive.forWithdrawal(r.scope.Environment, s.Unit))
-	case r.policy.ForbidDestroy:
-		destructive.summary += " (destroy: approve, or fail-on: destroy)"
-		objections = append(objections, *destructive)
+	}
+	if o := r.checkLoss(s, p); o != nil {
+		objections = append(objections, *o)
 	}
 	unproven, err := r.unproven(ctx, s, p)
 	if unproven != nil {
@@ -199,7 +198,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 		return verdict, err
 	}
 	if len(objections) == 0 && r.isStray(s, p) {
-		return verdict, fmt.Errorf("%w: %w", ErrBlocked, ErrNothingBlocked)
+		return verdict, fmt.Errorf("%w: %w; if the plan needs no approval any more, omit the code", ErrBlocked, ErrNothingBlocked)
 	}
 	if len(objections) > 0 {
 		if verdict.Approval, err = r.approval(s, p, objections); err != nil {
@@ -208,6 +207,14 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	}
 	verdict.RunWarning = r.once(runWarning)
 	return verdict, nil
+}
+
+// checkObjections returns the objection of a failed plan check, if there is one.
+func (r *Reviewer) checkObjections(s Subject, p driver.Proposal) []objection {
+	if s.FailedCheck == nil {
+		return nil
+	}
+	return []objection{{summary: "the plan check failed", lines: []string{s.FailedCheck.Error()}, changes: r.changesOf(p)}}
 }
 
 // once returns a warning the first time that it is given, and otherwise "".
@@ -291,22 +298,6 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 		o.runWarning = strings.Join(append([]string{"new Units are deployed without a review (reviewedPlan: warn)"}, notes...), "; ")
 	}
 	return nil, o
-}
-
-// destructive returns an objection if the plan destroys or replaces resources.
-func (r *Reviewer) destructive(p driver.Proposal) *objection {
-	o := &objection{summary: "the plan destroys or replaces resources"}
-	for _, resource := range p.Resources {
-		if resource.Action.Destructive() {
-			c := resource.Change(r.redact)
-			o.lines = append(o.lines, c.String())
-			o.changes = append(o.changes, c)
-		}
-	}
-	if len(o.lines) == 0 && (p.Incomparable == "" || p.Changes.Destroy+p.Changes.Replace == 0) {
-		return nil
-	}
-	return o
 }
 
 // changesOf returns the redacted changes of a plan.

@@ -13,6 +13,7 @@ import (
 // that the command can ask again. It is safe for concurrent use.
 //
 // An answer is a confirmation, not a review. Shown plans are never stored, and no Reviewer reads them, so they satisfy no Policy.
+// The exception is "destroy: data", which leaves a loss to the answer: Check passes only if the plans named all of its data.
 type Shown struct {
 	// Streamed is set, before the first plan, if each plan is printed when it ends. Otherwise the question lists them.
 	Streamed bool
@@ -41,6 +42,8 @@ type shownPlan struct {
 	resources map[string][]changeset.Resource
 	// losses counts the destroyed and replaced resources. It stands in for the addresses that an incomparable plan may lack.
 	losses int
+	// data has the addresses of the things with data that the plans delete.
+	data []string
 	// incomparable is set if the user was warned that the apply may do more than the plan.
 	incomparable bool
 }
@@ -63,6 +66,7 @@ func (s *Shown) Add(unit string, p driver.Proposal) {
 		plan.changes = append(plan.changes, resource.Change(s.redact))
 	}
 	plan.losses = max(plan.losses, lossesOf(p))
+	plan.data = append(plan.data, lossOf(p).data().names(s.redact)...)
 	plan.incomparable = plan.incomparable || p.Incomparable != ""
 	s.plans[unit] = plan
 }
@@ -92,7 +96,7 @@ func (s *Shown) Check(unit string, p driver.Proposal) error {
 	unwarned := s.extent == AllChanges && !shown.incomparable
 	mayDoMore := p.Incomparable != "" && (unwarned || lossesOf(p) > shown.losses)
 	if len(differences) == 0 && !mayDoMore {
-		return nil
+		return shown.checkData(lossOf(p).data().names(s.redact))
 	}
 	unconfirmed := &UnconfirmedError{}
 	if planned {
@@ -101,6 +105,20 @@ func (s *Shown) Check(unit string, p driver.Proposal) error {
 		}
 	}
 	return unconfirmed
+}
+
+// checkData returns an *UnconfirmedError if the plans did not name some of the deleted data, such as a new claim in a Namespace.
+func (p shownPlan) checkData(deleted []string) error {
+	var beyond []string
+	for _, address := range deleted {
+		if !slices.Contains(p.data, address) {
+			beyond = append(beyond, "destroy "+address)
+		}
+	}
+	if len(beyond) == 0 {
+		return nil
+	}
+	return &UnconfirmedError{Beyond: beyond}
 }
 
 func lossesOf(p driver.Proposal) int { return p.Changes.Destroy + p.Changes.Replace }

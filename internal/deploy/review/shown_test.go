@@ -22,6 +22,9 @@ func TestShownStopsPlansThatDoMore(t *testing.T) {
 	unknown := sized(changeset.Update, "db", changeset.Unknown())
 	replaced := sized(changeset.Replace, "db", changeset.String("small"))
 	destroyed := changeset.Resource{Address: "disk", Action: changeset.Destroy}
+	namespace := func(claims ...string) changeset.Resource {
+		return changeset.Resource{Address: "shop", Action: changeset.Destroy, HoldsData: true, Contents: claims}
+	}
 	script := sized(changeset.Update, changeset.UnitAddress("Command", "app"), changeset.String("small"))
 	from := func(size string, r changeset.Resource) changeset.Resource {
 		r.Before = changeset.Object(map[string]changeset.Value{"size": changeset.String(size)})
@@ -48,6 +51,8 @@ func TestShownStopsPlansThatDoMore(t *testing.T) {
 		{"a script", review.AllChanges, plan(), plan(script), more + "the script of app will run"},
 		{"a change after an empty plan", review.AllChanges, plan(), plan(destroyed), more + "destroy disk"},
 		{"an update becomes a replacement", review.AllChanges, plan(small), plan(replaced), more + "replace db"},
+		{"less data in a lost resource", review.AllChanges, plan(namespace("a", "b")), plan(namespace("a")), ""},
+		{"more data in a lost resource", review.AllChanges, plan(namespace("a")), plan(namespace("a", "b")), more + "destroy b"},
 		{"an announced remote run", review.AllChanges, remote(1), remote(1), ""},
 		{"a remote run that destroys more", review.AllChanges, remote(1), remote(2), unconfirmed},
 		{"an unannounced remote run", review.AllChanges, plan(), remote(0), unconfirmed},

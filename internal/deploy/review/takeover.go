@@ -37,10 +37,11 @@ func (r *Reviewer) TakeoverWarnings(p driver.Proposal) (warnings []report.Proble
 	return warnings
 }
 
-// isStray reports whether a Unit has an approval code although nothing blocks it. The policy "adoption: review" accepts a code for a
-// deployed Unit without knowing its cause. If that was an option which this run lacks, the run would apply more than was approved.
+// isStray reports whether a Unit has an approval code although nothing blocks it. The policies "adoption: review" and "destroy: data"
+// accept a code without knowing its cause. If that was an option which this run lacks, the run would apply more than was approved.
 func (r *Reviewer) isStray(s Subject, p driver.Proposal) bool {
-	if !r.policy.Adoption || r.policy.TakesApprovals() || !slices.Contains(r.policy.ApprovedUnits(), s.Unit.Name) {
+	acceptsAnyCode := r.policy.Adoption || r.policy.GuardsOnlyData()
+	if !acceptsAnyCode || r.policy.TakesApprovals() || !slices.Contains(r.policy.ApprovedUnits(), s.Unit.Name) {
 		return false
 	}
 	deployed := r.initial(s).Receipt != nil

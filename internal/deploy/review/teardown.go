@@ -21,7 +21,7 @@ func effectsOf(teardown driver.Proposal) []changeset.Resource {
 // TeardownCode returns the code that approves the teardown of a marked Unit, or "" if the policy cannot block it.
 func (r *Reviewer) TeardownCode(s Subject, p driver.Proposal) (string, error) {
 	p.Resources = effectsOf(p)
-	forbidden := (r.policy.ForbidDestroy || s.Unadopted()) && r.destructive(p) != nil
+	forbidden := !r.guarded(s, p).isEmpty()
 	reviewable := r.policy.Mode == Require && (len(p.Resources) > 0 || p.Incomparable != "")
 	if !forbidden && !reviewable && s.FailedCheck == nil {
 		return "", nil

@@ -25,7 +25,8 @@ type callReport struct {
 	warnings []string
 	// reviewWarnings follow those of the driver.
 	reviewWarnings []report.Problem
-	// adoption, checkOutput, approval and teardownCode come from the review.
+	// adoption, guardedData, checkOutput, approval and teardownCode come from the review.
+	guardedData                         []string
 	adoption                            *report.AdoptionWarning
 	checkOutput, approval, teardownCode string
 	// planFailure is set if the Unit was stopped for a question, and its plan has failed.
@@ -64,6 +65,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	result.CheckOutput = outcome.checkOutput
 	result.Approval = outcome.approval
 	result.NeededApproval = outcome.teardownCode
+	result.GuardedData = outcome.guardedData
 	if needed, ok := errors.AsType[*review.ApprovalError](err); ok {
 		result.NeededApproval = needed.Code
 	} else if result.Approval != "" {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -44,11 +43,11 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 		case can.ProposesChanges:
 			u.Reviewer = r
 		case can.ListsLosses && u.DeletionGeneration == 0:
-			u.ReviewLosses = func(ctx context.Context, addresses []string, plan driver.Plan) error {
-				return r.reviewWhole(ctx, can.RunsFiles, addresses, plan)
+			u.ReviewLosses = func(ctx context.Context, losses driver.Losses, plan driver.Plan) error {
+				return r.reviewWhole(ctx, can.RunsFiles, losses, plan)
 			}
 		default:
-			err = r.reviewWhole(ctx, can.RunsFiles, nil, driver.Plan{})
+			err = r.reviewWhole(ctx, can.RunsFiles, driver.Losses{}, driver.Plan{})
 			if isUnconfirmed(err) {
 				r.planWhole(ctx, d)
 			}
@@ -73,13 +72,16 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 		outcome.checkOutput = r.checkOutput
 		outcome.approval = r.approval
 		outcome.teardownCode = r.teardownCode
+		outcome.guardedData = r.guardedData
 		return outcome, err
 	}
 }
 
 func (t Task) subject() review.Subject {
+	previewsRollback := t.action == report.Plan && t.preview().RolledBack
 	return review.Subject{Unit: t.Unit, Receipt: t.receipt, DesiredRevision: t.revision(), SourceRevision: t.SourceRevision,
-		Repair: t.repairs(), Preserve: t.Preserve, AwaitsReview: t.awaitsReview, FormerNames: t.view.State.FormerNames(t.Unit.Name)}
+		Repair: t.repairs(), Preserve: t.Preserve, AwaitsReview: t.awaitsReview, FormerNames: t.view.State.FormerNames(t.Unit.Name),
+		Restores: t.restores() || previewsRollback, InPartition: t.view.State.Roots.PartitionOf(t.Unit) != "", Asked: t.Shown != nil}
 }
 
 // A unitReview is the driver.Reviewer of one call. It keeps the plan and the results of its review for the Unit's report.
@@ -94,8 +96,10 @@ type unitReview struct {
 	checkOutput, approval string
 	// teardownCode is set by the preview of a teardown that the policy can block.
 	teardownCode string
-	warnings     []report.Problem
-	adoption     *report.AdoptionWarning
+	// guardedData is set by a preview; see report.UnitResult.GuardedData.
+	guardedData []string
+	warnings    []report.Problem
+	adoption    *report.AdoptionWarning
 	// rerun is the change of a Unit that runs only because of rerunAfter. It needs no review, but the user must have seen it.
 	rerun *changeset.Resource
 	// planFailure is the error of planWhole, or "".
@@ -116,8 +120,10 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	subject.Rollback = exempt && !subject.Preserve && r.unit.DeletionGeneration == 0
 	switch {
 	case r.preview: // the driver finishes its plan, which is shown beside a failed check
-		r.warnInPreview(subject, p)
-		return r.previewApproval(subject, p)
+		if policy.Declared { // otherwise a failed check cannot be approved
+			subject.FailedCheck = r.failedCheck
+		}
+		return errors.Join(r.warnInPreview(subject, p), r.previewApproval(subject, p))
 	case r.failedCheck == nil || policy.Declared:
 		subject.FailedCheck = r.failedCheck // under a declared policy, Admit lets an operator approve a failed check
 	case subject.Rollback:
@@ -132,6 +138,12 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	verdict, err := r.session.reviewer.Admit(ctx, subject, p)
 	if err == nil { // the user is not asked about a plan that the policy blocks
 		err = r.checkShown(p)
+	}
+	if isUnconfirmed(err) && policy.GuardsOnlyData() { // the next question must name the loss that its answer approves
+		verdict.Approval = ""
+		if err := r.warnAboutLoss(subject, p); err != nil {
+			return err
+		}
 	}
 	if verdict.Warning != "" {
 		r.warn(verdict.Warning, report.Explain("no reviewed plan shows these changes, so `reviewedPlan: require` would block this Unit").
@@ -156,30 +168,36 @@ func (r *unitReview) warn(message string, e *report.Explanation) {
 }
 
 // warnInPreview adds warnings about the reasons for which the deployment of a plan could be blocked.
-func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) {
+func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) error {
 	policy := r.session.policy
 	if p.Incomparable != "" && policy.Mode != review.Off {
 		r.warn("This plan will not count as reviewed: "+p.Incomparable,
 			report.Explain("this plan will not count as a reviewed plan").Quoting(p.Incomparable))
 	}
-	protected := policy.ForbidDestroy || (subject.Unadopted() && r.unit.DeletionGeneration != 0)
-	if protected && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
-		r.warn("This plan destroys or replaces resources, so its deployment will need an approval.",
-			report.Explain("this plan destroys or replaces resources, so its deployment will need an approval"))
+	if err := r.warnAboutLoss(subject, p); err != nil {
+		return err
 	}
 	r.warnings = append(r.warnings, r.session.reviewer.TakeoverWarnings(p)...)
 	if r.adoption = r.session.reviewer.AdoptionWarning(subject, p); r.adoption != nil {
 		r.warn(r.adoption.Text, r.adoption.Explanation)
 	}
+	return nil
+}
+
+// warnAboutLoss adds a warning if a plan destroys or replaces something that the policy guards.
+func (r *unitReview) warnAboutLoss(subject review.Subject, p driver.Proposal) error {
+	r.guardedData = r.session.reviewer.GuardedData(subject, p)
+	warning, err := r.session.reviewer.LossWarning(subject, p)
+	if warning != nil {
+		r.warnings = append(r.warnings, *warning)
+	}
+	return err
 }
 
 // previewApproval finds the code that will approve a teardown.
 func (r *unitReview) previewApproval(subject review.Subject, p driver.Proposal) (err error) {
 	if r.unit.DeletionGeneration == 0 {
 		return nil
-	}
-	if r.session.policy.Declared { // otherwise a failed check cannot be approved
-		subject.FailedCheck = r.failedCheck
 	}
 	r.teardownCode, err = r.session.reviewer.TeardownCode(subject, p)
 	return err

@@ -19,9 +19,9 @@ const maxListedFiles = 100
 
 // reviewWhole reviews a Unit as a single resource, for a driver that proposes no changes. The resource's attributes are the
 // fields of the spec and, if withFiles is set, the input files. Only attributes that differ from the deployed Unit are
-// compared, so pull requests that change different ones can be deployed in any order. losses are the addresses of further
-// resources that the plan destroys.
-func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []string, plan driver.Plan) error {
+// compared, so pull requests that change different ones can be deployed in any order. losses are further resources that the
+// plan destroys.
+func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses driver.Losses, plan driver.Plan) error {
 	u := r.unit
 	// The same change is built in two forms: shown for the plan checks, and change for the comparison with reviewed plans.
 	shown := driver.JSONChange{Address: changeset.UnitAddress(u.Kind, u.QualifiedName), Type: u.Kind, Action: changeset.Destroy}
@@ -51,7 +51,7 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 		}
 		change.After = change.After.With(changeset.FilesAttribute, changeset.ValueOf(files))
 	}
-	proposal := driver.Proposal{Resources: []changeset.Resource{change}, Changes: plan.Changes, Text: plan.Text}
+	proposal := driver.Proposal{Resources: []changeset.Resource{change}, Changes: plan.Changes, Text: plan.Text, Keeping: losses.Keeping}
 	isRerun := !r.preview && deployed != nil && r.task.view.State.RerunDue(u.QualifiedName) != ""
 	if isRerun && document.Equal(resource.SpecEffect(deployed), resource.SpecEffect(u.Spec)) {
 		// The Unit runs only because a Unit in its rerunAfter has changed. That setting was reviewed with the document, which is
@@ -60,8 +60,8 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 		r.rerun = &change
 	}
 	listed := []driver.JSONChange{shown}
-	for _, address := range losses {
-		proposal.Resources = append(proposal.Resources, changeset.Resource{Address: address, Action: changeset.Destroy})
+	for _, address := range losses.Addresses {
+		proposal.Resources = append(proposal.Resources, changeset.Resource{Address: address, Action: changeset.Destroy, HoldsData: true})
 		listed = append(listed, driver.JSONChange{Address: address, Type: u.Kind, Action: changeset.Destroy})
 	}
 	proposal.JSON = driver.PlanJSON(listed...)

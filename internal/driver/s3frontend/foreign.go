@@ -112,5 +112,5 @@ func review(ctx context.Context, u driver.Unit, spec spec, foreign []object, pla
 	if u.ReviewLosses == nil {
 		return plan, nil
 	}
-	return plan, u.ReviewLosses(ctx, addresses, plan)
+	return plan, u.ReviewLosses(ctx, driver.Losses{Addresses: addresses, Keeping: "list these objects in spec.keepPaths"}, plan)
 }

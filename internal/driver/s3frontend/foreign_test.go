@@ -22,8 +22,8 @@ func TestOnlyForeignObjectsAreLosses(t *testing.T) {
 
 	u := f.plainSite(f.bundle(map[string]string{"index.html": "3"}), "keepAssets: 0s, keepPaths: ['kept/**']")
 	var got []string
-	u.ReviewLosses = func(_ context.Context, addresses []string, _ driver.Plan) error {
-		got = addresses
+	u.ReviewLosses = func(_ context.Context, losses driver.Losses, _ driver.Plan) error {
+		got = losses.Addresses
 		return nil
 	}
 	plan, err := s3frontend.New(f.options).Plan(t.Context(), u)

@@ -5,17 +5,19 @@ import (
 	"io"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
+
+// keeping is driver.Proposal.Keeping.
+const keeping = "revert the change, or add a moved block for a renamed resource, or a removed block with destroy = false to stop managing it"
 
 // review passes a plan to the Unit's reviewer.
 func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
 	if pl.unit.Reviewer == nil {
 		return nil
 	}
-	proposal := driver.Proposal{Resources: p.Resources, Changes: p.Changes, Text: p.Actions(),
+	proposal := driver.Proposal{Resources: p.Resources, Changes: p.Changes, Text: p.Actions(), Keeping: keeping,
 		JSON: func(ctx context.Context, w io.Writer) error { return pl.writePlanJSON(ctx, p, w) }}
 	listsAll := p.Origin != plans.FromText && p.Partial == ""
 	proposal.EmptyState = listsAll && !p.Found && createsResources(p)
@@ -24,9 +26,7 @@ func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
 	}
 	if p.Origin == plans.FromText && !p.Settled {
 		proposal.Incomparable = "the remote run has no saved plan"
-		for _, r := range p.Changes.Resources {
-			proposal.Resources = append(proposal.Resources, changeset.Resource{Address: r.Address, Action: changeset.Action(r.Action)})
-		}
+		proposal.Resources = append(proposal.Resources, p.ListedResources()...)
 	}
 	return pl.unit.Reviewer.Review(ctx, proposal)
 }

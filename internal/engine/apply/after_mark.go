@@ -31,7 +31,7 @@ func (op *Operation) TeardownObstacles(view *environment.View, unit string, mark
 	}
 	receipt, _ := view.State.Receipt(unit) // an invalid one is no evidence of a deployment
 	switch {
-	case policy.ForbidDestroy || (review.Subject{Unit: u, Receipt: receipt}).Unadopted():
+	case policy.GuardsLosses() || (review.Subject{Unit: u, Receipt: receipt}).Unadopted():
 		return why.And(reason.TeardownNeedsApproval.List())
 	case policy.Mode == review.Require:
 		return why.And(reason.TeardownNeedsReview.List())

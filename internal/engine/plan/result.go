@@ -121,7 +121,7 @@ func (s *summary) addDestroyPlan(r *report.UnitResult) {
 	r.Warnings, r.Explained = plan.Warnings, plan.Explained
 	r.Tool = plan.Tool
 	r.CheckOutput = plan.CheckOutput
-	r.NeededApproval = plan.NeededApproval
+	r.NeededApproval, r.GuardedData = plan.NeededApproval, plan.GuardedData
 	if plan.Is(report.Failed) {
 		r.Outcome = plan.Outcome
 		r.Action = plan.Action

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -41,8 +42,11 @@ func (p *planning) planTeardowns(ctx context.Context) {
 // covers a later delete, and shows its approval codes. The merge itself destroys nothing, so these plans neither
 // count as changes nor fail the run.
 func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult) {
-	needsApproval := p.session.Policy().ForbidDestroy && !p.request.Static
-	if !p.known.recorded && !needsApproval {
+	policy := p.session.Policy()
+	// Without a review or a guard of all losses, a plan is shown only if it deletes data.
+	showsAll := p.known.recorded || (policy.GuardsLosses() && !p.request.Static)
+	showsData := policy.GuardsOnlyData() && !p.request.Static
+	if !showsAll && !showsData {
 		return
 	}
 	if p.view.Gated() || p.proposed != nil { // behind a gate the deletion has its own pull request, and a promotion reviews none
@@ -50,7 +54,8 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 	}
 	var names []string
 	for _, r := range results {
-		if r.DeleteWith != nil && p.known.plans[r.Unit] == nil { // a record holds one plan for each Unit
+		wanted := showsAll || p.op.Drivers.Runner.Drivers.Capabilities(r.Kind).ProposesChanges
+		if r.DeleteWith != nil && wanted && p.known.plans[r.Unit] == nil { // a record holds one plan for each Unit
 			names = append(names, r.Unit)
 		}
 	}
@@ -59,6 +64,11 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 		r := &results[i]
 		switch plan, planned := plans[r.Unit]; {
 		case r.DeleteWith == nil, r.Withdrawn() && !planned:
+		case !showsAll && len(plan.GuardedData) == 0:
+			if plan.Is(report.Failed) {
+				r.Warn("Its teardown may delete data and need approval, but the destroy plan failed:\n"+plan.Err,
+					report.Explain("destroying this Unit may delete data and need an approval, but the plan for that failed").Quoting(plan.Err))
+			}
 		case !planned:
 			r.Warn("Its teardown will need approval, because the Unit has a pending deployment.",
 				report.Explain("destroying this Unit will need an approval, because it has a pending deployment"))
@@ -67,19 +77,23 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 				report.Explain("destroying this Unit will need an approval, because the plan for that failed").Quoting(plan.Err))
 		default:
 			r.PlanText = plan.PlanText
-			r.NeededApproval = plan.NeededApproval
+			r.NeededApproval, r.GuardedData = plan.NeededApproval, plan.GuardedData
+			if data := strings.Join(plan.GuardedData, ", "); data != "" {
+				r.Warn("Its teardown will need approval, because it deletes data: "+data,
+					report.Explain("destroying this Unit will need an approval, because that deletes data").Quoting(data))
+			}
 		}
 	}
 }
 
 // dropReviewableCodes removes the approval codes from the results if the review of this plan already approves the changes.
-// The user then has no need to pass them to --approve. They stay if the policy forbids destroys, a check blocked a plan or a Unit
+// The user then has no need to pass them to --approve. They stay if the policy guards a loss, a check blocked a plan or a Unit
 // is unadopted. The codes of teardowns are still logged, in case this plan does not count as reviewed.
 func (p *planning) dropReviewableCodes(results []report.UnitResult) {
 	beyondReview := slices.ContainsFunc(results, func(r report.UnitResult) bool {
-		return r.NeededApproval != "" && (r.Rejected() || review.Unadopted(p.known.next, r.Unit))
+		return r.NeededApproval != "" && (len(r.GuardedData) > 0 || r.Rejected() || review.Unadopted(p.known.next, r.Unit))
 	})
-	if p.session.Policy().ForbidDestroy || beyondReview {
+	if p.session.Policy().GuardsLosses() || beyondReview {
 		return
 	}
 	if codes := report.TeardownApproval(report.Run{Units: results}); codes != "" {

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 const (
@@ -20,16 +21,20 @@ const (
 	minEmbedded = 8
 )
 
-// Proposal converts changes to the form that a reviewer records and compares with a reviewed plan.
-func Proposal(changes []Change) (driver.Proposal, error) {
+// Proposal converts changes to the form that a reviewer records and compares with a reviewed plan. declared are the objects of the
+// Unit, including unchanged ones: after a failed rollout, the successor of a Secret with a hash suffix exists already.
+func Proposal(changes []Change, declared ...manifest.Key) (driver.Proposal, error) {
 	plan := Plan(changes)
-	p := driver.Proposal{Changes: plan.Changes, Text: plan.Text}
+	p := driver.Proposal{Changes: plan.Changes, Text: plan.Text, Keeping: keeping}
+	staying := append(writtenBy(changes), declared...)
 	var listed []driver.JSONChange
 	for _, c := range changes {
 		resource, public, err := c.reviewForm()
 		if err != nil {
 			return p, err
 		}
+		resource.Type = c.Kind
+		resource.HoldsData = c.holdsData(staying)
 		p.Resources = append(p.Resources, resource)
 		listed = append(listed, driver.JSONChange{Address: c.String(), Type: c.Kind, Action: resource.Action, After: public})
 	}

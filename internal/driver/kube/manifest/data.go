@@ -34,7 +34,8 @@ var configurationGroups = []string{
 	"events.k8s.io", "flowcontrol.apiserver.k8s.io", "networking.k8s.io", "node.k8s.io", "rbac.authorization.k8s.io",
 	"resource.k8s.io", "scheduling.k8s.io", "storage.k8s.io",
 	// Well-known custom resources.
-	"autoscaling.k8s.io", "gateway.networking.k8s.io", "monitoring.coreos.com", "networking.istio.io", "security.istio.io", "traefik.io",
+	"autoscaling.k8s.io", "gateway.networking.k8s.io", "keda.sh", "monitoring.coreos.com", "monitoring.googleapis.com", "networking.istio.io",
+	"security.istio.io", "telemetry.istio.io", "traefik.containo.us", "traefik.io",
 }
 
 func hasClaimTemplates(statefulSet *unstructured.Unstructured) bool {

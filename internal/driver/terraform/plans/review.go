@@ -58,7 +58,7 @@ func resourcesOf(r *tfjson.ResourceChange, entry *document.Node) []changeset.Res
 		}
 		object.Action = changeset.Action(strings.Join(names, "+"))
 	}
-	return append(resources, object)
+	return append(resources, typed(object, r.Type))
 }
 
 // invocationOf normalizes one entry of action_invocations.

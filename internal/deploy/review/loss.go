@@ -1,0 +1,173 @@
+package review
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A loss is the part of a plan that destroys or replaces resources. The policy judges it by the plan alone, whatever its cause
+// (docs/spec/policy.md, "Losses").
+type loss struct {
+	resources []changeset.Resource
+	// unlisted counts the losses that an incomparable plan does not name. Their types are unknown, so they count as holding data.
+	unlisted int
+}
+
+func lossOf(p driver.Proposal) loss {
+	l := loss{resources: p.Resources}.only(func(r changeset.Resource) bool { return r.Action.Destructive() })
+	if p.Incomparable != "" {
+		l.unlisted = max(0, lossesOf(p)-len(l.resources))
+	}
+	return l
+}
+
+func (l loss) isEmpty() bool { return len(l.resources) == 0 && l.unlisted == 0 }
+
+func (l loss) only(keep func(changeset.Resource) bool) loss {
+	l.resources = slices.DeleteFunc(slices.Clone(l.resources), func(r changeset.Resource) bool { return !keep(r) })
+	return l
+}
+
+// data returns the part of the loss that holds data.
+func (l loss) data() loss { return l.only(func(r changeset.Resource) bool { return r.HoldsData }) }
+
+// names returns the redacted addresses of the resources, each followed by those of its contents.
+func (l loss) names(redact changeset.Redactor) (names []string) {
+	for _, r := range l.resources {
+		for _, address := range append([]string{r.Address}, r.Contents...) {
+			names = append(names, redact(address))
+		}
+	}
+	if l.unlisted > 0 {
+		names = append(names, l.describeUnlisted())
+	}
+	return names
+}
+
+func (l loss) describeUnlisted() string {
+	return wording.Count(l.unlisted, "resource") + " that the plan does not name"
+}
+
+// objection returns the objection that names each part of the loss, or nil if it is empty.
+func (l loss) objection(redact changeset.Redactor) *objection {
+	if l.isEmpty() {
+		return nil
+	}
+	o := &objection{summary: "the plan destroys or replaces resources"}
+	for _, r := range l.resources {
+		c := r.Change(redact)
+		o.changes = append(o.changes, c)
+		o.lines = append(o.lines, c.String())
+		for _, content := range r.Contents {
+			o.lines = append(o.lines, "  with "+redact(content))
+		}
+	}
+	if l.unlisted > 0 {
+		o.lines = append(o.lines, l.describeUnlisted())
+	}
+	return o
+}
+
+// destructive returns an objection if the plan destroys or replaces resources.
+func (r *Reviewer) destructive(p driver.Proposal) *objection { return lossOf(p).objection(r.redact) }
+
+// guarded returns the part of a plan's loss that needs an approval.
+func (r *Reviewer) guarded(s Subject, p driver.Proposal) loss {
+	all := lossOf(p)
+	undisposable := all.only(func(lost changeset.Resource) bool { return !slices.Contains(r.policy.Disposable, lost.Type) })
+	switch {
+	case r.policy.ForbidDestroy, s.withdraws():
+		return all
+	case r.policy.Destroy == resource.DestroyApprove:
+		return undisposable
+	case r.policy.Destroy == resource.DestroyData:
+		return undisposable.data()
+	}
+	return loss{}
+}
+
+// withdraws reports whether the plan is the teardown of a Unit whose resources are still those of another program.
+func (s Subject) withdraws() bool { return s.Unadopted() && s.tearsDown() }
+
+// checkLoss returns the objection to the guarded loss of a plan, or nil.
+func (r *Reviewer) checkLoss(s Subject, p driver.Proposal) *objection {
+	l := r.guarded(s, p)
+	o := l.objection(r.redact)
+	switch {
+	case o == nil:
+		return nil
+	case s.withdraws():
+		return new(o.forWithdrawal(r.scope.Environment, s.Unit))
+	case r.policy.GuardsOnlyData():
+		o.summary = "the plan deletes data (destroy: data)"
+		o.answerable = true
+	default:
+		o.summary += " (destroy: approve, or fail-on: destroy)"
+	}
+	if !l.data().isEmpty() {
+		o.notes = r.keepingAdvice(s, p)
+	}
+	return o
+}
+
+// keepingAdvice returns the sentences that say how to keep the data that a plan would delete.
+func (r *Reviewer) keepingAdvice(s Subject, p driver.Proposal) []string {
+	switch {
+	case s.tearsDown():
+		advice := []string{
+			fmt.Sprintf("To keep the data: gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources",
+				r.scope.Environment, s.Unit.Name, s.Unit.Metadata.UID),
+			"Or " + report.KeepInForm + "."}
+		if s.InPartition && r.policy.GuardsOnlyData() {
+			advice = append(advice, "If this environment has only previews, set policy.destroy: allow in its Environment.")
+		}
+		return advice
+	case s.Restores:
+		return []string{"To keep the data, do not finish this rollback: lift its hold, and deploy a fix instead."}
+	}
+	remedy := cmp.Or(p.Keeping, "revert the change that deletes it")
+	return append([]string{"To keep the data, " + remedy + "."}, r.policy.PromotionAdvice()...)
+}
+
+// GuardedData returns the redacted addresses of the things with data that a plan may delete only with an approval.
+func (r *Reviewer) GuardedData(s Subject, p driver.Proposal) []string {
+	return r.guarded(s, p).data().names(r.redact)
+}
+
+// LossWarning returns the warning for the preview of a plan whose loss needs an approval, or nil. It has the approval code of a
+// rollback, which needs no review, so that its code depends on nothing that happens before its deployment.
+func (r *Reviewer) LossWarning(s Subject, p driver.Proposal) (*report.Problem, error) {
+	o := r.checkLoss(s, p)
+	if o == nil {
+		return nil, nil
+	}
+	fact := "this plan destroys or replaces resources, so its deployment will need an approval"
+	var lines, notes []string
+	if o.answerable {
+		fact = "this plan deletes data, so its deployment will need an approval"
+		lines, notes = o.lines, o.notes
+	}
+	explanation := report.Explain("%s", fact).Quoting(strings.Join(r.GuardedData(s, p), ", "), strings.Join(notes, " "))
+	if o.answerable && s.Asked {
+		message := objection{summary: "This plan deletes data, and answering yes approves that:", lines: lines}
+		return &report.Problem{Message: message.String(), Explanation: explanation}, nil
+	}
+	if s.Restores && !s.tearsDown() {
+		code, err := r.codeFor(s, p, append(r.checkObjections(s, p), *o))
+		if err != nil {
+			return nil, err
+		}
+		notes = append(notes, "To approve this rollback, use --approve, or the input approve, set to "+code)
+		explanation = explanation.Advising("to approve this rollback, set `approve` to `%s`", code)
+	}
+	message := strings.Join(slices.Concat([]string{sentence(fact)}, lines, notes), "\n  ")
+	return &report.Problem{Message: message, Explanation: explanation}, nil
+}
