@@ -19,8 +19,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// firstAdoption is the first release that is recorded in testdata/adoption.txtar.
-const firstAdoption = "d4b9fcee"
+// adoptions lists the scenarios of TestClusterAdoption.
+var adoptions = []adoption{
+	{name: "adoption", since: "d4b9fcee", namespaces: `"namespace/$NS" "namespace/$NS-shared"`},
+	{name: "adoption_review", since: "ad3deca8", namespaces: `"namespace/$NS"`},
+}
+
+// An adoption is the scenario in testdata/NAME.txtar. Its scripts also have the functions of testdata/cluster_steps.sh.
+type adoption struct {
+	name       string
+	since      string // the first release that is recorded in it
+	namespaces string // the namespaces that it creates, as arguments of kubectl get
+}
 
 // TestCluster loads the objects that a release delivered in testdata/setup.sh into a real API server, and upgrades.
 func TestCluster(t *testing.T) {
@@ -58,28 +68,35 @@ func TestCluster(t *testing.T) {
 // TestClusterAdoption upgrades while a team moves its running applications to gitopsctr.
 func TestClusterAdoption(t *testing.T) {
 	server := connect(t)
-	scripts := readArchive(t, "testdata/adoption.txtar")
-	for _, release := range releasesSince(t, firstAdoption) {
-		if *record != "" && *record != release {
-			continue
-		}
-		t.Run(release, func(t *testing.T) {
-			t.Parallel()
-			namespace := "adoption-" + release
-			if *record != "" {
-				l := newLab(t)
-				l.useRelease()
-				server.use(l, namespace)
-				l.play(section(scripts, "before"))
-				server.record(l, "adoption",
-					`"namespace/$NS" "namespace/$NS-shared" $(kubectl get configmaps,secrets --namespace "$NS" --output name)`)
-				return
+	for _, scenario := range adoptions {
+		for _, release := range releasesSince(t, scenario.since) {
+			if *record != "" && *record != release {
+				continue
 			}
-			l := server.restore(t, recordingFile(release, "cluster/adoption"))
-			server.use(l, namespace)
-			l.play(section(scripts, "after"))
-		})
+			t.Run(release+"/"+scenario.name, func(t *testing.T) {
+				t.Parallel()
+				scenario.run(t, server, release)
+			})
+		}
 	}
+}
+
+// run continues the recording of a release, or with -record writes it.
+func (a adoption) run(t *testing.T, server apiServer, release string) {
+	const steps = `. "$TESTDATA/cluster_steps.sh"` + "\n"
+	scripts := readArchive(t, "testdata/"+a.name+".txtar")
+	namespace := strings.ReplaceAll(a.name, "_", "-") + "-" + release
+	if *record != "" {
+		l := newLab(t)
+		l.useRelease()
+		server.use(l, namespace)
+		l.play(steps + section(scripts, "before"))
+		server.record(l, a.name, a.namespaces+` $(kubectl get configmaps,secrets --namespace "$NS" --output name)`)
+		return
+	}
+	l := server.restore(t, recordingFile(release, "cluster/"+a.name))
+	server.use(l, namespace)
+	l.play(steps + section(scripts, "after"))
 }
 
 // An apiServer is the cluster of hack/with-cluster.sh.
