@@ -118,7 +118,8 @@ func (d *deployer) deleteLeftovers(ctx context.Context) error {
 	live := d.history.live()
 	hasFailedRevisions := len(live) > 1 || live.current() == nil
 	for _, e := range d.intent.effects {
-		missed := e.Action == diff.Destroy && (hasFailedRevisions || d.lacksType(e.ID))
+		obsolete := e.Action == diff.Destroy && !e.indirect && !meantToBeKept(e.live)
+		missed := obsolete && (hasFailedRevisions || d.lacksType(e.ID))
 		if !missed {
 			continue
 		}

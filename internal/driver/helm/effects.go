@@ -3,9 +3,7 @@ package helm
 import (
 	"context"
 	"slices"
-	"strings"
 
-	"helm.sh/helm/v4/pkg/kube"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
@@ -38,6 +36,8 @@ type effect struct {
 	conflict error
 	// left marks an object that belongs to another release or Unit now, so that the step neither writes nor deletes it.
 	left bool
+	// indirect marks the deletion of an object with data that a hook's policy or a controller carries out.
+	indirect bool
 	// clash is set if the manifest cannot be merged with some fields of other managers.
 	clash *managed.Clash
 	// unadopted are the GitOps tools that keep fields of the object although its manifest has them.
@@ -79,6 +79,9 @@ func (c *comparer) findEffects(ctx context.Context) error {
 		for _, e := range all {
 			e.compareManifests()
 		}
+	}
+	if err == nil {
+		all, err = c.withLosses(ctx, all)
 	}
 	c.intent.effects = nil
 	c.intent.running = nil
@@ -175,7 +178,7 @@ func (c *comparer) addStoredObjects(all []*effect) ([]*effect, error) {
 func (e *effect) compareManifests() {
 	switch {
 	case e.next == nil:
-		e.remove(e.Before)
+		e.remove(e.Before, upgrade)
 	case e.stored == nil:
 		e.Change = diff.Between(e.ID, nil, e.next.Body())
 		if e.next.hook != "" {
@@ -185,24 +188,6 @@ func (e *effect) compareManifests() {
 	case e.stored.Content != e.next.Content || len(e.next.unknown) > 0:
 		e.Change = diff.Between(e.ID, e.stored.Body(), e.next.Body())
 	}
-}
-
-// remove plans the deletion of the object. state is its live object or its manifest. If that has the annotation
-// "helm.sh/resource-policy: keep", the object stays instead and is no longer managed.
-func (e *effect) remove(state *unstructured.Unstructured) {
-	e.Action = diff.Destroy
-	switch {
-	case kept(state):
-		e.Action = diff.Forget
-		e.Notes = []string{kube.ResourcePolicyAnno + ": keep"}
-	case e.Cascades():
-		e.Notes = []string{"with all its objects"}
-	}
-}
-
-// kept reports whether an object has the resource policy keep.
-func kept(o *unstructured.Unstructured) bool {
-	return strings.EqualFold(strings.TrimSpace(o.GetAnnotations()[kube.ResourcePolicyAnno]), kube.KeepPolicy)
 }
 
 // compare sets the action and the notes of an effect, after e.live has been read from the cluster.

@@ -3,6 +3,7 @@ package helm
 import (
 	"slices"
 	"strings"
+	"time"
 
 	status "helm.sh/helm/v4/pkg/release/common"
 	release "helm.sh/helm/v4/pkg/release/v1"
@@ -84,6 +85,14 @@ func (h history) deployedByGitopsctr() bool {
 
 // isForeign reports whether another tool has installed the release, and gitopsctr has yet to deploy it.
 func (h history) isForeign() bool { return h.current() != nil && !h.deployedByGitopsctr() }
+
+// beginningOf returns the time at which Helm began its last action on a revision.
+func beginningOf(revision *release.Release) time.Time {
+	if revision.Info.Deleted.After(revision.Info.LastDeployed) {
+		return revision.Info.Deleted
+	}
+	return revision.Info.LastDeployed
+}
 
 // unfinished reports whether a Helm action on a revision is still running or was interrupted. revision may be nil.
 func unfinished(revision *release.Release) bool {

@@ -1,7 +1,17 @@
 package helm
 
 import (
+	"context"
+	"slices"
+	"time"
+
+	status "helm.sh/helm/v4/pkg/release/common"
+	release "helm.sh/helm/v4/pkg/release/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/loss"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -38,4 +48,69 @@ func (e *effect) compareHook() {
 	if e.live != nil && (e.IsSecret() || e.next.HasPolicy(manifest.BeforeCreation)) {
 		e.Action = diff.Replace
 	}
+}
+
+// deletionsByHook checks whether the delete policy of a hook removes a live object that holds data. If it does so before the hook
+// runs, the effect becomes a replacement. If it does so afterwards, that deletion is returned.
+func (c *comparer) deletionsByHook(ctx context.Context, e *effect) ([]diff.Change, error) {
+	isCreatedHook := e.next != nil && e.next.hook != "" && e.Action == diff.Create
+	if !isCreatedHook || c.cluster == nil || !loss.HookMayHoldData(e.ID) {
+		return nil, nil
+	}
+	if repeats, err := c.repeatsDeployedHook(e.next.Object); err != nil || repeats {
+		return nil, err
+	}
+	live, err := c.cluster.Get(ctx, e.ID)
+	if cluster.IsDenied(err) {
+		c.out.warn("could not check whether the hook %s deletes a live object: %v", e, err)
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	change := loss.ByHook(e.next.Object, live)
+	if change.Action == diff.None || c.history.failedAttemptCreated(live, c.self) {
+		return nil, nil
+	}
+	if change.Action == diff.Destroy {
+		return []diff.Change{change}, nil
+	}
+	e.live, e.Action = live, diff.Replace
+	return nil, nil
+}
+
+// repeatsDeployedHook reports whether the deployed revision has a hook as an upgrade or rollback hook with the same delete policy.
+func (c *comparer) repeatsDeployedHook(hook manifest.Object) (bool, error) {
+	current := c.history.current()
+	if current == nil {
+		return false, nil
+	}
+	deployed, err := c.parser.read(current)
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(deployed.hooks, func(other object) bool {
+		return other.Key() == hook.Key() && loss.Repeats(hook, other.Object)
+	}), nil
+}
+
+// failedAttemptCreated reports whether a failed or unfinished revision of a Unit has created a live object as a hook.
+func (h history) failedAttemptCreated(live *unstructured.Unstructured, unit owner) bool {
+	for _, revision := range h.live() {
+		failed := revision.Info.Status == status.StatusFailed || unfinished(revision)
+		if !failed || (history{revision}).owner() != unit {
+			continue
+		}
+		for _, hook := range revision.Hooks {
+			started := hook.LastRun.StartedAt
+			// A rollback copies the hooks of its target, with the times of their earlier runs.
+			ran := hook.Kind == live.GetKind() && hook.Name == live.GetName() && !started.Before(beginningOf(revision))
+			deletesFirst := len(hook.DeletePolicies) == 0 || slices.Contains(hook.DeletePolicies, release.HookBeforeHookCreation)
+			existedBefore := live.GetCreationTimestamp().Time.Before(started.Truncate(time.Second))
+			if ran && (deletesFirst || !existedBefore) {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -109,11 +109,7 @@ func (s *liveRelease) checkUnfinished(ctx context.Context, u driver.Unit) error 
 	if err != nil {
 		return err
 	}
-	began := last.Info.LastDeployed
-	if last.Info.Deleted.After(began) {
-		began = last.Info.Deleted
-	}
-	abandoned := began.Add(3 * s.spec.timeout())
+	abandoned := beginningOf(last).Add(3 * s.spec.timeout())
 	if slices.Contains(attempted, s.attemptEntry(last.Version)) || time.Now().After(abandoned) {
 		return nil
 	}

@@ -79,9 +79,9 @@ func (c *comparer) compareRemoval(ctx context.Context, e *effect) error {
 	case !c.spec.owns(e.live) && (c.intent.step == uninstall || e.stored == nil):
 		return nil // the live object is not marked as the release's, so it stays
 	case c.intent.step == uninstall:
-		e.remove(e.Before)
+		e.remove(e.Before, uninstall)
 	default:
-		e.remove(e.live)
+		e.remove(e.live, c.intent.step)
 	}
 	if e.Action != diff.Destroy {
 		return nil

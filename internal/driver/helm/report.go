@@ -76,6 +76,9 @@ func (in *intent) releaseChange(s *liveRelease) diff.Change {
 		c.Action = diff.None
 	case uninstall:
 		c.Action = diff.Destroy
+		if in.rendering == nil {
+			c.Notes = append(c.Notes, "its objects could not be listed")
+		}
 	case upgrade, rollback:
 		c.Before, c.After = published(chartOf(s.history.current())), published(in.chartID)
 		if s.cluster != nil && s.history.owner() != s.self {
@@ -134,7 +137,7 @@ func (o *operation) review(ctx context.Context, in *intent, changes []diff.Chang
 		})
 	}
 	if in.step == uninstall { // keep only the entry of the release, because a plan without a cluster cannot list its objects
-		proposal.Resources = proposal.Resources[:1]
+		proposal.Resources = []changeset.Resource{in.asUninstallation(proposal.Resources[0])}
 	}
 	permitted, err := diff.Proposal(alternatives)
 	if err != nil {

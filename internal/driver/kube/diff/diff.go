@@ -28,6 +28,9 @@ const (
 	Import  Action = "import" // the object is adopted as it is
 )
 
+// Destructive reports whether the action deletes a live object.
+func (a Action) Destructive() bool { return a == Destroy || a == Replace }
+
 // A Change is an action on one object. Before is nil for Create, and After is nil for Destroy, Forget and Move.
 type Change struct {
 	manifest.ID
@@ -39,6 +42,8 @@ type Change struct {
 	Incidental bool
 	// Notes explain the action.
 	Notes []string
+	// Contents are the addresses of the objects with data that are deleted with this one, such as the claims in a Namespace.
+	Contents []string
 	// Predicted is the change as credentials that cannot send dry runs plan it, or nil. See changeset.Resource.
 	Predicted *Change
 	// unknown lists the JSON Pointers of the fields in After for which a review accepts any value.

@@ -53,6 +53,9 @@ func (c Change) text() string {
 	if c.Action == Forget || c.Action == Move {
 		return title + "\n"
 	}
+	for _, address := range c.Contents {
+		title += "\n#   with " + address
+	}
 	before, after := authored(c.Before), authored(c.After)
 	if strings.EqualFold(c.Kind, "Secret") {
 		hideValues(before, after)

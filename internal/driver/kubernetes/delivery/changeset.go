@@ -16,6 +16,8 @@ type changeSet struct {
 	writes    []*write
 	removals  []*removal
 	postHooks []hookRun
+	// losses are the deletions that a hook's policy or a controller carries out.
+	losses []diff.Change
 	// markers are recorded in the journal before the first write, for a later run that has to resume this one.
 	markers []marker
 	// excluded is true for the objects that are created at most once.
@@ -37,7 +39,7 @@ func (s *changeSet) changes() []diff.Change {
 	for _, h := range s.postHooks {
 		all = append(all, h.Change)
 	}
-	return slices.DeleteFunc(all, func(c diff.Change) bool { return c.Action == diff.None })
+	return slices.DeleteFunc(append(all, s.losses...), func(c diff.Change) bool { return c.Action == diff.None })
 }
 
 // begin must be called before the first write. It passes the changes to the reviewer and records the attempt. The record lists the

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/loss"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -68,6 +69,9 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 			r.decide(v)
 			changes[i] = r.Change
 		}
+	}
+	if !d.spec.External() {
+		changes = loss.WithoutCluster(ctx, changes)
 	}
 	return d.propose(ctx, changes)
 }

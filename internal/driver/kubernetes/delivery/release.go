@@ -61,8 +61,10 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 	if err := d.previewer.judgeDryRuns(ctx, set, mode); err != nil || mode == forVerify {
 		return set, err
 	}
-	set.removals, err = d.pruner.planRemovals(ctx, d.history.owned, mode == forApply)
-	return set, err
+	if set.removals, err = d.pruner.planRemovals(ctx, d.history.owned, mode == forApply); err != nil {
+		return set, err
+	}
+	return set, d.planLosses(ctx, set)
 }
 
 // release executes the changeSet of a Reconcile. Namespaces and a chart's crds/ directory are applied before the pre hooks, which

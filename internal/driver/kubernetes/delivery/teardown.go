@@ -94,13 +94,13 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 	set := &changeSet{removals: removals}
 	continued := d.peerContinuesRelease(ctx)
 	if !deployed || continued {
-		return set, nil
+		return set, d.planLosses(ctx, set)
 	}
 	if !d.history.markers[preDeleteDone] {
 		set.preHooks = d.runnable(ctx, d.planHooks(manifest.PreDelete))
 	}
 	set.postHooks = d.runnable(ctx, d.planHooks(manifest.PostDelete))
-	return set, nil
+	return set, d.planLosses(ctx, set)
 }
 
 // peerContinuesRelease reports whether another Unit deploys the same chart release to this cluster, as after a rename. The release

@@ -1,0 +1,113 @@
+package delivery
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/loss"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// planLosses completes a changeSet with the data that it deletes indirectly.
+func (d *Delivery) planLosses(ctx context.Context, set *changeSet) error {
+	versions := d.versions()
+	for _, hooks := range [][]hookRun{set.preHooks, set.postHooks} {
+		for i := range hooks {
+			change, err := d.lossByHook(ctx, hooks[i], versions)
+			switch {
+			case err != nil:
+				return err
+			case change.Action == diff.Destroy:
+				set.addLosses(change)
+			case change.Action == diff.Replace && !set.deletes(change.Key()):
+				hooks[i].Action = diff.Replace
+			}
+		}
+	}
+	for _, w := range set.writes {
+		update := w.Change
+		if w.dryRunErr != nil && update.Action == diff.Update { // After is only the manifest then
+			update.After = d.previewer.predict(ctx, w).Object
+		}
+		set.addLosses(loss.ByScaling(ctx, d.cluster, update)...)
+	}
+	for _, r := range set.removals {
+		r.Change = loss.WithClaims(ctx, d.cluster, r.Change)
+	}
+	return nil
+}
+
+// addLosses adds the deletions that the changeSet does not list yet.
+func (s *changeSet) addLosses(deletions ...diff.Change) {
+	for _, deletion := range deletions {
+		if !s.deletes(deletion.Key()) {
+			s.losses = append(s.losses, deletion)
+		}
+	}
+}
+
+// deletes reports whether the changeSet lists the deletion of an object.
+func (s *changeSet) deletes(key manifest.Key) bool {
+	return slices.ContainsFunc(s.changes(), func(c diff.Change) bool { return c.Key() == key && c.Action == diff.Destroy })
+}
+
+// lossByHook returns the change with which the delete policy of a hook removes a live object that holds data. Its action is None if
+// there is no such object, or if its removal is routine.
+func (d *Delivery) lossByHook(ctx context.Context, h hookRun, versions managed.History) (diff.Change, error) {
+	if h.Action == diff.Replace || h.Cascades() || !loss.HookMayHoldData(h.ID) {
+		return diff.Change{}, nil
+	}
+	live, err := d.cluster.Get(ctx, h.ID)
+	if cluster.IsDenied(err) { // the hook cannot delete an object that it cannot read
+		return diff.Change{}, nil
+	}
+	change := loss.ByHook(h.object, live)
+	if err != nil || change.Action == diff.None {
+		return diff.Change{}, err
+	}
+	staysAnyway := manifest.Protection(live) != "" || len(d.peers.declaring(ctx, h.Key())) > 0
+	deployed := d.deployedVersions(ctx, h, live, versions)
+	repeats := slices.ContainsFunc(deployed, func(o manifest.Object) bool { return loss.Repeats(h.object, o) })
+	if staysAnyway || repeats || d.failedAttemptCreated(live, len(deployed) > 0) {
+		return diff.Change{}, nil
+	}
+	return change, nil
+}
+
+// deployedVersions returns the manifests that the deployed payload has for the object of a hook. A Unit that continues the release of
+// Helm or of another Unit has no such payload, and takes the annotations of the live object instead.
+func (d *Delivery) deployedVersions(ctx context.Context, h hookRun, live *unstructured.Unstructured, versions managed.History) (deployed manifest.Objects) {
+	installs := h.phase == manifest.PreInstall || h.phase == manifest.PostInstall
+	switch {
+	case installs:
+		return nil
+	case d.history.digest == "":
+		return manifest.Objects{{Content: live}}
+	case d.history.digest == d.spec.Materialization.Digest:
+		return manifest.Objects{h.object}
+	}
+	for _, version := range versions(ctx, h.Key()) {
+		if version.Deployed {
+			deployed = append(deployed, manifest.Object{Content: version.Body})
+		}
+	}
+	return deployed
+}
+
+// failedAttemptCreated reports whether an attempt since the last delivery has created the live object of a hook. If the deployed
+// payload has the object too, only another UID shows that.
+func (d *Delivery) failedAttemptCreated(live *unstructured.Unstructured, wasDeployed bool) bool {
+	if !d.history.markers[hooksStarted] || !slices.Contains(managed.Appliers(live), d.peers.manager) {
+		return false
+	}
+	delivered := d.history.owned[manifest.IDOf(live).Key()].uid
+	if delivered == "" {
+		return !wasDeployed
+	}
+	return delivered != string(live.GetUID())
+}

@@ -1,0 +1,103 @@
+package kube
+
+import (
+	"fmt"
+	"testing"
+)
+
+// guardDeletions gives the environment dev a value of the policy destroy, and no other policy.
+func (r *repository) guardDeletions(value string) {
+	r.write("deployment/environments/dev/environment.yaml",
+		"apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: dev}\nspec: {policy: {destroy: "+value+"}}\n")
+}
+
+// setChart writes the Unit with a chart, which is how both kinds get hooks.
+func (s *subject) setChart(template string) {
+	if s.kind == releaseKind {
+		s.set(template, noWait)
+		return
+	}
+	s.chart("app", template, "")
+	s.declare("app", "{type: helm, releaseName: shop, namespace: NS, values: {}, allowSecrets: true}", delivery(""))
+}
+
+func claimWith(name, annotations string) string {
+	return claim(name + ", annotations: {" + annotations + "}")
+}
+
+func TestHookThatDeletesDataNeedsApproval(t *testing.T) {
+	forEachMigration(t, nativeMigrations, func(s *subject, _ previousTool) {
+		routine := bare("Secret", "name: routine, annotations: {"+hook("pre-install,pre-upgrade", 0, "")+"}")
+		s.releaseClaims()
+		s.guardDeletions("approve")
+		s.setChart(configMap("a", "x: one") + routine + generatedKey("pre-install") + claimWith("data", hook("pre-install", 0, "")))
+		s.converge(0)
+		key, data := s.uids(secrets)["key"], s.uids(claims)["data"]
+
+		s.setChart(configMap("a", "x: two") + routine + generatedKey("pre-install,pre-upgrade") +
+			claimWith("data", hook("pre-install,pre-upgrade", 0, "hook-succeeded")))
+		blocked := s.converge(1)
+		s.contains(blocked, "replace Secret NS/key", "destroy PersistentVolumeClaim NS/data")
+		s.lacks(blocked, "replace Secret NS/routine")
+		if s.uids(secrets)["key"] != key || s.uids(claims)["data"] != data {
+			s.t.Fatal("the blocked run deleted an object")
+		}
+		s.approve(blocked)
+		s.wantOnly(claims)
+
+		s.setChart(configMap("a", "x: three") + routine + generatedKey("pre-install,pre-upgrade"))
+		s.converge(0) // now the deployed version recreates the Secret too
+	})
+}
+
+func TestScalingDownNamesTheClaimsThatItDeletes(t *testing.T) {
+	database := func(replicas int, whenScaled string) string {
+		return doc(fmt.Sprintf("apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: db}\nspec: {serviceName: db, replicas: %d, "+
+			"podManagementPolicy: Parallel, persistentVolumeClaimRetentionPolicy: {whenScaled: %s}, selector: {matchLabels: {app: db}}, "+
+			"template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: 'example.test/db:1'}]}}, "+
+			"volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}", replicas, whenScaled))
+	}
+	forEachMigration(t, nativeMigrations, func(s *subject, _ previousTool) {
+		s.guardDeletions("approve")
+		s.deploy(database(3, "Retain"))
+		eventually(s.t, "three pods", func() bool { return len(s.uids(pods)) == 3 })
+		s.deploy(database(2, "Retain"))
+		eventually(s.t, "two pods", func() bool { return len(s.uids(pods)) == 2 })
+		s.deploy(database(2, "Delete"))
+
+		s.set(database(1, "Delete"), noWait)
+		s.contains(s.asReader().preview(0), "PersistentVolumeClaim NS/data-db-1: destroy")
+		blocked := s.converge(1)
+		s.contains(blocked, "destroy PersistentVolumeClaim NS/data-db-1")
+		s.lacks(blocked, "data-db-0", "data-db-2")
+		s.approve(blocked)
+		eventually(s.t, "the deletion of the claim", func() bool { return s.uids(claims)["data-db-1"] == "" })
+		s.wantOnly(claims, "data-db-0", "data-db-2")
+	})
+}
+
+func TestReleasePredictsWhatHelmKeeps(t *testing.T) {
+	r := newRepository(t)
+	r.releaseClaims()
+	r.guardDeletions("approve")
+	withPolicy := func(name, policy string) string { return claimWith(name, "helm.sh/resource-policy: "+policy) }
+	team := bare("Namespace", "name: NS-team") + withPolicy("inside, namespace: NS-team", "keep")
+	last := withPolicy("spelt", "Keep") + withPolicy("unknown", "delete") + claim("plain")
+	r.shopChart(last + team + withPolicy("exact", "keep") + withPolicy("misspelt", "Keep"))
+	r.shop("wait: false")
+	r.converge(0)
+
+	r.shopChart(last)
+	plan := r.preview(0)
+	r.contains(plan, "NS/exact: forget", "NS/misspelt: destroy", "Namespace NS-team: destroy", "with PersistentVolumeClaim NS-team/inside")
+	r.lacks(plan, "inside: forget")
+	r.approve(r.converge(1))
+	r.wantOnly(claims, "exact", "plain", "spelt", "unknown")
+
+	r.drop("app")
+	r.contains(r.preview(0, "--allow-empty"), "NS/spelt: forget", "NS/unknown: forget", "NS/plain: destroy")
+	blocked := r.converge(1, "--allow-empty")
+	r.contains(blocked, "PersistentVolumeClaim NS/plain")
+	r.approve(blocked, "--allow-empty")
+	r.wantOnly(claims, "exact", "spelt", "unknown")
+}
