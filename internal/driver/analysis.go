@@ -29,8 +29,8 @@ type Analysis struct {
 	Retention string
 	// Unverifiable reports that this Unit has no drift check, although its driver is a Verifier. It depends only on the spec.
 	Unverifiable bool
-	// Adoption says when the Unit may overwrite objects that its driver recognizes as those of another tool. It depends only on the spec.
-	Adoption AdoptionTime
+	// Adopts reports that the Unit may overwrite objects that its driver recognizes as those of another tool. It depends only on the spec.
+	Adopts bool
 	// FreshFiles asks for a checkout that is dated now, for tools that detect changes by the time, such as rsync.
 	FreshFiles bool
 	// StateFiles lists the files, relative to source.path and possibly outside it, that the spec names to locate the state.
@@ -57,16 +57,6 @@ type Analysis struct {
 	// StateLocation returns a string that is equal for equal state locations, given the files in source.path.
 	StateLocation func(files map[string][]byte) string
 }
-
-// An AdoptionTime selects the deployments of a Unit that may adopt objects.
-type AdoptionTime int
-
-// The times.
-const (
-	AdoptsNever AdoptionTime = iota
-	AdoptsAtFirst
-	AdoptsAlways
-)
 
 // Analyze analyzes a Unit of a kind. ExternalInputs, Files and Modules of the result are never nil.
 func (r Registry) Analyze(kind string, s Subject) (a Analysis) {

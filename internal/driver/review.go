@@ -21,8 +21,8 @@ type Proposal struct {
 	Incomparable string
 	// EmptyState reports that the plan creates resources, and neither finds nor imports any.
 	EmptyState bool
-	// Adoption is set for a first deployment that is compared with the running application, see Existing. Only drivers set it whose
-	// first deployment has changes even if the Unit matches what runs.
+	// Adoption is set for a deployment that is compared with the running application, see Existing. Only drivers set it whose
+	// adoptions have changes even if the Unit matches what runs.
 	Adoption *Adoption
 	// Takeovers are set only if Unit.ReviewsAdoption is.
 	Takeovers []Takeover
@@ -42,9 +42,11 @@ type Losses struct {
 	Keeping string
 }
 
-// Existing describes a first deployment that is compared with the application that runs already (docs/spec/adoption.md).
+// Existing describes a deployment that is compared with the parts of a running application that it takes for the first time
+// (docs/spec/adoption.md).
 type Existing struct {
-	// Marked is set for a Unit that is marked as existing. Any other Unit is compared only if it finds something that another tool wrote.
+	// Marked is set for the first deployment of a Unit that is marked as existing. Any other deployment is compared only if it finds
+	// something that another tool wrote.
 	Marked bool
 	// Images are the images of the Artifacts that the Unit reads. They are built anew, so they differ from the running ones.
 	Images []string
@@ -53,7 +55,7 @@ type Existing struct {
 // IsMarked reports whether e is set and Marked.
 func (e *Existing) IsMarked() bool { return e != nil && e.Marked }
 
-// An Adoption is the part of a first deployment that shows a difference between the Unit and the running application.
+// An Adoption is the part of a deployment that shows a difference between the Unit and the running application.
 type Adoption struct {
 	// Differences are the plan's Resources without the changes that every adoption makes, such as those of tracking labels, and
 	// without Images.
@@ -64,6 +66,8 @@ type Adoption struct {
 	Settings string
 	// Release names the Unit's release if another tool has installed it, or is "".
 	Release string
+	// Found are the addresses of the objects of another tool that have led to the comparison.
+	Found []string
 	// Lead is a sentence about a likely cause of an empty state, with its remedy, or "".
 	Lead string
 }

@@ -79,7 +79,7 @@ type Unit struct {
 	Reviewer Reviewer
 	// Existing is set if the Reviewer checks that the Unit matches the resources that it adopts. See Proposal.Adoption.
 	Existing *Existing
-	// ReviewsAdoption is set if the Reviewer applies the policy "adoption: review" to the Unit. See Analysis.Adoption.
+	// ReviewsAdoption is set if the Reviewer applies the policy "adoption: review" to the Unit. See Analysis.Adopts.
 	ReviewsAdoption bool
 	// ReviewLosses submits the whole Unit for review, with the resources that the plan destroys. It may be nil,
 	// see Capabilities.ListsLosses. After an error the driver must change nothing and return an error that wraps it.

@@ -141,3 +141,45 @@ func TestPreviewReturnsWithoutApproval(t *testing.T) {
 	converge("two")
 	r.wantValues(map[string]string{"data": "two"})
 }
+
+// The first run installs a second release beside the one that the Unit was meant to continue.
+func TestCorrectedReleaseNameIsAnAdoption(t *testing.T) {
+	forEachMigration(t, nativeMigrations, func(s *subject, _ previousTool) {
+		declare := func(release, values string) {
+			oldJob{kind: s.kind}.declare(s.repository, release, "{"+values+"}")
+		}
+		s.reviewAdoptions("dev")
+		s.chart("app", configMap("'{{ .Release.Name }}'", "x: '{{ .Values.host | default `example` }}'"), "")
+		s.shell("helm install live app -n NS --set host=shop")
+		declare("guessed", "")
+		s.converge(0)
+
+		declare("live", "")
+		s.printed(s.converge(1), `(?s)update ConfigMap \S+/live: data/x.*It found (the release|ConfigMap) \S+/live,`)
+		s.wantValues(map[string]string{"live": "shop"})
+		declare("live", "host: shop")
+		s.converge(0)
+		declare("live", "host: next")
+		s.converge(0)
+		s.wantValues(map[string]string{"live": "next"})
+	})
+}
+
+func TestDeployedUnitIsComparedWithAnObjectThatItTakes(t *testing.T) {
+	forEachMigration(t, nativeMigrations, func(s *subject, _ previousTool) {
+		s.reviewAdoptions("dev")
+		s.deployWith(byKubectl, configMap("same", "x: live")+configMap("other", "x: live"))
+		s.deploy(configMap("own", "x: one") + configMap("removed", ""))
+
+		next := configMap("own", "x: two") + configMap("new", "") + configMap("same", "x: live")
+		s.set(next, takingOver)
+		s.converge(0) // only the Unit's own objects change
+
+		s.set(next+configMap("other", "x: guessed"), takingOver)
+		blocked := s.converge(1)
+		s.contains(blocked, "update ConfigMap NS/other: data/x", "It found ConfigMap NS/other")
+		s.wantValues(map[string]string{"other": "live"})
+		s.approve(blocked)
+		s.wantValues(map[string]string{"other": "guessed"})
+	})
+}

@@ -16,8 +16,8 @@ import (
 // program (docs/spec/adoption.md). Its plans are checked under any policy.
 func (s Subject) Unadopted() bool { return s.Unit.Metadata.Existing() && s.Receipt == nil }
 
-// Adopts reports whether a plan is the first deployment of a Unit whose resources exist already: the Unit is unadopted, or its driver has
-// found them. Such a plan must be empty, reviewed or approved: its changes usually mean that the Unit differs from the job it replaces.
+// Adopts reports whether a plan takes resources that exist already: the Unit is unadopted, or its driver has found resources of another
+// tool. Such a plan must be empty, reviewed or approved: its changes usually mean that the Unit differs from the job it replaces.
 func (s Subject) Adopts(p driver.Proposal) bool {
 	return !s.tearsDown() && (s.Unadopted() || p.Adoption != nil)
 }
@@ -25,23 +25,21 @@ func (s Subject) Adopts(p driver.Proposal) bool {
 // Unadopted is Subject.Unadopted for a Unit of a state.
 func Unadopted(state *observed.State, name string) bool {
 	u := state.Unit(name)
-	return u != nil && u.Metadata.Existing() && Undeployed(state, name)
+	return u != nil && u.Metadata.Existing() && undeployed(state, name)
 }
 
-// Undeployed reports whether a Unit has no Receipt. One that cannot be read counts as a deployment.
-func Undeployed(state *observed.State, name string) bool {
+// undeployed reports whether a Unit has no Receipt. One that cannot be read counts as a deployment.
+func undeployed(state *observed.State, name string) bool {
 	receipt, err := state.LastReceipt(name)
 	return receipt == nil && err == nil
 }
 
-// ReviewsAdoption reports whether the policy "adoption: review" can block a Unit's next deployment, which is its first one if undeployed
-// is set.
-func (p Policy) ReviewsAdoption(drivers driver.Registry, u *observed.Unit, undeployed bool) bool {
+// ReviewsAdoption reports whether the policy "adoption: review" can block a Unit's next deployment.
+func (p Policy) ReviewsAdoption(drivers driver.Registry, u *observed.Unit) bool {
 	if !p.Adoption || u == nil || u.Metadata.Deletion != nil {
 		return false
 	}
-	adopts := drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Adoption
-	return adopts == driver.AdoptsAlways || (adopts == driver.AdoptsAtFirst && undeployed)
+	return drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Adopts
 }
 
 // ApprovesAdoption reports whether one of the approval codes names a Unit of state whose adoption can be blocked. Such a code is
@@ -49,7 +47,7 @@ func (p Policy) ReviewsAdoption(drivers driver.Registry, u *observed.Unit, undep
 func (p Policy) ApprovesAdoption(drivers driver.Registry, state *observed.State) bool {
 	return slices.ContainsFunc(p.ApprovedUnits(), func(name string) bool {
 		u := state.Unit(name)
-		return u != nil && (Unadopted(state, name) || p.ReviewsAdoption(drivers, u, Undeployed(state, name)))
+		return u != nil && (Unadopted(state, name) || p.ReviewsAdoption(drivers, u))
 	})
 }
 

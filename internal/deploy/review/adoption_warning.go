@@ -1,9 +1,11 @@
 package review
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -18,8 +20,8 @@ const (
 	otherNames     = "it gives the objects of its release other names, so it would create them all again"
 	hasChanges     = "its plan has changes. "
 
-	unlessReviewed = "Its first deployment will be blocked unless they are reviewed or approved.\n"
-	unlessApproved = "Its first deployment will be blocked unless it is approved.\n"
+	unlessReviewed = "Its deployment will be blocked unless they are reviewed or approved.\n"
+	unlessApproved = "Its deployment will be blocked unless it is approved.\n"
 	appliedByMerge = "Merging applies them.\n"
 	adoptionRemedy = "If it is a new Unit, remove spec.existing from its document."
 )
@@ -43,8 +45,12 @@ func (r *Reviewer) AdoptionWarning(s Subject, p driver.Proposal) *report.Adoptio
 	if p.Adoption != nil && !p.EmptyState {
 		differences = strings.Join(r.describeDifferences(p.Adoption), "\n") + "\n"
 	}
+	plan := "the first plan"
+	if s.Receipt != nil {
+		plan = "the plan"
+	}
 	explain := func(consequence string, advice []string) *report.Explanation {
-		return report.Explain("the first plan of this Unit differs from what runs already, and %s", consequence).
+		return report.Explain("%s of this Unit differs from what runs already, and %s", plan, consequence).
 			Quoting(lead, differences, strings.Join(advice, " "))
 	}
 	if !reviewable {
@@ -110,6 +116,9 @@ func likelyCauses(s Subject, p driver.Proposal) (advice []string) {
 	case p.EmptyState && s.Unadopted():
 		return []string{"Compare its cluster, namespace and names with those of the job that deployed it before."}
 	}
+	if found := findsOf(a); found != "" && !s.Unadopted() {
+		advice = append(advice, "It found "+found+", which another tool has deployed.")
+	}
 	if len(a.Differences) > 0 {
 		advice = append(advice, "To keep what runs, put the settings of the job or tool that deployed it before into "+a.Settings+".")
 	}
@@ -118,6 +127,12 @@ func likelyCauses(s Subject, p driver.Proposal) (advice []string) {
 			"check that the new image has only code that may be released.")
 	}
 	return advice
+}
+
+// findsOf names the release or the objects because of which a plan is an adoption, or returns "".
+func findsOf(a *driver.Adoption) string {
+	const shown = 5
+	return cmp.Or(a.Release, wording.Some(a.Found, shown))
 }
 
 // PromotionAdvice returns the sentence that follows the advice to edit a Unit, if the environment needs one.

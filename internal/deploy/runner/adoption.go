@@ -12,14 +12,14 @@ import (
 
 // reviewsAdoption reports whether the policy "adoption: review" can block a task.
 func (w *Session) reviewsAdoption(t Task) bool {
-	return w.policy.ReviewsAdoption(w.executor.Drivers, t.Unit, t.receipt == nil)
+	return w.policy.ReviewsAdoption(w.executor.Drivers, t.Unit)
 }
 
 // attachAdoption tells a driver what to report about the resources that exist already.
 func (w *Session) attachAdoption(t Task, u *driver.Unit) {
 	u.ReviewsAdoption = w.reviewsAdoption(t)
 	marked := t.subject().Unadopted() && t.Unit.Metadata.Deletion == nil
-	if marked || (u.ReviewsAdoption && t.receipt == nil) {
+	if marked || u.ReviewsAdoption {
 		u.Existing = &driver.Existing{Marked: marked, Images: t.inputs.connectedImages}
 	}
 }

@@ -93,7 +93,7 @@ type inputs struct {
 	generations resource.Generations
 	// images are the images that the document pins.
 	images []observed.ImagePin
-	// connectedImages are the images that a Unit without a Receipt has from Artifacts.
+	// connectedImages are the images that the Unit has from Artifacts.
 	connectedImages []string
 	// clean is set if the Unit has no pending work, and restoring if its pending work is a rollback.
 	clean, restoring bool
@@ -146,9 +146,7 @@ func readInputs(ctx context.Context, view *environment.View, action report.Actio
 		return inputs{}, err
 	}
 	in := inputs{generations: generations, images: observed.ArtifactsOf(view.State).ImagePins(u.Name), clean: status.Condition == observed.Clean}
-	if review.Undeployed(view.State, u.Name) {
-		in.connectedImages = observed.ArtifactsOf(view.State).ConnectedImages(u)
-	}
+	in.connectedImages = observed.ArtifactsOf(view.State).ConnectedImages(u)
 	if action == report.Apply {
 		in.restoring, err = view.Origins().Restoring(ctx, u.Name)
 	}

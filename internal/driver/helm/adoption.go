@@ -74,12 +74,12 @@ func repeatedVariables(node any) (names []string) {
 	return names
 }
 
-// warnAboutMissingValues names the values that a release was given before the Unit's first deployment, and that the Unit lacks. They
+// warnAboutMissingValues names the values that a release was given before the Unit took it, and that the Unit lacks. They
 // often come from the --set flags of a job. In an adoption it also names those that the Unit sets differently. It prints only their
 // keys, because any of them may be a secret.
 func (o *operation) warnAboutMissingValues(in *intent) {
 	current := o.history.current()
-	if current == nil || o.unit.Previous.Result != nil {
+	if current == nil || !o.takesRelease(o.unit) {
 		return
 	}
 	const shown = 50

@@ -56,7 +56,7 @@ type comparer struct {
 	rolledBack bool
 	// force is set if the Unit overrides conflicts with other field managers.
 	force bool
-	// existing is set for a first deployment that expects a running application.
+	// existing is set for a deployment that expects a running application.
 	existing bool
 }
 

@@ -4,29 +4,55 @@ import (
 	"context"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// expectsApplication reports whether the first deployment adopts an application, whichever objects it finds: the Unit is marked as
-// existing, or another tool has installed its release.
-func (o *operation) expectsApplication() bool {
-	return o.unit.Existing.IsMarked() || (o.unit.Existing != nil && o.history.isForeign())
+// takesRelease reports whether a Unit deploys its release for the first time. Under the policy "adoption: review", a Unit with a Receipt
+// does so if that names another release or cluster, or if the release has been installed anew by another tool.
+func (s *liveRelease) takesRelease(u driver.Unit) bool {
+	if u.Previous.Result == nil {
+		return true
+	}
+	last := document.As[result](u.Previous.Result).Release
+	renamed := last.Name != s.spec.ReleaseName || last.Namespace != s.spec.Namespace
+	reinstalled := s.history.isForeign() && s.history.owner() != s.self
+	return u.Existing != nil && (renamed || reinstalled || s.inOtherCluster(u))
 }
 
-// adopts reports whether the step is a first deployment that is compared with the running application.
-func (o *operation) adopts(ctx context.Context, in *intent) (bool, error) {
-	switch {
-	case o.expectsApplication():
-		return true, nil
-	case o.unit.Existing == nil || o.cluster == nil:
-		return false, nil
+// expectsApplication reports whether the deployment adopts an application, whichever objects it finds: the Unit is marked as existing,
+// or takes a release that another tool has installed.
+func (o *operation) expectsApplication() bool {
+	return o.unit.Existing.IsMarked() || (o.unit.Existing != nil && o.history.isForeign() && o.takesRelease(o.unit))
+}
+
+// findForeign returns the objects of other tools that the step takes for the first time, if the reviewer asks for them.
+func (o *operation) findForeign(ctx context.Context, in *intent) ([]manifest.ID, error) {
+	if o.unit.Existing == nil || o.cluster == nil || o.expectsApplication() {
+		return nil, nil
+	}
+	if !o.takesRelease(o.unit) {
+		return o.deployers.Foreign(in.newlyTaken())
 	}
 	running := in.running
 	if len(o.history) == 0 && slices.ContainsFunc(running, o.spec.owns) && o.wasUninstalled(ctx) {
 		running = slices.DeleteFunc(slices.Clone(running), o.spec.owns)
 	}
-	return o.deployers.FindsForeign(running)
+	return o.deployers.Foreign(running)
+}
+
+// newlyTaken returns the live objects that are new to the release. It leaves out the takeovers, which need an approval anyway.
+func (in *intent) newlyTaken() (taken []*unstructured.Unstructured) {
+	for _, e := range in.effects {
+		if e.foreign && !e.shared && !e.formerOwner.Unmanaged() {
+			taken = append(taken, e.live)
+		}
+	}
+	return taken
 }
 
 // wasUninstalled reports whether the environment had a Unit of this name before. Its release may have left objects with the resource
@@ -39,11 +65,16 @@ func (o *operation) wasUninstalled(ctx context.Context) bool {
 	return err == nil && ownership.Deleted != nil && ownership.Deleted(o.unit.QualifiedName)
 }
 
-// reviewAdoption is review for such a deployment. Its cluster exists, so even an installation is reviewed by its objects.
-func (o *operation) reviewAdoption(ctx context.Context, in *intent, proposal driver.Proposal) error {
+// reviewAdoption is review for a deployment that expects an application or has found foreign objects. Its cluster exists, so even an
+// installation is reviewed by its objects. If the Unit has the release already, only the foreign objects are compared.
+func (o *operation) reviewAdoption(ctx context.Context, in *intent, proposal driver.Proposal, foreign []manifest.ID) error {
 	var changes []diff.Change
 	for _, e := range in.effects {
 		changes = append(changes, e.markUnknown(e.Change))
+	}
+	takesRelease := o.takesRelease(o.unit)
+	if !takesRelease {
+		changes = diff.Only(changes, foreign)
 	}
 	secrets := o.out.secrets.replacer()
 	conceal := func(parts []diff.Change) []diff.Change { // each part belongs to the effect of its index
@@ -52,9 +83,10 @@ func (o *operation) reviewAdoption(ctx context.Context, in *intent, proposal dri
 		}
 		return parts
 	}
-	found := diff.Comparison{Unexpected: conceal(diff.Unexpected(changes, o.unit)), Images: conceal(diff.ImageChanges(changes, o.unit)), Running: in.running}
+	found := diff.Comparison{Unexpected: conceal(diff.Unexpected(changes, o.unit)), Images: conceal(diff.ImageChanges(changes, o.unit)),
+		Running: in.running, Foreign: foreign}
 	adoption := driver.Adoption{Settings: "values, valuesFiles or secretValues"}
-	if o.history.current() != nil {
+	if takesRelease && o.history.current() != nil {
 		adoption.Release = o.spec.String()
 	}
 	if twin, exists := o.releaseOfSameChart(in); exists {

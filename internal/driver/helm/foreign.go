@@ -63,7 +63,7 @@ func (o *operation) takeovers(in *intent) []driver.Takeover {
 
 // releaseOfSameChart returns a release that a new Unit's installation would duplicate.
 func (o *operation) releaseOfSameChart(in *intent) (deployers.Release, bool) {
-	isNew := in.step == install && o.unit.Previous.Result == nil
+	isNew := in.step == install && o.takesRelease(o.unit)
 	if !isNew || o.cluster == nil || in.rendering == nil {
 		return deployers.Release{}, false
 	}

@@ -16,11 +16,11 @@ import (
 // This file finds the release that a new Unit was meant to take over, if Helm's records and the Unit's namespace disagree. With
 // targetNamespace, Flux stores the records of a release apart from its objects. Helm's actions need both in one namespace.
 
-// checkRecords refuses a first deployment that has found the records of a release whose objects are in another namespace. It would
+// checkRecords refuses to take a release whose objects are in another namespace than its records. That would
 // deploy a second copy of the objects, and leave the running ones alone.
 func (o *operation) checkRecords() error {
 	current := o.history.current()
-	if current == nil || current.Namespace == o.spec.Namespace || o.unit.Previous.Result != nil {
+	if current == nil || current.Namespace == o.spec.Namespace || !o.takesRelease(o.unit) {
 		return nil
 	}
 	return &driver.Error{Op: "take over " + o.spec.String(), Pointer: "/namespace",

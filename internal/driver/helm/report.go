@@ -120,12 +120,12 @@ func (o *operation) review(ctx context.Context, in *intent, changes []diff.Chang
 	if o.unit.ReviewsAdoption {
 		proposal.Takeovers = o.takeovers(in)
 	}
-	adopts, err := o.adopts(ctx, in)
+	foreign, err := o.findForeign(ctx, in)
 	if err != nil {
 		return err
 	}
-	if adopts {
-		return o.reviewAdoption(ctx, in, proposal)
+	if o.expectsApplication() || len(foreign) > 0 {
+		return o.reviewAdoption(ctx, in, proposal, foreign)
 	}
 	if in.step == install { // keep the entry of the release itself, adopted objects and destructive changes
 		existing := map[string]bool{o.spec.releaseID().String(): true}

@@ -100,12 +100,8 @@ func (s spec) waitStrategy() kube.WaitStrategy {
 // Analyze implements driver.Driver.
 func (d *Driver) Analyze(subject driver.Subject) driver.Analysis {
 	s := decodeSpec(subject.Spec)
-	adoption := driver.AdoptsAtFirst
-	if s.TakeOwnership {
-		adoption = driver.AdoptsAlways
-	}
 	return driver.Analysis{
-		Adoption:       adoption,
+		Adopts:         true,
 		Invalid:        s.check(subject.Spec),
 		ManualTeardown: s.DeletionPolicy.Or(d.options.DeleteObjects) == resource.DeleteManually,
 		Retention:      s.DeletionPolicy.Retention(d.options.DeleteObjects, resource.DeleteObjectsVariable),

@@ -59,7 +59,7 @@ func newWriter(ctx context.Context, s *liveRelease, in *intent, u driver.Unit, h
 	prunes := func(_ context.Context, live *unstructured.Unstructured) bool { return s.spec.owns(live) && !kept(live, in.step) }
 	revision := cmp.Or(in.target, s.history.last())
 	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes, u.Mode, history), next: in.rendering.objects,
-		first:     !s.history.deployedByGitopsctr() && u.Previous.Result == nil,
+		first:     !s.history.deployedByGitopsctr() && s.takesRelease(u),
 		adoptsAll: !s.history.deployedByGitopsctr() || managed.AdoptsAgain(ctx, u),
 		restores:  in.step == restore, left: map[manifest.Key]bool{}, clashing: map[manifest.Key][]fieldpath.Path{},
 		serverSide: in.step == install || revision.ApplyMethod == string(release.ApplyMethodServerSideApply),

@@ -19,9 +19,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := config.Decode(s.Spec)
 	a := driver.Analysis{Invalid: checkSpec(s.Spec, spec), ManualTeardown: !d.destroys(spec), Retention: d.retention(spec),
 		ExternalInputs: func() []driver.Part { return externalInputs(s.Tree, spec) }}
-	if !spec.External() {
-		a.Adoption = driver.AdoptsAlways
-	}
+	a.Adopts = !spec.External()
 	if spec.Helm() {
 		a.SettingFiles = chart.SettingFiles(spec.Materialize.ValuesFiles)
 		a.Version = func(tree fs.FS) string { return chart.Label(tree, spec.Source.Path) }

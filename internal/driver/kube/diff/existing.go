@@ -102,17 +102,33 @@ func isConnected(pointer, image string, u driver.Unit) bool {
 	return slices.Contains(u.Existing.Images, tagBeforeDigest.ReplaceAllString(image, "@"))
 }
 
-// A Comparison is the result of comparing a first deployment with the running application.
+// A Comparison is the result of comparing a deployment with the running application.
 type Comparison struct {
 	// Unexpected and Images are the results of the functions Unexpected and ImageChanges.
 	Unexpected, Images []Change
 	// Running are the Unit's objects that exist, without hooks.
 	Running []*unstructured.Unstructured
+	// Foreign are those of them that have led to the comparison, because another tool wrote them.
+	Foreign []manifest.ID
 }
 
-// AddTo completes the proposal of the first deployment. adoption has only the texts for messages.
+// Only returns the changes with the action None for all but some objects.
+func Only(changes []Change, objects []manifest.ID) []Change {
+	reduced := slices.Clone(changes)
+	for i, c := range reduced {
+		if !slices.ContainsFunc(objects, func(id manifest.ID) bool { return id.Key() == c.Key() }) {
+			reduced[i] = Change{ID: c.ID}
+		}
+	}
+	return reduced
+}
+
+// AddTo completes the proposal of the deployment. adoption has only the texts for messages.
 func (found Comparison) AddTo(p driver.Proposal, adoption driver.Adoption) (driver.Proposal, error) {
 	p.Adoption = &adoption
+	for _, id := range found.Foreign {
+		p.Adoption.Found = append(p.Adoption.Found, id.String())
+	}
 	for _, c := range found.Images {
 		updates, err := c.imageUpdates()
 		if err != nil {

@@ -52,7 +52,7 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 		return nil, err
 	}
 	if mode != forVerify {
-		if d.found, err = d.survey(set); err != nil {
+		if d.found, err = d.survey(ctx, set); err != nil {
 			return nil, err
 		}
 		d.planReleaseHooks(set)

@@ -24,7 +24,7 @@ func (d *Delivery) review(ctx context.Context, changes []diff.Change) error {
 		proposal.Resources = masked.Resources
 	}
 	proposal.Takeovers = d.found.takeovers
-	if d.found.adopts {
+	if d.found.adopts || len(d.found.foreign) > 0 {
 		return d.reviewAdoption(ctx, proposal, changes)
 	}
 	if proposal.Resources, err = d.forNewCluster(proposal.Resources); err != nil {
