@@ -31,6 +31,15 @@ func TestStaleArchiveFailsOnlyTheDeploymentThatBringsIt(t *testing.T) {
 		s.lacks(s.converge(0), "WARN")
 		s.wantValues(map[string]string{"base": "three", "app": "three"})
 
+		s.write("base/Chart.yaml", "{apiVersion: v2, name: base, version: 2.0.0}")
+		s.write("app/Chart.yaml", "{apiVersion: v2, name: shop, version: 1.0.0, dependencies: [{name: base, version: 2.0.0, repository: 'file://../base'}]}")
+		declare("four", "four")
+		raised := s.converge(1)
+		s.contains(raised, "Chart.yaml has 2.0.0")
+		s.shell(s.printed(raised, `helm dependency update \w+`))
+		s.lacks(s.converge(0), "WARN")
+		s.wantValues(map[string]string{"base": "four"})
+
 		s.rollBack(first)
 		s.wantValues(map[string]string{"base": "one", "app": "one"})
 	})

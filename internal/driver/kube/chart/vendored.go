@@ -13,19 +13,21 @@ import (
 
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
-	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
+	"sigs.k8s.io/yaml"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// A Contradiction is an archive in charts/ that is not the dependency which the chart declares. Helm deploys the archive without a
+// A Contradiction is a subchart in charts/ that is not the dependency which the chart declares. Helm deploys the subchart without a
 // word, so an upgrade of the dependency has no effect.
 type Contradiction struct {
 	// Dir is the directory of the chart, relative to the repository.
 	Dir        string
 	Dependency string
-	// Detail says how the archive differs.
+	// Detail says how the subchart differs.
 	Detail string
+	// Remedy says how to make the two agree.
+	Remedy string
 	// identity is equal for the same contradiction in two commits.
 	identity string
 }
@@ -34,12 +36,7 @@ func (c Contradiction) String() string {
 	return "the dependency " + c.Dependency + " is deployed from " + c.Detail
 }
 
-// Remedy returns the command that brings the archives up to date.
-func (c Contradiction) Remedy() string {
-	return "run helm dependency build " + wording.ShellWord(c.Dir) + ", and commit charts/"
-}
-
-// Contradictions returns those of the chart in r.Dir, and of the file:// dependencies that it loads from their directories. A chart that
+// Contradictions returns those of the chart in r.Dir, and of the dependencies that it loads from directories. A chart that
 // cannot be loaded has none; rendering reports it.
 func (r Request) Contradictions() []Contradiction { return r.contradictions([]string{r.Dir}) }
 
@@ -51,23 +48,54 @@ func (r Request) contradictions(chain []string) (found []Contradiction) {
 		return nil
 	}
 	name, _ := filepath.Rel(r.Root, dir) // both are absolute
-	archives := archivesOf(c)
+	parent := parentChart{Chart: c, dir: filepath.ToSlash(name), subcharts: subchartsOf(c)}
+	for _, s := range parent.subcharts {
+		if !s.packed {
+			found = append(found, r.contradictions(append(slices.Clone(chain), filepath.Join(dir, s.path)))...)
+		}
+	}
 	for _, wanted := range c.Metadata.Dependencies {
 		source := r.localDir(dir, wanted)
 		vendored := slices.ContainsFunc(c.Dependencies(), func(d *chart.Chart) bool { return d.Name() == wanted.Name })
 		if !vendored && source != "" && !slices.Contains(chain, source) {
 			found = append(found, r.contradictions(append(slices.Clone(chain), source))...)
 		}
-		detail, identity := compareVersions(c, wanted.Name, archives)
-		if detail == "" && source != "" {
-			detail, identity = compareWithDirectory(wanted, source, archives)
-		}
-		contradiction := Contradiction{Dir: filepath.ToSlash(name), Dependency: wanted.Name, Detail: detail, identity: wanted.Name + " " + identity}
-		if detail != "" && !slices.Contains(found, contradiction) { // one chart may have several aliases
-			found = append(found, contradiction)
+		for _, next := range parent.contradictionsOf(wanted, source) {
+			// One chart may have several aliases, and Chart.yaml often has the same version as the lock.
+			if !slices.ContainsFunc(found, func(other Contradiction) bool { return other.Dir == next.Dir && other.identity == next.identity }) {
+				found = append(found, next)
+			}
 		}
 	}
 	return found
+}
+
+// A parentChart is a chart with the contents of its charts/ directory.
+type parentChart struct {
+	*chart.Chart
+	// dir is relative to the repository.
+	dir       string
+	subcharts []subchart
+}
+
+// contradictionsOf returns those of one dependency. source is its file:// directory, or "".
+func (p parentChart) contradictionsOf(wanted *chart.Dependency, source string) []Contradiction {
+	locked, declared := p.compareWithLock(wanted.Name), p.compareWithChartFile(wanted.Name)
+	found := slices.Concat(locked, declared)
+	awaitsBuild := len(locked) > 0 || (p.Lock == nil && len(declared) > 0) // that replaces the archive, so its files do not matter
+	if source == "" || awaitsBuild {
+		return found
+	}
+	if detail, identity := compareWithDirectory(wanted, source, p.named(wanted.Name)); detail != "" {
+		found = append(found, Contradiction{Dir: p.dir, Dependency: wanted.Name, Detail: detail, Remedy: p.command(wanted.Name),
+			identity: wanted.Name + " " + identity})
+	}
+	return found
+}
+
+// named returns the subcharts with a name.
+func (p parentChart) named(name string) []subchart {
+	return slices.DeleteFunc(slices.Clone(p.subcharts), func(s subchart) bool { return s.Name() != name })
 }
 
 // localDir returns the directory of a file:// dependency, or "" if the repository has none.
@@ -80,62 +108,46 @@ func (r Request) localDir(parent string, wanted *chart.Dependency) string {
 	return dir
 }
 
-// An archive is a packaged chart in charts/.
-type archive struct {
+// A subchart is an archive or a directory in charts/. The Chart of a directory has only its metadata.
+type subchart struct {
 	*chart.Chart
-	file string
+	// path is relative to the parent chart.
+	path   string
+	packed bool
 }
 
-// archivesOf returns the archives that Helm loads, by the name of their chart.
-func archivesOf(c *chart.Chart) map[string][]archive {
-	archives := map[string][]archive{}
+// subchartsOf returns the subcharts that Helm loads.
+func subchartsOf(c *chart.Chart) (subcharts []subchart) {
 	for _, f := range c.Raw {
-		if isArchive, _ := path.Match("charts/[^._]*.tgz", f.Name); !isArchive {
-			continue
+		if isArchive, _ := path.Match("charts/[^._]*.tgz", f.Name); isArchive {
+			if loaded, err := chartloader.LoadArchive(bytes.NewReader(f.Data)); err == nil {
+				subcharts = append(subcharts, subchart{Chart: loaded, path: f.Name, packed: true})
+			}
 		}
-		if loaded, err := chartloader.LoadArchive(bytes.NewReader(f.Data)); err == nil {
-			archives[loaded.Name()] = append(archives[loaded.Name()], archive{loaded, f.Name})
-		}
-	}
-	return archives
-}
-
-// compareVersions describes an archive of a dependency whose version the chart does not pin. Without a Chart.lock, Chart.yaml pins it.
-func compareVersions(c *chart.Chart, name string, archives map[string][]archive) (detail, identity string) {
-	pins, file := c.Metadata.Dependencies, "Chart.yaml"
-	if c.Lock != nil {
-		pins, file = c.Lock.Dependencies, "Chart.lock"
-	}
-	var versions []string
-	for _, pin := range pins {
-		if pin != nil && pin.Name == name && pin.Version != "" {
-			versions = append(versions, pin.Version)
+		if isDirectory, _ := path.Match("charts/[^._]*/Chart.yaml", f.Name); isDirectory {
+			if metadata := new(chart.Metadata); yaml.Unmarshal(f.Data, metadata) == nil {
+				subcharts = append(subcharts, subchart{Chart: &chart.Chart{Metadata: metadata}, path: path.Dir(f.Name)})
+			}
 		}
 	}
-	for _, a := range archives[name] {
-		version := a.Metadata.Version
-		allows := func(pinned string) bool { return pinned == version || chartutil.IsCompatibleRange(pinned, version) }
-		if len(versions) > 0 && !slices.ContainsFunc(versions, allows) {
-			return fmt.Sprintf("%s, which has version %s, but %s has %s", a.file, version, file, wording.All(versions)), fmt.Sprint(version, versions)
-		}
-	}
-	return "", ""
+	return subcharts
 }
 
 // compareWithDirectory describes the archive of a file:// dependency if it differs from the directory.
-func compareWithDirectory(wanted *chart.Dependency, dir string, archives map[string][]archive) (detail, identity string) {
+func compareWithDirectory(wanted *chart.Dependency, dir string, subcharts []subchart) (detail, identity string) {
+	archives := slices.DeleteFunc(subcharts, func(s subchart) bool { return !s.packed })
 	source, err := chartloader.LoadDir(dir)
-	if err != nil || len(archives[wanted.Name]) == 0 {
+	if err != nil || len(archives) == 0 {
 		return "", ""
 	}
 	present := contentsOf(source)
-	for _, a := range archives[wanted.Name] {
+	for _, a := range archives {
 		packaged := contentsOf(a.Chart)
 		differing := differingKeys(packaged, present)
 		if len(differing) == 0 {
 			return "", ""
 		}
-		detail = cmp.Or(detail, fmt.Sprintf("%s, which differs from %s in %s", a.file, wanted.Repository, wording.Some(differing, 3)))
+		detail = cmp.Or(detail, fmt.Sprintf("%s, which differs from %s in %s", a.path, wanted.Repository, wording.Some(differing, 3)))
 		for _, name := range differing {
 			identity += fmt.Sprintf("%q %x %x\n", name, packaged[name], present[name])
 		}

@@ -25,7 +25,7 @@ func CheckArchives(ctx context.Context, u driver.Unit) (warnings []string, _ err
 	}
 	for _, c := range present {
 		if !slices.ContainsFunc(tolerated, func(other Contradiction) bool { return other.identity == c.identity }) {
-			return nil, &driver.Error{Op: "load the chart " + c.Dir, Detail: c.String(), Fix: c.Remedy()}
+			return nil, &driver.Error{Op: "load the chart " + c.Dir, Detail: c.String(), Fix: c.Remedy}
 		}
 		warnings = append(warnings, c.Warning())
 	}
@@ -33,7 +33,7 @@ func CheckArchives(ctx context.Context, u driver.Unit) (warnings []string, _ err
 }
 
 // Warning describes a Contradiction that does not stop a deployment.
-func (c Contradiction) Warning() string { return c.String() + "; " + c.Remedy() }
+func (c Contradiction) Warning() string { return c.String() + "; " + c.Remedy }
 
 func contradictionsOf(u driver.Unit) []Contradiction {
 	if u.Checkout.Dir == "" {

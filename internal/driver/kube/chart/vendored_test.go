@@ -23,6 +23,20 @@ func wrapperOf(version, repository string) string {
 
 func lockOf(version string) string { return "dependencies: [{name: base, version: '" + version + "'}]" }
 
+func subchartOf(name, version string) string {
+	return "{apiVersion: v2, name: " + name + ", version: " + version + "}"
+}
+
+func withAliases(first, second string) string {
+	return "{apiVersion: v2, name: app, version: 1.0.0, dependencies: [{name: base, alias: a, version: '" + first + "'}, {name: base, alias: b, version: '" + second + "'}]}"
+}
+
+// directory returns the files of an unpacked subchart, with the versions that it, Chart.yaml and the lock have.
+func directory(version, declared, locked string) edits {
+	rename := strings.NewReplacer("name: base", "name: sub").Replace
+	return edits{"app/charts/sub/Chart.yaml": subchartOf("sub", version), "app/Chart.yaml": rename(wrapperOf(declared, "")), "app/Chart.lock": rename(lockOf(locked))}
+}
+
 // vendoringUnit returns a Unit whose chart has an archive of the directory base, from before the edits.
 func vendoringUnit(t *testing.T, later edits) driver.Unit {
 	t.Helper()
@@ -67,7 +81,24 @@ func TestContradictions(t *testing.T) {
 		"edited values":             {edits{"base/values.yaml": "a: 2"}, "values.yaml"},
 		"harmless edits":            {edits{"base/values.yaml": "a: 1 # one", "base/README.md": "a", "base/templates/a.yaml": "one\r\n"}, ""},
 		"a missing directory":       {edits{"app/Chart.yaml": wrapperOf("1.x", "file://../gone")}, ""},
-		"an undeclared archive":     {edits{"app/Chart.yaml": "{apiVersion: v2, name: app, version: 1.0.0}", "base/values.yaml": "a: 2"}, ""},
+		"a raised dependency": {edits{"app/Chart.yaml": wrapperOf("2.0.0", remote), "app/Chart.lock": lockOf("1.0.0")},
+			"Chart.yaml has 2.0.0; run helm dependency update app"},
+		"a raised dependency and lock": {edits{"app/Chart.yaml": wrapperOf("2.0.0", remote), "app/Chart.lock": lockOf("2.0.0")},
+			"Chart.lock has 2.0.0; run helm dependency build app"},
+		"one raised alias": {edits{"app/Chart.yaml": withAliases("1.0.0", "2.0.0")}, "Chart.yaml has 2.0.0"},
+		"two aliases":      {edits{"app/Chart.yaml": withAliases("1.0.0", "1.x")}, ""},
+
+		"a directory":                 {directory("2.0.0", "2.0.0", "2.0.0"), ""},
+		"a directory in a range":      {directory("2.1.0", "2.x", "2.x"), ""},
+		"a directory that is too old": {directory("1.0.0", "2.0.0", "1.0.0"), "charts/sub, which has version 1.0.0, but Chart.yaml has 2.0.0; put that version into charts/sub"},
+		"a directory behind its lock": {directory("2.0.0", "2.x", "2.1.0"), "Chart.lock has 2.1.0; put that version"},
+		"a directory before its lock": {directory("2.0.0", "2.0.0", "1.0.0"), "Chart.lock has 1.0.0; run helm dependency update app"},
+		"an undeclared directory":     {edits{"app/charts/sub/Chart.yaml": subchartOf("sub", "9.0.0")}, ""},
+		"a directory within a directory": {edits{
+			"app/charts/sub/Chart.yaml":             strings.Replace(wrapperOf("2.0.0", ""), "name: app", "name: sub", 1),
+			"app/charts/sub/charts/base/Chart.yaml": subchartOf("base", "1.0.0")}, "charts/base, which has version 1.0.0"},
+
+		"an undeclared archive": {edits{"app/Chart.yaml": "{apiVersion: v2, name: app, version: 1.0.0}", "base/values.yaml": "a: 2"}, ""},
 	} {
 		warnings, err := CheckArchives(t.Context(), vendoringUnit(t, c.edits))
 		if got := strings.Join(warnings, "\n"); err != nil || (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
@@ -80,14 +111,18 @@ func TestOnlyANewContradictionFails(t *testing.T) {
 	stale := edits{"base/values.yaml": "a: 2"}
 	unrelated := maps.Clone(stale)
 	unrelated["app/values.yaml"] = "b: 1"
+	raised := edits{"app/Chart.yaml": wrapperOf("2.0.0", "https://charts.example.test"), "app/Chart.lock": lockOf("1.0.0")}
 	for name, c := range map[string]struct {
 		deployed, next    edits
 		rolledBack, fails bool
 	}{
-		"new":              {next: stale, fails: true},
-		"deployed already": {deployed: stale, next: unrelated},
-		"another one":      {deployed: stale, next: edits{"base/values.yaml": "a: 3"}, fails: true},
-		"a rollback":       {next: stale, rolledBack: true},
+		"new":                         {next: stale, fails: true},
+		"deployed already":            {deployed: stale, next: unrelated},
+		"another one":                 {deployed: stale, next: edits{"base/values.yaml": "a: 3"}, fails: true},
+		"a raised dependency":         {next: raised, fails: true},
+		"raised and deployed already": {deployed: raised, next: raised},
+		"a raised directory":          {deployed: directory("1.0.0", "1.0.0", "1.0.0"), next: directory("1.0.0", "2.0.0", "2.0.0"), fails: true},
+		"a rollback":                  {next: stale, rolledBack: true},
 	} {
 		u := vendoringUnit(t, c.next)
 		u.Mode.RolledBack = c.rolledBack
