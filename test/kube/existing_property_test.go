@@ -17,10 +17,11 @@ import (
 )
 
 // TestFirstDeploymentChangesNothing deploys a generated application with its native tool. A Unit with one wrong or missing setting
-// must write nothing, and the correct Unit must adopt the application without an approval. The guard is the policy, the mark, or both.
+// must write nothing, and the correct Unit must adopt the application without an approval. Each old job is tried with the mark
+// alone, and with the policy.
 func TestFirstDeploymentChangesNothing(t *testing.T) {
 	t.Parallel()
-	for seed := range hosttest.Sized(t, 2, len(oldJobs), 5*len(oldJobs)) {
+	for seed := range hosttest.Sized(t, 2, 2*len(oldJobs), 6*len(oldJobs)) {
 		old := oldJobs[seed%len(oldJobs)]
 		g := guards[seed%len(guards)]
 		t.Run(fmt.Sprintf("%d %s to %s %+v", seed, old.command, old.kind, g), func(t *testing.T) {
@@ -81,7 +82,8 @@ func TestFirstDeploymentChangesNothing(t *testing.T) {
 // A guard is the reason why a first deployment is checked.
 type guard struct{ policy, mark bool }
 
-var guards = []guard{{policy: true}, {policy: true, mark: true}, {mark: true}}
+// guards has the mark alone at every other place. The number of old jobs is odd, so two rounds give it to each of them once.
+var guards = []guard{{policy: true}, {mark: true}, {policy: true, mark: true}, {mark: true}}
 
 // shopSettings are the values that a job passes to the chart testdata/existing.
 type shopSettings map[string]int
