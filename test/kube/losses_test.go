@@ -2,6 +2,8 @@ package kube
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 )
 
@@ -29,7 +31,7 @@ func TestHookThatDeletesDataNeedsApproval(t *testing.T) {
 	forEachMigration(t, nativeMigrations, func(s *subject, _ previousTool) {
 		routine := bare("Secret", "name: routine, annotations: {"+hook("pre-install,pre-upgrade", 0, "")+"}")
 		s.releaseClaims()
-		s.guardDeletions("approve")
+		s.guardDeletions("data")
 		s.setChart(configMap("a", "x: one") + routine + generatedKey("pre-install") + claimWith("data", hook("pre-install", 0, "")))
 		s.converge(0)
 		key, data := s.uids(secrets)["key"], s.uids(claims)["data"]
@@ -58,7 +60,7 @@ func TestScalingDownNamesTheClaimsThatItDeletes(t *testing.T) {
 			"volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}", replicas, whenScaled))
 	}
 	forEachMigration(t, nativeMigrations, func(s *subject, _ previousTool) {
-		s.guardDeletions("approve")
+		s.guardDeletions("data")
 		s.deploy(database(3, "Retain"))
 		eventually(s.t, "three pods", func() bool { return len(s.uids(pods)) == 3 })
 		s.deploy(database(2, "Retain"))
@@ -79,7 +81,7 @@ func TestScalingDownNamesTheClaimsThatItDeletes(t *testing.T) {
 func TestReleasePredictsWhatHelmKeeps(t *testing.T) {
 	r := newRepository(t)
 	r.releaseClaims()
-	r.guardDeletions("approve")
+	r.guardDeletions("data")
 	withPolicy := func(name, policy string) string { return claimWith(name, "helm.sh/resource-policy: "+policy) }
 	team := bare("Namespace", "name: NS-team") + withPolicy("inside, namespace: NS-team", "keep")
 	last := withPolicy("spelt", "Keep") + withPolicy("unknown", "delete") + claim("plain")
@@ -100,4 +102,59 @@ func TestReleasePredictsWhatHelmKeeps(t *testing.T) {
 	r.contains(blocked, "PersistentVolumeClaim NS/plain")
 	r.approve(blocked, "--allow-empty")
 	r.wantOnly(claims, "exact", "spelt", "unknown")
+}
+
+// The edits accumulate. Several of them delete or rename objects, none of which holds data.
+func TestOrdinaryEditsOfANewChartNeedNoApproval(t *testing.T) {
+	r := newRepository(t)
+	r.guardDeletions("data")
+	r.shell("helm create chart")
+	values := map[string]string{}
+	set := func(key, value string) func() { return func() { values[key] = value } }
+	template := func(name, text string) func() { return func() { r.write("chart/templates/"+name+".yaml", text) } }
+	migration := func(tag string) string {
+		return job("migrate", tag, hook("pre-install,pre-upgrade", 1, ""), "") +
+			bare("Secret", "name: migrate, annotations: {"+hook("pre-install,pre-upgrade", 0, "")+"}") + "stringData: {url: " + tag + "}\n"
+	}
+	hashed := func(password string) string {
+		return bare("Secret", "name: 'login-{{ sha256sum `"+password+"` | trunc 10 }}'") + "stringData: {password: " + password + "}\n"
+	}
+	deploy := func() {
+		var fields []string
+		for key, value := range values {
+			fields = append(fields, key+": "+value)
+		}
+		slices.Sort(fields)
+		r.shop("wait: false, values: {" + strings.Join(fields, ", ") + "}")
+		r.converge(0)
+	}
+	r.runNode()
+	set("ingress", "{enabled: true}")()
+	template("extra", configMap("settings", "x: one")+claim("data"))()
+	template("login", hashed("one"))()
+	deploy()
+	data := r.uids(claims)["data"]
+	for _, edit := range []func(){
+		set("image", "{tag: '1.2.3'}"),
+		set("autoscaling", "{enabled: true}"),
+		set("autoscaling", "{enabled: false}"),
+		set("ingress", "{enabled: false}"),
+		set("serviceAccount", "{create: false}"),
+		set("fullnameOverride", "store"),
+		template("migration", migration("one")),
+		template("migration", migration("two")),
+		template("login", hashed("two")),
+		template("extra", configMap("renamed", "x: one")+claim("data")),
+	} {
+		edit()
+		deploy()
+	}
+	r.wantOnly(deployments, "store")
+	r.wantOnly(configMaps, "renamed")
+	if revisions := r.revisions(); revisions[len(revisions)-1].Version != 11 || r.uids(claims)["data"] != data {
+		t.Errorf("want eleven revisions and the same claim, got %s", r.statuses())
+	}
+
+	template("extra", configMap("renamed", "x: one"))()
+	r.contains(r.converge(1), "destroy PersistentVolumeClaim NS/data")
 }

@@ -5,6 +5,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // A step is the Helm action that a Unit needs. Its value is the suffix of the action's hook phases, as in "pre-delete".
@@ -49,6 +50,17 @@ type intent struct {
 	conflicts error
 	// unadopted are the objects that Argo CD or Flux will still have fields of after the step.
 	unadopted managed.Unadopted
+}
+
+// declared returns the objects that the release has after the step, without hooks. They are unknown if the chart was not rendered.
+func (in *intent) declared() (keys []manifest.Key) {
+	if in.rendering == nil {
+		return nil
+	}
+	for _, obj := range in.rendering.objects {
+		keys = append(keys, obj.Key())
+	}
+	return keys
 }
 
 // idle reports whether there is nothing for Helm to do.

@@ -113,7 +113,7 @@ func (o *operation) review(ctx context.Context, in *intent, changes []diff.Chang
 	if reviewer == nil {
 		return nil
 	}
-	proposal, err := diff.Proposal(changes)
+	proposal, err := diff.Proposal(changes, in.declared()...)
 	if err != nil {
 		return err
 	}

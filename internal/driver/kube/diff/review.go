@@ -35,6 +35,7 @@ func Proposal(changes []Change, declared ...manifest.Key) (driver.Proposal, erro
 		}
 		resource.Type = c.Kind
 		resource.HoldsData = c.holdsData(staying)
+		resource.Contents = c.Contents
 		p.Resources = append(p.Resources, resource)
 		listed = append(listed, driver.JSONChange{Address: c.String(), Type: c.Kind, Action: resource.Action, After: public})
 	}
