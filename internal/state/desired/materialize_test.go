@@ -124,3 +124,22 @@ func TestMissingRenderer(t *testing.T) {
 		t.Errorf("want a fault at the kind, got %v", err)
 	}
 }
+
+// A Unit that replaces one of another kind is rendered only as a check, because the old Unit keeps the name until it is destroyed.
+func TestBlockedUnitPublishesNoPayload(t *testing.T) {
+	t.Parallel()
+	first := vectorPlane(t, "b-apply-references/desired/first")
+	s := vectorSetting(t)
+	s.desired = plane{"units/cm.yaml": strings.Replace(first["units/net.yaml"], "name: net", "name: cm", 1)}
+	in := s.input(t)
+	renderer := &recordedRenderer{payload: recordedPayload(t)}
+	in.Materializer = renderer
+	c, err := Build(t.Context(), in)
+	check(t, err)
+	if len(renderer.asked) != 1 {
+		t.Errorf("want one rendering, got %d", len(renderer.asked))
+	}
+	if payload, published := after(c, s.desired)["materialized/cm/cm.yaml"]; published {
+		t.Errorf("want no payload beside the old Unit, got %q", payload)
+	}
+}

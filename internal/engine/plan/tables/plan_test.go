@@ -77,3 +77,16 @@ func TestWarningAdvisesOnlyMissingSettings(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestPlanOfADocumentThatCannotBeBuilt(t *testing.T) {
+	enginetest.Table{
+		Given: "manifests dev/web; deploy dev",
+		Rows: []enginetest.Row{{
+			Name:    "it fails although the published document can be planned",
+			Given:   "release web v2; push; apply -e dev --authored; release web invalid; push",
+			Refuses: "plan -e dev",
+			Prints:  "FAILED: web",
+			Allows:  "release web v3; push; plan -e dev; omits FAILED",
+		}},
+	}.Run(t)
+}

@@ -144,3 +144,19 @@ func TestMovedFrom(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestProgressOfStacksInAPartition(t *testing.T) {
+	const file = "-f deployment/environments/dev/stacks/"
+	enginetest.Table{
+		Given: "stack dev/shop; stack dev/blog; push; apply -e dev -f deployment/stack-templates; apply -e dev --partition a " + file + "shop.yaml; " +
+			"apply -e dev --partition b " + file + "blog.yaml; " +
+			"reconcile -e dev --unit blog/api --yes; mark resolved desired/dev; branch desired/dev resolved~",
+		Rows: []enginetest.Row{{
+			Name:      "a converge of one partition does not advance the Stacks of another",
+			LeavesOut: "converge -e dev --authored=false --partition a --yes",
+			Says:      "shop/web",
+			Then:      "live dev/shop/web v1 input=v1; files desired/dev; omits units/blog/web",
+			Allows:    "converge -e dev --authored=false --partition b --yes; live dev/blog/web v1 input=v1",
+		}},
+	}.Run(t)
+}

@@ -77,3 +77,16 @@ func TestReferenceToAnArtifactThatCannotExist(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestStackInTwoFormats(t *testing.T) {
+	enginetest.Table{
+		Given: "stack dev/shop; deploy dev",
+		Rows: []enginetest.Row{{
+			Name:    "neither file counts",
+			Given:   edited("desired", "copy stacks/shop.yaml stacks/shop.yml"),
+			Refuses: "get stacks -e dev",
+			Says:    "stacks/shop.yaml…stacks/shop.yml",
+			Allows:  reverted("desired") + "; get stacks -e dev; stdout shop",
+		}},
+	}.Run(t)
+}
