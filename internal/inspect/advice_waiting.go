@@ -23,7 +23,7 @@ func (a *adviser) forWaiting(row *report.UnitStatus) report.Advice {
 	switch {
 	case u == nil && state.OpaqueRoot(row.Unit), deleting && !a.reader.TearsDown(u):
 		return report.Advice{Step: report.StepRecover}
-	case deleting && len(teardown.Blockers(state, u.Name)) > 0:
+	case deleting && len(teardown.Dependents(state, u.Name)) > 0:
 		return report.Advice{Step: report.StepFreeConsumers}
 	case deleting:
 		return a.convergeAll(report.StepFinishDeletion, row.Unit)

@@ -19,6 +19,9 @@ func ResolvedInputsOf(spec *document.Node) ResolvedInputs {
 // ResolvedInputs returns those of the Unit.
 func (u *Unit) ResolvedInputs() ResolvedInputs { return ResolvedInputsOf(u.Spec) }
 
+// Inputs returns those of the document that was deployed.
+func (r *Receipt) Inputs() ResolvedInputs { return ResolvedInputs{r.ResolvedInputs} }
+
 // Node returns the stored mapping, which may be null. Encode and compare that, because its bytes are part of the document's digest.
 func (r ResolvedInputs) Node() *document.Node { return r.node }
 

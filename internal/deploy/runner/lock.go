@@ -212,14 +212,14 @@ func (e *Executor) recheck(ctx context.Context, t Task) (why reason.List, done b
 		if err != nil {
 			return nil, false, err
 		}
-		if blockers := teardown.Blockers(state, t.Unit.Name); len(blockers) > 0 {
-			return teardown.Pending(t.Unit.Metadata, blockers), false, nil
+		if blockers := teardown.Dependents(state, t.Unit.Name); len(blockers) > 0 {
+			return teardown.Pending(state, t.Unit, blockers), false, nil
 		}
 	}
 	if destroy {
 		consumers, err := e.Environments.ExternalConsumers(ctx, s)
 		if blockers := consumers[t.Unit.Name]; len(blockers) > 0 {
-			return teardown.Pending(t.Unit.Metadata, blockers), false, nil
+			return teardown.Pending(t.view.State, t.Unit, blockers), false, nil
 		}
 		return nil, false, err
 	}

@@ -17,7 +17,7 @@ func (l *loop) previewWaitingTeardowns(ctx context.Context) error {
 		return nil
 	}
 	state := l.view().State
-	waiting := slices.DeleteFunc(completable(state, pendingDeletions(l.source.units(state))), func(name string) bool {
+	waiting := slices.DeleteFunc(completable(state, pendingDeletions(l.source.units(state)), nil), func(name string) bool {
 		return l.ledger.tried(name) || !l.op.Inspect.TearsDown(state.Unit(name))
 	})
 	var tasks []runner.Task

@@ -45,18 +45,41 @@ func finalizableRoots(set workset.Set) ([]*observed.Root, error) {
 type deletionQueue struct {
 	state *observed.State
 	names []string
+	// awaited are the former consumers that the other deletions wait for, and their producers.
+	awaited map[string]bool
 }
 
 // due returns the deletions that may start now. It computes them again only when the state has changed.
 func (q *deletionQueue) due(set workset.Set, l *ledger) []string {
 	if q.state != set.State {
 		q.state = set.State
-		q.names = dueDeletions(pendingDeletions(set), l)
+		pending := pendingDeletions(set)
+		q.awaited = awaitedUnits(set, pending)
+		q.names = dueDeletions(pending, l)
 	}
 	for len(q.names) > 0 && l.tried(q.names[0]) {
 		q.names = q.names[1:]
 	}
 	return q.names
+}
+
+// awaitedUnits returns the Units that must be deployed before some deletions can start: their former consumers, and the transitive
+// producers of those.
+func awaitedUnits(set workset.Set, deletions []string) map[string]bool {
+	awaited := map[string]bool{}
+	var add func(names []string)
+	add = func(names []string) {
+		for _, name := range names {
+			if !awaited[name] && !marked(set.State.Unit(name)) {
+				awaited[name] = true
+				add(set.Producers(name))
+			}
+		}
+	}
+	for _, name := range deletions {
+		add(set.State.FormerConsumers(name))
+	}
+	return awaited
 }
 
 // dueDeletions keeps the deletions that this run has not tried and that no dependent blocks.
@@ -90,8 +113,9 @@ func withDependents(state *observed.State, targets []string) []string {
 }
 
 // completable returns those of the named deletions that can finish. A Unit is destroyed only after its dependents. So a
-// deletion is stuck if it has a dependent that is not among names, or whose own deletion is stuck.
-func completable(state *observed.State, names []string) []string {
+// deletion is stuck if it has a dependent that is not among names, or whose own deletion is stuck. A former consumer
+// does not count if it is among the Units that are deployed.
+func completable(state *observed.State, names []string, deployed map[string]bool) []string {
 	canFinish := map[string]bool{}
 	for _, name := range names {
 		canFinish[name] = true
@@ -99,7 +123,8 @@ func completable(state *observed.State, names []string) []string {
 	blocks := map[string][]string{} // the deletions that each Unit blocks
 	var stuck []string
 	for _, name := range names {
-		blockers := teardown.Blockers(state, name)
+		remaining := slices.DeleteFunc(state.FormerConsumers(name), func(consumer string) bool { return deployed[consumer] })
+		blockers := slices.Concat(teardown.Dependents(state, name), remaining)
 		for _, b := range blockers {
 			blocks[b] = append(blocks[b], name)
 		}

@@ -48,5 +48,6 @@ func (p preview) proceedsWithout(failed []string, acts []report.PlannedAction) b
 		}
 	}
 	publishesMore := slices.ContainsFunc(p.changed, func(name string) bool { return stuck[name] == "" || slices.Contains(teardowns, name) })
-	return publishesMore || len(completable(p.next.State, slices.DeleteFunc(teardowns, hasFailed))) > 0
+	// No Unit can be deployed, so every former consumer stays.
+	return publishesMore || len(completable(p.next.State, slices.DeleteFunc(teardowns, hasFailed), nil)) > 0
 }

@@ -247,6 +247,16 @@ func (l *ledger) tried(name string) bool {
 	return r.running || r.blob == l.blob(name)
 }
 
+// busyWithAny reports whether one of some Units is running, or was stopped for the next question.
+func (l *ledger) busyWithAny(units map[string]bool) bool {
+	for name := range units {
+		if r := l.records[name]; (r != nil && r.running) || l.awaitsAnswer(name) {
+			return true
+		}
+	}
+	return false
+}
+
 // blockedBy explains why ready Units did not start. It maps each ready Unit to a transitive producer for which blocks
 // returns true, such as a failed one. Units without such a producer are left out.
 func (l *ledger) blockedBy(blocks func(string, observed.Status) bool) map[string]string {

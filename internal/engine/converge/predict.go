@@ -175,7 +175,7 @@ func (p *prediction) effectOn(next preview, u report.UnitResult, acts map[string
 	case len(own) > 0 && !lacksDocument:
 		e.Action, e.Reason = report.EffectDeployIfChanged, followReason(state.Unit(u.Unit), acts)
 	case marked(state.Unit(u.Unit)):
-		e.Action, e.Reason = report.EffectTearDownLater, teardown.Pending(state.Unit(u.Unit).Metadata, teardown.Blockers(state, u.Unit))
+		e.Action, e.Reason = report.EffectTearDownLater, teardown.Pending(state, state.Unit(u.Unit), teardown.Blockers(state, u.Unit))
 	case d.Changed && u.State == report.Materialized: // its publication is its deployment
 		e.Action, e.Reason = report.EffectDeploy, d.Causes.Reason()
 	}

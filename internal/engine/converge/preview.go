@@ -112,8 +112,9 @@ func (p preview) actions(abandoned []*resource.EffectLease, drivers driver.Regis
 
 // destroys returns the Units to tear down and the roots to finalize, whether they are marked already or by the candidate.
 func (p preview) destroys(drivers driver.Registry) ([]report.PlannedAction, error) {
-	names := completable(p.next.State, pendingDeletions(p.next))
-	for _, name := range completable(p.view.State, p.blocking) {
+	deployed := p.deployed()
+	names := completable(p.next.State, pendingDeletions(p.next), deployed)
+	for _, name := range completable(p.view.State, p.blocking, deployed) {
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -153,6 +154,16 @@ func (p preview) destroys(drivers driver.Registry) ([]report.PlannedAction, erro
 			Reason: reason.MarkedUnneeded.List()})
 	}
 	return acts, err
+}
+
+// deployed returns the Units that the run may deploy without any teardown.
+func (p preview) deployed() map[string]bool {
+	deployed := map[string]bool{}
+	ready, followers := p.applies(nil)
+	for _, act := range slices.Concat(ready, followers) {
+		deployed[act.On] = true
+	}
+	return deployed
 }
 
 // applies returns the Units that are ready, and those that may follow because a producer runs or because they are recreated.

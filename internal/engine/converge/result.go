@@ -151,7 +151,7 @@ func (res result) explainIdle(r *report.UnitResult, idle idleUnit, status observ
 // explainDeletion adds what the teardown of a marked Unit waits for, and its plan if that needs an approval.
 func (res result) explainDeletion(r *report.UnitResult) {
 	blockers := slices.DeleteFunc(teardown.Blockers(res.view.State, r.Unit), res.ledger.deletedSinceView)
-	r.Reason = teardown.Pending(res.view.State.Unit(r.Unit).Metadata, blockers)
+	r.Reason = teardown.Pending(res.view.State, res.view.State.Unit(r.Unit), blockers)
 	if preview := res.ledger.previews[r.Unit]; preview.NeededApproval != "" {
 		r.NeededApproval = preview.NeededApproval
 		r.Changes = preview.Changes

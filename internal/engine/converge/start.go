@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -55,13 +56,26 @@ func (l *loop) startReady(ctx context.Context) error {
 	return nil
 }
 
+// startable returns the Units that may start. Teardowns precede applies, because a successor may need a name, a state or a release of
+// the old Unit. So while the Units that a teardown waits for are making progress, no others start.
+func (l *loop) startable(order *schedule.Schedule) iter.Seq[string] {
+	if len(l.deletions.awaited) == 0 {
+		return order.Startable()
+	}
+	first := slices.DeleteFunc(slices.Collect(order.Startable()), func(name string) bool { return !l.deletions.awaited[name] })
+	if len(first) > 0 || l.ledger.busyWithAny(l.deletions.awaited) {
+		return slices.Values(first)
+	}
+	return order.Startable()
+}
+
 // confirmStarts returns the applies that can start and are confirmed. Normally the preview has confirmed them all, and it
 // stops as soon as it has one for each free worker. Otherwise it collects all startable Units, so that the user gets one
 // prompt for them, and so that a contended run can choose its own order.
 func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]report.PlannedAction, error) {
 	var acts []report.PlannedAction
 	room := l.workers.Room()
-	for name := range order.Startable() {
+	for name := range l.startable(order) {
 		status, err := l.view().State.Status(name)
 		if err != nil {
 			return nil, err

@@ -248,7 +248,7 @@ func (op *Operation) deleteByHand(ctx context.Context, view *environment.View, r
 	if u.Metadata.Deletion == nil {
 		return nil, fmt.Errorf("Unit %s is not marked for deletion; run gitopsctr delete unit without --torn-down-by-hand first", r.Name)
 	}
-	if blockers := teardown.Blockers(view.State, r.Name); len(blockers) > 0 {
+	if blockers := teardown.Dependents(view.State, r.Name); len(blockers) > 0 {
 		return nil, fmt.Errorf("Unit %s is still needed by %s; delete that first, or remove its reference", r.Name, wording.List(blockers))
 	}
 	t, err := op.Runner.NewTask(ctx, view, runner.Finalize, u.Name)

@@ -12,14 +12,15 @@ import (
 )
 
 // reconcileDeletion tears down a Unit that is marked for deletion, and reports whether it was destroyed
-// (docs/spec/reconcile.md, section 3.1 step 6). head is the newest desired commit.
+// (docs/spec/reconcile.md, section 3.1 step 6). It does not wait for former consumers, so it is the way to destroy a Unit before its
+// successor is deployed. head is the newest desired commit.
 func (op *Operation) reconcileDeletion(ctx context.Context, view *environment.View, r command,
 	head string) (report.UnitResult, bool, error) {
 	u := view.State.Unit(r.Unit)
-	blockers := teardown.Blockers(view.State, r.Unit)
+	blockers := teardown.Dependents(view.State, r.Unit)
 	waiting := report.UnitResult{
 		Unit: u.Name, Kind: u.Kind, State: report.Wait, Outcome: report.Waiting, Producers: u.Producers(),
-		Reason: teardown.Pending(u.Metadata, blockers),
+		Reason: teardown.Pending(view.State, u, blockers),
 	}
 	retention := reason.Text(op.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec))
 	if r.Plan && len(blockers) == 0 {
@@ -36,7 +37,7 @@ func (op *Operation) reconcileDeletion(ctx context.Context, view *environment.Vi
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}
-	t.Reason = reason.Marked.List().And(retention)
+	t.Reason = reason.Marked.List().And(retention).And(losingValues(view, r.Unit))
 	session, err := op.Drivers.OpenSession(view)
 	if err != nil {
 		return report.UnitResult{}, false, err
@@ -54,6 +55,15 @@ func (op *Operation) reconcileDeletion(ctx context.Context, view *environment.Vi
 		result = session.Run(ctx, t).UnitResult
 	}
 	return result, result.Outcome == report.Destroyed, failure(result)
+}
+
+// losingValues names the former consumers that the teardown of a Unit leaves without their producer, or returns nil.
+func losingValues(view *environment.View, unit string) reason.List {
+	former := view.State.FormerConsumers(unit)
+	if len(former) == 0 {
+		return nil
+	}
+	return reason.DestroyedInUse.Naming(former...)
 }
 
 // reconcileFinalized handles a Unit whose deletion is already finished. The run that tore it down may have died before it

@@ -21,12 +21,12 @@ func (op *Operation) effectsOf(view *environment.View, r Request) (*report.Effec
 		e.Add(report.EffectNone, reason.Parse(view.State.Blocks[r.Unit]), r.Unit)
 		return e, nil
 	case u.Metadata.Deletion != nil:
-		if blockers := teardown.Blockers(view.State, r.Unit); len(blockers) > 0 {
-			e.Add(report.EffectNone, teardown.Pending(u.Metadata, blockers), r.Unit)
+		if blockers := teardown.Dependents(view.State, r.Unit); len(blockers) > 0 {
+			e.Add(report.EffectNone, teardown.Pending(view.State, u, blockers), r.Unit)
 			return e, nil
 		}
 		retention := op.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec)
-		e.Add(report.EffectTearDown, reason.IsMarked.List().And(reason.Text(retention)), r.Unit)
+		e.Add(report.EffectTearDown, reason.IsMarked.List().And(reason.Text(retention)).And(losingValues(view, r.Unit)), r.Unit)
 		return e, nil
 	}
 	status, err := view.State.Status(r.Unit)

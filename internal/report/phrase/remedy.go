@@ -15,6 +15,7 @@ var purposes = map[remedy.Operation]string{
 	remedy.Delete:          "to delete it",
 	remedy.StopManaging:    "to stop managing it",
 	remedy.ConfirmTeardown: "once its resources are removed",
+	remedy.DestroyFirst:    "to destroy it now, if a successor needs its resources gone",
 	remedy.Recover:         "once all its processes have stopped",
 	remedy.ReleaseLease:    "if the lease stays",
 	remedy.ConfirmRecovery: "once its state is recovered",

@@ -120,6 +120,9 @@ const (
 	RecreatedAsKind
 	DeletionPending
 	StillNeeded
+	StillUsed
+	DestroyFirst
+	DestroyedInUse
 	TeardownWaits
 	TeardownAwaits
 	TeardownFollows

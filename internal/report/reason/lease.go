@@ -26,9 +26,12 @@ func (l List) WithRelease(lease Lease) List {
 // Apart separates the facts of a list from the operations that release its lease.
 func (l List) Apart() (facts List, remedies []remedy.Remedy) {
 	for _, r := range l {
-		if r.Kind == RecoverProcess || r.Kind == RecoverWorkflow {
+		switch r.Kind {
+		case RecoverProcess, RecoverWorkflow:
 			remedies = append(remedies, r.Lease.Recovery()...)
-		} else {
+		case DestroyFirst:
+			remedies = append(remedies, *r.Remedy)
+		default:
 			facts = append(facts, r)
 		}
 	}

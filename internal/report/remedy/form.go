@@ -26,6 +26,8 @@ func (r Remedy) Form() []Entry {
 		return entries("delete", Entry{r.Kind, r.Name})
 	case StopManaging:
 		return entries("delete", Entry{r.Kind, r.Name}, Entry{"approve", "keep-resources"})
+	case DestroyFirst:
+		return entries("reapply", Entry{"unit", r.Name})
 	case Recover:
 		return entries("recover", Entry{"unit", r.Name})
 	case ShowStatus:

@@ -51,6 +51,8 @@ const (
 	StopManaging
 	// ConfirmTeardown finishes the deletion of a Unit whose resources were removed by hand.
 	ConfirmTeardown
+	// DestroyFirst tears down a marked Unit before its former consumers are deployed without it.
+	DestroyFirst
 	// Recover releases the lease of a run that has ended. It checks that itself, which only works on the holder's host or with access to
 	// the forge.
 	Recover
@@ -90,6 +92,8 @@ func (r Remedy) Command() string {
 		return deletion + " --keep-resources"
 	case ConfirmTeardown:
 		return deletion + " --torn-down-by-hand"
+	case DestroyFirst:
+		return "gitopsctr reconcile" + target + " --unit " + r.Name
 	case Recover:
 		return "gitopsctr recover ended-runs" + target + " --unit " + r.Name
 	case ReleaseLease:

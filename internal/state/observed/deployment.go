@@ -64,7 +64,7 @@ func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 			return nil, fmt.Errorf("the producer %s of %s: %w", use.Output.Producer(), u.Name, err)
 		}
 		if receipt != nil {
-			generations[use.Output.Producer()+"#"+use.Output.Name] = outputVersion(owner.Unit(producer), receipt, use.Output.Name)
+			generations[use.Output.Producer()+outputSeparator+use.Output.Name] = outputVersion(owner.Unit(producer), receipt, use.Output.Name)
 		}
 	}
 	for _, producer := range u.RerunAfter() {
@@ -74,6 +74,9 @@ func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 	}
 	return generations, nil
 }
+
+// outputSeparator joins a producer and its secret output in a key of InputGenerations.
+const outputSeparator = "#"
 
 // RerunDue returns a Unit of rerunAfter that has changed since the named Unit's last successful run, or "".
 func (s *State) RerunDue(name string) string {

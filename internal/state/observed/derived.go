@@ -16,6 +16,9 @@ type derived struct {
 	deletingKnown bool                // deleting has been computed
 	consumers     map[string][]string // by producer, sorted
 
+	readersOnce    sync.Once
+	pendingReaders map[string][]string // by producer; see FormerConsumers
+
 	statusMu sync.Mutex
 	statuses map[string]Status // by Unit
 

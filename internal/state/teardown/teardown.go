@@ -13,13 +13,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Blockers returns the sorted dependents that block a Unit's teardown (docs/spec/reconcile.md, section 7.3 step 3). They are its
-// direct consumers in any environment, even those that are marked for deletion themselves. Every opaque cleanup root counts too: it
-// stands for a Unit whose document cannot be read, so it may depend on any other.
+// Blockers returns the sorted Units that block a Unit's teardown (docs/spec/reconcile.md, section 7.3 step 3): its Dependents, and the
+// former consumers that have not been deployed without it.
 func Blockers(state *observed.State, name string) []string {
+	out := slices.Concat(Dependents(state, name), state.FormerConsumers(name))
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// Dependents returns the sorted Blockers that even the teardown of a single named Unit must wait for. They are its direct consumers in any
+// environment, even those that are marked for deletion themselves. Every opaque cleanup root counts too: it stands for a Unit whose
+// document cannot be read, so it may depend on any other.
+func Dependents(state *observed.State, name string) []string {
 	out := slices.Clone(state.External().Consumers[name])
 	for _, other := range state.Consumers(name) {
 		if other != name {
@@ -75,12 +84,19 @@ func Edges(state *observed.State) (map[string][]string, error) {
 	return edges, nil
 }
 
-// Pending returns the status reason of a Unit that is marked for deletion, with the dependents that block its teardown.
-func Pending(m resource.Metadata, blockers []string) reason.List {
+// Pending returns the status reason of a Unit that is marked for deletion, with those of its Blockers that it waits for.
+func Pending(state *observed.State, u *observed.Unit, blockers []string) reason.List {
+	why := observed.DeletionPending(u.Metadata)
 	if len(blockers) == 0 {
-		return observed.DeletionPending(m)
+		return why
 	}
-	return observed.DeletionPending(m).And(reason.StillNeeded.Naming(blockers...))
+	former := state.FormerConsumers(u.Name)
+	dependents := slices.DeleteFunc(slices.Clone(blockers), func(name string) bool { return slices.Contains(former, name) })
+	if len(dependents) > 0 {
+		return why.And(reason.StillNeeded.Naming(dependents...))
+	}
+	first := &remedy.Remedy{Operation: remedy.DestroyFirst, Environment: state.Environment, Name: u.Name}
+	return why.And(reason.StillUsed.Naming(blockers...)).And(reason.List{{Kind: reason.DestroyFirst, Remedy: first}})
 }
 
 // Evidence returns the teardown evidence of the Unit's current deletion. An unreadable or misnamed file in its directory is an error,
