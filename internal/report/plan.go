@@ -128,11 +128,11 @@ func (u UnitResult) Unauthored() string {
 	if u.DeleteWith == nil {
 		return ""
 	}
-	text := "not authored any more, stays until it is deleted: " + u.DeleteWith.Command()
+	const notice = "not authored any more, stays until it is deleted"
 	if u.Withdrawn() {
-		text += "; or " + KeepInForm
+		return notice + ": " + u.DeleteWith.Command() + "; or " + KeepInForm
 	}
-	return text
+	return notice + " (add --keep-resources to keep its resources): " + u.DeleteWith.Command()
 }
 
 // KeepInForm is the equivalent of delete --keep-resources in the generated workflow.

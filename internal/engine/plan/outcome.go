@@ -101,6 +101,7 @@ func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult
 		inspect.MarkUnauthored(results, p.known.next, p.scope.Environment, p.isAuthored)
 		p.planRemovals(ctx, results)
 	}
+	p.warnOfIgnoredEdits(ctx, results)
 	return results, nil
 }
 

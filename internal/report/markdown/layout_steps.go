@@ -228,13 +228,28 @@ func (l layout) deletionSteps() (steps []string) {
 		all = append(all, u.Unit)
 	}
 	if l.Workflow.Generated && !slices.ContainsFunc(removed, report.UnitResult.Withdrawn) {
-		return []string{when + prose.Names(all, 10) + ", " + l.operation("delete-removed") +
-			". That destroys every Unit of the environment whose document is removed by then."}
+		return append([]string{when + prose.Names(all, 10) + ", " + l.operation("delete-removed") +
+			". That destroys every Unit of the environment whose document is removed by then."}, l.keepingStep(distinct)...)
 	}
 	for _, u := range distinct {
 		steps = append(steps, when+prose.Names(names[u.DeleteWith.Command()], 10)+", "+l.advising(prose).Run(*u.DeleteWith)+".")
 	}
-	return steps
+	return append(steps, l.keepingStep(distinct)...)
+}
+
+// keepingStep offers to keep the resources of the removed Units and Stacks, with the first that would be destroyed as the example.
+func (l layout) keepingStep(removed []report.UnitResult) []string {
+	destroyed := slices.DeleteFunc(slices.Clone(removed), func(u report.UnitResult) bool { return u.DeleteWith.Operation != remedy.Delete })
+	if len(destroyed) == 0 {
+		return nil
+	}
+	keep := *destroyed[0].DeleteWith
+	keep.Operation = remedy.StopManaging
+	step := "To keep the resources of " + prose.Names([]string{keep.Name}, 1) + " instead, " + l.advising(prose).Run(keep) + "."
+	if len(destroyed) > 1 {
+		step += " The others can be kept in the same way."
+	}
+	return []string{step}
 }
 
 // teardownApproval shows the approval codes of all teardowns as one value to copy.

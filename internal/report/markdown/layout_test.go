@@ -143,6 +143,8 @@ func TestDeletionSteps(t *testing.T) {
 
 		"`x`, run the workflow for `dev` with the operation `delete`, `unit` set to `x` and `approve` set to `keep-resources`.": {
 			true, append(stack, removed("x", keep))},
+		"To keep the resources of `x` instead, run `" + keep + "`.": {
+			false, []report.UnitResult{removed("x", strings.TrimSuffix(keep, " --keep-resources"))}},
 	} {
 		got := Comment(planRun(c.units...), Options{Workflow: Workflow{Generated: c.generated}})
 		if !strings.Contains(got, want) || strings.Contains(got, "delete-removed") != strings.Contains(want, "delete-removed") {
