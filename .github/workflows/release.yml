@@ -17,6 +17,8 @@ on:
 
 env:
   VERSION: ${{ inputs.version }}
+  IMAGE_REGISTRY: ${{ vars.IMAGE_REGISTRY }}
+  IMAGE_NAME: ${{ vars.IMAGE_NAME }}
   # Private repositories have attestations only with GitHub Enterprise Cloud.
   ATTEST: ${{ !github.event.repository.private || github.event.enterprise != null }}
 
@@ -33,9 +35,6 @@ jobs:
     permissions:
       contents: write
       packages: read
-    outputs:
-      registry: ${{ steps.prerequisites.outputs.registry }}
-      image: ${{ steps.prerequisites.outputs.image }}
     steps:
       - uses: actions/checkout@v7
         with:
@@ -45,8 +44,6 @@ jobs:
         env:
           DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
           PRIVATE: ${{ github.event.repository.private }}
-          IMAGE_REGISTRY: ${{ vars.IMAGE_REGISTRY }}
-          IMAGE_NAME: ${{ vars.IMAGE_NAME }}
           HAS_PASSWORD: ${{ secrets.IMAGE_PASSWORD != '' }}
         run: bash hack/release/prerequisites.sh >>"$GITHUB_OUTPUT"
       - name: Check the login to the registry
@@ -76,10 +73,12 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - id: name
+        run: bash hack/release/name.sh >>"$GITHUB_OUTPUT"
       - uses: docker/setup-buildx-action@v4
       - uses: docker/login-action@v4
         with:
-          registry: ${{ needs.check.outputs.registry }}
+          registry: ${{ steps.name.outputs.registry }}
           username: ${{ secrets.IMAGE_USERNAME || github.actor }}
           password: ${{ secrets.IMAGE_PASSWORD || github.token }}
       - id: build
@@ -99,7 +98,7 @@ jobs:
           sbom: true
           provenance: mode=max
           # Pushed without a tag; the next job joins the two under one.
-          outputs: type=image,name=${{ needs.check.outputs.image }},push-by-digest=true,name-canonical=true,push=true
+          outputs: type=image,name=${{ steps.name.outputs.image }},push-by-digest=true,name-canonical=true,push=true
       # The same without the Docker client: 100 MB less to pull for those who build no images.
       - id: slim
         uses: docker/build-push-action@v7
@@ -112,7 +111,7 @@ jobs:
             RELEASE=${{ github.repository }}@${{ inputs.version }}
           sbom: true
           provenance: mode=max
-          outputs: type=image,name=${{ needs.check.outputs.image }},push-by-digest=true,name-canonical=true,push=true
+          outputs: type=image,name=${{ steps.name.outputs.image }},push-by-digest=true,name-canonical=true,push=true
       - name: Hand the digests on
         env:
           DIGEST: ${{ steps.build.outputs.digest }}
@@ -127,10 +126,11 @@ jobs:
           if-no-files-found: error
 
   image:
-    needs: [check, platform]
+    needs: platform
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:
+      contents: read
       packages: write
       # Both for signing the attestation.
       id-token: write
@@ -138,6 +138,11 @@ jobs:
     outputs:
       digest: ${{ steps.join.outputs.digest }}
     steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - id: name
+        run: bash hack/release/name.sh >>"$GITHUB_OUTPUT"
       - uses: actions/download-artifact@v8
         with:
           path: digests
@@ -146,13 +151,13 @@ jobs:
       - uses: docker/setup-buildx-action@v4
       - uses: docker/login-action@v4
         with:
-          registry: ${{ needs.check.outputs.registry }}
+          registry: ${{ steps.name.outputs.registry }}
           username: ${{ secrets.IMAGE_USERNAME || github.actor }}
           password: ${{ secrets.IMAGE_PASSWORD || github.token }}
       - name: Join the platforms under one tag
         id: join
         env:
-          IMAGE: ${{ needs.check.outputs.image }}
+          IMAGE: ${{ steps.name.outputs.image }}
         run: |
           join() { # TAG DIRECTORY
             sources=()
@@ -168,7 +173,7 @@ jobs:
       - if: env.ATTEST == 'true'
         uses: actions/attest@v4
         with:
-          subject-name: ${{ needs.check.outputs.image }}
+          subject-name: ${{ steps.name.outputs.image }}
           subject-digest: ${{ steps.join.outputs.digest }}
           push-to-registry: true
 
@@ -251,13 +256,15 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [check, image, binaries]
+    needs: [image, binaries]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:
       contents: write
     steps:
       - uses: actions/checkout@v7
+      - id: name
+        run: bash hack/release/name.sh >>"$GITHUB_OUTPUT"
       - uses: actions/download-artifact@v8
         with:
           path: dist
@@ -267,7 +274,7 @@ jobs:
       - name: Require an image that runners can pull
         if: vars.IMAGE_REGISTRY == ''
         env:
-          IMAGE: ${{ needs.check.outputs.image }}
+          IMAGE: ${{ steps.name.outputs.image }}
         run: |
           if ! docker manifest inspect "$IMAGE:$VERSION" >/dev/null; then
             echo "::error::make the package $IMAGE public in its settings, then re-run the failed jobs"
@@ -275,7 +282,7 @@ jobs:
           fi
       - name: Tag and publish
         env:
-          IMAGE: ${{ needs.check.outputs.image }}@${{ needs.image.outputs.digest }}
+          IMAGE: ${{ steps.name.outputs.image }}@${{ needs.image.outputs.digest }}
           GH_TOKEN: ${{ github.token }}
         run: |
           # With fixed dates, a rerun of this job makes the same commit.

@@ -8,8 +8,8 @@ fail() {
     exit 1
 }
 
-registry=${IMAGE_REGISTRY:-ghcr.io}
-name=$(tr '[:upper:]' '[:lower:]' <<<"${IMAGE_NAME:-$GITHUB_REPOSITORY}")
+# shellcheck source=hack/release/name.sh
+. "$(dirname "$0")/name.sh"
 
 [[ $GITHUB_REF == "refs/heads/$DEFAULT_BRANCH" ]] || fail "run this workflow on $DEFAULT_BRANCH"
 [[ $VERSION =~ ^v[0-9]+\.[0-9]+\.[0-9]+$ ]] || fail "give a version such as v1.2.3"
@@ -19,6 +19,3 @@ name=$(tr '[:upper:]' '[:lower:]' <<<"${IMAGE_NAME:-$GITHUB_REPOSITORY}")
     fail "$registry does not take the job's token; set the repository secrets IMAGE_USERNAME and IMAGE_PASSWORD"
 [[ $PRIVATE != true || -n ${IMAGE_REGISTRY:-} ]] ||
     fail "runners cannot download the image of a private repository; set the repository variable IMAGE_REGISTRY, see docs/installation.md#a-private-copy"
-
-echo "registry=$registry"
-echo "image=$registry/$name"

@@ -22,7 +22,7 @@ import (
 func fork(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	for _, name := range []string{"action.yml", "host/main.mjs", "hack/tag-release.sh", "hack/release/prerequisites.sh"} {
+	for _, name := range []string{"action.yml", "host/main.mjs", "hack/tag-release.sh", "hack/release/prerequisites.sh", "hack/release/name.sh"} {
 		text, err := os.ReadFile(filepath.Join("../..", name))
 		if err != nil {
 			t.Fatal(err)

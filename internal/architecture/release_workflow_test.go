@@ -1,6 +1,7 @@
 package architecture
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,9 +13,10 @@ type releaseJob struct {
 	Strategy struct {
 		Matrix struct{ OS, Arch []string }
 	}
-	Steps []struct {
-		Uses string
-		With map[string]string
+	Outputs map[string]string
+	Steps   []struct {
+		ID, Uses, Run string
+		With, Env     map[string]string
 	}
 }
 
@@ -60,6 +62,25 @@ func TestReleasePinsItsTools(t *testing.T) {
 		}
 		if want, got := "${{ steps.versions.outputs."+tool+" }}", inputs[installer.action][installer.input]; want != got {
 			t.Errorf("%s: want %s: %s, got %q", installer.action, installer.input, want, got)
+		}
+	}
+}
+
+// The runner drops a job's output that contains a secret, and the image's name or registry may contain the secret IMAGE_USERNAME.
+func TestReleasePassesNoImageNameBetweenJobs(t *testing.T) {
+	t.Parallel()
+	for id, job := range releaseJobs(t) {
+		for name := range job.Outputs {
+			if name != "digest" {
+				t.Errorf("the job %s has the output %s", id, name)
+			}
+		}
+		named := false
+		for _, step := range job.Steps {
+			if !named && strings.Contains(fmt.Sprint(step), "steps.name.outputs.") {
+				t.Errorf("the job %s reads the image's name before it runs hack/release/name.sh", id)
+			}
+			named = named || step.ID == "name" && strings.Contains(step.Run, "hack/release/name.sh")
 		}
 	}
 }
