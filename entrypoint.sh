@@ -24,5 +24,6 @@ fi
 
 if [ "$#" -eq 0 ]; then
     set -- action
+    export IN_GITOPSCTR_CONTAINER=true # the error about a missing program then names the host variant
 fi
 exec gitopsctr "$@"

@@ -125,7 +125,11 @@ func (c Command) startError(err error) error {
 		if info, statErr := os.Stat(c.Dir); c.Dir != "" && (statErr != nil || !info.IsDir()) {
 			return &Error{Op: c.Name, Detail: "its working directory does not exist", Err: err}
 		}
-		return &Error{Op: c.Name, Detail: fmt.Sprintf("the program %s was not found", c.Path), Fix: c.Install, Err: err}
+		fix := c.Install
+		if c.inContainer() {
+			fix = hostVariantFix
+		}
+		return &Error{Op: c.Name, Detail: fmt.Sprintf("the program %s was not found", c.Path), Fix: fix, Err: err}
 	}
 	return &Error{Op: c.Name, Detail: fmt.Sprintf("cannot start %s: %v", c.Path, err), Fix: c.Install, Err: err}
 }
@@ -152,6 +156,9 @@ func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr 
 	e.Detail = detail
 	if last := log.last(); len(last) > 0 {
 		e.Detail += ":\n" + strings.Join(last, "\n")
+	}
+	if c.inContainer() && lacksProgram(e.Detail) {
+		e.Fix = hostVariantFix
 	}
 	return e
 }

@@ -62,7 +62,7 @@ func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error
 		return nil, err
 	}
 	r.command = driver.Command{
-		Name: name + " command", Path: args[0], Args: args[1:], Install: "install it in the job; the container Action has few programs",
+		Name: name + " command", Path: args[0], Args: args[1:], Install: "install it in the job",
 		Dir: dir, Env: variables.Apply(u.Env.Apply(d.options.Env)),
 		Log: io.MultiWriter(u.Log, &r.transcript), Mask: d.options.Mask, Grace: d.options.Timeouts.Grace, Script: true,
 	}
