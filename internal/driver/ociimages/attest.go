@@ -54,7 +54,7 @@ func (a *attester) attest(ctx context.Context, r registry.Repository) error {
 		return nil
 	}
 	if err := remote.Push(r.Digest(a.digest), a.image.content, a.access.Remote(ctx, r)...); err != nil {
-		return a.access.Error("push "+r.At(a.digest), r, err)
+		return a.access.PushError("push "+r.At(a.digest), r, err)
 	}
 	for _, referrer := range a.referrers {
 		if err := a.access.Attach(ctx, r, referrer.subject, referrer.Attached); err != nil {

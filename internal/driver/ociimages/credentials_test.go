@@ -367,6 +367,24 @@ func TestECRErrors(t *testing.T) {
 	}
 }
 
+func TestExpiredAWSLoginIsNamed(t *testing.T) {
+	t.Parallel()
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusBadRequest)
+		_, _ = io.WriteString(w, `{"__type": "ExpiredTokenException", "message": "The security token included in the request is expired"}`)
+	}))
+	defer api.Close()
+	f := newFixture(t, nil)
+	f.Options.AWS = func(_ context.Context, region string) (aws.Config, error) {
+		return aws.Config{Region: region, BaseEndpoint: aws.String(api.URL), RetryMaxAttempts: 1,
+			Credentials: credentials.NewStaticCredentialsProvider("AKIDEXAMPLE", "key", "")}, nil
+	}
+	_, err := f.reconcile(f.unit(ecrSpec))
+	if text := fmt.Sprint(err); !strings.Contains(text, "the AWS login has expired") || strings.Contains(text, "may call") {
+		t.Errorf("want the expiry and no advice on permissions, got %v", err)
+	}
+}
+
 // TestAPasswordThatABuildPrintsIsHidden covers the transcript, the error and the Masker of the run, which hides in all
 // reports: the docker configuration has logins for more registries than the Unit's own, and a build sees them all.
 func TestAPasswordThatABuildPrintsIsHidden(t *testing.T) {

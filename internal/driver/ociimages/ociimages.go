@@ -135,10 +135,8 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		return driver.Result{}, err
 	}
 	p := s.newPublisher(ctx)
-	for _, l := range p.lookups {
-		if l.err != nil {
-			return driver.Result{}, l.err
-		}
+	if err := p.requireLookups(ctx); err != nil {
+		return driver.Result{}, err
 	}
 	if u.Mode.Rebuild {
 		p.markReplaced()

@@ -62,7 +62,7 @@ func (p *publisher) publish(ctx context.Context) error {
 func (p *publisher) push(ctx context.Context, img *image, r registry.Repository, digest string) error {
 	name := r.Tagged(p.spec.Tag)
 	if err := pushWithManifests(r.Tag(p.spec.Tag), img.content, p.access.Remote(ctx, r)); err != nil {
-		return p.access.Error("push "+name, r, err)
+		return p.access.PushError("push "+name, r, err)
 	}
 	got, err := p.access.TaggedImage(ctx, r, p.spec.Tag)
 	switch {
@@ -89,7 +89,7 @@ func (p *publisher) keepReplaced(ctx context.Context, l lookup, digest string) e
 	tag := "digest-" + strings.TrimPrefix(l.replaces, "sha256:")
 	p.logf("KEEP    %s as %s", r.At(l.replaces), tag)
 	if err := p.tagImage(ctx, r, l.replaces, tag); err != nil {
-		return p.access.Error("tag "+r.At(l.replaces)+" as "+tag, r, err)
+		return p.access.PushError("tag "+r.At(l.replaces)+" as "+tag, r, err)
 	}
 	return nil
 }

@@ -3,31 +3,35 @@ package ociimages
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"strings"
 
-	"github.com/google/go-containerregistry/pkg/authn"
-	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"golang.org/x/sync/errgroup"
-
-	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // checkPush returns an error if a registry would refuse the push. It runs before the build, which may take long.
 func (p *publisher) checkPush(ctx context.Context) error {
 	for _, l := range p.lookups {
-		if err := p.probePush(ctx, l.target.Repository); err != nil {
+		if err := p.access.CheckPush(ctx, l.target.Repository, p.spec.Tag); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// probePush tests this job's permission to push to a repository, by starting an upload and cancelling it.
-func (p *publisher) probePush(ctx context.Context, r registry.Repository) error {
-	auth, transport := p.access.Access(r)
-	if err := remote.CheckPushPermission(r.Tag(p.spec.Tag), staticKeychain{auth}, contextTransport{ctx, transport}); err != nil {
-		return p.access.Error("push "+r.Tagged(p.spec.Tag), r, err)
+// requireLookups returns the first error of a deployment's lookups. Before that, it starts a push to each repository that may be missing,
+// and repeats its lookup.
+func (p *publisher) requireLookups(ctx context.Context) error {
+	for i := range p.lookups {
+		l := &p.lookups[i]
+		if r := l.target.Repository; p.access.MayBeMissing(r, l.err) {
+			if err := p.access.CheckPush(ctx, r, p.spec.Tag); err != nil {
+				return err
+			}
+			l.digest, l.err = p.lookUpTag(ctx, r, l.recorded)
+		}
+		if l.err != nil {
+			return l.err
+		}
 	}
 	return nil
 }
@@ -42,7 +46,7 @@ func (p *publisher) pushNotes(ctx context.Context) string {
 			continue
 		}
 		group.Go(func() error {
-			if err := p.probePush(ctx, l.target.Repository); err != nil && ctx.Err() == nil {
+			if err := p.access.CheckPush(ctx, l.target.Repository, p.spec.Tag); err != nil && ctx.Err() == nil {
 				notes[i] = fmt.Sprintf("  this job may not do so, and one that does needs access: %s\n", err)
 			}
 			return nil
@@ -50,22 +54,4 @@ func (p *publisher) pushNotes(ctx context.Context) string {
 	}
 	_ = group.Wait() // the functions return no error
 	return strings.Join(notes, "")
-}
-
-// A staticKeychain returns the same credentials for every registry.
-type staticKeychain struct{ authn.Authenticator }
-
-// Resolve implements authn.Keychain.
-func (k staticKeychain) Resolve(authn.Resource) (authn.Authenticator, error) {
-	return k.Authenticator, nil
-}
-
-// A contextTransport adds a context to every request, because remote.CheckPushPermission takes none.
-type contextTransport struct {
-	ctx  context.Context //nolint:containedctx // the function that uses the transport takes no context
-	next http.RoundTripper
-}
-
-func (t contextTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	return t.next.RoundTrip(r.WithContext(t.ctx))
 }

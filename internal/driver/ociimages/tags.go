@@ -82,7 +82,7 @@ func (p *publisher) moveTags(ctx context.Context, stale []staleTag) (warnings []
 		}
 		repository := t.lookup.target.Repository
 		if err := p.tagImage(ctx, repository, t.lookup.digest, t.name); err != nil {
-			err = p.access.Error("tag "+t.String(), repository, err)
+			err = p.access.PushError("tag "+t.String(), repository, err)
 			if !t.optional || ctx.Err() != nil {
 				return nil, err
 			}

@@ -49,3 +49,15 @@ func (s *session) lookup(ctx context.Context) (digest string, err error) {
 	s.logf("LOOKUP  %s: %s", r.Tagged(s.spec.Tag), cmp.Or(digest, "absent"))
 	return digest, nil
 }
+
+// lookupForPush is like lookup, but first starts a push if the repository may be missing.
+func (s *session) lookupForPush(ctx context.Context) (string, error) {
+	digest, err := s.lookup(ctx)
+	if !s.access.MayBeMissing(s.spec.Repository, err) {
+		return digest, err
+	}
+	if err := s.access.CheckPush(ctx, s.spec.Repository, s.spec.Tag); err != nil {
+		return "", err
+	}
+	return s.lookup(ctx)
+}

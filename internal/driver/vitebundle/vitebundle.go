@@ -106,7 +106,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		return driver.Result{}, err
 	}
 	s := d.open(u, spec)
-	digest, err := s.lookup(ctx)
+	digest, err := s.lookupForPush(ctx)
 	if err != nil {
 		return driver.Result{}, err
 	}

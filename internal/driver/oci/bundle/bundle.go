@@ -130,11 +130,11 @@ func (b *Local) Push(ctx context.Context, s *registry.Session, r registry.Reposi
 	}
 	for _, l := range []v1.Layer{b.layer, static.NewLayer([]byte(emptyBytes), emptyType)} {
 		if err := remote.WriteLayer(target.Context(), l, options...); err != nil {
-			return s.Error(op, r, err)
+			return s.PushError(op, r, err)
 		}
 	}
 	if err := remote.Put(target, taggable(b.manifest), options...); err != nil {
-		return s.Error(op, r, err)
+		return s.PushError(op, r, err)
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ const (
 // Attach uploads a document as a referrer of the image with a digest. For a registry without the referrers API, the library
 // lists it in an index under a tag.
 func (s *Session) Attach(ctx context.Context, r Repository, digest string, a Attached) error {
-	fail := func(err error) error { return s.Error("attach "+a.Type+" to "+r.At(digest), r, err) }
+	fail := func(err error) error { return s.PushError("attach "+a.Type+" to "+r.At(digest), r, err) }
 	options := s.Remote(ctx, r)
 	subject, err := remote.Head(r.Digest(digest), options...)
 	if err != nil {

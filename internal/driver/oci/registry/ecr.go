@@ -55,6 +55,9 @@ func (c *Client) loadAWS(ctx context.Context, region string) (aws.Config, error)
 func (c *Client) ecrLogin(ctx context.Context, host string) (login, error) {
 	h, _ := parseECRHost(host) // the caller has checked that it is an ECR host
 	fail := func(detail string, err error) (login, error) {
+		if awsconfig.IsExpired(err) {
+			return login{}, credentialError(host, detail, awsconfig.ExpiredFix, err)
+		}
 		return login{}, credentialError(host, detail,
 			"give the job AWS credentials that may call ecr:GetAuthorizationToken, for example with aws-actions/configure-aws-credentials", err)
 	}

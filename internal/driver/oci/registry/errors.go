@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
@@ -14,23 +15,39 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Error turns the error of a request into a driver.Error with a remedy. It leaves out request bodies and URLs, which may
-// contain tokens.
-func (s *Session) Error(op string, r Repository, err error) error {
+// A permission is the access to a repository that a request needs, as it is worded before the repository's name.
+type permission string
+
+const (
+	pull permission = "pull from"
+	push permission = "push to"
+)
+
+// Error turns the error of a read into a driver.Error with a remedy. It leaves out request bodies and URLs, which may contain tokens.
+func (s *Session) Error(op string, r Repository, err error) error { return s.explain(op, r, pull, err) }
+
+// PushError is like Error for a write.
+func (s *Session) PushError(op string, r Repository, err error) error {
+	return s.explain(op, r, push, err)
+}
+
+func (s *Session) explain(op string, r Repository, needed permission, err error) error {
 	failure := &driver.Error{Op: op, Err: err}
 	var response *transport.Error
 	var request *url.Error
-	source := s.logins[r.Text].source
 	switch {
 	case errors.As(err, &response):
 		failure.Detail = responseText(response)
-		switch response.StatusCode {
-		case http.StatusUnauthorized, http.StatusForbidden:
-			failure.Detail += " (access with: " + source + ")"
-			failure.Fix = fmt.Sprintf("log in to %s with an account that may pull from and push to %s", r.Host, r.Text)
-		case http.StatusNotFound:
+		switch status := response.StatusCode; {
+		case mentions(response, "immutable"):
+			failure.Fix = "the registry does not let this tag move: remove it from the Unit's tags, or exempt it in the registry; " +
+				"for a rebuild, change an input instead"
+		case status == http.StatusUnauthorized, status == http.StatusForbidden:
+			failure.Detail += " (access with: " + s.logins[r.Text].source + ")"
+			failure.Fix = s.refusalFix(r, needed, response)
+		case status == http.StatusNotFound:
 			failure.Fix = "create the repository " + r.Text + ", if the registry does not do so by itself"
-		case http.StatusTooManyRequests:
+		case status == http.StatusTooManyRequests:
 			failure.Fix = "the registry limits requests; run again later"
 		default:
 			failure.Fix = "check the registry and run again"
@@ -44,6 +61,29 @@ func (s *Session) Error(op string, r Repository, err error) error {
 	failure.Detail = s.Redact(failure.Detail)
 	return failure
 }
+
+// refusalFix returns the remedy for the status 401 or 403. Many registries answer 401 both for a bad login and for a missing permission.
+func (s *Session) refusalFix(r Repository, needed permission, response *transport.Error) string {
+	switch {
+	case s.isAnonymous(r):
+		return fmt.Sprintf("log in to %s with an account that may %s %s", r.Host, needed, r.Text)
+	case mentions(response, "expired"):
+		return "the login to " + r.Host + " has expired; log in again"
+	case response.StatusCode == http.StatusForbidden:
+		return fmt.Sprintf("allow this account to %s %s", needed, r.Text)
+	}
+	return fmt.Sprintf("the login to %s has expired or is wrong, or its account may not %s %s; log in again, or grant that permission",
+		r.Host, needed, r.Text)
+}
+
+// mentions reports whether one of the registry's error messages has a word. Registries share no code for some causes.
+func mentions(response *transport.Error, word string) bool {
+	return slices.ContainsFunc(response.Errors, func(d transport.Diagnostic) bool {
+		return slices.Contains(strings.Fields(strings.ToLower(punctuation.Replace(d.Message))), word)
+	})
+}
+
+var punctuation = strings.NewReplacer(".", " ", ",", " ", ":", " ", ";", " ")
 
 // unreachableFix returns the remedy for a registry that did not respond.
 func unreachableFix(r Repository, err error) string {

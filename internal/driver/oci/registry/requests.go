@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
@@ -47,11 +46,6 @@ func (s *Session) Remote(ctx context.Context, r Repository) []remote.Option {
 	}
 }
 
-// Access returns the credentials and the transport for a repository, for library functions that take no options.
-func (s *Session) Access(r Repository) (authn.Authenticator, http.RoundTripper) {
-	return s.logins[r.Text].auth, s.client.options.Transport
-}
-
 // Head returns the digest that a tag has in a repository, or "" if the registry has no such tag or repository.
 func (s *Session) Head(ctx context.Context, r Repository, tag string) (string, error) {
 	found, err := s.describeTag(ctx, r, tag)
@@ -66,7 +60,7 @@ func (s *Session) describeTag(ctx context.Context, r Repository, tag string) (*v
 	ctx, cancel := context.WithTimeoutCause(ctx, s.client.options.LookupTime,
 		fmt.Errorf("no answer within %s", s.client.options.LookupTime))
 	defer cancel()
-	found, err := resolveTag(ctx, r.Tag(tag), s.Remote(ctx, r))
+	found, err := resolve(ctx, r.Tag(tag), s.Remote(ctx, r))
 	if isNotFound(err) {
 		return nil, nil
 	}
@@ -76,17 +70,17 @@ func (s *Session) describeTag(ctx context.Context, r Repository, tag string) (*v
 	return found, nil
 }
 
-// resolveTag returns the manifest of a tag. If a HEAD request fails, it tries GET, because a HEAD response has no error body and some
-// registries omit the digest from it.
-func resolveTag(ctx context.Context, tag name.Tag, options []remote.Option) (*v1.Descriptor, error) {
-	head, err := remote.Head(tag, options...)
+// resolve returns the manifest of a tag or digest. If a HEAD request fails, it tries GET, because a HEAD response has no error body and
+// some registries omit the digest from it.
+func resolve(ctx context.Context, ref name.Reference, options []remote.Option) (*v1.Descriptor, error) {
+	head, err := remote.Head(ref, options...)
 	switch {
 	case err == nil:
 		return head, nil
 	case isNotFound(err) || ctx.Err() != nil:
 		return nil, err
 	}
-	got, err := remote.Get(tag, options...)
+	got, err := remote.Get(ref, options...)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +98,7 @@ func (s *Session) lookupError(ctx context.Context, r Repository, tag string, err
 	return s.Error("look up "+r.Tagged(tag), r, err)
 }
 
-// HeadDigest reports whether a repository has a manifest, with one request.
+// HeadDigest reports whether a repository has a manifest. It does not look into an index.
 func (s *Session) HeadDigest(ctx context.Context, r Repository, digest string) (exists bool, err error) {
 	found, err := s.describeDigest(ctx, r, digest)
 	return found != nil, err
@@ -114,7 +108,7 @@ func (s *Session) HeadDigest(ctx context.Context, r Repository, digest string) (
 func (s *Session) describeDigest(ctx context.Context, r Repository, digest string) (*v1.Descriptor, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.client.options.LookupTime)
 	defer cancel()
-	found, err := remote.Head(r.Digest(digest), s.Remote(ctx, r)...)
+	found, err := resolve(ctx, r.Digest(digest), s.Remote(ctx, r))
 	if isNotFound(err) {
 		return nil, nil
 	}
@@ -124,7 +118,9 @@ func (s *Session) describeDigest(ctx context.Context, r Repository, digest strin
 	return found, nil
 }
 
-func isNotFound(err error) bool {
+func isNotFound(err error) bool { return hasStatus(err, http.StatusNotFound) }
+
+func hasStatus(err error, status int) bool {
 	var response *transport.Error
-	return errors.As(err, &response) && response.StatusCode == http.StatusNotFound
+	return errors.As(err, &response) && response.StatusCode == status
 }
