@@ -23,6 +23,9 @@ import (
 // eksTokenLife is the lifetime of an EKS token, less a minute.
 const eksTokenLife = 14 * time.Minute
 
+// eksSessionName is the name under which the aws program assumes a role. Trust policies and the cluster's user names may depend on it.
+const eksSessionName = "EKSGetTokenAuth"
+
 // An eksLogin holds the arguments of "aws eks get-token". EKS kubeconfigs run that command, but the Action's image has no aws
 // program, so this package can build the token itself.
 type eksLogin struct{ cluster, region, role, profile string }
@@ -36,7 +39,9 @@ func parseEKS(c *clientcmdapi.ExecConfig) (parsed eksLogin, ok bool) {
 	flags.StringVar(&parsed.region, "region", "", "")
 	flags.StringVar(&parsed.profile, "profile", "", "")
 	flags.StringVar(&parsed.role, "role-arn", "", "")
+	flags.StringVar(&parsed.role, "role", "", "") // update-kubeconfig writes this abbreviation
 	flags.StringVar(&parsed.cluster, "cluster-name", "", "")
+	flags.StringVar(&parsed.cluster, "cluster-id", "", "") // for a cluster on Outposts
 	flags.String("output", "", "")
 	if flags.Parse(c.Args) != nil || parsed.cluster == "" || !slices.Equal(flags.Args(), []string{"eks", "get-token"}) {
 		return parsed, false
@@ -52,8 +57,11 @@ func parseEKS(c *clientcmdapi.ExecConfig) (parsed eksLogin, ok bool) {
 // token builds the same token as the command: a presigned GetCallerIdentity request.
 func (l eksLogin) token(ctx context.Context, env []string) (*auth.ExecCredentialStatus, error) {
 	fail := func(err error) (*auth.ExecCredentialStatus, error) {
-		return nil, &driver.Error{Op: "log in to the EKS cluster " + l.cluster, Detail: err.Error(), Err: err,
-			Fix: "give the job AWS credentials, for example with aws-actions/configure-aws-credentials"}
+		fix := "give the job AWS credentials, for example with aws-actions/configure-aws-credentials"
+		if awsconfig.IsExpired(err) {
+			fix = awsconfig.ExpiredFix
+		}
+		return nil, &driver.Error{Op: "log in to the EKS cluster " + l.cluster, Detail: err.Error(), Fix: fix, Err: err}
 	}
 	var options []func(*config.LoadOptions) error
 	if l.region != "" {
@@ -67,7 +75,9 @@ func (l eksLogin) token(ctx context.Context, env []string) (*auth.ExecCredential
 		return fail(err)
 	}
 	if l.role != "" {
-		cfg.Credentials = stscreds.NewAssumeRoleProvider(sts.NewFromConfig(cfg), l.role)
+		cfg.Credentials = stscreds.NewAssumeRoleProvider(sts.NewFromConfig(cfg), l.role, func(o *stscreds.AssumeRoleOptions) {
+			o.RoleSessionName = eksSessionName
+		})
 	}
 	signed, err := sts.NewPresignClient(sts.NewFromConfig(cfg)).PresignGetCallerIdentity(ctx, &sts.GetCallerIdentityInput{},
 		func(o *sts.PresignOptions) {

@@ -2,6 +2,9 @@ package cluster
 
 import (
 	"encoding/base64"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
@@ -46,12 +49,40 @@ func TestEKSToken(t *testing.T) {
 	}
 }
 
+// The arguments are those that "aws eks update-kubeconfig --role-arn" writes.
+func TestEKSTokenOfARole(t *testing.T) {
+	const role = "arn:aws:iam::123456789012:role/admin"
+	sts := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.PostFormValue("RoleArn") != role || r.PostFormValue("RoleSessionName") != "EKSGetTokenAuth" {
+			t.Errorf("want the role and the session name of the aws program, got %v", r.PostForm)
+		}
+		_, _ = fmt.Fprint(w, "<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>AKIDROLE</AccessKeyId>"+
+			"<SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>"+
+			"</Credentials></AssumeRoleResult></AssumeRoleResponse>")
+	}))
+	defer sts.Close()
+	t.Setenv("AWS_ACCESS_KEY_ID", "AKIDEXAMPLE")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "canary")
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "true")
+	p := &plugin{connector: &Connector{Env: []string{"PATH=/nowhere", "AWS_ENDPOINT_URL=" + sts.URL}}, config: &clientcmdapi.ExecConfig{
+		Command: "aws", Args: strings.Fields("--region eu-central-1 eks get-token --cluster-name shop --output json --role " + role)}}
+	token, err := p.Token()
+	check(t, err)
+	signed, err := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(token.AccessToken, "k8s-aws-v1."))
+	check(t, err)
+	if !strings.Contains(string(signed), "X-Amz-Credential=AKIDROLE") {
+		t.Errorf("want a request that the role has signed, got %s", signed)
+	}
+}
+
 func TestParseEKS(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string]eksLogin{
 		"--region eu-west-1 eks get-token --cluster-name shop --output json":     {cluster: "shop", region: "eu-west-1"},
 		"eks get-token --cluster-name shop --role-arn arn:aws:iam::1:role/admin": {cluster: "shop", role: "arn:aws:iam::1:role/admin", profile: "prod"},
-		"eks get-token --cluster-id x":                                           {},
+		"eks get-token --cluster-name shop --role arn:aws:iam::1:role/admin":     {cluster: "shop", role: "arn:aws:iam::1:role/admin"},
+		"eks get-token --cluster-id outpost":                                     {cluster: "outpost"},
+		"eks get-token --cluster-name x --query status":                          {},
 		"eks update-kubeconfig --name x":                                         {},
 		"sts get-token --cluster-name x":                                         {},
 		"eks get-token --cluster-name x y":                                       {},
