@@ -33,10 +33,10 @@ func Error(op string, err error) *driver.Error {
 	case errors.As(err, new(*tls.CertificateVerificationError)):
 		e.Fix = "set the cluster's certificate-authority-data in the kubeconfig, or cluster.certificateAuthority"
 	case IsDenied(err):
-		e.Fix = "grant the permission to this context's role: applying needs get, create and patch; pruning and hooks need delete"
+		e.Fix = grantFix(statusOf(err).Message)
 	case apierrors.IsUnauthorized(err):
 		e.Detail = "the server does not accept the credentials of the context"
-		e.Fix = "renew them; cloud tokens expire within minutes"
+		e.Fix = expiredFix
 	case meta.IsNoMatchError(err):
 		e.Fix = "add the CustomResourceDefinition to the manifests, or install it in a Unit that this one depends on"
 	case IsNamespaceMissing(err):

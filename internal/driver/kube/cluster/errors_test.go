@@ -2,7 +2,12 @@ package cluster
 
 import (
 	"errors"
+	"fmt"
+	"strings"
 	"testing"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 func TestRemedy(t *testing.T) {
@@ -16,5 +21,30 @@ func TestRemedy(t *testing.T) {
 		if got := Remedy(errors.New(message)); (got != "") != want {
 			t.Errorf("%s: want a remedy: %t, got %q", message, want, got)
 		}
+	}
+}
+
+func TestRefusalNamesItsCause(t *testing.T) {
+	forbidden := func(reason string) error {
+		return apierrors.NewForbidden(schema.GroupResource{Resource: "things"}, "a", errors.New(reason))
+	}
+	for want, err := range map[string]error{
+		"grant ci the permission get on secrets in the namespace shop": forbidden(
+			`User "ci" cannot get resource "secrets" in API group "" in the namespace "shop"`),
+		"grant system:serviceaccount:ci:plan the permission list on clusterroles.rbac.authorization.k8s.io in the whole cluster": forbidden(
+			`User "system:serviceaccount:ci:plan" cannot list resource "clusterroles" in API group "rbac.authorization.k8s.io" at the cluster scope`),
+		"grant a@acme.test the permission delete on jobs.batch in the namespace shop": forbidden(
+			`User "a@acme.test" cannot delete resource "jobs" in API group "batch" in the namespace "shop": requires one of ["container.jobs.delete"]`),
+		"the login has expired": apierrors.NewUnauthorized("Unauthorized"),
+	} {
+		if got := Error("read", err).Fix; !strings.HasPrefix(got, want) {
+			t.Errorf("want the remedy %q, got %q", want, got)
+		}
+		if got := Remedy(fmt.Errorf("upgrade failed: %w", err)); !strings.HasPrefix(got, want) {
+			t.Errorf("after Helm: want the remedy %q, got %q", want, got)
+		}
+	}
+	if got := Error("apply", forbidden("exceeded quota: compute")).Fix; got != "" {
+		t.Errorf("want no advice on permissions for a quota, got %q", got)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -15,14 +16,41 @@ import (
 )
 
 var (
+	deniedRequest    = lazyregexp.New(`User "([^"]*)" cannot (\w+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?`)
 	digestInLabel    = lazyregexp.New(`(?i)(labels|selector): Invalid value: "[^"]*@sha256`)
 	repeatedVariable = lazyregexp.New(`\.env: duplicate entries for key \[name="([^"]+)"\]`)
 	allocatedPort    = lazyregexp.New(`nodePort: Invalid value: (\d+): provided port is already allocated`)
 )
 
-// Remedy returns the remedy for a common rejection of a manifest, or "".
+// expiredFix is the remedy for credentials that the server does not accept. The server does not say why.
+const expiredFix = "the login has expired, or is not one for this cluster: log in again; " +
+	"if the job outlasts its login, see docs/guides/cloud-login.md#how-long-a-login-lasts"
+
+// grantFix returns the remedy for the server's message about a denied request. It names the one permission that the request lacked.
+func grantFix(message string) string {
+	const roles = "; see docs/guides/cloud-login.md#kubernetes"
+	m := deniedRequest.FindStringSubmatch(message)
+	if m == nil {
+		return "grant that permission" + roles
+	}
+	user, verb, resource, group, namespace := m[1], m[2], m[3], m[4], m[5]
+	if group != "" {
+		resource += "." + group
+	}
+	scope := "the whole cluster"
+	if namespace != "" {
+		scope = "the namespace " + namespace
+	}
+	return fmt.Sprintf("grant %s the permission %s on %s in %s%s", user, verb, resource, scope, roles)
+}
+
+// Remedy returns the remedy for a common rejection of a request or its manifest, or "".
 func Remedy(err error) string {
 	switch text := err.Error(); {
+	case deniedRequest.MatchString(text):
+		return grantFix(text)
+	case apierrors.IsUnauthorized(err):
+		return expiredFix
 	case digestInLabel.MatchString(text): // the tag of a ContainerImages Artifact is NAME@DIGEST, and many charts copy their tag into a label
 		return `the image tag NAME@DIGEST is not a valid label: add | splitList "@" | first to the tag in the label's template; ` +
 			"if you cannot edit the chart, pass /images/TARGET/digest to its digest value, or use a version from the image's publish.tags as the tag"
