@@ -37,6 +37,7 @@ jobs:
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
+          role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
       - uses: gitopsctr/gitopsctr@v1
         with: {operation: plan, environment: production}
 
@@ -53,6 +54,7 @@ jobs:
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
+          role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
       - uses: gitopsctr/gitopsctr@v1
         with: {operation: converge, environment: production, authored: "false"}
       # Saves state that Terraform could not store. It contains secrets: in a public repository, copy it to private storage instead.

@@ -63,6 +63,7 @@ jobs:
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
+          role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
 
       - name: Bring the preview up to date
         id: gitopsctr

@@ -56,6 +56,7 @@ jobs:
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
+          role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
 
       - name: Converge the group
         uses: gitopsctr/gitopsctr@v1

@@ -15,6 +15,8 @@ type Programs struct {
 	DefaultTool bool
 	// Scripts are the user's shell commands, which run in source.path and may start any program.
 	Scripts []string
+	// Indirect, if set, returns the places where the Unit's source may make the driver's tool start other programs. It reads the source.
+	Indirect func() []ProgramUse
 	// Kubeconfig reports that the Unit reads the job's kubeconfig. KubeContext is its context, or "" if a reference supplies it.
 	Kubeconfig  bool
 	KubeContext string
@@ -22,3 +24,14 @@ type Programs struct {
 
 // A Program is a command name, and a version if the Unit requires one.
 type Program struct{ Name, Version string }
+
+// A ProgramUse is a place in a Unit's source that may start a program.
+type ProgramUse struct {
+	// File is a path in the repository. Line is 0 if the use concerns the whole file.
+	File string
+	Line int
+	// Cause names the construct: "a local-exec provisioner".
+	Cause string
+	// Plugin is the command of a credential plugin, or "".
+	Plugin string
+}

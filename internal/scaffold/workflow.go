@@ -45,8 +45,8 @@ type Workflow struct {
 	// DefaultTool is the tool that a new file gives the Units that name none; the zero value means OpenTofu. An update ignores it.
 	DefaultTool DefaultTool
 
-	// host selects the variant of the Action that runs directly on the runner, even if no Unit needs it.
-	host bool
+	// runtime is that of the existing file.
+	runtime runtime
 	// passesKubeconfig reports that the team's steps put the kubeconfig where the container finds it.
 	passesKubeconfig bool
 	// omitted are the environments that the team has left out of the stages. onlyChecked are those of them that the job check still plans.
@@ -101,18 +101,6 @@ type workflowData struct {
 }
 
 func (w Workflow) data() workflowData { return workflowData{w, w.environments(), w.omitted} }
-
-// Host reports whether the jobs use the host variant of the Action instead of the container. All jobs use the same variant, so that
-// plans and deployments run the same tools.
-func (w workflowData) Host() bool {
-	return w.host || w.Action.host || w.unitsNeedHost()
-}
-
-// unitsNeedHost reports whether the container lacks something that a Unit needs. It has its own home directory, and so no kubeconfig.
-func (w workflowData) unitsNeedHost() bool {
-	needs := w.needs(w.checked()...)
-	return needs.Host || w.DefaultTool.needsSetup() || (needs.Kubeconfig && !w.passesKubeconfig)
-}
 
 // Uses returns the value of "uses" for the Action.
 func (w workflowData) Uses() string { return cmp.Or(w.Action, defaultAction()).uses(w.Host()) }

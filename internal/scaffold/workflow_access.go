@@ -24,13 +24,16 @@ type cloud struct {
 	// action is the login Action. inputs are its inputs, in the order of the variables that they receive.
 	action string
 	inputs []string
+	// duration is the YAML entry of the input that sets how long the login lasts, or "".
+	duration string
 	// host reports that the login is stored in the runner's home directory.
 	host bool
 }
 
 var clouds = []*cloud{
 	{name: "AWS", signs: lazyregexp.New(`amazonaws\.com|[/"]aws["_ ]|backend[ =]*"s3"|CloudFront`), action: "aws-actions/configure-aws-credentials@v6",
-		variables: []string{"AWS_ROLE", "AWS_REGION"}, inputs: []string{"role-to-assume", "aws-region"}},
+		variables: []string{"AWS_ROLE", "AWS_REGION"}, inputs: []string{"role-to-assume", "aws-region"},
+		duration: "role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}"},
 	{name: "Google Cloud", signs: lazyregexp.New(`\.pkg\.dev|[/"]google["_]|backend[ =]*"gcs"|gcloud`), action: "google-github-actions/auth@v3",
 		variables: []string{"GCP_PROVIDER", "GCP_SERVICE_ACCOUNT"}, inputs: []string{"workload_identity_provider", "service_account"}},
 	azure,
@@ -45,6 +48,9 @@ func (c *cloud) login(conditions []string) setupStep {
 		If: strings.Join(slices.Concat(conditions, []string{"vars." + c.variables[0]}), " && ")}
 	for i, input := range c.inputs {
 		step.With = append(step.With, fmt.Sprintf("%s: ${{ vars.%s }}", input, c.variables[i]))
+	}
+	if c.duration != "" {
+		step.With = append(step.With, c.duration)
 	}
 	return step
 }
@@ -121,6 +127,10 @@ func (w Workflow) loginSetup() (lines []string) {
 		if logins := slices.Compact(slices.Sorted(slices.Values(w.Needs[name].Logins))); len(logins) > 0 {
 			lines = append(lines, fmt.Sprintf("the jobs that plan and deploy %s need steps for %s", name, wording.All(logins)))
 		}
+	}
+	if w.needs(w.environments()...).Kubeconfig {
+		lines = append(lines, "if a kubeconfig names a credential plugin, such as gke-gcloud-auth-plugin for GKE or kubelogin for AKS, "+
+			"install that too; see docs/guides/cloud-login.md#credential-plugins")
 	}
 	if len(lines) > 0 && !w.data().Host() {
 		lines = append(lines, "the Action's container sees a docker login only if that step sets DOCKER_CONFIG to a directory that it reads; "+

@@ -121,7 +121,7 @@ func (w workflowData) newJob(id, selector string, environments []string) job {
 		trusted = []string{isTrusted}
 		logsIn = []string{isTrusted, runsDrivers}
 	}
-	if w.unitsNeedHost() {
+	if w.installsTools() {
 		j.Steps = setupSteps(w.toolchains(needs))
 	}
 	for _, c := range clouds {

@@ -26,19 +26,22 @@ type Needs struct {
 	Packages string
 	// Downloads reports that gitopsctr downloads tools or providers, which the job should cache.
 	Downloads bool
-	// Logins describe the access for which the team must add a step. They may repeat.
+	// Logins describe the access and the programs for which the team must add a step. They may repeat.
 	Logins []string
 	// Kubeconfig reports that a Unit reads the job's kubeconfig.
 	Kubeconfig bool
 	// DefaultToolDirs are the source paths of the Units that run with the job's DefaultTool. They may repeat.
 	DefaultToolDirs []string
+	// ProgramRoots are the Terraform roots that may start a program. They may repeat.
+	ProgramRoots []ProgramRoot
 }
 
 // with returns the union of two Needs. For Packages, "write" sorts after "read" and so wins.
 func (n Needs) with(other Needs) Needs {
 	return Needs{n.Host || other.Host, slices.Concat(n.Toolchains, other.Toolchains), slices.Concat(n.Secrets, other.Secrets),
 		slices.Concat(n.Clouds, other.Clouds), max(n.Packages, other.Packages), n.Downloads || other.Downloads,
-		slices.Concat(n.Logins, other.Logins), n.Kubeconfig || other.Kubeconfig, slices.Concat(n.DefaultToolDirs, other.DefaultToolDirs)}
+		slices.Concat(n.Logins, other.Logins), n.Kubeconfig || other.Kubeconfig, slices.Concat(n.DefaultToolDirs, other.DefaultToolDirs),
+		slices.Concat(n.ProgramRoots, other.ProgramRoots)}
 }
 
 // A WorkflowEnvironment is an environment as its documents describe it.
@@ -137,7 +140,14 @@ func needsOf(tree driver.Tree, drivers driver.Registry, u *resource.AuthoredUnit
 		// The container image includes OpenTofu, and gitopsctr downloads a pinned version of Terraform. Other programs need the runner.
 		runsInContainer := p.Name == string(openTofuTool) || p.Name == string(terraformTool)
 		n.Host = n.Host || !runsInContainer
-		n.Toolchains = append(n.Toolchains, toolchainsOf(tree, dir, p)...)
+		toolchains := toolchainsOf(tree, dir, p)
+		if len(toolchains) == 0 {
+			n.Logins = append(n.Logins, "the program "+p.Name)
+		}
+		n.Toolchains = append(n.Toolchains, toolchains...)
+	}
+	if programs.Indirect != nil {
+		n = n.with(needsOfUses(tree, dir, programs.Indirect()))
 	}
 	for _, script := range slices.Concat(resource.SettingsOf(u.Spec).Prepare, programs.Scripts) {
 		n.Host = true

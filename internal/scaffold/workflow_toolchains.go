@@ -26,7 +26,9 @@ const (
 	bunTool       tool = "bun"
 	buildxTool    tool = "buildx"
 	corepackTool  tool = "corepack"
+	gkeTool       tool = "gke-gcloud-auth-plugin"
 	goTool        tool = "go"
+	kubeloginTool tool = "kubelogin"
 	nodeTool      tool = "node"
 	openTofuTool  tool = "tofu"
 	pythonTool    tool = "python"
@@ -75,6 +77,10 @@ var setups = []setup{
 		steps: []setupStep{{Name: "Set up uv", Uses: "astral-sh/setup-uv@v10.0.1"}}}, // it has no major tags
 	{tool: buildxTool, programs: []string{"buildx"},
 		steps: []setupStep{{Name: "Set up QEMU", Uses: "docker/setup-qemu-action@v4"}, {Name: "Set up Buildx", Uses: "docker/setup-buildx-action@v4"}}},
+	{tool: gkeTool, programs: []string{"gke-gcloud-auth-plugin"}, steps: []setupStep{{Name: "Set up the GKE credential plugin",
+		Uses: "google-github-actions/setup-gcloud@v3", With: []string{"install_components: gke-gcloud-auth-plugin"}}}},
+	{tool: kubeloginTool, programs: []string{"kubelogin"}, latest: "v0.2.13", // "latest" needs a token for github.com
+		steps: []setupStep{{Name: "Set up kubelogin", Uses: "azure/use-kubelogin@v1"}}},
 }
 
 // toolchainsOf returns the toolchains of a program that runs in dir.

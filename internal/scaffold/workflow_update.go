@@ -71,16 +71,15 @@ type update struct {
 var earlierComments = lazyregexp.New(`(?m)^ *# Add logins and set-up steps here .*\n| # on every runner, later steps can read .*$`)
 
 func newUpdate(w Workflow, existing string) *update {
-	u := &update{Workflow: w.WithStagesOf([]byte(existing)), existing: earlierComments.ReplaceAllString(existing, ""), replacesAction: w.Action != Action{}}
+	u := &update{Workflow: w.WithStagesOf([]byte(existing)).WithVariantOf([]byte(existing)),
+		existing: earlierComments.ReplaceAllString(existing, ""), replacesAction: w.Action != Action{}}
 	old := parseNode(u.existing)
 	jobs := field(old, "jobs")
 	u.existingAction = actionIn(jobs)
 	u.Action = cmp.Or(w.Action, u.existingAction)
-	u.host = u.existingAction.host || strings.Contains(existing, "/host@")
 	if old != nil {
 		u.DefaultTool = keptDefaultTool(old)
 	}
-	u.passesKubeconfig = !u.host && containerKubeconfig.MatchString(existing)
 	u.warnOfStages(textOf(field(old, "env", stagesVariable)), w.Stages)
 	u.classify(jobs)
 	u.tests = map[string][]string{}
@@ -90,9 +89,6 @@ func newUpdate(w Workflow, existing string) *update {
 	u.passesNext = slices.ContainsFunc(u.team, func(id string) bool { return mentions(field(jobs, id), readsNext) })
 	return u
 }
-
-// containerKubeconfig matches the two ways to give the container a kubeconfig: the variable, and its own home directory.
-var containerKubeconfig = lazyregexp.New(`\bKUBECONFIG[:=]|_github_home/\.kube`)
 
 var readsNext = lazyregexp.New(`needs\.[\w*-]+\.outputs\.next\b`)
 

@@ -73,11 +73,22 @@ func mergeSetup(step, old *yaml.Node) *yaml.Node {
 	if field(old, "name") == nil {
 		old.Content = slices.Concat(step.Content[:2], old.Content) // the name is the first entry of a generated step
 	}
+	addLoginDuration(field(step, "with"), field(old, "with"))
 	if sameValue(step, old) {
 		return withEdits(step, old)
 	}
 	old.Style = 0 // block style
 	return old
+}
+
+// addLoginDuration copies the duration of the AWS login from the inputs of a fresh step to those of an old one that has none, as in the files
+// of earlier releases. It leaves a login to the team's own role alone.
+func addLoginDuration(fresh, old *yaml.Node) {
+	const role, duration = "role-to-assume", "role-duration-seconds"
+	sameRole := textOf(field(fresh, role)) == textOf(field(old, role))
+	if value := field(fresh, duration); value != nil && sameRole && field(old, duration) == nil {
+		old.Content = append(old.Content, textNode(duration), value)
+	}
 }
 
 // earlierLogin matches the condition of a cloud login in earlier releases' files.

@@ -1,22 +1,79 @@
 package terraform
 
 import (
+	"cmp"
+	"io/fs"
 	"path"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
 
 // Programs implements driver.ProgramLister. It returns the tool that the Unit needs in PATH, or none if the Unit pins a version, which
 // the driver can download.
 func (d *Driver) Programs(s driver.Subject) driver.Programs {
 	spec := document.As[spec](s.Spec)
+	programs := driver.Programs{Indirect: func() []driver.ProgramUse { return d.programUses(s.Tree, spec) }}
 	p, _ := d.tools.Requested(spec.Terraform.toolRequest(), s.Tree, path.Clean(spec.Source.Path)) // the driver reports an invalid pin when it runs
-	if p.Version != "" {
-		return driver.Programs{}
+	switch {
+	case p.Version != "":
+	case p.Product == "":
+		programs.DefaultTool = true
+	default:
+		programs.Named = []driver.Program{{Name: string(p.Product)}}
 	}
-	if p.Product == "" {
-		return driver.Programs{DefaultTool: true}
+	return programs
+}
+
+// programUses returns the places that may start a program, in a Unit's root, its local modules and its Terragrunt files.
+func (d *Driver) programUses(tree driver.Tree, spec spec) (uses []driver.ProgramUse) {
+	dir := path.Clean(spec.Source.Path)
+	if !fs.ValidPath(dir) {
+		return nil
 	}
-	return driver.Programs{Named: []driver.Program{{Name: string(p.Product)}}}
+	dir, exists := tree.Real(dir)
+	if !exists {
+		return nil
+	}
+	tofu := d.tools.ExpectsTofu(spec.Terraform.toolRequest(), tree, dir)
+	var found []config.ProgramUse
+	modules := append([]string{dir}, d.modules.LocalModules(tree, dir, tofu)...)
+	if spec.Terraform.Terragrunt != nil {
+		found, modules = d.terragruntProgramUses(tree, spec, dir)
+	}
+	for _, module := range modules {
+		found = append(found, d.modules.Module(tree, module, tofu).ProgramUses...)
+	}
+	for _, use := range found {
+		uses = append(uses, driver.ProgramUse(use))
+	}
+	return uses
+}
+
+// terragruntProgramUses returns the uses in the files that Terragrunt reads for the Unit with its source in dir, and the directories of
+// its local modules.
+func (d *Driver) terragruntProgramUses(tree driver.Tree, spec spec, dir string) (uses []config.ProgramUse, modules []string) {
+	env := map[string]string{}
+	for _, v := range spec.Env {
+		env[v.Name] = v.Value
+	}
+	unit, err := readUnit(static.NewReader(tree, &d.modules), dir, path.Join(dir, spec.Terraform.generatedUnit()), env)
+	if err != nil {
+		return nil, nil // the run reports it
+	}
+	stack := path.Join(dir, static.StackFile)
+	if unit.Module == "" {
+		uses = append(uses, config.ProgramUse{File: cmp.Or(unit.Config, stack), Cause: config.RemoteModule})
+	}
+	isOtherFile := func(name string) bool { return path.Ext(name) != ".hcl" }
+	isData := func(name string) bool { return slices.Contains([]string{".json", ".yaml", ".yml"}, path.Ext(name)) }
+	files := slices.Concat([]string{unit.Config, stack}, unit.Includes, slices.DeleteFunc(expand(tree, unit.Files), isOtherFile),
+		slices.DeleteFunc(expand(tree, unit.Data), isData))
+	for _, file := range slices.Compact(slices.Sorted(slices.Values(files))) {
+		uses = append(uses, config.TerragruntProgramUses(tree, file)...)
+	}
+	return uses, unit.Modules
 }

@@ -25,7 +25,7 @@ import (
 type WorkflowFile struct {
 	WrittenFile
 	Warnings []string
-	// Notes are about the tool of the Terraform Units that name none.
+	// Notes are about the tool of the Terraform Units that name none, and about roots that the container may not serve.
 	Notes []scaffold.Note
 	// Setup lists the settings that the user has to make on the forge.
 	Setup []string
@@ -85,8 +85,9 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 	if err != nil {
 		return file, fmt.Errorf("cannot update %s: %w; correct it, or remove it to start again", file.Path, err)
 	}
-	w = w.WithStagesOf(file.Data)
-	file.Notes = tools.Notes(w.DefaultToolsIn(file.Data), existing == nil)
+	programNotes := w.ProgramNotes(file.Data)
+	w = w.WithStagesOf(file.Data).WithVariantOf(file.Data)
+	file.Notes = append(tools.Notes(w.DefaultToolsIn(file.Data), existing == nil), programNotes...)
 	file.Warnings = append(file.Warnings, w.Warnings()...)
 	file.Setup = w.Setup()
 	switch {

@@ -91,6 +91,9 @@ func adviseUpdate(result *InitResult, w scaffold.Workflow, file string, existing
 	if advice != "" {
 		result.Notes = append(result.Notes, scaffold.Note{Places: []string{file}, Text: advice})
 	}
+	if err == nil {
+		result.Notes = append(result.Notes, w.ProgramNotes(updated)...)
+	}
 }
 
 // changesAction reports whether an Action differs from that of an existing workflow, or that cannot be read.

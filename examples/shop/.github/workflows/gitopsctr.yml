@@ -133,6 +133,7 @@ jobs:
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
+          role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
       # Add logins and set-up steps here and in the jobs below. Skip a login for forks and Dependabot.
       - name: Plan, or check for drift
         uses: gitopsctr/gitopsctr/host@v1
@@ -214,6 +215,7 @@ jobs:
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
+          role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
       - name: Plan the promotion
         id: gitopsctr
         uses: gitopsctr/gitopsctr/host@v1
@@ -266,6 +268,7 @@ jobs:
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
+          role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
       - name: Deploy, or run the manual operation
         id: gitopsctr
         uses: gitopsctr/gitopsctr/host@v1
@@ -337,6 +340,7 @@ jobs:
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
+          role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
       - name: Deploy, or run the manual operation
         id: gitopsctr
         uses: gitopsctr/gitopsctr/host@v1
@@ -396,6 +400,7 @@ jobs:
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
+          role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
       - name: Download the plan of the promotion
         if: inputs.operation == 'promote'
         uses: actions/download-artifact@v8

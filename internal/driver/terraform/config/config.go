@@ -43,6 +43,8 @@ type Module struct {
 	Calls map[string]string
 	// Paths are the relative paths with ".." in the module's strings. They name files that it may read outside its directory.
 	Paths []Path
+	// ProgramUses are the places that may start a program, in the order of the files.
+	ProgramUses []ProgramUse
 	// SyntaxError is the first syntax error, with file and line, or "".
 	SyntaxError string
 	// Backend is the backend or cloud block, or nil. It is reliable only if the module is Complete.
