@@ -205,6 +205,7 @@ func TestSecretsOfTheStateInAnEmptyPlan(t *testing.T) {
 		"an entry of a map":      {marked(`{"k": "one", "l": "public"}`, attribute, index(`"k"`, "string")), "one"},
 		"a dynamic value":        {marked(`{"value": "one", "type": "string"}`, attribute), "one"},
 		"a part of such a value": {marked(`{"value": {"k": "one", "l": "public"}, "type": ["map", "string"]}`, attribute, index(`"k"`, "string")), "one"},
+		"an item of such a list": {marked(`{"value": ["public", "one"], "type": ["list", "string"]}`, attribute, index("1", "number")), "one"},
 		"a path to nothing":      {marked("null", attribute, index("1", "number")), ""},
 	} {
 		state, err := document.DecodeLenient("state.json", []byte("{"+test.state+"}"))

@@ -150,8 +150,8 @@ func attributeAt(value, path *document.Node) *document.Node {
 		if value == nil || key == nil {
 			return nil
 		}
-		if i, err := strconv.Atoi(string(document.CanonicalJSON(key))); err == nil && i >= 0 && i < len(value.Items()) {
-			value = value.Items()[i]
+		if i, err := strconv.Atoi(string(document.CanonicalJSON(key))); err == nil && i >= 0 && i < len(untyped(value).Items()) {
+			value = untyped(value).Items()[i]
 		} else if value.Has(key.Str()) {
 			value = value.Get(key.Str())
 		} else {
