@@ -68,7 +68,7 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 	spec.Delivery.ForceConflicts = spec.Delivery.ForceConflicts || u.Mode.Reapply
 	d := &Delivery{unit: u, spec: &spec, options: o, out: &transcript{output: u.Log, changed: u.Changed},
 		payload: &payload{spec: &spec, declared: map[manifest.Key]manifest.ID{}},
-		peers:   &peers{unit: u, spec: &spec, options: o, manager: fieldManager(u.Environment, u.QualifiedName)}}
+		peers:   &peers{unit: u, spec: &spec, options: o, manager: managed.UnitManager(u.Environment, u.QualifiedName)}}
 	d.pruner = &pruner{spec: &spec, manager: d.peers.manager, rolledBack: u.Mode.RolledBack, payload: d.payload, peers: d.peers, out: d.out}
 	d.payload.objects, d.payload.hooks = split(&spec, all)
 	d.payload.generated = generatedFields(&spec, u.Payload, all)

@@ -65,7 +65,7 @@ func (ps *peers) load(ctx context.Context) (err error) {
 		}
 	}
 	for _, unit := range ps.ownership.Peers {
-		p := &peer{Peer: unit, spec: config.Decode(unit.Spec), manager: fieldManager(ps.unit.Environment, unit.Name)}
+		p := &peer{Peer: unit, spec: config.Decode(unit.Spec), manager: managed.UnitManager(ps.unit.Environment, unit.Name)}
 		p.purging = p.Deleting && !p.spec.External() && p.spec.Delivery.DeletionPolicy.Or(ps.options.DeleteByDefault) == resource.DeleteResources
 		p.ids = p.spec.Materialization.Metadata.Inventory
 		if err := manifest.CheckInventory(p.ids); err != nil {
@@ -174,7 +174,7 @@ func (ps *peers) retired(manager string) bool {
 	if p := ps.byManager(manager); p != nil {
 		return p.Deleting
 	}
-	name, ours := strings.CutPrefix(manager, fieldManager(ps.unit.Environment, ""))
+	name, ours := strings.CutPrefix(manager, managed.UnitManager(ps.unit.Environment, ""))
 	return ours && ps.ownership.Deleted != nil && ps.ownership.Deleted(name)
 }
 

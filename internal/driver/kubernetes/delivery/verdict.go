@@ -197,3 +197,8 @@ func adoptedByHelm(o metav1.Object, manager string) bool {
 }
 
 var releaseAnnotationPath = fieldpath.MakePathOrDie("metadata", "annotations", "meta.helm.sh/release-name")
+
+// shareFields reports whether two managers set the same field, which means that both deploy the object.
+func shareFields(o metav1.Object, a, b string) bool {
+	return !managed.Fields(o, a).Leaves().Intersection(managed.Fields(o, b).Leaves()).Empty()
+}

@@ -1,0 +1,20 @@
+package managed
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+)
+
+// maxManager is the server's limit on the length of a field manager's name.
+const maxManager = 128
+
+// UnitManager returns the name under which a Unit owns fields (docs/spec/drivers.md, section 5.7). It must never change.
+func UnitManager(environment, unit string) string {
+	name := UnitPrefix + environment + "-" + unit
+	characters := []rune(name)
+	if len(characters) <= maxManager {
+		return name
+	}
+	sum := sha256.Sum256([]byte(name))
+	return string(characters[:maxManager-17]) + "-" + hex.EncodeToString(sum[:])[:16]
+}
