@@ -113,6 +113,11 @@ func (d *Delivery) withoutExcluded(changes []diff.Change, next manifest.Objects)
 	})
 }
 
+// protectedOnlyByManifest reports whether a manifest has a marker against pruning that its live object lacks. live may be nil.
+func protectedOnlyByManifest(o manifest.Object, live *unstructured.Unstructured) bool {
+	return live != nil && pruneProtection(o.Content) != "" && pruneProtection(live) == ""
+}
+
 // hasWritten reports whether the Unit has applied a live object.
 func (d *Delivery) hasWritten(live *unstructured.Unstructured) bool {
 	key := manifest.IDOf(live).Key()

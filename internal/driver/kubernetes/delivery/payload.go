@@ -40,7 +40,7 @@ func (p *payload) outlivesRelease(o manifest.Object) bool {
 func (p *payload) manifestProtections() map[manifest.Key]string {
 	reasons := map[manifest.Key]string{}
 	for _, o := range p.all() {
-		if protection := manifest.Protection(o.Content); protection != "" {
+		if protection := pruneProtection(o.Content); protection != "" {
 			reasons[o.Key()] = "it is protected by " + protection
 		} else if p.outlivesRelease(o) {
 			reasons[o.Key()] = "Helm does not delete it either"

@@ -228,5 +228,5 @@ func (d *Delivery) prunes(ctx context.Context, live *unstructured.Unstructured) 
 	if !owned || !d.spec.Delivery.Prune {
 		return false
 	}
-	return manifest.Protection(live) == "" && len(d.peers.declaring(ctx, key)) == 0
+	return pruneProtection(live) == "" && len(d.peers.declaring(ctx, key)) == 0
 }

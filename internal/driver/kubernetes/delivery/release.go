@@ -150,7 +150,11 @@ func (d *Delivery) inventory(set *changeSet) *driver.Inventory {
 	inventory := &driver.Inventory{Location: string(d.history.identity), Digest: d.spec.Materialization.Digest}
 	for _, o := range d.payload.tracked() {
 		entry := driver.InventoryEntry{ID: o.Encode(), Excluded: set.excluded[o.Key()]}
-		if live := d.applier.applied[o.Key()]; live != nil && (!entry.Excluded || d.hasWritten(live)) {
+		live := d.applier.applied[o.Key()]
+		if entry.Excluded && protectedOnlyByManifest(o, live) {
+			continue // the run that would prune it has no manifest with the marker
+		}
+		if live != nil && (!entry.Excluded || d.hasWritten(live)) {
 			entry.UID = string(live.GetUID())
 		}
 		inventory.Entries = append(inventory.Entries, entry)

@@ -43,6 +43,15 @@ func (v verdict) deferTo(heirs []*peer) verdict {
 	return v
 }
 
+// pruneProtection returns the marker that keeps an object from being pruned, or "". Like Flux, a delivery also leaves an object that
+// it must never apply.
+func pruneProtection(o metav1.Object) string {
+	if excluded := manifest.LiveExclusion(o); excluded.Never {
+		return excluded.Marker
+	}
+	return manifest.Protection(o)
+}
+
 // systemNamespaces cannot or must not be deleted.
 var systemNamespaces = []string{"default", "kube-system", "kube-public", "kube-node-lease"}
 
@@ -58,7 +67,7 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 		// The other Unit has not applied the object yet. Keep it in the inventory, so that it is still pruned if that never happens.
 		return v.deferTo(owners)
 	}
-	switch protection := manifest.Protection(object); {
+	switch protection := pruneProtection(object); {
 	case !prune:
 		return keep("delivery.prune is false")
 	case protection != "":
@@ -139,7 +148,7 @@ func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Uns
 	var volumes, rest []string
 	for _, id := range slices.SortedFunc(maps.Keys(contents.Objects), manifest.ID.Compare) {
 		o := contents.Objects[id]
-		switch protection, unit := manifest.Protection(o), pr.peers.foreignUnit(o); {
+		switch protection, unit := pruneProtection(o), pr.peers.foreignUnit(o); {
 		case listed[id.Key()] || terminating(o): // it is deleted anyway
 		case protection != "":
 			return keep("deleting it would delete %s, which is protected by %s", id, protection).deferTo(nil), nil
