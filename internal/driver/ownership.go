@@ -66,11 +66,13 @@ type Adopter interface {
 	MayDeclare(spec *document.Node, id string) bool
 	// Declares lists the objects that Reconcile would apply. It has no side effects.
 	Declares(ctx context.Context, u Unit) (Inventory, error)
+	// Login returns the part of a spec that names a server for credentials or a program that gets them, or nil.
+	Login(spec *document.Node) *document.Node
 }
 
 // A Neighbor is another Unit of the environment whose driver is an Adopter, and that is not marked for deletion.
 type Neighbor struct {
-	// Name is the qualified name.
+	// Name is the qualified name. It ends in AnyUnit if the documents could not be read; Kind and Spec are then unset.
 	Name, Kind string
 	// Spec is that of the Unit's next document.
 	Spec  *document.Node
@@ -79,6 +81,9 @@ type Neighbor struct {
 	// driver, so use it only before a deletion.
 	Declares func(ctx context.Context, id string) (Inventory, error)
 }
+
+// AnyUnit stands for the unknown names of Units.
+const AnyUnit = "*"
 
 // A NeighborState says how far a Neighbor's next document has come.
 type NeighborState int
@@ -89,4 +94,6 @@ const (
 	NeighborPending
 	// NeighborWaiting waits for a reference. Its spec has the last values of its references, or placeholders, and it has no payload.
 	NeighborWaiting
+	// NeighborUnpublished has its document only in Git, for example because it is on hold. Its spec is like that of NeighborWaiting.
+	NeighborUnpublished
 )

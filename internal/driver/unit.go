@@ -71,6 +71,9 @@ type Unit struct {
 	Ownership func(ctx context.Context) (Ownership, error)
 	// Neighbors, if set, returns the other Units that may declare the same objects, sorted by name.
 	Neighbors func() []Neighbor
+	// Unpublished, if set, returns a Neighbor for each such Unit whose document in Git is not on the desired branch. It reads all
+	// documents of the environment, so use it only before a deletion.
+	Unpublished func() []Neighbor
 	// Claim, if set, must be called before any change. It fails if another Unit has the same claim.
 	Claim func(Claim) error
 	// Journal records attempts to change the Unit; nil records nothing.

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -200,6 +201,9 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Environments: e.environments, Root: e.root, Workspace: c.Workspace, Temp: c.Temp, Drivers: c.Drivers, Env: c.Env,
 		MaxParallel: c.MaxParallel, Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Now: c.Now,
+		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.Unpublished {
+			return release.Unpublished(ctx, e.newPreviewer().apply.Builder, view, commit)
+		},
 	})
 	e.runner.Secrets.InstallSops = c.InstallSops
 	e.environments.OnRead = e.runner.Secrets.DeclareDesired

@@ -121,6 +121,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(report.Probl
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
 	if action != report.Verify {
 		u.Neighbors = sync.OnceValue(neighbors{session: w, task: t}.list)
+		u.Unpublished = sync.OnceValue(func() []driver.Neighbor { return neighbors{session: w, task: t}.unpublished(ctx) })
 	}
 	if action != report.Verify && src != nil {
 		u.Claim = func(c driver.Claim) error { return w.checkClaim(ctx, t, c) }

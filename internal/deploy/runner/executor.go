@@ -55,6 +55,8 @@ type Config struct {
 	StateDir string
 	// WorkflowRun queries the forge about a workflow run. It is nil without a forge.
 	WorkflowRun func(ctx context.Context, run int64, attempt int) (forge.Run, error)
+	// Unpublished compares the documents of a source commit with a view. It may be nil.
+	Unpublished func(ctx context.Context, view *environment.View, commit string) Unpublished
 	// Review holds the run's review options. Each session adds the policy of its environment.
 	Review review.Policy
 	// MaxParallel limits the drivers that a Pool runs at once.

@@ -15,8 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// neighbors implements driver.Unit.Neighbors for one task. One commit may move an object between two Units, which run in any order.
-// Git does not list the objects of a Helm release, so the Unit that loses the object has to ask the other Unit's driver.
+// neighbors implements driver.Unit.Neighbors and Unpublished for one task. One commit may move an object between two Units, which run in
+// any order. Git does not list the objects of a Helm release, so the Unit that loses the object has to ask the other Unit's driver.
 type neighbors struct {
 	session *Session
 	task    Task
@@ -81,7 +81,7 @@ func (a neighbors) nextDocument(name string) (*observed.Unit, driver.NeighborSta
 	case u != nil && u.Metadata.Deletion != nil:
 		return nil, driver.NeighborPending
 	case state.Blocks[name] != "":
-		return a.draft(name, u), driver.NeighborWaiting
+		return a.waitingDraft(name, u), driver.NeighborWaiting
 	}
 	if deployed, _ := state.Deployed(name, u.Blob); deployed { // with an unreadable Receipt, it counts as pending
 		return u, driver.NeighborDeployed
@@ -89,27 +89,37 @@ func (a neighbors) nextDocument(name string) (*observed.Unit, driver.NeighborSta
 	return u, driver.NeighborPending
 }
 
-// draft approximates the next document of a Unit that waits for a value, such as a new image. It has the declared settings and the
-// files of the run. References keep their values in current, which may be nil, or else become placeholders.
-func (a neighbors) draft(name string, current *observed.Unit) *observed.Unit {
+// waitingDraft approximates the next document of a Unit that waits for a value, such as a new image. It has the declared settings and
+// the files of the run. current may be nil.
+func (a neighbors) waitingDraft(name string, current *observed.Unit) *observed.Unit {
 	kind, declared := a.session.declared(a.task, a.task.view.State, name)
 	if kind == "" {
 		return current
 	}
-	last := document.NewMap()
-	if current != nil {
-		last = current.Spec
-	}
+	revisionOf := func(spec *document.Node) string { return spec.Path("source", "revision").Str() }
+	revision := cmp.Or(revisionOf(declared), a.task.SourceRevision, revisionOf(a.task.Unit.Spec), revisionOf(specOf(current)))
+	return draft(name, kind, declared, current, revision)
+}
+
+// draft returns a Unit with declared settings and the files of a revision. References keep their values in current, which may be nil, or
+// else become placeholders.
+func draft(name, kind string, declared *document.Node, current *observed.Unit, revision string) *observed.Unit {
 	spec := declared
 	_ = expression.Walk("", declared, func(ref *expression.Reference) error { // the build has reported invalid references
-		value, _ := last.At(ref.At) // nil for a new reference
+		value, _ := specOf(current).At(ref.At) // nil for a new reference
 		spec = spec.WithAt(ref.At, cmp.Or(value, document.NewString(expression.Placeholder)))
 		return nil
 	})
 	if source := spec.Get("source"); !source.IsNull() {
-		revisionOf := func(spec *document.Node) string { return spec.Path("source", "revision").Str() }
-		revision := cmp.Or(revisionOf(spec), a.task.SourceRevision, revisionOf(a.task.Unit.Spec), revisionOf(last))
 		spec = spec.With("source", source.With("revision", document.NewString(revision)))
 	}
 	return &observed.Unit{Name: name, Unit: &resource.Unit{Kind: kind, Spec: spec}}
+}
+
+// specOf returns the spec of a Unit, or an empty one for nil.
+func specOf(u *observed.Unit) *document.Node {
+	if u == nil {
+		return document.NewMap()
+	}
+	return u.Spec
 }

@@ -48,6 +48,8 @@ type Task struct {
 	// SourceRevision and Declarations are the commit and the Units of the documents that the run applies, if any.
 	SourceRevision string
 	Declarations   []desired.Declaration
+	// DocumentsRevision is the commit of the documents that the run applies or plans, also if they are promoted ones, or "".
+	DocumentsRevision string
 	// Preview is set if the view holds a state that is not published.
 	Preview *Preview
 	// Shown is set if the user is asked about the task's plan; see shown.go.

@@ -46,7 +46,7 @@ func (c *comparer) checkForeign(e *effect) (err error) {
 			return err
 		}
 	}
-	if !c.spec.TakeOwnership {
+	if !c.spec.TakeOwnership && !c.deployers.LeftByPredecessor(e.live) {
 		return c.foreignError(e, e.formerOwner)
 	}
 	return nil

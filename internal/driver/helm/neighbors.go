@@ -9,11 +9,17 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
+
+// Login implements driver.Adopter.
+func (*Driver) Login(spec *document.Node) *document.Node {
+	return cluster.OwnLogin(spec, clusterPointer)
+}
 
 // release returns the name of the Unit's release.
 func (s spec) release() deployers.Release {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/delivery"
@@ -39,6 +40,11 @@ func mayBeLostWith(declared, deleted manifest.ID) bool {
 		return mayBeIn(deleted.Name)
 	}
 	return deleted.IsCRD() && strings.HasSuffix(deleted.Name, "."+declared.GVK().Group)
+}
+
+// Login implements driver.Adopter.
+func (*Driver) Login(spec *document.Node) *document.Node {
+	return cluster.OwnLogin(spec, config.ClusterPointer)
 }
 
 // Declares implements driver.Adopter. It renders a Unit that has no payload yet.

@@ -27,6 +27,7 @@ func (l *loop) previewWaitingTeardowns(ctx context.Context) error {
 			return err
 		}
 		t.Reason = reason.Marked.List().And(reason.TeardownPreview.List())
+		t.DocumentsRevision = l.source.units(state).Documents.Revision
 		t.Fallback = l.source.fallback(t.Unit)
 		tasks = append(tasks, t)
 	}

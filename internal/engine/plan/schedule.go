@@ -88,6 +88,7 @@ func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error
 	p.op.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.known.next.Unit(name).Producers(), name)...)
 	t, err := p.op.Drivers.Runner.NewTask(ctx, p.view.WithState(p.known.next), report.Plan, name)
 	t.Shown = p.shown
+	t.DocumentsRevision = p.applier.Documents().Revision
 	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: p.restores(name)}
 	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {
 		t.Preview.RolledBack = p.view.Origins().Hold(name).RolledBack

@@ -13,31 +13,47 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// ReasonToKeep returns why the Unit must not delete a live object, or "". The reason is that one of the neighbors declares it or, for
-// a Namespace or CRD, an object in it.
+// ReasonToKeep returns why the Unit must not delete a live object, or "". The reason is that another Unit declares it or, for a
+// Namespace or CRD, an object in it. It asks the given neighbors, and all Units whose documents in Git are not published yet.
 //
-// A neighbor whose objects are unknown causes a warning, so that one broken chart does not stop the other Units. If it is in the same
-// Stack, or like the Unit in none, it also keeps a volume.
+// A Unit whose objects are unknown causes a warning, so that one broken chart does not stop the other Units. If it is in the same
+// Stack, or like this Unit in none, it also keeps an object that holds data.
 func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructured, neighbors []driver.Neighbor,
 	warn func(format string, args ...any)) (reason string) {
 	id := manifest.IDOf(live)
 	isInside := func(key manifest.Key) bool { return manifest.Contains(live, key) }
+	if f.unit.Unpublished != nil {
+		neighbors = slices.Concat(neighbors, f.unit.Unpublished())
+	}
 	for _, n := range neighbors {
 		declared, err := f.declaredBy(ctx, n, id)
 		switch {
 		case slices.Contains(declared, id.Key()):
-			return "Unit " + n.Name + " declares it"
+			return f.describe(n) + " declares it"
 		case slices.ContainsFunc(declared, isInside):
-			return "deleting it would delete objects that Unit " + n.Name + " declares"
+			return "deleting it would delete objects that " + f.describe(n) + " declares"
 		case err == nil:
 			continue
 		}
-		warn("could not check whether Unit %s declares %s: %v", n.Name, id, err)
-		if id.IsVolume() && path.Dir(n.Name) == path.Dir(f.unit.QualifiedName) {
-			reason = "it holds data, and Unit " + n.Name + " may declare it"
+		warn("could not check whether %s declares %s: %v", f.describe(n), id, err)
+		if manifest.HoldsData(live) && path.Dir(n.Name) == path.Dir(f.unit.QualifiedName) {
+			reason = "it holds data, and " + f.describe(n) + " may declare it"
 		}
 	}
 	return reason
+}
+
+// describe names a neighbor in a message.
+func (f *Finder) describe(n driver.Neighbor) string {
+	switch {
+	case n.Name == f.unit.QualifiedName:
+		return "the new " + n.Kind + " Unit " + n.Name
+	case n.Name == driver.AnyUnit:
+		return "another Unit"
+	case path.Base(n.Name) == driver.AnyUnit:
+		return "a Unit of the Stack " + path.Dir(n.Name)
+	}
+	return "Unit " + n.Name
 }
 
 // declaredBy returns objects that a neighbor declares in this cluster. It may leave out those that have nothing to do with id.

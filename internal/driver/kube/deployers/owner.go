@@ -57,6 +57,11 @@ func (f *Finder) OwnerOf(live *unstructured.Unstructured) (Owner, error) {
 	return owner, err
 }
 
+// LeftByPredecessor reports whether an object comes from a KubernetesManifests Unit of the same name, which kept it in a change of kind.
+func (f *Finder) LeftByPredecessor(live *unstructured.Unstructured) bool {
+	return slices.Contains(managed.Appliers(live), managed.UnitManager(f.unit.Environment, f.unit.QualifiedName))
+}
+
 // unitOf returns the neighbor that declares a release, or the zero value.
 func (f *Finder) unitOf(r Release) driver.Neighbor {
 	for _, n := range f.Neighbors() {
