@@ -1,0 +1,85 @@
+package deployers_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
+)
+
+func TestReasonToKeep(t *testing.T) {
+	t.Parallel()
+	const (
+		declares   = "Unit db declares it"
+		mayDeclare = "it holds data, and Unit db may declare it"
+		warning    = "could not check whether Unit db declares"
+	)
+	pending := func(location, manifests string) func(*fixture) {
+		return func(f *fixture) { f.neighbors = f.neighbor("db", driver.NeighborPending, location, manifests, nil) }
+	}
+	unpublished := func(name string, err error) func(*fixture) {
+		return func(f *fixture) { f.unpublished = f.neighbor(name, driver.NeighborUnpublished, "", settings, err) }
+	}
+	deployed := func(release, status, unit string, listing error) func(*fixture) {
+		return func(f *fixture) {
+			f.neighbors = f.neighbor("db", driver.NeighborDeployed, "", "", nil)
+			f.release(release, status, unit, settings)
+			f.Fail("list Secret", listing)
+		}
+	}
+	failure := errors.New("the chart is broken")
+	broken := unpublished("db", failure)
+	claim, shop := object("PersistentVolumeClaim", "data, namespace: shop"), object("Namespace", "shop")
+	for name, c := range map[string]struct {
+		live          string
+		given         func(*fixture)
+		reason, warns string
+	}{
+		"no other Unit":             {live: settings},
+		"declared":                  {settings, pending("here@server", settings), declares, ""},
+		"in an unknown place":       {settings, pending("", object("ConfigMap", "settings")), declares, ""},
+		"in another cluster":        {settings, pending("there@server", settings), "", ""},
+		"in another namespace":      {settings, pending("", object("ConfigMap", "settings, namespace: team")), "", ""},
+		"in the deleted Namespace":  {shop, pending("", settings), "deleting it would delete objects that Unit db declares", ""},
+		"only in Git":               {settings, unpublished("db", nil), declares, ""},
+		"by the successor":          {settings, unpublished("app", nil), "the new HelmRelease Unit app declares it", ""},
+		"data that nobody declares": {claim, unpublished("db", nil), "", ""},
+
+		"by a deployed release":      {settings, deployed("db", "deployed", "db", nil), declares, ""},
+		"in its Namespace":           {shop, deployed("db", "deployed", "db", nil), "deleting it would delete objects that Unit db declares", ""},
+		"by its earlier revision":    {settings, deployed("db", "superseded", "db", nil), "", ""},
+		"by another release":         {settings, deployed("cache", "deployed", "db", nil), "", ""},
+		"by another Unit's namesake": {settings, deployed("db", "deployed", "cache", nil), "", ""},
+		"records that are denied":    {claim, deployed("db", "deployed", "db", kubetest.ErrDenied), "", ""},
+		"records that fail":          {claim, deployed("db", "deployed", "db", kubetest.ErrInternal), mayDeclare, warning},
+
+		"unknown, and no data":     {settings, broken, "", warning},
+		"unknown, and a claim":     {claim, broken, mayDeclare, warning},
+		"unknown, and a Secret":    {object("Secret", "key, namespace: shop"), broken, mayDeclare, warning},
+		"unknown, and a Namespace": {shop, broken, mayDeclare, warning},
+		"unknown, and a database":  {"{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: db}}", broken, mayDeclare, warning},
+		"an unreadable document":   {claim, unpublished("*", failure), "it holds data, and another Unit may declare it", "the chart is broken"},
+		"unknown in another Stack": {claim, unpublished("store/*", failure), "", "whether a Unit of the Stack store declares"},
+		"unknown in the Unit's Stack": {claim, func(f *fixture) {
+			f.name = "store/app"
+			unpublished("store/db", failure)(f)
+		}, "it holds data, and Unit store/db may declare it", "Unit store/db"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t, c.given)
+			finder := f.finder()
+			var warnings string
+			got := finder.ReasonToKeep(t.Context(), f.live(c.live), finder.Neighbors(), func(format string, args ...any) { warnings += fmt.Sprintf(format, args...) })
+			if got != c.reason {
+				t.Errorf("want the reason %q, got %q", c.reason, got)
+			}
+			if !strings.Contains(warnings, c.warns) || (warnings == "") != (c.warns == "") {
+				t.Errorf("want the warning %q, got %q", c.warns, warnings)
+			}
+		})
+	}
+}

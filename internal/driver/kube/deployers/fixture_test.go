@@ -1,0 +1,86 @@
+package deployers_test
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
+)
+
+// A fixture is a cluster, and the environment of the Unit "app".
+type fixture struct {
+	*kubetest.Server
+	t                      *testing.T
+	name                   string
+	neighbors, unpublished []driver.Neighbor
+	revisions              int
+}
+
+func newFixture(t *testing.T, given func(*fixture)) *fixture {
+	f := &fixture{Server: kubetest.New(t), t: t, name: "app"}
+	if given != nil {
+		given(f)
+	}
+	return f
+}
+
+func (f *fixture) finder() *deployers.Finder {
+	f.t.Helper()
+	c, err := kubetest.Connector(f.t, map[string]*kubetest.Server{"test": f.Server}).Connect("test", "")
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	u := driver.Unit{Environment: "dev", QualifiedName: f.name}
+	if f.neighbors != nil {
+		u.Neighbors = func() []driver.Neighbor { return f.neighbors }
+	}
+	if f.unpublished != nil {
+		u.Unpublished = func() []driver.Neighbor { return f.unpublished }
+	}
+	return deployers.New(u, c, "here@server")
+}
+
+// release stores a revision as Helm does. unit is the Unit that has deployed it, or "".
+func (f *fixture) release(name, status, unit, manifests string) {
+	f.revisions++
+	record, err := json.Marshal(map[string]any{"name": name, "namespace": kubetest.Namespace, "manifest": manifests, "info": map[string]any{"status": status}})
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	labels := fmt.Sprintf("owner: helm, name: %s, status: %s", name, status)
+	if unit != "" {
+		labels += ", gitopsctr.io/environment: dev, gitopsctr.io/unit: " + deployers.LabelValue(unit)
+	}
+	f.Apply("helm", fmt.Sprintf("{apiVersion: v1, kind: Secret, metadata: {name: release-%d, labels: {%s}}, stringData: {release: %q}}",
+		f.revisions, labels, base64.StdEncoding.EncodeToString(record)))
+}
+
+// neighbor returns a HelmRelease Unit for the release "db". Its driver answers with manifests in a cluster, or with an error.
+func (f *fixture) neighbor(name string, state driver.NeighborState, location, manifests string, err error) []driver.Neighbor {
+	inventory := driver.Inventory{Location: location}
+	for _, o := range kubetest.Parse(f.t, manifests) {
+		inventory.Entries = append(inventory.Entries, driver.InventoryEntry{ID: o.Encode()})
+	}
+	spec := document.NewMap(document.NewField("namespace", document.NewString(kubetest.Namespace)), document.NewField("releaseName", document.NewString("db")))
+	return []driver.Neighbor{{Name: name, Kind: deployers.ReleaseKind, Spec: spec, State: state,
+		Declares: func(context.Context, string) (driver.Inventory, error) { return inventory, err }}}
+}
+
+func (f *fixture) live(manifest string) *unstructured.Unstructured {
+	return kubetest.Parse(f.t, manifest)[0].Content
+}
+
+// object returns a core object. metadata begins with its name.
+func object(kind, metadata string) string {
+	return "---\n{apiVersion: v1, kind: " + kind + ", metadata: {name: " + metadata + "}, data: {x: eA==}}\n"
+}
+
+var settings = object("ConfigMap", "settings, namespace: shop")
