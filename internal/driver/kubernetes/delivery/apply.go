@@ -141,7 +141,7 @@ func (a *applier) write(ctx context.Context, w *write) error {
 func (a *applier) prepareLive(ctx context.Context, w *write) error {
 	switch {
 	case w.Action == diff.Replace:
-		if err := a.cluster.Delete(ctx, w.live, replacePropagation(w)); err != nil {
+		if err := a.cluster.Delete(ctx, w.live, replacePropagation(w.ID)); err != nil {
 			return err
 		}
 		return a.waiter.awaitGone(ctx, w.live, a.waiter.timeout)
@@ -157,8 +157,8 @@ func (a *applier) prepareLive(ctx context.Context, w *write) error {
 
 // replacePropagation returns the propagation policy for deleting an object that is replaced. The dependents of a StatefulSet can
 // include volume claims, so they are orphaned and the new StatefulSet adopts them.
-func replacePropagation(w *write) metav1.DeletionPropagation {
-	if w.Is("apps", "StatefulSet") {
+func replacePropagation(id manifest.ID) metav1.DeletionPropagation {
+	if id.Is("apps", "StatefulSet") {
 		return metav1.DeletePropagationOrphan
 	}
 	return metav1.DeletePropagationBackground

@@ -46,12 +46,6 @@ func runRows(t *testing.T, rows map[string]row) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t, r)
-			if r.deployed != "" {
-				f.deploy(r.deployed)
-			}
-			if r.given != nil {
-				r.given(f)
-			}
 			if r.run == nil {
 				r.run = reconcile
 			}
@@ -89,11 +83,18 @@ type fixture struct {
 // manager is the field manager of the Unit "app".
 const manager = "gitopsctr-dev-app"
 
+// newFixture returns the situation before the operation of a row.
 func newFixture(t *testing.T, r row) *fixture {
 	f := &fixture{Server: kubetest.New(t), t: t, other: kubetest.New(t), chart: r.chart, settings: r.settings}
 	f.options.Clusters = kubetest.Connector(t, map[string]*kubetest.Server{"test": f.Server, "alias": f.Server, "other": f.other})
 	f.unit = driver.Unit{Environment: "dev", QualifiedName: "app", Kind: "KubernetesManifests", Log: &f.log, Journal: f, Reviewer: f,
 		Ownership: func(context.Context) (driver.Ownership, error) { return f.ownership, nil }}
+	if r.deployed != "" {
+		f.deploy(r.deployed)
+	}
+	if r.given != nil {
+		r.given(f)
+	}
 	return f
 }
 

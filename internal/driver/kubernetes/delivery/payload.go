@@ -26,14 +26,13 @@ func (p *payload) tracked() manifest.Objects {
 	return slices.DeleteFunc(p.all(), p.outlivesRelease).Distinct()
 }
 
-// outlivesRelease reports whether an object of a chart is never pruned, because it holds data and helm uninstall would leave it
-// too. That applies to the crds/ directory, and to hooks that are volumes, Namespaces or CRDs.
+// outlivesRelease reports whether an object of a chart is never pruned, as helm uninstall would leave it too. That applies to the
+// crds/ directory, and to irreplaceable hooks.
 func (p *payload) outlivesRelease(o manifest.Object) bool {
 	if !p.spec.Helm() {
 		return false
 	}
-	holdsData := o.IsVolume() || o.Cascades()
-	return o.FromCRDDirectory() || (holdsData && o.IsHook())
+	return o.FromCRDDirectory() || (irreplaceable(o.ID) && o.IsHook())
 }
 
 // manifestProtections returns the reasons for which a teardown keeps objects even if their live state shows none.

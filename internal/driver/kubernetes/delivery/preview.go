@@ -210,10 +210,9 @@ func (v *previewer) dryRunUpdate(ctx context.Context, w *write, mode purpose) (m
 }
 
 // previewReplace plans to delete an object and create it again, because an immutable field changes. It returns immutable, the
-// error of the update, if the object holds data, is protected or is shared with another Unit.
+// error of the update, if the object is irreplaceable, protected or shared with another Unit.
 func (v *previewer) previewReplace(ctx context.Context, w *write, immutable error) error {
-	holdsData := w.Cascades() || w.IsVolume()
-	if holdsData || manifest.Protection(w.live) != "" || manifest.Protection(w.After) != "" {
+	if irreplaceable(w.ID) || manifest.Protection(w.live) != "" || manifest.Protection(w.After) != "" {
 		return immutable
 	}
 	if len(v.peers.declaring(ctx, w.Key())) > 0 || v.peers.foreignUnit(w.live, w.takeover.From...) != "" {
@@ -242,7 +241,7 @@ func applyError(spec *config.Spec, id manifest.ID, err error) *driver.Error {
 	case cluster.IsNamespaceMissing(err):
 		e.Fix = "add the Namespace to the manifests, or have it created with delivery.createNamespace if it is the Unit's own"
 	case !cluster.IsImmutable(err): // keep the general remedy
-	case spec.Delivery.Recreate || id.Cascades() || id.IsVolume():
+	case spec.Delivery.Recreate || irreplaceable(id):
 		e.Fix = "revert the change or delete the object yourself; volumes, Namespaces, CRDs, and protected or shared objects are never recreated"
 	default:
 		e.Fix = "revert the change, or set delivery.recreate to true to delete and create the object"

@@ -67,7 +67,7 @@ func TestPruning(t *testing.T) {
 		"a terminating object": {deployed: app + configMap("a, finalizers: [x]"), next: app, omits: "deleted",
 			given: func(f *fixture) { f.Delete("ConfigMap shop/a") }},
 		"an object that becomes ignored in its manifest": {deployed: app + a, next: app + configMap("a"+ignored), says: "ConfigMap a stays as it is"},
-		"and then leaves the manifests": {deployed: app + a, given: func(f *fixture) { f.deploy(app + configMap("a"+ignored)) }, next: app},
+		"and then leaves the manifests":                  {deployed: app + a, given: func(f *fixture) { f.deploy(app + configMap("a"+ignored)) }, next: app},
 		"an unreadable object": {deployed: app + a, next: app, fails: "read ConfigMap a",
 			given: func(f *fixture) { f.Fail("get ConfigMap shop/a", kubetest.ErrDenied) }},
 		"a refused deletion": {deployed: app + a, next: app, plan: "destroy ConfigMap a", fails: "delete ConfigMap a",

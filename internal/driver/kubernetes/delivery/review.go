@@ -12,12 +12,12 @@ func (d *Delivery) review(ctx context.Context, changes []diff.Change) error {
 	if d.unit.Reviewer == nil {
 		return nil
 	}
-	proposal, err := diff.Proposal(changes)
+	proposal, err := d.proposal(changes)
 	if err != nil {
 		return err
 	}
 	if len(d.payload.generated) > 0 { // mask only the resources that are compared; the text and the JSON keep the actual values
-		masked, err := diff.Proposal(d.maskGenerated(changes))
+		masked, err := d.proposal(d.maskGenerated(changes))
 		if err != nil {
 			return err
 		}
