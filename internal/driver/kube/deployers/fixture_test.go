@@ -2,9 +2,6 @@ package deployers_test
 
 import (
 	"context"
-	"encoding/base64"
-	"encoding/json"
-	"fmt"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -21,7 +18,6 @@ type fixture struct {
 	t                      *testing.T
 	name                   string
 	neighbors, unpublished []driver.Neighbor
-	revisions              int
 }
 
 func newFixture(t *testing.T, given func(*fixture)) *fixture {
@@ -48,19 +44,13 @@ func (f *fixture) finder() *deployers.Finder {
 	return deployers.New(u, c, "here@server")
 }
 
-// release stores a revision as Helm does. unit is the Unit that has deployed it, or "".
+// release stores a revision. unit is the Unit that has deployed it, or "".
 func (f *fixture) release(name, status, unit, manifests string) {
-	f.revisions++
-	record, err := json.Marshal(map[string]any{"name": name, "namespace": kubetest.Namespace, "manifest": manifests, "info": map[string]any{"status": status}})
-	if err != nil {
-		f.t.Fatal(err)
-	}
-	labels := fmt.Sprintf("owner: helm, name: %s, status: %s", name, status)
+	var labels string
 	if unit != "" {
-		labels += ", gitopsctr.io/environment: dev, gitopsctr.io/unit: " + deployers.LabelValue(unit)
+		labels = "gitopsctr.io/environment: dev, gitopsctr.io/unit: " + deployers.LabelValue(unit)
 	}
-	f.Apply("helm", fmt.Sprintf("{apiVersion: v1, kind: Secret, metadata: {name: release-%d, labels: {%s}}, stringData: {release: %q}}",
-		f.revisions, labels, base64.StdEncoding.EncodeToString(record)))
+	f.StoreRelease(name, status, labels, manifests)
 }
 
 // neighbor returns a HelmRelease Unit for the release "db". Its driver answers with manifests in a cluster, or with an error.

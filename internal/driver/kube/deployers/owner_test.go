@@ -74,14 +74,17 @@ func TestFindsForeign(t *testing.T) {
 	})
 	finder := f.finder()
 	for live, want := range map[string]bool{settings: true, annotated("first"): true, annotated("ours"): false, object("Namespace", "shop"): false} {
-		if got, err := finder.FindsForeign([]*unstructured.Unstructured{f.live(live)}); got != want || err != nil {
-			t.Errorf("%s: want foreign %t, got %t (%v)", live, want, got, err)
+		if got, err := finder.Foreign([]*unstructured.Unstructured{f.live(live)}); (len(got) == 1) != want || err != nil {
+			t.Errorf("%s: want foreign %t, got %v (%v)", live, want, got, err)
 		}
 	}
 
 	f.Fail("list Secret", kubetest.ErrInternal)
 	if _, err := finder.OwnerOf(f.live(annotated("first"))); err != nil {
 		t.Errorf("want the cached records, got %v", err)
+	}
+	if _, err := finder.Foreign([]*unstructured.Unstructured{f.live(annotated("second"))}); err == nil {
+		t.Error("want the error of the request")
 	}
 }
 

@@ -6,6 +6,8 @@
 package kubetest
 
 import (
+	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -108,6 +110,18 @@ func (s *Server) write(verb, manager, manifests string) {
 			s.t.Errorf("%s: %v", r, err)
 		}
 	}
+}
+
+// StoreRelease stores the first revision of a release as Helm does, with further labels. It creates none of its objects.
+func (s *Server) StoreRelease(name, status, labels, manifests string) {
+	s.t.Helper()
+	record, err := json.Marshal(map[string]any{"name": name, "namespace": Namespace, "manifest": manifests, "info": map[string]any{"status": status}})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.Apply("helm", fmt.Sprintf("{apiVersion: v1, kind: Secret, stringData: {release: %q}, "+
+		"metadata: {name: sh.helm.release.v1.%s.v1, labels: {owner: helm, name: %[2]s, status: %s, %s}}}",
+		base64.StdEncoding.EncodeToString(record), name, status, labels))
 }
 
 // Get returns a copy of an object, or nil.

@@ -57,3 +57,50 @@ func TestLossesHaveATypeAndSayWhetherTheyHoldData(t *testing.T) {
 		})
 	}
 }
+
+func TestIndirectLosses(t *testing.T) {
+	const always = "pre-install,pre-upgrade"
+	plans := func(deployed, next, actions string, given func(*fixture)) row {
+		return row{chart: true, deployed: deployed, given: given, next: next + "# changed\n", run: plan, plan: actions}
+	}
+	s, recreated, removed := secret("s"), secret(hook("s", always, "")), secret(hook("s", always, "hook-succeeded"))
+	scaled := func(replicas string) string {
+		return object("apps/v1", "StatefulSet", "db", "spec: {replicas: "+replicas+
+			", volumeClaimTemplates: [{metadata: {name: disk}}], persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}}")
+	}
+	disks := func(f *fixture) { f.Edit("controller", claim("disk-db-0")+claim("disk-db-1")) }
+	const scalesDown = "update StatefulSet db; destroy PersistentVolumeClaim disk-db-1"
+	twice := secret(hook("s", "pre-upgrade,post-upgrade", "hook-succeeded"))
+	runRows(t, map[string]row{
+		"a Secret becomes a hook":       plans(s, recreated, "replace Secret s", nil),
+		"that is deleted afterwards":    plans(s, removed, "create Secret s; destroy Secret s", nil),
+		"in two phases":                 plans(s, twice, "create Secret s; create Secret s; destroy Secret s", nil),
+		"an install hook starts to run": plans(secret(hook("s", "pre-install", "")), recreated, "replace Secret s", nil),
+		"a hook gets another policy":    plans(recreated, removed, "create Secret s; destroy Secret s", nil),
+		"a hook runs as it always has":  plans(recreated, recreated, "create Secret s", nil),
+		"a new hook":                    plans(a, a+recreated, "create Secret s", nil),
+		"a hook without data":           plans(a, configMap(hook("a", always, "")), "create ConfigMap a", nil),
+		"a Namespace":                   plans(team, namespace(hook("team", always, "")), "create Namespace team", nil),
+		"a protected Secret":            plans(secret("s"+kept), recreated, "create Secret s", nil),
+		"a peer's Secret":               plans(s, recreated, "create Secret s", func(f *fixture) { f.peer("db", s, "") }),
+		"a Secret that a failed attempt has created": plans(a, changed("a")+recreated, "create Secret s; update ConfigMap a",
+			func(f *fixture) { f.interrupt(reconcile, changed("a")+recreated, "apply ConfigMap") }),
+		"a Secret that a failed attempt did not reach": plans(s, recreated, "replace Secret s", func(f *fixture) { f.interrupt(reconcile, recreated, "delete") }),
+		"a hook in a repair": {chart: true, deployed: a + recreated, given: func(f *fixture) { f.Delete("ConfigMap shop/a") }, next: a + recreated, run: plan,
+			plan: "create Secret s; create ConfigMap a"},
+		"an installation meets a custom resource": {chart: true, next: thing(hook("t", always, "")), run: plan, plan: "replace Thing t",
+			given: func(f *fixture) {
+				f.Apply("kubectl", things)
+				f.Apply("kubectl", thing(hook("t", always, "")))
+			}},
+		"a delete hook": {chart: true, deployed: a, given: func(f *fixture) { f.Edit("kubectl-create", s) }, next: secret(hook("s", "pre-delete", "")),
+			run: planTeardown, plan: "replace Secret s; destroy ConfigMap a; forget Secret s"},
+
+		"scaling down":      plans(scaled("2"), scaled("1"), scalesDown, disks),
+		"scaling up":        plans(scaled("2"), scaled("3"), "update StatefulSet db", disks),
+		"without a cluster": {given: published(scaled("2")), next: scaled("1"), run: planOffline, plan: scalesDown},
+		"external delivery": {settings: "mode: external", given: published(scaled("2")), next: scaled("1"), run: planOffline, plan: "update StatefulSet db"},
+		"the claims of a Namespace": {deployed: team, given: func(f *fixture) { f.Edit("kubectl", claim("c, namespace: team")) }, next: team, run: planTeardown,
+			plan: "destroy Namespace team", says: "with PersistentVolumeClaim team/c"},
+	})
+}

@@ -207,6 +207,9 @@ func (f *fixture) deploy(manifests string) {
 	}
 	spec := f.spec(manifests, f.settings)
 	f.unit.Previous.Spec = func(context.Context) *document.Node { return spec }
+	f.unit.Previous.Payloads = func(context.Context) []driver.PublishedPayload {
+		return []driver.PublishedPayload{{Digest: config.Decode(spec).Materialization.Digest, Files: payload(manifests)}}
+	}
 }
 
 // interrupt runs an operation that fails at a request.
@@ -263,14 +266,19 @@ func (f *fixture) check(want row, err error) {
 		output += err.Error()
 	}
 	output = short(output)
-	if (err == nil) != (want.fails == "") || (err != nil && !strings.Contains(short(err.Error()), want.fails)) {
-		f.t.Errorf("want the error %q, got %v", want.fails, err)
-	}
+	f.wantError(want.fails, err)
 	f.equal("plan", want.plan, actions(f.proposal.Resources))
 	f.equal("writes", want.writes, f.Writes())
 	f.equal("deferred", want.deferred, f.deferred())
 	if !strings.Contains(output, want.says) || (want.omits != "" && strings.Contains(output, want.omits)) {
 		f.t.Errorf("want %q and no %q in:\n%s", want.says, want.omits, output)
+	}
+}
+
+func (f *fixture) wantError(part string, err error) {
+	f.t.Helper()
+	if (err == nil) != (part == "") || (err != nil && !strings.Contains(short(err.Error()), part)) {
+		f.t.Errorf("want the error %q, got %v", part, err)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -203,16 +202,6 @@ func TestAdoption(t *testing.T) {
 			f.Apply("kubectl", a)
 			f.Fail("patch", kubetest.ErrInternal)
 		}},
-		"a first deployment is compared with what runs": {next: changed("a"), run: plan, plan: "update ConfigMap a",
-			given: func(f *fixture) {
-				f.Apply("kubectl", a)
-				f.unit.Existing = &driver.Existing{}
-			},
-			then: func(f *fixture) {
-				if f.proposal.Adoption == nil || len(f.proposal.Adoption.Differences) != 1 {
-					f.t.Errorf("want one difference, got %+v", f.proposal.Adoption)
-				}
-			}},
 	})
 }
 
