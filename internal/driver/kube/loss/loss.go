@@ -17,8 +17,11 @@ import (
 )
 
 // WithClaims returns the deletion or replacement of a Namespace with the claims in it as its contents, or with a note that they could
-// not be listed. It returns any other change as it is.
+// not be listed. It does the same for a StatefulSet that takes its claims with it, and returns any other change as it is.
 func WithClaims(ctx context.Context, c *cluster.Cluster, change diff.Change) diff.Change {
+	if deletesClaims(change) {
+		change.Contents = claimsOfStatefulSet(ctx, c, change)
+	}
 	if !change.IsNamespace() || !change.Action.Destructive() {
 		return change
 	}
