@@ -1,4 +1,4 @@
-// Package api has no code. Its subpackages define the document formats (docs/spec/documents.md), and know nothing of Git or of drivers.
+// Package api groups the packages that define the document formats (docs/spec/documents.md). They know nothing of Git or of drivers.
 // Each may import those before it:
 //
 //   - document: YAML and JSON trees with positions, and the emitter whose bytes determine digests

@@ -1,4 +1,4 @@
-// Package deploy has no code. Its subpackages are the steps that the operations in package engine combine.
+// Package deploy groups the steps of deployments, promotions and rollbacks, which the operations in package engine combine.
 //
 // A deployment takes these in order:
 //

@@ -1,4 +1,4 @@
-// Package git has no code. Its subpackages are the only users of go-git, and know nothing of documents.
+// Package git groups the packages that read, fetch and push commits. They are the only users of go-git, and know nothing of documents.
 //
 //   - gitstate: the private object store. It reads the user's clone without changing it, fetches, and pushes by compare-and-swap.
 //   - transport: the connections to a remote, with their credentials

@@ -1,4 +1,4 @@
-// Package state has no code. Its subpackages read and encode the contents of an environment's branches, and answer questions about them.
+// Package state groups the packages that read and encode the contents of an environment's branches, and answer questions about them.
 // They decide no operation and run no driver.
 //
 // Start at environment, whose View has all branches at one moment. The others are its parts:
