@@ -16,7 +16,7 @@ func TestOnlyOriginReadsPromotionRecords(t *testing.T) {
 	allowed := []string{
 		"state/origin/records.go",
 		// These write the records.
-		"deploy/builder/promoted_units.go", "engine/apply/purpose.go", "engine/promote/target.go", "engine/rollback/promoted.go",
+		"deploy/builder/promoted_units.go", "engine/apply/purpose.go", "engine/promote/promotion.go", "engine/rollback/promoted.go",
 		// These list, validate or keep every file of a branch, and interpret no promotion.
 		"state/observed/scan.go", "state/observed/schemas.go", "state/desired/undeclared.go",
 	}

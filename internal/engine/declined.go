@@ -23,7 +23,7 @@ func (e *Engine) Apply(ctx context.Context, r apply.Request) (operation.Outcome,
 
 // Promote publishes or previews a promotion.
 func (e *Engine) Promote(ctx context.Context, r promote.Request) (operation.Outcome, error) {
-	outcome, err := e.promotions.Promote(ctx, r)
+	outcome, err := e.promotions.Promote(ctx, e.withReview(r))
 	return outcome, e.explainRefusal(ctx, environment.Target{Environment: r.To}, err)
 }
 

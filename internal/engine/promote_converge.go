@@ -21,9 +21,10 @@ import (
 // plan as its review. If the run already has a reviewed plan, it uses that one and does not plan again.
 func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, confirm func(context.Context) error) (operation.Outcome, error) {
 	e.runner.Review.Mode = review.Require
-	if len(e.runner.Review.Files) > 0 {
+	r = e.withReview(r)
+	if len(r.Reviewed) > 0 {
 		if err := confirm(ctx); err != nil {
-			return operation.Outcome{}, e.refusePromotion(ctx, r, slices.Sorted(maps.Keys(e.runner.Review.Files[0].Units)), err)
+			return operation.Outcome{}, e.refusePromotion(ctx, r, slices.Sorted(maps.Keys(r.Reviewed[0].Units)), err)
 		}
 		return e.promoteReviewed(ctx, r, e.runner.NewShown(review.OnlyLosses)) // that plan is not on the screen
 	}
@@ -48,12 +49,21 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 			return operation.Outcome{}, err
 		}
 		if len(overtaken) == 0 {
-			e.runner.Review.Files = []*changeset.Record{planned.Record}
+			r.Reviewed = []*changeset.Record{planned.Record}
 			r.LeftOut = planned.LeftOut
 			return e.promoteReviewed(ctx, r, plan.Shown)
 		}
 		e.emit(operation.OvertakenNote(overtaken))
 	}
+}
+
+// withReview returns a request with the approval codes that Enforce has set, and with its reviewed plans unless the request has one.
+func (e *Engine) withReview(r promote.Request) promote.Request {
+	if len(r.Reviewed) == 0 {
+		r.Reviewed = e.runner.Review.Files
+	}
+	r.Approvals = e.runner.Review.Approvals
+	return r
 }
 
 // refusePromotion returns the error for a promotion of some Units that the user has not confirmed.
@@ -83,12 +93,13 @@ func (e *Engine) overtaken(ctx context.Context, planned report.Run) ([]string, e
 	return now.Overtaken(then, units), nil
 }
 
-// promoteReviewed publishes and deploys the promotion that the run's reviewed plan shows.
+// promoteReviewed publishes and deploys the promotion that the request's reviewed plan shows.
 func (e *Engine) promoteReviewed(ctx context.Context, r promote.Request, shown *review.Shown) (operation.Outcome, error) {
 	published, err := e.Promote(ctx, r)
 	if err != nil || published.Deployment == nil {
 		return published, err
 	}
+	e.runner.Review.Files = r.Reviewed // the drivers may do only what that plan shows
 	d := published.Deployment
 	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true, Shown: shown,
 		Promoted: d.Promoted})

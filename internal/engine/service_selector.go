@@ -27,6 +27,7 @@ type ServiceSelector struct {
 	environments *environment.Repository
 	apply        *apply.Operation // logs nothing, because the operation reads the documents again
 	promote      *promote.Operation
+	withReview   func(promote.Request) promote.Request
 	plan         *plan.Operation
 	emit         func(report.Event)
 }
@@ -60,7 +61,7 @@ func (s *ServiceSelector) ForPlan(ctx context.Context, r *plan.Request, names []
 // ForPromotion selects among the target's documents, because the target may have no Units yet.
 func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, names []string) error {
 	return s.expandWith((*workset.Catalog).SelectRelease, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
-		view, request, err := s.promote.Specification(ctx, *r)
+		view, request, err := s.promote.Specification(ctx, s.withReview(*r))
 		if err != nil {
 			return nil, err
 		}

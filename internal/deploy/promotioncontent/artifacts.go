@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -36,16 +37,16 @@ func (d *draft) promotedBuilds(ctx context.Context, u *unit) ([]promotionsource.
 	return d.tracer.BuildsOf(ctx, source, reads...)
 }
 
-// promotedValues holds the data that DescribeDigests needs about one released Unit.
+// promotedValues holds the data that DigestNotes needs about one released Unit.
 type promotedValues struct {
 	unit  string
 	reads []desired.PromotedRead // the values that it reads from the pinned source
 	has   []string               // the strings in its current spec
 }
 
-// DescribeDigests adds notes with the new digests that the Units get from the source. Call it after promotionsource.Reader.Prove, which may
+// DigestNotes returns notes with the new digests that the Units get from the source. Call it after promotionsource.Reader.Prove, which may
 // move the source to other Receipts.
-func (r *Release) DescribeDigests(source *desired.Promotion) {
+func (r *Release) DigestNotes(source *desired.Promotion) []report.Note {
 	var notes findings
 	for _, v := range r.promotedValues {
 		for _, read := range v.reads {
@@ -60,5 +61,5 @@ func (r *Release) DescribeDigests(source *desired.Promotion) {
 			}
 		}
 	}
-	r.Notes = append(r.Notes, notes.notes()...)
+	return notes.notes()
 }

@@ -94,7 +94,7 @@ type Release struct {
 	Unproven []string
 	// otherTexts has the results of OtherText.
 	otherTexts map[string]string
-	// promotedValues are kept for DescribeDigests.
+	// promotedValues are kept for DigestNotes.
 	promotedValues []promotedValues
 }
 

@@ -38,6 +38,20 @@ type Source struct {
 	EvidenceBranch string
 }
 
+// Needing returns the source of a promotion for which only some Units must be clean, or all if units is nil.
+func (s *Source) Needing(units []string) *Source {
+	next := *s
+	next.Needed = units
+	return &next
+}
+
+// WithEvidenceOf returns the source with an EvidenceBranch.
+func (s *Source) WithEvidenceOf(branch string) *Source {
+	next := *s
+	next.EvidenceBranch = branch
+	return &next
+}
+
 // An UncleanError refuses to promote from a state that is not proven to work (docs/spec/promotion-git-action.md, section 3.2).
 type UncleanError struct {
 	Environment, Revision string

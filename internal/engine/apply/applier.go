@@ -22,9 +22,6 @@ type Applier struct {
 	Builder *builder.Builder
 	Guards  *builder.Guards
 
-	// OnlyUnitChanges drops all edits of a candidate unless a Unit changes, waits or stops waiting. A gated promotion sets it,
-	// to avoid a pull request that only records newer commits.
-	OnlyUnitChanges bool
 	// ReportsClone makes the next build log how the user's clone differs from the documents that the run uses. The
 	// report waits for a build because it needs the expanded Stacks.
 	ReportsClone bool
@@ -225,7 +222,7 @@ func (a *Applier) Predict(ctx context.Context, view *environment.View, values bu
 // hasNoEffect reports whether a candidate has nothing to deploy or review.
 func (a *Applier) hasNoEffect(view *environment.View, c *desired.Candidate) bool {
 	blocks := view.State.Blocks
-	if a.OnlyUnitChanges && len(c.ChangedUnits())+len(c.Blocks)+len(blocks) == 0 {
+	if a.purpose.onlyUnitChanges && len(c.ChangedUnits())+len(c.Blocks)+len(blocks) == 0 {
 		return true
 	}
 	return c.OnlyNotesFailedRenderings(blocks) || (view.Gated() && c.OnlyNotesWaits(blocks))

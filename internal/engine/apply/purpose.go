@@ -26,8 +26,6 @@ type Purpose struct {
 	// Context has the parameters of the operation that go into the candidate ID (docs/spec/promotion-git-action.md, section
 	// 2.3).
 	Context *document.Node
-	// Review returns the title and text of a candidate's pull request; nil uses those of apply.
-	Review func(view *environment.View, c *desired.Candidate) (title string, text report.Proposal)
 	// Promoting is the promotion in progress and Promotion its document. Both are nil except in promote.
 	Promoting *builder.Promoting
 	Promotion *desired.File
@@ -35,6 +33,27 @@ type Purpose struct {
 	PromotionPath string
 	// Plan returns the plan record that reviews a candidate of the promotion. It is nil if there is none.
 	Plan func(view *environment.View, c *desired.Candidate) ([]byte, error)
+
+	proposal        ProposalWriter // nil writes that of apply
+	onlyUnitChanges bool           // see OnlyForUnitChanges
+}
+
+// A ProposalWriter returns the title and text of a candidate's pull request.
+type ProposalWriter func(ctx context.Context, view *environment.View, c *desired.Candidate) (title string, text report.Proposal, err error)
+
+// WithProposal returns an Applier that continues the work of a, and words its pull requests with write.
+func (a *Applier) WithProposal(write ProposalWriter) *Applier {
+	next := *a
+	next.purpose.proposal = write
+	return &next
+}
+
+// OnlyForUnitChanges returns an Applier that continues the work of a, and drops all edits of a candidate unless a Unit changes, waits or
+// stops waiting. A gated promotion uses it to avoid a pull request that only records newer commits.
+func (a *Applier) OnlyForUnitChanges() *Applier {
+	next := *a
+	next.purpose.onlyUnitChanges = true
+	return &next
 }
 
 // record writes the Promotion document and the reviewed plan, if there are any, into a candidate. If there is no
@@ -112,11 +131,14 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 	}
 	out.Message = a.candidateMessage(out.Units).String()
 	out.Considered = a.considers
-	review := a.review
-	if a.purpose.Review != nil {
-		review = a.purpose.Review
+	write := a.proposal
+	if a.purpose.proposal != nil {
+		write = a.purpose.proposal
 	}
-	title, text := review(view, c)
+	title, text, err := write(ctx, view, c)
+	if err != nil {
+		return nil, err
+	}
 	if err := a.addCoverage(ctx, view, c, &text); err != nil {
 		return nil, err
 	}

@@ -76,8 +76,8 @@ func (nothingAssumed) Assume(*expression.Reference) (expression.Evidence, bool) 
 	return expression.Evidence{}, false
 }
 
-// review returns the text of the pull request that applies documents.
-func (a *Applier) review(view *environment.View, c *desired.Candidate) (title string, text report.Proposal) {
+// proposal is the ProposalWriter for a pull request that applies documents.
+func (a *Applier) proposal(_ context.Context, view *environment.View, c *desired.Candidate) (string, report.Proposal, error) {
 	source := a.Documents().Revision
 	if source == "" {
 		source = "none: built from a worktree or from the desired Stacks"
@@ -97,5 +97,5 @@ func (a *Applier) review(view *environment.View, c *desired.Candidate) (title st
 		Facts: []report.Fact{{Name: "Source revision", Value: source}, {Name: "Built on", Value: view.Desired.Revision()}},
 		Units: ProposedUnits(view.Desired, c),
 		Next:  next,
-	}
+	}, nil
 }

@@ -19,15 +19,15 @@ import (
 // promoted state takes nothing new from its source, so it keeps that source even if it is no longer allowed (docs/spec/policy.md,
 // "The source of a promotion").
 
-// defaultSource returns the source environment of a request that names none.
-func (t *target) defaultSource(r Request, view *environment.View) (string, error) {
-	policy, err := t.rules.Policy()
+// defaultSource returns the source environment of an order that names none.
+func defaultSource(o order, tree *authored.Tree, view *environment.View) (string, error) {
+	policy, err := view.Rules.Policy()
 	if err != nil {
 		return "", err
 	}
-	allowed := t.rules.AllowedSources()
-	if policy.Proven() && r.wantsLastState() {
-		last, err := lastSources(r, view)
+	allowed := view.Rules.AllowedSources()
+	if policy.Proven() && o.wantsLastState() {
+		last, err := lastSources(o, view)
 		if err != nil {
 			return "", err
 		}
@@ -36,13 +36,13 @@ func (t *target) defaultSource(r Request, view *environment.View) (string, error
 			return last[max(firstAllowed, 0)], nil
 		}
 	}
-	for _, sources := range [][]string{allowed, t.scope.Configuration.AllowedSources} {
+	for _, sources := range [][]string{allowed, view.Configuration.AllowedSources} {
 		if len(sources) == 1 {
 			return sources[0], nil
 		}
 	}
 	return "", &operation.UsageError{Message: fmt.Sprintf("name the source with --from-environment (the input from-environment); %s allows: %s%s",
-		r.To, wording.OrNone(allowed), mistakenForTarget(t.tree, t.scope.Project, t.scope.Configuration))}
+		o.To, wording.OrNone(allowed), mistakenForTarget(tree, view.Project, view.Configuration))}
 }
 
 // mistakenForTarget returns a hint if an environment has no source but is the source of others, or else "".
@@ -64,13 +64,13 @@ func mistakenForTarget(tree *authored.Tree, p environment.Project, named *resour
 }
 
 // lastSources returns the environments from which the selected Units were last promoted, sorted.
-func lastSources(r Request, view *environment.View) (names []string, err error) {
+func lastSources(o order, view *environment.View) (names []string, err error) {
 	record, err := view.Origins().Promotions()
 	if err != nil {
 		return nil, err
 	}
 	for name, u := range record.Units {
-		if r.selects(name) && u.Promotion.Environment != "" {
+		if o.selects(name) && u.Promotion.Environment != "" {
 			names = append(names, u.Promotion.Environment)
 		}
 	}
@@ -80,30 +80,29 @@ func lastSources(r Request, view *environment.View) (names []string, err error) 
 
 // checkAllowed refuses a source that the target does not allow. A preview of a source that only the specification revision allows gets
 // a warning instead, so that the pull request which adds the source can be planned.
-func (t *target) checkAllowed(ctx context.Context, r Request, view *environment.View) error {
-	refusal := t.sourceRefusal()
+func (s sourcePicker) checkAllowed(ctx context.Context) (warnings []report.Note, _ error) {
+	refusal := s.envs.sourceRefusal()
 	if refusal == nil {
-		return nil
+		return nil, nil
 	}
-	if keeps, err := t.keepsLastState(ctx, r, view); keeps || err != nil {
-		return err
+	if keeps, err := s.keepsLastState(ctx); keeps || err != nil {
+		return nil, err
 	}
-	if r.publishes() || !slices.Contains(t.scope.Configuration.AllowedSources, r.From) {
-		return refusal
+	if s.order.publishes() || !slices.Contains(s.envs.target.Configuration.AllowedSources, s.envs.source.Environment) {
+		return nil, refusal
 	}
-	t.sourceWarnings = []report.Note{report.Notef("WARN", "this promotion cannot be published: %s", refusal.Message).
-		Explained(report.Explain("this promotion will be refused").Quoting(refusal.Message))}
-	return nil
+	return []report.Note{report.Notef("WARN", "this promotion cannot be published: %s", refusal.Message).
+		Explained(report.Explain("this promotion will be refused").Quoting(refusal.Message))}, nil
 }
 
 // sourceRefusal returns the error for a source that is not allowed, or nil.
-func (t *target) sourceRefusal() *document.Error {
-	if slices.Contains(t.rules.AllowedSources(), t.from.Name) {
+func (e environments) sourceRefusal() *document.Error {
+	if slices.Contains(e.rules.AllowedSources(), e.source.Environment) {
 		return nil
 	}
-	lists := t.rules.SourceLists()
+	lists := e.rules.SourceLists()
 	allowed := describeLists(lists)
-	fix := fmt.Sprintf("promote from an allowed environment, or add %s to the list on %s", t.from.Name, lists[0].Branch)
+	fix := fmt.Sprintf("promote from an allowed environment, or add %s to the list on %s", e.source.Environment, lists[0].Branch)
 	switch {
 	case len(lists) > 1:
 		fix = fmt.Sprintf("both branches must allow it; when you replace a source, keep the old source on %s until the change reaches %s",
@@ -111,11 +110,11 @@ func (t *target) sourceRefusal() *document.Error {
 	case lists[0].Branch == "":
 		fix = "add it there in a commit of its own, and promote with that specification revision"
 	}
-	if len(lists) == 1 && slices.Equal(lists[0].Sources, t.scope.Configuration.AllowedSources) {
+	if len(lists) == 1 && slices.Equal(lists[0].Sources, e.target.Configuration.AllowedSources) {
 		allowed = "allowed: " + wording.OrNone(lists[0].Sources)
 	}
-	return &document.Error{File: t.scope.Configuration.File, Pointer: "/spec/promotion/allowedSources", Fix: fix,
-		Message: fmt.Sprintf("environment %s may not be promoted from %s; %s", t.scope.Environment, t.from.Name, allowed)}
+	return &document.Error{File: e.target.Configuration.File, Pointer: "/spec/promotion/allowedSources", Fix: fix,
+		Message: fmt.Sprintf("environment %s may not be promoted from %s; %s", e.target.Environment, e.source.Environment, allowed)}
 }
 
 // describeLists names the sources that each branch allows.
@@ -129,13 +128,13 @@ func describeLists(lists []environment.SourceList) string {
 
 // keepsLastState reports whether a proven hotfix or setting reads the source at the commit that its Units were last promoted from. The
 // commit of a plan or candidate is untrusted, so it is compared.
-func (t *target) keepsLastState(ctx context.Context, r Request, view *environment.View) (bool, error) {
-	if !t.policy.Proven() || !r.wantsLastState() {
+func (s sourcePicker) keepsLastState(ctx context.Context) (bool, error) {
+	if !s.policy.Proven() || !s.order.wantsLastState() {
 		return false, nil
 	}
-	last, err := t.lastPromoted(ctx, r, view)
+	last, err := s.lastPromoted(ctx, s.view)
 	if err != nil || last.DesiredRevision == "" {
 		return false, err
 	}
-	return !t.pinned || t.source.Desired.Revision() == last.DesiredRevision, nil
+	return !s.order.basis.isRecorded() || s.envs.pinned.Desired.Revision() == last.DesiredRevision, nil
 }

@@ -3,25 +3,45 @@ package promote
 import (
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
+// deployment describes the converge that deploys a published promotion. It is the converge that a plan previews.
+func (p *promotion) deployment(published *environment.View, c *desired.Candidate, leftOut selection.Exclusions) *operation.Deployment {
+	o := p.order
+	request := apply.Request{Target: environment.Target{Environment: o.To}, LeaveOut: leftOut}
+	if !p.policy.ByPromotion() { // it applies the same documents
+		request.AfterPromotion = true
+		request.Files = o.Files
+		request.Authored = o.Authored
+		request.Partition = o.Partition
+		request.SourceRevision = p.envs.revision
+		request.AllowOlderSource = o.AllowOlderSource
+		request.AllowEmpty = o.AllowEmpty
+		request.AllowUnpushed = o.AllowUnpushed
+	}
+	return &operation.Deployment{Request: request, Units: p.affected(published, c), Promoted: published.Desired.Revision()}
+}
+
 // affected returns the Units to plan and deploy after a promotion with a selection: the named and the changed Units, and their
 // consumers. A producer that the promotion only included does not bring in its other consumers, so their failures do not fail the
 // promotion. After a full promotion it returns nil, which means all.
-func (t *target) affected(r Request, after *environment.View, c *desired.Candidate) []string {
-	named := t.op.selection(r)
+func (p *promotion) affected(after *environment.View, c *desired.Candidate) []string {
+	named := p.order.selection
 	if !named.Limited() {
 		return nil
 	}
 	known := slices.Concat(after.State.Names(), after.State.Blocks.Units())
 	units := slices.Concat(selection.Named(known, named.Units, named.Stacks), c.ChangedUnits())
 	// A repeated promotion changes nothing, but must finish the work of the first one.
-	units = append(units, t.op.Apply.Runner.Review.ApprovedUnits()...)
-	for _, name := range t.release.Names() {
+	units = append(units, review.Policy{Approvals: p.order.Approvals}.ApprovedUnits()...)
+	for _, name := range p.content.release.Names() {
 		status, err := after.State.Status(name)
 		settled := status.Condition == observed.Clean || status.Condition == observed.Materialized
 		if err != nil || !settled { // the converge reports the error

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -12,12 +11,13 @@ import (
 
 // isIdle reports whether publishing and deploying a candidate would only record newer commits, which no later run needs. after is the
 // target with the candidate.
-func (t *target) isIdle(ctx context.Context, r Request, a *apply.Applier, view, after *environment.View, c *desired.Candidate) (bool, error) {
+func (pl planner) isIdle(ctx context.Context, after *environment.View, c *desired.Candidate) (bool, error) {
+	a, view := pl.promotion.applier, pl.view
 	liftsHolds := len(view.Holds.ChangedBy(a.HoldLift(view))) > 0
 	if liftsHolds || len(c.ChangedUnits()) > 0 {
 		return false, nil
 	}
-	units := t.affected(r, after, c)
+	units := pl.promotion.affected(after, c)
 	if units == nil {
 		units = slices.Concat(after.State.Names(), after.State.Blocks.Units())
 	}
@@ -31,16 +31,17 @@ func (t *target) isIdle(ctx context.Context, r Request, a *apply.Applier, view, 
 			return false, err
 		}
 	}
-	return t.recordsSuffice(ctx, view, after, units)
+	return pl.recordsSuffice(ctx, after, units)
 }
 
 // recordsSuffice reports whether the present records of some Units are as good as the new ones. They are not if they name another source,
 // a state that has lapsed, or a hotfix that this promotion replaces.
-func (t *target) recordsSuffice(ctx context.Context, view, after *environment.View, units []string) (bool, error) {
+func (pl planner) recordsSuffice(ctx context.Context, after *environment.View, units []string) (bool, error) {
+	op, view := pl.promotion.op, pl.view
 	if recordedIn(view.Desired) == nil || view.Promotions().Proven() != after.Promotions().Proven() {
 		return false, nil
 	}
-	tracer := t.op.Sources.NewTracer()
+	tracer := op.Sources.NewTracer()
 	for _, name := range units {
 		has, err := view.Origins().Of(name)
 		if err != nil {
@@ -56,7 +57,7 @@ func (t *target) recordsSuffice(ctx context.Context, view, after *environment.Vi
 		if source, err := tracer.SourceOf(ctx, has.Promotion); source == nil {
 			return false, err
 		}
-		if follows, err := t.op.Environments.Store.History.IsAncestor(ctx, has.Document, gets.Document); !follows {
+		if follows, err := op.Environments.Store.History.IsAncestor(ctx, has.Document, gets.Document); !follows {
 			return false, unlessLost(ctx, err)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
@@ -20,7 +21,12 @@ import (
 // An incoming compares the content that a promotion brings with the source branch and with the content that the target runs. It serves
 // both promotion policies, and changes nothing.
 type incoming struct {
-	*target
+	op     *Operation
+	envs   environments
+	policy *environment.Policy
+	// release is nil without `promote: proven`.
+	release *promotioncontent.Release
+	// view is that of the target.
 	view *environment.View
 	// trial has the promotion's documents, and logs nothing.
 	trial *apply.Applier
@@ -34,21 +40,28 @@ type incoming struct {
 	versions map[string]*builder.Version
 }
 
-func (t *target) newIncoming(ctx context.Context, a *apply.Applier, view *environment.View) (_ *incoming, err error) {
-	in := &incoming{target: t, view: view, tracer: t.op.Sources.NewTracer(), versions: map[string]*builder.Version{}}
-	in.trial = t.op.Trials.New(t.scope, a.Builder.Request, a.Documents(), apply.Purpose{Promoting: a.Builder.Promoting})
+func (p *promotion) newIncoming(ctx context.Context, view *environment.View) (_ *incoming, err error) {
+	a, envs := p.applier, p.envs
+	in := &incoming{op: p.op, envs: envs, policy: p.policy, release: p.content.release, view: view, tracer: p.op.Sources.NewTracer(),
+		versions: map[string]*builder.Version{}}
+	in.trial = p.op.Trials.New(envs.target, a.Builder.Request, a.Documents(), apply.Purpose{Promoting: a.Builder.Promoting})
 	in.units, _ = in.trial.Builder.Authored(ctx, view) // the build reports invalid documents
-	if t.release != nil {
-		maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return !t.release.Has(name) })
+	if in.release != nil {
+		maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return !in.release.Has(name) })
 	}
-	if in.files, err = t.newComparer().WithoutDocuments(t.scope.Project, t.tree); err != nil {
+	if in.files, err = p.op.newComparer(envs).WithoutDocuments(envs.target.Project, envs.tree); err != nil {
 		return nil, err
 	}
 	if in.ours, err = in.tracer.At(view.Environment, view.Desired); err != nil {
 		return nil, err
 	}
-	in.theirs, err = in.tracer.At(t.from.Name, t.source.Desired)
+	in.theirs, err = in.tracer.At(envs.source.Environment, p.content.source.Desired)
 	return in, err
+}
+
+// documentsOf returns the files that declare a released Unit.
+func (in *incoming) documentsOf(name string) []string {
+	return in.envs.documentsOf(in.trial.Documents(), name)
 }
 
 // promotedReads returns the values that a Unit takes from the pinned source.
@@ -72,7 +85,7 @@ func (in *incoming) filesOf(ctx context.Context, name string) (has, gets []promo
 	if d.Unit.Source() == nil || d.FixedSource {
 		return has, gets, nil
 	}
-	revision := cmp.Or(d.SourceRevision(), in.revision)
+	revision := cmp.Or(d.SourceRevision(), in.envs.revision)
 	if in.release != nil {
 		revision = in.release.Units[name].Revision
 	}
@@ -91,7 +104,7 @@ func (in *incoming) brought(ctx context.Context, name string) ([]promotionsource
 			contents = append(contents, f.Content(in.files))
 		}
 	}
-	contents = append(contents, in.op.Sources.Documents(in.revision, in.documentsOf(in.trial.Documents(), name)))
+	contents = append(contents, in.op.Sources.Documents(in.envs.revision, in.documentsOf(name)))
 	if template := in.release.OtherText(name); template != "" {
 		commit, err := in.tracer.AppliedFrom(ctx, in.theirs, name)
 		if err != nil {
@@ -121,12 +134,12 @@ func (in *incoming) broughtValues(ctx context.Context, name string) (contents []
 			continue
 		}
 		if in.versions[commit] == nil {
-			request := builder.Request{Target: in.fromScope().Target, Authored: true, SourceRevision: commit}
-			if in.versions[commit], err = in.op.Trials.Builder.ReadVersion(ctx, in.fromScope(), request); err != nil {
+			request := builder.Request{Target: in.envs.source.Target, Authored: true, SourceRevision: commit}
+			if in.versions[commit], err = in.op.Trials.Builder.ReadVersion(ctx, in.envs.source, request); err != nil {
 				return contents, unlessLost(ctx, err)
 			}
 		}
-		contents = append(contents, in.op.Sources.Documents(commit, apply.DeclaringFiles(in.versions[commit].Documents, in.from, read.Unit)))
+		contents = append(contents, in.op.Sources.Documents(commit, apply.DeclaringFiles(in.versions[commit].Documents, in.envs.source.Configuration, read.Unit)))
 	}
 	return contents, nil
 }
@@ -169,12 +182,12 @@ func (in *incoming) lost(ctx context.Context, name string) (string, error) {
 	if err != nil || from.Document == "" {
 		return "", err
 	}
-	documents := in.op.Sources.Documents(from.Document, in.documentsOf(in.trial.Documents(), name))
+	documents := in.op.Sources.Documents(from.Document, in.documentsOf(name))
 	// If the source branch has these documents and the request does not, the job is late, and Guards.NotOlder decides.
 	if commits, err := in.lacking(ctx, documents, in.policy.BranchHead); commits == "" || err != nil {
 		return "", err
 	}
-	return in.lacking(ctx, documents, in.revision)
+	return in.lacking(ctx, documents, in.envs.revision)
 }
 
 // lacking is promotionsource.Reader.Unmerged for commits that may be unknown or lost, which leaves nothing to compare.

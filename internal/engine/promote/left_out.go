@@ -4,16 +4,17 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // recordedReasons returns the stored form of the reasons for which a plan leaves services out.
-func (t *target) recordedReasons(leftOut selection.Exclusions) (reasons []changeset.LeftOutReason) {
+func recordedReasons(leftOut selection.Exclusions, masker *driver.Masker) (reasons []changeset.LeftOutReason) {
 	for _, service := range leftOut.Report() {
 		reason := changeset.LeftOutReason{Service: service.Service, Units: service.Units, OnHold: service.OnHold,
-			Reason: t.op.Apply.Runner.Masker.String(service.Reason)}
+			Reason: masker.String(service.Reason)}
 		if service.Remedy != nil {
 			reason.Holds = service.Remedy.Holds
 		}

@@ -6,29 +6,42 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
-	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// checkReviewed refuses a reviewed plan that became outdated while it waited for its approval. That is so if either environment has
-// since rolled back the planned release, or if the target has since received a commit, such as a hotfix, that the promotion
-// would drop.
-func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) error {
-	if t.reviewed == nil {
-		return nil
+// A planCheck refuses a reviewed plan that became outdated while it waited for its approval.
+type planCheck struct {
+	plan      *changeset.Record
+	promotion *promotion
+	// candidate was built on view, without the services in leftOut.
+	view      *environment.View
+	candidate *desired.Candidate
+	leftOut   selection.Exclusions
+}
+
+func (k planCheck) run(ctx context.Context) error {
+	if err := k.checkHistory(ctx); err != nil {
+		return err
 	}
-	planned := t.reviewed.Promotion
-	w, err := t.comparedStates(ctx, a, view, c)
+	return k.checkShown(ctx)
+}
+
+// checkHistory refuses the plan if either environment has since rolled back the planned release, or if the target has since received a
+// commit, such as a hotfix, that the promotion would drop.
+func (k planCheck) checkHistory(ctx context.Context) error {
+	p, view, planned := k.promotion, k.view, k.plan.Promotion
+	w, err := k.comparedStates(ctx)
 	if err != nil {
 		return fmt.Errorf("compare the reviewed plan with the present state: %w", err)
 	}
-	withdrawn, err := w.Withdrawn(ctx, t.source, cmp.Or(planned.SourceHead, planned.DesiredRevision))
+	withdrawn, err := w.Withdrawn(ctx, p.content.source, cmp.Or(planned.SourceHead, planned.DesiredRevision))
 	if err != nil {
 		return err
 	}
@@ -38,12 +51,12 @@ func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *envi
 	if planned.Base == view.Desired.Revision() {
 		return nil
 	}
-	if err := t.checkLaterRollbacks(ctx, a, view); err != nil {
+	if err := k.checkLaterRollbacks(ctx); err != nil {
 		return err
 	}
 	var drops []string
 	for _, name := range view.State.Names() {
-		lost, err := w.Drops(ctx, name, t.documentsOf(a.Documents(), name))
+		lost, err := w.Drops(ctx, name, p.envs.documentsOf(p.applier.Documents(), name))
 		if err != nil {
 			return fmt.Errorf("cannot check that the reviewed plan keeps what %s has got since: %w; plan and promote again", name, err)
 		}
@@ -55,20 +68,21 @@ func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *envi
 		return nil
 	}
 	return fmt.Errorf("the reviewed plan is outdated: it would drop commits that %s has got since it was made (%s); "+
-		"merge them into the branch that %s runs, then plan and promote again", t.scope.Environment, strings.Join(drops, "; "), t.from.Name)
+		"merge them into the branch that %s runs, then plan and promote again", view.Environment, strings.Join(drops, "; "), p.envs.source.Environment)
 }
 
 // checkLaterRollbacks refuses a reviewed plan that would undo an independent service's rollback, which its reviewer could not know of.
 // While the hold of that rollback lasts, the service is left out instead.
-func (t *target) checkLaterRollbacks(ctx context.Context, a *apply.Applier, view *environment.View) error {
+func (k planCheck) checkLaterRollbacks(ctx context.Context) error {
+	p, view := k.promotion, k.view
 	if !view.Independent() {
 		return nil
 	}
-	rollbacks, err := holds.RollbacksSince(ctx, t.op.Environments.Store, view.Desired, t.reviewed.Promotion.Base)
+	rollbacks, err := holds.RollbacksSince(ctx, p.op.Environments.Store, view.Desired, k.plan.Promotion.Base)
 	if err != nil || len(rollbacks) == 0 {
 		return err
 	}
-	in, err := t.newIncoming(ctx, a, view)
+	in, err := p.newIncoming(ctx, view)
 	if err != nil {
 		return err
 	}
@@ -95,22 +109,20 @@ func (t *target) checkLaterRollbacks(ctx context.Context, a *apply.Applier, view
 	return nil
 }
 
-// comparedStates returns the three states of the target that checkReviewed compares: at the time of the plan, now, and after
+// comparedStates returns the three states of the target that checkHistory compares: at the time of the plan, now, and after
 // the promotion.
-func (t *target) comparedStates(ctx context.Context, a *apply.Applier, view *environment.View,
-	c *desired.Candidate) (w promotionsource.PlannedPromotion, err error) {
-	base := gitstate.EmptySnapshot()
-	if revision := t.reviewed.Promotion.Base; revision != "" {
-		if base, err = t.op.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
-			return w, err
-		}
-	}
-	after, err := t.commit(ctx, view, c)
+func (k planCheck) comparedStates(ctx context.Context) (w promotionsource.PlannedPromotion, err error) {
+	p, view := k.promotion, k.view
+	base, err := k.base(ctx)
 	if err != nil {
 		return w, err
 	}
-	w.Tracer = t.op.Sources.NewTracer()
-	if w.Files, err = t.newComparer().WithoutDocuments(t.scope.Project, a.Documents().Source); err != nil {
+	after, err := commitLocally(ctx, p.op.Environments.Store, view, k.candidate)
+	if err != nil {
+		return w, err
+	}
+	w.Tracer = p.op.Sources.NewTracer()
+	if w.Files, err = p.op.newComparer(p.envs).WithoutDocuments(p.envs.target.Project, p.applier.Documents().Source); err != nil {
 		return w, err
 	}
 	if w.Planned, err = w.Tracer.At(view.Environment, base); err != nil {
@@ -123,7 +135,10 @@ func (t *target) comparedStates(ctx context.Context, a *apply.Applier, view *env
 	return w, err
 }
 
-// documentsOf returns the files that declare a Unit, sorted: its own or those of its Stack and template, and the Environment's.
-func (t *target) documentsOf(in *builder.Documents, unit string) []string {
-	return apply.DeclaringFiles(in, t.scope.Configuration, unit)
+// base returns the desired commit of the target that the plan was made for.
+func (k planCheck) base(ctx context.Context) (*gitstate.Snapshot, error) {
+	if k.plan.Promotion.Base == "" {
+		return gitstate.EmptySnapshot(), nil
+	}
+	return k.promotion.op.Environments.Store.SourceSnapshot(ctx, k.plan.Promotion.Base)
 }

@@ -6,13 +6,12 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -23,27 +22,24 @@ import (
 // reviews that Unit (docs/spec/proven-promotions.md, "Planned promotions").
 
 // checkShown refuses a reviewed plan whose publication would deploy anything that the plan did not show.
-func (t *target) checkShown(ctx context.Context, a *apply.Applier, view *environment.View) error {
-	if t.reviewed == nil {
-		return nil
-	}
-	in, err := t.newIncoming(ctx, a, view)
+func (k planCheck) checkShown(ctx context.Context) error {
+	in, err := k.promotion.newIncoming(ctx, k.view)
 	if err != nil {
 		return err
 	}
-	maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return a.LeavesOut(name) })
-	if err := in.checkPlannedContent(ctx); err != nil {
+	maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return k.leftOut.Has(name) })
+	if err := k.checkContent(ctx, in); err != nil {
 		return err
 	}
-	if view.Gated() { // the plan of the pull request is the review
+	if k.view.Gated() { // the plan of the pull request is the review
 		return nil
 	}
-	return in.checkOvertaken(ctx)
+	return k.checkOvertaken(ctx, in)
 }
 
 // checkOvertaken refuses a reviewed plan that would edit a Unit which has got another version since.
-func (in *incoming) checkOvertaken(ctx context.Context) error {
-	units, err := in.overtaken(ctx)
+func (k planCheck) checkOvertaken(ctx context.Context, in *incoming) error {
+	units, err := k.overtaken(ctx, in)
 	if err != nil || len(units) == 0 {
 		return err
 	}
@@ -64,17 +60,15 @@ func (in *incoming) checkOvertaken(ctx context.Context) error {
 
 // overtaken returns the released Units that no longer have the version which the reviewed plan started from, sorted. The plan names that
 // version for the Units with changes. The others had that of its base.
-func (in *incoming) overtaken(ctx context.Context) (units []string, err error) {
-	base := gitstate.EmptySnapshot()
-	if revision := in.reviewed.Promotion.Base; revision != "" {
-		if base, err = in.op.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
-			return nil, err
-		}
+func (k planCheck) overtaken(ctx context.Context, in *incoming) (units []string, err error) {
+	base, err := k.base(ctx)
+	if err != nil {
+		return nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(in.units)) {
 		exists := in.view.State.Unit(name) != nil
 		moved := exists
-		if plan, planned := in.reviewed.Units[name]; planned && exists {
+		if plan, planned := k.plan.Units[name]; planned && exists {
 			moved = plan.Deployed != deployedBlob(in.view, name)
 		} else if then := observed.UnitIn(base, name); then != nil {
 			moved = !in.isDesired(ctx, name, then.Spec)
@@ -115,16 +109,16 @@ func (in *incoming) needsCode(name string) bool {
 
 // publishedPlan returns the reviewed plan as it is stored with a candidate. The consumers of the changed Units may have run since it was
 // made, for the release of another producer. They have yet to take the values of this one, so their planned changes stay valid.
-func (t *target) publishedPlan(view *environment.View, c *desired.Candidate) ([]byte, error) {
-	record := *t.reviewed
+func publishedPlan(plan *changeset.Record, view *environment.View, c *desired.Candidate) ([]byte, error) {
+	record := *plan
 	record.Units = maps.Clone(record.Units)
 	record.Promotion = new(*record.Promotion)
 	record.Promotion.LeftOutReasons = nil // they are only for the reports of this run
 	changed := c.ChangedUnits()
 	for _, name := range selection.OfState(view.State).Deployment(changed) {
-		if plan, planned := record.Units[name]; planned && !slices.Contains(changed, name) {
-			plan.Deployed = deployedBlob(view, name)
-			record.Units[name] = plan
+		if unit, planned := record.Units[name]; planned && !slices.Contains(changed, name) {
+			unit.Deployed = deployedBlob(view, name)
+			record.Units[name] = unit
 		}
 	}
 	return record.Encode()

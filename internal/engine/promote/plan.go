@@ -11,24 +11,37 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// plan previews the resource changes of a promotion and of the converge that deploys it. A successful plan's record
-// names the promotion's commits, so that a later run can publish exactly the reviewed promotion.
-func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.Applier, view *environment.View) (operation.Outcome, error) {
-	op := t.op
-	start := t.op.Report.Now()
+// A planner previews the resource changes of a promotion and of the converge that deploys it.
+type planner struct {
+	promotion   *promotion
+	description description
+	// view is the target before the promotion.
+	view *environment.View
+}
+
+// plan makes the plan, and ends the run. A successful plan's record names the promotion's commits, so that a later run can publish
+// exactly the reviewed promotion.
+func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, error) {
+	p, view := pl.promotion, pl.view
+	op, a := p.op, p.applier
+	start := op.Report.Now()
 	candidate, err := a.Check(ctx, view, view)
 	if err != nil {
 		return op.abort(run, start, view, err)
 	}
-	if err := t.checkProven(ctx, r, candidate); err != nil {
+	found, err := p.checkUntested(ctx, candidate)
+	if err != nil {
 		return op.Apply.Abort(run, start, err)
 	}
+	leftOut, lift := a.LeftOut(), a.HoldLift(view)
 	run.Operation = report.OpPlan
 	a.ReportLeftOut(&run)
-	run.Emptied = emptiedBy(a.LeftOut(), view, candidate)
-	run.Problems = slices.Concat(run.Problems, t.reportUntested(), a.Findings())
+	run.Emptied = emptiedBy(leftOut, view, candidate)
+	run.Problems = slices.Concat(run.Problems, pl.description.logUntested(found), a.Findings())
 	if err := apply.FailUnrenderable(&run, candidate); err != nil {
 		a.ReportWaits(candidate)
 		for _, name := range candidate.Failed() {
@@ -37,70 +50,82 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 		}
 		return op.Apply.Abort(run, start, err)
 	}
-	after, err := t.after(ctx, a, view, candidate)
+	after, err := pl.after(ctx, candidate, lift)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	idle, err := t.isIdle(ctx, r, a, view, after, candidate)
+	idle, err := pl.isIdle(ctx, after, candidate)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	leftOut := a.LeftOut()
-	lifted := view.Holds.ChangedBy(a.HoldLift(view))
-	request := apply.Request{Target: t.scope.Target, Dry: true, Deploys: true}
-	// Switch to the Applier that the converge after the promotion will use.
-	if t.policy.ByPromotion() {
-		a, err = op.Apply.WithoutDocuments(ctx, t.scope, after, request)
-	} else { // the converge applies the same documents
-		request.SourceRevision = t.revision
-		request.LeaveOut = leftOut
-		a = op.Apply.New(t.scope, request, a.Documents(), apply.Purpose{})
-	}
+	next, err := pl.convergeApplier(ctx, after, leftOut)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	outcome, err := op.Plan(ctx, run, view, after, a, t.affected(r, after, candidate), r.Shown)
-	outcome.Promotion = t.preview()
+	outcome, err := op.Plan(ctx, run, view, after, next, p.affected(after, candidate), p.order.Shown)
+	outcome.Promotion = pl.description.unpublished()
 	outcome.Idle = idle
 	if err != nil || outcome.Record == nil {
 		return outcome, err
 	}
 	outcome.Record.Holds = view.Holds.IDs() // the planned view lacks the lifted ones
-	outcome.Record.Immediate = r.BeforePublication
-	outcome.Record.Promotion = t.planned(r, view, lifted.IDs())
-	outcome.Record.Promotion.LeftOut = leftOut.Units()
-	outcome.Record.Promotion.LeftOutReasons = t.recordedReasons(leftOut)
-	outcome.LeftOut = leftOut.With(a.LeftOut()) // planned values may have reached further held services
+	outcome.Record.Immediate = p.order.BeforePublication
+	outcome.Record.Promotion = pl.planned(lift, leftOut)
+	outcome.LeftOut = leftOut.With(next.LeftOut()) // planned values may have reached further held services
 	return outcome, nil
 }
 
-// planned returns the description of the promotion that a plan record stores. liftsHolds are the IDs of the holds that it lifts.
-func (t *target) planned(r Request, view *environment.View, liftsHolds []string) *changeset.Promotion {
+// convergeApplier returns the Applier that the converge after the promotion will use.
+func (pl planner) convergeApplier(ctx context.Context, after *environment.View, leftOut selection.Exclusions) (*apply.Applier, error) {
+	p := pl.promotion
+	request := apply.Request{Target: p.envs.target.Target, Dry: true, Deploys: true}
+	if p.policy.ByPromotion() {
+		return p.op.Apply.WithoutDocuments(ctx, p.envs.target, after, request)
+	}
+	// The converge applies the same documents.
+	request.SourceRevision = p.envs.revision
+	request.LeaveOut = leftOut
+	return p.op.Apply.New(p.envs.target, request, p.applier.Documents(), apply.Purpose{}), nil
+}
+
+// planned returns the description of the promotion that a plan record stores.
+func (pl planner) planned(lift holds.Lift, leftOut selection.Exclusions) *changeset.Promotion {
+	p, source := pl.promotion, pl.promotion.content.source
 	planned := &changeset.Promotion{
-		Source:                r.From,
-		DesiredRevision:       t.source.Desired.Revision(),
-		ObservedRevision:      t.source.Observed.Revision(),
-		SpecificationRevision: t.revision,
-		Base:                  view.Desired.Revision(),
-		Selection:             t.op.selection(r),
-		LiftsHolds:            liftsHolds,
-		ServiceUnits:          view.ServiceUnits(),
-		Proven:                t.policy.Proven(),
-		Content:               t.content(),
+		Source:                p.envs.source.Environment,
+		DesiredRevision:       source.Desired.Revision(),
+		ObservedRevision:      source.Observed.Revision(),
+		SpecificationRevision: p.envs.revision,
+		Base:                  pl.view.Desired.Revision(),
+		Selection:             p.order.selection,
+		LiftsHolds:            pl.view.Holds.ChangedBy(lift).IDs(),
+		ServiceUnits:          pl.view.ServiceUnits(),
+		Proven:                p.policy.Proven(),
+		Content:               p.chosenCommits(),
+		LeftOut:               leftOut.Units(),
+		LeftOutReasons:        recordedReasons(leftOut, p.op.Apply.Runner.Masker),
 	}
-	if t.source.Head != t.source.Desired.Revision() {
-		planned.SourceHead = t.source.Head
+	if source.Head != source.Desired.Revision() {
+		planned.SourceHead = source.Head
 	}
-	if t.release != nil {
-		planned.Fork = t.release.Fork
+	if p.content.release != nil {
+		planned.Fork = p.content.release.Fork
 	}
 	return planned
 }
 
-// commit writes a candidate as a local commit on top of the desired branch. The commit is never pushed.
-func (t *target) commit(ctx context.Context, view *environment.View, c *desired.Candidate) (*gitstate.Snapshot, error) {
-	committer := t.op.Environments.Store.Committer
-	tree, err := committer.BuildTree(view.Desired, c.Edits())
+// after returns the environment as it would be with a candidate published and some holds lifted.
+func (pl planner) after(ctx context.Context, c *desired.Candidate, lift holds.Lift) (*environment.View, error) {
+	commit, err := commitLocally(ctx, pl.promotion.op.Environments.Store, pl.view, c)
+	if err != nil {
+		return nil, err
+	}
+	return pl.view.WithExternal(c.External).WithHolds(pl.view.Holds.After(lift)).AfterPublishing(ctx, commit)
+}
+
+// commitLocally writes a candidate as a commit on top of the desired branch. The commit is never pushed.
+func commitLocally(ctx context.Context, store *gitstate.Store, view *environment.View, c *desired.Candidate) (*gitstate.Snapshot, error) {
+	tree, err := store.Committer.BuildTree(view.Desired, c.Edits())
 	if err != nil {
 		return nil, err
 	}
@@ -108,30 +133,5 @@ func (t *target) commit(ctx context.Context, view *environment.View, c *desired.
 	if base := view.Desired.Revision(); base != "" {
 		parents = []string{base}
 	}
-	return committer.Commit(ctx, tree, parents, "Plan a promotion")
-}
-
-// after returns the environment as it would be with a candidate published.
-func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) (*environment.View, error) {
-	commit, err := t.commit(ctx, view, c)
-	if err != nil {
-		return nil, err
-	}
-	return view.WithExternal(c.External).WithHolds(view.Holds.After(a.HoldLift(view))).AfterPublishing(ctx, commit)
-}
-
-// deployment describes the converge that deploys a published promotion. It is the converge that plan previews.
-func (t *target) deployment(r Request, published *environment.View, c *desired.Candidate) *operation.Deployment {
-	d := &operation.Deployment{Request: apply.Request{Target: environment.Target{Environment: r.To}}, Units: t.affected(r, published, c)}
-	if !t.policy.ByPromotion() { // it applies the same documents
-		d.Request.AfterPromotion = true
-		d.Request.Files = r.Files
-		d.Request.Authored = r.Authored
-		d.Request.Partition = r.Partition
-		d.Request.SourceRevision = t.revision
-		d.Request.AllowOlderSource = r.AllowOlderSource
-		d.Request.AllowEmpty = r.AllowEmpty
-		d.Request.AllowUnpushed = r.AllowUnpushed
-	}
-	return d
+	return store.Committer.Commit(ctx, tree, parents, "Plan a promotion")
 }

@@ -28,30 +28,30 @@ func plannedVariant(plan *changeset.Record) Variant {
 	return Variant{}
 }
 
-// content returns the commits that a proven promotion has chosen for each released Unit. It is empty under another policy.
-func (t *target) content() map[string]changeset.Content {
+// chosenCommits returns the commits that a proven promotion has chosen for each released Unit. It is empty under another policy.
+func (p *promotion) chosenCommits() map[string]changeset.Content {
 	content := map[string]changeset.Content{}
-	if t.release == nil {
+	if p.content.release == nil {
 		return content
 	}
-	for name, u := range t.release.Promoted(*t.promotion()) {
+	for name, u := range p.content.release.Promoted(*p.record()) {
 		content[name] = changeset.Content{Files: u.Revision, Documents: u.Promotion.SpecificationRevision}
 	}
 	return content
 }
 
-// checkPlannedContent refuses a reviewed plan if a Unit would get files or documents that it neither has nor got in that plan.
-func (in *incoming) checkPlannedContent(ctx context.Context) error {
-	planned := in.reviewed.Promotion
+// checkContent refuses a reviewed plan if a Unit would get files or documents that it neither has nor got in that plan.
+func (k planCheck) checkContent(ctx context.Context, in *incoming) error {
+	planned := k.plan.Promotion
 	if planned.Content == nil {
 		return nil
 	}
 	if planned.Proven != in.policy.Proven() {
 		return fmt.Errorf("the reviewed plan is outdated: since it was made, spec.policy.promote of %s has changed; plan and promote again",
-			in.view.Environment)
+			k.view.Environment)
 	}
-	content := in.content()
-	if err := in.checkPlannedProducers(content); err != nil {
+	content := k.promotion.chosenCommits()
+	if err := k.checkProducers(content); err != nil {
 		return err
 	}
 	var differing []string
@@ -60,14 +60,14 @@ func (in *incoming) checkPlannedContent(ctx context.Context) error {
 		if gets == shown {
 			continue
 		}
-		has, err := in.view.Origins().Of(name)
+		has, err := k.view.Origins().Of(name)
 		if err != nil {
 			return err
 		}
 		files := promotionsource.Content{Commit: gets.Files, Changed: func(ctx context.Context, from, to string) ([]string, error) {
-			return in.files.Changed(ctx, inputs.OfAuthored(in.view.Environment, in.units[name].Unit), from, to)
+			return in.files.Changed(ctx, inputs.OfAuthored(k.view.Environment, in.units[name].Unit), from, to)
 		}}
-		documents := in.op.Sources.Documents(gets.Documents, in.documentsOf(in.trial.Documents(), name))
+		documents := in.op.Sources.Documents(gets.Documents, in.documentsOf(name))
 		if !sameAtAny(ctx, files, shown.Files, has.Files) || !sameAtAny(ctx, documents, shown.Documents, has.Document) {
 			differing = append(differing, name)
 		}
@@ -79,10 +79,10 @@ func (in *incoming) checkPlannedContent(ctx context.Context) error {
 		wording.Some(differing, 5))
 }
 
-// checkPlannedProducers refuses the reviewed plan of a hotfix that no longer adds a producer which still lacks the fix. That happens if
+// checkProducers refuses the reviewed plan of a hotfix that no longer adds a producer which still lacks the fix. That happens if
 // an image has gained another reader.
-func (in *incoming) checkPlannedProducers(content map[string]changeset.Content) error {
-	planned := in.reviewed.Promotion
+func (k planCheck) checkProducers(content map[string]changeset.Content) error {
+	planned := k.plan.Promotion
 	if !planned.Selection.Hotfix || !planned.Selection.Limited() {
 		return nil
 	}
@@ -92,7 +92,7 @@ func (in *incoming) checkPlannedProducers(content map[string]changeset.Content) 
 		if _, released := content[name]; released || slices.Contains(named, name) {
 			continue
 		}
-		has, err := in.view.Origins().Of(name)
+		has, err := k.view.Origins().Of(name)
 		if err != nil {
 			return err
 		}

@@ -6,13 +6,16 @@
 // come from that commit too. Under the policy `promote: proven`, each Unit instead gets the files that the source
 // environment has run, and single Units or Stacks can be promoted (docs/spec/proven-promotions.md). A hotfix is a promotion
 // whose specification revision the user chose, to deploy a fix that the source has not run.
+//
+// Each step returns a finished value. A Request becomes an order, which has a kind and a basis. Opening it gives the two
+// environments. Choosing the content gives a promotion, which is then described, and planned or published. A preview and the
+// replay of a change gate make the same values from another basis.
 package promote
 
 import (
 	"context"
-	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -61,10 +64,12 @@ type Request struct {
 	AllowEmpty, AllowUnpushed bool
 	// ForcedBranch is the branch that a force push reset to SpecificationRevision; see apply.Request.
 	ForcedBranch string
-	// LiftHold has the same meaning as in apply.Request. liftOnly limits it to the holds that a reviewed plan has
-	// shown.
+	// LiftHold has the same meaning as in apply.Request.
 	LiftHold bool
-	liftOnly []string
+	// Reviewed are the run's reviewed plans. A promotion takes at most one, and publishes exactly the content that it shows.
+	Reviewed []*changeset.Record
+	// Approvals are the run's approval codes. The deployment after the promotion includes their Units.
+	Approvals []string
 	// LeftOut are the services that the reviewed plan left out, if the same command has made it. They include those that only its planned
 	// values reach, which its record lacks.
 	LeftOut selection.Exclusions
@@ -82,40 +87,38 @@ type Request struct {
 	Shown *review.Shown
 }
 
-// publishes reports whether the command is more than a preview.
-func (r Request) publishes() bool { return r.BeforePublication || (!r.Dry && !r.Plan) }
-
-// selects reports whether the request names a Unit or its Stack, or selects all.
-func (r Request) selects(unit string) bool {
-	named := slices.Concat(r.Units, r.Stacks)
-	return len(named) == 0 || slices.Contains(named, unit) || slices.Contains(named, resource.StackOf(unit))
-}
-
-// wantsLastState reports whether a proven promotion reads the source as it was last promoted: a setting, or a hotfix that names no release.
-func (r Request) wantsLastState() bool {
-	return r.SourceDesiredRevision == LastPromoted || (r.Hotfix && r.SourceDesiredRevision == "")
-}
-
 // Promote builds and publishes the target's desired state, behind its change gate where there is one. The order of the steps decides
 // which error wins when several things are wrong (docs/spec/promotion-git-action.md, section 3.1).
 func (op *Operation) Promote(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := op.Report.Now()
-	r.Authored = r.Authored || len(r.Files) == 0
-	r.Dry = r.Dry && !r.Plan
-	s := &steps{op: op, request: r, start: start}
-	if err := s.open(ctx); err != nil {
-		return operation.Outcome{}, err
-	}
-	if err := s.prepare(ctx); err != nil {
-		return operation.Outcome{}, err
-	}
-	run := s.newRun()
-	if r.Plan {
-		return s.target.plan(ctx, s.request, run, s.applier, s.view)
-	}
-	candidate, done, err := s.publish(ctx)
+	o, err := op.newOrder(ctx, r)
 	if err != nil {
-		return op.abort(run, start, done.View, err)
+		return operation.Outcome{}, err
 	}
-	return s.conclude(ctx, run, candidate, done)
+	envs, view, err := opener{op, o}.open(ctx)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	p, err := op.choose(ctx, o, envs, view)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	op.Report.Refs(view)
+	if view.Gated() {
+		if p, err = p.avoidNeedlessReview(ctx, view); err != nil {
+			return operation.Outcome{}, err
+		}
+	}
+	d, err := p.describe(ctx, view)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	run := operation.NewRun(report.OpPromote, view)
+	run.SourceRevision = p.envs.revision
+	run.Problems = d.log()
+	p.applier.ReportsClone = true
+	if o.Plan {
+		return planner{promotion: p, description: d, view: view}.plan(ctx, run)
+	}
+	return publisher{promotion: p, description: d, view: view}.publish(ctx, run, start)
 }

@@ -3,7 +3,6 @@ package promote
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
-	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -25,43 +23,40 @@ import (
 // (docs/spec/proven-promotions.md, "Independent services"). Leaving one out may stop those that need it, so the release is chosen again
 // until no further service drops out.
 
-// readyApplier returns the Applier for the services that can be released, and sets t.release and t.leftOut.
-func (t *target) readyApplier(ctx context.Context, r Request, request apply.Request, in *builder.Documents,
-	view *environment.View) (*apply.Applier, error) {
+// chooseReady returns the promotion of the services that can be released.
+func (c chooser) chooseReady(ctx context.Context) (*promotion, error) {
 	// A gate repeats the candidate's own choice, and the preview of an unclean source shows all pending changes.
-	decides := t.policy.Proven() && view.Independent() && view.Replayed == nil && !t.allowsUnclean
+	decides := c.policy.Proven() && c.view.Independent() && c.view.Replayed == nil && !c.order.allowsUnclean
+	leftOut := c.order.leftOut(c.view)
 	for {
-		request.LeaveOut = t.leftOut
-		if err := t.chooseRelease(ctx, r, request, in, view); err != nil {
+		chosen, err := c.contentWithout(ctx, leftOut)
+		if err != nil {
 			return nil, err
 		}
-		documents := in
-		if t.release != nil {
-			documents = t.release.Documents
-		}
-		a, err := t.newApplier(r, request, documents)
+		p, err := c.op.newPromotion(c.order, c.envs, c.policy, chosen)
 		if err != nil || !decides {
-			return a, err
+			return p, err
 		}
-		more, err := t.nextLeftOut(ctx, r, a, view)
+		more, err := c.nextLeftOut(ctx, p)
 		if err != nil || len(more) == 0 {
-			return a, err
+			return p, err
 		}
-		t.leftOut = slices.Concat(t.leftOut, more)
+		leftOut = slices.Concat(leftOut, more)
 	}
 }
 
-// nextLeftOut returns services of t.release that cannot be released, or none if all can.
-func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, view *environment.View) (selection.Exclusions, error) {
+// nextLeftOut returns services of a promotion that cannot be released, or none if all can.
+func (c chooser) nextLeftOut(ctx context.Context, p *promotion) (selection.Exclusions, error) {
+	services, leftOut := p.content.release.Services, p.content.leftOut
 	var check *readiness
-	if t.takesWhatIsReady(r) {
+	if c.order.takesWhatIsReady() {
 		var err error
-		if check, err = t.newReadiness(ctx, a, view); err != nil {
+		if check, err = c.newReadiness(ctx, p); err != nil {
 			return nil, err
 		}
 	}
 	var more selection.Exclusions
-	for _, service := range t.release.Services {
+	for _, service := range services {
 		var obstacle selection.Obstacle
 		if service.Unmet != "" {
 			obstacle = selection.Obstacle{Cause: selection.NeedsOther, Reason: service.Unmet}
@@ -74,8 +69,8 @@ func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, v
 		if obstacle.Cause == selection.NoCause {
 			continue
 		}
-		if t.op.selection(r).Limited() || t.reviewed != nil {
-			return nil, notReadyError{lead: service.Name + " cannot be promoted: ", obstacle: obstacle, leftOut: t.leftOut}
+		if c.order.selection.Limited() || c.order.basis == reviewed {
+			return nil, notReadyError{lead: service.Name + " cannot be promoted: ", obstacle: obstacle, leftOut: leftOut}
 		}
 		if check != nil {
 			obstacle.Separation = check.separation(ctx, service)
@@ -84,9 +79,9 @@ func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, v
 	}
 	switch len(more) {
 	case 0:
-		return t.heldServices(ctx, a, view), nil
-	case len(t.release.Services):
-		return nil, notReadyError{lead: "no service is ready to be promoted from " + t.from.Name, leftOut: slices.Concat(t.leftOut, more)}
+		return c.heldServices(ctx, p), nil
+	case len(services):
+		return nil, notReadyError{lead: "no service is ready to be promoted from " + c.envs.source.Environment, leftOut: slices.Concat(leftOut, more)}
 	}
 	return more, nil
 }
@@ -117,27 +112,23 @@ func (e notReadyError) text(describe func(selection.Obstacle) string) string {
 	return text
 }
 
-// takesWhatIsReady reports whether a request names neither services nor a release.
-func (t *target) takesWhatIsReady(r Request) bool {
-	namesRelease := t.pinned || r.Hotfix || r.SourceDesiredRevision != ""
-	return !namesRelease && r.Authored && !t.op.selection(r).Limited()
-}
-
-// heldServices returns the services of t.release that the build leaves out, because of a hold or of a template that they share with a
+// heldServices returns the services of a promotion that the build leaves out, because of a hold or of a template that they share with a
 // service which is left out.
-func (t *target) heldServices(ctx context.Context, a *apply.Applier, view *environment.View) selection.Exclusions {
-	if len(view.Holds)+len(t.leftOut) == 0 {
+func (c chooser) heldServices(ctx context.Context, p *promotion) selection.Exclusions {
+	if len(c.view.Holds)+len(p.content.leftOut) == 0 {
 		return nil
 	}
-	built, _ := a.Build(ctx, view, builder.Predictions{}) // the promotion builds again, and reports the error then
+	built, _ := p.applier.Build(ctx, c.view, builder.Predictions{}) // the promotion builds again, and reports the error then
 	return slices.DeleteFunc(slices.Clone(built.Excluded), func(service selection.Exclusion) bool {
-		return !slices.ContainsFunc(service.Units, t.release.Has)
+		return !slices.ContainsFunc(service.Units, p.content.release.Has)
 	})
 }
 
 // A readiness has the evidence that decides whether a service is released without being named.
 type readiness struct {
-	*incoming
+	in *incoming
+	// from names the source.
+	from string
 	// upstream is the source with its holds, and failing are its needed Units that are not clean.
 	upstream *environment.View
 	failing  []observed.Status
@@ -146,33 +137,30 @@ type readiness struct {
 	candidate *desired.Candidate
 }
 
-func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *environment.View) (_ *readiness, err error) {
-	r := &readiness{}
-	if r.incoming, err = t.newIncoming(ctx, a, view); err != nil {
+func (c chooser) newReadiness(ctx context.Context, p *promotion) (_ *readiness, err error) {
+	r := &readiness{from: c.envs.source.Environment}
+	if r.in, err = p.newIncoming(ctx, c.view); err != nil {
 		return nil, err
 	}
-	if r.upstream, err = t.readUpstream(ctx); err != nil {
+	if r.upstream, err = c.readUpstream(ctx); err != nil {
 		return nil, err
 	}
-	if !a.Builder.Request.LiftHold {
-		if r.returns, r.candidate, err = r.findReturns(ctx); err != nil {
+	if !c.order.LiftHold {
+		if r.returns, r.candidate, err = r.in.findReturns(ctx); err != nil {
 			return nil, err
 		}
 	}
-	err = t.prove(ctx)
-	if unclean, ok := errors.AsType[*promotionsource.UncleanError](err); ok {
-		r.failing = unclean.Units
-		return r, nil
-	}
+	_, err = p.prove(ctx)
+	r.failing, err = uncleanIn(err)
 	return r, err
 }
 
-// readUpstream returns the pinned source with its present holds.
-func (t *target) readUpstream(ctx context.Context) (*environment.View, error) {
-	if t.previewed != nil {
-		return t.previewed, nil
+// readUpstream returns the source with its present holds.
+func (c chooser) readUpstream(ctx context.Context) (*environment.View, error) {
+	if c.order.basis == preview {
+		return c.envs.previewed, nil
 	}
-	return t.op.Environments.ReadWithHolds(ctx, t.fromScope(), t.source.Desired, t.source.Observed)
+	return c.op.Environments.ReadWithHolds(ctx, c.envs.source, c.source.state.Desired, c.source.state.Observed)
 }
 
 // override returns the end of the reasons that apply only to a service which is not named. The name of an undeclared group may select
@@ -191,8 +179,8 @@ const overrideAdvice = "to promote it anyway, select the Units `%s`"
 func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Service) (selection.Obstacle, error) {
 	for _, name := range service.Counterparts {
 		if h := r.upstream.Origins().Hold(name); h.RolledBack {
-			reason := fmt.Sprintf("%s has rolled back %s (%s)", r.from.Name, name, h.Rollbacks[len(h.Rollbacks)-1].Reason)
-			because := report.Explain("`%s` has rolled back `%s`", r.from.Name, name).Quoting(h.Rollbacks[len(h.Rollbacks)-1].Reason)
+			reason := fmt.Sprintf("%s has rolled back %s (%s)", r.from, name, h.Rollbacks[len(h.Rollbacks)-1].Reason)
+			because := report.Explain("`%s` has rolled back `%s`", r.from, name).Quoting(h.Rollbacks[len(h.Rollbacks)-1].Reason)
 			return selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason, Because: because}, nil
 		}
 	}
@@ -200,18 +188,18 @@ func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Servi
 		return obstacle, nil
 	}
 	for _, name := range service.Units {
-		if r.units[name] == nil {
+		if r.in.units[name] == nil {
 			continue
 		}
 		if commits, err := r.tried(ctx, name); commits != "" || err != nil {
-			reason := fmt.Sprintf("%s runs %s, which %s lacks", r.from.Name, commits, r.policy.Branch)
-			because := report.Explain("`%s` runs commits that `%s` lacks", r.from.Name, r.policy.Branch).Quoting(commits).
+			reason := fmt.Sprintf("%s runs %s, which %s lacks", r.from, commits, r.in.policy.Branch)
+			because := report.Explain("`%s` runs commits that `%s` lacks", r.from, r.in.policy.Branch).Quoting(commits).
 				Advising(overrideAdvice, strings.Join(service.Units, ","))
 			return selection.Obstacle{Cause: selection.Unmerged, Reason: reason + override(service.Service), Because: because}, err
 		}
-		if commits, err := r.lost(ctx, name); commits != "" || err != nil {
-			reason := fmt.Sprintf("%s would lose %s, which %s does not run", name, commits, r.from.Name)
-			because := report.Explain("`%s` would lose commits that `%s` does not run", name, r.from.Name).Quoting(commits).
+		if commits, err := r.in.lost(ctx, name); commits != "" || err != nil {
+			reason := fmt.Sprintf("%s would lose %s, which %s does not run", name, commits, r.from)
+			because := report.Explain("`%s` would lose commits that `%s` does not run", name, r.from).Quoting(commits).
 				Advising(overrideAdvice, strings.Join(service.Units, ","))
 			return selection.Obstacle{Cause: selection.LosesCommits, Reason: reason + override(service.Service), Because: because}, err
 		}
@@ -227,15 +215,15 @@ func (r *readiness) unclean(service promotioncontent.Service) (first selection.O
 			continue
 		}
 		if r.failed(status.Unit) {
-			return selection.Obstacle{Cause: selection.NotPassed, Reason: fmt.Sprintf("%s failed in %s", status.Unit, r.from.Name),
-				Because: report.Explain("`%s` failed in `%s`", status.Unit, r.from.Name)}
+			return selection.Obstacle{Cause: selection.NotPassed, Reason: fmt.Sprintf("%s failed in %s", status.Unit, r.from),
+				Because: report.Explain("`%s` failed in `%s`", status.Unit, r.from)}
 		}
 		if first.Cause == selection.NoCause {
 			text := func(why string) string {
-				return fmt.Sprintf("%s is not clean in %s (%s)", status.Unit, r.from.Name, why)
+				return fmt.Sprintf("%s is not clean in %s (%s)", status.Unit, r.from, why)
 			}
 			first = selection.Obstacle{Cause: selection.NotPassed, Reason: text(status.Reason.String()), Brief: text(status.Reason.Quoted()),
-				Because: report.Explain("`%s` has yet to deploy `%s`", r.from.Name, status.Unit).Folding(status.Reason.String())}
+				Because: report.Explain("`%s` has yet to deploy `%s`", r.from, status.Unit).Folding(status.Reason.String())}
 		}
 	}
 	return first
@@ -254,8 +242,8 @@ func (r *readiness) failed(name string) bool {
 // tried lists the unmerged commits that a Unit would get only because the source runs them. The user has chosen the specification
 // revision, so its own commits do not count.
 func (r *readiness) tried(ctx context.Context, name string) (string, error) {
-	if commits, err := r.unmerged(ctx, name, r.revision); commits == "" || err != nil {
+	if commits, err := r.in.unmerged(ctx, name, r.in.envs.revision); commits == "" || err != nil {
 		return "", err
 	}
-	return r.unmerged(ctx, name, r.policy.BranchHead)
+	return r.in.unmerged(ctx, name, r.in.policy.BranchHead)
 }

@@ -7,23 +7,23 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// resolveRelease returns the desired commit of the source that a request names with a tag or a source commit. It returns any other
+// resolveRelease returns the desired commit of the source that the order names with a tag or a source commit. It returns any other
 // revision unchanged.
-func (t *target) resolveRelease(ctx context.Context, r Request, view *environment.View) (string, error) {
-	source, err := t.op.Sources.Pin(ctx, t.fromScope(), "")
+func (s sourcePicker) resolveRelease(ctx context.Context) (string, error) {
+	source, err := s.op.Sources.Pin(ctx, s.envs.source, "")
 	if err != nil {
 		return "", err
 	}
-	name, isRelease := release.Parse(ctx, t.op.Environments.Store, source.Head, r.SourceDesiredRevision)
+	name, isRelease := release.Parse(ctx, s.op.Environments.Store, source.Head, s.order.SourceDesiredRevision)
 	if !isRelease {
-		return r.SourceDesiredRevision, nil
+		return s.order.SourceDesiredRevision, nil
 	}
-	search, err := t.search(r, view, source.Desired, source.Observed)
+	search, err := s.op.newSearch(s.order, s.view, s.envs.source, source)
 	if err != nil {
 		return "", err
 	}
@@ -31,31 +31,31 @@ func (t *target) resolveRelease(ctx context.Context, r Request, view *environmen
 	if err != nil {
 		return "", err
 	}
-	shipsOtherFiles := !t.policy.Proven() && !r.Hotfix && name.Commit != t.revision
+	shipsOtherFiles := !s.policy.Proven() && s.order.kind() == namedRelease && name.Commit != s.envs.revision
 	if shipsOtherFiles {
-		return "", &document.Error{File: t.scope.Configuration.File, Pointer: "/spec/policy/promote",
-			Message: fmt.Sprintf("must be proven to release %s; otherwise %s would get the files of HEAD", name.Text, r.To),
+		return "", &document.Error{File: s.envs.target.Configuration.File, Pointer: "/spec/policy/promote",
+			Message: fmt.Sprintf("must be proven to release %s; otherwise %s would get the files of HEAD", name.Text, s.order.To),
 			Fix:     "set it, or give the same name as --hotfix too"}
 	}
 	return revision, nil
 }
 
-// checkPlannedRelease refuses a reviewed plan whose source state is not the one that the user has named beside it.
-func (t *target) checkPlannedRelease(ctx context.Context, r Request, given string) error {
-	planned := t.source.Desired.Revision()
-	if given == LastPromoted || strings.HasPrefix(planned, given) {
+// checkGivenRelease refuses a reviewed plan whose source state is not the one that the user has named beside it.
+func (o opener) checkGivenRelease(ctx context.Context, target, from *environment.Scope, planned *promotionsource.Source) error {
+	given, revision := o.order.givenRelease, planned.Desired.Revision()
+	if given == LastPromoted || strings.HasPrefix(revision, given) {
 		return nil
 	}
 	refusal := contradicts("another source desired revision")
-	name, isRelease := release.Parse(ctx, t.op.Environments.Store, planned, given)
+	name, isRelease := release.Parse(ctx, o.op.Environments.Store, revision, given)
 	if !isRelease {
 		return refusal
 	}
-	view, err := t.read(ctx)
+	view, err := o.op.readTarget(ctx, target, o.order.plan)
 	if err != nil {
 		return err
 	}
-	search, err := t.search(r, view, t.source.Desired, t.source.Observed)
+	search, err := o.op.newSearch(o.order, view, from, planned)
 	if err != nil {
 		return err
 	}
@@ -65,12 +65,12 @@ func (t *target) checkPlannedRelease(ctx context.Context, r Request, given strin
 	return refusal
 }
 
-// search returns a search of the source environment that starts at two of its commits.
-func (t *target) search(r Request, view *environment.View, desired, observed *gitstate.Snapshot) (release.Search, error) {
-	source, err := t.op.Environments.ReadAt(t.fromScope(), desired, observed)
+// newSearch returns a search of the source environment that starts at one of its states.
+func (op *Operation) newSearch(o order, target *environment.View, from *environment.Scope, start *promotionsource.Source) (release.Search, error) {
+	view, err := op.Environments.ReadAt(from, start.Desired, start.Observed)
 	if err != nil {
 		return release.Search{}, err
 	}
-	source = source.WithServiceUnits(view.State.ServiceUnits) // the target decides what is released together
-	return release.Search{Reader: t.op.Apply.Builder, View: source, Names: slices.Concat(r.Stacks, r.Units), Target: view}, nil
+	view = view.WithServiceUnits(target.State.ServiceUnits) // the target decides what is released together
+	return release.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(o.Stacks, o.Units), Target: target}, nil
 }

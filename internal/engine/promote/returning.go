@@ -60,10 +60,10 @@ func (in *incoming) isHotfix(ctx context.Context) (bool, error) {
 	if proven := in.trial.Builder.Promoting.Proven; proven != nil {
 		return proven.Selection.Hotfix, nil
 	}
-	if head := in.policy.BranchHead; head == "" || head == in.revision {
+	if head := in.policy.BranchHead; head == "" || head == in.envs.revision {
 		return false, nil
 	}
-	merged, err := in.op.Environments.Store.History.IsAncestor(ctx, in.revision, in.policy.BranchHead)
+	merged, err := in.op.Environments.Store.History.IsAncestor(ctx, in.envs.revision, in.policy.BranchHead)
 	return !merged, err
 }
 
@@ -79,7 +79,7 @@ func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, e
 // Some of its settings alone only cause the warning. While the hold lasts, that is the obstacle instead.
 func (r *readiness) returning(ctx context.Context, service selection.Service) (selection.Obstacle, error) {
 	returns := slices.DeleteFunc(slices.Clone(r.returns), func(back history.Return) bool { return !slices.Contains(service.Units, back.Unit) })
-	if slices.ContainsFunc(returns, func(back history.Return) bool { return r.view.Origins().Hold(back.Unit).Frozen() }) {
+	if slices.ContainsFunc(returns, func(back history.Return) bool { return r.in.view.Origins().Hold(back.Unit).Frozen() }) {
 		return selection.Obstacle{}, nil
 	}
 	for _, back := range returns {
@@ -91,9 +91,9 @@ func (r *readiness) returning(ctx context.Context, service selection.Service) (s
 			return selection.Obstacle{}, err
 		}
 		if !fixed {
-			reason := "it would get " + apply.DescribeRelease(r.view.Environment, back.Rollback)
+			reason := "it would get " + apply.DescribeRelease(r.in.view.Environment, back.Rollback)
 			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override(service),
-				Because: apply.ExplainReturn("it would get", r.view.Environment, back.Rollback).Advising(overrideAdvice, strings.Join(service.Units, ","))}, nil
+				Because: apply.ExplainReturn("it would get", r.in.view.Environment, back.Rollback).Advising(overrideAdvice, strings.Join(service.Units, ","))}, nil
 		}
 	}
 	return selection.Obstacle{}, nil
@@ -101,24 +101,24 @@ func (r *readiness) returning(ctx context.Context, service selection.Service) (s
 
 // bringsMore reports whether a service would get files, builds or promoted values that it has neither now nor in the withdrawn release.
 func (r *readiness) bringsMore(ctx context.Context, service selection.Service, rollback holds.Rollback) (bool, error) {
-	withdrawn, err := r.tracer.At(r.view.Environment, rollback.Before)
+	withdrawn, err := r.in.tracer.At(r.in.view.Environment, rollback.Before)
 	if err != nil {
 		return false, err
 	}
 	for _, name := range service.Units {
-		d, next := r.units[name], r.candidate.Unit(name)
+		d, next := r.in.units[name], r.candidate.Unit(name)
 		if d == nil {
 			continue
 		}
-		if next != nil && getsSharedBuild(d, next, withdrawn, r.ours) {
+		if next != nil && getsSharedBuild(d, next, withdrawn, r.in.ours) {
 			return true, nil
 		}
-		offer := promotionsource.Offer{Unit: name, Reads: r.promotedReads(name), From: r.trial.Builder.Promoting.From}
+		offer := promotionsource.Offer{Unit: name, Reads: r.in.promotedReads(name), From: r.in.trial.Builder.Promoting.From}
 		if d.Unit.Source() != nil {
-			revision := cmp.Or(r.release.Units[name].Revision, d.SourceRevision(), r.revision)
-			offer.Inputs = inputs.OfAuthored(r.view.Environment, d.Unit).At(revision)
+			revision := cmp.Or(r.in.release.Units[name].Revision, d.SourceRevision(), r.in.envs.revision)
+			offer.Inputs = inputs.OfAuthored(r.in.view.Environment, d.Unit).At(revision)
 		}
-		if more, err := r.tracer.Exceeds(ctx, r.files, offer, withdrawn, r.ours); more || err != nil {
+		if more, err := r.in.tracer.Exceeds(ctx, r.in.files, offer, withdrawn, r.in.ours); more || err != nil {
 			return more, err
 		}
 	}

@@ -11,8 +11,8 @@ import (
 )
 
 // findRisks returns the warnings about unmerged commits and about releases that the target has rolled back.
-func (t *target) findRisks(ctx context.Context, a *apply.Applier, view *environment.View) ([]report.Note, error) {
-	in, err := t.newIncoming(ctx, a, view)
+func (p *promotion) findRisks(ctx context.Context, view *environment.View) ([]report.Note, error) {
+	in, err := p.newIncoming(ctx, view)
 	if err != nil {
 		return nil, unlessLost(ctx, err) // the build reports or replaces an invalid record
 	}

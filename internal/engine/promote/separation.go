@@ -14,7 +14,7 @@ func (r *readiness) separation(ctx context.Context, service promotioncontent.Ser
 	if service.Stack || service.Declared || len(service.Units) == 1 {
 		return ""
 	}
-	candidate, err := r.trial.Again().WithLastValues(ctx, r.view)
+	candidate, err := r.in.trial.Again().WithLastValues(ctx, r.in.view)
 	if err != nil {
 		return ""
 	}
@@ -26,12 +26,12 @@ func (r *readiness) separation(ctx context.Context, service promotioncontent.Ser
 			return ""
 		}
 		decision, _ := candidate.Decision(name)
-		refused := decision.Changed && r.view.Origins().Hold(name).Frozen()
+		refused := decision.Changed && r.in.view.Origins().Hold(name).Frozen()
 		if refused || alone.Unmet != "" || obstacle.Cause != selection.NoCause {
 			spread.Causes = append(spread.Causes, name)
 		} else if decision.Changed {
 			spread.Affected = append(spread.Affected, name)
 		}
 	}
-	return r.view.Separation(service.Graph(), spread)
+	return r.in.view.Separation(service.Graph(), spread)
 }

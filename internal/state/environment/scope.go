@@ -35,6 +35,13 @@ type Scope struct {
 	Reserved []resource.RefRole
 }
 
+// WithReserved returns the scope with other Reserved refs.
+func (s *Scope) WithReserved(refs []resource.RefRole) *Scope {
+	next := *s
+	next.Reserved = refs
+	return &next
+}
+
 // LeaseRef returns the lease branch, or "" without leases.
 func (s *Scope) LeaseRef() string {
 	if s.Leases == nil {

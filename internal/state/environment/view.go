@@ -267,6 +267,14 @@ func (v *View) WithState(state *observed.State) *View {
 	return &next
 }
 
+// WithReserved returns the view whose scope and rules keep a candidate off further refs.
+func (v *View) WithReserved(refs []resource.RefRole) *View {
+	next := *v
+	next.Scope = v.Scope.WithReserved(refs)
+	next.Rules.own = next.Scope
+	return &next
+}
+
 // load updates State from the two heads.
 func (v *View) load() error {
 	desiredPlane := observed.Plane{Ref: v.Refs.Desired, Revision: v.Desired.Revision(), Tree: v.Desired}

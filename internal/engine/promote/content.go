@@ -1,0 +1,151 @@
+package promote
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// content is what a promotion brings to the target.
+type content struct {
+	// source is the state that the target's documents read.
+	source *promotionsource.Source
+	// release lists the Units, files and values to promote under the policy `promote: proven`. It is nil otherwise.
+	release *promotioncontent.Release
+	// documents are those that the candidate is built from.
+	documents *builder.Documents
+	// leftOut are the services that are not released.
+	leftOut selection.Exclusions
+	// sourceWarnings are those of the pickedSource.
+	sourceWarnings []report.Note
+}
+
+// choose returns the promotion of an order on a view of the target. It first checks the documents, then that the target allows the
+// source, and then that the source has deployed the content. An order that allows an unclean source leaves that last check to the caller.
+func (op *Operation) choose(ctx context.Context, o order, envs environments, view *environment.View) (*promotion, error) {
+	documents, err := op.readDocuments(ctx, o, envs)
+	if err != nil {
+		return nil, err
+	}
+	policy, err := envs.rules.Policy()
+	if err != nil {
+		return nil, err
+	}
+	policy = cmp.Or(o.policy, policy)
+	if o.basis != replay { // a replay is given the value that was in force
+		o.GateCovers = policy.WithOptions(resource.Policy{GateCovers: o.GateCovers}).GateCovers
+	}
+	source, err := sourcePicker{op: op, order: o, envs: envs, policy: policy, view: view}.pick(ctx)
+	if err != nil {
+		return nil, err
+	}
+	p, err := chooser{op: op, order: o, envs: envs, policy: policy, view: view, documents: documents, source: source}.chooseReady(ctx)
+	if err != nil || o.allowsUnclean {
+		return p, err
+	}
+	return p.proven(ctx)
+}
+
+// readDocuments reads the target's documents at the specification revision.
+func (op *Operation) readDocuments(ctx context.Context, o order, envs environments) (*builder.Documents, error) {
+	documents, err := op.Apply.ReadDocuments(ctx, envs.target, o.applyRequest(envs))
+	if err != nil {
+		return nil, err
+	}
+	if documents.Empty() && o.Partition == "" {
+		return nil, envs.noDocuments()
+	}
+	if file := documents.FirstDesired(); file != "" {
+		return nil, &document.Error{File: file, Pointer: "/metadata/uid",
+			Message: "a promotion takes authored documents, and this one is in desired form",
+			Fix:     "remove metadata.uid and write its references, or apply it"}
+	}
+	return documents, nil
+}
+
+// noDocuments returns the error for a target that has no documents at the specification revision.
+func (e environments) noDocuments() error {
+	directory := e.target.Project.EnvironmentsPath
+	return &operation.UsageError{Message: fmt.Sprintf("%s has no documents at commit %s, and a promotion does not copy those of %s; "+
+		"copy its units and stacks directories from %s to %s, change the state backends, names and other settings that must differ, and commit them; "+
+		"to avoid the copies, put the Units in a StackTemplate and give each environment a Stack: gitopsctr create stack NAME -e %[1]s --template TEMPLATE",
+		e.target.Environment, report.Abbreviate(e.revision), e.source.Environment,
+		path.Join(directory, e.source.Environment), path.Join(directory, e.target.Environment))}
+}
+
+// A chooser chooses the content of a promotion from the target's documents and one state of the source.
+type chooser struct {
+	op     *Operation
+	order  order
+	envs   environments
+	policy *environment.Policy
+	// view is that of the target, and documents are its documents as they were read.
+	view      *environment.View
+	documents *builder.Documents
+	source    pickedSource
+}
+
+// contentWithout returns the content that leaves out some services. Only a proven promotion can choose among the Units.
+func (c chooser) contentWithout(ctx context.Context, leftOut selection.Exclusions) (content, error) {
+	chosen := content{source: c.source.state, documents: c.documents, leftOut: leftOut, sourceWarnings: c.source.warnings}
+	if !c.policy.Proven() {
+		return chosen, c.checkSelectsAll()
+	}
+	release, err := c.chooseRelease(ctx, leftOut)
+	if err != nil {
+		return content{}, err
+	}
+	chosen.release = release
+	chosen.source = c.source.state.Needing(release.Needed)
+	chosen.documents = release.Documents
+	if !release.Complete {
+		chosen.documents = release.Documents.Restrict(release.Chosen)
+	}
+	return chosen, nil
+}
+
+// checkSelectsAll refuses a selection of Units or Stacks.
+func (c chooser) checkSelectsAll() error {
+	if !c.order.selection.Limited() {
+		return nil
+	}
+	return &document.Error{File: c.envs.target.Configuration.File, Pointer: "/spec/policy/promote",
+		Message: "must be proven to promote single Units or Stacks; otherwise they would get files that " + c.envs.source.Environment + " has not run",
+		Fix:     "set it, or promote all Units"}
+}
+
+// chooseRelease returns the Units, files and values of a proven promotion.
+func (c chooser) chooseRelease(ctx context.Context, leftOut selection.Exclusions) (*promotioncontent.Release, error) {
+	o, reader := c.order, c.op.Apply.Builder
+	request := o.applyRequest(c.envs)
+	request.LeaveOut = leftOut
+	trial := reader.New(c.envs.target, request, c.documents, promoting(o, c.envs, content{source: c.source.state}))
+	release, err := promotioncontent.Choose(ctx, reader, promotioncontent.Request{
+		Selection: o.selection, Source: c.source.state, From: c.envs.source, Target: c.view, Trial: trial,
+		KeepValues: c.source.keepValues, LeaveOut: slices.Concat(leftOut.Units(), c.view.ReplayedLeftOut),
+		Settings: o.variant.Settings, WithoutOwnArtifacts: o.variant.isLegacy()})
+	if err != nil {
+		return nil, err
+	}
+	// Older releases planned a hotfix as its whole commit, and recorded no fork point. Such a plan does not show a release in
+	// which some Units keep other content.
+	plannedAsWhole := o.basis == reviewed && o.kind() == hotfix && o.plan.Promotion.Fork == ""
+	if plannedAsWhole && release.Keeps {
+		return nil, errors.New("the reviewed plan takes all documents, files and values from the hotfix, but a hotfix now brings only its own changes; " +
+			"plan and promote again")
+	}
+	return release, nil
+}

@@ -1,0 +1,130 @@
+package promote
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// proven returns a *promotionsource.UncleanError unless the source has deployed the content of the promotion. If the proof is in earlier
+// Receipts, it returns the promotion that reads those.
+func (p *promotion) proven(ctx context.Context) (*promotion, error) {
+	source, err := p.prove(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if source.Observed.Revision() == p.content.source.Observed.Revision() {
+		return p, nil
+	}
+	c := p.content
+	c.source = source
+	return p.op.newPromotion(p.order, p.envs, p.policy, c)
+}
+
+// prove returns the source at Receipts that prove the content, or a *promotionsource.UncleanError.
+func (p *promotion) prove(ctx context.Context) (*promotionsource.Source, error) {
+	source, err := p.proveUnits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return source, p.proveValues(ctx, source)
+}
+
+// proveUnits checks that the source has successfully deployed the Units that the promotion needs. A recorded source is checked against
+// its own observed commit only.
+func (p *promotion) proveUnits(ctx context.Context) (*promotionsource.Source, error) {
+	source := *p.content.source // Prove may move it
+	var err error
+	if p.order.basis.isRecorded() {
+		err = checkClean(&source)
+	} else {
+		err = p.op.Sources.Prove(ctx, p.op.Environments, p.envs.source, &source)
+	}
+	if unclean, ok := errors.AsType[*promotionsource.UncleanError](err); ok {
+		unclean.Proven = p.content.release != nil
+	}
+	return &source, err
+}
+
+// proveValues checks that those Units have run with the current values of their producers.
+func (p *promotion) proveValues(ctx context.Context, source *promotionsource.Source) error {
+	if p.content.release == nil {
+		return nil
+	}
+	return p.op.Sources.ProveValues(ctx, p.op.Environments, p.envs.source, source, p.content.release.Values)
+}
+
+// uncleanUnits returns all Units of the source that keep prove from succeeding, sorted.
+func (p *promotion) uncleanUnits(ctx context.Context) ([]string, error) {
+	source, err := p.proveUnits(ctx)
+	notDeployed, err := uncleanIn(err)
+	if err != nil {
+		return nil, err
+	}
+	outdated, err := uncleanIn(p.proveValues(ctx, source))
+	var units []string
+	for _, status := range slices.Concat(notDeployed, outdated) {
+		units = append(units, status.Unit)
+	}
+	slices.Sort(units)
+	return slices.Compact(units), err
+}
+
+// uncleanIn returns the Units of a *promotionsource.UncleanError, or any other error.
+func uncleanIn(err error) ([]observed.Status, error) {
+	if unclean, ok := errors.AsType[*promotionsource.UncleanError](err); ok {
+		return unclean.Units, nil
+	}
+	return nil, err
+}
+
+// checkClean returns a *promotionsource.UncleanError unless the needed Units are clean at the source's observed commit.
+func checkClean(source *promotionsource.Source) error {
+	unclean, err := source.Unclean(source.Observed, observed.NewCache())
+	if err != nil || len(unclean) == 0 {
+		return err
+	}
+	return &promotionsource.UncleanError{Environment: source.Environment.Name, Revision: source.Desired.Revision(), Units: unclean}
+}
+
+// untested is the content of a candidate that the source environment has not run.
+type untested struct {
+	// files describes the source files.
+	files []string
+	// images describes the images that the target builds although the source has them.
+	images []string
+}
+
+// findUntested compares a candidate with the source.
+func (p *promotion) findUntested(ctx context.Context, c *desired.Candidate) (untested, error) {
+	source, release := p.content.source, p.content.release
+	images, err := source.Rebuilt(c)
+	if err != nil {
+		return untested{}, err
+	}
+	if release != nil {
+		if p.order.kind() == hotfix && len(release.Unproven) > 0 { // the source lacks the fix, so a rebuild is expected
+			images = nil
+		}
+		return untested{files: release.Unproven, images: images}, nil
+	}
+	comparer, err := p.op.newComparer(p.envs).WithoutDocuments(p.envs.target.Project, p.envs.tree)
+	if err != nil {
+		return untested{}, err
+	}
+	files, err := source.Unproven(ctx, comparer, p.envs.target.Environment, c, p.envs.revision)
+	return untested{files: files, images: images}, err
+}
+
+// checkUntested is findUntested, but refuses untested files if the order has RequireProvenSource.
+func (p *promotion) checkUntested(ctx context.Context, c *desired.Candidate) (untested, error) {
+	found, err := p.findUntested(ctx, c)
+	if err == nil && p.order.RequireProvenSource && len(found.files) > 0 {
+		return found, &promotionsource.UnprovenError{From: p.envs.source.Environment, Units: found.files}
+	}
+	return found, err
+}

@@ -1,0 +1,106 @@
+package promote
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A publisher publishes a promotion, proposes it behind a change gate, or shows its changes in a dry run.
+type publisher struct {
+	promotion   *promotion
+	description description
+	// view is the target before the publication.
+	view *environment.View
+}
+
+// A publication is the result of a publisher's work.
+type publication struct {
+	candidate *desired.Candidate
+	untested  untested
+	// outcome has a view also after an error.
+	outcome publish.Outcome
+}
+
+// publish publishes the promotion, and ends the run.
+func (pub publisher) publish(ctx context.Context, run report.Run, start time.Time) (operation.Outcome, error) {
+	p := pub.promotion
+	a := p.applier.WithProposal(pub.description.proposal)
+	done, err := pub.push(ctx, a)
+	view := done.outcome.View
+	if err != nil {
+		return p.op.abort(run, start, view, err)
+	}
+	if err := a.Conclude(ctx, &run, done.candidate, done.outcome); err != nil {
+		return operation.Outcome{}, err
+	}
+	run.Problems = append(run.Problems, pub.description.logUntested(done.untested)...)
+	run.Emptied = emptiedBy(a.LeftOut(), pub.view, done.candidate)
+	if run.Result == report.RunPlanned {
+		p.op.Report.Diffs(apply.ProposedUnits(view.Desired, done.candidate))
+	}
+	outcome, err := pub.outputs(done.outcome)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if !p.order.Dry {
+		p.op.Apply.ReportLineage(ctx, &run, view.Desired)
+		outcome.Deployment = p.deployment(view, done.candidate, a.LeftOut())
+	}
+	refused := cmp.Or(apply.FailUnrenderable(&run, done.candidate), a.InvalidInPreview(&run))
+	p.op.Report.Finish(&run, start)
+	outcome.Run = run
+	return outcome, refused
+}
+
+// push builds the candidate and checks it. Unless the run is dry, it then asks the user and pushes.
+func (pub publisher) push(ctx context.Context, a *apply.Applier) (publication, error) {
+	var found untested // in the last candidate that was checked
+	question := a.NewQuestion(report.OpPromote)
+	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) (err error) {
+		if found, err = pub.check(ctx, a, view, c); err != nil {
+			return err
+		}
+		return question.Ask(ctx, view, c)
+	}
+	candidate, outcome, err := question.Apply(ctx, pub.view, confirm)
+	if err == nil && pub.promotion.order.Dry { // Apply does not call confirm in a dry run
+		found, err = pub.check(ctx, a, outcome.View, candidate)
+	}
+	return publication{candidate: candidate, untested: found, outcome: outcome}, err
+}
+
+// check runs the guards that only a promotion has.
+func (pub publisher) check(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) (untested, error) {
+	p := pub.promotion
+	if p.order.basis == reviewed {
+		check := planCheck{plan: p.order.plan, promotion: p, view: view, candidate: c, leftOut: a.LeftOut()}
+		if err := check.run(ctx); err != nil {
+			return untested{}, err
+		}
+	}
+	return p.checkUntested(ctx, c)
+}
+
+// outputs returns the outcome with the values that describe the publication.
+func (pub publisher) outputs(done publish.Outcome) (outcome operation.Outcome, err error) {
+	p := pub.promotion
+	outcome.Publication = done.Publication
+	switch head := done.View.Desired.Revision(); {
+	case p.order.Dry:
+		outcome.Promotion = pub.description.unpublished()
+	case done.Revision != "":
+		outcome.Promotion, err = pub.description.published(done.Publication)
+	case head != "": // a promotion without changes reports the current publication
+		outcome.Publication = publish.Publication{Revision: head, TargetRef: p.envs.target.Refs.Desired, Status: "published"}
+		outcome.Promotion = &operation.Promotion{SourceDesiredRevision: p.content.source.Desired.Revision()}
+	}
+	return outcome, err
+}
