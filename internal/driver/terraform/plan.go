@@ -17,11 +17,11 @@ import (
 // A planMode selects the kind of plan.
 type planMode struct {
 	destroy bool
-	// speculative plans are never applied.
+	// speculative plans are never applied, so they take no state lock and need no right to write.
 	speculative bool
-	// unlocked plans do not take the state lock.
-	unlocked    bool
 	skipRefresh bool
+	// forceRefresh overrules a -refresh=false in TF_CLI_ARGS or in Terragrunt's extra_arguments.
+	forceRefresh bool
 }
 
 // A planner creates, inspects and reports the plans of a session.
@@ -49,7 +49,6 @@ func (pl *planner) plan(ctx context.Context, mode planMode) (*plans.Plan, error)
 // after it began to refresh is repeated without refresh, and marked as such.
 func (pl *planner) preview(ctx context.Context, mode planMode) (*plans.Plan, error) {
 	mode.speculative = true
-	mode.unlocked = true
 	mode.skipRefresh = pl.cli.options.SkipRefresh
 	output, err := pl.runPlan(ctx, mode)
 	failedWithRefresh := err != nil && output.Refreshed > 0 && !mode.skipRefresh
@@ -127,10 +126,13 @@ func (pl *planner) planFlags(mode planMode) []string {
 	if mode.skipRefresh {
 		flags = append(flags, "-refresh=false")
 	}
+	if mode.forceRefresh {
+		flags = append(flags, "-refresh=true")
+	}
 	for _, address := range pl.unit.Mode.Replace {
 		flags = append(flags, "-replace="+address)
 	}
-	if mode.unlocked {
+	if mode.speculative {
 		return append(flags, "-lock=false")
 	}
 	return append(flags, pl.cli.lockFlags()...)

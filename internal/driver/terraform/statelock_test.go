@@ -35,7 +35,10 @@ resource "terraform_data" "slow" {
 		t.Fatal("the first run never got the lock")
 	}
 	d := newDriver(t, func(o *terraform.Options) { o.Timeouts.Lock = 0 })
-	_, err := d.Verify(t.Context(), other)
+	if _, err := d.Verify(t.Context(), other); err != nil {
+		t.Errorf("want a drift check that needs no lock, got %v", err)
+	}
+	_, err := d.Reconcile(t.Context(), other)
 	cancel()
 	group.Wait()
 	want := regexp.MustCompile(`^another run holds the state's lock: .* gitopsctr exec --environment dev infra -- force-unlock [0-9a-f]{8}-[0-9a-f-]{27}$`)

@@ -99,7 +99,7 @@ func TestCommandLines(t *testing.T) {
 		},
 		"verify": {
 			func(d *terraform.Driver, u driver.Unit) error { _, err := d.Verify(t.Context(), u); return err },
-			[]string{initLine, "plan -input=false -no-color -detailed-exitcode -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -lock-timeout=1m30s", "show -no-color -json TEMP/plan.tfplan"},
+			[]string{initLine, "plan -input=false -no-color -detailed-exitcode -out=TEMP/plan.tfplan -var-file=TEMP/unit.tfvars.json -refresh=true -lock=false", "show -no-color -json TEMP/plan.tfplan"},
 		},
 		"destroy": {
 			func(d *terraform.Driver, u driver.Unit) error { _, err := d.Destroy(t.Context(), u); return err },

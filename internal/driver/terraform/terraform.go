@@ -192,13 +192,14 @@ func (s *session) reconcile(ctx context.Context) (deployment, error) {
 	}, nil
 }
 
-// Verify reports drift: anything that a refreshed plan would change. Reading a data source again is not drift.
+// Verify reports drift: anything that a refreshed plan would change. Reading a data source again is not drift. It neither locks nor
+// writes the state, and unlike Plan it fails if it cannot refresh.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
 	return operate(ctx, d, u, operation{[]string{"plan"}, deploying}, (*session).verify)
 }
 
 func (s *session) verify(ctx context.Context) (driver.Drift, error) {
-	p, err := s.planner.plan(ctx, planMode{speculative: true})
+	p, err := s.planner.plan(ctx, planMode{speculative: true, forceRefresh: true})
 	if err != nil {
 		return driver.Drift{}, err
 	}

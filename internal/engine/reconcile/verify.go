@@ -73,7 +73,7 @@ func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Out
 	if err := op.verifyUnits(ctx, session, view, names, &run); err != nil {
 		return operation.Outcome{}, err
 	}
-	if err := op.discardOvertaken(ctx, view, run.Units); err != nil {
+	if err := op.discardOvertaken(ctx, view, &run); err != nil {
 		return operation.Outcome{}, err
 	}
 	run.Duration = op.Report.Now().Sub(start)
@@ -118,31 +118,6 @@ func (op *Operation) verifyUnits(ctx context.Context, session *runner.Session, v
 			run.Units[i] = result
 			run.DriversRan = append(run.DriversRan, name)
 		}
-	}
-	return nil
-}
-
-// discardOvertaken turns drifted and failed results into waiting ones if another run changed the Unit's desired
-// document during the check. The check may have compared the new infrastructure with the old document, which is not
-// drift.
-func (op *Operation) discardOvertaken(ctx context.Context, view *environment.View, units []report.UnitResult) error {
-	found := func(u report.UnitResult) bool { return u.Is(report.Drifted, report.Failed) }
-	if ctx.Err() != nil || !slices.ContainsFunc(units, found) {
-		return nil
-	}
-	now, err := op.Environments.Read(ctx, view.Scope)
-	if err != nil {
-		return err
-	}
-	for i, u := range units {
-		current := now.State.Unit(u.Unit)
-		unchanged := current != nil && current.Blob == view.State.Unit(u.Unit).Blob
-		if unchanged || !found(u) {
-			continue
-		}
-		units[i] = report.UnitResult{Unit: u.Unit, Kind: u.Kind, State: report.Ready, Outcome: report.Waiting, Producers: u.Producers,
-			Reason: reason.UnverifiedSuperseded.List()}
-		op.Report.Emit(report.UnitState{Unit: u.Unit, State: report.Ready, Reason: units[i].Reason})
 	}
 	return nil
 }

@@ -165,6 +165,7 @@ const (
 	Unverified
 	UnverifiedExternal
 	UnverifiedSuperseded
+	UnverifiedOverlapped
 	UnverifiedPending
 	ConvergeFirst
 	NotSelected

@@ -200,6 +200,8 @@ var wordings = map[Kind]wording{
 		page:  "another controller deploys it, and nothing checks that"},
 	UnverifiedSuperseded: {text: "not verified, since another run changed its desired document during the check",
 		forge: "another run changed its document during the check"},
+	UnverifiedOverlapped: {text: "not verified, since another run deployed it during the check",
+		forge: "another run deployed it during the check"},
 	UnverifiedPending: {text: "not verified, since its desired document was not run yet ($causes)",
 		forge: "it is not deployed yet ($causes)"},
 	ConvergeFirst:      {text: "run converge first", restated: true},

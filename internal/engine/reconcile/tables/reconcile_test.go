@@ -24,7 +24,8 @@ var steps = map[string]enginetest.Step{
 			c.Confirm = func(context.Context, report.Preview) error { return errors.New("not approved") }
 		}
 	},
-	"publish-during-check": publishDuringCheck,
+	"publish-during-check": moveDuringCheck("gitopsctr/desired/dev"),
+	"record-during-check":  moveDuringCheck("gitopsctr/observed/dev"),
 }
 
 func TestReconcileDeployedUnit(t *testing.T) {

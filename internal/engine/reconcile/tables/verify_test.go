@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-// An overtakenVerifier finds drift, after another run has moved the desired branch.
+// An overtakenVerifier finds drift, after another run has moved a branch.
 type overtakenVerifier struct {
 	driver.Driver
 	overtake func()
@@ -20,11 +20,13 @@ func (d overtakenVerifier) Verify(context.Context, driver.Unit) (driver.Drift, e
 	return driver.Drift{Drifted: true}, nil
 }
 
-// publishDuringCheck is a step that moves the desired branch of dev to a revision during each following check.
-func publishDuringCheck(w *enginetest.World, revision string) {
-	head := w.Revision(revision)
-	w.Configure = func(c *engine.Config) {
-		c.Drivers["Terraform"] = overtakenVerifier{c.Drivers["Terraform"], func() { w.Remote.SetBranch("gitopsctr/desired/dev", head) }}
+// moveDuringCheck returns a step that moves a branch to a revision during each following check.
+func moveDuringCheck(branch string) enginetest.Step {
+	return func(w *enginetest.World, revision string) {
+		head := w.Revision(revision)
+		w.Configure = func(c *engine.Config) {
+			c.Drivers["Terraform"] = overtakenVerifier{c.Drivers["Terraform"], func() { w.Remote.SetBranch(branch, head) }}
+		}
 	}
 }
 
@@ -59,6 +61,20 @@ func TestVerify(t *testing.T) {
 			LeavesOut: "verify -e dev --unit app",
 			Prints:    "another run changed its desired document during the check",
 			Allows:    "! verify -e dev --unit db; stderr drift: db",
+		}, {
+			Name: "a reapply during the check is no drift, although it leaves the Receipt and no attempt record",
+			Given: `mark before observed/dev; drift dev/app manual; reconcile -e dev --unit app --reapply --yes
+				mark next observed/dev; branch observed/dev before; record-during-check next`,
+			LeavesOut: "verify -e dev --unit app",
+			Prints:    "another run deployed it during the check",
+			Allows:    "branch observed/dev before; ! verify -e dev --unit db; stderr drift: db",
+		}, {
+			Name: "a failed deployment during the check is no drift",
+			Given: `mark before observed/dev; drift dev/app manual; break dev/app; ! reconcile -e dev --unit app --reapply --yes
+				mark next observed/dev; branch observed/dev before; record-during-check next`,
+			LeavesOut: "verify -e dev --unit app",
+			Prints:    "another run deployed it during the check",
+			Allows:    "branch observed/dev before; ! verify -e dev --unit db; stderr drift: db",
 		}, {
 			Name:    "an unknown Unit",
 			Refuses: "verify -e dev --unit ap",
