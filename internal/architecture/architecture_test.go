@@ -60,20 +60,21 @@ var forbidden = []struct {
 
 // onlyFor names the layers or packages that alone may import a package of ours or of others, and what is below it.
 var onlyFor = map[string][]string{
-	module + "/schemas":                              {"api/resource", "cmd/cli"},
-	"github.com/go-git/go-git":                       {"git"},
-	"github.com/go-git/go-billy":                     {"git"},
-	"github.com/hashicorp/hcl":                       {"driver/terraform/config", "driver/terraform/config/terragrunt"},
-	"github.com/hashicorp/terraform-config-inspect":  {"driver/terraform/config"},
-	"github.com/zclconf/go-cty":                      {"driver/terraform/config", "driver/terraform/config/terragrunt"},
-	"github.com/google/go-github":                    {"forge"},
-	"github.com/sethvargo/go-githubactions":          {"cmd/action", "report"}, // annotations are written by both
-	module + "/internal/base/hosttest":               {"tests"},
-	module + "/internal/api/resource/resourcetest":   {"tests"},
-	module + "/internal/report/reporttest":           {"tests"},
-	module + "/internal/driver/drivertest":           {"tests"},
-	module + "/internal/git/gittest":                 {"tests"},
-	module + "/internal/state/observed/observedtest": {"tests"},
+	module + "/schemas":                               {"api/resource", "cmd/cli"},
+	"github.com/go-git/go-git":                        {"git"},
+	"github.com/go-git/go-billy":                      {"git"},
+	"github.com/hashicorp/hcl":                        {"driver/terraform/config", "driver/terraform/config/terragrunt"},
+	"github.com/hashicorp/terraform-config-inspect":   {"driver/terraform/config"},
+	"github.com/zclconf/go-cty":                       {"driver/terraform/config", "driver/terraform/config/terragrunt"},
+	"github.com/google/go-github":                     {"forge"},
+	"github.com/sethvargo/go-githubactions":           {"cmd/action", "report"}, // annotations are written by both
+	module + "/internal/base/hosttest":                {"tests"},
+	module + "/internal/api/resource/resourcetest":    {"tests"},
+	module + "/internal/report/reporttest":            {"tests"},
+	module + "/internal/driver/drivertest":            {"tests"},
+	module + "/internal/driver/terraform/backendtest": {"tests"},
+	module + "/internal/git/gittest":                  {"tests"},
+	module + "/internal/state/observed/observedtest":  {"tests"},
 	fixture: {"tests"},
 }
 

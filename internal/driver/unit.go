@@ -110,6 +110,8 @@ type Mode struct {
 	RolledBack bool
 	// Approximate is set in a plan whose spec has substitutes for values that are known only after an apply.
 	Approximate bool
+	// New is set in the plan of a Unit that has no Receipt, also under a former name, and no attempt that changed anything.
+	New bool
 	// AcceptNewResult allows a result that differs from Previous.Recorded.
 	AcceptNewResult bool
 	// Rebuild forces a build with fresh base images. For a stateful driver it allows an empty state despite a Receipt.

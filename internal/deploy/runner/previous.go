@@ -16,6 +16,7 @@ import (
 // attachHistory gives a driver the results of the Unit's last successful run.
 func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	u.Mode.Reapply = t.Reapply
+	u.Mode.New = t.isNew
 	if t.receipt == nil {
 		return nil
 	}

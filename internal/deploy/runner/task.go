@@ -59,7 +59,9 @@ type Task struct {
 	// view is a copy, because its owner refreshes it while the task runs.
 	view    environment.View
 	receipt *observed.Receipt // the last one, nil for none
-	inputs  inputs
+	// isNew is driver.Mode.New.
+	isNew  bool
+	inputs inputs
 	// checkout is the version of the checkout that the driver gets.
 	checkout resource.CheckoutVersion
 	// promotion is the Unit's last promotion if the run's options require reviewed plans, and "" otherwise.
@@ -121,6 +123,9 @@ func (e *Executor) NewTask(ctx context.Context, view *environment.View, action r
 	e.Secrets.RedactRecorded(ctx, view.State, name)
 	if t.receipt, err = view.State.LastReceipt(name); err != nil {
 		return t, err
+	}
+	if action == report.Plan {
+		t.isNew = view.State.Untouched(name)
 	}
 	if (action == report.Apply || action == report.Plan) && t.Unit.Metadata.Deletion == nil {
 		t.inputs, err = readInputs(ctx, view, action, t.Unit)

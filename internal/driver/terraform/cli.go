@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
@@ -96,7 +95,7 @@ func (c *cli) run(ctx context.Context, st step) (int, error) {
 	if reportErr := copyToReport(c.unit, planTextName, strings.NewReader(text)); reportErr != nil {
 		return 0, errors.Join(err, reportErr)
 	}
-	return 0, c.explainLock(err, text)
+	return 0, c.explain(err, st, text)
 }
 
 func (c *cli) command(st step) driver.Command {
@@ -143,23 +142,6 @@ func (b *tailBuffer) Write(p []byte) (int, error) {
 }
 
 func (b *tailBuffer) String() string { return string(b.data[max(0, len(b.data)-tailLimit):]) }
-
-var lockID = lazyregexp.New(`(?m)^[^\w\n]*ID:\s+([0-9A-Za-z][0-9A-Za-z-]*)\s*$`)
-
-// explainLock adds a remedy to the error of a command that could not lock the state.
-func (c *cli) explainLock(err error, output string) error {
-	var e *driver.Error
-	if !strings.Contains(output, "Error acquiring the state lock") || !errors.As(err, &e) {
-		return err
-	}
-	unlock := "remove the lock manually"
-	if m := lockID.FindStringSubmatch(output); m != nil {
-		unlock = "remove the lock with " + c.execCommand("force-unlock "+m[1])
-	}
-	explained := *e
-	explained.Fix = "another run holds the state's lock: run again when it has ended; if none is running, " + unlock
-	return &explained
-}
 
 // dataDir returns the directory in which init stores its metadata.
 func (c *cli) dataDir() string {

@@ -16,9 +16,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// init initializes the working directory. extra holds Terragrunt's arguments.
-func (s *session) init(ctx context.Context, extra ...string) error {
-	output, err := s.cli.runInit(ctx, s.driver, extra)
+// init initializes the working directory through via, which is s.cli or a copy with other backend settings. extra holds Terragrunt's
+// arguments.
+func (s *session) init(ctx context.Context, via *cli, extra []string) error {
+	output, err := via.runInit(ctx, s.driver, extra)
 	if err != nil {
 		return err
 	}

@@ -26,6 +26,8 @@ type session struct {
 	spec   spec
 	state  backend.State // known after init
 	warned warnings
+	// missingState is the Unit's state if it does not exist, and the session uses an empty one in its place.
+	missingState *backend.State
 
 	cli      *cli
 	planner  *planner
@@ -53,10 +55,14 @@ func (s *session) directly(ctx context.Context, work func() error) error {
 		}
 		defer s.driver.dataDir.Release(1)
 	}
-	if err := s.init(ctx); err != nil {
-		return err
+	err := s.openState(ctx)
+	if err == nil {
+		err = work()
 	}
-	return work()
+	if closeErr := s.closeEmptyState(); closeErr != nil {
+		return errors.Join(err, closeErr)
+	}
+	return err
 }
 
 // begin checks that the state of the initialized module is durable and belongs to this Unit, and readies the session.

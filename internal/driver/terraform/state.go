@@ -43,6 +43,9 @@ func (s *session) claimState() error {
 	if err != nil {
 		return &driver.Error{Op: s.cli.tool.Name + " init", Detail: "its backend metadata cannot be read", Err: err}
 	}
+	if st, err = s.ownState(st); err != nil {
+		return err
+	}
 	s.state = st
 	if why := cmp.Or(st.EphemeralReason(), st.InCheckoutReason(s.unit.Checkout.Dir)); why != "" {
 		return lostState(why)

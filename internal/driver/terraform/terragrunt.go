@@ -30,7 +30,7 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 	if err != nil {
 		return err
 	}
-	unit, err := s.openTerragrunt(ctx, dir)
+	unit, err := s.openTerragrunt(ctx, dir, op.purpose)
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (s *session) workAt(ctx context.Context, call relay.Call, command string, u
 // initAt initializes the session where Terragrunt would run init.
 func (s *session) initAt(ctx context.Context, call relay.Call) error {
 	s.cli.enter(call)
-	if err := s.init(ctx, call.Args...); err != nil {
+	if err := s.openState(ctx, call.Args...); err != nil {
 		return err
 	}
 	s.initialized = s.cacheModule().Fingerprint()
@@ -134,7 +134,7 @@ func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Un
 
 // openTerragrunt selects the tool and the Terragrunt program, and opens the Terragrunt unit. dir is source.path with symbolic links
 // resolved. The caller closes the result.
-func (s *session) openTerragrunt(ctx context.Context, dir string) (*terragrunt.Unit, error) {
+func (s *session) openTerragrunt(ctx context.Context, dir string, p purpose) (*terragrunt.Unit, error) {
 	c := s.cli
 	tree := os.DirFS(s.unit.Checkout.Dir)
 	own := path.Join(dir, s.spec.Terraform.generatedUnit())
@@ -152,7 +152,7 @@ func (s *session) openTerragrunt(ctx context.Context, dir string) (*terragrunt.U
 		return nil, err
 	}
 	return terragrunt.Open(terragrunt.Options{Program: program, Checkout: s.unit.Checkout.Dir, Path: own, TempDir: s.unit.TempDir,
-		Env: c.env, Log: s.unit.Log, Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, Tool: relayedTool{s}})
+		Env: c.env, Log: s.unit.Log, Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, Tool: relayedTool{s, p}})
 }
 
 // followTerragrunt makes the session use the program that Terragrunt itself would run as terraform. It does nothing if the Unit, the
@@ -187,7 +187,10 @@ func (c *cli) enter(call relay.Call) {
 
 // A relayedTool implements terragrunt.Tool. It provides the session's tool for the calls that Terragrunt makes from hooks, or to read
 // the outputs of dependencies.
-type relayedTool struct{ s *session }
+type relayedTool struct {
+	s       *session
+	purpose purpose
+}
 
 func (t relayedTool) Path() string { return t.s.cli.tool.Path }
 
@@ -203,5 +206,8 @@ func (t relayedTool) Init(ctx context.Context, call relay.Call) (string, error) 
 	parent, _, _ := strings.Cut(call.Dir, terragrunt.CacheDir)
 	c.spec.Source.Revision = t.s.spec.Source.Revision
 	c.spec.Source.Path = strings.TrimPrefix(parent, t.s.unit.Checkout.Dir)
+	if t.purpose == previewing {
+		return c.initDependency(ctx, t.s.driver, call.Args[1:])
+	}
 	return c.runInit(ctx, t.s.driver, call.Args[1:])
 }

@@ -44,3 +44,15 @@ func (s *State) Deployed(name, blob string) (bool, error) {
 	}
 	return !attempt.Invalidates(), nil
 }
+
+// Untouched reports whether no run has changed a Unit's infrastructure: under neither its name nor a former one does it have a Receipt,
+// or an attempt that may have changed anything. A record that cannot be read counts as a change.
+func (s *State) Untouched(name string) bool {
+	for _, recorded := range append([]string{name}, s.FormerNames(name)...) {
+		attempt, err := s.Attempt(recorded)
+		if err != nil || attempt.Invalidates() || s.receipts[recorded] != nil {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,138 @@
+package terraform
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// The causes that explain finds in the output of a failed command.
+var (
+	// errCreationRefused marks a command that tried to create a state, and was refused. It does not prove that the state is missing;
+	// see cli.confirmMissing.
+	errCreationRefused = errors.New("the identity may not create the state")
+	// errUnlistedWorkspace marks an init whose workspace is not among those that the backend listed.
+	errUnlistedWorkspace = errors.New("the workspace does not exist")
+)
+
+// These match the errors of backends and providers, with all white space reduced to single spaces.
+var (
+	expiredLogin = lazyregexp.New(`(?i)\b(ExpiredToken|RequestExpired|ExpiredAuthenticationToken|AADSTS(700024|70043|700082)\b|` +
+		`token (included in the request )?(has|is) expired|is stale to sign-in)`)
+	// rejectedToken is Google's answer to an expired access token, and also to a wrong one.
+	rejectedToken = lazyregexp.New(`googleapi: (Error|got HTTP response code) 401\b`)
+	refusal       = lazyregexp.New(`(?i)(StatusCode[:=] ?|Error |status |RESPONSE |response code )403\b|AccessDenied|` +
+		`is forbidden|not authorized to perform|permission denied|endpoint invalid auth`)
+	// namedPermission matches the permission in a refusal of AWS, Google Cloud or Azure Resource Manager.
+	namedPermission = lazyregexp.New(`not authorized to perform: ([\w-]+:\w+)|does not have ([a-z]+(?:\.\w+)+) access|` +
+		`(?:Permission|Required) '([a-z]+(?:\.\w+)+)'|authorization to perform action '([\w./]+)'`)
+	refusedS3Operation = lazyregexp.New(`operation error S3: (\w+), https response error StatusCode: 403\b`)
+	// stateCreation matches the failure of a backend to lock or write a state. Only an apply writes one that exists.
+	stateCreation     = lazyregexp.New(`failed to lock (s3|azure) state|failed to upload state|writing "gs://[^"]+\.tflock" failed`)
+	unlistedWorkspace = lazyregexp.New(`Currently selected workspace "[^"]+" does not exist`)
+)
+
+var (
+	// decoration matches the colours and the border of a command that runs without -no-color.
+	decoration = lazyregexp.New(`\x1b\[[0-9;]*m|│`)
+	// errorStart matches the first line of an error. Plain errors, such as those of "state pull", have no common prefix.
+	errorStart = lazyregexp.New(`(?m)^\W*(Error|Failed)\b`)
+	lockID     = lazyregexp.New(`(?m)^[^\w\n]*ID:\s+([0-9A-Za-z][0-9A-Za-z-]*)\s*$`)
+)
+
+// s3Permissions holds the permissions of the S3 operations that need one of another name.
+var s3Permissions = map[string]string{
+	"HeadObject":    "s3:GetObject, or s3:ListBucket if the object does not exist",
+	"ListObjects":   "s3:ListBucket",
+	"ListObjectsV2": "s3:ListBucket",
+}
+
+// explain adds a remedy to the error of a step that was refused, had an expired login or found the state locked.
+func (c *cli) explain(err error, st step, output string) error {
+	failure, ok := errors.AsType[*driver.Error](err)
+	output = decoration.ReplaceAllString(output, "")
+	start := errorStart.FindStringIndex(output) // the plan before it may quote policies
+	if !ok || start == nil {
+		return err
+	}
+	output = output[start[0]:]
+	text := strings.Join(strings.Fields(output), " ")
+	refused := refusal.MatchString(text)
+	locking := strings.Contains(text, "Error acquiring the state lock")
+	creating := !locking && !st.effects && stateCreation.MatchString(text)
+	permission := missingPermission(text, locking || creating || st.effects)
+
+	explained := *failure
+	switch {
+	case expiredLogin.MatchString(text):
+		explained.Fix = "the login has expired: log in again, or give the job a longer session"
+	case rejectedToken.MatchString(text):
+		explained.Fix = "the login has expired or is invalid: log in again, or give the job a longer session"
+	case refused && creating:
+		explained.Err = errors.Join(failure.Err, errCreationRefused)
+		explained.Fix = creationRemedy(text, permission)
+	case refused && locking:
+		explained.Fix = lacks(permission) + " to lock the state: use the identity that deploys, or grant it"
+	case refused && permission != "":
+		explained.Fix = lacks(permission) + ": grant it, or use another identity"
+	case locking:
+		explained.Fix = c.unlockRemedy(output)
+	case unlistedWorkspace.MatchString(text):
+		explained.Err = errors.Join(failure.Err, errUnlistedWorkspace)
+	default:
+		return err
+	}
+	return &explained
+}
+
+// missingPermission returns the permission or role that a refused request lacked, or "" if that is unknown. writes reports that the step
+// had to write the state or its lock.
+func missingPermission(text string, writes bool) string {
+	if m := namedPermission.FindStringSubmatch(text); m != nil {
+		return "the permission " + strings.Join(m[1:], "") // only one group matches
+	}
+	if m := refusedS3Operation.FindStringSubmatch(text); m != nil {
+		if permission, differs := s3Permissions[m[1]]; differs {
+			return "the permission " + permission
+		}
+		if strings.HasSuffix(m[1], "Object") {
+			return "the permission s3:" + m[1]
+		}
+		return "the permission for the S3 operation " + m[1]
+	}
+	switch azureStorage := strings.Contains(text, "AuthorizationPermissionMismatch"); { // it names no permission
+	case azureStorage && writes:
+		return "the role Storage Blob Data Contributor"
+	case azureStorage:
+		return "the role Storage Blob Data Reader"
+	}
+	return ""
+}
+
+// lacks begins a remedy with a result of missingPermission.
+func lacks(permission string) string {
+	if permission == "" {
+		return "the identity lacks the permission"
+	}
+	return "the identity lacks " + permission
+}
+
+// creationRemedy explains why a backend tried to create a state. The backend s3 also does so if it may not list the workspaces.
+func creationRemedy(text, permission string) string {
+	if strings.Contains(text, "failed to lock s3 state") {
+		return "either the workspace does not exist and " + lacks(permission) + " to create it, " +
+			"or it exists and the identity lacks the permission s3:ListBucket to find it"
+	}
+	return "a state does not exist, and " + lacks(permission) + " to create it: " +
+		"if its Unit was deployed before, restore the state or correct the backend settings"
+}
+
+func (c *cli) unlockRemedy(output string) string {
+	unlock := "remove the lock manually"
+	if m := lockID.FindStringSubmatch(output); m != nil {
+		unlock = "remove the lock with " + c.execCommand("force-unlock "+m[1])
+	}
+	return "another run holds the state's lock: run again when it has ended; if none is running, " + unlock
+}

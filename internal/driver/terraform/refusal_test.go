@@ -1,0 +1,64 @@
+package terraform
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// The texts of Azure follow the source of its backends, because no test runs those.
+func TestExplain(t *testing.T) {
+	t.Parallel()
+	const (
+		locking  = "Error: Error acquiring the state lock\n\nError message: "
+		mismatch = "unexpected status 403 (403 This request is not authorized to perform this\noperation using this permission.) " +
+			"with AuthorizationPermissionMismatch"
+		s3Upload = "failed to upload state: operation error S3: PutObject, https response error\nStatusCode: 403, api error AccessDenied"
+	)
+	for name, c := range map[string]struct {
+		output, fix     string
+		effects, create bool
+	}{
+		"new state on Azure": {output: "Error: Error loading state: failed to lock azure state: executing request: " + mismatch, create: true,
+			fix: "a state does not exist, and the identity lacks the role Storage Blob Data Contributor to create it"},
+		"new state on Azure with OpenTofu": {create: true, fix: "a state does not exist",
+			output: "Error loading state: failed to lock azure state: PUT https://a.test/b\nRESPONSE 403: 403\nERROR CODE: AuthorizationPermissionMismatch"},
+		"another run creates the state on Azure": {output: "Error: Error loading state: failed to lock azure state: state blob is already locked"},
+		"unreadable state on Azure": {output: "Error: Error loading state: executing request: " + mismatch,
+			fix: "the identity lacks the role Storage Blob Data Reader:"},
+		"lock on Azure": {output: locking + mismatch, fix: "the identity lacks the role Storage Blob Data Contributor to lock the state"},
+		"keys of an Azure account": {fix: "the identity lacks the permission Microsoft.Storage/storageAccounts/listKeys/action:",
+			output: "Error: retrieving key: unexpected status 403 (403 Forbidden) with error: AuthorizationFailed: The client 'a' does not have\n" +
+				"authorization to perform action 'Microsoft.Storage/storageAccounts/listKeys/action' over scope"},
+		"expired login on Azure": {output: "Error: AADSTS700024: Client assertion is not within its valid time range.", fix: "the login has expired:"},
+		"lock on gcs": {fix: "the identity lacks the permission storage.objects.create to lock the state",
+			output: locking + "writing \"gs://a/default.tflock\" failed: googleapi: Error 403: a does not\nhave storage.objects.create access to it."},
+		"lock in DynamoDB": {fix: "the identity lacks the permission dynamodb:PutItem to lock the state",
+			output: locking + "operation error DynamoDB: PutItem, api error AccessDeniedException: User: a is not authorized to\nperform: dynamodb:PutItem on"},
+		"lock of an HTTP backend": {output: locking + "HTTP remote state endpoint invalid auth", fix: "the identity lacks the permission to lock the state"},
+		"held lock": {fix: "another run holds the state's lock",
+			output: locking + "operation error S3: PutObject, https response error StatusCode: 412\nLock Info:\n  ID:        403\n"},
+		"new workspace on s3 without locking": {output: "Error: " + s3Upload, create: true, fix: "a state does not exist"},
+		"an apply cannot store its state": {output: "Error: Failed to save state\n\n" + s3Upload, effects: true,
+			fix: "the identity lacks the permission s3:PutObject:"},
+		"refresh": {output: "Error: reading VPC: api error UnauthorizedOperation: User: a is not authorized to perform: ec2:DescribeVpcs because",
+			fix: "the identity lacks the permission ec2:DescribeVpcs:"},
+		"expired login of a provider": {output: "Error: creating VPC: api error RequestExpired: Request has expired.", fix: "the login has expired:"},
+		"state pull in colour":        {output: "\x1b[31mFailed to load state: " + s3Upload + "\x1b[0m", create: true, fix: "a state does not exist"},
+		"a plan that quotes an error": {output: "  + pattern = \"ExpiredToken\"\n\nError: Invalid reference"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			err := new(cli).explain(&driver.Error{Op: "terraform"}, step{effects: c.effects}, c.output)
+			explained, _ := errors.AsType[*driver.Error](err)
+			if !strings.HasPrefix(explained.Fix, c.fix) || (c.fix == "" && explained.Fix != "") {
+				t.Errorf("want a remedy that begins with %q, got %q", c.fix, explained.Fix)
+			}
+			if got := errors.Is(err, errCreationRefused); got != c.create {
+				t.Errorf("want a refused creation: %t, got %t", c.create, got)
+			}
+		})
+	}
+}
