@@ -21,6 +21,8 @@ type lab struct {
 	t   *testing.T
 	dir string
 	env []string
+	// credentials holds the variables that the jobs of a GitHub environment get.
+	credentials map[string][]string
 }
 
 // gitConfig turns off automatic maintenance, which starts a process after each commit and fetch, and compression and fsync.

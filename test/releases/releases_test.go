@@ -3,7 +3,8 @@
 // testdata/RELEASE holds the flags and Action interface of a release and, for each state, the branches that it wrote and the facts
 // that it produced for a list of calls. The current program must produce at least the same facts, except those in
 // testdata/differences.txtar. The scenarios in testdata/scenarios go further: a release runs their first half, and the current program
-// the second. TestReleasesWorkflow runs the current program under the workflow that a release generated.
+// the second. TestReleasesWorkflow runs the current program under the workflow that a release generated. The tests in
+// identities_test.go run today's workflow in the same way, with the real tools and the identities that the manual prescribes.
 //
 // All recordings are kept, but one that equals the next release's is not replayed: see replay_test.go. The comparison ignores
 // times, random values, and the hashes that it can compute from them. The newest release, the scenario released and the cluster's
@@ -32,6 +33,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -61,6 +63,9 @@ const current = "gitopsctr"
 const callPrefix = "$ "
 
 func TestMain(m *testing.M) {
+	if code, ok := relay.Forward(os.Args, os.Environ(), os.Stdout, os.Stderr); ok { // testscript would shorten os.Args[0]
+		os.Exit(code)
+	}
 	testscript.Main(m, map[string]func(){current: func() {
 		gittest.InstallShortcut()
 		os.Exit(app.Run())

@@ -37,9 +37,21 @@ type workflowJob struct {
 	Strategy struct {
 		Matrix struct{ Environment yaml.Node } // a list or an expression
 	}
-	Env     map[string]string
-	Outputs map[string]string
-	Steps   []workflowStep
+	Environment yaml.Node // a name, or a map with the name
+	Env         map[string]string
+	Outputs     map[string]string
+	Steps       []workflowStep
+}
+
+// gitHubEnvironment returns the name of the job's GitHub environment, which may contain expressions, or "".
+func (j workflowJob) gitHubEnvironment(t *testing.T) string {
+	t.Helper()
+	if j.Environment.Kind != yaml.MappingNode {
+		return j.Environment.Value
+	}
+	var environment struct{ Name string }
+	check(t, j.Environment.Decode(&environment))
+	return environment.Name
 }
 
 type workflowStep struct {

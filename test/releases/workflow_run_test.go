@@ -192,6 +192,7 @@ func (r *workflowRun) runAction(id string, step workflowStep, values properties)
 		"GITHUB_REF=" + values["github.ref"], "GITHUB_SHA=" + values["github.sha"], "GITHUB_EVENT_NAME=" + values["github.event_name"],
 		"GITHUB_EVENT_PATH=" + r.path("event"), "GITHUB_OUTPUT=" + r.path("outputs"), "GITHUB_STEP_SUMMARY=" + r.path("summary"),
 	}
+	env = append(env, r.credentials[values.expand(r.t, r.file.Jobs[id].gitHubEnvironment(r.t))]...)
 	for name, value := range r.file.Env {
 		env = append(env, name+"="+values.expand(r.t, value))
 	}
