@@ -102,6 +102,8 @@ type ResourceChange struct {
 	Action  string `json:"action"`
 	// ForcedBy names the attributes that force a replacement, if the driver knows them.
 	ForcedBy string `json:"forcedBy,omitempty"`
+	// Contents is changeset.Resource.Contents. It is set only if the plan was reviewed or recorded.
+	Contents []string `json:"contents,omitempty"`
 }
 
 // A Unit that runs a script has no resources. Reports recognize its plan by these constants.

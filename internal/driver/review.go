@@ -3,6 +3,7 @@ package driver
 import (
 	"context"
 	"io"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -33,6 +34,21 @@ type Proposal struct {
 	Text    string
 	// JSON writes the plan for a plan check.
 	JSON func(ctx context.Context, w io.Writer) error
+}
+
+// WithContents returns a copy of the changes of the same plan, in which each lost resource has its contents.
+func (p Proposal) WithContents(changes Changes) Changes {
+	changes.Resources = slices.Clone(changes.Resources)
+	for _, r := range p.Resources {
+		if len(r.Contents) == 0 {
+			continue
+		}
+		i := slices.IndexFunc(changes.Resources, func(c ResourceChange) bool { return c.Address == r.Address && c.Action == string(r.Action) })
+		if i >= 0 {
+			changes.Resources[i].Contents = r.Contents
+		}
+	}
+	return changes
 }
 
 // Losses are the resources that the plan of a Unit destroys, although the Unit has not created them. They count as holding data.

@@ -90,6 +90,7 @@ func maskedText(text string, hide func(string) string) string { return hide(text
 func maskedChange(r driver.ResourceChange, hide func(string) string) driver.ResourceChange {
 	r.Address = hide(r.Address)
 	r.ForcedBy = hide(r.ForcedBy)
+	r.Contents = masked(r.Contents, hide, maskedText)
 	return r
 }
 

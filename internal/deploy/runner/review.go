@@ -67,6 +67,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 				w.reviewer.Add(t.subject(), r.proposal)
 			}
 		}
+		outcome.changes = r.proposal.WithContents(outcome.changes)
 		outcome.reviewWarnings = r.warnings
 		outcome.adoption = r.adoption
 		outcome.checkOutput = r.checkOutput

@@ -217,7 +217,10 @@ func lostResources(c driver.Changes, a action, most int) (lost []driver.Resource
 	return lost
 }
 
-// lost lists some of total resources, with the attributes that force their replacement. verb follows each attribute.
+// namedContents limits the contents that are listed for one lost resource.
+const namedContents = 5
+
+// lost lists some of total resources, with their contents and the attributes that force their replacement. verb follows each attribute.
 func (s Style) lost(named []driver.ResourceChange, total int, verb string) string {
 	switch {
 	case len(named) == 0:
@@ -230,6 +233,9 @@ func (s Style) lost(named []driver.ResourceChange, total int, verb string) strin
 		item := s.name(r.Address)
 		if r.ForcedBy != "" {
 			item += " (" + s.name(r.ForcedBy) + verb + ")"
+		}
+		if len(r.Contents) > 0 {
+			item += " (with " + s.Names(r.Contents, namedContents) + ")"
 		}
 		items = append(items, item)
 	}

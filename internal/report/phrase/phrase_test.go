@@ -3,6 +3,7 @@ package phrase
 import (
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -98,7 +99,10 @@ func TestLosses(t *testing.T) {
 	c := driver.Changes{Destroy: 3, Replace: 1, Resources: []driver.ResourceChange{
 		{Address: "x", Action: "destroy"}, {Address: "y", Action: "destroy"}, {Address: "db", Action: "replace", ForcedBy: "engine"}}}
 	one := driver.Changes{Destroy: 1, Resources: c.Resources[:1]}
+	namespace := driver.Proposal{Resources: []changeset.Resource{{Address: "x", Action: changeset.Destroy, Contents: []string{"db", "files"}}}}
 	for want, u := range map[string]report.UnitResult{
+		"a destroys x (with db and files).": planned(namespace.WithContents(one), report.Exact),
+
 		"a destroys x, y and 1 more resource. It replaces db, because engine changes.": planned(c, report.Exact),
 
 		"a may destroy x.":                               planned(one, report.Approximate),
