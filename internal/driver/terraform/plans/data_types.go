@@ -184,6 +184,16 @@ var dataTypes = strings.Fields(`
 	google_sql_database
 	google_sql_database_instance
 	google_storage_bucket
+
+	kubernetes_namespace
+	kubernetes_namespace_v1
+	kubernetes_persistent_volume
+	kubernetes_persistent_volume_claim
+	kubernetes_persistent_volume_claim_v1
+	kubernetes_persistent_volume_v1
+	mysql_database
+	postgresql_database
+	postgresql_schema
 `)
 
 // typed returns a resource with its type, and with whether that holds data.
