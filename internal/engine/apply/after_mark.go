@@ -25,10 +25,7 @@ func (op *Operation) TeardownObstacles(view *environment.View, unit string, mark
 	if staying := stayingConsumers(view, unit, slices.Concat(marked, view.State.Deleting())); len(staying) > 0 {
 		why = why.And(reason.TeardownAwaits.Naming(staying...))
 	}
-	policy := op.Runner.Review
-	if declared, err := view.Rules.Policy(); err == nil { // the publication reports invalid rules
-		policy = policy.Under(declared)
-	}
+	policy := op.reviewPolicy(view)
 	receipt, _ := view.State.Receipt(unit) // an invalid one is no evidence of a deployment
 	switch {
 	case policy.GuardsLosses() || (review.Subject{Unit: u, Receipt: receipt}).Unadopted():
@@ -37,6 +34,23 @@ func (op *Operation) TeardownObstacles(view *environment.View, unit string, mark
 		return why.And(reason.TeardownNeedsReview.List())
 	}
 	return why
+}
+
+// nextTeardown describes a teardown without obstacles. Only its plan shows whether it deletes data.
+func (op *Operation) nextTeardown(view *environment.View, kind string) reason.List {
+	why := reason.NextConvergeDestroys.List()
+	if op.reviewPolicy(view).GuardsOnlyData() && op.Runner.Drivers.Capabilities(kind).ProposesChanges {
+		return why.And(reason.DataNeedsApproval.List())
+	}
+	return why
+}
+
+func (op *Operation) reviewPolicy(view *environment.View) review.Policy {
+	declared, err := view.Rules.Policy()
+	if err != nil { // the publication reports invalid rules
+		return op.Runner.Review
+	}
+	return op.Runner.Review.Under(declared)
 }
 
 // stayingConsumers returns the Units that delay a teardown, directly or through others that are leaving, and are not leaving themselves.

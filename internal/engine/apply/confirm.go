@@ -118,7 +118,7 @@ func (op *Operation) editedActs(view *environment.View, c *publish.Change) []rep
 		if markedAtPath(view.Desired, edit.Path) {
 			continue
 		}
-		why := op.TeardownObstacles(view, name, c.Units).Or(reason.NextConvergeDestroys.List())
+		why := op.TeardownObstacles(view, name, c.Units).Or(op.nextTeardown(view, u.Kind))
 		acts = append(acts, report.PlannedAction{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: why})
 	}
 	return acts

@@ -133,6 +133,7 @@ const (
 	NextConvergeDestroys
 	TeardownAwaitsMerge
 	TeardownNeedsApproval
+	DataNeedsApproval
 	TeardownNeedsReview
 	NoTeardown
 	RemovedByHand

@@ -161,6 +161,7 @@ var wordings = map[Kind]wording{
 		page: "the next deployment destroys its resources"},
 	TeardownAwaitsMerge:   {text: "its teardown awaits the merge", page: "it is destroyed only after the merge"},
 	TeardownNeedsApproval: {text: "its teardown needs an approval", page: "destroying it needs an approval"},
+	DataNeedsApproval:     {text: "deleting data needs an approval"},
 	TeardownNeedsReview: {text: "its teardown needs a reviewed plan or an approval",
 		page: "destroying it needs a reviewed plan or an approval"},
 	NoTeardown: {text: "$detail: remove by hand what Unit $unit made, then record that with $command"},

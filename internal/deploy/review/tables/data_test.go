@@ -89,7 +89,7 @@ func TestTeardownOfData(t *testing.T) {
 			Name:     "with the code of its plan",
 			Given:    "deploy dev; remove dev/db; push; plan -e dev; prints because it deletes data: disk",
 			Succeeds: "delete unit db -e dev --yes",
-			Then:     "deploy dev --approve ${code}; live dev/db none",
+			Then:     "prints deleting data needs an approval; deploy dev --approve ${code}; live dev/db none",
 		}, {
 			Name: "with the code of a reviewed plan",
 			Given: `deploy dev; set dev spec.policy.reviewedPlan require; remove dev/db; push; plan -e dev --out plan.json
