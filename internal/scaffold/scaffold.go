@@ -114,12 +114,14 @@ func (e Environment) YAML() string {
     # named promotes a service without the Units that only share a producer with it.
     promoteService: named
     # approve blocks a plan that destroys or replaces resources until an operator approves it.
-    destroy: approve`
+    destroy: approve
+    # These kinds and resource types need no approval, because ordinary releases replace them.
+    disposable: [Job, ConfigMap, aws_ecs_task_definition]`
 	} else {
 		policy += `
-    # approve blocks a plan that destroys or replaces resources until an operator approves it.
-    # It is recommended wherever data matters, because Dependabot's upgrades are merged without a plan.
-    # destroy: approve`
+    # data blocks a plan that deletes a known kind of data, such as a database or a volume, until an operator approves it.
+    # approve does so for any resource. Use that in production, because Dependabot's upgrades are merged without a plan.
+    destroy: data`
 	}
 	return head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Environment"}, resource.NoProfile, e.Name) + `spec:
   # none: changes of the desired state are published at once.

@@ -233,7 +233,11 @@ func (s *shop) tearDown() {
 	s.job(0, "delete removed -e dev --yes")
 	// Without the pull request's plan, only the smoke test goes, because it destroys nothing.
 	s.job(1, "converge -e dev --yes --verbose", "--approve", "Finalize deletion of Unit shop/smoke")
-	s.job(0, deploy, "7 deleted")
+	// That plan approves no loss of data.
+	blocked := s.job(1, deploy, `the plan deletes data \(destroy: data\)`, "destroy aws_s3_bucket.site")
+	s.equal("the databases of dev", "1", s.live.sql("postgres", "SELECT count(*) FROM pg_database WHERE datname LIKE 'shop%'"))
+	codes := regexp.MustCompile(`shop/[a-z-]+:[0-9a-f]{16}`).FindAllString(blocked, -1)
+	s.job(0, deploy+" --approve "+strings.Join(codes, ","))
 	s.job(0, "delete removed -e shared --yes")
 	s.job(0, "converge -e shared --yes", "1 deleted")
 

@@ -5,6 +5,7 @@ metadata:
 spec:
   changeGate: none
   policy:
+    destroy: data
     services: independent
     adoption: review
     equalInputs: carry

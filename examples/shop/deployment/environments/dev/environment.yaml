@@ -5,6 +5,7 @@ spec:
   parameters: {domain: dev.example.com}
   policy:
     reviewedPlan: require # deploy only what the pull request's plan showed
+    destroy: data # delete data only with an approval
     equalInputs: carry
     services: independent
     adoption: review

@@ -8,6 +8,7 @@ spec:
     promote: proven # the files and the template that dev runs
     promoteService: named
     destroy: approve
+    disposable: [Job, ConfigMap, aws_ecs_task_definition]
     equalInputs: carry
     services: independent
     adoption: review

@@ -3,5 +3,6 @@ kind: Environment
 metadata: {name: shared}
 spec:
   policy:
+    destroy: data
     services: independent
     adoption: review
