@@ -38,21 +38,27 @@ func (u *Unit) answerOther(ctx context.Context, call relay.Call, replaced answer
 	if replacement, ok := replaced[owner]; ok {
 		outputs = replacement
 	}
-	readsOutputs := call.Args[0] == "output" && slices.Contains(call.Args, "-json")
 	switch {
 	case known && call.Args[0] == "init":
 		return relay.Reply{}
-	case known && readsOutputs:
+	case known && readsOutputs(call):
 		return relay.Reply{Stdout: outputs.encode()}
 	}
 	reply := u.pass(ctx, call)
+	if reply.Code != 0 && readsOutputs(call) {
+		reply = u.retryWithModule(ctx, call, reply)
+	}
 	if reply.Code != 0 {
 		u.stored.fail(owner, string(reply.Stderr))
-	} else if outputs, ok := decodeOutputs(reply.Stdout); readsOutputs && ok {
+	} else if outputs, ok := decodeOutputs(reply.Stdout); readsOutputs(call) && ok {
 		u.options.Mask.Add(outputs.secrets()...)
 		u.stored.put(owner, outputs)
 	}
 	return reply
+}
+
+func readsOutputs(call relay.Call) bool {
+	return len(call.Args) > 0 && call.Args[0] == "output" && slices.Contains(call.Args, "-json")
 }
 
 // pass runs the real tool.

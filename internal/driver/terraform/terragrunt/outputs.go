@@ -111,6 +111,13 @@ func (s *storedOutputs) fail(owner, text string) {
 	}
 }
 
+// forgetFailure removes the error of a dependency that is read again in another way.
+func (s *storedOutputs) forgetFailure(owner string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.failures, owner)
+}
+
 // owners returns the dependencies that were read, sorted.
 func (s *storedOutputs) owners() []string {
 	s.mu.Lock()

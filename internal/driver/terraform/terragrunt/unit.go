@@ -56,6 +56,8 @@ type Unit struct {
 	relay     relay.Relay
 	stored    storedOutputs
 	versions  versionCache
+	// moduleReads are the reads of dependencies whose states are encrypted.
+	moduleReads moduleReads
 	// answers replace the stored outputs of dependencies in Run.
 	answers answers
 }
