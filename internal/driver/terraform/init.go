@@ -49,6 +49,7 @@ func (c *cli) runInit(ctx context.Context, d *Driver, extra []string) (string, e
 		workspace = []string{"TF_WORKSPACE="} // init rejects a workspace that does not exist yet; later commands create it
 	}
 	var output tailBuffer
+	var restored schemacache.Restored
 	init := func(cache []string) error {
 		run := func() (string, error) {
 			output = tailBuffer{}
@@ -59,7 +60,7 @@ func (c *cli) runInit(ctx context.Context, d *Driver, extra []string) (string, e
 			_, err := run()
 			return err
 		}
-		return c.options.Schemas.Install(ctx, schemacache.Installation{Module: c.cacheModule(d.tools), Init: run,
+		return c.options.Schemas.Install(ctx, schemacache.Installation{Module: c.cacheModule(d.tools), Init: run, Restored: restored,
 			Args: slices.Concat(cliArgs(c.env, "init"), extra), Private: []string{c.unit.Checkout.Dir, c.unit.TempDir}})
 	}
 	remedy := "Run `" + string(c.tool.Product) + " providers lock` for this platform to use the cache."
@@ -67,7 +68,7 @@ func (c *cli) runInit(ctx context.Context, d *Driver, extra []string) (string, e
 		Unverifiable: func(address string) {
 			c.note("The lock file cannot verify a cached " + address + ", so every run downloads it. " + remedy)
 		},
-		Dir: c.dir, Private: c.unit.TempDir, Init: init,
+		Dir: c.dir, Private: c.unit.TempDir, Init: init, Verify: restored.Verify,
 		ID: c.tool.Path + " " + c.spec.Source.Revision + " " + path.Join(c.spec.Source.Path, c.spec.Terraform.generatedUnit()),
 	}
 	cache := d.providers.For(c.env)

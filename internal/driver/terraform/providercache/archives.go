@@ -84,8 +84,23 @@ func (c *Cache) restoreArchive(in Installation, p lockedPackage, unpack bool) bo
 	dir := filepath.Join(in.Private, "kept-archive")
 	defer func() { _ = os.RemoveAll(dir) }()
 	return c.kept.Restore(p.name+".zip", dir, func() bool {
-		return c.verifyArchive(p, dir) && (!unpack || unzip(filepath.Join(dir, archiveFile), p.dir) == nil)
+		return c.verifyArchive(p, dir) && (!unpack || c.unpack(in, p, filepath.Join(dir, archiveFile)))
 	})
+}
+
+// unpack unpacks a verified archive into the cache, and reports whether the files there have the checksum of those in the archive.
+func (c *Cache) unpack(in Installation, p lockedPackage, archive string) bool {
+	var checksums []string
+	for packed, unpacked := range c.archives() {
+		if slices.Contains(p.Hashes, packed) {
+			checksums = append(checksums, unpacked)
+		}
+	}
+	if unzip(archive, p.dir) != nil || !in.verify(p, checksums) {
+		_ = os.RemoveAll(p.dir) // if that fails, init rejects the package
+		return false
+	}
+	return true
 }
 
 // verifyArchive reports whether the lock file has the checksum of the archive in dir. If so, it records the checksum of its files.
@@ -115,16 +130,13 @@ func archiveChecksum(file string) (string, error) {
 	return fmt.Sprintf("zh:%x", hash.Sum(nil)), errors.Join(err, f.Close())
 }
 
-// unzip unpacks an archive into a new directory, which it removes after an error.
+// unzip unpacks an archive into a new directory.
 func unzip(file, dir string) error {
 	archive, err := zip.OpenReader(file)
 	if err != nil {
 		return err
 	}
-	if err = errors.Join(os.CopyFS(dir, archive), archive.Close()); err != nil {
-		_ = os.RemoveAll(dir)
-	}
-	return err
+	return errors.Join(os.CopyFS(dir, archive), archive.Close())
 }
 
 // completeLockFile adds the checksums of unpacked files to the lock file in dir, for each verified archive that it lists.

@@ -19,7 +19,7 @@ func (c *Cache) fill(in Installation) error {
 	for _, p := range packages {
 		_, err := os.Lstat(p.dir)
 		absent := err != nil
-		restored := absent && c.kept.Restore(p.name, p.dir, p.verified)
+		restored := absent && c.kept.Restore(p.name, p.dir, func() bool { return in.verify(p, p.Hashes) })
 		if restored || c.restoreArchive(in, p, absent) {
 			c.isKept[p.name] = true
 		}
@@ -46,7 +46,7 @@ func (c *Cache) download(in Installation, dir string, packages []lockedPackage, 
 		switch info, err := os.Lstat(p.dir); {
 		case err != nil || !info.IsDir():
 			// The package is missing, or is a link to an unpacked mirror. There is nothing to keep.
-		case !isKept[p.name] && p.verified():
+		case !isKept[p.name] && p.checksumIn(p.Hashes) != "":
 			c.kept.Save(p.name, p.dir)
 			isKept[p.name] = true
 		case c.keepArchive(p, archives):
@@ -78,8 +78,16 @@ func (c *Cache) locked(in Installation, dir string) (packages []lockedPackage) {
 	return packages
 }
 
-// verified reports whether the lock file has the checksum of the unpacked files.
-func (p lockedPackage) verified() bool {
+// verify reports whether the unpacked files of a restored package have one of the checksums.
+func (in Installation) verify(p lockedPackage, checksums []string) bool {
+	return in.Verify(p.LockedProvider, p.dir, func() string { return p.checksumIn(checksums) })
+}
+
+// checksumIn hashes the unpacked files. It returns their checksum if it is one of the accepted ones, and otherwise "".
+func (p lockedPackage) checksumIn(accepted []string) string {
 	hash, err := dirhash.HashDir(p.dir, "", dirhash.Hash1)
-	return err == nil && slices.Contains(p.Hashes, hash)
+	if err != nil || !slices.Contains(accepted, hash) {
+		return ""
+	}
+	return hash
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -100,6 +101,9 @@ type Installation struct {
 	Private string // an existing directory that no other Unit uses
 	// Init runs the tool with additional environment variables.
 	Init func(env []string) error
+	// Verify runs before Init, for each package that is restored from an earlier run into dir. It must call verify, which hashes the files
+	// and returns their checksum if the lock file accepts them, or "". It reports whether the lock file does.
+	Verify func(locked config.LockedProvider, dir string, verify func() string) bool
 	// Unverifiable reports a provider that is not kept for later runs, because the lock file has no checksum of its files and
 	// its archive was not seen.
 	Unverifiable func(address string)

@@ -4,7 +4,7 @@
 // to the types that the configuration and the state name, and forwards every other call to a real provider. The package knows
 // only the field numbers of the schema messages. Whenever it cannot show that a result is the native one, it returns ErrRepeat.
 //
-// Under the same conditions, it saves init from installing a package that another init of the run has verified (Cache.Install).
+// Under the same conditions, it saves init from installing a package that the run has verified already (Cache.Install).
 // See docs/internals/performance.md.
 package schemacache
 

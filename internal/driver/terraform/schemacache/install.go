@@ -22,19 +22,21 @@ type Installation struct {
 	Args []string
 	// Private lists the directories that are deleted when the module's Unit ends.
 	Private []string
+	// Restored holds the packages from earlier runs that the caller has verified for this init.
+	Restored Restored
 	// Init runs the tool and returns its output.
 	Init func() (string, error)
 }
 
-// A verifiedPackage is a provider package that an init of this run has installed and checked against its lock file.
+// A verifiedPackage is a provider package that this run has checked against a lock file: in an init, or when it restored it.
 type verifiedPackage struct {
 	provider
 	// source identifies the settings with which that init found the package.
 	source string
 }
 
-// Install runs an init, and saves it from installing the packages that an earlier init has verified. The tool hashes a package up to
-// three times to install it, which is nearly all of its work for a large provider.
+// Install runs an init, and saves it from installing the packages that the caller or an earlier init has verified. The tool hashes a
+// package several times to install it, which is nearly all of its work for a large provider.
 //
 // Install never waits for another init. Commands that do not go through a Session verify a reused package like any other.
 func (c *Cache) Install(ctx context.Context, in Installation) error {
@@ -45,6 +47,7 @@ func (c *Cache) Install(ctx context.Context, in Installation) error {
 		return err
 	}
 	source := in.source()
+	c.addRestored(in, source)
 	packages := c.reusable(source, in.lockedProviders())
 	if len(packages) > 0 && c.admit(ctx, in.Module).obstacle != "" {
 		packages = nil
