@@ -37,6 +37,10 @@ type Analysis struct {
 	StateFiles []string
 	// SettingFiles lists the var, backend and values files, relative to source.path, that the tool reads only because the spec names them.
 	SettingFiles []string
+	// Publishes lists the repositories to which the Unit pushes an image. It depends only on the spec.
+	Publishes []PublishedImage
+	// BaseImages lists the images that the Unit's build names by a tag, so that a newer one starts no build. It needs a Tree.
+	BaseImages []BaseImage
 
 	// ExternalInputs returns the parts of the tree that affect the result although the input hash does not cover them.
 	ExternalInputs func() []Part

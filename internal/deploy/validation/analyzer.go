@@ -17,6 +17,8 @@ type unitAnalyzer struct {
 
 	// sawClaims is set once check has analyzed a Unit whose driver makes claims. Until then no claims need to be compared.
 	sawClaims bool
+	// baseImages holds the unpinned base images of the Units that check has analyzed.
+	baseImages map[*resource.AuthoredUnit][]driver.BaseImage
 }
 
 // check runs the driver's static analysis, which compares a Unit's document with the declarations in its source. It skips a Unit
@@ -27,6 +29,9 @@ func (a *unitAnalyzer) check(u *resource.AuthoredUnit) error {
 	}
 	a.sawClaims = a.sawClaims || a.drivers.Capabilities(u.Kind).Claims
 	analysis := a.drivers.Analyze(u.Kind, driver.Subject{Run: a.run, Spec: u.Spec, Tree: a.modules})
+	if len(analysis.BaseImages) > 0 {
+		a.baseImages[u] = analysis.BaseImages
+	}
 	warnings := analysis.Warnings
 	if analysis.Broken != nil {
 		warnings = append(warnings, analysis.Broken)

@@ -27,6 +27,9 @@ func (v *validation) checkEnvironment(env *resource.Environment) {
 	v.checkCycles(own)
 	v.checkExternalProducers(own)
 	v.checkExternalCycles(env.Name)
+	if v.mode.analyzeFiles { // it reads the other environments too
+		v.checkBaseImages(env.Name, own)
+	}
 }
 
 // readUnits checks an environment's documents one by one, and returns the graph of its valid Units.

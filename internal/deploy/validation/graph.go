@@ -29,6 +29,8 @@ type unitGraph struct {
 	stacks []string
 	// templates has the template of each Stack, or nil if its content is unknown.
 	templates []*stack.Template
+	// publishers caches publishersIn.
+	publishers map[string][]imagePublisher
 }
 
 // hasStack reports whether the environment has a Stack of this name.

@@ -149,7 +149,8 @@ func newValidation(t target, r Request, m mode) *validation {
 	v.templates = &templateChecker{tree: t.tree, layout: v.layout, documents: v.documents, numbers: v.numbers, problems: v.problems,
 		analyzeFiles: m.analyzeFiles, byFile: map[string]*stack.Template{}}
 	v.sources = &sourceChecker{tree: t.tree, drivers: t.drivers, inputs: t.inputs, problems: v.problems, analyzeFiles: m.analyzeFiles}
-	v.analyzer = &unitAnalyzer{drivers: t.drivers, modules: t.modules, problems: v.problems}
+	v.analyzer = &unitAnalyzer{drivers: t.drivers, modules: t.modules, problems: v.problems,
+		baseImages: map[*resource.AuthoredUnit][]driver.BaseImage{}}
 	if len(r.Environments) == 1 {
 		v.analyzer.run = r.Environments[0]
 	}

@@ -7,15 +7,16 @@ import (
 	"path"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/dockerfile"
 )
 
 // Analyze checks the spec and, if the source tree is available, the files of the build. It also lists the build's inputs outside
 // source.path, and warns about inputs that the input hash misses.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := decodeSpec(s.Spec)
-	analysis := driver.Analysis{Invalid: spec.check(), HarmlessTeardown: true, Retention: "its published images stay"}
+	analysis := driver.Analysis{Invalid: spec.check(), HarmlessTeardown: true, Retention: "its published images stay",
+		Publishes: spec.publishedImages()}
 	if missing := spec.missingPlatform(); missing != nil {
 		analysis.Errors = append(analysis.Errors, missing)
 		analysis.Invalid = nil
@@ -24,7 +25,9 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 		return analysis
 	}
 	files := spec.Build.files()
-	analysis.Warnings = inputWarnings(spec.Source, files, s.Tree)
+	notes, bases := unhashedInputs(spec.Source, files, s.Tree)
+	analysis.Warnings = inputWarnings(files.dockerfile, notes, bases)
+	analysis.BaseImages = baseImages(files.dockerfile, bases)
 	analysis.ExternalInputs = func() []driver.Part { return externalInputs(path.Clean(spec.Source.Path), files, s.Tree) }
 	analysis.Files = func() driver.FileUsage { return fileUsage(s.Tree, files) }
 	if !s.Spec.Has("prepare") { // its commands may create any file
@@ -104,16 +107,14 @@ func isWithin(dir, name string) bool {
 
 // inputWarnings warns about inputs that change the image but not the input hash: files that the hash misses, and base images
 // that are not pinned by digest.
-func inputWarnings(source resource.Source, files buildFiles, tree fs.FS) (warnings []*driver.Error) {
-	dockerfile := files.dockerfile
-	notes, bases := unhashedInputs(source, files, tree)
+func inputWarnings(file string, notes []string, bases []dockerfile.Base) (warnings []*driver.Error) {
 	for _, note := range notes {
-		warnings = append(warnings, &driver.Error{Op: "read " + dockerfile, Pointer: "/build/dockerfile",
-			Detail: dockerfile + ": " + note, Fix: includeInputsFix})
+		warnings = append(warnings, &driver.Error{Op: "read " + file, Pointer: "/build/dockerfile",
+			Detail: file + ": " + note, Fix: includeInputsFix})
 	}
 	if len(bases) > 0 {
-		warnings = append(warnings, &driver.Error{Op: "read " + dockerfile, Pointer: "/build/dockerfile",
-			Detail: dockerfile + ": " + unpinnedNote(bases), Fix: pinBasesFix})
+		warnings = append(warnings, &driver.Error{Op: "read " + file, Pointer: "/build/dockerfile",
+			Detail: file + ": " + unpinnedNote(bases), Fix: pinBasesFix})
 	}
 	return warnings
 }
@@ -124,6 +125,10 @@ const (
 )
 
 // unpinnedNote returns the warning about base images that are not pinned by digest.
-func unpinnedNote(bases []string) string {
-	return "a newer " + strings.Join(bases, ", ") + " builds no new image: tags are mutable"
+func unpinnedNote(bases []dockerfile.Base) string {
+	var names []string
+	for _, base := range bases {
+		names = append(names, base.String())
+	}
+	return "a newer " + strings.Join(names, ", ") + " builds no new image: tags are mutable"
 }

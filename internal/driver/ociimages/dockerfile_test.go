@@ -37,6 +37,9 @@ func TestWhatTheInputHashLeavesOutIsWarnedOf(t *testing.T) {
 		"a bind mount":       {"path: app", pinned + "RUN --mount=type=bind,source=tools,target=/t /t/x\n", nil},
 		"of other stages":    {"path: app", pinned + "COPY --from=build /x /y\nADD https://example.com/x /\nCOPY <<EOF /z\nhello\nEOF\n", nil},
 		"an argument":        {"path: app", "ARG VERSION=12\nFROM debian:${VERSION}-slim AS base\nFROM base\nARG DIR\nCOPY app/$DIR /\n", []string{"app/Dockerfile: a newer debian:12-slim (line 2) builds no new image: tags are mutable"}},
+		"a given base":       {"path: app", "ARG GIVEN=debian\nFROM $GIVEN\n", []string{"app/Dockerfile: a newer tools (line 2) builds no new image: tags are mutable"}},
+		"a referenced base":  {"path: app", "ARG READ=debian\nFROM $READ\n", nil},
+		"a computed stage":   {"path: app", "FROM scratch AS arm64-base\nFROM ${TARGETARCH}-base\n", nil},
 		"a stage's argument": {"path: app", pinned + "ARG LIB=shared\nCOPY ${LIB} /lib\n", lost("shared (line 3)")},
 		"an extra input":     {"path: app, extraInputs: [shared]", pinned + "ARG LIB=shared\nCOPY ${LIB} /lib\n", nil},
 		"a given argument":   {"path: app", "ARG GIVEN=app\n" + pinned + "ARG GIVEN\nCOPY $GIVEN /\n", lost("tools (line 4)")},
@@ -48,7 +51,8 @@ func TestWhatTheInputHashLeavesOutIsWarnedOf(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t, nil)
-			u := f.unit("{source: {" + test.source + "}, build: {dockerfile: app/Dockerfile, platform: linux/amd64, args: {GIVEN: tools}}}")
+			u := f.unit("{source: {" + test.source + "}, build: {dockerfile: app/Dockerfile, platform: linux/amd64, args: {GIVEN: tools, READ: " +
+				"{fromReceipt: {unit: base}}}}}")
 			tree := sourceTree{fstest.MapFS{"app/Dockerfile": {Data: []byte(test.dockerfile)}, "app/main.go": {}, "app/data.txt": {}, "shared/lib/x.go": {}, "tools/x": {}}}
 			var got []string
 			for _, w := range ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: tree}).Warnings {

@@ -15,7 +15,7 @@ import (
 
 // unhashedInputs returns the inputs of a build that can change without changing the image's tag. notes describes the files that the
 // input hash misses, and bases lists the base images that are not pinned by digest.
-func unhashedInputs(source resource.Source, files buildFiles, tree fs.FS) (notes, bases []string) {
+func unhashedInputs(source resource.Source, files buildFiles, tree fs.FS) (notes []string, bases []dockerfile.Base) {
 	inputs, err := files.readInputs(tree)
 	if err != nil {
 		return nil, nil // the build reports a missing or invalid Dockerfile
@@ -25,7 +25,7 @@ func unhashedInputs(source resource.Source, files buildFiles, tree fs.FS) (notes
 		notes = append(notes, fmt.Sprintf("a change of %s builds no new image: source.path and source.inputs leave it out",
 			strings.Join(missed, ", ")))
 	}
-	return notes, inputs.UnpinnedBases()
+	return notes, inputs.UnpinnedBases
 }
 
 // A hashCoverage decides which paths of the repository contribute to a Unit's tag. An image is built only when its tag changes, so

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/dockerfile"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
@@ -36,7 +37,7 @@ func (d *Driver) open(u driver.Unit, spec spec) *session {
 func (s *session) env() []string { return s.unit.Env.Apply(s.driver.options.Env) }
 
 // readSource reads the build settings into the session, and returns the notes and base images of unhashedInputs.
-func (s *session) readSource() (notes, bases []string, err error) {
+func (s *session) readSource() (notes []string, bases []dockerfile.Base, err error) {
 	if s.spec.Build == nil {
 		return nil, nil, nil
 	}

@@ -4,7 +4,6 @@ package dockerfile
 
 import (
 	"bytes"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -25,8 +24,12 @@ type Inputs struct {
 	// value is not known before the build becomes "*", so COPY config/$STAGE.json may yield "config/*.json". These paths serve only
 	// for warnings. Unlike Sources, they do not affect the image's tag, because that would change the tags of published images.
 	ComputedSources []Operand
-	// Bases are the images that FROM names, except scratch and earlier stages.
+	// Bases are the images that FROM names, except scratch and earlier stages. Variables in them have their defaults.
 	Bases []Operand
+	// UnpinnedBases are the bases that have no digest, given the build arguments.
+	UnpinnedBases []Base
+	// Arguments are the variables that ARG instructions declare. A name may repeat.
+	Arguments []Argument
 
 	stages []stageInputs
 }
@@ -35,6 +38,12 @@ type Inputs struct {
 type Operand struct {
 	Text string
 	Line int
+}
+
+// An Argument is a variable of an ARG instruction.
+type Argument struct {
+	Name       string
+	HasDefault bool
 }
 
 // Parse returns the inputs of a Dockerfile, using BuildKit's parser. buildArgs holds the build arguments by name.
@@ -53,7 +62,10 @@ func Parse(text []byte, buildArgs map[string]string) (Inputs, error) {
 		global.declare(&globalArgs[i], buildArgs)
 	}
 
-	inputs := Inputs{Bases: baseImages(stages, expandDefaults)}
+	inputs := Inputs{Bases: baseImages(stages, expandDefaults), UnpinnedBases: unpinnedBases(stages, global)}
+	for i := range globalArgs {
+		inputs.addArguments(&globalArgs[i])
+	}
 	scopeOfStage := map[string]scope{}
 	for _, stage := range stages {
 		// A stage that is based on an earlier stage inherits its variables.
@@ -64,6 +76,7 @@ func Parse(text []byte, buildArgs map[string]string) (Inputs, error) {
 		read := stageInputs{name: stage.Name, from: []string{base}}
 		for _, command := range stage.Commands {
 			variables.declare(command, buildArgs)
+			inputs.addArguments(command)
 			inputs.addSources(command, expandDefaults, variables.expand)
 			read.add(command, variables.expand)
 		}
@@ -97,6 +110,14 @@ func baseImages(stages []instructions.Stage, expand instructions.SingleWordExpan
 		}
 	}
 	return bases
+}
+
+func (d *Inputs) addArguments(command instructions.Command) {
+	if arg, isArg := command.(*instructions.ArgCommand); isArg {
+		for _, pair := range arg.Args {
+			d.Arguments = append(d.Arguments, Argument{Name: pair.Key, HasDefault: pair.Value != nil})
+		}
+	}
 }
 
 // addSources records the paths that an instruction reads from the build context. expandDefaults yields the Sources, and expandInStage
@@ -152,14 +173,4 @@ func lineOf(at []parser.Range) int {
 		return 0
 	}
 	return at[0].Start.Line
-}
-
-// UnpinnedBases returns the base images that are not pinned by digest, each with its line.
-func (d Inputs) UnpinnedBases() (bases []string) {
-	for _, base := range d.Bases {
-		if !strings.Contains(base.Text, "@sha256:") {
-			bases = append(bases, fmt.Sprintf("%s (line %d)", base.Text, base.Line))
-		}
-	}
-	return bases
 }
