@@ -58,7 +58,7 @@ func (o *globalOptions) create(c *cobra.Command, r setup.CreateRequest) error {
 			d.Environment = r.Environment
 			r.Document = d
 		}
-		file, err := e.Setup.Create(r)
+		file, err := e.Setup.Create(c.Context(), r)
 		if err != nil {
 			return err
 		}

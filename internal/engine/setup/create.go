@@ -2,6 +2,7 @@ package setup
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -40,12 +41,12 @@ type CreateRequest struct {
 // A CreatedFile is a new document.
 type CreatedFile struct {
 	WrittenFile
-	// Notes name the assumptions in a Unit, and the files that it leaves out.
+	// Notes name the assumptions in a Unit, the files that it leaves out, and a document that Git ignores.
 	Notes []scaffold.Note
 }
 
 // Create writes a new document. Nothing is committed.
-func (op *Operation) Create(r CreateRequest) (created CreatedFile, err error) {
+func (op *Operation) Create(ctx context.Context, r CreateRequest) (created CreatedFile, err error) {
 	if u, isUnit := r.Document.(scaffold.Unit); isUnit {
 		fitted, err := op.fitApplication(u, r)
 		if err != nil {
@@ -54,8 +55,11 @@ func (op *Operation) Create(r CreateRequest) (created CreatedFile, err error) {
 		created.Notes = fitted.Notes.Distinct()
 		r.Document = adopt.Fit(ownership.Worktree{FS: op.Work, Dir: op.Root}, fitted.Unit)
 	}
-	created.Path, created.Data, err = op.create(r)
-	return created, err
+	if created.Path, created.Data, err = op.create(r); err != nil {
+		return created, err
+	}
+	created.Notes = append(created.Notes, op.ignoredNotes(ctx, created.WrittenFile)...)
+	return created, nil
 }
 
 // create writes the document of a request as it is, and returns its path in the repository and its text.

@@ -25,7 +25,7 @@ import (
 type WorkflowFile struct {
 	WrittenFile
 	Warnings []string
-	// Notes are about the tool of the Terraform Units that name none, and about roots that the container may not serve.
+	// Notes are about the tool of the Terraform Units that name none, roots that the container may not serve, and a file that Git ignores.
 	Notes []scaffold.Note
 	// Setup lists the settings that the user has to make on the forge.
 	Setup []string
@@ -87,7 +87,7 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 	}
 	programNotes := w.ProgramNotes(file.Data)
 	w = w.WithStagesOf(file.Data).WithVariantOf(file.Data)
-	file.Notes = append(tools.Notes(w.DefaultToolsIn(file.Data), existing == nil), programNotes...)
+	file.Notes = slices.Concat(tools.Notes(w.DefaultToolsIn(file.Data), existing == nil), programNotes, op.ignoredNotes(ctx, file.WrittenFile))
 	file.Warnings = append(file.Warnings, w.Warnings()...)
 	file.Setup = w.Setup()
 	switch {

@@ -120,6 +120,7 @@ func (op *Operation) Init(ctx context.Context, r InitRequest) (InitResult, error
 		names, _ := op.EnvironmentNames() // there are none without a Project
 		result.Environments = scaffold.InReleaseOrder(names)
 	}
+	result.Notes = append(result.Notes, op.ignoredNotes(ctx, result.Files...)...)
 	for _, f := range result.Files {
 		if !f.Kept && !r.Dry {
 			if err := op.writeDocument(f.Path, f.Data, false); err != nil {

@@ -278,6 +278,26 @@ func TestWorktreeFiles(t *testing.T) {
 	checkWorktree(t, s, want)
 }
 
+func TestIgnoredPaths(t *testing.T) {
+	t.Parallel()
+	clone, _ := messyClone(t)
+	gittest.Write(t, filepath.Join(clone, ".gitignore"), "*.log\nenv*/\n!kept.log\n")
+	s := open(t, gitstate.Options{Workspace: clone})
+	paths := []string{"tracked.log", "kept.log", "new.log", "new.yaml", "deployment/environments/dev/a.yaml"}
+	want := []gitstate.IgnoredPath{{Path: "new.log", Rule: ".gitignore:1: *.log"}, {Path: paths[4], Rule: ".gitignore:2: env*/"}}
+	got, err := s.Clone.Ignored(t.Context(), paths)
+	if diff := cmp.Diff(want, got); diff != "" || err != nil {
+		t.Errorf("with Git: %v (-want +got):\n%s", err, diff)
+	}
+	got, err = gitstate.IgnoredWithoutGit(s, paths)
+	if diff := cmp.Diff([]gitstate.IgnoredPath{{Path: "new.log"}, {Path: paths[4]}}, got); diff != "" || err != nil {
+		t.Errorf("without Git: %v (-want +got):\n%s", err, diff)
+	}
+	if got, err := s.Clone.Ignored(t.Context(), []string{"new.yaml"}); got != nil || err != nil {
+		t.Errorf("want no path and no error, got %v and %v", got, err)
+	}
+}
+
 func TestWorktreeListWithoutGit(t *testing.T) {
 	t.Parallel()
 	clone, want := messyClone(t)

@@ -16,6 +16,11 @@ func ListFilesWithoutGit(ctx context.Context, s *Store) ([]string, error) {
 	return s.Clone.listFilesWithoutGit(ctx)
 }
 
+// IgnoredWithoutGit is Clone.Ignored where Git is not installed.
+func IgnoredWithoutGit(s *Store, paths []string) ([]IgnoredPath, error) {
+	return s.Clone.ignoredWithoutGit(paths)
+}
+
 // AskForCredentials runs the Git commands that look up credentials.
 func AskForCredentials(ctx context.Context, s *Store) {
 	_, _ = s.Clone.git(ctx, []byte("url="+s.Remote.URL()+"\n\n"), "credential", "fill")

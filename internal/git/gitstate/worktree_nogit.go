@@ -25,11 +25,10 @@ func (c *Clone) listFilesWithoutGit(ctx context.Context) ([]string, error) {
 	for _, e := range tracked.Entries {
 		paths = append(paths, e.Name)
 	}
-	patterns, err := gitignore.ReadPatterns(osfs.New(c.root), nil)
+	ignore, err := c.ignoreRules()
 	if err != nil {
-		return nil, fmt.Errorf("ignore files: %w", err)
+		return nil, err
 	}
-	ignore := gitignore.NewMatcher(append(c.excludes(), patterns...))
 	err = filepath.WalkDir(c.root, func(p string, d fs.DirEntry, err error) error {
 		if err != nil || p == c.root {
 			return err
@@ -59,6 +58,15 @@ func (c *Clone) listFilesWithoutGit(ctx context.Context) ([]string, error) {
 	})
 	slices.Sort(paths)
 	return slices.Compact(paths), err
+}
+
+// ignoreRules reads the clone's own ignore files.
+func (c *Clone) ignoreRules() (gitignore.Matcher, error) {
+	patterns, err := gitignore.ReadPatterns(osfs.New(c.root), nil)
+	if err != nil {
+		return nil, fmt.Errorf("ignore files: %w", err)
+	}
+	return gitignore.NewMatcher(append(c.excludes(), patterns...)), nil
 }
 
 // excludes returns the patterns of the clone's info/exclude file. A missing or unreadable file has none.
