@@ -49,11 +49,13 @@ type directoryIndex struct {
 	suggestive map[string][]string
 	// listed holds the names that occur as entries of a directory such as envs.
 	listed map[string]bool
+	// ofComponents holds the directories that only have such a name.
+	ofComponents map[string]bool
 }
 
 func indexDirectories(roots []*root, names environmentNames) *directoryIndex {
 	index := &directoryIndex{roots: map[string]map[string]*root{}, children: map[string][]string{}, suggestive: map[string][]string{},
-		listed: map[string]bool{}, environmentNames: names}
+		listed: map[string]bool{}, ofComponents: componentDirs(roots, names), environmentNames: names}
 	for _, r := range roots {
 		for _, dir := range ancestry(r.home) {
 			if index.roots[dir] == nil {
@@ -69,16 +71,21 @@ func indexDirectories(roots []*root, names environmentNames) *directoryIndex {
 		if names.isEnvironment(name) || (!index.isRoot(dir) && slices.ContainsFunc(scaffold.Words(name), names.isEnvironment)) {
 			index.suggestive[parent] = append(index.suggestive[parent], dir)
 		}
-		index.listed[name] = index.listed[name] || isListed(dir)
+		index.listed[name] = index.listed[name] || index.isListed(dir)
 	}
 	return index
 }
 
 func (index *directoryIndex) isRoot(dir string) bool { return index.roots[dir]["."] != nil }
 
-// isListed reports whether dir is an entry of a directory such as envs, as envs/blue is. The directory into which a Terragrunt stack
+// isListed reports whether dir is an entry of a directory that lists environments.
+func (index *directoryIndex) isListed(dir string) bool {
+	return isEnvironmentEntry(dir) && !index.ofComponents[path.Dir(dir)]
+}
+
+// isEnvironmentEntry reports whether dir is an entry of a directory such as envs, as envs/blue is. The directory into which a Terragrunt stack
 // generates its units may lie between the two.
-func isListed(dir string) bool {
+func isEnvironmentEntry(dir string) bool {
 	return oneOf(environmentParents, path.Base(strings.TrimSuffix(path.Dir(dir), "/"+terragrunt.StackDir)))
 }
 
@@ -138,7 +145,7 @@ func firstMatch(dirs []string, rules []rule) string {
 // rules returns the rules that recognize an environment directory whose name is not a known environment, most reliable first.
 func (index *directoryIndex) rules() []rule {
 	similar := index.similarSiblings()
-	return []rule{isListed, func(dir string) bool { return similar[dir] }, index.isGroup, index.isListedElsewhere, index.isHyphenated}
+	return []rule{index.isListed, func(dir string) bool { return similar[dir] }, index.isGroup, index.isListedElsewhere, index.isHyphenated}
 }
 
 // similarSiblings returns the pairs of sibling directories that have similar roots, if the name of one suggests an environment. With
