@@ -1,6 +1,7 @@
 package application
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -32,6 +33,14 @@ const (
 	// clashes has the same objects as a Unit of another environment.
 	clashes
 )
+
+// dir returns the directory of the draft's source or Dockerfile.
+func (d *draft) dir() string {
+	if d.source == nil {
+		return path.Dir(d.place)
+	}
+	return d.source.dir
+}
 
 func (d *draft) answer(flag *Flag) string {
 	return map[*Flag]string{registryFlag: d.Registry, contextFlag: d.KubeContext, namespaceFlag: d.Namespace}[flag]

@@ -17,6 +17,8 @@ var (
 		deployment deployments env envs environment environments infra infrastructure config gitops apps services src`)
 	// fixtureDirs hold files that no environment runs.
 	fixtureDirs = strings.Fields("test tests e2e fixture fixtures sample samples example demos extras contrib hack")
+	// testWords suggest such a directory as a part of its name, as in integration-tests. So may a service, such as speed-test.
+	testWords = strings.Fields("test tests testing testdata e2e fixture fixtures")
 )
 
 // environmentNames are the names of the Project's environments. Its methods recognize environments in paths.
@@ -85,6 +87,14 @@ func (names environmentNames) ofFile(file string) string {
 func isFixture(dir string, environments ...string) bool {
 	return slices.ContainsFunc(strings.Split(strings.ToLower(dir), "/"), func(element string) bool {
 		return slices.Contains(fixtureDirs, element) && !slices.Contains(environments, element)
+	})
+}
+
+// suggestsTest reports whether a directory lies in one whose name has a word for tests, and is not that of one of the environments.
+func (names environmentNames) suggestsTest(dir string) bool {
+	return slices.ContainsFunc(strings.Split(dir, "/"), func(element string) bool {
+		hasTestWord := slices.ContainsFunc(strings.Split(slug(element), "-"), func(word string) bool { return slices.Contains(testWords, word) })
+		return hasTestWord && !slices.Contains(names, names.ofDir(element))
 	})
 }
 

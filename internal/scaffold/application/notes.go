@@ -45,7 +45,11 @@ const (
 	noteTemplateSyntax = "has a variable in a name, a namespace or an image, which no Unit replaces"
 	noteGuessedRelease = "the release is assumed to have the name of the chart. If helm list shows another name, " +
 		"correct releaseName in the Units, or they install a second release"
-	noteOwnNamespace = "--namespace does not apply, because the manifests name their own"
+	noteSameChartName = "has the name of another chart but seems to be another application, so its release gets another name. " +
+		"Compare releaseName of both with helm list, or delete the Units of a mere copy and pass --exclude ROOT"
+	noteBuildArguments = "a job seems to pass these build arguments, which the Unit lacks. Add them to build.args, and secrets to build.secrets"
+	noteTestDirectory  = "is in a directory that is named like a test, but gets Units. If it is not deployed, delete them and pass --exclude ROOT"
+	noteOwnNamespace   = "--namespace does not apply, because the manifests name their own"
 	// noteGuessedImage takes a Dockerfile.
 	noteGuessedImage = "is assumed to be the image of %s. If it is not, remove its fromArtifact references from the Units"
 	// noteNoCounterpart takes the environments.

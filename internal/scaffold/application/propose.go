@@ -30,6 +30,7 @@ func (s Survey) Propose() (Proposal, error) {
 	}
 	p.remark()
 	p.remarkOnImages()
+	p.remarkOnBuildArguments()
 	p.remarkOnPublishedCharts()
 	return p.proposal(), nil
 }
@@ -265,6 +266,9 @@ func (p *proposer) complete(d *draft, e Environment, name, kind string) (err err
 	d.Fitted, err = p.fitter(e, name).fit(u, d.imageArguments())
 	if _, isAnswer := errors.AsType[*answerflag.Error](err); isAnswer {
 		return err
+	}
+	if err == nil && kind == releaseKind {
+		p.separateRelease(d, e)
 	}
 	if err == nil {
 		d.document, err = resource.DecodeAuthoredUnit(name+".yaml", []byte(d.YAML()))

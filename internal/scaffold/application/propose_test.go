@@ -35,7 +35,8 @@ var noteLabels = map[string]string{noteOtherEnvironment: "OTHER", noteFixture: "
 	noteDistantValues: "DISTANT", noteNoImage: "NO-IMAGE", noteUnusedImage: "UNUSED", noteSecrets: "SECRETS", noteUnsupported: "UNSUPPORTED",
 	noteTemplateSyntax: "VARIABLE", noteGuessedRelease: "GUESSED", noteNoCounterpart: "NO-COUNTERPART", noteOwnNamespace: "OWN-NAMESPACE",
 	noteSharedObject: "SHARED", noteSameImage: "SAME-IMAGE", noteKept: "KEPT", noteNoWorkloadIn: "NO-WORKLOAD-IN", noteHidden: "HIDDEN",
-	noteGuessedImage: "ASSUMED", noteNoManifest: "NO-MANIFEST", noteTemplate: "TEMPLATE"}
+	noteGuessedImage: "ASSUMED", noteNoManifest: "NO-MANIFEST", noteTemplate: "TEMPLATE", noteSameChartName: "SAME-NAME",
+	noteBuildArguments: "ARGUMENTS", noteTestDirectory: "TEST"}
 
 func labelOf(n scaffold.Note) string {
 	verbs := regexp.MustCompile(`%(\\\[1\\\])?s`)
@@ -164,6 +165,58 @@ func TestCharts(t *testing.T) {
 		"nothing to install": {files: files{"Dockerfile.dockerignore": "", "Dockerfile.build.yaml": "", "dockerfile.go": "", "e2e/Dockerfile": "",
 			"l/Chart.yaml": "{name: l, type: library}", "l/charts/sub/Chart.yaml": "name: sub", "bad/Chart.yaml": "["},
 			notes: list("bad/Chart.yaml UNREADABLE", "e2e/Dockerfile FIXTURE")},
+	})
+}
+
+func TestChartsOfOneName(t *testing.T) {
+	t.Parallel()
+	two := func(first, second string) files {
+		return files{"services/a/chart/Chart.yaml": "name: app", "services/a/chart/values.yaml": "image: {repository: " + first + "}",
+			"services/b/chart/Chart.yaml": "name: app", "services/b/chart/values.yaml": "image: {repository: " + second + "}"}
+	}
+	separate := list("app services/a/chart", "app-2 services/b/chart as b")
+	const pair = "services/b/chart (like services/a/chart) "
+	checkLayouts(t, map[string]layout{
+		"different images":           {files: two("acme/a", "acme/b"), units: separate, notes: list(pair + "SAME-NAME")},
+		"the default of helm create": {files: two("nginx", "nginx"), units: separate, notes: list(pair + "SAME-NAME")},
+		"the same image":             {files: two("acme/a", "acme/a"), units: list("app services/a/chart"), notes: list(pair + "SAME-WORKLOAD")},
+		"different namespaces": {files: two("acme/a", "acme/b"),
+			answers: &Answers{KubeContexts: list("c"), Namespaces: list("{environment}", "services/b/chart:b-{environment}")},
+			units:   list("app services/a/chart", "dev: app-2 services/b/chart as app in b-dev", "prod: app-2 services/b/chart as app in b-prod")},
+		"directories without a name": {files: files{"chart/Chart.yaml": "name: app", "helm/Chart.yaml": "name: app"},
+			units: list("app chart", "app-2 helm"), notes: list("helm (like chart) SAME-NAME")},
+		"a variant for one environment": {files: files{"c/Chart.yaml": "name: app", "dev/c/Chart.yaml": "name: app"},
+			units: list("dev: app dev/c", "prod: app-2 c as app"), notes: list("c (like dev/c) SAME-WORKLOAD")},
+	})
+}
+
+func TestDirectoriesNamedLikeTests(t *testing.T) {
+	t.Parallel()
+	chartIn := func(dir string) files { return files{dir + "/Chart.yaml": "name: app"} }
+	checkLayouts(t, map[string]layout{
+		"a word of the name": {files: chartIn("integration-tests/c"), units: list("app integration-tests/c"), notes: list("integration-tests/c TEST")},
+		"in camel case":      {files: chartIn("src/functionalTest/c"), units: list("app src/functionalTest/c"), notes: list("src/functionalTest/c TEST")},
+		"an image":           {files: files{"e2e_suite/Dockerfile": ""}, units: list("e2e-suite-image"), notes: list("e2e_suite/Dockerfile TEST")},
+		"a part of a word":   {files: chartIn("latest/c"), units: list("app latest/c")},
+		"on request":         {files: chartIn("speed-test"), assignments: list("speed-test:dev"), units: list("dev: app speed-test")},
+	})
+}
+
+func TestBuildArgumentsOfJobs(t *testing.T) {
+	t.Parallel()
+	withJob := func(job string, notes ...string) layout {
+		return layout{files: files{"api/Dockerfile": "ARG BASE=a\nFROM $BASE\nARG URL TOKEN BASE TARGETARCH\n", "db/Dockerfile": "FROM a\nARG OTHER=a\n", "ci.sh": job},
+			units: list("api-image", "db-image"), notes: notes}
+	}
+	checkLayouts(t, map[string]layout{
+		"flags":                         withJob(`docker build --build-arg URL=$URL --build-arg="TOKEN" api`, "api/Dockerfile (TOKEN, URL in ci.sh) ARGUMENTS"),
+		"an action's input":             withJob("with:\n  build-args: |\n    BASE=b\n    UNUSED=c\n", "api/Dockerfile (BASE in ci.sh) ARGUMENTS"),
+		"beside a variable":             withJob("TOKEN=a\ndocker build --build-arg URL api", "api/Dockerfile (URL in ci.sh) ARGUMENTS"),
+		"a matrix":                      withJob("args: [URL=a]\nbuild-args: ${{ matrix.args }}", "api/Dockerfile (URL in ci.sh) ARGUMENTS"),
+		"another repository's workflow": withJob("uses: acme/ci/.github/workflows/docker_build.yml@v2", "api/Dockerfile (TOKEN, URL in ci.sh) ARGUMENTS"),
+		"an undeclared name":            withJob("docker build --build-arg BUILDKIT_INLINE_CACHE=1 api"),
+		"a comment":                     withJob("# docker build --build-arg URL=a api"),
+		"only a variable":               withJob("URL=a docker build api"),
 	})
 }
 

@@ -17,6 +17,9 @@ func (p *proposer) remark() {
 	installed := p.installedReleases()
 	for _, d := range filter(p.drafts, func(d *draft) bool { return d.verdict == accepted }) {
 		p.notes.Merge(d.Notes)
+		if dir := d.dir(); p.names.suggestsTest(dir) && !p.isAssigned(dir) {
+			p.notes.Add(noteTestDirectory, d.place)
+		}
 		if d.source == nil {
 			continue
 		}
@@ -63,7 +66,8 @@ func (p *proposer) remarkOnChart(d *draft, usedValues, installed map[string]bool
 	for _, f := range p.Repository.valuesCandidates(d.SourcePath, isLeftOut) {
 		p.notes.Add(noteUnusedValues, f.path)
 	}
-	if len(p.JobFiles) > 0 && !d.isPending() && !installed[d.ReleaseName] {
+	hasChartName := d.ReleaseName == d.source.name
+	if len(p.JobFiles) > 0 && !d.isPending() && hasChartName && !installed[d.ReleaseName] {
 		p.notes.Add(noteGuessedRelease, d.place+" ("+d.ReleaseName+")")
 	}
 }
