@@ -4,6 +4,7 @@
 # Arguments go to go test: -short checks the benchmark without a provider, and -bench Terragrunt/twelve selects some rows.
 #
 #   PROVIDERS  a filesystem mirror that holds the AWS provider (default: install it from conda-forge)
+#   GODEBUG    cpu.sha=off measures as on an x86 processor without SHA instructions
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # shellcheck source=hack/lib/tools.sh

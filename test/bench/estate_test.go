@@ -6,12 +6,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/cache"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -54,6 +57,8 @@ type estate struct {
 	producers map[int]int // by consumer
 	resources string
 	lock      string
+	// mirror has the unpacked providers of lock.
+	mirror string
 }
 
 func newEstate(b *testing.B, program string, modules int, producers map[int]int) *estate {
@@ -66,6 +71,7 @@ func newEstate(b *testing.B, program string, modules int, producers map[int]int)
 	e.modules, e.producers, e.env = modules, producers, []string{
 		"PATH=" + os.Getenv("PATH"), "HOME=" + b.TempDir(), "CHECKPOINT_DISABLE=1", "AWS_EC2_METADATA_DISABLED=true",
 		"TG_TF_PATH=" + tool, "TG_NON_INTERACTIVE=true", "GITOPSCTR_TERRAFORM=" + tool,
+		"GODEBUG=" + os.Getenv("GODEBUG"), // cpu.sha=off makes all programs hash without the processor's SHA instructions
 	}
 	if !testing.Short() {
 		e.useAWS(tool)
@@ -107,7 +113,19 @@ func (e *estate) useAWS(tool string) {
 	if err != nil {
 		e.b.Fatal(err)
 	}
-	e.resources, e.lock = awsResources, string(lock)
+	e.resources, e.lock, e.mirror = awsResources, string(lock), mirror
+}
+
+// cacheProviders puts the locked providers into gitopsctr's cache, as a job does that has downloaded them. Terragrunt still links them
+// from the mirror, which is as fast as its own cache can be.
+func (e *estate) cacheProviders() {
+	dir := e.b.TempDir()
+	e.env = append(e.env, "GITOPSCTR_CACHE_DIR="+dir)
+	e.write(e.b, "ours/m0/.terraform.lock.hcl", e.lock)
+	for _, provider := range config.ReadLockFile(filepath.Join(e.clone, "ours/m0/.terraform.lock.hcl")) {
+		name := provider.Address + "/" + provider.Version + "/" + runtime.GOOS + "_" + runtime.GOARCH
+		cache.Dir(filepath.Join(dir, "downloads")).Save(name, filepath.Join(e.mirror, name))
+	}
 }
 
 func (e *estate) startMoto() (address string) {
@@ -148,14 +166,14 @@ func (e *estate) edit(value, comment string, modules ...int) {
 		for _, i := range modules {
 			name := fmt.Sprintf("%s/m%d", owner, i)
 			head := fmt.Sprintf("# %s\nterraform {\n  backend \"local\" { path = %q }\n}\n", comment, filepath.Join(e.dir, name+".tfstate"))
-			config := ""
+			dependency := ""
 			if producer, ok := e.producers[i]; ok {
 				head += "variable \"upstream\" { type = string }\n"
-				config = fmt.Sprintf("dependency \"p\" { config_path = \"../m%d\" }\ninputs = { upstream = dependency.p.outputs.id }\n", producer)
+				dependency = fmt.Sprintf("dependency \"p\" { config_path = \"../m%d\" }\ninputs = { upstream = dependency.p.outputs.id }\n", producer)
 			}
 			e.write(e.b, name+"/main.tf", head+strings.NewReplacer("NAME", name, "VALUE", value).Replace(e.resources))
 			e.write(e.b, name+"/.terraform.lock.hcl", e.lock)
-			e.write(e.b, name+"/terragrunt.hcl", config)
+			e.write(e.b, name+"/terragrunt.hcl", dependency)
 		}
 	}
 	gittest.Commit(e.b, e.clone, "Edit the modules")

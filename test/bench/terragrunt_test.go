@@ -21,6 +21,7 @@ import (
 func BenchmarkTerragrunt(b *testing.B) {
 	c := &comparison{program: benchedProgram(b)}
 	b.Run("one", c.oneModule)
+	b.Run("restored", c.restoredProvider)
 	b.Run("twelve", c.twelveModules)
 	b.Run("units", c.terragruntUnits)
 	b.Run("graph", c.graph)
@@ -45,6 +46,20 @@ func (c *comparison) oneModule(b *testing.B) {
 		c.record("One module: apply", e.converge(), e.runAll("apply"))
 		e.edit("v1", "a comment", 0)
 		c.record("One module: apply after only a comment changed", e.converge(), e.runAll("apply"))
+	}
+}
+
+// restoredProvider measures the ordinary job: one deployed module changes, and the workflow has restored the cache of downloads.
+func (c *comparison) restoredProvider(b *testing.B) {
+	for b.Loop() {
+		e := newEstate(b, c.program, 1, nil)
+		e.cacheProviders()
+		e.edit("v1", "", 0)
+		e.converge()
+		e.runAll("apply")
+		e.edit("v2", "", 0)
+		c.record("One deployed module, provider in the cache: plan", e.plan(), e.runAll("plan"))
+		c.record("One deployed module, provider in the cache: apply", e.converge(), e.runAll("apply"))
 	}
 }
 
