@@ -17,7 +17,9 @@ func usualObjects(tag string) string {
 		bare("Service", "name: web")+"spec: {ports: [{port: 80}]}\n"+hookMap("migrate", "pre-upgrade")+
 		doc("apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: web}\nspec: {defaultBackend: {service: {name: web, port: {number: 80}}}}")+
 		doc("apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: web}\nspec: {maxUnavailable: 1}")+
-		"--- #\n{"+rbac+"kind: Role, rules: [{apiGroups: [''], resources: [configmaps], verbs: [get]}]}\n", ", namespace: NS", "")
+		"--- #\n{"+rbac+"kind: Role, rules: [{apiGroups: [''], resources: [configmaps], verbs: [get]}]}\n"+
+		"--- #\n{"+rbac+"kind: RoleBinding, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: web}, "+
+		"subjects: [{kind: ServiceAccount, name: web}]}\n", ", namespace: NS", "")
 }
 
 // A lockedDown is a Project with the Unit "app" in dev and in the promotion target prod. Its two identities have the roles of the manual.

@@ -39,6 +39,7 @@ type stage int
 const (
 	namespaces stage = iota
 	definitions
+	roles // the server refuses a binding to a missing role, unless the account may bind any role
 	ordinary
 	interceptors // webhooks and API services, whose backends are ordinary objects
 	stages       // the number of stages
@@ -50,6 +51,8 @@ func stageOf(id manifest.ID) stage {
 		return namespaces
 	case id.IsCRD():
 		return definitions
+	case id.Is("rbac.authorization.k8s.io", "Role"), id.Is("rbac.authorization.k8s.io", "ClusterRole"):
+		return roles
 	case group == "admissionregistration.k8s.io", group == "apiregistration.k8s.io":
 		return interceptors
 	}
@@ -60,7 +63,7 @@ func stageOf(id manifest.ID) stage {
 // served, and then validates the new objects that could not be validated without them.
 func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *previewer) error {
 	for current := range stages {
-		if current == ordinary {
+		if current == roles {
 			if err := cluster.Each(ctx, writes, func(w *write) error { return a.checkLate(ctx, w, previewer.history) }); err != nil {
 				return err
 			}
@@ -88,9 +91,9 @@ func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *prev
 }
 
 // checkLate repeats the failed dry run of a new object, now that its Namespace and CRD exist and the pre hooks have run. An
-// invalid object then stops the release before any ordinary object is changed.
+// invalid object then stops the release before any role or ordinary object is changed.
 func (a *applier) checkLate(ctx context.Context, w *write, h *history) error {
-	if w.dryRunErr == nil || w.live != nil || stageOf(w.ID) < ordinary {
+	if w.dryRunErr == nil || w.live != nil || stageOf(w.ID) < roles {
 		return nil
 	}
 	o := w.object
