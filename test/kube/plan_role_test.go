@@ -139,7 +139,6 @@ func TestPlanOfANewNamespaceAndItsRefusals(t *testing.T) {
 		l.shopChart(usualObjects("one"))
 		l.declareApp("dev", "NS-new", "createNamespace: true")
 		l.planner.preview(0, "--out", file)
-		l.shell("kubectl create namespace NS-new")
 		l.converge(0, "--reviewed", file)
 
 		remedies := map[string]string{manifestsKind: "grant NS-plan the permission get on secrets in the namespace NS-new",

@@ -43,6 +43,7 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 		return driver.Plan{}, err
 	}
 	if d.history != nil { // the cluster has listed its types, but refused a later request
+		next = append(next, d.missingNamespaces(ctx, next)...)
 		d.asApplied(old, cmp.Or(previousDelivery(ctx, d.unit).Namespace, d.spec.Delivery.Namespace))
 		d.asApplied(next, d.spec.Delivery.Namespace)
 	}
