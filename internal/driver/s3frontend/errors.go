@@ -1,12 +1,15 @@
 package s3frontend
 
 import (
+	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/aws/smithy-go"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/awsconfig"
 )
 
 // hasCode reports whether an AWS error has one of the codes.
@@ -29,17 +32,37 @@ func (s *session) awsError(op string, err error) error {
 	case hasCode(err, "RequestTimeTooSkewed", "RequestExpired"):
 		failure.Fix = "set the clock of this machine: it differs too much from that of AWS"
 	case hasCode(err, "AccessDenied", "Forbidden", "AccessDeniedException"):
-		failure.Fix = "allow the job's role to call s3:ListBucket, s3:GetObject, s3:PutObject, s3:AbortMultipartUpload and s3:DeleteObject on the bucket, " +
-			"and cloudfront:CreateInvalidation and cloudfront:GetInvalidation on the distribution"
+		failure.Fix = "allow the job's role to call " + missingPermission(err)
+	case awsconfig.IsExpired(err):
+		failure.Fix = awsconfig.ExpiredFix
 	case hasCode(err, "NoSuchBucket"):
 		failure.Fix = "create the bucket, or correct inputs.bucket"
 	case hasCode(err, "NoSuchDistribution"):
 		failure.Fix = "create the distribution, or correct inputs.distributionId"
 	case hasCode(err, "PermanentRedirect", "AuthorizationHeaderMalformed", "IllegalLocationConstraintException"):
 		failure.Fix = "set AWS_REGION to the region of the bucket"
-	case hasCode(err, "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken", "InvalidClientTokenId"):
+	case hasCode(err, "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "InvalidClientTokenId"):
 		failure.Fix = "give the job valid AWS credentials, for example with aws-actions/configure-aws-credentials"
 	}
 	failure.Detail = s.access.Redact(failure.Detail)
 	return failure
+}
+
+// permissions holds the permissions of the operations that need one of another name.
+var permissions = map[string]string{
+	"ListObjectsV2":           "ListBucket",
+	"HeadObject":              "GetObject",
+	"CreateMultipartUpload":   "PutObject",
+	"UploadPart":              "PutObject",
+	"CompleteMultipartUpload": "PutObject",
+	"DeleteObjects":           "DeleteObject",
+}
+
+// missingPermission returns the permission that a denied request needs.
+func missingPermission(err error) string {
+	request, ok := errors.AsType[*smithy.OperationError](err)
+	if !ok {
+		return "the operations that docs/reference/drivers/s3frontend.md lists"
+	}
+	return strings.ToLower(request.Service()) + ":" + cmp.Or(permissions[request.Operation()], request.Operation())
 }

@@ -212,7 +212,8 @@ func TestFaults(t *testing.T) {
 				return r.Method == http.MethodPut && strings.HasSuffix(r.URL.Path, "logo.svg") && answer(500, "InternalError")(w, r)
 			})
 		}, []string{"upload logo.svg to s3://site-bucket", "InternalError", "run again"}, "app-1.js"},
-		"bucket forbidden": {func(f *fixture) { f.intercept(answer(403, "AccessDenied")) }, []string{"AccessDenied", "s3:PutObject"}, "app-1.js"},
+		"bucket forbidden": {func(f *fixture) { f.intercept(answer(403, "AccessDenied")) }, []string{"AccessDenied", "call s3:ListBucket"}, "app-1.js"},
+		"login expired":    {func(f *fixture) { f.intercept(answer(400, "ExpiredToken")) }, []string{"the AWS login has expired"}, "app-1.js"},
 		"clock skew":       {func(f *fixture) { f.intercept(answer(403, "RequestTimeTooSkewed")) }, []string{"RequestTimeTooSkewed", "set the clock"}, "app-1.js"},
 		"no bucket":        {func(f *fixture) { f.intercept(answer(404, "NoSuchBucket")) }, []string{"NoSuchBucket", "create the bucket"}, "app-1.js"},
 		"invalidation refused": {func(f *fixture) { f.cloud.refusal = "AccessDenied" },
