@@ -115,12 +115,6 @@ func specOf(t *testing.T, fields string) *document.Node {
 	return n
 }
 
-// receiptOf returns the result in the Receipt of a release in the namespace shop.
-func receiptOf(t *testing.T, name string) *document.Node {
-	t.Helper()
-	return decode(t, "{release: {name: "+name+", namespace: shop, revision: 1, chart: source@one}}")
-}
-
 // offline returns an operation that has a history and no cluster.
 func offline(u driver.Unit, revisions ...*release.Release) *operation {
 	o := newOperation(New(Options{Mask: driver.NewMasker()}), u)
