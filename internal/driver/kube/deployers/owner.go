@@ -72,17 +72,21 @@ func (f *Finder) unitOf(r Release) driver.Neighbor {
 	return driver.Neighbor{}
 }
 
-// FindsForeign reports whether another tool has written one of some live objects.
-func (f *Finder) FindsForeign(objects []*unstructured.Unstructured) (bool, error) {
+// Foreign returns those of some live objects that another tool has written.
+func (f *Finder) Foreign(objects []*unstructured.Unstructured) (found []manifest.ID, _ error) {
 	for _, live := range objects {
 		if !mayBeForeign(live) {
 			continue
 		}
-		if owner, err := f.OwnerOf(live); err != nil || !owner.Ours {
-			return err == nil, err
+		owner, err := f.OwnerOf(live)
+		if err != nil {
+			return nil, err
+		}
+		if !owner.Ours {
+			found = append(found, manifest.IDOf(live))
 		}
 	}
-	return false, nil
+	return found, nil
 }
 
 // mayBeForeign reports whether an object itself leaves open that it is part of another tool's application. Namespaces and CRDs are shared,
