@@ -1,6 +1,7 @@
 package terraform_test
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"os"
@@ -70,6 +71,14 @@ func inBothTools[Row any](t *testing.T, rows map[string]Row, test func(t *testin
 	}
 }
 
+// A proposalKeeper accepts a plan, and keeps it.
+type proposalKeeper struct{ driver.Proposal }
+
+func (k *proposalKeeper) Review(_ context.Context, p driver.Proposal) error {
+	k.Proposal = p
+	return nil
+}
+
 func TestOnlyAMissingStateOfANewUnitIsReplaced(t *testing.T) {
 	t.Parallel()
 	type row struct {
@@ -105,6 +114,8 @@ func TestOnlyAMissingStateOfANewUnitIsReplaced(t *testing.T) {
 		u.Mode.New = !row.deployed
 		var claimed string
 		u.Claim = func(c driver.Claim) error { claimed = c.Shown; return nil }
+		reviewed := &proposalKeeper{}
+		u.Reviewer = reviewed
 		plan, err := d.Plan(t.Context(), u)
 		if row.fails != "" {
 			if err == nil || !strings.Contains(err.Error(), row.fails) {
@@ -121,6 +132,9 @@ func TestOnlyAMissingStateOfANewUnitIsReplaced(t *testing.T) {
 		}
 		if !strings.Contains(plan.Text, `"in prod"`) || plan.Inexact != "" {
 			t.Errorf("want an exact plan in the workspace prod, got %q:\n%s", plan.Inexact, plan.Text)
+		}
+		if reviewed.EmptyState != row.empty { // the rules for existing resources depend on it
+			t.Errorf("want the review to see an empty state: %t, got %t", row.empty, reviewed.EmptyState)
 		}
 		if !strings.HasPrefix(claimed, "the "+row.backend+" state with bucket states") || !strings.HasSuffix(claimed, "workspace prod") {
 			t.Errorf("want a claim on the real state, got %q", claimed)
