@@ -150,7 +150,7 @@ func (c *Cache) markWarm(keys []string) {
 	for _, name := range names {
 		path := filepath.Join(c.dir, name)
 		// Skip symbolic links, which the tool creates for packages from an unpacked mirror. Installing from the mirror is faster: the
-		// tool hashes such a package twice, but a cached one three times, and each time takes a second for a large provider.
+		// tool hashes such a package less often than a cached one, and each time takes a second for a large provider.
 		if info, err := os.Lstat(path); err == nil && info.IsDir() {
 			packages[name] = path
 		}
