@@ -1,6 +1,7 @@
 package helm
 
 import (
+	"strings"
 	"testing"
 
 	status "helm.sh/helm/v4/pkg/release/common"
@@ -28,12 +29,14 @@ func TestPlan(t *testing.T) {
 		"an upgrade":                 {given: first, chart: aTwo, want: []string{"review: update ConfigMap shop/a", "!takes over", "!differs from", "!source@", "!wrote:", "!WARN", "!review: create"}},
 		"nothing to do":              {given: first, chart: aOne, want: []string{"plan: no changes", "!review:"}},
 		"a cluster-scoped object":    {chart: manifestOf("rbac.authorization.k8s.io/v1 ClusterRole", "name: a", ""), want: []string{"# ClusterRole a "}},
-		"an unfinished revision":     {given: given(deployed(aOne, ""), withStatus(status.StatusPendingUpgrade)), chart: aTwo, want: []string{"WARN", "may still be working"}},
-		"an invalid spec":            {chart: aOne, fields: "releaseName: Web", want: []string{"error:", "is not a release name"}},
-		"a missing directory":        {fields: "source: {path: gone}", want: []string{"error:", "is not a directory"}},
-		"an invalid chart":           {files: files{"Chart.yaml": "{apiVersion: v2}"}, want: []string{"error:", "load the chart"}},
-		"a missing values file":      {chart: aOne, fields: "valuesFiles: [gone.yaml]", want: []string{"error:", "read the values file gone.yaml"}},
-		"a values file":              {chart: configMap("a", "{{ .Values.x }}"), fields: "valuesFiles: [dev.yaml]", files: files{"dev.yaml": "x: dev"}, want: []string{"+  x: dev"}},
+		"a cluster-scoped custom resource": {given: given(applied("admin", strings.Replace(definition("v1"), "Namespaced", "Cluster", 1))), chart: database,
+			want: []string{"# Database orders "}},
+		"an unfinished revision": {given: given(deployed(aOne, ""), withStatus(status.StatusPendingUpgrade)), chart: aTwo, want: []string{"WARN", "may still be working"}},
+		"an invalid spec":        {chart: aOne, fields: "releaseName: Web", want: []string{"error:", "is not a release name"}},
+		"a missing directory":    {fields: "source: {path: gone}", want: []string{"error:", "is not a directory"}},
+		"an invalid chart":       {files: files{"Chart.yaml": "{apiVersion: v2}"}, want: []string{"error:", "load the chart"}},
+		"a missing values file":  {chart: aOne, fields: "valuesFiles: [gone.yaml]", want: []string{"error:", "read the values file gone.yaml"}},
+		"a values file":          {chart: configMap("a", "{{ .Values.x }}"), fields: "valuesFiles: [dev.yaml]", files: files{"dev.yaml": "x: dev"}, want: []string{"+  x: dev"}},
 		"a raised dependency": {given: first, chart: aOne, want: []string{"error:", "Chart.yaml has 2.0.0"}, files: files{
 			"Chart.yaml":             "{apiVersion: v2, name: shop, version: 1.0.0, dependencies: [{name: base, version: 2.0.0}]}",
 			"charts/base/Chart.yaml": "{apiVersion: v2, name: base, version: 1.0.0}"}},
