@@ -105,6 +105,16 @@ func (r *repository) run(want int, args ...string) string {
 // runWith is run with further environment variables.
 func (r *repository) runWith(variables []string, want int, args ...string) string {
 	r.t.Helper()
+	out, got := r.execute(variables, args...)
+	if got != want {
+		r.t.Fatalf("gitopsctr %s: want exit code %d, got %d:\n%s", strings.Join(args, " "), want, got, out)
+	}
+	return out
+}
+
+// execute runs the program, and returns its output and exit code.
+func (r *repository) execute(variables []string, args ...string) (output string, code int) {
+	r.t.Helper()
 	program, err := os.Executable()
 	check(r.t, err)
 	command := exec.CommandContext(r.t.Context(), program, args...)
@@ -113,10 +123,10 @@ func (r *repository) runWith(variables []string, want int, args ...string) strin
 		"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test", hosttest.LazyGC)
 	command.Env = append(command.Env, variables...)
 	out, err := command.CombinedOutput()
-	if got := command.ProcessState.ExitCode(); got != want {
-		r.t.Fatalf("gitopsctr %s: want exit code %d, got %d (%v):\n%s", strings.Join(args, " "), want, got, err, out)
+	if code = command.ProcessState.ExitCode(); code < 0 {
+		r.t.Fatalf("gitopsctr %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
-	return string(out)
+	return string(out), code
 }
 
 // copyFiles copies a directory into the repository.
