@@ -62,6 +62,9 @@ func TestOwnerOf(t *testing.T) {
 			if difference := cmp.Diff(c.want, got); difference != "" || (err != nil) != c.fails {
 				t.Errorf("error %v, and (-want +got):\n%s", err, difference)
 			}
+			if want := name == "a release of Helm"; got.Unmanaged() != want {
+				t.Errorf("want Unmanaged %t", want)
+			}
 		})
 	}
 }

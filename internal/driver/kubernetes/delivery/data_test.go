@@ -93,6 +93,9 @@ func TestIndirectLosses(t *testing.T) {
 				f.Apply("kubectl", things)
 				f.Apply("kubectl", thing(hook("t", always, "")))
 			}},
+		"a hook that Helm has run before": {chart: true, next: a + recreated, run: plan, plan: "create Secret s; update ConfigMap a", given: func(f *fixture) {
+			f.Apply("helm", configMap("a, annotations: {meta.helm.sh/release-name: web}")+recreated)
+		}},
 		"a delete hook": {chart: true, deployed: a, given: func(f *fixture) { f.Edit("kubectl-create", s) }, next: secret(hook("s", "pre-delete", "")),
 			run: planTeardown, plan: "replace Secret s; destroy ConfigMap a; forget Secret s"},
 

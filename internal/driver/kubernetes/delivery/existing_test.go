@@ -43,6 +43,10 @@ func TestWhatTheGuardOfAdoptionsGets(t *testing.T) {
 		"the Unit's own objects":     {row{deployed: a, given: byKubectl, next: changed("a")}, ""},
 		"the chart's release":        {row{chart: true, given: onlyRecord, next: a}, "compares the release web; create ConfigMap a"},
 		"that the Unit has replaced": {row{chart: true, deployed: a, given: onlyRecord, next: app}, ""},
+		"after a change to a chart": {row{deployed: a, next: app, given: func(f *fixture) {
+			onlyRecord(f)
+			f.chart = true
+		}}, "compares the release web; create ConfigMap app; destroy ConfigMap a"},
 		"a release beside manifests": {row{given: onlyRecord, next: a}, ""},
 		"the release's objects":      {row{chart: true, given: byHelm("web"), next: a}, "compares"},
 		"another release's objects": {row{chart: true, given: byHelm("db"), next: a},

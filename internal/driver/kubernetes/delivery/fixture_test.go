@@ -270,6 +270,9 @@ func (f *fixture) check(want row, err error) {
 	f.equal("plan", want.plan, actions(f.proposal.Resources))
 	f.equal("writes", want.writes, f.Writes())
 	f.equal("deferred", want.deferred, f.deferred())
+	if pending := strings.Contains(want.says, "deferred until"); pending != (f.result.Deferred != "") {
+		f.t.Errorf("want pending work %t, got %q", pending, f.result.Deferred)
+	}
 	if !strings.Contains(output, want.says) || (want.omits != "" && strings.Contains(output, want.omits)) {
 		f.t.Errorf("want %q and no %q in:\n%s", want.says, want.omits, output)
 	}

@@ -1,6 +1,7 @@
 package delivery_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
@@ -28,7 +29,9 @@ func TestWhichHooksRun(t *testing.T) {
 		"beside an object that is kept": runs("install", "update", "", func(f *fixture) { f.Apply(manager, configMap("a"+kept)) }),
 		"none without a change":         {chart: true, deployed: a + hooks, next: a + hooks, then: func(f *fixture) { f.wantAttempts(0) }},
 		"none in a drift check":         {chart: true, deployed: a, next: a + hooks, run: verify, says: "drifted: false"},
-		"no tests":                      {chart: true, next: a + test, plan: "create ConfigMap a", writes: "apply ConfigMap a"},
+		"a definition is served before its objects": {chart: true, next: strings.Replace(things, "things.example.test, ", hook("things.example.test", "pre-install", ""), 1) +
+			thing(hook("z", "pre-install", "")), plan: "create " + crd + "; create Thing z", writes: "apply " + crd + "; apply Thing z"},
+		"no tests": {chart: true, next: a + test, plan: "create ConfigMap a", writes: "apply ConfigMap a"},
 		"a test that is awaited": {chart: true, settings: "wait: [{resource: job/test, namespace: shop, condition: Current}]", next: test, run: plan,
 			plan: "create Job test; create ConfigMap fixture"},
 		"before and after the objects": {chart: true, next: a + job(hook("pre", "pre-install", ""), "Complete") + job(hook("post", "post-install", ""), "Complete"),

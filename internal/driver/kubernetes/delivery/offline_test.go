@@ -45,6 +45,9 @@ func TestPlansWithoutACluster(t *testing.T) {
 		"another default namespace":  compares(a, a, "", "delivery.namespace changes", deployed, with("namespace: team")),
 		"another context":            compares(a, a, "", "delivery.kubeContext changes", deployed, with("kubeContext: other")),
 
+		"another cluster": compares(a, a, "create ConfigMap a", "delivery.cluster changes", deployed, with("cluster: {kubeContext: other}"),
+			func(f *fixture) { f.unit.Previous.Result = nil }),
+
 		"an unreachable cluster":      {given: published(a, unreachable), next: changed("a"), run: plan, plan: "update ConfigMap a", says: "planned without access"},
 		"without published manifests": {given: unreachable, next: a, run: plan, fails: "connect to the cluster"},
 		"a rejection is not hidden":   {given: published(a, failing("try", kubetest.ErrInvalid)), next: a, run: plan, fails: "malformed"},

@@ -132,6 +132,16 @@ func TestFailedDryRuns(t *testing.T) {
 		"no right to write":           {given: failing("try", kubetest.ErrDenied), next: a, fails: "compare ConfigMap a"},
 		"no right in a plan": {deployed: a, given: failing("try", kubetest.ErrDenied), next: changed("a") + app, run: plan,
 			plan: "update ConfigMap a; create ConfigMap app", says: "cannot send dry runs"},
+		"and a missing type": {given: failing("try", kubetest.ErrDenied), next: a + thing("t"), run: plan, plan: "create ConfigMap a; create Thing t",
+			says: "the deployment may fail"},
+		"a schema that the server has yet to load": {deployed: things, next: definition("", "") + thing("t"), plan: "update " + crd + "; create Thing t",
+			writes: "apply " + crd + "; apply Thing t", given: func(f *fixture) {
+				f.On("try apply Thing", once(func() error { return kubetest.ErrInvalid }))
+				f.before("apply CustomResourceDefinition", func() {
+					f.On("try apply Thing", once(func() error { return kubetest.ErrInvalid }))
+					f.On("apply Thing", once(func() error { return kubetest.ErrInvalid }))
+				})
+			}},
 		"a failure of the server": {deployed: a, given: failing("try", kubetest.ErrInternal), next: changed("a"), plan: "update ConfigMap a",
 			writes: "apply ConfigMap a", says: "the dry run failed"},
 		"such a failure in a drift check":      {deployed: a, given: failing("try", kubetest.ErrInternal), next: a, run: verify, fails: "unavailable"},
@@ -198,6 +208,11 @@ func TestAdoption(t *testing.T) {
 		"from Flux, which keeps its other fields": {given: func(f *fixture) { f.Apply("kustomize-controller", both) }, next: a, plan: "import ConfigMap a",
 			writes: "patch ConfigMap a; apply ConfigMap a", omits: "WARN", then: wantKeys(2)},
 		"Flux writes again": {deployed: a, given: func(f *fixture) { f.Apply("kustomize-controller", a) }, next: a, says: "WARN"},
+		"what an older program did not take": {deployed: a, next: changed("a"), plan: "update ConfigMap a", writes: "patch ConfigMap a; apply ConfigMap a",
+			given: func(f *fixture) {
+				f.Apply("kubectl", both)
+				f.ownership.Inventory = nil
+			}, then: wantKeys(2)},
 		"a failed takeover": {next: a, plan: "import ConfigMap a", fails: "take over the fields of ConfigMap a", given: func(f *fixture) {
 			f.Apply("kubectl", a)
 			f.Fail("patch", kubetest.ErrInternal)
