@@ -10,7 +10,6 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -82,21 +81,21 @@ func (op *Operation) Rollback(ctx context.Context, r Request) (operation.Outcome
 	}
 
 	s := op.newSteps(r, view, start)
-	done := publish.Outcome{View: view}
-	if r.previews() {
-		_, err = s.build(ctx, view)
-	} else {
-		done, err = s.publish(ctx, view)
+	if !r.previews() {
+		published, err := s.publish(ctx, view)
+		if err != nil {
+			return operation.Outcome{Run: op.Report.Fail(run, start)}, err
+		}
+		return s.conclude(ctx, run, published)
 	}
+	d, err := s.build(ctx, view)
 	switch {
 	case err != nil:
 		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	case r.Plan:
-		return s.plan(ctx)
-	case r.Dry:
-		return s.concludeDry(run, view)
+		return s.plan(ctx, d)
 	}
-	return s.conclude(ctx, run, done)
+	return s.concludeDry(run, view, d)
 }
 
 // deployment describes the converge that deploys the rollback. With a selection, it runs only the restored Units and their consumers.

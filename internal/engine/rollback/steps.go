@@ -30,11 +30,6 @@ type steps struct {
 	asksToDeploy bool
 	warn         warner
 	images       imageCheck
-
-	// last is the result of the last build, which runs again if another run pushes first.
-	last draft
-	// shown has the plans of the question, or is nil.
-	shown *review.Shown
 }
 
 // A draft is a rollback that is built on one view and not published.
@@ -47,6 +42,15 @@ type draft struct {
 	notices []report.Problem
 }
 
+// A publication is a draft that was published or proposed, or that changed nothing.
+type publication struct {
+	// draft is the last one that was built. There are several if another run pushes first.
+	draft   draft
+	outcome publish.Outcome
+	// shown has the plans of the question, or is nil.
+	shown *review.Shown
+}
+
 func (op *Operation) newSteps(r Request, view *environment.View, start time.Time) *steps {
 	return &steps{
 		op: op, request: r, start: start, base: view.Desired, asksToDeploy: r.ConfirmsDeployment && !view.Gated(),
@@ -55,22 +59,21 @@ func (op *Operation) newSteps(r Request, view *environment.View, start time.Time
 	}
 }
 
-// build makes and checks the change for a view, and logs its risks. It writes nothing.
-func (s *steps) build(ctx context.Context, view *environment.View) (*publish.Change, error) {
+// build makes and checks the draft for a view, and logs its risks. It writes nothing.
+func (s *steps) build(ctx context.Context, view *environment.View) (draft, error) {
 	d, err := s.checkedDraft(ctx, view)
 	if err != nil {
-		return nil, err
+		return draft{}, err
 	}
-	s.last = d
 	restored := d.after.State
 	s.warn.announce(d.builder, restored, d.change.Units)
 	s.warn.problems(d.notices)
 	if !s.asksToDeploy {
-		return d.change, nil
+		return d, nil
 	}
 	actions, err := s.op.Converge.PossibleActions(view, restored, d.builder.deployment(s.request.Target, restored).Units)
 	d.change.Actions = append(d.change.Actions, actions...)
-	return d.change, err
+	return d, err
 }
 
 // checkedDraft returns the draft for a view, unless one of the checks refuses it.
@@ -104,91 +107,97 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 }
 
 // publish builds the change, asks the user, places the hold and pushes. If that fails, it withdraws the hold.
-func (s *steps) publish(ctx context.Context, view *environment.View) (publish.Outcome, error) {
+func (s *steps) publish(ctx context.Context, view *environment.View) (publication, error) {
+	var p publication
 	hold := holdPlacer{op: s.op, at: s.start, nonce: rand.Text()}
 	editor := apply.Editor{
-		Build: func(view *environment.View) (*publish.Change, error) { return s.build(ctx, view) },
+		Build: func(view *environment.View) (_ *publish.Change, err error) {
+			p.draft, err = s.build(ctx, view)
+			return p.draft.change, err
+		},
 		BeforePush: func(view *environment.View, c *publish.Change) error {
-			return hold.place(ctx, view, s.last.builder, c)
+			return hold.place(ctx, view, p.draft.builder, c)
 		},
 	}
 	if s.asksToDeploy {
 		editor.Plan = func(view *environment.View) (plans []report.UnitResult, err error) {
-			plans, s.shown, err = s.op.Converge.PlanActions(ctx, view, s.last.after, s.last.change.Actions)
+			plans, p.shown, err = s.op.Converge.PlanActions(ctx, view, p.draft.after, p.draft.change.Actions)
 			return plans, err
 		}
 	}
 	done, err := s.op.Apply.Edit(ctx, view, editor)
 	if err != nil {
-		return done, errors.Join(err, hold.withdraw(context.WithoutCancel(ctx), done.View))
+		return publication{}, errors.Join(err, hold.withdraw(context.WithoutCancel(ctx), done.View))
 	}
-	return done, nil
+	p.outcome = done
+	return p, nil
 }
 
-// plan asks the drivers for the changes of the draft.
-func (s *steps) plan(ctx context.Context) (operation.Outcome, error) {
-	preview := s.preview()
-	planned, err := s.op.Plan(ctx, s.request.Target, s.last.after.State.Desired.Revision, s.last.change.Units)
-	s.addFindings(&planned.Run)
+// plan asks the drivers for the changes of a draft.
+func (s *steps) plan(ctx context.Context, d draft) (operation.Outcome, error) {
+	preview := s.preview(d)
+	planned, err := s.op.Plan(ctx, s.request.Target, d.after.State.Desired.Revision, d.change.Units)
+	s.addFindings(d, &planned.Run)
 	return operation.Outcome{Run: planned.Run, Rollback: preview}, err
 }
 
-// concludeDry reports the changes of the draft to the desired documents.
-func (s *steps) concludeDry(run report.Run, view *environment.View) (operation.Outcome, error) {
-	units := publish.Units(s.base, s.last.change.Edits)
+// concludeDry reports the changes of a draft to the desired documents.
+func (s *steps) concludeDry(run report.Run, view *environment.View, d draft) (operation.Outcome, error) {
+	units := publish.Units(s.base, d.change.Edits)
 	s.op.Report.Diffs(units)
 	s.op.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
-		view.Refs.Desired, report.Abbreviate(s.last.builder.Target.Revision()), describeUnits(units)))
+		view.Refs.Desired, report.Abbreviate(d.builder.Target.Revision()), describeUnits(units)))
 	run.Result = report.RunPlanned
-	outcome := operation.Outcome{Run: run, Rollback: s.preview()}
-	if !view.Gated() || len(s.last.change.Edits) == 0 {
-		outcome.Draft = &operation.Draft{View: s.last.after, Deployment: s.last.builder.deployment(s.request.Target, s.last.after.State)}
+	outcome := operation.Outcome{Run: run, Rollback: s.preview(d)}
+	if !view.Gated() || len(d.change.Edits) == 0 {
+		outcome.Draft = &operation.Draft{View: d.after, Deployment: d.builder.deployment(s.request.Target, d.after.State)}
 	}
-	return s.finish(outcome, s.last.after.State, units)
+	return s.finish(d, outcome, d.after.State, units)
 }
 
 // conclude reports a publication, and describes the converge that deploys it.
-func (s *steps) conclude(ctx context.Context, run report.Run, done publish.Outcome) (operation.Outcome, error) {
-	view := done.View
+func (s *steps) conclude(ctx context.Context, run report.Run, p publication) (operation.Outcome, error) {
+	d, done, view := p.draft, p.outcome, p.outcome.View
 	s.op.Apply.Tidy(ctx, view)
 	run.DesiredRevision = view.Desired.Revision()
-	deployment := s.last.builder.deployment(s.request.Target, s.last.after.State)
+	deployment := d.builder.deployment(s.request.Target, d.after.State)
 	if done.Revision == "" { // a rollback without changes reports the current publication
 		run.Result = report.RunUnchanged
 		current := publish.Publication{Revision: view.Desired.Revision(), TargetRef: view.Refs.Desired, Status: "published"}
-		return s.finish(operation.Outcome{Run: run, Publication: current, Deployment: deployment}, view.State, nil)
+		return s.finish(d, operation.Outcome{Run: run, Publication: current, Deployment: deployment}, view.State, nil)
 	}
 	if s.request.ConfirmsDeployment {
-		deployment.Shown = s.shown
-		deployment.Confirmed = append(slices.Clip(s.last.change.Actions), report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired})
+		deployment.Shown = p.shown
+		deployment.Confirmed = append(slices.Clip(d.change.Actions), report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired})
 	}
 	run.Result = done.Result()
-	return s.finish(operation.Outcome{Run: run, Publication: done.Publication, Deployment: deployment}, view.State, nil)
+	return s.finish(d, operation.Outcome{Run: run, Publication: done.Publication, Deployment: deployment}, view.State, nil)
 }
 
 // finish adds the Units of a state to an outcome, and ends its run. planned are the Units that a dry run would change.
-func (s *steps) finish(outcome operation.Outcome, state *observed.State, planned []report.ProposedUnit) (_ operation.Outcome, err error) {
-	outcome.Provenance = document.EncodeJSON(s.last.builder.Provenance())
+func (s *steps) finish(d draft, outcome operation.Outcome, state *observed.State,
+	planned []report.ProposedUnit) (_ operation.Outcome, err error) {
+	outcome.Provenance = document.EncodeJSON(d.builder.Provenance())
 	run := &outcome.Run
 	if run.Units, err = inspect.Results(state, state.Names()); err != nil {
 		return operation.Outcome{}, err
 	}
 	for i, u := range run.Units {
-		run.Units[i].Restored = slices.Contains(s.last.builder.materialized, u.Unit)
+		run.Units[i].Restored = slices.Contains(d.builder.materialized, u.Unit)
 	}
 	apply.MarkPlanned(run.Units, state, planned)
-	s.addFindings(run)
+	s.addFindings(d, run)
 	s.op.Report.Finish(run, s.start)
 	return outcome, nil
 }
 
-// addFindings adds the notices and warnings about the draft to a run and its Units.
-func (s *steps) addFindings(run *report.Run) {
-	run.Problems = append(run.Problems, s.last.notices...)
-	s.warn.pinnedInputs(s.last.after.State, run.Units)
-	s.op.warnAboutSecrets(s.last.older, run.Units)
+// addFindings adds the notices and warnings about a draft to a run and its Units.
+func (s *steps) addFindings(d draft, run *report.Run) {
+	run.Problems = append(run.Problems, d.notices...)
+	s.warn.pinnedInputs(d.after.State, run.Units)
+	s.op.warnAboutSecrets(d.older, run.Units)
 }
 
-func (s *steps) preview() *report.RollbackPreview {
-	return &report.RollbackPreview{Target: s.last.builder.Target.Revision(), Reason: s.request.Reason, Units: restoredUnits(s.base, s.last.change)}
+func (s *steps) preview(d draft) *report.RollbackPreview {
+	return &report.RollbackPreview{Target: d.builder.Target.Revision(), Reason: s.request.Reason, Units: restoredUnits(s.base, d.change)}
 }
