@@ -14,16 +14,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// acquire fills in the content of the StackTemplates that name an external source: a Git repository, or the promotion in progress
-// (docs/spec/stacks.md, section 4.3). It runs before the Stacks are expanded, and fetches each template once per run.
-func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
+// acquire returns documents with the content of the StackTemplates that name an external source: a Git repository, or the promotion in
+// progress (docs/spec/stacks.md, section 4.3). It does not fetch a template that has its content. Beside an error, it returns docs.
+func (b *Builder) acquire(ctx context.Context, view *environment.View, docs *Documents) (*Documents, error) {
 	roots, err := view.State.Roots.All()
 	if err != nil {
-		return err
+		return docs, err
 	}
 	var errs []error
 	var kept []desired.TemplateInput
-	for _, t := range b.documents.Templates {
+	for _, t := range docs.Templates {
 		from := t.Spec.Get("source")
 		current := roots.Template(t.Name)
 		var err error
@@ -49,10 +49,9 @@ func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 		kept = append(kept, t)
 	}
 	if err := errors.Join(errs...); err != nil {
-		return err
+		return docs, err
 	}
-	b.documents = b.documents.WithTemplates(kept)
-	return nil
+	return docs.WithTemplates(kept), nil
 }
 
 // reuseTemplate gives t the content and the origin of the template that the environment already has.

@@ -14,62 +14,68 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
+// An analysis has the results of the drivers' static analysis of the declarations.
+type analysis struct {
+	byUnit map[string]driver.Analysis // nil until the declarations are analyzed
+	err    error
+}
+
 // declareSecrets starts redacting the secrets of documents that have not been analyzed yet. It skips untrusted documents, which could
 // use the redaction to test guesses of any job variable.
-func (b *Builder) declareSecrets() {
-	if b.cache.analyses != nil || b.Request.Untrusted != nil {
+func (e Expansion) declareSecrets() {
+	if e.analysis.byUnit != nil || e.builder.Request.Untrusted != nil {
 		return
 	}
-	for _, d := range b.documents.Declarations {
+	for _, d := range e.Documents.Declarations {
 		if d.Unit != nil {
-			b.reader.Runner.Secrets.Declare(d.Unit.Kind, d.Unit.Spec)
+			e.builder.reader.Runner.Secrets.Declare(d.Unit.Kind, d.Unit.Spec)
 		}
 	}
 }
 
-// analyze runs the drivers' static analysis on the documents, once, and joins their errors.
-func (b *Builder) analyze(ctx context.Context) error {
-	b.declareSecrets()
-	if b.cache.analyses != nil || b.documents.Snapshot == nil {
-		return b.cache.analysisErr
+// analyzed runs the drivers' static analysis on the documents, once, and joins their errors.
+func (e Expansion) analyzed(ctx context.Context) (Expansion, error) {
+	e.declareSecrets()
+	if e.analysis.byUnit != nil || e.Documents.Snapshot == nil {
+		return e, e.analysis.err
 	}
-	b.cache.analyses = make(map[string]driver.Analysis, len(b.documents.Declarations))
+	e.analysis.byUnit = make(map[string]driver.Analysis, len(e.Documents.Declarations))
 	// There may be thousands, so use all CPUs. Errors keep the order of the documents.
-	analyses := make([]*driver.Analysis, len(b.documents.Declarations))
-	errs := make([]error, len(b.documents.Declarations))
-	trees := make([]*source.Index, len(b.documents.Declarations))
-	for i := range b.documents.Declarations {
-		d := &b.documents.Declarations[i]
+	analyses := make([]*driver.Analysis, len(e.Documents.Declarations))
+	errs := make([]error, len(e.Documents.Declarations))
+	trees := make([]*source.Index, len(e.Documents.Declarations))
+	for i := range e.Documents.Declarations {
+		d := &e.Documents.Declarations[i]
 		if d.Unit == nil || d.Unit.Source() == nil {
 			continue
 		}
 		if d.Owner == nil && d.Unit.Source().Revision != "" {
 			continue // desired.Build refuses a direct Unit with a pinned revision
 		}
-		if err := b.documents.openTree(); err != nil {
-			return err
+		if err := e.Documents.openTree(); err != nil {
+			return e, err
 		}
 		var err error
-		if trees[i], err = b.sourceOf(ctx, d); err != nil {
-			return err
+		if trees[i], err = e.builder.sourceOf(ctx, d); err != nil {
+			return e, err
 		}
 	}
 	parallel.Each(len(trees), func(i int) {
 		if trees[i] == nil {
 			return
 		}
-		d := &b.documents.Declarations[i]
-		analysis := b.reader.Drivers.Analyze(d.Kind(), b.subject(d, trees[i]))
+		d := &e.Documents.Declarations[i]
+		analysis := e.builder.reader.Drivers.Analyze(d.Kind(), e.builder.subject(d, trees[i]))
 		analyses[i] = &analysis
 		errs[i] = ownership.ErrorsAt(d.Unit, analysis)
 	})
 	for i, analysis := range analyses {
 		if analysis != nil {
-			b.cache.analyses[b.documents.Declarations[i].Name()] = *analysis
+			e.analysis.byUnit[e.Documents.Declarations[i].Name()] = *analysis
 		}
 	}
-	b.cache.analysisErr = errors.Join(errs...)
-	return b.cache.analysisErr
+	e.analysis.err = errors.Join(errs...)
+	return e, e.analysis.err
 }
 
 // sourceOf returns the unmodified source tree at a declaration's pinned revision, or else at the run's.

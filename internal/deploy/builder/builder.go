@@ -3,7 +3,8 @@
 //
 // A candidate is a proposed next commit of the desired branch, and a view is the state of the environment's branches at one moment. A
 // run reads its Documents once. A Builder then builds a candidate for each new view, and Guards decide whether that candidate may be
-// published. The Builder has a cache, so the cost of a later build is proportional to the change.
+// published. A build does not change its Builder. It returns a Result, which the run passes to its next build, so that the cost of that
+// build is proportional to the change.
 //
 // Terms that the package uses throughout:
 //   - A declaration is a Unit as the documents define it, before its references are resolved. A direct Unit has a document of its own;
@@ -16,7 +17,6 @@ package builder
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -159,46 +159,23 @@ type Builder struct {
 	Promoting *Promoting
 
 	reader    *Reader
-	documents *Documents // replaced by each expansion
-	files     *inputs.Comparer
-	cache     cache
-	ownership ownershipCheck
-
-	reviewed        bool             // the documents have passed the checks of Builder.review
-	templateNotices []report.Problem // nil until they are emitted
+	documents *Documents
+	// readsPromotion is set if a direct Unit uses fromPromotion.
+	readsPromotion bool
+	files          *inputs.Comparer
+	ancestry       ancestry
+	cache          *cache
 }
 
-// A cache keeps the results that later builds can reuse.
+// A cache keeps answers that do not depend on a view or on an earlier build. Dropping it would only cost time.
 type cache struct {
-	last     *desired.Candidate
-	hasher   *source.Hasher
-	usable   map[[2]string]bool // by the arguments of revisionUsable
-	renderer *runner.Renderer
-	// producers are the Units of other environments that any build has read, also for a service that was left out since.
-	producers []string
-
-	analyses    map[string]driver.Analysis // by Unit; nil until the documents are analyzed
-	analysisErr error
-
-	projection   *desired.Projection
-	projectedFor cacheKey // see projectionKey
-
-	readsPromotion bool                          // a direct Unit uses fromPromotion
-	promotions     map[string]*desired.Promotion // by the digest of their document
-
-	promotedUnits *promotionrecord.Record  // see readPromotedUnits
-	promotedFor   *cacheKey                // has the blob ID of the desired branch's record; nil until readPromotedUnits has run
-	overlays      map[string]*source.Index // by revision, see treeToHash
-}
-
-// A cacheKey identifies the inputs of a cached result: a digest of the state that it read, and the services that were left out.
-type cacheKey struct {
-	state   string
-	leftOut desired.LeftOut
-}
-
-func (k cacheKey) equal(other cacheKey) bool {
-	return k.state == other.state && k.leftOut.Equal(other.leftOut)
+	hasher     *source.Hasher
+	renderer   *runner.Renderer
+	usable     map[[2]string]bool            // by the arguments of revisionUsable
+	promotions map[string]*desired.Promotion // by the digest of their document
+	overlays   map[string]*source.Index      // by revision, see treeToHash
+	versions   map[string]*Version           // by revision, see versionAt
+	claims     otherClaims
 }
 
 // New returns a Builder for documents, which it expands anew. promoting is nil except in a promotion.
@@ -206,13 +183,14 @@ func (r *Reader) New(s *environment.Scope, request Request, documents *Documents
 	if documents.expanded {
 		documents = documents.withUnits(documents.Units)
 	}
-	b := &Builder{Scope: s, Request: request, Promoting: promoting, reader: r, documents: documents, files: r.NewComparer()}
-	b.ownership = ownershipCheck{reader: r, scope: s, documents: b.Documents}
-	b.cache = cache{
-		readsPromotion: slices.ContainsFunc(documents.Declarations, desired.ReadsPromotion), promotions: map[string]*desired.Promotion{},
-		hasher: &source.Hasher{}, usable: map[[2]string]bool{}, overlays: map[string]*source.Index{},
+	return &Builder{
+		Scope: s, Request: request, Promoting: promoting, reader: r, documents: documents,
+		readsPromotion: slices.ContainsFunc(documents.Declarations, desired.ReadsPromotion),
+		files:          r.NewComparer(),
+		ancestry:       r.newAncestry(documents.Revision),
+		cache: &cache{hasher: &source.Hasher{}, usable: map[[2]string]bool{}, promotions: map[string]*desired.Promotion{},
+			overlays: map[string]*source.Index{}, versions: map[string]*Version{}},
 	}
-	return b
 }
 
 // With returns a Builder of the same request for other documents of the same source. It keeps the hashes of the files.
@@ -222,123 +200,12 @@ func (b *Builder) With(documents *Documents) *Builder {
 	return next
 }
 
-// Documents returns the Builder's documents, as its last build or Expand has expanded them.
+// Documents returns the documents as the Builder was given them. A Result has them with the Units of their Stacks.
 func (b *Builder) Documents() *Documents { return b.documents }
-
-// Build returns the candidate for a view, without the documents of the excluded services.
-func (b *Builder) Build(ctx context.Context, view *environment.View, values Predictions, excluded selection.Exclusions) (*desired.Candidate, error) {
-	candidate, err := b.build(ctx, view, values, excluded.Set())
-	b.reportTemplates(candidate)
-	return candidate, err
-}
-
-// build is Build without the report of changed templates, for a candidate that may be discarded.
-func (b *Builder) build(ctx context.Context, view *environment.View, values Predictions, leftOut desired.LeftOut) (*desired.Candidate, error) {
-	b.documents = b.documents.withSpelling(view.State)
-	candidate, err := b.buildCandidate(ctx, view, values, leftOut)
-	if b.reader.Inspecting {
-		return candidate, err
-	}
-	if err := b.review(ctx, view, candidate, err); err != nil {
-		return nil, err
-	}
-	return candidate, nil
-}
 
 // readsUnborn reports whether the documents are those of a worktree before its first commit.
 func (b *Builder) readsUnborn(ctx context.Context) bool {
 	return b.documents.Revision == "" && b.reader.Store.Unborn(ctx)
-}
-
-// buildCandidate is build without the review of the documents.
-func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, values Predictions, leftOut desired.LeftOut) (*desired.Candidate, error) {
-	from, err := b.promoted(ctx, view)
-	if err != nil {
-		return nil, err
-	}
-	projection, err := b.declare(ctx, view, leftOut)
-	if err != nil {
-		return nil, err
-	}
-	b.cache.producers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(b.cache.producers, b.documents.external))))
-	if view, err = view.WithProducers(ctx, b.cache.producers); err != nil {
-		return nil, err
-	}
-	analysisErr := b.analyze(ctx)
-	input := desired.Input{
-		Project:      b.Scope.Project.Project,
-		Environment:  b.Scope.Configuration,
-		Declarations: b.documents.Declarations,
-		Projection:   projection,
-		Source: desired.Source{Tree: b.documents.Index, Revision: b.documents.Revision, At: b.reader.Analyzer.Index, Hasher: b.cache.hasher,
-			Usable: b.revisionUsable, ExternalInputs: b.changedExternalInputs, Unborn: b.readsUnborn(ctx)},
-		Materializer:      b.materializer(),
-		State:             view.State,
-		Promotion:         from,
-		Followed:          view.Origins().Followed(),
-		KeepsVanished:     view.Independent(),
-		Partition:         b.Request.Partition,
-		Partial:           b.documents.partial,
-		FinishesDeletions: b.Request.Deploys,
-		Runnable:          b.runnable,
-		Dry:               b.Request.Dry,
-		Previous:          b.cache.last,
-		Predictions:       values,
-	}
-	if b.documents.byPromotion || (b.documents.FromDesiredState && followsHolds(view)) {
-		b.addFollowers(ctx, view, &input)
-	}
-	if !leftOut.Empty() {
-		b.addLeftOut(ctx, view, leftOut, &input)
-	}
-	var candidate *desired.Candidate
-	if b.documents.FromDesiredState && len(view.Holds) > 0 {
-		candidate, err = b.buildFrozen(ctx, view, input)
-	} else {
-		candidate, err = desired.Build(ctx, input)
-		b.cache.last = candidate
-	}
-	if err := errors.Join(err, analysisErr); err != nil {
-		if projection != nil {
-			return nil, desired.JoinDistinct(err)
-		}
-		return nil, err
-	}
-	if err := b.checkCandidate(ctx, view, candidate); err != nil {
-		return nil, err
-	}
-	return candidate, b.recordPromoted(candidate)
-}
-
-// checkCandidate refuses conflicting ownership claims. If the candidate deletes a Unit, it also finds the Units of other
-// environments that read from this one, because a Unit cannot be torn down before its consumers. It sets the candidate's External.
-func (b *Builder) checkCandidate(ctx context.Context, view *environment.View, candidate *desired.Candidate) (err error) {
-	if !b.reader.Inspecting {
-		if err := b.ownership.check(ctx, view, candidate, b.cache.analyses); err != nil {
-			return err
-		}
-	}
-	deletes := slices.ContainsFunc(candidate.Decisions, func(d desired.Decision) bool { return d.Disposition == desired.Marked })
-	if deletes {
-		view, err = view.WithConsumers(ctx)
-	}
-	candidate.External = view.State.External()
-	return err
-}
-
-// declare completes the declarations for a view: it adds the Units of Stacks, and the commits that promotions chose.
-func (b *Builder) declare(ctx context.Context, view *environment.View, leftOut desired.LeftOut) (*desired.Projection, error) {
-	if err := b.readPromotedUnits(view, leftOut); err != nil {
-		return nil, err
-	}
-	projection, err := b.project(ctx, view, leftOut)
-	if err != nil {
-		return nil, err
-	}
-	if err := b.reader.checkBuiltIn(b.documents.Declarations); err != nil {
-		return nil, err
-	}
-	return projection, b.pinPromoted(ctx, view)
 }
 
 // promoted returns the promotion that fromPromotion reads: the one in progress, or else the recorded one.
@@ -346,7 +213,7 @@ func (b *Builder) promoted(ctx context.Context, view *environment.View) (*desire
 	if b.Promoting != nil {
 		return b.Promoting.From, nil
 	}
-	if !b.cache.readsPromotion {
+	if !b.readsPromotion {
 		return nil, nil
 	}
 	recorded, err := view.Promotions().Last()

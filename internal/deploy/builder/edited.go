@@ -11,30 +11,31 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// Edited reports for each Unit how its document, its files or its values from the Environment differ between b and base, the
-// Builder of another commit. Call Expand on both first. Files that cannot be compared count as different.
-func (b *Builder) Edited(ctx context.Context, base *Builder) map[string]inputs.Edit {
-	files := b.files.WithoutForeignSettings(b.documents.Source, base.documents.Source)
+// Edited reports for each Unit how its document, its files or its values from the Environment differ between e and base, the
+// Expansion of another commit. Files that cannot be compared count as different.
+func (e Expansion) Edited(ctx context.Context, base Expansion) map[string]inputs.Edit {
+	files := e.builder.files.WithoutForeignSettings(e.Documents.Source, base.Documents.Source)
 	edited := map[string]inputs.Edit{}
 	before := map[string]*desired.Declaration{}
-	for i := range base.documents.Declarations {
-		d := &base.documents.Declarations[i]
+	for i := range base.Documents.Declarations {
+		d := &base.Documents.Declarations[i]
 		before[d.Name()] = d
 		edited[d.Name()] = inputs.OwnEdit // stays for a removed Unit
 	}
-	for i := range b.documents.Declarations {
-		d := &b.documents.Declarations[i]
+	for i := range e.Documents.Declarations {
+		d := &e.Documents.Declarations[i]
 		old := before[d.Name()]
 		bothValid := old != nil && old.Unit != nil && d.Unit != nil
-		differs := !bothValid || old.Kind() != d.Kind() || !document.Equal(settings(base.Scope.Configuration, old), settings(b.Scope.Configuration, d))
+		differs := !bothValid || old.Kind() != d.Kind() ||
+			!document.Equal(settings(base.builder.Scope.Configuration, old), settings(e.builder.Scope.Configuration, d))
 		switch {
 		case differs:
 			edited[d.Name()] = inputs.OwnEdit
 		case d.Unit.Source() == nil:
 			edited[d.Name()] = inputs.Unedited
 		default:
-			from := cmp.Or(old.SourceRevision(), base.documents.Revision)
-			edited[d.Name()] = files.Edit(ctx, b.inputsOf(d), from, cmp.Or(d.SourceRevision(), b.documents.Revision))
+			from := cmp.Or(old.SourceRevision(), base.Documents.Revision)
+			edited[d.Name()] = files.Edit(ctx, e.builder.inputsOf(d), from, cmp.Or(d.SourceRevision(), e.Documents.Revision))
 		}
 	}
 	return edited

@@ -14,37 +14,34 @@ import (
 )
 
 // review checks the documents after their first build and reports the findings as warnings. It returns buildErr if the build failed,
-// and otherwise any error that refuses the documents. Builds without documents and replays of a candidate are not reviewed.
-func (b *Builder) review(ctx context.Context, view *environment.View, c *desired.Candidate, buildErr error) error {
-	if b.reviewed || b.documents.origin == nil || view.Replayed != nil {
-		return buildErr
-	}
-	if err := b.documents.openTree(); err != nil {
+// and otherwise any error that refuses the documents.
+func (e Expansion) review(ctx context.Context, view *environment.View, c *desired.Candidate, buildErr error) error {
+	reader := e.builder.reader
+	if err := e.Documents.openTree(); err != nil {
 		return errors.Join(buildErr, err)
 	}
 	if buildErr == nil {
-		buildErr = errors.Join(b.checkPlacement(ctx, view, c), b.checkQuoting(ctx, view.State))
+		buildErr = errors.Join(e.checkPlacement(ctx, view, c), e.checkQuoting(ctx, view.State))
 	}
-	findings := validation.Findings(b.deployment())
+	findings := validation.Findings(e.deployment())
 	if buildErr != nil {
-		b.reader.warn(withoutErrors(findings, report.Problems(buildErr)))
+		reader.warn(withoutErrors(findings, report.Problems(buildErr)))
 		return buildErr
 	}
-	b.reviewed = true
-	b.reader.warn(findings)
-	b.reader.warn(report.Problems(b.documents.unexpandedInExternal()))
-	b.reader.warn(b.unprovenSources(ctx, view))
-	if b.Request.Authored {
-		b.reader.warn(validation.UnauthoredTemplates(b.documents.origin, view))
-		b.reader.warn(report.Problems(errors.Join(b.reader.Environments.Abandoned(ctx)...)))
+	reader.warn(findings)
+	reader.warn(report.Problems(e.Documents.unexpandedInExternal()))
+	reader.warn(e.unprovenSources(ctx, view))
+	if e.builder.Request.Authored {
+		reader.warn(validation.UnauthoredTemplates(e.Documents.origin, view))
+		reader.warn(report.Problems(errors.Join(reader.Environments.Abandoned(ctx)...)))
 	}
 	return nil
 }
 
 // deployment returns the input for the checks of package validation. Call Documents.openTree first.
-func (b *Builder) deployment() validation.Deployment {
-	return validation.Deployment{Scope: b.Scope, Drivers: b.reader.Drivers, Tree: b.documents.origin, Sources: b.documents.tree(),
-		Documents: b.documents.decoded, Specs: b.documents.specs(), Preview: b.Request.Dry}
+func (e Expansion) deployment() validation.Deployment {
+	return validation.Deployment{Scope: e.builder.Scope, Drivers: e.builder.reader.Drivers, Tree: e.Documents.origin, Sources: e.Documents.tree(),
+		Documents: e.Documents.decoded, Specs: e.Documents.specs(), Preview: e.builder.Request.Dry}
 }
 
 // unexpandedInExternal returns the expressions that external templates leave as text. Validation does not fetch these templates.

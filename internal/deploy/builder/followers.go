@@ -23,20 +23,20 @@ func followsHolds(view *environment.View) bool { return view.Independent() && le
 
 // addFollowers adds the Units without a document to the input of a build. For these Units and for frozen ones, it also sets the
 // recorded references that they follow.
-func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *desired.Input) {
+func (e Expansion) addFollowers(ctx context.Context, view *environment.View, in *desired.Input) {
 	in.Follows = map[string]references.Record{}
-	abandoned := b.abandonedWaits(view)
+	abandoned := e.abandonedWaits(view)
 	for _, name := range view.State.Names() {
 		u := view.State.Unit(name)
 		inPartition := func() bool {
-			return b.documents.stacksOf == "" || view.State.Roots.PartitionOf(u) == b.documents.stacksOf
+			return e.Documents.stacksOf == "" || view.State.Roots.PartitionOf(u) == e.Documents.stacksOf
 		}
 		settled := (view.State.Blocks[name] == "" || abandoned[name]) && u.Metadata.Deletion == nil
-		undeclared := b.undeclared(in, u) && settled && inPartition()
+		undeclared := e.undeclared(in, u) && settled && inPartition()
 		if !undeclared && !view.Origins().Hold(name).Frozen() {
 			continue
 		}
-		record := b.liveReferences(ctx, view, u)
+		record := e.liveReferences(ctx, view, u)
 		if len(record) == 0 && !abandoned[name] {
 			continue
 		}
@@ -49,8 +49,8 @@ func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *
 
 // abandonedWaits returns the direct Units that wait behind a restored Unit, typically for the release that failed. Without promotion, only
 // the next push has their documents. Until then they stop waiting, and follow the rollback with the documents that they have.
-func (b *Builder) abandonedWaits(view *environment.View) map[string]bool {
-	if b.documents.byPromotion {
+func (e Expansion) abandonedWaits(view *environment.View) map[string]bool {
+	if e.Documents.byPromotion {
 		return nil
 	}
 	abandoned := map[string]bool{}
@@ -63,11 +63,11 @@ func (b *Builder) abandonedWaits(view *environment.View) map[string]bool {
 
 // liveReferences returns the recorded references of a Unit that may take their producers' current values. It leaves out those for which a
 // hold or a rollback decides the value (docs/spec/holds.md, "Values").
-func (b *Builder) liveReferences(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
+func (e Expansion) liveReferences(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
 	producers := u.ExternalProducers()
 	// Producers in the same environment count only under promote: proven or services: independent. Otherwise a promotion that leaves
 	// a Unit out also withholds their new values from it.
-	if b.cache.promotedUnits != nil || view.Independent() {
+	if e.promotedUnits != nil || view.Independent() {
 		producers = append(producers, u.Producers()...)
 	}
 	if len(producers) == 0 {
@@ -85,8 +85,8 @@ func (b *Builder) liveReferences(ctx context.Context, view *environment.View, u 
 
 // undeclared reports whether a build without documents lacks a declaration for a Unit. That is so for a direct Unit whose document was
 // not read, and for a Stack's Unit that the projection leaves as it is, for example because it was rolled back.
-func (b *Builder) undeclared(in *desired.Input, u *observed.Unit) bool {
-	directWithoutDocument := u.Metadata.Owner == nil && !b.documents.Given[u.Name]
+func (e Expansion) undeclared(in *desired.Input, u *observed.Unit) bool {
+	directWithoutDocument := u.Metadata.Owner == nil && !e.Documents.Given[u.Name]
 	return directWithoutDocument || in.Projection.Retains(u.Name)
 }
 

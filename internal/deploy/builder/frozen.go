@@ -19,15 +19,15 @@ import (
 //
 // desired.Build freezes only the Units that are listed in in.Frozen. So buildFrozen builds, adds the Units that the candidate must not
 // change to that list, and builds again until it finds no more.
-func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
+func (e Expansion) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
 	if in.Predictions.Planned != nil {
-		b.followRestored(ctx, view, &in)
+		e.followRestored(ctx, view, &in)
 	}
 	for _, name := range view.State.Names() {
 		switch u := view.State.Unit(name); {
 		case slices.Contains(in.Frozen, name):
 			// It is a follower.
-		case b.undeclared(&in, u) && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0:
+		case e.undeclared(&in, u) && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0:
 			// A rollback restored it and its producer. It has no document here, but must take the producer's new values.
 			freeze(&in, u)
 		case leftInPlace(ctx, view, u):
@@ -40,14 +40,14 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 		if err != nil {
 			return nil, err
 		}
-		more := slices.Concat(b.frozenChanges(ctx, view, candidate, nil), wouldStall(view, candidate))
+		more := slices.Concat(e.frozenChanges(ctx, view, candidate, nil), wouldStall(view, candidate))
 		more = slices.DeleteFunc(more, func(name string) bool { return slices.Contains(in.Frozen, name) })
 		if len(more) == 0 {
-			if more, err = b.delayedRollbacks(view, candidate, in.Frozen); err != nil {
+			if more, err = e.builder.delayedRollbacks(view, candidate, in.Frozen); err != nil {
 				return nil, err
 			}
 			for _, name := range more {
-				in.Follows[name] = b.liveReferences(ctx, view, view.State.Unit(name))
+				in.Follows[name] = e.liveReferences(ctx, view, view.State.Unit(name))
 			}
 		}
 		if len(more) == 0 {
@@ -59,7 +59,7 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 
 // followRestored lets a plan give restored Units the planned values of their restored producers. A deployment takes those values from
 // the new Receipts instead, which a plan does not have.
-func (b *Builder) followRestored(ctx context.Context, view *environment.View, in *desired.Input) {
+func (e Expansion) followRestored(ctx context.Context, view *environment.View, in *desired.Input) {
 	origins := view.Origins()
 	for _, name := range view.State.Names() {
 		u := view.State.Unit(name)
@@ -76,7 +76,7 @@ func (b *Builder) followRestored(ctx context.Context, view *environment.View, in
 			in.Follows = map[string]references.Record{}
 		}
 		in.Follows[name] = append(in.Follows[name], restored...)
-		if b.undeclared(in, u) && !slices.Contains(in.Frozen, name) {
+		if e.undeclared(in, u) && !slices.Contains(in.Frozen, name) {
 			freeze(in, u)
 		}
 	}
@@ -162,13 +162,13 @@ func cannotWait(view *environment.View, name string) bool {
 }
 
 // frozenChanges returns the frozen Units that a candidate would change or create, sorted.
-func (b *Builder) frozenChanges(ctx context.Context, view *environment.View, c *desired.Candidate, excluded selection.Exclusions) []string {
+func (e Expansion) frozenChanges(ctx context.Context, view *environment.View, c *desired.Candidate, excluded selection.Exclusions) []string {
 	if len(view.Holds) == 0 {
 		return nil
 	}
 	origins := view.Origins()
-	changed := slices.DeleteFunc(origins.Frozen(), func(name string) bool { return b.keepsFrozen(ctx, view, c, name) })
-	if b.documents.FromDesiredState { // it creates only Units whose declarations an earlier run has published
+	changed := slices.DeleteFunc(origins.Frozen(), func(name string) bool { return e.keepsFrozen(ctx, view, c, name) })
+	if e.Documents.FromDesiredState { // it creates only Units whose declarations an earlier run has published
 		return changed
 	}
 	for _, d := range c.Decisions {
@@ -181,18 +181,18 @@ func (b *Builder) frozenChanges(ctx context.Context, view *environment.View, c *
 }
 
 // keepsFrozen reports whether a candidate leaves a frozen Unit with its definition, its files and its pinned values.
-func (b *Builder) keepsFrozen(ctx context.Context, view *environment.View, c *desired.Candidate, name string) bool {
+func (e Expansion) keepsFrozen(ctx context.Context, view *environment.View, c *desired.Candidate, name string) bool {
 	origins, current := view.Origins(), view.State.Unit(name)
 	d, _ := c.Decision(name)
 	switch {
 	case current.Metadata.Deletion != nil, d.Disposition == desired.Untouched, c.Keeps(current):
 		return true
-	case b.documents.FromDesiredState && origins.Unfinished(name):
+	case e.Documents.FromDesiredState && origins.Unfinished(name):
 		return true
 	case d.Disposition == desired.Marked:
 		// Closing a preview is allowed after a rollback, unless that deletion is the change that was rolled back.
-		return b.documents.Empty() && len(origins.Hold(name).Manual) == 0 && origins.Predates(ctx, name)
-	case d.Declaration == nil, !b.sameSource(ctx, d, current.Source()):
+		return e.Documents.Empty() && len(origins.Hold(name).Manual) == 0 && origins.Predates(ctx, name)
+	case d.Declaration == nil, !e.builder.sameSource(ctx, d, current.Source()):
 		return false
 	}
 	next := c.Unit(name)
@@ -202,7 +202,7 @@ func (b *Builder) keepsFrozen(ctx context.Context, view *environment.View, c *de
 	// The specs may differ only in fields that the Unit already reads from a producer, and whose values the hold does not pin.
 	// The declaration has the same references as the current document if their input hashes are equal, as checked above for a Unit
 	// with a source, or if it comes from a stored Stack. Otherwise the Unit's reference record must list the reference.
-	sameReferences := current.Source() != nil || b.documents.FromDesiredState
+	sameReferences := current.Source() != nil || e.Documents.FromDesiredState
 	mayChange := func(r *expression.Reference) bool {
 		known := sameReferences || origins.Recorded(current).Has(r)
 		return known && reads(current, r.Unit) && origins.LinkOf(ctx, current, r) != origin.Pinned

@@ -98,33 +98,33 @@ func heldBy(freezing holds.List) selection.Obstacle {
 // without documents, because buildFrozen has already left such changes out.
 func (g *Guards) NotHeld(ctx context.Context, view *environment.View, built Result) error {
 	c := built.Candidate
-	if c == nil || g.documents().FromDesiredState {
+	if c == nil || built.Documents.FromDesiredState {
 		return nil
 	}
-	view = view.WithHolds(view.Holds.After(g.Lift(view, built.Excluded)))
-	units := g.builder.frozenChanges(ctx, view, c, built.Excluded)
+	view = view.WithHolds(view.Holds.After(g.Lift(view, built)))
+	units := built.frozenChanges(ctx, view, c, built.Excluded)
 	if len(units) == 0 {
 		return nil
 	}
 	freezing := view.Origins().Freezing(units)
-	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Lifting: g.builder.Request.LiftHold}
+	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Lifting: built.builder.Request.LiftHold}
 	if view.Independent() {
-		held := heldBy(freezing).Exclude(g.builder.servicesOf(view, units)...)
-		refusal.Services = g.builder.withSeparations(view, c, held, units)
+		held := heldBy(freezing).Exclude(built.servicesOf(view, units)...)
+		refusal.Services = built.withSeparations(view, c, held, units)
 		return refusal
 	}
-	refusal.Others = g.deployingOthers(view, c, units)
+	refusal.Others = built.deployingOthers(view, c, units)
 	return refusal
 }
 
 // deployingOthers returns the operation that deploys the changes besides those of the refused Units, or nil if there is none.
-func (g *Guards) deployingOthers(view *environment.View, c *desired.Candidate, refused []string) *remedy.Remedy {
-	if g.builder.selectingCommand() == "" {
+func (e Expansion) deployingOthers(view *environment.View, c *desired.Candidate, refused []string) *remedy.Remedy {
+	if e.builder.selectingCommand() == "" {
 		return nil
 	}
-	r := &remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Covered: g.independentChanges(view, c, refused)}
-	if g.builder.Promoting == nil { // a promotion runs the tests of its Units anyway
-		graph := selection.New(g.documents().Edges)
+	r := &remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Covered: e.independentChanges(view, c, refused)}
+	if e.builder.Promoting == nil { // a promotion runs the tests of its Units anyway
+		graph := selection.New(e.Documents.Edges)
 		r.Operation = remedy.Converge
 		r.Covered = slices.DeleteFunc(graph.WithTests(r.Covered), func(name string) bool { return slices.Contains(refused, name) })
 		r.WithoutProducers = len(graph.Unblocked(r.Covered, refused)) < len(r.Covered) // a test also depends on a refused Unit
@@ -132,7 +132,7 @@ func (g *Guards) deployingOthers(view *environment.View, c *desired.Candidate, r
 	if len(r.Covered) == 0 {
 		return nil
 	}
-	named := selection.NamedServices(view.State, g.builder.knownUnits(view)...).Select(r.Covered)
+	named := selection.NamedServices(view.State, e.knownUnits(view)...).Select(r.Covered)
 	r.Services, r.Units = named.Services, named.Units
 	return r
 }
@@ -157,7 +157,7 @@ func changesFreely(view *environment.View, d desired.Decision) bool {
 // independentChanges returns the changed or waiting Units that could be deployed without the refused ones. It leaves out frozen Units,
 // and those whose selection would be refused again: selecting a Unit also selects its producers, and deletes the Units that have left
 // its Stack.
-func (g *Guards) independentChanges(view *environment.View, c *desired.Candidate, refused []string) (names []string) {
+func (e Expansion) independentChanges(view *environment.View, c *desired.Candidate, refused []string) (names []string) {
 	shrinking := map[string]bool{} // the Stacks that would lose a refused Unit
 	for _, name := range refused {
 		if d, _ := c.Decision(name); d.Disposition == desired.Marked && resource.StackOf(name) != "" {
@@ -172,57 +172,57 @@ func (g *Guards) independentChanges(view *environment.View, c *desired.Candidate
 			names = append(names, d.Unit)
 		}
 	}
-	return selection.New(g.documents().Edges).Unblocked(names, refused)
+	return selection.New(e.Documents.Edges).Unblocked(names, refused)
 }
 
 // Select sets the Units that the run selects. --lift-hold then lifts the holds of only these Units.
 func (g *Guards) Select(units []string) { g.selected = units }
 
 // Lift returns the effect of --lift-hold. It ends the holds that were in force when the run started, for the Units that the run selects.
-func (g *Guards) Lift(view *environment.View, excluded selection.Exclusions) holds.Lift {
+func (g *Guards) Lift(view *environment.View, built Result) holds.Lift {
 	if g.seen == nil {
 		g.Observe(view)
 	}
-	request := g.builder.Request
+	request := built.builder.Request
 	if !request.LiftHold {
 		return holds.Lift{}
 	}
-	lift := holds.Lift{IDs: g.firstHolds.IDs(), Units: g.selection(view)}
+	lift := holds.Lift{IDs: g.firstHolds.IDs(), Units: g.selected}
+	if g.selected == nil {
+		lift.Units = built.requestedUnits(view)
+	}
 	if request.LiftOnly != nil {
 		lift.IDs = request.LiftOnly
 	}
 	// A service that is left out keeps its holds. The requested ones are among the excluded only after documents were built.
-	if kept := slices.Concat(request.LeaveOut, excluded).Set(); !kept.Empty() {
+	if kept := slices.Concat(request.LeaveOut, built.Excluded).Set(); !kept.Empty() {
 		if lift.Units == nil {
-			lift.Units = g.builder.knownUnits(view)
+			lift.Units = built.knownUnits(view)
 		}
 		lift.Units = slices.DeleteFunc(slices.Clone(lift.Units), kept.Has)
 	}
 	return lift
 }
 
-// selection returns the Units that the run selects, or nil if it is about the whole environment.
-func (g *Guards) selection(view *environment.View) []string {
-	if g.selected != nil {
-		return g.selected
-	}
-	if p := g.builder.Promoting; p != nil && p.Proven != nil && p.Proven.Selection.Limited() {
+// requestedUnits returns the Units that the request is about, or nil for the whole environment.
+func (e Expansion) requestedUnits(view *environment.View) []string {
+	if p := e.builder.Promoting; p != nil && p.Proven != nil && p.Proven.Selection.Limited() {
 		released := slices.Sorted(maps.Keys(p.Proven.Units))
 		named := selection.Named(released, p.Proven.Selection.Units, p.Proven.Selection.Stacks)
-		return selection.New(g.documents().Edges).WithServices(view.State.ServiceUnits).Lift(named, released, view.Independent())
+		return selection.New(e.Documents.Edges).WithServices(view.State.ServiceUnits).Lift(named, released, view.Independent())
 	}
-	partition := cmp.Or(g.builder.Request.Partition, g.documents().stacksOf)
-	if partition == "" && (g.builder.Request.Authored || g.documents().FromDesiredState) {
+	partition := cmp.Or(e.builder.Request.Partition, e.Documents.stacksOf)
+	if partition == "" && (e.builder.Request.Authored || e.Documents.FromDesiredState) {
 		return nil
 	}
 	units := []string{}
 	for _, name := range view.State.Names() {
 		member := partition != "" && view.State.Roots.PartitionOf(view.State.Unit(name)) == partition
-		if member || (!g.documents().FromDesiredState && g.documents().Defines(name)) {
+		if member || (!e.Documents.FromDesiredState && e.Documents.Defines(name)) {
 			units = append(units, name)
 		}
 	}
-	for name := range g.documents().Given {
+	for name := range e.Documents.Given {
 		if view.State.Unit(name) == nil {
 			units = append(units, name)
 		}

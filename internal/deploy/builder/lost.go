@@ -63,6 +63,6 @@ func (r *Reader) withoutLost(ctx context.Context, view *environment.View, last s
 
 // sourceLost reports whether the commit from which a Stack's Unit would be built no longer exists. That is its promoted commit, or
 // else the declared one.
-func (b *Builder) sourceLost(ctx context.Context, unit, declared string) (bool, error) {
-	return b.reader.isLost(ctx, cmp.Or(b.cache.promotedUnits.Unit(unit).Revision, declared))
+func (e Expansion) sourceLost(ctx context.Context, unit, declared string) (bool, error) {
+	return e.builder.reader.isLost(ctx, cmp.Or(e.promotedUnits.Unit(unit).Revision, declared))
 }

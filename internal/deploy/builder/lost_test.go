@@ -28,11 +28,11 @@ func TestALostCommitIsNeitherNewerNorAnOutage(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = store.Close() })
-		g := &Guards{reader: &Reader{Store: store}}
-		if newer, err := g.precedes(t.Context(), ours, c.commit); newer != c.newer || (err != nil) != c.fails {
+		r := &Reader{Store: store}
+		if newer, err := r.precedes(t.Context(), ours, c.commit); newer != c.newer || (err != nil) != c.fails {
 			t.Errorf("%s: precedes = %v, %v", c.name, newer, err)
 		}
-		if lost, err := g.reader.isLost(t.Context(), c.commit); lost != c.lost || (err != nil) != c.fails {
+		if lost, err := r.isLost(t.Context(), c.commit); lost != c.lost || (err != nil) != c.fails {
 			t.Errorf("%s: isLost = %v, %v", c.name, lost, err)
 		}
 	}

@@ -26,14 +26,14 @@ func (e *MisplacedError) Unwrap() error { return e.Field }
 // written beside spec. These formats accept unknown fields there, so the field would silently have no effect.
 //
 // If the environment may already be deployed with such a field, it remains a warning, so that the environment keeps converging.
-func (b *Builder) checkPlacement(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-	if b.documents.FromDesiredState { // its documents were published before
+func (e Expansion) checkPlacement(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+	if e.Documents.FromDesiredState { // its documents were published before
 		return nil
 	}
 	var errs []error
-	for _, doc := range b.openDocuments(view, c) {
+	for _, doc := range e.openDocuments(view, c) {
 		for _, field := range resource.Misplaced(doc.file, doc.node) {
-			tolerated, err := b.tolerates(ctx, view, doc, field)
+			tolerated, err := e.builder.tolerates(ctx, view, doc, field)
 			if err != nil {
 				return err
 			}
@@ -58,15 +58,15 @@ type openDocument struct {
 }
 
 // openDocuments returns the Environment and the authored direct Units of the request.
-func (b *Builder) openDocuments(view *environment.View, c *desired.Candidate) []openDocument {
+func (e Expansion) openDocuments(view *environment.View, c *desired.Candidate) []openDocument {
 	var docs []openDocument
 	// An Environment that only the worktree has is not among the documents of a commit.
-	if env, file, _ := environment.Load(b.documents.origin, b.Scope.Project, b.Scope.Environment); env != nil {
+	if env, file, _ := environment.Load(e.Documents.origin, e.builder.Scope.Project, e.builder.Scope.Environment); env != nil {
 		stacks, _ := view.State.Roots.Stacks() // an error would have failed the build
 		docs = append(docs, openDocument{file: file, node: env.Document, published: view.Desired.Revision() != "",
 			changes: len(c.Edits()) > 0, traced: len(stacks) > 0})
 	}
-	for _, d := range b.documents.Units {
+	for _, d := range e.Documents.Units {
 		if d.Unit == nil {
 			continue
 		}

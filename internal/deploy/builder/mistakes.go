@@ -36,16 +36,16 @@ func (m UnitErrors) Fail(results []report.UnitResult, c *desired.Candidate) {
 	}
 }
 
-// Cycles returns the dependency cycles among the selected Units. Call it after Build. It looks only at the documents: if they reverse
-// a dependency, the desired state still has the old direction. It skips frozen Units, which do not follow their documents.
-func (b *Builder) Cycles(view *environment.View, selected []string) UnitErrors {
-	declared := b.documents.byName()
+// Cycles returns the dependency cycles among the selected Units. It looks only at the documents: if they reverse a dependency,
+// the desired state still has the old direction. It skips frozen Units, which do not follow their documents.
+func (e Expansion) Cycles(view *environment.View, selected []string) UnitErrors {
+	declared := e.Documents.byName()
 	frozen := view.Origins().Frozen()
-	templateOrder := b.cache.projection.TemplateDependencies()
+	templateOrder := e.projection.TemplateDependencies()
 	g := &graph.Graph{}
 	for _, name := range selected {
 		if declared[name] != nil && !slices.Contains(frozen, name) {
-			g.Add(name, slices.Concat(b.documents.Producers[name], templateOrder[name])...)
+			g.Add(name, slices.Concat(e.Documents.Producers[name], templateOrder[name])...)
 		}
 	}
 	mistakes := UnitErrors{}
@@ -59,16 +59,16 @@ func (b *Builder) Cycles(view *environment.View, selected []string) UnitErrors {
 
 // UndefinedProducers returns the selected Units that wait for a producer which neither the desired state nor any document has. The
 // candidate must be that of a dry run, in which references with a dryFallback or an import wait for no producer.
-func (b *Builder) UndefinedProducers(view *environment.View, c *desired.Candidate, selected []string) UnitErrors {
-	if b.documents.origin == nil || b.documents.openTree() != nil {
+func (e Expansion) UndefinedProducers(view *environment.View, c *desired.Candidate, selected []string) UnitErrors {
+	if e.Documents.origin == nil || e.Documents.openTree() != nil {
 		return nil
 	}
-	definitions := validation.NewDefinitions(b.deployment())
+	definitions := validation.NewDefinitions(e.deployment())
 	isUndefined := func(w *expression.Unavailable) bool {
 		if w.Producer == "" || w.Reference.Fallback != nil {
 			return false
 		}
-		return !b.documents.Given[w.Producer] && !isDesired(view.State, w.Producer) && !definitions.MayDefine(w.Producer)
+		return !e.Documents.Given[w.Producer] && !isDesired(view.State, w.Producer) && !definitions.MayDefine(w.Producer)
 	}
 	mistakes := UnitErrors{}
 	for _, name := range selected {

@@ -1,14 +1,13 @@
 package builder
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -87,119 +86,172 @@ type Older struct {
 
 // NotOlder refuses a candidate that returns Units to an older commit, unless the request allows that. It judges the state at the
 // start of the run; NotSuperseded covers later changes.
-func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-	if g.Older.checked || g.documents().Revision == "" || view.Desired.Revision() == "" {
+func (g *Guards) NotOlder(ctx context.Context, view *environment.View, built Result) error {
+	b, revision := built.builder, built.Documents.Revision
+	if g.Older.checked || revision == "" || view.Desired.Revision() == "" {
 		return nil
 	}
-	if g.documents().FromDesiredState {
+	if built.Documents.FromDesiredState {
 		// The run took its commit from the desired state. That commit may be old on purpose, as after a rollback.
 		return nil
 	}
-	stale, err := g.findNewer(ctx, view, c)
-	if stale == nil && err == nil {
-		stale, err = g.findDropped(ctx, view, c)
-	}
+	k := ageCheck{reader: b.reader, builder: b, documents: built.Documents, view: view, candidate: built.Candidate, unpulled: g.unpulled}
+	found, err := k.run(ctx)
+	g.Older.Newest = cmp.Or(found.newest, g.Older.Newest)
 	if err != nil {
 		return err
 	}
-	if stale == nil {
+	for _, note := range found.dropped {
+		g.warnOnce(b.reader, note)
+	}
+	if found.refusal == nil {
 		// A promotion is checked again for each view: another promotion may bring newer content from the same commit of the documents.
-		g.Older.checked = g.builder.Promoting == nil
+		g.Older.checked = b.Promoting == nil
 		return nil
 	}
-	switch forced, err := g.forcedBack(ctx); {
+	switch forced, err := k.forcedBack(ctx); {
 	case err != nil:
 		return err
 	case forced:
-		g.Older.Why = "the push forced " + g.builder.Request.ForcedBranch + " back to it"
-	case g.builder.Request.AllowOlderSource:
+		g.Older.Why = "the push forced " + b.Request.ForcedBranch + " back to it"
+	case b.Request.AllowOlderSource:
 		g.Older.Why = "--allow-older-source"
 	default:
-		return stale
+		return found.refusal
 	}
 	g.Older.checked = true
-	g.Older.Than = stale.Theirs
-	g.reader.Emit(g.olderNote())
+	g.Older.Than = found.refusal.Theirs
+	note := report.Notef("OLDER", "commit %s is applied on purpose (%s) although the newer commit %s was applied before",
+		report.Abbreviate(revision), g.Older.Why, report.Abbreviate(g.Older.Than)).AsWarning()
+	e := report.Explain("commit `%s` replaces the newer commit `%s` on purpose", report.Abbreviate(revision), report.Abbreviate(g.Older.Than)).
+		Quoting(g.Older.Why)
+	g.warnings = append(g.warnings, note.Problem(report.Warning).Explained(e))
+	b.reader.Emit(note)
 	return nil
 }
 
-// Warnings returns the guards that the request overrode and the changes that it drops, for the run's report.
-func (g *Guards) Warnings() []report.Problem {
-	if g.Older.Than == "" {
-		return g.dropped
+// Warnings returns the changes that the request drops and the guards that it overrode, for the run's report.
+func (g *Guards) Warnings() []report.Problem { return g.warnings }
+
+// warnOnce logs a warning and keeps it, unless an earlier candidate had it too.
+func (g *Guards) warnOnce(r *Reader, note report.Note) {
+	if problem := note.Problem(report.Warning); !slices.ContainsFunc(g.warnings, problem.SameAs) {
+		g.warnings = append(g.warnings, problem)
+		r.Emit(note.AsWarning())
 	}
-	e := report.Explain("commit `%s` replaces the newer commit `%s` on purpose", report.Abbreviate(g.documents().Revision), report.Abbreviate(g.Older.Than)).
-		Quoting(g.Older.Why)
-	return append(slices.Clip(g.dropped), g.olderNote().Problem(report.Warning).Explained(e))
 }
 
-func (g *Guards) olderNote() report.Note {
-	return report.Notef("OLDER", "commit %s is applied on purpose (%s) although the newer commit %s was applied before",
-		report.Abbreviate(g.documents().Revision), g.Older.Why, report.Abbreviate(g.Older.Than)).AsWarning()
+// An ageCheck compares the commit of a run with the commits that the Units of its candidate come from.
+type ageCheck struct {
+	reader    *Reader
+	builder   *Builder
+	documents *Documents
+	view      *environment.View
+	// candidate is nil if it could not be built.
+	candidate *desired.Candidate
+	// unpulled is the value for OlderError.Unpulled.
+	unpulled bool
+}
+
+// ageFindings are the result of an ageCheck.
+type ageFindings struct {
+	// refusal is nil unless a Unit would go back to an older commit, or lose merged changes.
+	refusal *OlderError
+	// newest is the newest applied commit, if it is newer than the run's.
+	newest string
+	// dropped are the warnings about lost changes that refuse nothing.
+	dropped []report.Note
+}
+
+// run looks for a newer commit in the last promotion, in the source revisions of the changed Units, and in the trailers of the desired
+// branch. If there is none, it looks for the changes that a commit of another branch lacks.
+func (k ageCheck) run(ctx context.Context) (found ageFindings, err error) {
+	if found.refusal, err = k.findNewer(ctx); found.refusal != nil || err != nil {
+		return found, err
+	}
+	if found.newest, err = k.newerApplied(ctx); err != nil {
+		return found, err
+	}
+	if found.newest != "" { // it may have been applied to other Units only
+		if found.refusal, err = k.findNewerByTrailers(ctx); found.refusal != nil || err != nil {
+			return found, err
+		}
+	}
+	found.refusal, found.dropped, err = k.findDropped(ctx)
+	return found, err
+}
+
+// newError returns an OlderError that lacks the Unit and the newer commit.
+func (k ageCheck) newError() *OlderError {
+	return &OlderError{Ref: k.builder.Scope.Refs.Desired, Ours: k.documents.Revision, Unpulled: k.unpulled}
 }
 
 // forcedBack reports whether a force push reset the branch to the source commit, and the branch is still there.
-func (g *Guards) forcedBack(ctx context.Context) (bool, error) {
-	if g.builder.Request.ForcedBranch == "" {
+func (k ageCheck) forcedBack(ctx context.Context) (bool, error) {
+	if k.builder.Request.ForcedBranch == "" {
 		return false, nil
 	}
-	head, _, err := g.reader.Store.Remote.Head(ctx, g.builder.Request.ForcedBranch)
-	return head == g.documents().Revision, err
+	head, _, err := k.reader.Store.Remote.Head(ctx, k.builder.Request.ForcedBranch)
+	return head == k.documents.Revision, err
 }
 
-// findNewer returns an OlderError if the candidate would change a Unit that comes from a newer commit, and otherwise nil. It looks for a
-// newer commit in the last promotion, in the source revisions of the changed Units, and in the trailers of the desired branch.
-func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desired.Candidate) (*OlderError, error) {
-	stale := &OlderError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents().Revision, Unpulled: g.unpulled != ""}
-	if p := g.builder.Promoting; p != nil && p.Proven != nil {
-		return g.findNewerRelease(ctx, view, stale)
+// findNewer returns an OlderError if the candidate would change a Unit that comes from a newer commit, and otherwise nil. It does not
+// read the trailers.
+func (k ageCheck) findNewer(ctx context.Context) (*OlderError, error) {
+	stale := k.newError()
+	if p := k.builder.Promoting; p != nil && p.Proven != nil {
+		return k.findNewerRelease(ctx, stale)
 	}
-	if recorded, _ := view.Promotions().Last(); recorded != nil && g.builder.Promoting != nil { // a promotion replaces an invalid record
-		if newer, err := g.isOlderThan(ctx, recorded.SpecificationRevision); newer || err != nil {
+	if recorded, _ := k.view.Promotions().Last(); recorded != nil && k.builder.Promoting != nil { // a promotion replaces an invalid record
+		if newer, err := k.builder.ancestry.isOlderThan(ctx, recorded.SpecificationRevision); newer || err != nil {
 			stale.Theirs = recorded.SpecificationRevision
 			return stale, err
 		}
 	}
-	units := g.affectedUnits(view, c)
+	units := k.affectedUnits()
 	for _, name := range slices.Sorted(maps.Keys(units)) {
-		u := view.State.Unit(name)
+		u := k.view.State.Unit(name)
 		if u == nil || u.Source() == nil {
 			continue
 		}
 		revision := u.Source().Revision
-		if revision == "" || view.State.Roots.SourceRepository(u) != "." {
+		if revision == "" || k.view.State.Roots.SourceRepository(u) != "." {
 			continue
 		}
-		if newer, err := g.isOlderThan(ctx, revision); newer || err != nil {
+		if newer, err := k.builder.ancestry.isOlderThan(ctx, revision); newer || err != nil {
 			stale.Unit = name
 			stale.Theirs = revision
 			return stale, err
 		}
 	}
-	if len(units) == 0 || g.builder.Promoting != nil {
-		return nil, nil
-	}
-	return g.findNewerByTrailers(ctx, view, units, stale)
+	return nil, nil
 }
 
-// findNewerByTrailers is the part of findNewer that reads the trailers of the desired branch. units is the result of affectedUnits.
-func (g *Guards) findNewerByTrailers(ctx context.Context, view *environment.View, units map[string][]string,
-	stale *OlderError) (*OlderError, error) {
-	newest, err := g.reader.newestApplied(ctx, view)
-	if err != nil || newest == "" {
-		return nil, err
+// newerApplied returns the newest applied commit according to the trailers of the desired branch, or "" unless it is newer than the run's.
+// A promotion does not read them.
+func (k ageCheck) newerApplied(ctx context.Context) (string, error) {
+	if k.builder.Promoting != nil || len(k.affectedUnits()) == 0 {
+		return "", nil
 	}
-	if newer, err := g.isOlderThan(ctx, newest); err != nil || !newer {
-		return nil, err
+	newest, err := k.reader.newestApplied(ctx, k.view)
+	if err != nil {
+		return "", err
 	}
-	g.Older.Newest = newest
-	// The newer commit may have been applied to other Units only.
-	origins, err := g.lastAppliedTo(ctx, view, units)
+	if newer, err := k.builder.ancestry.isOlderThan(ctx, newest); err != nil || !newer {
+		return "", err
+	}
+	return newest, nil
+}
+
+// findNewerByTrailers is findNewer for the commits that the trailers name.
+func (k ageCheck) findNewerByTrailers(ctx context.Context) (*OlderError, error) {
+	stale := k.newError()
+	origins, err := k.reader.lastAppliedTo(ctx, k.view, k.affectedUnits())
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(origins)) {
-		newer, err := g.isOlderThan(ctx, origins[name])
+		newer, err := k.builder.ancestry.isOlderThan(ctx, origins[name])
 		if newer || err != nil {
 			stale.Unit = name
 			stale.Theirs = origins[name]
@@ -210,26 +262,26 @@ func (g *Guards) findNewerByTrailers(ctx context.Context, view *environment.View
 }
 
 // findNewerRelease is findNewer for a proven promotion. It compares the documents and the files of each released Unit.
-func (g *Guards) findNewerRelease(ctx context.Context, view *environment.View, stale *OlderError) (*OlderError, error) {
-	record, err := view.Origins().Promotions()
+func (k ageCheck) findNewerRelease(ctx context.Context, stale *OlderError) (*OlderError, error) {
+	record, err := k.view.Origins().Promotions()
 	if err != nil {
 		return nil, err
 	}
-	released := g.builder.Promoting.Proven.Units
+	released := k.builder.Promoting.Proven.Units
 	for _, stale.Unit = range slices.Sorted(maps.Keys(released)) {
 		stale.Theirs = record.Unit(stale.Unit).Promotion.SpecificationRevision
-		if newer, err := g.isOlderThan(ctx, stale.Theirs); newer || err != nil {
+		if newer, err := k.builder.ancestry.isOlderThan(ctx, stale.Theirs); newer || err != nil {
 			return stale, err
 		}
-		current := view.State.Unit(stale.Unit)
+		current := k.view.State.Unit(stale.Unit)
 		ours := released[stale.Unit].Revision
 		if current == nil || current.Source() == nil || ours == "" {
 			continue
 		}
-		if slices.Contains(g.builder.Promoting.Replaces, current.Source().Revision) {
+		if slices.Contains(k.builder.Promoting.Replaces, current.Source().Revision) {
 			continue
 		}
-		if newer, err := g.precedes(ctx, ours, current.Source().Revision); newer || err != nil {
+		if newer, err := k.reader.precedes(ctx, ours, current.Source().Revision); newer || err != nil {
 			stale.Ours = ours
 			stale.Theirs = current.Source().Revision
 			return stale, err
@@ -239,56 +291,18 @@ func (g *Guards) findNewerRelease(ctx context.Context, view *environment.View, s
 }
 
 // affectedUnits returns the changed Units and their document paths. Without a candidate it returns all declared Units.
-func (g *Guards) affectedUnits(view *environment.View, c *desired.Candidate) map[string][]string {
+func (k ageCheck) affectedUnits() map[string][]string {
 	out := map[string][]string{}
-	if c == nil {
-		for i := range g.documents().Declarations {
-			out[g.documents().Declarations[i].Name()] = nil
+	if k.candidate == nil {
+		for i := range k.documents.Declarations {
+			out[k.documents.Declarations[i].Name()] = nil
 		}
 		return out
 	}
-	for _, edit := range c.Edits() {
+	for _, edit := range k.candidate.Edits() {
 		if name, ok := resource.QualifiedNameOf(edit.Path, resource.UnitsPath); ok {
 			out[name] = append(out[name], edit.Path)
 		}
 	}
 	return out
-}
-
-// isOlderThan reports whether this run's source is a proper ancestor of another commit. A lost commit is not newer.
-func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
-	ours := g.documents().Revision
-	if other == "" || other == ours {
-		return false, nil
-	}
-	forward, err := g.inHistory(ctx, other)
-	if err != nil || forward {
-		return false, err
-	}
-	return g.precedes(ctx, ours, other)
-}
-
-// precedes reports whether ours is a proper ancestor of other. It reports false if a commit no longer exists.
-func (g *Guards) precedes(ctx context.Context, ours, other string) (bool, error) {
-	if other == "" || other == ours {
-		return false, nil
-	}
-	newer, err := g.reader.Store.History.IsAncestor(ctx, ours, other)
-	var unreachable *transport.FetchError
-	if errors.As(err, &unreachable) || ctx.Err() != nil {
-		return false, err
-	}
-	return err == nil && newer, nil
-}
-
-// inHistory reports whether a commit is an ancestor of this run's source. It reports false if the commit no longer exists.
-func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
-	if _, known := g.ancestors[revision]; !known {
-		within, err := g.reader.Store.History.IsAncestor(ctx, revision, g.documents().Revision)
-		if err != nil && (errors.As(err, new(*transport.FetchError)) || ctx.Err() != nil) {
-			return false, err
-		}
-		g.ancestors[revision] = err == nil && within
-	}
-	return g.ancestors[revision], nil
 }

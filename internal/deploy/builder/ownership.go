@@ -26,28 +26,33 @@ import (
 type ownershipCheck struct {
 	reader    *Reader
 	scope     *environment.Scope
-	documents func() *Documents
+	documents *Documents
+	lastState *observed.State // the state of the last check that passed, or nil
+	others    *otherClaims
+}
 
-	lastState  *observed.State       // the state of the last check that passed
-	others     []*ownership.Claimant // the claims of other environments, once othersRead is set
-	othersRead bool
+// otherClaims caches the claims of other environments.
+type otherClaims struct {
+	claimants []*ownership.Claimant
+	read      bool
 }
 
 // check refuses documents that claim the same thing as another Unit. It compares the declared Units with each other and with the desired
-// Units of this environment. Only claims that are new are also compared with other environments, which are costly to read.
-func (o *ownershipCheck) check(ctx context.Context, view *environment.View, candidate *desired.Candidate, analyses map[string]driver.Analysis) error {
+// Units of this environment. Only claims that are new are also compared with other environments, which are costly to read. It returns
+// the lastState of the next check.
+func (o ownershipCheck) check(ctx context.Context, view *environment.View, candidate *desired.Candidate,
+	analyses map[string]driver.Analysis) (*observed.State, error) {
 	if len(analyses) == 0 {
-		return nil
+		return o.lastState, nil
 	}
 	if o.noNewClaims(view) {
-		o.lastState = view.State
-		return nil
+		return view.State, nil
 	}
 	byKey := make(map[string][]*ownership.Claimant, len(analyses))
 	fresh := make(map[string]bool, len(analyses)) // the keys of new claims: no desired Unit of the same name has them
 	mine := o.declaredClaimants(view, analyses)
 	if len(mine) == 0 {
-		return nil
+		return o.lastState, nil
 	}
 	given := make(map[string]bool, len(mine)) // the declared Units with a claim
 	same := make(map[string]bool, len(mine))  // those whose desired document does not change
@@ -64,7 +69,7 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 	}
 	desiredHere, err := o.desiredClaimants(ctx, view, same)
 	if err != nil {
-		return err
+		return o.lastState, err
 	}
 	moves := candidate.Moves()
 	for _, c := range desiredHere {
@@ -87,7 +92,7 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 	if len(fresh) > 0 {
 		others, err := o.otherClaimants(ctx)
 		if err != nil {
-			return err
+			return o.lastState, err
 		}
 		for _, c := range others {
 			if fresh[c.Claim.Key] {
@@ -96,23 +101,22 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 		}
 	}
 	if err := findConflicts(ctx, mine, byKey); err != nil {
-		return err
+		return o.lastState, err
 	}
-	o.lastState = view.State
-	return nil
+	return view.State, nil
 }
 
 // declaredClaimants returns the claims that the analyses found in the documents.
-func (o *ownershipCheck) declaredClaimants(view *environment.View, analyses map[string]driver.Analysis) []*ownership.Claimant {
+func (o ownershipCheck) declaredClaimants(view *environment.View, analyses map[string]driver.Analysis) []*ownership.Claimant {
 	claimants := make([]*ownership.Claimant, 0, len(analyses))
-	for i := range o.documents().Declarations {
-		d := &o.documents().Declarations[i]
+	for i := range o.documents.Declarations {
+		d := &o.documents.Declarations[i]
 		claim := analyses[d.Name()].Claim
 		if claim == nil {
 			continue
 		}
 		c := &ownership.Claimant{Environment: o.scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *claim, Authored: d.Unit}
-		if u := view.State.Unit(c.Unit); u != nil && !o.documents().Defines(c.Unit) {
+		if u := view.State.Unit(c.Unit); u != nil && !o.documents.Defines(c.Unit) {
 			// The Unit is declared only because its Stack's template is among the documents.
 			c.Desired = true
 			c.UID = u.Metadata.UID
@@ -143,11 +147,11 @@ func findConflicts(ctx context.Context, declared []*ownership.Claimant, byKey ma
 
 // noNewClaims reports whether the result of the last check still holds. It does if every Unit that has changed since is among the
 // documents or is gone, as after the run's own publications.
-func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
+func (o ownershipCheck) noNewClaims(view *environment.View) bool {
 	touched, known := view.State.Touched(o.lastState)
 	mayHaveNewClaim := func(name string) bool {
 		before, now := o.lastState.Unit(name), view.State.Unit(name)
-		if o.documents().Given[name] || now == nil {
+		if o.documents.Given[name] || now == nil {
 			return false
 		}
 		return before == nil || before.Blob != now.Blob
@@ -157,9 +161,9 @@ func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 
 // desiredClaimants returns the claims of this environment's desired Units, except the Units in known. To save fetches, it analyzes them
 // with the files of this run's commit. A Unit's own revision is read only to confirm a conflict.
-func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
+func (o ownershipCheck) desiredClaimants(ctx context.Context, view *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
 	from := ownership.Origin{Environment: o.scope.Environment, Run: o.scope.Environment, Ref: o.scope.Refs.Desired,
-		Present: o.documents().tree().FileSystem(), Known: func(name string) bool { return known[name] }}
+		Present: o.documents.tree().FileSystem(), Known: func(name string) bool { return known[name] }}
 	return o.reader.Analyzer.Desired(ctx, from, view.State.Desired.Tree, func(name string) *resource.Unit {
 		if u := view.State.Unit(name); u != nil {
 			return u.Unit
@@ -169,29 +173,29 @@ func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment
 }
 
 // otherClaimants returns the claims of the authored and desired Units of other environments.
-func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claimant, error) {
-	if !o.othersRead {
-		desiredThere, err := o.reader.Analyzer.InOtherEnvironments(ctx, o.scope, o.scope.Environment, o.documents().tree().FileSystem(), "")
+func (o ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claimant, error) {
+	if !o.others.read {
+		desiredThere, err := o.reader.Analyzer.InOtherEnvironments(ctx, o.scope, o.scope.Environment, o.documents.tree().FileSystem(), "")
 		if err != nil {
 			return nil, err
 		}
-		o.othersRead = true
+		o.others.read = true
 		// Authored documents come first, because the user can change them.
-		o.others = append(o.authoredClaimants(), desiredThere...)
+		o.others.claimants = append(o.authoredClaimants(), desiredThere...)
 	}
-	return o.others, nil
+	return o.others.claimants, nil
 }
 
 // authoredClaimants returns the claims in the documents of other environments. It skips unreadable documents, which the runs of those
 // environments report.
-func (o *ownershipCheck) authoredClaimants() []*ownership.Claimant {
+func (o ownershipCheck) authoredClaimants() []*ownership.Claimant {
 	p := o.scope.Project
-	tree := o.documents().tree().FileSystem()
+	tree := o.documents.tree().FileSystem()
 	var out []*ownership.Claimant
 	var mu sync.Mutex
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
-	files := o.documents().Source
+	files := o.documents.Source
 	names, err := environment.Names(files, p)
 	if err != nil {
 		return nil // reported when those environments are applied

@@ -20,57 +20,61 @@ import (
 // branch stores a record of each context, and each desired Stack names its record by digest. A later run can therefore project the Stack
 // again without reading any documents (docs/spec/stacks.md, section 7).
 
-// project expands the Stacks and adds their Units to the declarations of the documents. A build without documents expands the Stacks on the
-// desired branch; any other returns nil if it has no Stacks or templates. The result is cached while its cacheKey stays the same.
-func (b *Builder) project(ctx context.Context, view *environment.View, leftOut desired.LeftOut) (*desired.Projection, error) {
-	if !b.documents.FromDesiredState && len(b.documents.Templates)+len(b.documents.Stacks) == 0 && leftOut.Empty() {
-		return nil, nil
+// projected expands the Stacks and adds their Units to the declarations of the documents. A build without documents expands the Stacks on the
+// desired branch; any other has no projection if it has no Stacks or templates. The projection is reused while its cacheKey stays the same.
+func (e Expansion) projected(ctx context.Context, view *environment.View, leftOut desired.LeftOut) (Expansion, error) {
+	if !e.Documents.FromDesiredState && len(e.Documents.Templates)+len(e.Documents.Stacks) == 0 && leftOut.Empty() {
+		return e, nil
 	}
 	state, err := projectionKey(view)
 	if err != nil {
-		return b.cache.projection, err
+		return e, err
 	}
 	key := cacheKey{state: state, leftOut: leftOut}
-	if b.cache.projection != nil && b.cache.projectedFor.equal(key) {
-		return b.cache.projection, nil
+	if e.projection != nil && e.projectedFor.equal(key) {
+		return e, nil
 	}
-	if err := b.acquire(ctx, view); err != nil {
-		return nil, err
+	if e.Documents, err = e.builder.acquire(ctx, view, e.Documents); err != nil {
+		return e, err
 	}
-	record, err := b.contextRecord(view)
+	projection, err := e.project(ctx, view, leftOut)
+	if err != nil {
+		return e, err
+	}
+	direct := without(e.Documents.Units, func(d desired.Declaration) bool { return leftOut.Has(d.Name()) })
+	e.Documents = e.Documents.withDeclarations(append(direct, projection.Declarations...))
+	e.projection = projection
+	e.projectedFor = key
+	e.analysis = analysis{} // the new declarations have to be analyzed
+	return e, nil
+}
+
+// project returns the projection of the documents, whose templates must have their content.
+func (e Expansion) project(ctx context.Context, view *environment.View, leftOut desired.LeftOut) (*desired.Projection, error) {
+	b, docs := e.builder, e.Documents
+	record, err := e.contextRecord(view)
 	if err != nil {
 		return nil, err
 	}
-	docs := b.documents
 	input := desired.ProjectionInput{
 		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: docs.Templates, Stacks: docs.Stacks,
 		SourceRevision: docs.Revision, Unborn: b.readsUnborn(ctx), Partition: b.Request.Partition, Context: record,
 		StacksOnly: docs.FromDesiredState, OnlyPartition: docs.stacksOf,
 		Promotion:     func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
 		SourceChanged: func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
-		SourceLost:    func(unit, declared string) (bool, error) { return b.sourceLost(ctx, unit, declared) },
+		SourceLost:    func(unit, declared string) (bool, error) { return e.sourceLost(ctx, unit, declared) },
 		Within:        func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
-		MoveUnits:     b.Request.MoveUnits, PromotedSources: b.cache.promotedUnits != nil,
+		MoveUnits:     b.Request.MoveUnits, PromotedSources: e.promotedUnits != nil,
 	}
 	// A build without documents projects the frozen Units too. buildFrozen then keeps them from changing.
 	if !docs.FromDesiredState {
-		input.Selected = b.documents.selected
+		input.Selected = docs.selected
 		input.LeftOut = leftOut
 		input.Frozen = slices.DeleteFunc(view.Origins().Frozen(), func(name string) bool {
 			return leftOut.Has(name) && view.Origins().Unfinished(name)
 		})
 	}
-	projection, err := desired.Project(input)
-	if err != nil {
-		return nil, err
-	}
-	b.cache.projection = projection
-	b.cache.projectedFor = key
-	direct := without(docs.Units, func(d desired.Declaration) bool { return leftOut.Has(d.Name()) })
-	b.documents = docs.withDeclarations(append(direct, projection.Declarations...))
-	b.cache.analyses = nil // the new declarations have to be analyzed
-	b.cache.analysisErr = nil
-	return projection, nil
+	return desired.Project(input)
 }
 
 // projectionKey returns the cache key of a projection. It is a digest of the parts of a view that the projection depends on: the last
@@ -107,13 +111,13 @@ func projectionKey(view *environment.View) (string, error) {
 // contextRecord returns the record of the context in which the request's Stacks are projected, or nil if the request has no Stacks or
 // templates. The context includes the promotion in progress, or else the environment's last one (docs/spec/promotion-git-action.md,
 // section 3.4 and 3.6).
-func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) {
-	if b.documents.context == nil {
+func (e Expansion) contextRecord(view *environment.View) (*document.Node, error) {
+	if e.Documents.context == nil {
 		return nil, nil
 	}
-	c := *b.documents.context
-	if b.Promoting != nil {
-		c.Promotion = b.Promoting.Document
+	c := *e.Documents.context
+	if e.builder.Promoting != nil {
+		c.Promotion = e.builder.Promoting.Document
 	} else if recorded, err := view.Promotions().Last(); err != nil {
 		return nil, err
 	} else if recorded != nil {
@@ -127,7 +131,7 @@ func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) 
 	// every Stack. Behind a change gate, that would need a pull request.
 	inUse := map[string]bool{} // the paths of the records that the request's Stacks have now
 	for _, s := range stacks {
-		if slices.ContainsFunc(b.documents.Stacks, func(given desired.StackInput) bool { return given.Name == s.Name }) {
+		if slices.ContainsFunc(e.Documents.Stacks, func(given desired.StackInput) bool { return given.Name == s.Name }) {
 			inUse[stack.ContextPath(s.ContextDigest())] = true
 		}
 	}
@@ -140,7 +144,7 @@ func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) 
 	return c.Record()
 }
 
-// projectionContext reads the Project and Environment files of a source tree into a projection context. Builder.contextRecord adds the
+// projectionContext reads the Project and Environment files of a source tree into a projection context. Expansion.contextRecord adds the
 // promotion.
 func projectionContext(tree *authored.Tree, s *environment.Scope) (*stack.Context, error) {
 	project, err := environment.LoadProject(tree)

@@ -127,7 +127,7 @@ func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *en
 	documents.context = nil
 	documents.followed = view.Promotions().PromotedID()
 	trial := r.New(&s, q, documents.Restrict(names), nil)
-	candidate, err := trial.buildCandidate(ctx, view, Predictions{}, desired.LeftOut{})
+	built, err := trial.buildCandidate(ctx, view, Predictions{}, Result{})
 	if err != nil {
 		return nil, err
 	}
@@ -136,8 +136,8 @@ func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *en
 		return nil, err
 	}
 	// The trial has pinned each Unit to its promoted files. Only this commit's documents can hash those, so the pins are kept.
-	pinned := trial.documents.withUnits(trial.documents.Declarations)
-	return trial.With(pinned.Restrict(without(names, func(name string) bool { return !released(view, candidate, source, name) }))), nil
+	pinned := built.Documents.withUnits(built.Documents.Declarations)
+	return trial.With(pinned.Restrict(without(names, func(name string) bool { return !released(view, built.Candidate, source, name) }))), nil
 }
 
 // released reports whether the document that a candidate declares for a Unit was promoted. That is so if the Unit is waiting, or if

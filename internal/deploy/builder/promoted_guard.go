@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -24,13 +23,14 @@ func (e *UnpromotedError) Explain() *report.Explanation {
 }
 
 // Promoted refuses, under changesBy: promotion, documents from any commit but that of the last promotion.
-func (g *Guards) Promoted(_ context.Context, view *environment.View, _ *desired.Candidate) error {
+func (*Guards) Promoted(_ context.Context, view *environment.View, built Result) error {
+	documents := built.Documents
 	policy, err := view.Rules.Policy()
 	if err != nil {
 		return err
 	}
-	withoutDocuments := g.documents().FromDesiredState && g.documents().Empty()
-	if !policy.ByPromotion() || g.builder.Promoting != nil || withoutDocuments {
+	withoutDocuments := documents.FromDesiredState && documents.Empty()
+	if !policy.ByPromotion() || built.builder.Promoting != nil || withoutDocuments {
 		return nil
 	}
 	recorded, err := view.Promotions().Last()
@@ -40,15 +40,15 @@ func (g *Guards) Promoted(_ context.Context, view *environment.View, _ *desired.
 	if recorded == nil {
 		return &UnpromotedError{view.Environment}
 	}
-	sameCommit := recorded.SpecificationRevision == g.documents().Revision
-	sameRecord := !g.documents().FromDesiredState || g.documents().followed == view.Promotions().PromotedID()
+	sameCommit := recorded.SpecificationRevision == documents.Revision
+	sameRecord := !documents.FromDesiredState || documents.followed == view.Promotions().PromotedID()
 	if sameCommit && sameRecord {
 		return nil
 	}
-	if !g.documents().FromDesiredState {
+	if !documents.FromDesiredState {
 		return &UnpromotedError{view.Environment}
 	}
 	// The run read its documents from a promotion, and another promotion has been published since.
-	return &SupersededError{Ref: view.Refs.Desired, Unit: g.documents().Units[0].Name(), Ours: g.documents().Revision,
+	return &SupersededError{Ref: view.Refs.Desired, Unit: documents.Units[0].Name(), Ours: documents.Revision,
 		Theirs: recorded.SpecificationRevision}
 }

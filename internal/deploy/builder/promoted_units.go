@@ -19,56 +19,56 @@ import (
 // A promotion in progress supplies these commits for the Units that it releases. The record on the desired branch has them for the
 // other Units.
 
-// readPromotedUnits loads the record of promoted Units into the cache, unless it is unchanged. The cached record is nil for documents
-// that no proven promotion has released.
-func (b *Builder) readPromotedUnits(view *environment.View, leftOut desired.LeftOut) (err error) {
+// withPromotedUnits reads the record of promoted Units, unless it is unchanged.
+func (e Expansion) withPromotedUnits(view *environment.View, leftOut desired.LeftOut) (_ Expansion, err error) {
+	b := e.builder
 	blob := view.Promotions().PromotedID()
 	key := cacheKey{state: blob, leftOut: leftOut}
-	first := b.cache.promotedFor == nil
-	if !first && b.cache.promotedFor.equal(key) {
-		return nil
+	first := e.promotedFor == nil
+	if !first && e.promotedFor.equal(key) {
+		return e, nil
 	}
-	b.cache.promotedFor = &key
-	b.cache.promotedUnits = nil
-	b.cache.projection = nil
+	e.promotedFor = &key
+	e.promotedUnits = nil
+	e.projection = nil
 	switch {
 	case b.Promoting != nil && b.Promoting.Proven != nil:
-		b.cache.promotedUnits, err = b.withReleased(view, leftOut)
+		e.promotedUnits, err = b.withReleased(view, leftOut)
 	case b.Promoting != nil || b.Request.NextPromotion || blob == "":
 		// No record applies.
-	case b.documents.FromDesiredState || b.documents.followed != "":
-		b.cache.promotedUnits, err = view.Promotions().Promoted()
+	case e.Documents.FromDesiredState || e.Documents.followed != "":
+		e.promotedUnits, err = view.Promotions().Promoted()
 	default:
-		err = b.repeatPromotion(view, first)
+		return e.repeatingPromotion(view, first)
 	}
-	return err
+	return e, err
 }
 
-// repeatPromotion handles documents that are read again from the last promoted commit, as in an approved chain. It loads the record of
+// repeatingPromotion handles documents that are read again from the last promoted commit, as in an approved chain. It reads the record of
 // promoted Units. If restrict is set, it also limits the documents to the Units and template texts that the promotion released.
-func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
+func (e Expansion) repeatingPromotion(view *environment.View, restrict bool) (Expansion, error) {
 	last, err := view.Promotions().Last()
-	if err != nil || last == nil || last.SpecificationRevision != b.documents.Revision {
-		return err
+	if err != nil || last == nil || last.SpecificationRevision != e.Documents.Revision {
+		return e, err
 	}
-	if b.cache.promotedUnits, err = view.Promotions().Promoted(); err != nil || !restrict {
-		return err
+	if e.promotedUnits, err = view.Promotions().Promoted(); err != nil || !restrict {
+		return e, err
 	}
 	var released []string
-	for name, u := range b.cache.promotedUnits.Units {
+	for name, u := range e.promotedUnits.Units {
 		if u.Promotion.SpecificationRevision == last.SpecificationRevision && !keepsEarlierProjection(view, name) {
 			released = append(released, name)
 		}
 	}
-	documents := b.documents.Restrict(released)
+	documents := e.Documents.Restrict(released)
 	roots, err := view.State.Roots.All()
 	for i, t := range documents.Templates {
 		if root := roots.Template(t.Name); root != nil && !t.Spec.Has("source") {
 			documents.Templates[i] = t.WithText(root)
 		}
 	}
-	b.documents = documents
-	return err
+	e.Documents = documents
+	return e, err
 }
 
 // keepsEarlierProjection reports whether a Unit still has the document from an earlier version of its Stack or template, because the
@@ -94,15 +94,15 @@ func (b *Builder) withReleased(view *environment.View, leftOut desired.LeftOut) 
 	return record, nil
 }
 
-// pinPromoted pins each declaration to the commits in the record of promoted Units. A Unit without a recorded commit keeps its current
+// pinned pins each declaration to the commits in the record of promoted Units. A Unit without a recorded commit keeps its current
 // files.
-func (b *Builder) pinPromoted(ctx context.Context, view *environment.View) (err error) {
+func (e Expansion) pinned(ctx context.Context, view *environment.View) (_ Expansion, err error) {
 	// An incremental build needs the same list of declarations, so it is copied only if one of them changes.
 	unpinned := func(d desired.Declaration) bool { return d.Unit != nil && d.Promoted == nil }
-	if b.cache.promotedUnits == nil || !slices.ContainsFunc(b.documents.Declarations, unpinned) {
-		return nil
+	if e.promotedUnits == nil || !slices.ContainsFunc(e.Documents.Declarations, unpinned) {
+		return e, nil
 	}
-	pinned := *b.documents
+	pinned := *e.Documents
 	pinned.Declarations = slices.Clone(pinned.Declarations)
 	pinned.expanded = true
 	for i := range pinned.Declarations {
@@ -110,27 +110,27 @@ func (b *Builder) pinPromoted(ctx context.Context, view *environment.View) (err 
 		if !unpinned(*d) {
 			continue
 		}
-		u := b.cache.promotedUnits.Unit(d.Name())
+		u := e.promotedUnits.Unit(d.Name())
 		if current := view.State.Unit(d.Name()); u.Revision == "" && current != nil && current.Source() != nil {
 			u.Revision = current.Source().Revision
 		}
 		if u.Promotion.Environment != "" && (d.Imports != nil || desired.ReadsPromotion(*d)) {
-			if d.Promotion, err = b.openRecorded(ctx, u.Promotion.Node()); err != nil {
-				return err
+			if d.Promotion, err = e.builder.openRecorded(ctx, u.Promotion.Node()); err != nil {
+				return e, err
 			}
 		}
 		files := &desired.PromotedFiles{}
 		if u.Revision != "" && d.Unit.Source() != nil && !d.FixedSource {
-			if files.Tree, err = b.treeToHash(ctx, d, u.Revision); err != nil {
-				return fmt.Errorf("Unit %s: its promoted source: %w", d.Name(), err)
+			if files.Tree, err = e.builder.treeToHash(ctx, d, u.Revision); err != nil {
+				return e, fmt.Errorf("Unit %s: its promoted source: %w", d.Name(), err)
 			}
 			files.Revision = u.Revision
 			d.Pinning = desired.MoveIfChanged
 		}
 		d.Promoted = files
 	}
-	b.documents = &pinned
-	return nil
+	e.Documents = &pinned
+	return e, nil
 }
 
 // treeToHash returns the tree from which a declaration's input hash is computed, for the files of a revision. For a direct Unit, the
@@ -155,15 +155,15 @@ func (b *Builder) treeToHash(ctx context.Context, d *desired.Declaration, revisi
 
 // recordPromoted writes the record of promoted Units into the candidate of a proven promotion. If the candidate is built from documents
 // to which no record applies, it removes the record, which would no longer describe the Units.
-func (b *Builder) recordPromoted(c *desired.Candidate) error {
-	if b.cache.promotedUnits == nil && !b.documents.Empty() {
+func (e Expansion) recordPromoted(c *desired.Candidate) error {
+	if e.promotedUnits == nil && !e.Documents.Empty() {
 		c.Remove(promotionrecord.Path)
 	}
-	if b.Promoting == nil || b.Promoting.Proven == nil {
+	if e.builder.Promoting == nil || e.builder.Promoting.Proven == nil {
 		return nil
 	}
-	record := promotionrecord.Record{Selection: b.cache.promotedUnits.Selection, Units: map[string]promotionrecord.Unit{}}
-	for name, u := range b.cache.promotedUnits.Units {
+	record := promotionrecord.Record{Selection: e.promotedUnits.Selection, Units: map[string]promotionrecord.Unit{}}
+	for name, u := range e.promotedUnits.Units {
 		d, decided := c.Decision(name)
 		if d.Source != nil {
 			u.Revision = d.Source.Revision // an earlier commit, if the files are the same

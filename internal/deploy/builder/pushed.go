@@ -11,58 +11,59 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // NotEmpty refuses an empty set of documents that would delete the Units of a partition, unless the request has AllowEmpty.
-func (g *Guards) NotEmpty(_ context.Context, view *environment.View, _ *desired.Candidate) error {
-	if !g.documents().Empty() || g.builder.Request.Partition == "" || g.builder.Request.AllowEmpty {
+func (*Guards) NotEmpty(_ context.Context, view *environment.View, built Result) error {
+	request := built.builder.Request
+	if !built.Documents.Empty() || request.Partition == "" || request.AllowEmpty {
 		return nil
 	}
 	var members []string
-	paths := g.builder.Request.Files
+	paths := request.Files
 	for _, name := range view.State.Names() {
-		if u := view.State.Unit(name); u.Metadata.Deletion == nil && view.State.Roots.PartitionOf(u) == g.builder.Request.Partition {
+		if u := view.State.Unit(name); u.Metadata.Deletion == nil && view.State.Roots.PartitionOf(u) == request.Partition {
 			members = append(members, name)
 		}
 	}
-	if g.builder.Request.Authored {
+	if request.Authored {
 		paths = append(paths, "the environment's own directories")
 	}
 	if len(members) == 0 {
 		return nil
 	}
 	return fmt.Errorf("there are no documents in %s, so that all Units of partition %s would be deleted: %s; check the paths, or confirm with --allow-empty (the input allow-empty)",
-		wording.OrNone(paths), g.builder.Request.Partition, wording.Some(members, 10))
+		wording.OrNone(paths), request.Partition, wording.Some(members, 10))
 }
 
 // Pushed refuses documents that the remote does not have. The commit of a workflow is exempt: it may be the merge commit of a pull
 // request.
-func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Candidate) error {
-	if g.pushed || g.builder.Request.AllowUnpushed || g.builder.Request.Dry {
+func (g *Guards) Pushed(ctx context.Context, _ *environment.View, built Result) error {
+	request, reader, c := built.builder.Request, built.builder.reader, built.Candidate
+	if g.pushed || request.AllowUnpushed || request.Dry {
 		return nil
 	}
 	if c == nil || len(c.Edits()) == 0 {
 		return nil
 	}
 	const problem = "other runs could not read the source"
-	revision := g.documents().Revision
+	revision := built.Documents.Revision
 	if revision == "" {
-		files, head, err := g.uncommitted(ctx)
+		files, head, err := reader.uncommitted(ctx, built.Documents)
 		if err != nil || len(files) > 0 {
 			return cmp.Or(err, fmt.Errorf("no commit has %s as in the worktree: %s; commit and push, or pass --allow-unpushed", wording.Some(files, 5), problem))
 		}
 		revision = head
 	}
-	if revision != "" && revision != g.reader.Commit {
-		on, err := g.reader.Store.History.IsOnRemote(ctx, revision, func(branch string) bool { return strings.HasPrefix(branch, "gitopsctr/") })
+	if revision != "" && revision != reader.Commit {
+		on, err := reader.Store.History.IsOnRemote(ctx, revision, func(branch string) bool { return strings.HasPrefix(branch, "gitopsctr/") })
 		if err != nil {
 			return err
 		}
 		if !on {
 			return fmt.Errorf("commit %s is on no branch or tag of %s: %s; push it first, or pass --allow-unpushed",
-				report.Abbreviate(revision), g.reader.Environments.Remote, problem)
+				report.Abbreviate(revision), reader.Environments.Remote, problem)
 		}
 	}
 	g.pushed = true
@@ -71,13 +72,13 @@ func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Can
 
 // uncommitted returns the documents that differ from HEAD, ignoring standard input and files outside the worktree. revision is HEAD if
 // any document matches it.
-func (g *Guards) uncommitted(ctx context.Context) (files []string, revision string, err error) {
-	head, known := g.reader.Store.Known(ctx, "HEAD")
-	for _, file := range g.documents().Files() {
+func (r *Reader) uncommitted(ctx context.Context, documents *Documents) (files []string, revision string, err error) {
+	head, known := r.Store.Known(ctx, "HEAD")
+	for _, file := range documents.Files() {
 		if file == "-" || filepath.IsAbs(file) || !fs.ValidPath(file) {
 			continue
 		}
-		now, err := fs.ReadFile(g.reader.Work, file)
+		now, err := fs.ReadFile(r.Work, file)
 		if err != nil {
 			continue // outside the worktree
 		}

@@ -12,10 +12,10 @@ import (
 
 // checkQuoting refuses unquoted values that YAML changes where the Unit's source expects a string: 1.30 would be deployed as "1.3".
 // A value that is already desired remains a warning, so that environments which depend on it keep converging.
-func (b *Builder) checkQuoting(ctx context.Context, state *observed.State) error {
+func (e Expansion) checkQuoting(ctx context.Context, state *observed.State) error {
 	var errs []error
-	for i := range b.documents.Declarations {
-		d := &b.documents.Declarations[i]
+	for i := range e.Documents.Declarations {
+		d := &e.Documents.Declarations[i]
 		if d.Unit == nil || d.Unit.Source() == nil {
 			continue
 		}
@@ -26,11 +26,11 @@ func (b *Builder) checkQuoting(ctx context.Context, state *observed.State) error
 			if u := state.Unit(d.Name()); u != nil && hasValue(u.Spec, scalar) {
 				continue
 			}
-			tree, err := b.sourceOf(ctx, d)
+			tree, err := e.builder.sourceOf(ctx, d)
 			if err != nil {
 				return err
 			}
-			if declares := b.reader.Drivers.Analyze(d.Kind(), b.subject(d, tree)).DeclaresString; declares != nil && declares(scalar.Pointer) {
+			if declares := e.builder.reader.Drivers.Analyze(d.Kind(), e.builder.subject(d, tree)).DeclaresString; declares != nil && declares(scalar.Pointer) {
 				errs = append(errs, &document.Error{File: d.File, Line: scalar.Value.Line, Column: scalar.Value.Column,
 					Pointer: d.Unit.At + "/spec" + scalar.Pointer,
 					Message: fmt.Sprintf("%s declares a string, but YAML does not read unquoted %s as one, so %s would get a different value",

@@ -13,17 +13,15 @@ import (
 // templates that only a promotion can supply.
 func (b *Builder) FetchTemplates(ctx context.Context, view *environment.View) (*Documents, error) {
 	promoted := func(t desired.TemplateInput) bool { return t.Spec.Get("source").Has("fromPromotion") }
-	b.documents = b.documents.WithTemplates(without(b.documents.Templates, promoted))
-	err := b.acquire(ctx, view)
-	return b.documents, err
+	return b.acquire(ctx, view, b.documents.WithTemplates(without(b.documents.Templates, promoted)))
 }
 
 // CheckRemovedAt returns an error unless revision descends from the deployed commits. Only then does a missing document mean that its
 // Unit was removed: an old checkout, or another branch, also lacks the documents that were added since.
 func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, revision string, units []string) error {
 	const remedy = "check out the newest commit of the deployed branch, or delete the Units by name"
-	g := NewGuards(&Builder{reader: r, documents: &Documents{Revision: revision}})
-	newest, err := g.reader.newestApplied(ctx, view)
+	ours := r.newAncestry(revision)
+	newest, err := r.newestApplied(ctx, view)
 	if err != nil {
 		return err
 	}
@@ -37,7 +35,7 @@ func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, rev
 		if other == "" || other == revision {
 			continue
 		}
-		within, err := g.inHistory(ctx, other)
+		within, err := ours.contains(ctx, other)
 		if err != nil {
 			return err
 		}

@@ -1,33 +1,9 @@
 package builder
 
 import (
-	"context"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
-
-// Expand returns the documents with the Units of their Stacks, without building a candidate. After an error, they may lack those.
-func (b *Builder) Expand(ctx context.Context, view *environment.View, excluded selection.Exclusions) (*Documents, error) {
-	_, err := b.declare(ctx, view, excluded.Set())
-	return b.documents, err
-}
-
-// Authored returns the Units that the documents define, by name and regardless of any promotion.
-func (b *Builder) Authored(ctx context.Context, view *environment.View) (map[string]*desired.Declaration, error) {
-	if _, err := b.project(ctx, view, desired.LeftOut{}); err != nil {
-		return nil, err
-	}
-	units := map[string]*desired.Declaration{}
-	for i := range b.documents.Declarations {
-		if d := &b.documents.Declarations[i]; d.Unit != nil && b.documents.Defines(d.Name()) {
-			units[d.Name()] = d
-		}
-	}
-	return units, nil
-}
 
 // Restrict returns only the documents of the named Units, their Stacks and the templates of those. The other Units of Stacks keep
 // their desired documents. Input hashes stay those of the full set.

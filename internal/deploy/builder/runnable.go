@@ -15,9 +15,9 @@ import (
 //
 // marked is set if the existing Unit is already marked for deletion. A broken source is then accepted: the deletion continues, and the
 // source can still be fixed.
-func (b *Builder) runnable(d *desired.Declaration, marked bool) error {
+func (e Expansion) runnable(d *desired.Declaration, marked bool) error {
 	line, column := validation.KindPosition(d.Node)
-	if b.reader.Drivers[d.Kind()] == nil {
+	if e.builder.reader.Drivers[d.Kind()] == nil {
 		return &document.Error{File: d.File, Line: line, Column: column, Pointer: "/kind",
 			Message: fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s, so the existing Unit is not replaced", d.Kind()),
 			Fix:     "keep the kind, or leave the Unit to a version that has a driver"}
@@ -25,10 +25,10 @@ func (b *Builder) runnable(d *desired.Declaration, marked bool) error {
 	if d.Unit == nil {
 		return nil
 	}
-	if broken := b.cache.analyses[d.Name()].Broken; broken != nil && !marked {
+	if broken := e.analysis.byUnit[d.Name()].Broken; broken != nil && !marked {
 		return ownership.ErrorsAt(d.Unit, driver.Analysis{Errors: []*driver.Error{broken}})
 	}
-	return validation.CheckDriver(b.reader.Drivers, d.File, d.Unit)
+	return validation.CheckDriver(e.builder.reader.Drivers, d.File, d.Unit)
 }
 
 // checkBuiltIn refuses the first declaration whose driver is not part of this build.

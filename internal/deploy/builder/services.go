@@ -10,40 +10,40 @@ import (
 )
 
 // knownUnits returns the Units that are desired, waiting or declared, sorted.
-func (b *Builder) knownUnits(view *environment.View) []string {
-	names := slices.AppendSeq(slices.Concat(view.State.Names(), view.State.Blocks.Units()), maps.Keys(b.documents.Given))
+func (e Expansion) knownUnits(view *environment.View) []string {
+	names := slices.AppendSeq(slices.Concat(view.State.Names(), view.State.Blocks.Units()), maps.Keys(e.Documents.Given))
 	slices.Sort(names)
 	return slices.Compact(names)
 }
 
 // servicesOf returns the services of some Units, each once.
-func (b *Builder) servicesOf(view *environment.View, units []string) []selection.Service {
+func (e Expansion) servicesOf(view *environment.View, units []string) []selection.Service {
 	if len(units) == 0 {
 		return nil
 	}
-	return b.graph(view).Services(units)
+	return e.graph(view).Services(units)
 }
 
 // graph returns the known Units with the edges of both their desired and their authored documents.
-func (b *Builder) graph(view *environment.View) *selection.Graph {
+func (e Expansion) graph(view *environment.View) *selection.Graph {
 	units := selection.Map{}
-	for _, name := range b.knownUnits(view) {
-		units[name] = selection.Desired(view.State, name).Merge(b.documents.Edges[name])
+	for _, name := range e.knownUnits(view) {
+		units[name] = selection.Desired(view.State, name).Merge(e.Documents.Edges[name])
 	}
 	return selection.New(units).WithServices(view.State.ServiceUnits)
 }
 
 // withSeparations returns held services with the advice for their changes that no hold freezes. refused are the frozen Units that the
 // candidate would change.
-func (b *Builder) withSeparations(view *environment.View, c *desired.Candidate, held selection.Exclusions, refused []string) selection.Exclusions {
-	graph := b.graph(view)
+func (e Expansion) withSeparations(view *environment.View, c *desired.Candidate, held selection.Exclusions, refused []string) selection.Exclusions {
+	graph := e.graph(view)
 	held = slices.Clone(held)
 	for i, service := range held {
 		affected := slices.DeleteFunc(slices.Clone(service.Units), func(name string) bool {
 			d, _ := c.Decision(name)
 			return !changesFreely(view, d)
 		})
-		held[i].Separation = view.Separation(graph, environment.Spread{Causes: refused, Affected: affected, Command: b.selectingCommand()})
+		held[i].Separation = view.Separation(graph, environment.Spread{Causes: refused, Affected: affected, Command: e.builder.selectingCommand()})
 	}
 	return held
 }

@@ -9,24 +9,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// reportTemplates logs, once and before confirmation, how many Units each changed template affects.
-func (b *Builder) reportTemplates(candidate *desired.Candidate) {
-	projection := b.cache.projection
-	if projection == nil || candidate == nil || b.templateNotices != nil {
-		return
+// withTemplateNotices logs, once and before confirmation, how many Units each changed template affects.
+func (r Result) withTemplateNotices() Result {
+	if r.projection == nil || r.Candidate == nil || r.TemplateNotices != nil {
+		return r
 	}
-	b.templateNotices = []report.Problem{}
-	for _, c := range projection.TemplateChanges(candidate) {
+	r.TemplateNotices = []report.Problem{}
+	for _, c := range r.projection.TemplateChanges(r.Candidate) {
 		note := templateNote(c)
-		b.reader.Emit(note)
+		r.builder.reader.Emit(note)
 		notice := note.Problem(report.Notice)
 		notice.Position.File = c.Where()
-		b.templateNotices = append(b.templateNotices, notice)
+		r.TemplateNotices = append(r.TemplateNotices, notice)
 	}
+	return r
 }
-
-// TemplateNotices returns the effects of changed templates, for the run's report.
-func (b *Builder) TemplateNotices() []report.Problem { return b.templateNotices }
 
 // templateNote lists the Stacks whose Units a changed template runs again.
 func templateNote(c desired.TemplateChange) report.Note {

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -38,8 +37,8 @@ func (e *SupersededError) Explain() *report.Explanation {
 }
 
 // NotSuperseded refuses to overwrite newer commits and deletions that other runs published since the last Observe.
-func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
-	if g.seen == nil || g.documents().Revision == "" {
+func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, built Result) error {
+	if g.seen == nil || built.Documents.Revision == "" {
 		g.Observe(view)
 		return nil
 	}
@@ -49,9 +48,9 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 		slices.Sort(changed)
 		changed = slices.Compact(changed)
 	}
-	refusal := &SupersededError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents().Revision}
+	refusal := &SupersededError{Ref: built.builder.Scope.Refs.Desired, Ours: built.Documents.Revision}
 	for _, name := range changed {
-		if !g.documents().Given[name] {
+		if !built.Documents.Given[name] {
 			continue
 		}
 		before, now := g.seen.Unit(name), view.State.Unit(name)
@@ -72,7 +71,7 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 		if src == nil || view.State.Roots.SourceRepository(u) != "." {
 			continue
 		}
-		newer, err := g.isOlderThan(ctx, src.Revision)
+		newer, err := built.builder.ancestry.isOlderThan(ctx, src.Revision)
 		if err != nil {
 			return err
 		}

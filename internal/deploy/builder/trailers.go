@@ -26,7 +26,7 @@ func (r *Reader) newestApplied(ctx context.Context, view *environment.View) (str
 
 // lastAppliedTo returns the source commit that last changed each Unit: the Source-Revision trailer of the newest desired commit that
 // changed its document and has that trailer. units has the paths of the documents, by Unit.
-func (g *Guards) lastAppliedTo(ctx context.Context, view *environment.View, units map[string][]string) (map[string]string, error) {
+func (r *Reader) lastAppliedTo(ctx context.Context, view *environment.View, units map[string][]string) (map[string]string, error) {
 	out := map[string]string{}
 	recordChanges := func(commit, parent *gitstate.Snapshot) {
 		source := publish.Parse(commit.Message()).Source
@@ -42,7 +42,7 @@ func (g *Guards) lastAppliedTo(ctx context.Context, view *environment.View, unit
 	// The walk goes from new to old, so the changes of a commit are known one step later, at its parent.
 	var child *gitstate.Snapshot
 	visited := 0
-	err := g.reader.Store.History.Walk(ctx, view.Desired.Revision(), func(s *gitstate.Snapshot) (bool, error) {
+	err := r.Store.History.Walk(ctx, view.Desired.Revision(), func(s *gitstate.Snapshot) (bool, error) {
 		if child != nil {
 			recordChanges(child, s)
 		}

@@ -14,37 +14,37 @@ import (
 // unprovenSources warns about promoted Units that the documents would move to files which the upstream environment, the source of the
 // last promotion, has not run. That happens when a user runs converge without options in a promoted environment, because that applies
 // HEAD. A promotion has its own check.
-func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) []report.Problem {
-	if last, err := view.Promotions().LastID(); err != nil || last == "" || b.Promoting != nil {
+func (e Expansion) unprovenSources(ctx context.Context, view *environment.View) []report.Problem {
+	if last, err := view.Promotions().LastID(); err != nil || last == "" || e.builder.Promoting != nil {
 		return nil
 	}
 	if policy, err := view.Rules.Policy(); err != nil || policy.Proven() {
 		return nil // Guards.Promoted reports the error, and under promote: proven it refuses unpromoted documents
 	}
-	files := b.files.WithoutForeignSettings(b.documents.Source)
+	files := e.builder.files.WithoutForeignSettings(e.Documents.Source)
 	var upstream *promotionsource.Upstream // fetched only if a source changes
 	var warnings []report.Problem
-	for i := range b.documents.Declarations {
-		d := &b.documents.Declarations[i]
+	for i := range e.Documents.Declarations {
+		d := &e.Documents.Declarations[i]
 		current := view.State.Unit(d.Name())
-		revision := cmp.Or(d.SourceRevision(), b.documents.Revision)
+		revision := cmp.Or(d.SourceRevision(), e.Documents.Revision)
 		hadSource := current != nil && current.Source() != nil
 		hasSource := d.Unit != nil && d.Unit.Source() != nil
 		if !hadSource || !hasSource || revision == "" {
 			continue
 		}
 		dir := d.Unit.Source().Path
-		if current.Source().Path == dir && files.Same(ctx, b.inputsOf(d), current.Source().Revision, revision) {
+		if current.Source().Path == dir && files.Same(ctx, e.builder.inputsOf(d), current.Source().Revision, revision) {
 			continue
 		}
 		if upstream == nil {
 			var err error
-			if upstream, err = b.reader.promotions().Upstream(ctx, view.Desired); err != nil {
+			if upstream, err = e.builder.reader.promotions().Upstream(ctx, view.Desired); err != nil {
 				return report.Problems(fmt.Errorf("cannot check whether the upstream environment ran the new source: %w", err))
 			}
 		}
 		promoted := upstream.Deploys(current.Kind, current.Source().Path) || desired.ReadsPromotion(*d)
-		if !promoted || upstream.Ran(ctx, files, b.inputsOf(d), revision) {
+		if !promoted || upstream.Ran(ctx, files, e.builder.inputsOf(d), revision) {
 			continue
 		}
 		line, column := d.Unit.Spec.Locate("/source")

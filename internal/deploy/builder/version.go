@@ -42,6 +42,21 @@ func (r *Reader) ReadVersion(ctx context.Context, s *environment.Scope, request 
 	return &Version{Documents: documents, Environment: then.Configuration}, nil
 }
 
+// versionAt returns the documents of the request at a commit, or nil if they cannot be read there.
+func (b *Builder) versionAt(ctx context.Context, revision string) (*Version, error) {
+	request := b.Request
+	if v, known := b.cache.versions[revision]; known || slices.Contains(request.Files, "-") {
+		return v, nil
+	}
+	request.SourceRevision = revision
+	v, err := b.reader.ReadVersion(ctx, b.Scope, request)
+	if err := unlessLost(ctx, err); err != nil {
+		return nil, err
+	}
+	b.cache.versions[revision] = v
+	return v, nil
+}
+
 // Unit returns the document of a direct Unit, or nil.
 func (v *Version) Unit(name string) *desired.Declaration {
 	if v == nil {

@@ -19,46 +19,60 @@ import (
 const maxUncommitted = 20
 
 // ReportClone logs how the user's clone differs from the applied commit: it names uncommitted files that the run leaves out, and a
-// branch that needs a pull. It logs nothing unless the run applies the checked-out commit. Call it after the Stacks are expanded.
-func (g *Guards) ReportClone(ctx context.Context) {
-	head, known := g.reader.Store.Known(ctx, "HEAD")
-	if !known || head.Revision() != g.documents().Revision {
-		return
+// branch that needs a pull. It logs nothing unless the run applies the checked-out commit. The Expansion must have the Units of the Stacks.
+func (g *Guards) ReportClone(ctx context.Context, e Expansion) {
+	g.unpulled = cloneReport{reader: e.builder.reader, builder: e.builder, documents: e.Documents}.log(ctx)
+}
+
+// A cloneReport compares the user's clone with the documents of a run.
+type cloneReport struct {
+	reader    *Reader
+	builder   *Builder
+	documents *Documents
+}
+
+// log logs the differences, and reports whether the checked-out branch needs a pull.
+func (c cloneReport) log(ctx context.Context) (unpulled bool) {
+	head, known := c.reader.Store.Known(ctx, "HEAD")
+	if !known || head.Revision() != c.documents.Revision {
+		return false
 	}
 	committed := authored.Follow(head)
-	if g.documents().Revision == g.reader.Commit {
-		g.warnAboutJobEdits(ctx, committed)
-		return
+	if c.documents.Revision == c.reader.Commit {
+		c.warnAboutJobEdits(ctx, committed)
+		return false
 	}
-	if leftOut := g.changedFiles(ctx, committed, g.reader.Store.Clone.Uncommitted); len(leftOut) > 0 {
-		g.reader.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead\n"+
+	if leftOut := c.changedFiles(ctx, committed, c.reader.Store.Clone.Uncommitted); len(leftOut) > 0 {
+		c.reader.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead\n"+
 			"commit and push the changes, or preview them with gitopsctr plan --worktree",
 			wording.Some(leftOut, maxUncommitted), report.Abbreviate(head.Revision())).AsWarning())
 	}
-	if g.unpulled = g.unpulledBranch(ctx); g.unpulled != "" {
-		g.reader.Emit(report.Notef("LOCAL", "%s has commits on %s that this clone lacks; run git pull", g.reader.Environments.Remote, g.unpulled).AsWarning())
+	branch := c.unpulledBranch(ctx)
+	if branch != "" {
+		c.reader.Emit(report.Notef("LOCAL", "%s has commits on %s that this clone lacks; run git pull", c.reader.Environments.Remote, branch).AsWarning())
 	}
+	return branch != ""
 }
 
 // warnAboutJobEdits warns about the files that an earlier step of the job edited. Untracked source files are usually build outputs,
 // and missing files the result of a sparse checkout, so neither counts.
-func (g *Guards) warnAboutJobEdits(ctx context.Context, committed *authored.Tree) {
+func (c cloneReport) warnAboutJobEdits(ctx context.Context, committed *authored.Tree) {
 	modified := func(ctx context.Context, dirs []string) []string {
-		files, _ := g.reader.Store.Clone.Modified(ctx, dirs) // if Git cannot be used, only the documents are compared
+		files, _ := c.reader.Store.Clone.Modified(ctx, dirs) // if Git cannot be used, only the documents are compared
 		return files
 	}
-	edited := slices.DeleteFunc(g.changedFiles(ctx, committed, modified), func(file string) bool {
-		_, err := fs.Stat(g.reader.Work, file)
+	edited := slices.DeleteFunc(c.changedFiles(ctx, committed, modified), func(file string) bool {
+		_, err := fs.Stat(c.reader.Work, file)
 		return err != nil
 	})
 	if len(edited) == 0 {
 		return
 	}
-	g.reader.warn([]report.Problem{{
+	c.reader.warn([]report.Problem{{
 		Message: fmt.Sprintf("%s changed in the job; commit %s is used instead",
-			wording.Some(edited, maxUncommitted), report.Abbreviate(g.documents().Revision)),
+			wording.Some(edited, maxUncommitted), report.Abbreviate(c.documents.Revision)),
 		Fix: "commit and push the changes; for an image tag, see \"Deploy an image that another job built\" in docs/guides/recipes.md",
-		Explanation: report.Explain("the job has changed %s, but the files of commit `%s` are used", report.Names(edited), report.Abbreviate(g.documents().Revision)).
+		Explanation: report.Explain("the job has changed %s, but the files of commit `%s` are used", report.Names(edited), report.Abbreviate(c.documents.Revision)).
 			Advising("commit and push the changes").
 			Advising("for an image tag, see \"Deploy an image that another job built\" in `docs/guides/recipes.md`"),
 	}})
@@ -68,8 +82,8 @@ func (g *Guards) warnAboutJobEdits(ctx context.Context, committed *authored.Tree
 type changeLister func(ctx context.Context, dirs []string) []string
 
 // changedFiles returns the changed documents and input files of the run, each once.
-func (g *Guards) changedFiles(ctx context.Context, committed *authored.Tree, list changeLister) (files []string) {
-	for _, file := range slices.Concat(g.changedDocuments(committed), g.changedSources(ctx, list)) {
+func (c cloneReport) changedFiles(ctx context.Context, committed *authored.Tree, list changeLister) (files []string) {
+	for _, file := range slices.Concat(c.changedDocuments(committed), c.changedSources(ctx, list)) {
 		if !slices.Contains(files, file) {
 			files = append(files, file)
 		}
@@ -78,36 +92,36 @@ func (g *Guards) changedFiles(ctx context.Context, committed *authored.Tree, lis
 }
 
 // unpulledBranch returns the checked-out branch if the remote has newer commits on it, or "".
-func (g *Guards) unpulledBranch(ctx context.Context) string {
-	if g.reader.Environments.Offline {
+func (c cloneReport) unpulledBranch(ctx context.Context) string {
+	if c.reader.Environments.Offline {
 		return ""
 	}
-	branch := g.reader.Store.Clone.CurrentBranch()
-	heads, err := g.reader.Store.Remote.Branches(ctx, "")
-	if err != nil || heads[branch] == "" || heads[branch] == g.documents().Revision {
+	branch := c.reader.Store.Clone.CurrentBranch()
+	heads, err := c.reader.Store.Remote.Branches(ctx, "")
+	if err != nil || heads[branch] == "" || heads[branch] == c.documents.Revision {
 		return ""
 	}
 	// A branch that was amended or rebased lacks the remote's commit too, but needs a push.
-	if behind, err := g.precedes(ctx, g.documents().Revision, heads[branch]); err != nil || !behind {
+	if behind, err := c.reader.precedes(ctx, c.documents.Revision, heads[branch]); err != nil || !behind {
 		return ""
 	}
 	return branch
 }
 
 // changedDocuments returns the documents of the run that are edited, removed or new in the worktree.
-func (g *Guards) changedDocuments(committed *authored.Tree) []string {
-	scope := g.builder.Scope
-	work := g.reader.Work
-	files := g.documents().Files()
+func (c cloneReport) changedDocuments(committed *authored.Tree) []string {
+	scope := c.builder.Scope
+	work := c.reader.Work
+	files := c.documents.Files()
 	// Runs with Stacks and promotions read the Environment and the Project from the commit. Other runs read them from the worktree, so
 	// they leave out no edit.
-	if g.documents().context != nil || g.builder.Promoting != nil {
+	if c.documents.context != nil || c.builder.Promoting != nil {
 		files = append(files, scope.Configuration.File, scope.Project.File)
 	}
 	changed := slices.DeleteFunc(files, func(file string) bool {
 		return !isEdited(work, committed, file)
 	})
-	if !g.builder.Request.Authored {
+	if !c.builder.Request.Authored {
 		return changed
 	}
 	for _, dir := range authored.Collections(scope.Project.EnvironmentsPath, scope.Environment) {
@@ -159,14 +173,14 @@ func untracked(work, committed *authored.Tree, dir string) []string {
 }
 
 // changedSources returns the input files among those that list returns.
-func (g *Guards) changedSources(ctx context.Context, list changeLister) []string {
+func (c cloneReport) changedSources(ctx context.Context, list changeLister) []string {
 	var sources []*resource.Source
-	for _, d := range g.documents().Declarations {
+	for _, d := range c.documents.Declarations {
 		if d.Unit != nil && !d.FixedSource && d.Unit.Source() != nil {
 			sources = append(sources, d.Unit.Source())
 		}
 	}
-	if len(sources) == 0 || g.documents().Index == nil {
+	if len(sources) == 0 || c.documents.Index == nil {
 		return nil
 	}
 	changed := list(ctx, directoriesOf(sources))
@@ -174,8 +188,8 @@ func (g *Guards) changedSources(ctx context.Context, list changeLister) []string
 		return nil
 	}
 	selected := map[string]bool{}
-	selectInputs(g.documents().Index, sources, selected)
-	if index := g.reader.worktreeIndex(ctx); index != nil { // new files are inputs only there
+	selectInputs(c.documents.Index, sources, selected)
+	if index := c.reader.worktreeIndex(ctx); index != nil { // new files are inputs only there
 		selectInputs(index, sources, selected)
 	}
 	return slices.DeleteFunc(changed, func(file string) bool { return !selected[file] })

@@ -80,12 +80,12 @@ func (d *draft) isPatch() bool { return d.Selection.Hotfix || d.Selection.Settin
 
 // readUnits expands the documents of the target.
 func (d *draft) readUnits(ctx context.Context) error {
-	trial := d.Trial.With(d.documents)
-	declarations, err := trial.Authored(ctx, d.Target)
+	documents, err := d.Trial.With(d.documents).Project(ctx, d.Target)
 	if err != nil {
 		return err
 	}
-	d.documents = trial.Documents() // it has fetched the external templates
+	d.documents = documents // they have the external templates
+	declarations := documents.Authored()
 	nodes := selection.Map{}
 	for _, name := range slices.Sorted(maps.Keys(declarations)) {
 		node := selection.Authored(declarations[name].Unit)

@@ -66,10 +66,11 @@ func (m *matcher) readDefinitions(ctx context.Context, request builder.Request) 
 	}
 	d := definitions{documents: version.Documents, environment: version.Environment, incomplete: request.SkipInvalid}
 	if !d.incomplete {
-		b := m.Reader.New(s, request, d.documents, nil)
-		d.units, err = b.Authored(ctx, empty)
-		d.documents = b.Documents() // it has fetched the external templates
-		return d, err
+		if d.documents, err = m.Reader.New(s, request, d.documents, nil).Project(ctx, empty); err != nil {
+			return d, err
+		}
+		d.units = d.documents.Authored()
+		return d, nil
 	}
 	d.units = map[string]*desired.Declaration{}
 	for _, part := range byStack(d.documents) {

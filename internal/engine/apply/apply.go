@@ -70,17 +70,17 @@ func (op *Operation) Apply(ctx context.Context, r Request) (operation.Outcome, e
 	op.Report.Refs(view)
 	run := operation.NewRun(report.OpApply, view)
 	run.SourceRevision = a.Documents().Revision
-	candidate, done, err := question.Apply(ctx, view, confirm)
+	done, err := question.Apply(ctx, view, confirm)
 	if err != nil {
 		return op.Abort(run, start, err)
 	}
-	if err := a.Conclude(ctx, &run, candidate, done); err != nil {
+	if err := a.Conclude(ctx, &run, done); err != nil {
 		return operation.Outcome{}, err
 	}
 	op.Inspect.ReportInvalid(run.Units)
 	op.ReportLineage(ctx, &run, done.View.Desired)
 	run.Duration = op.Report.Now().Sub(start)
-	err = cmp.Or(FailUnrenderable(&run, candidate), a.InvalidInPreview(&run))
+	err = cmp.Or(FailUnrenderable(&run, done.Candidate), a.InvalidInPreview(&run))
 	op.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run, Publication: done.Publication}, err
 }
@@ -96,29 +96,35 @@ func FailUnrenderable(run *report.Run, c *desired.Candidate) error {
 	return &operation.DriverError{Units: units}
 }
 
-// Open reads the documents of a request and returns their Applier.
-func (op *Operation) Open(ctx context.Context, s *environment.Scope, r Request) (*Applier, error) {
+// OpenChain reads the documents that a chain approves, and returns their Applier.
+func (op *Operation) OpenChain(ctx context.Context, s *environment.Scope, r Request, chain *Chain) (*Applier, error) {
+	in, err := op.readToPublish(ctx, s, r)
+	if err != nil {
+		return nil, err
+	}
+	return op.forDocuments(s, r, in, chain), nil
+}
+
+// readToPublish is ReadDocuments for a run that publishes them, or previews that.
+func (op *Operation) readToPublish(ctx context.Context, s *environment.Scope, r Request) (*builder.Documents, error) {
 	// A plan pushes nothing, but it should fail if the converge that it previews could not push.
 	if err := op.Environments.Store.Publisher.CheckPushURL(); err != nil {
 		return nil, err
 	}
-	in, err := op.ReadDocuments(ctx, s, r)
-	if err != nil {
-		return nil, err
-	}
-	a := op.New(s, r, in, DocumentsPurpose(s.Environment, in, r.Partition))
-	a.ReportsClone = true
-	return a, nil
+	return op.ReadDocuments(ctx, s, r)
+}
+
+// forDocuments returns the Applier of an apply or converge. chain may be nil.
+func (op *Operation) forDocuments(s *environment.Scope, r Request, in *builder.Documents, chain *Chain) *Applier {
+	b := op.Builder.New(s, op.withPlannedHolds(r), in, nil)
+	a := op.start(b, settings{purpose: DocumentsPurpose(s.Environment, in, r.Partition), chain: chain})
+	a.ReportCloneAfterBuild()
+	return a
 }
 
 // New returns an Applier for documents that are already read.
 func (op *Operation) New(s *environment.Scope, r Request, in *builder.Documents, p Purpose) *Applier {
-	return op.applier(op.Builder.New(s, op.withPlannedHolds(r), in, p.Promoting), p)
-}
-
-func (op *Operation) applier(b *builder.Builder, p Purpose) *Applier {
-	return &Applier{Scope: b.Scope, Builder: b, Guards: builder.NewGuards(b), GateCovers: b.Request.GateCovers,
-		Reported: map[string]string{}, op: op, purpose: p, loggedLocks: map[string]bool{}, loggedConsumers: map[string]bool{}}
+	return op.start(op.Builder.New(s, op.withPlannedHolds(r), in, p.Promoting), settings{purpose: p})
 }
 
 // ReadDocuments reads the documents of a request.
@@ -158,12 +164,12 @@ func (op *Operation) WithoutDocuments(ctx context.Context, s *environment.Scope,
 	}
 	purpose.Context = purpose.Context.With("durableProjection", document.NewBool(true)).With("observedRevision",
 		document.TextOrNull(view.Observed.Revision()))
-	return op.applier(in, purpose), nil
+	return op.start(in, settings{purpose: purpose}), nil
 }
 
 // readWithView reads the documents and the branches concurrently. Errors in the documents take precedence.
 func (op *Operation) readWithView(ctx context.Context, s *environment.Scope,
-	read func() (*Applier, error)) (a *Applier, view *environment.View, err error) {
+	read func() (*builder.Documents, error)) (in *builder.Documents, view *environment.View, err error) {
 	reading, stop := context.WithCancel(ctx)
 	defer stop()
 	var group errgroup.Group
@@ -171,11 +177,11 @@ func (op *Operation) readWithView(ctx context.Context, s *environment.Scope,
 		view, err = op.Environments.Read(reading, s)
 		return err
 	})
-	if a, err = read(); err != nil {
+	if in, err = read(); err != nil {
 		stop() // report a broken document without waiting for the remote
 	}
 	refsErr := group.Wait()
-	return a, view, cmp.Or(err, refsErr)
+	return in, view, cmp.Or(err, refsErr)
 }
 
 // Tidy cleans up the hold, candidate branches and source pins at the end of a run. Failures are only logged; the next run retries.

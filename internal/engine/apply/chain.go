@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
@@ -67,11 +68,11 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 	current := view.Desired.BlobID(resource.ApprovalPath)
 	waits := slices.ContainsFunc(c.Decisions, leavesWaiting)
 	switch {
-	case waits && a.Chain != nil:
+	case waits && a.chain != nil:
 		return nil // the record is kept
 	case waits && a.mayStartChain(view):
 		approval := &resource.Approval{SourceRevision: a.Documents().Revision, ObservedRevision: view.Observed.Revision(),
-			Partition: a.Builder.Request.Partition, Levels: a.levels(c)}
+			Partition: a.Builder.Request.Partition, Levels: levelsOf(a.Documents(), c)}
 		if len(a.Builder.Request.Files) > 0 {
 			approval.Files = slices.Sorted(slices.Values(a.Documents().Files()))
 		}
@@ -89,7 +90,7 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 // mayStartChain reports whether one merge may approve all levels of the change. The documents must come from a commit, and must
 // not be limited to selected Units.
 func (a *Applier) mayStartChain(view *environment.View) bool {
-	coversChain := view.Gated() && a.GateCovers == CoversChain
+	coversChain := view.Gated() && a.Builder.Request.GateCovers == CoversChain
 	return coversChain && a.Documents().Revision != "" && a.selected == nil
 }
 
@@ -99,9 +100,9 @@ func leavesWaiting(d desired.Decision) bool {
 	return d.Reason != "" && d.Disposition != desired.Untouched
 }
 
-// levels groups the Units of a change by the order in which they get their new documents. Level 1 has the Units that the
+// levelsOf groups the Units of a change by the order in which they get their new documents. Level 1 has the Units that the
 // candidate itself changes. A waiting Unit, or a consumer of a Unit in the change, comes one level after its last producer.
-func (a *Applier) levels(c *desired.Candidate) [][]string {
+func levelsOf(documents *builder.Documents, c *desired.Candidate) [][]string {
 	depth := map[string]int{} // each Unit's level; 0 for Units outside the change
 	for _, name := range c.ChangedUnits() {
 		depth[name] = 1
@@ -112,8 +113,8 @@ func (a *Applier) levels(c *desired.Candidate) [][]string {
 		}
 	}
 	var levels [][]string
-	for _, name := range schedule.New(a.Documents().Producers).Order() {
-		for _, producer := range a.Documents().Producers[name] {
+	for _, name := range schedule.New(documents.Producers).Order() {
+		for _, producer := range documents.Producers[name] {
 			if above := depth[producer]; above > 0 && depth[name] != 1 {
 				depth[name] = max(depth[name], above+1)
 			}
@@ -127,7 +128,7 @@ func (a *Applier) levels(c *desired.Candidate) [][]string {
 		levels[depth[name]-1] = append(levels[depth[name]-1], name)
 	}
 	for _, name := range c.ChangedUnits() { // a Unit that is being deleted has no document, so the loop above missed it
-		if !a.Documents().Given[name] {
+		if !documents.Given[name] {
 			if len(levels) == 0 {
 				levels = append(levels, nil)
 			}
@@ -144,13 +145,13 @@ func (a *Applier) levels(c *desired.Candidate) [][]string {
 // desired branch since the approving merge and the candidate would overwrite it. A Unit that has changed since the merge may
 // only get new values for its references.
 func (a *Applier) CheckCovered(_ context.Context, view *environment.View, c *desired.Candidate) error {
-	if a.Chain == nil || c == nil {
+	if a.chain == nil || c == nil {
 		return nil
 	}
-	if view.Desired.BlobID(resource.ApprovalPath) != a.Chain.Blob {
+	if view.Desired.BlobID(resource.ApprovalPath) != a.chain.Blob {
 		return Uncovered("another change was merged meanwhile")
 	}
-	merge := a.Chain.Merge
+	merge := a.chain.Merge
 	if !view.Promotions().SameLast(merge) {
 		return Uncovered("another promotion was recorded meanwhile")
 	}
@@ -160,6 +161,11 @@ func (a *Applier) CheckCovered(_ context.Context, view *environment.View, c *des
 		}
 	}
 	return checkApprovedProducers(c, merge)
+}
+
+// covered is CheckCovered for the list of guards.
+func (a *Applier) covered(ctx context.Context, view *environment.View, built builder.Result) error {
+	return a.CheckCovered(ctx, view, built.Candidate)
 }
 
 // unchangedSince reports whether a Unit's desired document is the same as at a merge. Finishing a deletion that the merge had
@@ -203,17 +209,18 @@ func (c *Chain) Status(blocks resource.TransitionBlocks) report.Note {
 }
 
 // advanceChain records the result of pushing a level directly. If the branch is protected, the rest is proposed instead.
-func (a *Applier) advanceChain(view *environment.View, c *desired.Candidate, p publish.Publication, err error) error {
+func (p *publication) advanceChain(done publish.Outcome, err error) error {
+	chain, view := p.applier.chain, done.View
 	switch {
 	case protected(err):
-		a.Chain.PushRejected = true
-		a.op.Report.Emit(report.Notef("PROTECTED", "%s rejects direct pushes (%s), so %s of the approved change will be proposed with the proof of its approval",
-			view.Refs.Desired, err, a.Chain.LevelText(c.ChangedUnits())))
+		chain.PushRejected = true
+		p.op.Report.Emit(report.Notef("PROTECTED", "%s rejects direct pushes (%s), so %s of the approved change will be proposed with the proof of its approval",
+			view.Refs.Desired, err, chain.LevelText(p.candidate.ChangedUnits())))
 		return nil
-	case p.Revision != "":
-		a.Chain.Over = view.Desired.BlobID(resource.ApprovalPath) == ""
-		a.op.Report.Emit(report.Notef("APPROVED", "%s, by the merge of %s: %s",
-			a.Chain.LevelText(p.Units), report.Abbreviate(a.Chain.Merge.Revision()), wording.List(p.Units)))
+	case done.Revision != "":
+		chain.Over = view.Desired.BlobID(resource.ApprovalPath) == ""
+		p.op.Report.Emit(report.Notef("APPROVED", "%s, by the merge of %s: %s",
+			chain.LevelText(done.Units), report.Abbreviate(chain.Merge.Revision()), wording.List(done.Units)))
 	}
 	return err
 }

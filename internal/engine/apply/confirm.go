@@ -161,7 +161,7 @@ func (q Question) Ask(ctx context.Context, view *environment.View, c *desired.Ca
 }
 
 // Apply is Applier.Apply for a guard that calls Ask. It lifts no hold before the answer is known to be current.
-func (q Question) Apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Outcome, error) {
+func (q Question) Apply(ctx context.Context, view *environment.View, confirm Guard) (Applied, error) {
 	a := q.applier
 	if a.Builder.Request.Dry {
 		return a.Apply(ctx, view, confirm)
@@ -174,7 +174,7 @@ func (q Question) Apply(ctx context.Context, view *environment.View, confirm Gua
 		return confirm(ctx, view.WithExternal(c.External), c)
 	})
 	if err != nil {
-		return nil, publish.Outcome{View: view}, err
+		return Applied{Outcome: publish.Outcome{View: view}}, err
 	}
 	return a.Apply(ctx, view, confirm)
 }

@@ -14,8 +14,9 @@ import (
 
 // WithLastValues builds a candidate in which consumers do not wait for their changed producers, but take their last values. It shows
 // the edits of all levels at once, and must not be published.
-func (a *Applier) WithLastValues(ctx context.Context, view *environment.View) (*desired.Candidate, error) {
-	return a.Builder.Build(ctx, view, builder.Predictions{Assumed: lastValues{view.State}}, a.excluded)
+func (a *Applier) WithLastValues(ctx context.Context, view *environment.View) (_ *desired.Candidate, err error) {
+	a.built, err = a.Builder.Build(ctx, view, builder.Predictions{Assumed: lastValues{view.State}}, a.built)
+	return a.built.Candidate, err
 }
 
 // ReleasedWithLastValues is WithLastValues without the services that the request or a hold leaves out.

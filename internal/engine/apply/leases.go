@@ -26,37 +26,37 @@ type Lock struct {
 }
 
 // unlockedEdits returns the edits of a candidate that no lease blocks. A converge leaves out the locked Units, records them
-// in a.Locked and publishes the rest. A run that does not deploy, such as apply, fails if any edited Unit is locked. pinned
+// in locked and publishes the rest. A run that does not deploy, such as apply, fails if any edited Unit is locked. pinned
 // has the heads of the lease and hold branches that the push depends on.
-func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
+func (p *publication) unlockedEdits(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
 	c *desired.Candidate) ([]gitstate.Edit, error) {
-	if !a.Builder.Request.Deploys {
-		return c.Edits(), a.op.refuseLeased(ctx, view, pinned, c.Edits())
+	if !p.applier.Builder.Request.Deploys {
+		return c.Edits(), p.op.refuseLeased(ctx, view, pinned, c.Edits())
 	}
-	all, err := a.op.Runner.Leases.Blocking(ctx, view.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
+	all, err := p.op.Runner.Leases.Blocking(ctx, view.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
 	if err != nil {
 		return nil, err
 	}
 	for name := range c.Moves() {
 		if all[name] != nil { // a rename cannot be left out of the candidate, so the whole publication is refused
-			return nil, a.op.refuseLeased(ctx, view, pinned, c.Edits())
+			return nil, p.op.refuseLeased(ctx, view, pinned, c.Edits())
 		}
 	}
 	for name, l := range all {
-		a.Locked[name] = Lock{Reason: a.op.Runner.Leases.Reason(ctx, view.Scope, l, ""), Outcome: a.op.Runner.Leases.Outcome(ctx, l)}
+		p.locked[name] = Lock{Reason: p.op.Runner.Leases.Reason(ctx, view.Scope, l, ""), Outcome: p.op.Runner.Leases.Outcome(ctx, l)}
 	}
-	if err := a.keepLocked(view, c); err != nil {
+	if err := p.keepLocked(view, c); err != nil {
 		return nil, err
 	}
 	// The last level of a chain removes the approval record. The locked Units still need it, so that edit is left out too.
-	keepsApproval := a.Chain != nil && len(a.Locked) > 0
+	keepsApproval := p.applier.chain != nil && len(p.locked) > 0
 	return slices.DeleteFunc(c.Edits(), func(e gitstate.Edit) bool { return keepsApproval && e.Path == resource.ApprovalPath }), nil
 }
 
 // keepLocked reverts the changes of the locked Units and of their transitive dependents. A dependent that was published alone would
 // be deployed before the change that it needs.
-func (a *Applier) keepLocked(view *environment.View, c *desired.Candidate) error {
-	if len(a.Locked) == 0 {
+func (p *publication) keepLocked(view *environment.View, c *desired.Candidate) error {
+	if len(p.locked) == 0 {
 		return nil
 	}
 	after, err := view.After(c)
@@ -64,36 +64,36 @@ func (a *Applier) keepLocked(view *environment.View, c *desired.Candidate) error
 		return err
 	}
 	next := after.State
-	order := workset.Set{State: next, Documents: a.Documents()}.Schedule()
+	order := workset.Set{State: next, Documents: p.applier.Documents()}.Schedule()
 	edited := editedUnits(c.Edits())
-	for name, dependency := range order.Behind(func(name string) bool { return a.Locked[name].Reason != nil }) {
+	for name, dependency := range order.Behind(func(name string) bool { return p.locked[name].Reason != nil }) {
 		_, changes := slices.BinarySearch(edited, name)
 		u := next.Unit(name)
 		stays := u != nil && u.Metadata.Deletion == nil
 		if changes && name != dependency && stays {
-			lock := a.Locked[dependency]
+			lock := p.locked[dependency]
 			why := reason.DependencyLocked.Introducing(lock.Reason)
 			why[0].Unit = dependency
-			a.Locked[name] = Lock{Reason: why, Outcome: lock.Outcome, Dependency: dependency}
+			p.locked[name] = Lock{Reason: why, Outcome: lock.Outcome, Dependency: dependency}
 		}
 	}
-	for name := range a.Locked {
+	for name := range p.locked {
 		c.Keep(name)
 	}
 	return nil
 }
 
 // reportLocked logs each locked Unit once per run.
-func (a *Applier) reportLocked() {
-	for _, name := range slices.Sorted(maps.Keys(a.Locked)) {
-		switch lock := a.Locked[name]; {
-		case a.loggedLocks[name]:
+func (p *publication) reportLocked() {
+	for _, name := range slices.Sorted(maps.Keys(p.locked)) {
+		switch lock := p.locked[name]; {
+		case p.applier.log.locks[name]:
 		case lock.Dependency != "":
-			a.op.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency).AsWarning())
+			p.op.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency).AsWarning())
 		default:
-			a.op.Report.Emit(report.Notef("LOCKED", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason).AsWarning())
+			p.op.Report.Emit(report.Notef("LOCKED", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason).AsWarning())
 		}
-		a.loggedLocks[name] = true
+		p.applier.log.locks[name] = true
 	}
 }
 

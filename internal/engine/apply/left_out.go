@@ -15,11 +15,11 @@ func (a *Applier) LeftOut() selection.Exclusions {
 	if a.Documents().FromDesiredState {
 		return a.Builder.Request.LeaveOut
 	}
-	return a.excluded
+	return a.built.Excluded
 }
 
 // LeavesOut reports whether the Applier's candidates omit the document of a Unit.
-func (a *Applier) LeavesOut(unit string) bool { return a.excluded.Has(unit) }
+func (a *Applier) LeavesOut(unit string) bool { return a.built.Excluded.Has(unit) }
 
 // ReportLeftOut logs the services that were left out, and adds them to the report of a run.
 func (a *Applier) ReportLeftOut(run *report.Run) {
@@ -29,7 +29,7 @@ func (a *Applier) ReportLeftOut(run *report.Run) {
 		}
 		run.LeftOut = append(run.LeftOut, service)
 		run.Problems = append(run.Problems, service.Problem())
-		if !slices.Contains(a.announced, service.Service) {
+		if !slices.Contains(a.log.separations, service.Service) {
 			a.op.Report.Emit(service.Note())
 		}
 	}
@@ -38,9 +38,9 @@ func (a *Applier) ReportLeftOut(run *report.Run) {
 // AnnounceSeparations logs the left-out services that a declaration would split, once. Call it before a confirmation, because the user
 // may prefer to declare them first.
 func (a *Applier) AnnounceSeparations() {
-	for _, service := range a.excluded.Report() {
-		if service.Separation != "" && !slices.Contains(a.announced, service.Service) {
-			a.announced = append(a.announced, service.Service)
+	for _, service := range a.built.Excluded.Report() {
+		if service.Separation != "" && !slices.Contains(a.log.separations, service.Service) {
+			a.log.separations = append(a.log.separations, service.Service)
 			a.op.Report.Emit(service.Note())
 		}
 	}
@@ -52,11 +52,4 @@ func ReportStopped(run *report.Run, cause error) {
 		run.Stopped = true
 		run.LeftOut = held.Services.Report()
 	}
-}
-
-// Again returns a new Applier for the same request, which has left nothing out yet.
-func (a *Applier) Again() *Applier {
-	again := a.op.New(a.Scope, a.Builder.Request, a.Documents(), a.purpose)
-	again.GateCovers = a.GateCovers
-	return again
 }

@@ -43,38 +43,38 @@ func plannedHolds(plans []*changeset.Record) []string {
 }
 
 // HoldLift returns the effect that --lift-hold has on the holds of a view.
-func (a *Applier) HoldLift(view *environment.View) holds.Lift { return a.Guards.Lift(view, a.excluded) }
+func (a *Applier) HoldLift(view *environment.View) holds.Lift { return a.guards.Lift(view, a.built) }
 
 // lift ends the holds that the request lifts, and keeps them for reinstateHolds. It returns the view without them.
-func (a *Applier) lift(ctx context.Context, view *environment.View) (*environment.View, error) {
-	view, affected, err := a.op.LiftHolds(ctx, view, a.HoldLift(view))
-	a.lifted = slices.Concat(a.lifted, affected.After(holds.Lift{IDs: a.lifted.IDs()}))
+func (p *publication) lift(ctx context.Context, view *environment.View) (*environment.View, error) {
+	view, affected, err := p.op.LiftHolds(ctx, view, p.applier.HoldLift(view))
+	p.lifted = slices.Concat(p.lifted, affected.After(holds.Lift{IDs: p.lifted.IDs()}))
 	return view, err
 }
 
 // reinstateHolds undoes the lift of a publication that failed, and returns the view after that. base is the desired commit before the
 // publication. An error is only logged, so that the run ends with the error of the publication.
-func (a *Applier) reinstateHolds(ctx context.Context, view *environment.View, base *gitstate.Snapshot) *environment.View {
-	if len(a.lifted) == 0 {
+func (p *publication) reinstateHolds(ctx context.Context, view *environment.View, base *gitstate.Snapshot) *environment.View {
+	if len(p.lifted) == 0 {
 		return view
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reinstateTimeout)
 	defer cancel()
-	view, err := a.reinstate(ctx, view, base)
+	view, err := p.reinstate(ctx, view, base)
 	if err != nil {
-		a.op.Report.Problem(report.Warning, report.Notef("LIFTED", "the holds may stay lifted although the publication failed: %s; "+
+		p.op.Report.Problem(report.Warning, report.Notef("LIFTED", "the holds may stay lifted although the publication failed: %s; "+
 			"check gitopsctr status -e %s", err, view.Environment))
 	}
 	return view
 }
 
-func (a *Applier) reinstate(ctx context.Context, view *environment.View, base *gitstate.Snapshot) (*environment.View, error) {
+func (p *publication) reinstate(ctx context.Context, view *environment.View, base *gitstate.Snapshot) (*environment.View, error) {
 	view, err := view.Refresh(ctx, nil)
 	if err != nil {
 		return view, err
 	}
 	// The push may have succeeded despite its error, or another run may have published meanwhile. Those Units stay free.
-	earlier := a.lifted
+	earlier := p.lifted
 	changed := slices.DeleteFunc(observed.ChangedUnits(base, view.Desired), func(name string) bool { return view.Origins().Hold(name).Frozen() })
 	if len(changed) > 0 {
 		earlier = earlier.After(holds.Lift{IDs: earlier.IDs(), Units: changed})
@@ -83,7 +83,7 @@ func (a *Applier) reinstate(ctx context.Context, view *environment.View, base *g
 		return view, err
 	}
 	for _, h := range earlier {
-		a.op.Report.Emit(report.Notef("HELD", "the hold on %s (%s) is in force again, because the change was not published", view.Environment, h.Reason))
+		p.op.Report.Emit(report.Notef("HELD", "the hold on %s (%s) is in force again, because the change was not published", view.Environment, h.Reason))
 	}
 	return view.WithCurrentHolds(ctx)
 }

@@ -80,8 +80,8 @@ func (a *Applier) findComebacks(ctx context.Context, view *environment.View, c *
 
 // warnOnce logs a warning about a lift, unless the Applier has done so before.
 func (a *Applier) warnOnce(warning report.Problem) {
-	if !slices.ContainsFunc(a.returning, warning.SameAs) {
-		a.returning = append(a.returning, warning)
+	if !slices.ContainsFunc(a.log.returning, warning.SameAs) {
+		a.log.returning = append(a.log.returning, warning)
 		a.op.Report.Emit(warning)
 	}
 }

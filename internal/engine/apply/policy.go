@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -13,11 +14,11 @@ import (
 // Read returns the Applier for a request and the current view. In an environment that changes only by promotion, a request
 // that names no documents reads none: its Applier continues the last promotion instead.
 func (op *Operation) Read(ctx context.Context, s *environment.Scope, r Request) (*Applier, *environment.View, error) {
-	a, view, err := op.readWithView(ctx, s, func() (*Applier, error) {
+	in, view, err := op.readWithView(ctx, s, func() (*builder.Documents, error) {
 		if r.Default && s.Configuration.Policy.ChangesBy == resource.ChangesByPromotion {
 			return nil, nil // the documents will not be used, so an error in them must not stop the run
 		}
-		return op.Open(ctx, s, r)
+		return op.readToPublish(ctx, s, r)
 	})
 	if err != nil {
 		return nil, nil, err
@@ -27,11 +28,11 @@ func (op *Operation) Read(ctx context.Context, s *environment.Scope, r Request) 
 		return nil, nil, err
 	}
 	if r.Default && policy.ByPromotion() {
-		a, err = op.WithoutDocuments(ctx, s, view, r)
+		a, err := op.WithoutDocuments(ctx, s, view, r)
 		return a, view, err
 	}
-	a.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
-	return a, view, nil
+	r.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
+	return op.forDocuments(s, r, in, nil), view, nil
 }
 
 // ReportPolicy logs and returns two effects of the policy that a user may not expect: that a looser policy in the

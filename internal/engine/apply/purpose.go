@@ -41,14 +41,14 @@ type Purpose struct {
 // A ProposalWriter returns the title and text of a candidate's pull request.
 type ProposalWriter func(ctx context.Context, view *environment.View, c *desired.Candidate) (title string, text report.Proposal, err error)
 
-// WithProposal returns an Applier that continues the work of a, and words its pull requests with write.
+// WithProposal returns an Applier that takes over from a, and words its pull requests with write.
 func (a *Applier) WithProposal(write ProposalWriter) *Applier {
 	next := *a
 	next.purpose.proposal = write
 	return &next
 }
 
-// OnlyForUnitChanges returns an Applier that continues the work of a, and drops all edits of a candidate unless a Unit changes, waits or
+// OnlyForUnitChanges returns an Applier that takes over from a, and drops all edits of a candidate unless a Unit changes, waits or
 // stops waiting. A gated promotion uses it to avoid a pull request that only records newer commits.
 func (a *Applier) OnlyForUnitChanges() *Applier {
 	next := *a
@@ -80,6 +80,15 @@ func (u Purpose) record(view *environment.View, c *desired.Candidate) error {
 	}
 	c.Put(promotionrecord.PlanPath, desired.File{Blob: document.BlobID(plan), Content: plan})
 	return nil
+}
+
+// hasNoEffect reports whether a candidate has nothing to deploy or review.
+func (u Purpose) hasNoEffect(view *environment.View, c *desired.Candidate) bool {
+	blocks := view.State.Blocks
+	if u.onlyUnitChanges && len(c.ChangedUnits())+len(c.Blocks)+len(blocks) == 0 {
+		return true
+	}
+	return c.OnlyNotesFailedRenderings(blocks) || (view.Gated() && c.OnlyNotesWaits(blocks))
 }
 
 // hasResources reports whether a candidate contains a Unit, Stack or StackTemplate.
@@ -119,19 +128,20 @@ func DocumentsPurpose(environment string, in *builder.Documents, partition strin
 }
 
 // change returns the commit, and behind a gate the pull request, for a candidate.
-func (a *Applier) change(ctx context.Context, view *environment.View, c *desired.Candidate) (*publish.Change, error) {
+func (p *publication) change(ctx context.Context, view *environment.View, c *desired.Candidate) (*publish.Change, error) {
+	a := p.applier
 	out := &publish.Change{Operation: a.purpose.Operation, Context: a.purpose.Context, Edits: c.Edits(), Units: c.ChangedUnits()}
 	if !a.Proposes(view) {
-		out.Message = a.message(out.Units)
+		out.Message = p.message(out.Units)
 		return out, nil
 	}
 	var err error
 	if out.Edits, err = view.RecordServices(out.Edits, a.LeftOut().Units()); err != nil {
 		return nil, err
 	}
-	out.Message = a.candidateMessage(out.Units).String()
-	out.Considered = a.considers
-	write := a.proposal
+	out.Message = p.candidateMessage(out.Units).String()
+	out.Considered = p.considers
+	write := p.proposal
 	if a.purpose.proposal != nil {
 		write = a.purpose.proposal
 	}
@@ -139,19 +149,33 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 	if err != nil {
 		return nil, err
 	}
-	if err := a.addCoverage(ctx, view, c, &text); err != nil {
+	if err := p.addCoverage(ctx, view, c, &text); err != nil {
 		return nil, err
 	}
 	out.Review = &forge.PullRequest{Title: title, Body: markdown.ProposalBody(text)}
 	return out, nil
 }
 
+// considers reports whether a candidate has all pending changes of a Unit. A request for the whole environment also covers the Units
+// whose documents were removed.
+func (p *publication) considers(unit string) bool {
+	a := p.applier
+	switch {
+	case a.LeavesOut(unit):
+		return false
+	case a.selected != nil:
+		return slices.Contains(a.selected, unit)
+	}
+	return a.Documents().Given[unit] || (a.Builder.Request.WholeEnvironment() && !a.Documents().Partial())
+}
+
 // message returns the message of a direct commit.
-func (a *Applier) message(units []string) string {
-	m := a.candidateMessage(units)
+func (p *publication) message(units []string) string {
+	a := p.applier
+	m := p.candidateMessage(units)
 	if a.Builder.Promoting == nil {
 		m.Source = a.Documents().Revision
-		m.Newest = a.Guards.Older.Newest
+		m.Newest = a.guards.Older.Newest
 	}
 	return m.String()
 }
@@ -159,11 +183,12 @@ func (a *Applier) message(units []string) string {
 // candidateMessage returns the commit message of a candidate. The Python implementation recognizes candidates by their
 // message, so it gets trailers only in two cases that the Python implementation lacks: the user allowed an older source commit, or
 // the candidate is a later level of an approved chain.
-func (a *Applier) candidateMessage(units []string) publish.Message {
-	m := publish.Message{Subject: a.purpose.Message, OlderThan: a.Guards.Older.Than, OlderWhy: a.Guards.Older.Why}
-	if a.Chain != nil {
-		m.Approved = a.Chain.Merge.Revision()
-		m.Level = a.Chain.LevelText(units)
+func (p *publication) candidateMessage(units []string) publish.Message {
+	a := p.applier
+	m := publish.Message{Subject: a.purpose.Message, OlderThan: a.guards.Older.Than, OlderWhy: a.guards.Older.Why}
+	if a.chain != nil {
+		m.Approved = a.chain.Merge.Revision()
+		m.Level = a.chain.LevelText(units)
 	}
 	return m
 }

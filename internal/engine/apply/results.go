@@ -9,7 +9,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -19,8 +18,8 @@ import (
 )
 
 // Conclude completes the report of a run that has published a candidate, or previewed it.
-func (a *Applier) Conclude(ctx context.Context, run *report.Run, c *desired.Candidate, done publish.Outcome) (err error) {
-	view, p := done.View, done.Publication
+func (a *Applier) Conclude(ctx context.Context, run *report.Run, done Applied) (err error) {
+	view, c, p := done.View, done.Candidate, done.Publication
 	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
 	run.DesiredRevision = view.Desired.Revision()
 	run.Result = report.RunUnchanged
@@ -121,20 +120,20 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 	known := map[string]bool{}
 	for _, d := range c.Decisions {
 		if d.Reason == "" {
-			delete(a.Reported, d.Unit)
+			delete(a.log.waits, d.Unit)
 			continue
 		}
-		if d.Disposition == desired.Untouched || a.Reported[d.Unit] == d.Reason {
+		if d.Disposition == desired.Untouched || a.log.waits[d.Unit] == d.Reason {
 			continue
 		}
 		if willResolve(c, d.Unit, known) {
-			if !a.loggedConsumers[d.Unit] {
-				a.loggedConsumers[d.Unit] = true
+			if !a.log.consumers[d.Unit] {
+				a.log.consumers[d.Unit] = true
 				consumers = append(consumers, d.Unit)
 			}
 			continue
 		}
-		a.Reported[d.Unit] = d.Reason
+		a.log.waits[d.Unit] = d.Reason
 		if d.Err != nil {
 			for _, problem := range report.Problems(d.Err) {
 				problem.Unit = d.Unit
@@ -151,6 +150,9 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 		a.op.Report.Fallbacks(d)
 	}
 }
+
+// HasReportedWait reports whether ReportWaits has logged why a Unit waits.
+func (a *Applier) HasReportedWait(unit string) bool { return a.log.waits[unit] != "" }
 
 // willResolve reports whether a Unit has all its values, or will get them once other Units of the candidate have run.
 // known caches the answers.
@@ -182,21 +184,23 @@ func valuesWillArrive(c *desired.Candidate, waits []*expression.Unavailable, kno
 }
 
 // reportUnpublished logs why a dry run or a no-op publishes nothing.
-func (a *Applier) reportUnpublished(view *environment.View, c *desired.Candidate) {
+func (p *publication) reportUnpublished(view *environment.View) {
+	a := p.applier
+	c := p.candidate
 	switch {
 	case a.Builder.Request.Dry:
-		a.op.Report.Emit(DryRunEvent(c, a.Scope))
-	case a.Chain != nil: // the caller reports the chain's progress instead
+		p.op.Report.Emit(DryRunEvent(c, a.Scope))
+	case a.chain != nil: // the caller reports the chain's progress instead
 	case view.Gated() && len(c.Waiting()) > 0:
-		a.op.Report.Emit(report.Notef("KEEP", "nothing is proposed for %s until its Units' references resolve", view.Refs.Desired))
+		p.op.Report.Emit(report.Notef("KEEP", "nothing is proposed for %s until its Units' references resolve", view.Refs.Desired))
 	default:
-		a.op.Report.Emit(report.RefKept{Ref: view.Refs.Desired})
+		p.op.Report.Emit(report.RefKept{Ref: view.Refs.Desired})
 	}
 }
 
 // Findings returns the notices and warnings about the documents, for the run's report.
 func (a *Applier) Findings() []report.Problem {
-	return slices.Concat(a.added, a.returning, a.Builder.TemplateNotices(), a.Guards.Warnings())
+	return slices.Concat(a.log.added, a.log.returning, a.built.TemplateNotices, a.guards.Warnings())
 }
 
 // DryRunEvent describes what publishing a candidate would change.

@@ -18,15 +18,16 @@ import (
 
 // addCoverage extends the text of a pull request that belongs to a chain. The first pull request lists all the levels
 // that its merge approves. A later one names the merge that approved it.
-func (a *Applier) addCoverage(ctx context.Context, view *environment.View, c *desired.Candidate, text *report.Proposal) error {
-	if a.Chain != nil {
-		a.addProof(c, text)
+func (p *publication) addCoverage(ctx context.Context, view *environment.View, c *desired.Candidate, text *report.Proposal) error {
+	a := p.applier
+	if a.chain != nil {
+		p.addProof(c, text)
 		return nil
 	}
 	if !slices.ContainsFunc(c.Edits(), func(e gitstate.Edit) bool { return e.Path == resource.ApprovalPath && !e.Delete }) {
 		return nil
 	}
-	levels := a.levels(c)
+	levels := levelsOf(a.Documents(), c)
 	if len(levels) < 2 {
 		return nil
 	}
@@ -59,8 +60,8 @@ func (a *Applier) addCoverage(ctx context.Context, view *environment.View, c *de
 }
 
 // addProof adds the approving merge to the text of a pull request.
-func (a *Applier) addProof(c *desired.Candidate, text *report.Proposal) {
-	on := a.Chain
+func (p *publication) addProof(c *desired.Candidate, text *report.Proposal) {
+	on := p.applier.chain
 	text.Lead = fmt.Sprintf("This is %s of a change that was approved as a whole. It is built from the same documents, and only adds values that were unknown then: "+
 		"gitopsctr replayed the approved proposal to verify that. The branch rejects direct pushes, so merge this manually or automatically.", on.LevelText(c.ChangedUnits()))
 	text.Facts = append([]report.Fact{{Name: "Approved by the merge", Value: on.Merge.Revision()}}, text.Facts...)
@@ -77,7 +78,8 @@ func (nothingAssumed) Assume(*expression.Reference) (expression.Evidence, bool) 
 }
 
 // proposal is the ProposalWriter for a pull request that applies documents.
-func (a *Applier) proposal(_ context.Context, view *environment.View, c *desired.Candidate) (string, report.Proposal, error) {
+func (p *publication) proposal(_ context.Context, view *environment.View, c *desired.Candidate) (string, report.Proposal, error) {
+	a := p.applier
 	source := a.Documents().Revision
 	if source == "" {
 		source = "none: built from a worktree or from the desired Stacks"

@@ -37,7 +37,7 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 		return err
 	}
 	a.liftable = set.Graph().Lift(set.Targets(), set.Covered(), view.Independent())
-	a.Guards.Select(a.liftable)
+	a.guards.Select(a.liftable)
 	if !a.limitsDocuments(view, selection) { // the answer may differ now that --lift-hold frees fewer Units
 		return nil
 	}
@@ -49,7 +49,7 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	// The expansion fails if a selected template has new parameters, which its unselected Stacks on the desired branch do not
 	// fit. Those Stacks have to change with the template, so their documents are put back.
 	if selected, err := a.Expand(ctx, view); err != nil {
-		a.use(selected.WithStacks(slices.DeleteFunc(slices.Clone(all.Stacks), func(s desired.StackInput) bool { return !a.hasTemplateOf(s) })))
+		a.use(selected.WithStacks(slices.DeleteFunc(slices.Clone(all.Stacks), func(s desired.StackInput) bool { return !hasTemplateOf(selected, s) })))
 	}
 	return nil
 }
@@ -57,19 +57,7 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 // use makes the Applier build other documents from now on.
 func (a *Applier) use(documents *builder.Documents) {
 	a.Builder = a.Builder.With(documents)
-	a.Guards = a.Guards.For(a.Builder)
-}
-
-// considers reports whether a candidate has all pending changes of a Unit. A request for the whole environment also covers the Units
-// whose documents were removed.
-func (a *Applier) considers(unit string) bool {
-	switch {
-	case a.LeavesOut(unit):
-		return false
-	case a.selected != nil:
-		return slices.Contains(a.selected, unit)
-	}
-	return a.Documents().Given[unit] || (a.Builder.Request.WholeEnvironment() && !a.Documents().Partial())
+	a.built = builder.Result{Expansion: a.Builder.Unexpanded(), Excluded: a.built.Excluded}
 }
 
 // SelectsByName reports whether Select was given Units or Stacks.
@@ -82,7 +70,7 @@ func (a *Applier) reportAdded(set workset.Set) {
 		if !slices.Contains(named, added.Unit) {
 			note := report.Notef("INCLUDES", "%s is deployed too, because %s", added.Unit, added.Why()).
 				Explained(report.Explain("`%s` is deployed too", added.Unit).Quoting(added.Why()))
-			a.added = append(a.added, a.op.Report.Problem(report.Notice, note))
+			a.log.added = append(a.log.added, a.op.Report.Problem(report.Notice, note))
 		}
 	}
 }
@@ -98,14 +86,15 @@ func (a *Applier) limitsDocuments(view *environment.View, selection workset.Sele
 }
 
 // hasTemplateOf reports whether the documents include the template of a Stack.
-func (a *Applier) hasTemplateOf(s desired.StackInput) bool {
-	return slices.ContainsFunc(a.Documents().Templates, func(t desired.TemplateInput) bool { return t.Name == s.TemplateName() })
+func hasTemplateOf(documents *builder.Documents, s desired.StackInput) bool {
+	return slices.ContainsFunc(documents.Templates, func(t desired.TemplateInput) bool { return t.Name == s.TemplateName() })
 }
 
 // onlySelected is the guard that refuses a pull request which edits unselected Units. That happens if the change to a
 // selected Stack or its template adds or removes a Unit. Renames and new values of references are allowed. Without
 // a change gate, it protects only other independent services.
-func (a *Applier) onlySelected(_ context.Context, view *environment.View, c *desired.Candidate) error {
+func (a *Applier) onlySelected(_ context.Context, view *environment.View, built builder.Result) error {
+	c := built.Candidate
 	if a.selected == nil || c == nil || (!view.Gated() && !view.Independent()) {
 		return nil
 	}

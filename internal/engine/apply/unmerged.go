@@ -33,7 +33,7 @@ func (a *Applier) Unmerged(ctx context.Context, view *environment.View, units []
 	if last, _ := view.Promotions().Last(); last != nil && last.SpecificationRevision == revision { // the build reports an invalid record
 		return nil, nil
 	}
-	if isPreview, err := a.isPreview(ctx, head); isPreview || err != nil {
+	if isPreview, err := a.op.isPreview(ctx, a.Builder.Request, a.Documents(), head); isPreview || err != nil {
 		return nil, err
 	}
 	files, err := a.op.Builder.NewComparer().WithoutDocuments(a.Scope.Project, a.Documents().Source)
@@ -42,7 +42,7 @@ func (a *Applier) Unmerged(ctx context.Context, view *environment.View, units []
 	}
 	sources := promotionsource.Reader{Store: a.op.Environments.Store, Emit: a.op.Report.Emit}
 	lacking := map[string]string{}
-	for name, contents := range a.contentsOf(sources, files, units) {
+	for name, contents := range contentsOf(a.Scope, a.Documents(), sources, files, units) {
 		var found []string
 		for _, content := range contents {
 			commits, err := sources.Unmerged(ctx, content, head)
@@ -59,33 +59,34 @@ func (a *Applier) Unmerged(ctx context.Context, view *environment.View, units []
 }
 
 // isPreview reports whether the documents are a partition that exists only beside the source branch, whose head is given.
-func (a *Applier) isPreview(ctx context.Context, head string) (bool, error) {
-	if a.Builder.Request.Partition == "" || a.Builder.Request.Authored {
+func (op *Operation) isPreview(ctx context.Context, r Request, in *builder.Documents, head string) (bool, error) {
+	if r.Partition == "" || r.Authored {
 		return false, nil
 	}
-	commit, err := a.op.Environments.Store.SourceSnapshot(ctx, head)
+	commit, err := op.Environments.Store.SourceSnapshot(ctx, head)
 	if err != nil {
 		return false, err
 	}
-	return !slices.ContainsFunc(a.Documents().Files(), func(file string) bool { return commit.BlobID(file) != "" }), nil
+	return !slices.ContainsFunc(in.Files(), func(file string) bool { return commit.BlobID(file) != "" }), nil
 }
 
 // contentsOf returns the files and the documents that Units take from the applied commit, by Unit.
-func (a *Applier) contentsOf(sources promotionsource.Reader, files *inputs.Comparer, units []string) map[string][]promotionsource.Content {
-	revision := a.Documents().Revision
+func contentsOf(s *environment.Scope, in *builder.Documents, sources promotionsource.Reader, files *inputs.Comparer,
+	units []string) map[string][]promotionsource.Content {
+	revision := in.Revision
 	contents := map[string][]promotionsource.Content{}
 	for _, name := range units {
-		documents := DeclaringFiles(a.Documents(), a.Scope.Configuration, name)
+		documents := DeclaringFiles(in, s.Configuration, name)
 		if documents == nil {
-			documents = a.usualFiles(name) // the commit may have removed it
+			documents = usualFiles(s, name) // the commit may have removed it
 		}
 		contents[name] = []promotionsource.Content{sources.Documents(revision, documents)}
 	}
-	for _, d := range a.Documents().Declarations {
+	for _, d := range in.Declarations {
 		// A commit that the document names is its author's choice.
 		hasOwnFiles := d.Unit != nil && d.Unit.Source() != nil && !d.FixedSource
 		if contents[d.Name()] != nil && hasOwnFiles {
-			own := promotionsource.Files{Name: d.Name(), Inputs: inputs.OfAuthored(a.Scope.Environment, d.Unit).At(cmp.Or(d.SourceRevision(), revision))}
+			own := promotionsource.Files{Name: d.Name(), Inputs: inputs.OfAuthored(s.Environment, d.Unit).At(cmp.Or(d.SourceRevision(), revision))}
 			contents[d.Name()] = append(contents[d.Name()], own.Content(files))
 		}
 	}
@@ -93,8 +94,8 @@ func (a *Applier) contentsOf(sources promotionsource.Reader, files *inputs.Compa
 }
 
 // usualFiles returns the paths that the document of a Unit, or of its Stack, has in the environment's own directories, sorted.
-func (a *Applier) usualFiles(unit string) []string {
-	root, env := a.Scope.Project.EnvironmentsPath, a.Scope.Environment
+func usualFiles(s *environment.Scope, unit string) []string {
+	root, env := s.Project.EnvironmentsPath, s.Environment
 	stem := path.Join(authored.UnitsOf(root, env), unit)
 	if stack := resource.StackOf(unit); stack != "" {
 		stem = path.Join(authored.StacksOf(root, env), stack)

@@ -144,7 +144,7 @@ func (p *prediction) results(next preview) (units []report.UnitResult, err error
 	if units, err = a.Results(next.view.WithState(next.next.State), next.built); err != nil {
 		return nil, err
 	}
-	a.Builder.Cycles(next.view, covered).Fail(units, next.built)
+	a.Expansion().Cycles(next.view, covered).Fail(units, next.built)
 	return slices.DeleteFunc(units, func(u report.UnitResult) bool {
 		_, found := slices.BinarySearch(covered, u.Unit)
 		return !found

@@ -72,7 +72,7 @@ func (res result) cycles(units []report.UnitResult) builder.UnitErrors {
 	for i, r := range units {
 		names[i] = r.Unit
 	}
-	return res.source.applier.Builder.Cycles(res.view, names)
+	return res.source.applier.Expansion().Cycles(res.view, names)
 }
 
 // states returns the final state of each covered Unit.
@@ -134,9 +134,7 @@ func (res result) explain(r *report.UnitResult, idle idleUnit) {
 func (res result) explainIdle(r *report.UnitResult, idle idleUnit, status observed.Status) {
 	idle.state = r.State
 	idle.marked = marked(res.view.State.Unit(r.Unit))
-	if res.source.mode != desiredOnly {
-		idle.lock = res.source.applier.Locked[r.Unit]
-	}
+	idle.lock = res.source.locked[r.Unit]
 	stopped := res.ledger.records[idle.stoppedProducer]
 	idle.planBlocked = stopped != nil && stopped.result.Is(report.Blocked)
 	idle.planUnconfirmed = res.ledger.awaitsAnswer(idle.stoppedProducer)
@@ -197,7 +195,7 @@ func (res result) emit(units []report.UnitResult) {
 			continue
 		}
 		// Skip a wait that the applier has logged, unless dependents block the Unit's deletion: only this reason names them.
-		logged := res.source.mode != desiredOnly && res.source.applier.Reported[r.Unit] != ""
+		logged := res.source.mode != desiredOnly && res.source.applier.HasReportedWait(r.Unit)
 		if !logged || (marked(state.Unit(r.Unit)) && len(teardown.Blockers(state, r.Unit)) > 0) {
 			res.op.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: r.Reason})
 		}

@@ -58,6 +58,8 @@ type source struct {
 
 	// candidate is the last one that was applied, or nil.
 	candidate *desired.Candidate
+	// locked has the Units whose changes a lease has kept out of the last publication.
+	locked map[string]apply.Lock
 	// initial is the candidate that was built before the blocking deletions ran, or nil if there were none.
 	initial *desired.Candidate
 	// publication is the last one, with the Units of all publications of the run.
@@ -72,18 +74,19 @@ type source struct {
 // use switches to an applier, which may be nil, and to its mode.
 func (s *source) use(a *apply.Applier) {
 	s.applier = a
+	s.locked = nil
 	switch {
 	case a == nil:
 		s.mode = desiredOnly
 		return
-	case a.Chain != nil:
+	case a.Chain() != nil:
 		s.mode = approvedChain
 	case a.Documents().FromDesiredState:
 		s.mode = stacksOnly
 	default:
 		s.mode = documents
 	}
-	a.Guards.Observe(s.view)
+	a.Observe(s.view)
 }
 
 // open reads the documents and, unless the source has a view already, the branches. It adjusts the request to the environment's policy.
@@ -221,7 +224,7 @@ func (s *source) propose(ctx context.Context) error {
 	if s.mode != approvedChain {
 		return nil
 	}
-	if chain := s.applier.Chain; !chain.Over && s.view.Desired.BlobID(resource.ApprovalPath) == chain.Blob {
+	if chain := s.applier.Chain(); !chain.Over && s.view.Desired.BlobID(resource.ApprovalPath) == chain.Blob {
 		s.note(report.Notice, chain.Status(s.view.State.Blocks))
 	}
 	if s.afterChain == nil || s.publication.CandidateRef != "" {
@@ -233,7 +236,7 @@ func (s *source) propose(ctx context.Context) error {
 
 // ended reports whether the mode has nothing more to publish.
 func (s *source) ended() bool {
-	chainOver := s.mode == approvedChain && s.applier.Chain.Over
+	chainOver := s.mode == approvedChain && s.applier.Chain().Over
 	return s.mode == desiredOnly || s.mode == superseded || chainOver
 }
 
@@ -242,8 +245,9 @@ func (s *source) publish(ctx context.Context) error {
 	if s.ended() {
 		return nil
 	}
-	candidate, done, err := s.applier.Apply(ctx, s.view, s.confirm.guard(s.applier))
+	done, err := s.applier.Apply(ctx, s.view, s.confirm.guard(s.applier))
 	s.view = done.View
+	s.locked = done.Locked
 	if err != nil {
 		_, held := errors.AsType[*builder.HeldError](err)
 		if err := s.refused(ctx, err); err != nil || !held {
@@ -252,14 +256,14 @@ func (s *source) publish(ctx context.Context) error {
 		return s.advance(ctx)
 	}
 	s.confirm.know(s.view.State, done.Units)
-	s.candidate = candidate
+	s.candidate = done.Candidate
 	publication := done.Publication
 	if publication.Revision != "" {
 		publication.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.publication.Units, publication.Units))))
 		s.publication = publication
 	}
 	if publication.CandidateRef != "" {
-		s.proposed = candidate.ChangedUnits()
+		s.proposed = done.Candidate.ChangedUnits()
 	} else if publication.Revision != "" && (s.mode == stacksOnly || s.leavesOut()) && len(s.view.Holds) > 0 {
 		// A rollback is published level by level, and normally a finished driver triggers the next level. A restored Unit
 		// whose document is deployed already runs no driver, so publish again until nothing changes.
@@ -280,7 +284,7 @@ func (s *source) refused(ctx context.Context, err error) error {
 		return nil
 	}
 	if uncovered, ok := errors.AsType[*apply.UncoveredError](err); ok {
-		s.applier.Chain.Over = true
+		s.applier.Chain().Over = true
 		s.noteUncovered(uncovered)
 		return nil
 	}

@@ -162,12 +162,7 @@ func (op *Operation) ChainApplier(ctx context.Context, s *environment.Scope, c *
 		return nil, err
 	}
 	request.LeaveOut = selection.Unreviewed(leftOut, "the approved change does not include it")
-	a, err := op.Apply.Open(ctx, &scope, request)
-	if err != nil {
-		return nil, err
-	}
-	a.Chain = c
-	return a, nil
+	return op.Apply.OpenChain(ctx, &scope, request, c)
 }
 
 // approvedRequest returns the request for the documents of an approval.

@@ -50,7 +50,7 @@ func (p *planning) editsSince(ctx context.Context, f fork) map[string]inputs.Edi
 	if before == nil || now == nil {
 		return p.allEdited().units
 	}
-	return now.Builder.Edited(ctx, before.Builder)
+	return now.Expansion().Edited(ctx, before.Expansion())
 }
 
 // correct removes the plans that would only revert newer commits, and returns their Units. A Unit that the pull request changes too keeps

@@ -95,10 +95,10 @@ func (p *planning) commitEdits(ctx context.Context, head *apply.Applier) (edits,
 // another way.
 func (p *planning) compareWith(ctx context.Context, head *apply.Applier, base string) (edits, bool) {
 	before := p.authoredAt(ctx, base)
-	if before == nil || endsPromotions(before.Builder.Scope.Configuration, p.scope.Configuration) {
+	if before == nil || endsPromotions(before.Scope.Configuration, p.scope.Configuration) {
 		return edits{}, false
 	}
-	return edits{units: head.Builder.Edited(ctx, before.Builder), base: before}, true
+	return edits{units: head.Expansion().Edited(ctx, before.Expansion()), base: before}, true
 }
 
 // editedUnits returns the Units that have edits of their own in the commit of head.

@@ -14,7 +14,7 @@ import (
 // reference to a Unit that does not exist. They fail the plan of that Unit.
 func (p *planning) mistakes(ctx context.Context) (builder.UnitErrors, error) {
 	selected := p.units().Covered()
-	mistakes := p.applier.Builder.Cycles(p.view, selected)
+	mistakes := p.applier.Expansion().Cycles(p.view, selected)
 	if p.proposed != nil || p.applier.Documents().FromDesiredState {
 		return mistakes, nil
 	}
@@ -26,7 +26,7 @@ func (p *planning) mistakes(ctx context.Context) (builder.UnitErrors, error) {
 // undefinedProducers returns an error for each Unit that a pull request edits and that reads from a Unit which does not
 // exist. After the merge that is no error, because a later commit or another run can still add the producer.
 func (p *planning) undefinedProducers(ctx context.Context, c *desired.Candidate, selected []string) (builder.UnitErrors, error) {
-	undefined := p.applier.Builder.UndefinedProducers(p.view, c, selected)
+	undefined := p.applier.Expansion().UndefinedProducers(p.view, c, selected)
 	if len(undefined) == 0 {
 		return nil, nil
 	}
@@ -82,8 +82,8 @@ func (p *planning) checkEdits(ctx context.Context, edited map[string]bool) error
 // endlessWaits returns the errors of edited Units that would wait forever: on a cycle, or on an undefined producer.
 func (p *planning) endlessWaits(edited map[string]bool) error {
 	selected := p.units().Covered()
-	mistakes := p.applier.Builder.Cycles(p.view, selected)
-	maps.Copy(mistakes, p.applier.Builder.UndefinedProducers(p.view, p.known.candidate, selected))
+	mistakes := p.applier.Expansion().Cycles(p.view, selected)
+	maps.Copy(mistakes, p.applier.Expansion().UndefinedProducers(p.view, p.known.candidate, selected))
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(mistakes)) {
 		if edited[name] {

@@ -39,7 +39,7 @@ type NextPromotion struct {
 func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (documents *builder.Documents, _ error) {
 	a, err := p.readAuthored(ctx, p.scope, p.request.SourceRevision)
 	if err == nil {
-		a.Guards.ReportClone(ctx)
+		a.ReportClone(ctx)
 		run.NextPromotion, err = p.planNextPromotion(ctx, a)
 	}
 	if err == nil {

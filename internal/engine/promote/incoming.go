@@ -28,8 +28,10 @@ type incoming struct {
 	release *promotioncontent.Release
 	// view is that of the target.
 	view *environment.View
-	// trial has the promotion's documents, and logs nothing.
-	trial *apply.Applier
+	// request, documents and promoting are those of the promotion's Builder.
+	request   apply.Request
+	documents *builder.Documents
+	promoting *builder.Promoting
 	// units are the released Units.
 	units  map[string]*desired.Declaration
 	files  *inputs.Comparer
@@ -42,10 +44,12 @@ type incoming struct {
 
 func (p *promotion) newIncoming(ctx context.Context, view *environment.View) (_ *incoming, err error) {
 	a, envs := p.applier, p.envs
-	in := &incoming{op: p.op, envs: envs, policy: p.policy, release: p.content.release, view: view, tracer: p.op.Sources.NewTracer(),
-		versions: map[string]*builder.Version{}}
-	in.trial = p.op.Trials.New(envs.target, a.Builder.Request, a.Documents(), apply.Purpose{Promoting: a.Builder.Promoting})
-	in.units, _ = in.trial.Builder.Authored(ctx, view) // the build reports invalid documents
+	in := &incoming{op: p.op, envs: envs, policy: p.policy, release: p.content.release, view: view,
+		request: a.Builder.Request, promoting: a.Builder.Promoting, tracer: p.op.Sources.NewTracer(), versions: map[string]*builder.Version{}}
+	in.documents, err = p.op.Trials.Builder.New(envs.target, in.request, a.Documents(), in.promoting).Project(ctx, view)
+	if err == nil { // the build reports invalid documents
+		in.units = in.documents.Authored()
+	}
 	if in.release != nil {
 		maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return !in.release.Has(name) })
 	}
@@ -59,9 +63,14 @@ func (p *promotion) newIncoming(ctx context.Context, view *environment.View) (_ 
 	return in, err
 }
 
+// buildTrial returns a candidate with the edits of all dependency levels. It logs nothing, and leaves no service out.
+func (in *incoming) buildTrial(ctx context.Context) (*desired.Candidate, error) {
+	return in.op.Trials.New(in.envs.target, in.request, in.documents, apply.Purpose{Promoting: in.promoting}).WithLastValues(ctx, in.view)
+}
+
 // documentsOf returns the files that declare a released Unit.
 func (in *incoming) documentsOf(name string) []string {
-	return in.envs.documentsOf(in.trial.Documents(), name)
+	return in.envs.documentsOf(in.documents, name)
 }
 
 // promotedReads returns the values that a Unit takes from the pinned source.
@@ -119,7 +128,7 @@ func (in *incoming) brought(ctx context.Context, name string) ([]promotionsource
 // broughtValues returns the documents of the source from which a Unit gets new promoted values.
 func (in *incoming) broughtValues(ctx context.Context, name string) (contents []promotionsource.Content, err error) {
 	current := in.view.State.Unit(name)
-	if current != nil && in.units[name].SamePromoted(current.Unit, in.trial.Builder.Promoting.From) {
+	if current != nil && in.units[name].SamePromoted(current.Unit, in.promoting.From) {
 		return nil, nil
 	}
 	for _, read := range in.promotedReads(name) {

@@ -50,9 +50,7 @@ func (p *promotion) onlyForUnitChanges(ctx context.Context, view *environment.Vi
 	if err != nil || source.Lapsed != "" {
 		return p, err
 	}
-	next := *p
-	next.applier = p.applier.OnlyForUnitChanges()
-	return &next, nil
+	return p.withApplier(p.applier.OnlyForUnitChanges()), nil
 }
 
 // recordedIn returns the promotion of a desired tree, or nil if it has no readable one.

@@ -13,17 +13,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
-	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A planCheck refuses a reviewed plan that became outdated while it waited for its approval.
 type planCheck struct {
 	plan      *changeset.Record
 	promotion *promotion
-	// candidate was built on view, without the services in leftOut.
+	// candidate was built on view.
 	view      *environment.View
 	candidate *desired.Candidate
-	leftOut   selection.Exclusions
 }
 
 func (k planCheck) run(ctx context.Context) error {
@@ -86,7 +84,7 @@ func (k planCheck) checkLaterRollbacks(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	candidate, err := in.trial.Again().WithLastValues(ctx, view)
+	candidate, err := in.buildTrial(ctx)
 	if err != nil {
 		return fmt.Errorf("compare the reviewed plan with the later rollbacks: %w; plan and promote again", err)
 	}

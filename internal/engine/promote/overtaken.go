@@ -27,7 +27,7 @@ func (k planCheck) checkShown(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return k.leftOut.Has(name) })
+	maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return k.promotion.applier.LeavesOut(name) })
 	if err := k.checkContent(ctx, in); err != nil {
 		return err
 	}
@@ -43,7 +43,7 @@ func (k planCheck) checkOvertaken(ctx context.Context, in *incoming) error {
 	if err != nil || len(units) == 0 {
 		return err
 	}
-	candidate, err := in.trial.Again().WithLastValues(ctx, in.view)
+	candidate, err := in.buildTrial(ctx)
 	if err != nil {
 		return fmt.Errorf("compare the reviewed plan with the later deployments: %w; plan and promote again", err)
 	}

@@ -116,7 +116,8 @@ func (op *Operation) Promote(ctx context.Context, r Request) (operation.Outcome,
 	run := operation.NewRun(report.OpPromote, view)
 	run.SourceRevision = p.envs.revision
 	run.Problems = d.log()
-	p.applier.ReportsClone = true
+	p = p.withApplier(p.applier.WithProposal(d.proposal))
+	p.applier.ReportCloneAfterBuild()
 	if o.Plan {
 		return planner{promotion: p, description: d, view: view}.plan(ctx, run)
 	}

@@ -40,6 +40,13 @@ func (op *Operation) newPromotion(o order, envs environments, policy *environmen
 		applier: op.Apply.New(envs.target, request, c.documents, purpose)}, nil
 }
 
+// withApplier returns the promotion with an Applier that takes over from its own.
+func (p *promotion) withApplier(a *apply.Applier) *promotion {
+	next := *p
+	next.applier = a
+	return &next
+}
+
 // record returns the document that records the promotion.
 func (p *promotion) record() *resource.Promotion { return newRecord(p.envs, p.content.source) }
 

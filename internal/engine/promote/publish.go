@@ -21,67 +21,58 @@ type publisher struct {
 	view *environment.View
 }
 
-// A publication is the result of a publisher's work.
-type publication struct {
-	candidate *desired.Candidate
-	untested  untested
-	// outcome has a view also after an error.
-	outcome publish.Outcome
-}
-
 // publish publishes the promotion, and ends the run.
 func (pub publisher) publish(ctx context.Context, run report.Run, start time.Time) (operation.Outcome, error) {
-	p := pub.promotion
-	a := p.applier.WithProposal(pub.description.proposal)
-	done, err := pub.push(ctx, a)
-	view := done.outcome.View
+	p, a := pub.promotion, pub.promotion.applier
+	done, found, err := pub.push(ctx)
+	view := done.View
 	if err != nil {
 		return p.op.abort(run, start, view, err)
 	}
-	if err := a.Conclude(ctx, &run, done.candidate, done.outcome); err != nil {
+	if err := a.Conclude(ctx, &run, done); err != nil {
 		return operation.Outcome{}, err
 	}
-	run.Problems = append(run.Problems, pub.description.logUntested(done.untested)...)
-	run.Emptied = emptiedBy(a.LeftOut(), pub.view, done.candidate)
+	run.Problems = append(run.Problems, pub.description.logUntested(found)...)
+	run.Emptied = emptiedBy(a.LeftOut(), pub.view, done.Candidate)
 	if run.Result == report.RunPlanned {
-		p.op.Report.Diffs(apply.ProposedUnits(view.Desired, done.candidate))
+		p.op.Report.Diffs(apply.ProposedUnits(view.Desired, done.Candidate))
 	}
-	outcome, err := pub.outputs(done.outcome)
+	outcome, err := pub.outputs(done.Outcome)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	if !p.order.Dry {
 		p.op.Apply.ReportLineage(ctx, &run, view.Desired)
-		outcome.Deployment = p.deployment(view, done.candidate, a.LeftOut())
+		outcome.Deployment = p.deployment(view, done.Candidate, a.LeftOut())
 	}
-	refused := cmp.Or(apply.FailUnrenderable(&run, done.candidate), a.InvalidInPreview(&run))
+	refused := cmp.Or(apply.FailUnrenderable(&run, done.Candidate), a.InvalidInPreview(&run))
 	p.op.Report.Finish(&run, start)
 	outcome.Run = run
 	return outcome, refused
 }
 
 // push builds the candidate and checks it. Unless the run is dry, it then asks the user and pushes.
-func (pub publisher) push(ctx context.Context, a *apply.Applier) (publication, error) {
+func (pub publisher) push(ctx context.Context) (apply.Applied, untested, error) {
 	var found untested // in the last candidate that was checked
-	question := a.NewQuestion(report.OpPromote)
+	question := pub.promotion.applier.NewQuestion(report.OpPromote)
 	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) (err error) {
-		if found, err = pub.check(ctx, a, view, c); err != nil {
+		if found, err = pub.check(ctx, view, c); err != nil {
 			return err
 		}
 		return question.Ask(ctx, view, c)
 	}
-	candidate, outcome, err := question.Apply(ctx, pub.view, confirm)
+	done, err := question.Apply(ctx, pub.view, confirm)
 	if err == nil && pub.promotion.order.Dry { // Apply does not call confirm in a dry run
-		found, err = pub.check(ctx, a, outcome.View, candidate)
+		found, err = pub.check(ctx, done.View, done.Candidate)
 	}
-	return publication{candidate: candidate, untested: found, outcome: outcome}, err
+	return done, found, err
 }
 
 // check runs the guards that only a promotion has.
-func (pub publisher) check(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) (untested, error) {
+func (pub publisher) check(ctx context.Context, view *environment.View, c *desired.Candidate) (untested, error) {
 	p := pub.promotion
 	if p.order.basis == reviewed {
-		check := planCheck{plan: p.order.plan, promotion: p, view: view, candidate: c, leftOut: a.LeftOut()}
+		check := planCheck{plan: p.order.plan, promotion: p, view: view, candidate: c}
 		if err := check.run(ctx); err != nil {
 			return untested{}, err
 		}

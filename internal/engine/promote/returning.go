@@ -25,7 +25,7 @@ func (in *incoming) findReturns(ctx context.Context) ([]history.Return, *desired
 	if err != nil || len(rollbacks) == 0 {
 		return nil, nil, err
 	}
-	candidate, err := in.trial.Again().WithLastValues(ctx, in.view)
+	candidate, err := in.buildTrial(ctx)
 	if err != nil {
 		return nil, nil, ctx.Err() // the promotion's own build reports it
 	}
@@ -57,7 +57,7 @@ func (in *incoming) isPromoted(unit, field string) bool {
 // isHotfix reports whether the promotion is a hotfix. Without `promote: proven`, any release may name its commit, so a hotfix is a commit
 // that the source branch does not have.
 func (in *incoming) isHotfix(ctx context.Context) (bool, error) {
-	if proven := in.trial.Builder.Promoting.Proven; proven != nil {
+	if proven := in.promoting.Proven; proven != nil {
 		return proven.Selection.Hotfix, nil
 	}
 	if head := in.policy.BranchHead; head == "" || head == in.envs.revision {
@@ -113,7 +113,7 @@ func (r *readiness) bringsMore(ctx context.Context, service selection.Service, r
 		if next != nil && getsSharedBuild(d, next, withdrawn, r.in.ours) {
 			return true, nil
 		}
-		offer := promotionsource.Offer{Unit: name, Reads: r.in.promotedReads(name), From: r.in.trial.Builder.Promoting.From}
+		offer := promotionsource.Offer{Unit: name, Reads: r.in.promotedReads(name), From: r.in.promoting.From}
 		if d.Unit.Source() != nil {
 			revision := cmp.Or(r.in.release.Units[name].Revision, d.SourceRevision(), r.in.envs.revision)
 			offer.Inputs = inputs.OfAuthored(r.in.view.Environment, d.Unit).At(revision)

@@ -14,7 +14,7 @@ func (r *readiness) separation(ctx context.Context, service promotioncontent.Ser
 	if service.Stack || service.Declared || len(service.Units) == 1 {
 		return ""
 	}
-	candidate, err := r.in.trial.Again().WithLastValues(ctx, r.in.view)
+	candidate, err := r.in.buildTrial(ctx)
 	if err != nil {
 		return ""
 	}

@@ -37,7 +37,8 @@ func (op *Operation) dryCandidate(ctx context.Context, view *environment.View, u
 		if a == nil || err != nil {
 			return nil, err
 		}
-		return a.Builder.Build(ctx, view, builder.Predictions{}, nil)
+		built, err := a.Builder.Build(ctx, view, builder.Predictions{}, builder.Result{})
+		return built.Candidate, err
 	}
 	r.Authored = true
 	r.SourceRevision = "HEAD"
@@ -45,5 +46,6 @@ func (op *Operation) dryCandidate(ctx context.Context, view *environment.View, u
 	if err != nil || !documents.Given[unit] {
 		return nil, err
 	}
-	return op.Apply.Builder.New(view.Scope, r, documents.Restrict([]string{unit}), nil).Build(ctx, view, builder.Predictions{}, nil)
+	built, err := op.Apply.Builder.New(view.Scope, r, documents.Restrict([]string{unit}), nil).Build(ctx, view, builder.Predictions{}, builder.Result{})
+	return built.Candidate, err
 }

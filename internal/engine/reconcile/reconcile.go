@@ -160,7 +160,7 @@ func (op *Operation) advanceStacks(ctx context.Context, view *environment.View, 
 	if a == nil || err != nil {
 		return view, err
 	}
-	_, done, err := a.Apply(ctx, view, nil)
+	done, err := a.Apply(ctx, view, nil)
 	if err != nil {
 		return done.View, fmt.Errorf("the Receipt is published, but the Stacks were not updated: %w; run converge", err)
 	}
