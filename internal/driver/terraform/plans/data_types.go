@@ -11,6 +11,8 @@ import (
 // dataTypes lists the resource types that hold data, which the policy "destroy: data" guards. A type belongs here if its deletion
 // loses something that applying the configuration again does not restore: stored records, files, messages, users, logs, backups or
 // keys, or a container that takes them with it. Types that a provider has removed stay, because states still have them.
+//
+//nolint:misspell // HDInsight is a product of Azure
 var dataTypes = strings.Fields(`
 	aws_backup_vault
 	aws_cloudformation_stack
