@@ -121,7 +121,7 @@ func TestSchemaCacheFollowsProviderUpgrade(t *testing.T) {
 // Another run adds a type to the state while the plan waits for the lock.
 func TestSchemaCacheNoticesAStateThatChanged(t *testing.T) {
 	t.Parallel()
-	expectRepetition := func(t *testing.T, tool, args, cause string) {
+	expectRepetition := func(t *testing.T, tool, args, cause string) error {
 		var locked atomic.Bool
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.Method == "LOCK" {
@@ -133,14 +133,21 @@ func TestSchemaCacheNoticesAStateThatChanged(t *testing.T) {
 		source := "terraform {\n  backend \"http\" {}\n}\n" + requireProvider("random") + `resource "random_pet" "a" {}`
 		f := newCacheFixture(t, tool, 0, map[string]string{"main.tf": source}, smallProviders(t), "TF_CLI_ARGS_plan="+args)
 		f.spec = fmt.Sprintf("{backend: {address: %q, lock_address: %[1]q, unlock_address: %[1]q}, variables: {}, observeOutputs: []}", server.URL)
-		if _, err := f.cached.Verify(t.Context(), f.fresh()); err != nil || !strings.Contains(f.Log.String(), cause) {
+		_, err := f.cached.Reconcile(t.Context(), f.fresh())
+		if !strings.Contains(f.Log.String(), cause) {
 			t.Errorf("want a native plan because %s, got %v:\n%s", cause, err, f.Log)
 		}
+		return err
 	}
 	withCacheTools(t, func(t *testing.T, tool string) { // with -target, the tool does not fail
-		expectRepetition(t, tool, "-target=random_pet.a", "the plan lacked the schema of random_integer")
+		err := expectRepetition(t, tool, "-target=random_pet.a", "the plan lacked the schema of random_integer")
+		if err == nil || !strings.Contains(err.Error(), "succeeded, but did not cover the whole Unit") {
+			t.Errorf("want a partial apply, got %v", err)
+		}
 	})
-	expectRepetition(t, newTerraform(t), "", "the plan's error may depend on it")
+	if err := expectRepetition(t, newTerraform(t), "", "the plan's error may depend on it"); err != nil {
+		t.Error(err)
+	}
 }
 
 func TestSchemaCacheReportsNativeErrors(t *testing.T) {
