@@ -82,7 +82,7 @@ func TestPlanOfADocumentThatCannotBeBuilt(t *testing.T) {
 	enginetest.Table{
 		Given: "manifests dev/web; deploy dev",
 		Rows: []enginetest.Row{{
-			Name:    "it fails although the published document can be planned",
+			Name:    "it fails although an earlier version is published",
 			Given:   "release web v2; push; apply -e dev --authored; release web invalid; push",
 			Refuses: "plan -e dev",
 			Prints:  "FAILED: web",
