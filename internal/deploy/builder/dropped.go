@@ -103,7 +103,9 @@ func (k ageCheck) addDroppedFiles(ctx context.Context, origins map[string]string
 func (k ageCheck) documentOrigins(ctx context.Context) (map[string]string, error) {
 	promoting := k.builder.Promoting
 	isProven := promoting != nil && promoting.Proven != nil
-	if (isProven && promoting.Proven.Selection.Hotfix) || (promoting == nil && k.builder.Request.Dry) {
+	isProvenHotfix := isProven && promoting.Proven.Selection.Hotfix
+	plansDocuments := promoting == nil && k.builder.Request.Dry
+	if isProvenHotfix || plansDocuments {
 		return nil, nil // such a hotfix brings only its own changes, and a plan shows all
 	}
 	units := k.replacedUnits()

@@ -154,7 +154,10 @@ func (e Expansion) addLeftOut(ctx context.Context, view *environment.View, leftO
 	held := selection.OfState(view.State).WholeServices(view.Origins().Frozen())
 	for _, name := range view.State.Names() {
 		u := view.State.Unit(name)
-		if !leftOut.Has(name) || !e.undeclared(in, u) || u.Metadata.Deletion != nil || keepsWaiting(view, u) {
+		if !leftOut.Has(name) || !e.undeclared(in, u) {
+			continue
+		}
+		if u.Metadata.Deletion != nil || keepsWaiting(view, u) {
 			continue
 		}
 		if u.Metadata.Owner == nil && in.Partition != "" && u.Metadata.Partition() != in.Partition {

@@ -18,16 +18,22 @@ func (s *liveRelease) takesRelease(u driver.Unit) bool {
 	if u.Previous.Result == nil {
 		return true
 	}
+	if u.Existing == nil {
+		return false
+	}
 	last := document.As[result](u.Previous.Result).Release
 	renamed := last.Name != s.spec.ReleaseName || last.Namespace != s.spec.Namespace
 	reinstalled := s.history.isForeign() && s.history.owner() != s.self
-	return u.Existing != nil && (renamed || reinstalled || s.inOtherCluster(u))
+	return renamed || reinstalled || s.inOtherCluster(u)
 }
 
 // expectsApplication reports whether the deployment adopts an application, whichever objects it finds: the Unit is marked as existing,
 // or takes a release that another tool has installed.
 func (o *operation) expectsApplication() bool {
-	return o.unit.Existing.IsMarked() || (o.unit.Existing != nil && o.history.isForeign() && o.takesRelease(o.unit))
+	if o.unit.Existing.IsMarked() {
+		return true
+	}
+	return o.unit.Existing != nil && o.history.isForeign() && o.takesRelease(o.unit)
 }
 
 // findForeign returns the objects of other tools that the step takes for the first time, if the reviewer asks for them.

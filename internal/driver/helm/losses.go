@@ -94,5 +94,8 @@ func (in *intent) asUninstallation(release changeset.Resource) changeset.Resourc
 
 // losesData reports whether the effect deletes a live object that holds data.
 func (e *effect) losesData() bool {
-	return e.indirect || (e.Action.Destructive() && e.live != nil && manifest.HoldsData(e.live))
+	if e.indirect {
+		return true
+	}
+	return e.Action.Destructive() && e.live != nil && manifest.HoldsData(e.live)
 }

@@ -23,7 +23,8 @@ func (c Change) holdsData(staying []manifest.Key) bool {
 // isSupersededBy reports whether the object and another one are versions of a Secret whose name ends in the hash of its content.
 func (c Change) isSupersededBy(other manifest.Key) bool {
 	own := c.Key()
-	if !c.IsSecret() || other.GroupKind != own.GroupKind || other.Namespace != own.Namespace || other.Name == own.Name {
+	isSibling := other.GroupKind == own.GroupKind && other.Namespace == own.Namespace && other.Name != own.Name
+	if !c.IsSecret() || !isSibling {
 		return false
 	}
 	stem := withoutHash(own.Name)

@@ -13,7 +13,8 @@ import (
 
 // deletesClaims reports whether a change deletes a StatefulSet together with its claims.
 func deletesClaims(change diff.Change) bool {
-	return change.Is("apps", "StatefulSet") && change.Action == diff.Destroy && change.Before != nil && manifest.HoldsData(change.Before)
+	deletesSet := change.Is("apps", "StatefulSet") && change.Action == diff.Destroy
+	return deletesSet && change.Before != nil && manifest.HoldsData(change.Before)
 }
 
 // claimsOfStatefulSet returns the addresses of the claims that such a change deletes. Those of pods that were removed earlier go too,
