@@ -23,7 +23,7 @@ func (l List) WithRelease(lease Lease) List {
 	return l.And(ReleaseLease.Of(lease))
 }
 
-// Apart separates the facts of a list from the operations that release its lease.
+// Apart separates the facts of a list from its remedies, such as the operations that release its lease.
 func (l List) Apart() (facts List, remedies []remedy.Remedy) {
 	for _, r := range l {
 		switch r.Kind {
