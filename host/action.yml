@@ -286,7 +286,7 @@ inputs:
     default: ""
   lock-timeout:
     description: >-
-      How long to wait for a Terraform state lock, such as "90s" or "5m".
+      How long to wait for a Terraform state lock, such as "90s" or "5m". Plans and drift checks take none.
     default: 5m
   driver-env:
     description: >-
