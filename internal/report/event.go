@@ -153,6 +153,9 @@ func (n Note) AsWarning() Note {
 
 // Problem returns the note as a finding for a run's report.
 func (n Note) Problem(severity Severity) Problem {
+	if n.Explanation != nil && n.Explanation.String() == n.Text {
+		return n.Explanation.Problem(severity)
+	}
 	return Problem{Severity: severity, Message: n.Text, Explanation: n.Explanation}
 }
 

@@ -2,40 +2,46 @@ package report
 
 import (
 	"errors"
-	"fmt"
 	"slices"
-	"time"
+	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
-// An Explanation is a problem in the words of a page: one fact of at most 25 words, and then its remedies. A page shows it in place of
-// the problem's Message and Fix, which are the released text of logs, annotations and JSON. No method modifies its receiver.
+// An Explanation words a problem: one fact of at most 25 words, and then its remedies. Log lines, annotations, JSON messages, errors and
+// pages are all made from it. No method modifies its receiver.
 type Explanation struct {
-	// Fact is a clause in which backticks enclose code. It is "" for a problem that pages omit.
-	Fact string
+	// Fact is a clause. It is empty for the warning of a tool, which is only quoted.
+	Fact Text
 	// Quotes are texts that were not written for the page, such as the reason of a hold, a list of commits or an error.
 	Quotes   []string
 	Remedies []remedy.Remedy
-	// Advice has the remedies that are none of our operations, in the format of Fact.
-	Advice []string
-	// Details are long texts of the log, which a page folds.
+	// Advice has the remedies that are none of our operations.
+	Advice []Text
+	// Details are long texts, which a page folds.
 	Details []string
 	// About are the Units that the problem concerns, or nil for the environment or the job. See Run.IsAbout.
 	About []string
+	// OffPage is set for a problem that pages omit, because their other parts say the same.
+	OffPage bool
 }
 
-// Explain returns the Explanation with a formatted Fact.
+// Explain returns the Explanation of a fact, which Textf formats.
 func Explain(format string, arguments ...any) *Explanation {
-	return &Explanation{Fact: fmt.Sprintf(format, arguments...)}
+	return &Explanation{Fact: Textf(format, arguments...)}
 }
 
 // Omitted returns the Explanation of a problem that pages omit, because their other parts say the same.
-func Omitted() *Explanation { return &Explanation{} }
+func Omitted() *Explanation { return &Explanation{OffPage: true} }
 
 // FromTool returns the Explanation of a warning that a driver or its tool has worded.
-func FromTool(warning string) *Explanation { return Explain("the Unit reports").Quoting(warning) }
+func FromTool(warning string) *Explanation { return Explanation{}.Quoting(warning) }
+
+// After returns a copy with more words before the Fact.
+func (e Explanation) After(format string, arguments ...any) *Explanation {
+	e.Fact = slices.Concat(Textf(format, arguments...), e.Fact)
+	return &e
+}
 
 // Quoting returns a copy with more Quotes. It ignores empty ones.
 func (e Explanation) Quoting(texts ...string) *Explanation {
@@ -51,7 +57,7 @@ func (e Explanation) Offering(remedies ...remedy.Remedy) *Explanation {
 
 // Advising returns a copy with more Advice, which it formats.
 func (e Explanation) Advising(format string, arguments ...any) *Explanation {
-	e.Advice = withTexts(e.Advice, []string{fmt.Sprintf(format, arguments...)})
+	e.Advice = append(slices.Clip(e.Advice), Textf(format, arguments...))
 	return &e
 }
 
@@ -67,27 +73,65 @@ func (e Explanation) Concerning(units ...string) *Explanation {
 	return &e
 }
 
+// OmittedFromPages returns a copy that is OffPage.
+func (e Explanation) OmittedFromPages() *Explanation {
+	e.OffPage = true
+	return &e
+}
+
 func withTexts(list, more []string) []string {
 	return slices.DeleteFunc(slices.Concat(list, more), func(text string) bool { return text == "" })
 }
 
-// Names lists some names as code for an Explanation, and counts the others.
-func Names(names []string) string {
-	const most = 5
-	var codes []string
-	for _, name := range names {
-		codes = append(codes, "`"+name+"`")
+// Problem returns the problem. Its Message has the fact, the quotes and the details. Its Fix has the remedies, as commands, and the advice.
+func (e *Explanation) Problem(severity Severity) Problem {
+	var fixes []string
+	for _, r := range e.Remedies {
+		fixes = append(fixes, r.Purpose()+": "+r.Command())
 	}
-	if len(codes) > most {
-		return wording.Some(codes, most)
+	for _, advice := range e.Advice {
+		fixes = append(fixes, advice.String())
 	}
-	return wording.All(codes)
+	return Problem{Severity: severity, Message: e.message(), Fix: strings.Join(fixes, "; "), Explanation: e}
 }
 
-// Day formats a date for an Explanation.
-func Day(t time.Time) string { return t.UTC().Format("2 January") }
+// message puts the quotes and the details after the fact, or below it if one of them has several lines.
+func (e *Explanation) message() string {
+	texts := slices.Concat(e.Quotes, e.Details)
+	switch quoted := strings.Join(texts, "; "); {
+	case len(e.Fact) == 0 || quoted == "":
+		return e.Fact.String() + quoted
+	case strings.Contains(quoted, "\n"):
+		return e.Fact.String() + ":\n" + strings.Join(texts, "\n")
+	default:
+		return e.Fact.String() + ": " + quoted
+	}
+}
 
-// An Explainer is an error that has an Explanation.
+// UnitProblem returns the problem of one Unit. Logs and pages name the Unit, so the fact says "this Unit".
+func (e *Explanation) UnitProblem(severity Severity, unit string) Problem {
+	p := e.Problem(severity)
+	p.Unit = unit
+	return p
+}
+
+// String returns the Message and the Fix of the Problem.
+func (e *Explanation) String() string { return e.Problem(Error).String() }
+
+// Note returns the log line, after a label.
+func (e *Explanation) Note(word string) Note {
+	return Note{Word: word, Text: e.String(), Explanation: e}
+}
+
+// Err returns the problem as an Explainer.
+func (e *Explanation) Err() error { return explainedError{e} }
+
+type explainedError struct{ explanation *Explanation }
+
+func (e explainedError) Error() string         { return e.explanation.String() }
+func (e explainedError) Explain() *Explanation { return e.explanation }
+
+// An Explainer is an error whose text is that of its Explanation.
 type Explainer interface {
 	error
 	Explain() *Explanation
@@ -120,6 +164,9 @@ func (u *UnitResult) Warn(message string, e *Explanation) {
 	u.Explained = append(slices.Clip(u.Explained), Problem{Message: message, Explanation: e})
 }
 
+// AddWarning adds a warning about the Unit. It does not modify the lists of a copy of the result.
+func (u *UnitResult) AddWarning(e *Explanation) { u.Warn(e.String(), e) }
+
 // explanationOf returns the Explanation of one of the Warnings.
 func (u UnitResult) explanationOf(warning string) *Explanation {
 	for _, p := range u.Explained {
@@ -138,9 +185,9 @@ func (e *Explanation) masked(hide func(string) string) *Explanation {
 		return nil
 	}
 	hidden := *e
-	hidden.Fact = hide(e.Fact)
+	hidden.Fact = e.Fact.masked(hide)
 	hidden.Quotes = masked(e.Quotes, hide, maskedText)
-	hidden.Advice = masked(e.Advice, hide, maskedText)
+	hidden.Advice = masked(e.Advice, hide, Text.masked)
 	hidden.Details = masked(e.Details, hide, maskedText)
 	return &hidden
 }

@@ -48,9 +48,7 @@ func (l LeftOut) Problem() Problem {
 func (l LeftOut) explanation() *Explanation {
 	switch {
 	case l.Because != nil:
-		e := *l.Because
-		e.Fact = "`" + l.Service + "` is left out, because " + e.Fact
-		return &e
+		return l.Because.After("`%s` is left out, because ", l.Service)
 	case l.OnHold:
 		return Explain("`%s` is left out because of a hold", l.Service).Folding(l.Reason)
 	}

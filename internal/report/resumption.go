@@ -47,9 +47,9 @@ func (r Resumption) String() string {
 
 // Explain returns the prediction in the words of a page.
 func (r Resumption) Explain() *Explanation {
-	operation := "the next deployment of `" + r.Branch + "`"
+	operation := Textf("the next deployment of `%s`", r.Branch)
 	if r.Source != "" {
-		operation = "the next promotion from `" + r.Source + "`"
+		operation = Textf("the next promotion from `%s`", r.Source)
 	}
 	switch {
 	case len(r.Changes) == 0 && len(r.Held) > 0:

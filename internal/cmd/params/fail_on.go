@@ -93,8 +93,8 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 	add := func(e *report.Explanation, format string, values ...any) {
 		out = append(out, report.Problem{Severity: report.Error, Message: fmt.Sprintf(format, values...) + " (see " + option + ")", Explanation: e})
 	}
-	because := func(cause string) *report.Explanation {
-		return report.Explain("`fail-on` fails %s, because %s", subject, cause)
+	because := func(format string, arguments ...any) *report.Explanation {
+		return report.Explain("`fail-on` fails %s, because %s", subject, report.Textf(format, arguments...))
 	}
 	if run.Operation == report.OpPlan {
 		if text := f.inPlan(run); text != "" {
@@ -106,9 +106,9 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 	onlyWaited := run.Result == report.RunWaiting && len(run.DriversRan) == 0 && done.Publication.CandidateRef == ""
 	switch waiting := report.Matching(run, report.UnitResult.Waits); {
 	case f.Waiting && run.Result == report.RunWaiting:
-		add(because("Units wait: "+report.Names(waiting)), "units that wait fail %s: %s", subject, strings.Join(waiting, ", "))
+		add(because("Units wait: %s", report.Names(waiting)), "units that wait fail %s: %s", subject, strings.Join(waiting, ", "))
 	case f.Stuck && len(stuck) > 0:
-		add(because("Units need recovery by hand: "+report.Names(stuck)), "units that need manual recovery fail %s: %s", subject, strings.Join(stuck, ", "))
+		add(because("Units need recovery by hand: %s", report.Names(stuck)), "units that need manual recovery fail %s: %s", subject, strings.Join(stuck, ", "))
 	case f.Idle && onlyWaited && run.Operation == report.OpRecover:
 		out = append(out, report.Problem{Severity: report.Error, Message: "units are still locked: " + strings.Join(waiting, ", "),
 			Explanation: report.Explain("Units are still locked: %s", report.Names(waiting))})
@@ -129,7 +129,7 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 		case run.Result == report.RunHeld && !exempt:
 			add(because("some changes were not deployed"), "some changes were not deployed, which fails %s", subject)
 		case p.CandidateRef != "" && p.Status == "manual":
-			add(because("no pull request was opened for `"+p.CandidateRef+"`").Advising("open it by hand, or grant the permission named in the log"),
+			add(because("no pull request was opened for `%s`", p.CandidateRef).Advising("open it by hand, or grant the permission named in the log"),
 				"no pull request was opened for %s, which fails %s: open it by hand, or grant the permission named in the log",
 				p.CandidateRef, subject)
 		}

@@ -31,7 +31,7 @@ func TestFailOnWaitingNamesAppliedUnitsWithWorkLeft(t *testing.T) {
 		{Unit: "net", Outcome: report.Applied, State: report.Clean},
 	}}
 	want := []report.Problem{{Severity: report.Error, Message: "units that wait fail this command: db (see --fail-on)",
-		Explanation: report.Explain("`fail-on` fails this command, because Units wait: `db`")}}
+		Explanation: report.Explain("`fail-on` fails this command, because Units wait: %s", report.Names([]string{"db"}))}}
 	if diff := cmp.Diff(want, params.FailOn{Waiting: true}.CommandProblems(operation.Outcome{Run: run})); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

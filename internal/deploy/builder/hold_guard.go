@@ -33,7 +33,7 @@ type HeldError struct {
 
 // Explain implements report.Explainer.
 func (e *HeldError) Explain() *report.Explanation {
-	x := e.Holds.Explain("a hold stops the deployment, which would change " + report.Names(e.Units)).Offering(e.Holds.Remedy())
+	x := e.Holds.Explain("a hold stops the deployment, which would change %s", report.Names(e.Units)).Offering(e.Holds.Remedy())
 	if e.Others != nil {
 		x = x.Offering(*e.Others)
 	}

@@ -56,15 +56,15 @@ func (e *OlderError) Error() string {
 
 // Explain implements report.Explainer.
 func (e *OlderError) Explain() *report.Explanation {
-	lead := "commit `" + report.Abbreviate(e.Ours) + "` is not deployed, because"
+	lead := report.Textf("commit `%s` is not deployed, because", report.Abbreviate(e.Ours))
 	if e.Lacks != "" {
 		return report.Explain("%s it lacks merged changes that `%s` has now", lead, e.Unit).Quoting(e.Lacks).
 			Advising("check out the newest commit of the deployed branch, or merge it").
 			Advising("to revert them on purpose, set `allow-older-source`")
 	}
-	what := "the environment"
+	what := report.Textf("the environment")
 	if e.Unit != "" {
-		what = "`" + e.Unit + "`"
+		what = report.Textf("`%s`", e.Unit)
 	}
 	x := report.Explain("%s %s already has the newer commit `%s`", lead, what, report.Abbreviate(e.Theirs))
 	if e.Unpulled {

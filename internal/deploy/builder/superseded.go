@@ -28,9 +28,9 @@ func (e *SupersededError) Error() string {
 
 // Explain implements report.Explainer.
 func (e *SupersededError) Explain() *report.Explanation {
-	what := fmt.Sprintf("given `%s` the newer commit `%s`", e.Unit, report.Abbreviate(e.Theirs))
+	what := report.Textf("given `%s` the newer commit `%s`", e.Unit, report.Abbreviate(e.Theirs))
 	if e.Theirs == "" {
-		what = fmt.Sprintf("deleted `%s`", e.Unit)
+		what = report.Textf("deleted `%s`", e.Unit)
 	}
 	return report.Explain("commit `%s` is not deployed, because another run has meanwhile %s", report.Abbreviate(e.Ours), what).
 		Advising("to go back to that commit on purpose, run again")

@@ -50,16 +50,16 @@ func (c Comeback) Message(cause string) string {
 }
 
 // Explain is Message in the words of a page.
-func (c Comeback) Explain(cause string) *report.Explanation {
-	lead := cause + " gives " + report.Names(c.Units)
+func (c Comeback) Explain(cause report.Text) *report.Explanation {
+	lead := report.Textf("%s gives %s", cause, report.Names(c.Units))
 	if c.first.Content {
 		return ExplainReturn(lead, c.environment, c.first.Rollback)
 	}
-	return ExplainReturn(lead+" settings of", c.environment, c.first.Rollback).Quoting(describeSettings(c.first.Settings))
+	return ExplainReturn(report.Textf("%s settings of", lead), c.environment, c.first.Rollback).Quoting(describeSettings(c.first.Settings))
 }
 
 // ExplainReturn is DescribeRelease in the words of a page, after a lead.
-func ExplainReturn(lead, environment string, r holds.Rollback) *report.Explanation {
+func ExplainReturn(lead report.Text, environment string, r holds.Rollback) *report.Explanation {
 	return report.Explain("%s the release that `%s` rolled back on %s", lead, environment, report.Day(r.Commit.Time())).Quoting(r.Reason)
 }
 

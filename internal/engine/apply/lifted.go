@@ -65,7 +65,7 @@ func (a *Applier) warnOfComebacks(ctx context.Context, view *environment.View, c
 		a.warnOnce(a.op.Unchecked(err))
 	}
 	for _, comeback := range comebacks {
-		a.warnOnce(report.Problem{Severity: report.Warning, Message: comeback.Message("this"), Explanation: comeback.Explain("this")})
+		a.warnOnce(report.Problem{Severity: report.Warning, Message: comeback.Message("this"), Explanation: comeback.Explain(report.Textf("this"))})
 	}
 }
 

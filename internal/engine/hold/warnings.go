@@ -43,7 +43,7 @@ func (op *Operation) warnOfPushedReleases(ctx context.Context, view *environment
 		keep := holdAgain(view, c.Units...)
 		warnings = append(warnings, report.Problem{Severity: report.Warning, Message: c.Message("the next deployment of " + branch),
 			Fix:         fmt.Sprintf("revert or fix it on %s first, or keep the restored one with %s", branch, keep.Command()),
-			Explanation: c.Explain("the next deployment of `"+branch+"`").Offering(keep).Advising("or revert or fix it on `%s` first", branch)})
+			Explanation: c.Explain(report.Textf("the next deployment of `%s`", branch)).Offering(keep).Advising("or revert or fix it on `%s` first", branch)})
 	}
 	return warnings, err
 }

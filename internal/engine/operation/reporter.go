@@ -122,14 +122,13 @@ func HoldNotices(view *environment.View) (notices []report.Problem) {
 
 // explainHold words a hold for the pages about its services.
 func explainHold(view *environment.View, h holds.Hold) *report.Explanation {
-	const lead = "a hold stops changes to "
 	switch {
 	case h.All && len(h.Except) > 0:
-		return holds.List{h}.Explain(lead + "all Units but " + report.Names(h.Except) + " in `" + h.Environment + "`")
+		return holds.List{h}.Explain("a hold stops changes to all Units but %s in `%s`", report.Names(h.Except), h.Environment)
 	case h.All:
-		return holds.List{h}.Explain(lead + "`" + h.Environment + "`")
+		return holds.List{h}.Explain("a hold stops changes to `%s`", h.Environment)
 	}
-	return holds.List{h}.Explain(lead + report.Names(h.Units)).Concerning(selection.OfState(view.State).WholeServices(h.Units)...)
+	return holds.List{h}.Explain("a hold stops changes to %s", report.Names(h.Units)).Concerning(selection.OfState(view.State).WholeServices(h.Units)...)
 }
 
 // Diffs shows a dry run's planned changes in the log.

@@ -90,6 +90,6 @@ func (p *planning) reportHolds(ctx context.Context, run *report.Run) {
 	}
 	warning := p.op.Report.Refusal(report.Warning, "HELD", "converge would stop at the new values of frozen Units: ", held)
 	e := held.Explain()
-	e.Fact = held.Holds.Explain("a hold will stop the deployment at the new values for " + report.Names(held.Units)).Fact
+	e.Fact = held.Holds.Explain("a hold will stop the deployment at the new values for %s", report.Names(held.Units)).Fact
 	run.Problems = append(run.Problems, warning.Explained(e))
 }

@@ -59,10 +59,10 @@ func (d description) logUntested(found untested) (warnings []report.Problem) {
 	p := d.promotion
 	from := p.envs.source.Environment
 	consequence := "not proven in " + from
-	fact := "this promotion has files that `" + from + "` has not run"
+	fact := report.Textf("this promotion has files that `%s` has not run", from)
 	if p.content.release != nil {
 		consequence = "the deployment will need an approval"
-		fact += ", so " + consequence
+		fact = report.Textf("%s, so %s", fact, consequence)
 	}
 	for _, text := range found.files {
 		note := report.Notef("UNPROVEN", "%s (%s)", text, consequence).Explained(report.Explain("%s", fact).Quoting(text))

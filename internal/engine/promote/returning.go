@@ -70,7 +70,7 @@ func (in *incoming) isHotfix(ctx context.Context) (bool, error) {
 func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, err error) {
 	returns, _, err := in.findReturns(ctx)
 	for _, c := range apply.Comebacks(in.view.Environment, returns) {
-		notes = append(notes, report.Notef("RETURNS", "%s", c.Message("this")).Explained(c.Explain("this promotion")))
+		notes = append(notes, report.Notef("RETURNS", "%s", c.Message("this")).Explained(c.Explain(report.Textf("this promotion"))))
 	}
 	return notes, err
 }
@@ -93,7 +93,7 @@ func (r *readiness) returning(ctx context.Context, service selection.Service) (s
 		if !fixed {
 			reason := "it would get " + apply.DescribeRelease(r.in.view.Environment, back.Rollback)
 			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override(service),
-				Because: apply.ExplainReturn("it would get", r.in.view.Environment, back.Rollback).Advising(overrideAdvice, strings.Join(service.Units, ","))}, nil
+				Because: apply.ExplainReturn(report.Textf("it would get"), r.in.view.Environment, back.Rollback).Advising(overrideAdvice, strings.Join(service.Units, ","))}, nil
 		}
 	}
 	return selection.Obstacle{}, nil

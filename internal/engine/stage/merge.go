@@ -45,7 +45,7 @@ func (op *Operation) MarkHeld(ctx context.Context, documents apply.Request, earl
 			u.Forecast.Held = u.Forecast.Held || slices.Contains(stopped.units, u.Unit)
 		}
 		fact := fmt.Sprintf("a hold in the earlier stage %s (%s) stops the changes to %s", t.name, stopped.holds[0].Reason, wording.Some(stopped.units, 5))
-		warnings = append(warnings, stopped.warning(fact, "the earlier stage `"+t.name+"`"))
+		warnings = append(warnings, stopped.warning(fact, report.Textf("the earlier stage `%s`", t.name)))
 	}
 	return warnings, nil
 }
@@ -74,9 +74,9 @@ func (s stoppage) and(more stoppage) stoppage {
 }
 
 // warning returns a fact with the remedy that lifts the holds. place names their environment for a page.
-func (s stoppage) warning(fact, place string) report.Problem {
+func (s stoppage) warning(fact string, place report.Text) report.Problem {
 	warning := report.Problem{Severity: report.Warning, Message: fact, Fix: "to lift it: " + s.holds.LiftCommand()}
-	e := s.holds.Explain("a hold in " + place + " stops the changes to " + report.Names(s.units))
+	e := s.holds.Explain("a hold in %s stops the changes to %s", place, report.Names(s.units))
 	return warning.Explained(e.Offering(s.holds.Remedy()).Concerning(s.units...))
 }
 

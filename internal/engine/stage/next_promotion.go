@@ -30,7 +30,7 @@ func (op *Operation) HeldUpstream(ctx context.Context, p plan.NextPromotion) ([]
 	}
 	first := stopped.holds[0]
 	fact := fmt.Sprintf("a hold in %s (%s) stops the changes to %s", first.Environment, first.Reason, wording.Some(stopped.units, 5))
-	return stopped.units, []report.Problem{stopped.warning(fact, "`"+first.Environment+"`")}, nil
+	return stopped.units, []report.Problem{stopped.warning(fact, report.Textf("`%s`", first.Environment))}, nil
 }
 
 // An upstream is one HeldUpstream in progress.

@@ -66,7 +66,7 @@ func (l layout) releaseSteps() (steps []string) {
 			steps = append(steps, l.remedyStep(r))
 		}
 		for _, advice := range p.Explanation.Advice {
-			steps = append(steps, marked(wording.Capitalize(advice))+".")
+			steps = append(steps, wording.Capitalize(prose.Clause(advice))+".")
 		}
 		if details := p.Explanation.Details; len(details) > 0 {
 			steps = append(steps, foldedDetails(details))

@@ -54,7 +54,7 @@ func (o Options) belowFact(e report.Explanation) (text string) {
 		text += "\n  - " + wording.Capitalize(o.advising(prose).Remedy(r))
 	}
 	for _, advice := range e.Advice {
-		text += "\n  - " + marked(wording.Capitalize(advice))
+		text += "\n  - " + wording.Capitalize(prose.Clause(advice))
 	}
 	if len(e.Details) > 0 {
 		text += "\n\n  " + strings.ReplaceAll(strings.TrimSpace(foldedDetails(e.Details)), "\n\n", "\n\n  ")
@@ -78,6 +78,3 @@ func paragraph(text string) string {
 	}
 	return text
 }
-
-// marked escapes the Fact or the Advice of an Explanation.
-func marked(text string) string { return prose.Marked(shorten(text, longestText)) }

@@ -68,17 +68,38 @@ func (s Style) Names(names []string, most int) string {
 func (s Style) Marked(text string) string {
 	var b strings.Builder
 	for i, part := range strings.Split(text, "`") {
-		words := strings.TrimSpace(part)
-		switch {
-		case i%2 == 1:
+		if i%2 == 1 {
 			b.WriteString(s.Code(part))
-		case words == "":
-			b.WriteString(part)
-		default: // Text may remove the spaces around the words
-			b.WriteString(strings.Replace(part, words, s.Text(words), 1))
+		} else {
+			b.WriteString(s.prose(part))
 		}
 	}
 	return b.String()
+}
+
+// Clause formats the fact or the advice of a problem.
+func (s Style) Clause(text report.Text) string {
+	const longestSpan, namesInList = 2000, 5
+	var b strings.Builder
+	for _, span := range text {
+		switch span.Kind {
+		case report.ProseSpan:
+			b.WriteString(s.prose(clip(span.Values[0], longestSpan)))
+		case report.CodeSpan, report.OptionSpan:
+			b.WriteString(s.Code(clip(span.Values[0], longestSpan)))
+		case report.NamesSpan, report.AllNamesSpan:
+			b.WriteString(s.Names(span.Values, namesInList))
+		case report.DateSpan:
+			b.WriteString(span.At.Format("2 January"))
+		}
+	}
+	return b.String()
+}
+
+// prose is Text, but keeps the spaces around the words.
+func (s Style) prose(text string) string {
+	words := strings.TrimSpace(text)
+	return strings.Replace(text, words, s.Text(words), 1)
 }
 
 // clip cuts text to a number of characters.

@@ -29,7 +29,7 @@ func Problems(run report.Run) []report.Problem {
 // Notices returns the Problems that the page of a run shows.
 func Notices(run report.Run) []report.Problem {
 	return slices.DeleteFunc(Problems(run), func(p report.Problem) bool {
-		omitted := p.Explanation != nil && p.Explanation.Fact == ""
+		omitted := p.Explanation != nil && p.Explanation.OffPage
 		return omitted || !run.IsAbout(p)
 	})
 }

@@ -111,16 +111,16 @@ func (l List) reinstating(earlier List) List {
 
 // Explain returns a fact that ends with who placed the newest hold and when, as in "SUBJECT (rolled back by `kim` on 30 December)".
 // It quotes the reasons of all holds.
-func (l List) Explain(subject string) *report.Explanation {
+func (l List) Explain(format string, arguments ...any) *report.Explanation {
 	newest := slices.MaxFunc(l, func(a, b Hold) int { return a.At.Compare(b.At) })
-	who, act := "an unknown user", "placed"
+	who, act := report.Textf("an unknown user"), "placed"
 	if newest.By != "" {
-		who = "`" + newest.By + "`"
+		who = report.Textf("`%s`", newest.By)
 	}
 	if newest.IsRollback() {
 		act = "rolled back"
 	}
-	e := report.Explain("%s (%s by %s on %s)", subject, act, who, report.Day(newest.At))
+	e := report.Explain("%s (%s by %s on %s)", report.Textf(format, arguments...), act, who, report.Day(newest.At))
 	for _, h := range l {
 		e = e.Quoting(h.Reason)
 	}
