@@ -60,6 +60,9 @@ func (s *ServiceSelector) ForPlan(ctx context.Context, r *plan.Request, names []
 
 // ForPromotion selects among the target's documents, because the target may have no Units yet.
 func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, names []string) error {
+	if len(names) > 0 {
+		r.Given = slices.Concat(r.Units, names)
+	}
 	return s.expandWith((*workset.Catalog).SelectRelease, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
 		view, request, err := s.promote.Specification(ctx, s.withReview(*r))
 		if err != nil {

@@ -29,11 +29,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A Request is one promotion.
 type Request struct {
 	Selection resource.PromotionSelection
+	// Given are the Units and services as the user named them, if the names of services have added Units to the Selection.
+	Given []string
 	// Source is the source's state. It is pinned, but not yet checked to be clean.
 	Source *promotionsource.Source
 	// From is the source environment.
@@ -76,6 +79,8 @@ type Release struct {
 	// Complete is set if the build gets all documents. Otherwise it gets those of Chosen, which are the released and the left-out Units.
 	Complete bool
 	Chosen   []string
+	// Added are the selected Units that the user did not name, with the reasons. They need not be released, or have changes.
+	Added []selection.Addition
 	// Services are the released services if they are independent, and nil otherwise.
 	Services []Service
 	// Needed are the Units that must be clean in the source; nil for all.

@@ -181,7 +181,6 @@ func (h *hotfix) selects(r root) bool {
 }
 
 func (h *hotfix) finish(ctx context.Context) error {
-	h.describeProducers()
 	for _, name := range h.result.Names() {
 		if err := h.proveOwnBuild(ctx, h.units[name]); err != nil {
 			return err

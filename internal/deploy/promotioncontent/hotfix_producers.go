@@ -55,12 +55,3 @@ func (h *hotfix) skipProducer(name string, err error) bool {
 	h.result.Warnings = append(h.result.Warnings, report.Notef("SKIPS", "%s is not promoted: %s", name, err).Explained(notPromoted(name, err.Error())))
 	return true
 }
-
-// describeProducers lists the added producers that are released.
-func (h *hotfix) describeProducers() {
-	for _, added := range h.ownArtifacts {
-		if h.result.Has(added.Unit) {
-			h.result.Notes = append(h.result.Notes, includesNote(added))
-		}
-	}
-}

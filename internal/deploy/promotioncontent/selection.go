@@ -7,7 +7,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -22,14 +21,20 @@ func (d *draft) selectUnits() ([]string, error) {
 		return nil, err
 	}
 	selected := d.withCompanions(slices.DeleteFunc(all, func(name string) bool { return !d.isRequested(name) }))
-	for _, added := range selected.Added {
-		d.result.Notes = append(d.result.Notes, includesNote(added))
-	}
+	d.result.Added = slices.Concat(d.serviceMembers(), selected.Added, d.ownArtifacts)
 	return selected.Units, nil
 }
 
-func includesNote(added selection.Addition) report.Note {
-	return report.Notef("INCLUDES", "%s is promoted too, because %s", added.Unit, added.Why())
+// serviceMembers returns the Units of the selection that the name of an undeclared service has brought in, with the reasons.
+func (d *draft) serviceMembers() []selection.Addition {
+	if d.Given == nil {
+		return nil
+	}
+	named := slices.Clone(d.Given)
+	for _, name := range d.Given {
+		named = append(named, d.Target.State.ServiceUnits[name]...)
+	}
+	return d.graph.Reasons(named, d.Selection.Units)
 }
 
 // withCompanions returns some Units and those that must be released with them.

@@ -134,7 +134,7 @@ func (c chooser) chooseRelease(ctx context.Context, leftOut selection.Exclusions
 	request.LeaveOut = leftOut
 	trial := reader.New(c.envs.target, request, c.documents, promoting(o, c.envs, content{source: c.source.state}))
 	release, err := promotioncontent.Choose(ctx, reader, promotioncontent.Request{
-		Selection: o.selection, Source: c.source.state, From: c.envs.source, Target: c.view, Trial: trial,
+		Selection: o.selection, Given: o.Given, Source: c.source.state, From: c.envs.source, Target: c.view, Trial: trial,
 		KeepValues: c.source.keepValues, LeaveOut: slices.Concat(leftOut.Units(), c.view.ReplayedLeftOut),
 		Settings: o.variant.Settings, WithoutOwnArtifacts: o.variant.isLegacy()})
 	if err != nil {

@@ -28,8 +28,12 @@ func (p *promotion) describe(ctx context.Context, view *environment.View) (descr
 	if err != nil || release == nil {
 		return description{promotion: p, warnings: risks}, err
 	}
+	included, err := p.findIncluded(ctx, view)
+	if err != nil {
+		return description{}, err
+	}
 	digests := release.DigestNotes(p.applier.Builder.Promoting.From)
-	return description{promotion: p, notes: slices.Concat(release.Notes, digests), warnings: slices.Concat(release.Warnings, risks)}, nil
+	return description{promotion: p, notes: slices.Concat(included, release.Notes, digests), warnings: slices.Concat(release.Warnings, risks)}, nil
 }
 
 // log logs the notes and the warnings, and returns the warnings.

@@ -51,6 +51,8 @@ type Request struct {
 	Partition string
 	// Units and Stacks limit a proven promotion to some services.
 	Units, Stacks []string
+	// Given are the Units and services as the user named them, if Units has the members of those services. Only reports use it.
+	Given []string
 	// SourceDesiredRevision is a commit of the source's desired ref, a tag or source commit that it ran, or LastPromoted; "" is its head.
 	SourceDesiredRevision string
 	// SpecificationRevision is the commit that documents and configuration are read from; "" is HEAD.

@@ -29,6 +29,7 @@ const (
 	StackRegrouped                // the Stack of both gains or loses Units
 	SharesDocuments               // restoring the other Unit's Stack or template changes it
 	OwnArtifact                   // the other Unit reads its Artifacts, and no unselected Unit reads it
+	ReadsArtifact                 // it reads the Artifacts of the other Unit
 )
 
 // Why returns the reason as a clause that can follow "because".
@@ -41,6 +42,7 @@ func (a Addition) Why() string {
 		StackRegrouped:  "its Stack gains or loses Units",
 		SharesDocuments: "it shares a Stack or template with " + a.Because,
 		OwnArtifact:     a.Because + " reads its Artifacts",
+		ReadsArtifact:   "it reads the Artifacts of " + a.Because,
 	}[a.Reason]
 }
 

@@ -34,7 +34,7 @@ func TestPromotionOfNamedService(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:     "leaves out the neighbour",
 			Succeeds: ship + "--service orders",
-			Then:     `prints NOTE this promotion of orders leaves out the files and settings of billing; omits SHARED; ran prod/orders; ` + onlyOrders,
+			Then:     `prints NOTE this promotion of orders leaves out the files and settings of billing; omits SHARED; omits INCLUDES; ran prod/orders; ` + onlyOrders,
 		}, {
 			Name:     "takes both by name",
 			Succeeds: ship + "--service orders,billing",
@@ -45,6 +45,11 @@ func TestPromotionOfNamedService(t *testing.T) {
 			Succeeds: ship + "--service orders",
 			Then: `prints INCLUDES network is promoted too, because orders depends on it; prints BRINGS network:
 				live prod/network v2; live prod/orders v2 input=v2; live prod/billing v1 input=v2`,
+		}, {
+			Name:     "lists a pending setting of the network",
+			Given:    "var prod/network size big; push",
+			Succeeds: "promote -e prod --service orders --dry-run",
+			Then:     "prints INCLUDES network is promoted too, because orders depends on it",
 		}, {
 			Name:     "the shared producer is a service too",
 			Given:    "release network v2; deploy dev",
@@ -61,6 +66,7 @@ func TestPromotionOfNamedService(t *testing.T) {
 			Succeeds: "promote -e prod --service orders --dry-run",
 			Then: `prints SHARED the service of orders consists of billing, network, orders
 				prints to promote it without billing, push this line in spec.policy of deployment/environments/prod/environment.yaml: promoteService: named
+				prints INCLUDES billing is promoted too, because it reads from network; omits network is promoted too
 				ship --service orders; live prod/billing unfinished input=v1`,
 		}, {
 			Name:     "a branch cannot loosen the policy",
@@ -76,7 +82,7 @@ func TestPromotionOfNamedService(t *testing.T) {
 			Name:     "a declared service stays whole",
 			Given:    "set prod spec.policy.serviceUnits {shop: [billing, orders]}; push",
 			Succeeds: ship + "--service orders",
-			Then:     "live prod/billing unfinished input=v1",
+			Then:     "omits INCLUDES; live prod/billing unfinished input=v1",
 		}, {
 			Name:    "a mistyped name",
 			Refuses: "promote -e prod --service ordres",
@@ -160,7 +166,18 @@ func TestWhatNamedServicesShare(t *testing.T) {
 			Name:     "an image",
 			Given:    "both image base orders; both image base billing; deploy dev; promote -e prod; deploy prod; release base v2; work",
 			Succeeds: "promote -e prod --service orders",
-			Then:     "prints INCLUDES base is promoted too; deploy prod; live prod/orders v2 image=v2 input=v1; live prod/billing v1 image=v2 input=v1",
+			Then: `prints INCLUDES base is promoted too; prints INCLUDES billing is deployed too, because it reads the Artifacts of base
+				omits orders is deployed too; deploy prod; live prod/orders v2 image=v2 input=v1; live prod/billing v1 image=v2 input=v1`,
+		}, {
+			Name:     "a migration without changes, behind a changed network",
+			Given:    "both unit migrate network; both set orders spec.dependsOn [migrate]; start; release network v2; work",
+			Succeeds: ship + "--service orders",
+			Then:     "prints network is promoted too; omits migrate is promoted too",
+		}, {
+			Name:     "its only consumer and its own test",
+			Given:    "both unit web orders; both unit smoke; both set smoke spec.rerunAfter [orders]; start; release web v2; release smoke v2; work",
+			Succeeds: ship + "--service orders",
+			Then:     "prints web is promoted too, because it reads from orders; prints smoke is promoted too, because it tests orders",
 		}, {
 			Name:     "a test of both",
 			Given:    test + "; start; release e2e v2; work",

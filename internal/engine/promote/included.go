@@ -1,0 +1,54 @@
+package promote
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// findIncluded returns a note for each Unit whose release a promotion with a selection changes, although the user did not name it. New
+// values from a producer are no release, but its new Artifacts are.
+func (p *promotion) findIncluded(ctx context.Context, view *environment.View) (notes []report.Note, _ error) {
+	release := p.content.release
+	if !p.order.selection.Limited() {
+		return nil, nil
+	}
+	in, err := p.newIncoming(ctx, view)
+	if err != nil {
+		return nil, unlessLost(ctx, err) // the build reports or replaces an invalid record
+	}
+	candidate, err := in.buildTrial(ctx)
+	if err != nil {
+		return nil, ctx.Err() // the promotion's own build reports it
+	}
+	changed := slices.DeleteFunc(release.Names(), func(name string) bool { return !in.changes(ctx, candidate, name) })
+	named := release.Names()
+	for _, added := range release.Added {
+		named = slices.DeleteFunc(named, func(name string) bool { return name == added.Unit })
+		if slices.Contains(changed, added.Unit) {
+			notes = append(notes, report.Notef("INCLUDES", "%s is promoted too, because %s", added.Unit, added.Why()))
+		}
+	}
+	for _, reader := range selection.OfState(view.State).ArtifactReaders(changed) {
+		if !slices.Contains(named, reader.Unit) && !view.Origins().Hold(reader.Unit).Frozen() {
+			notes = append(notes, report.Notef("INCLUDES", "%s is deployed too, because %s", reader.Unit, reader.Why()))
+		}
+	}
+	return notes, nil
+}
+
+// changes reports whether a trial candidate gives a released Unit other files, settings or promoted values. A Unit that waits although
+// it has the last values of its producers is new, or reads a new value.
+func (in *incoming) changes(ctx context.Context, trial *desired.Candidate, name string) bool {
+	current, next := in.view.State.Unit(name), trial.Unit(name)
+	if current == nil || next == nil {
+		return true
+	}
+	compare := history.Comparer{Files: in.files, Environment: in.view.Environment, References: in.view.Origins().Recorded(current)}
+	return !compare.Same(ctx, history.VersionOf(current.Unit), history.VersionOf(next))
+}
