@@ -252,24 +252,3 @@ func (e *Engine) sources(ctx context.Context) (source.Tree, error) {
 	}
 	return source.OfWorktree(e.worktree), nil
 }
-
-// emit redacts an event, records it if it is a warning, and sends it to the Sink.
-func (e *Engine) emit(event report.Event) {
-	event = report.Masked(event, e.Masker.String)
-	e.warned.note(event)
-	if e.Sink != nil {
-		e.Sink.Event(event)
-	}
-}
-
-// Redact removes secrets from a run and its error.
-func (e *Engine) Redact(run report.Run, err error) (report.Run, error) {
-	run = report.MaskedRun(run, e.Masker.String)
-	run.Problems = append(run.Problems, e.warned.besides(run.Problems)...)
-	if err != nil {
-		if text := e.Masker.String(err.Error()); text != err.Error() {
-			err = errors.New(text) // unwrapping must not expose the secret
-		}
-	}
-	return run, err
-}

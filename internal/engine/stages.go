@@ -19,10 +19,5 @@ func (e *Engine) StageSession(r converge.Request, codes []string) stage.Session 
 
 // PredictConverge returns the redacted result of converge.Operation.Predict.
 func (e *Engine) PredictConverge(ctx context.Context, r converge.Request, after *environment.View) (operation.Outcome, error) {
-	outcome, err := e.converge.Predict(ctx, r, after)
-	if outcome.Effects != nil {
-		*outcome.Effects = outcome.Effects.Masked(e.Masker.String)
-	}
-	outcome.Run, err = e.Redact(outcome.Run, err)
-	return outcome, err
+	return e.Redact(e.converge.Predict(ctx, r, after))
 }

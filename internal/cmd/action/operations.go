@@ -60,16 +60,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	}
 	result.listEndpoints(ctx, e, req)
 	e.Inspect.NameDeployed(ctx, &result.Run)
-	if result.Drift != nil {
-		*result.Drift = report.MaskedRun(*result.Drift, e.Masker.String)
-	}
-	if result.Rollback != nil {
-		*result.Rollback = result.Rollback.Masked(e.Masker.String)
-	}
-	if result.Effects != nil {
-		*result.Effects = result.Effects.Masked(e.Masker.String)
-	}
-	result.Run, err = e.Redact(result.Run, err)
+	result.Outcome, err = e.Redact(result.Outcome, err)
 	if req.Operation == params.Status && err == nil {
 		text := &strings.Builder{}
 		err = export.WriteJSON(text, result.Run)

@@ -67,8 +67,8 @@ The plan goes to standard output, and progress to standard error.`,
 				}
 				different = outcome.Run.Result != report.RunClean && outcome.Run.Result != report.RunUnchanged
 				if markdown != "" && outcome.Run.Operation != "" {
-					run, _ := e.Redact(outcome.Run, nil) // also adds the warnings of the log
-					err = errors.Join(err, o.writeMarkdown(markdown, run))
+					redacted, _ := e.Redact(outcome, nil) // also adds the warnings of the log
+					err = errors.Join(err, o.writeMarkdown(markdown, redacted.Run))
 				}
 				return outcome, err
 			})

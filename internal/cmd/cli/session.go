@@ -123,7 +123,7 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 	if o.structured() {
 		e.Complete(c.Context(), &outcome.Run)
 	}
-	outcome.Run, err = e.Redact(outcome.Run, err)
+	outcome, err = e.Redact(outcome, err)
 	var forbidden []report.Problem
 	if err == nil { // as in the Action, a forbidden outcome keeps its result and its outputs
 		forbidden = o.failOn.CommandProblems(outcome)
@@ -200,7 +200,7 @@ func (o *globalOptions) withEngine(c *cobra.Command, op func(ctx context.Context
 	if err := onlyEnvironment(c, e); err != nil {
 		return err
 	}
-	_, err = e.Redact(report.Run{}, op(c.Context(), e))
+	_, err = e.Redact(operation.Outcome{}, op(c.Context(), e))
 	return err
 }
 

@@ -35,13 +35,13 @@ func (op *Operation) Predict(ctx context.Context, r Request, after *environment.
 	outcome := operation.Outcome{Run: p.run, Effects: &report.Effects{}}
 	switch {
 	case isRefusal(err):
-		outcome.Declined = err
+		outcome.Declined, outcome.OnHold = err, apply.Declined(err) == report.RunHeld
 		outcome.Run.Problems = append(outcome.Run.Problems, src.apply.Report.Refusal(report.Warning, "STALE", "", err))
 		return outcome, nil
 	case err != nil:
 		return operation.Outcome{}, err
 	case src.held != nil:
-		outcome.Declined = src.held
+		outcome.Declined, outcome.OnHold = src.held, true
 	}
 	for _, effect := range p.effects {
 		outcome.Effects.Units = append(outcome.Effects.Units, effect)

@@ -58,6 +58,8 @@ type Outcome struct {
 	RecordRequired bool
 	// Declined is the reason why a converge would not apply the planned documents, such as a hold; nil if it would.
 	Declined error
+	// OnHold reports that a hold has declined a predicted converge.
+	OnHold bool
 	// Gated reports that a converge ran behind a change gate.
 	Gated bool
 	// Drift is the drift that remains after a repair, as a verify run; nil without a repair.

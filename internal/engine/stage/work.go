@@ -3,7 +3,6 @@ package stage
 import (
 	"errors"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -53,7 +52,7 @@ func workOf(environment string, predicted operation.Outcome, independent bool) W
 	switch {
 	case len(w.Effects) > 0, w.Run.WouldPublish: // a converge that sets its documents aside still deploys published Units, such as a rollback's
 		w.State = Pending
-	case apply.Declined(predicted.Declined) == report.RunHeld:
+	case predicted.OnHold:
 		w.State, w.Reason = held, predicted.Declined
 	case predicted.Declined != nil:
 		w.State, w.Reason = Refused, predicted.Declined
