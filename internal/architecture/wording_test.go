@@ -45,7 +45,7 @@ func TestNoBranchingOnWording(t *testing.T) {
 
 var (
 	// messageName matches an expression that names a message.
-	messageName = regexp.MustCompile(`\.(Reason|Message|Err|Fix|Text)\b|\.Error\(\)|\.Failure\(\)|\b(reason|why|warning)\b`)
+	messageName = regexp.MustCompile(`\.(Reason|Message|Err|Fix|Text|PlanText|Word)\b|\.Error\(\)|\.Failure\(\)|\b(reason|why|warning)\b`)
 	// textSearch matches the functions that look for their second argument in their first.
 	textSearch = regexp.MustCompile(`^strings\.(Contains|(Has|Cut|Trim)(Prefix|Suffix)|Cut|(Last)?Index|Replace(All)?|EqualFold)$`)
 	word       = regexp.MustCompile(`(^|[^\\])[A-Za-z]{3}`)
@@ -59,6 +59,10 @@ func wordingTests(file ast.Node) (found []string) {
 			if textSearch.MatchString(types.ExprString(e.Fun)) && messageName.MatchString(types.ExprString(e.Args[0])) && hasWords(e.Args[1]) {
 				found = append(found, types.ExprString(e))
 			}
+		case *ast.SwitchStmt:
+			if e.Tag != nil && messageName.MatchString(types.ExprString(e.Tag)) && hasWordedCase(e) {
+				found = append(found, "switch "+types.ExprString(e.Tag))
+			}
 		case *ast.BinaryExpr:
 			left := types.ExprString(e.X)
 			isText := messageName.MatchString(left) || strings.HasSuffix(left, ".Operation")
@@ -70,6 +74,13 @@ func wordingTests(file ast.Node) (found []string) {
 		return true
 	})
 	return found
+}
+
+func hasWordedCase(s *ast.SwitchStmt) bool {
+	return slices.ContainsFunc(s.Body.List, func(clause ast.Stmt) bool {
+		c, ok := clause.(*ast.CaseClause)
+		return ok && slices.ContainsFunc(c.List, hasWords)
+	})
 }
 
 // hasWords reports whether an expression contains a string literal with a word.
@@ -89,6 +100,7 @@ func TestWordingTests(t *testing.T) {
 		`strings.HasPrefix(u.Reason.String(), "waits for ")`:     true,
 		`strings.Contains(strings.ToLower(reason), "promotion")`: true,
 		`err.Error() == "not found"`:                             true,
+		`note.Word == "HELD"`:                                    true,
 		`run.Operation != "plan"`:                                true,
 		`strings.Cut(err.Error(), "\n")`:                         false,
 		`strings.HasPrefix(path, "units/")`:                      false,

@@ -2,6 +2,7 @@ package driver
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -56,6 +57,8 @@ type Changes struct {
 	External []ResourceChange `json:"external,omitempty"`
 	// Unrefreshed reports that the plan did not read the live infrastructure, so the apply may do more.
 	Unrefreshed bool `json:"unrefreshed,omitempty"`
+	// Unplanned is a clause that says why the plan does not show the effects of a script. It is "" if it does.
+	Unplanned string `json:"-"`
 }
 
 // Any reports whether the plan changes anything.
@@ -70,30 +73,34 @@ func (c Changes) ChangesResources() bool {
 }
 
 // String returns the counts as "1 to create, 2 to update, 1 to replace, 3 to destroy, 1 to forget", zero counts left out, or "no changes".
-func (c Changes) String() string {
-	s := ""
-	add := func(n int, what string) {
+func (c Changes) String() string { return c.counts(func(v verb) string { return "to " + v.present }) }
+
+// Done returns the counts of changes that were applied, as in "1 created, 2 updated".
+func (c Changes) Done() string { return c.counts(func(v verb) string { return v.participle }) }
+
+type verb struct{ present, participle string }
+
+func (c Changes) counts(word func(verb) string) string {
+	var parts []string
+	add := func(n int, v verb) {
 		if n > 0 {
-			if s != "" {
-				s += ", "
-			}
-			s += fmt.Sprintf("%d %s", n, what)
+			parts = append(parts, fmt.Sprintf("%d %s", n, word(v)))
 		}
 	}
-	add(c.Create, "to create")
-	add(c.Update, "to update")
-	add(c.Replace, "to replace")
-	add(c.Destroy, "to destroy")
-	add(c.Forget, "to forget")
-	add(c.Move, "to move")
-	add(c.Import, "to import")
-	if s == "" {
-		if c.Outputs > 0 {
-			return wording.Count(c.Outputs, "output") + " to change"
-		}
-		return "no changes"
+	add(c.Create, verb{"create", "created"})
+	add(c.Update, verb{"update", "updated"})
+	add(c.Replace, verb{"replace", "replaced"})
+	add(c.Destroy, verb{"destroy", "destroyed"})
+	add(c.Forget, verb{"forget", "forgotten"})
+	add(c.Move, verb{"move", "moved"})
+	add(c.Import, verb{"import", "imported"})
+	switch {
+	case len(parts) > 0:
+		return strings.Join(parts, ", ")
+	case c.Outputs > 0:
+		return wording.Count(c.Outputs, "output") + " " + word(verb{"change", "changed"})
 	}
-	return s
+	return "no changes"
 }
 
 // A ResourceChange is one changed resource of a plan. Action is one of Actions.
@@ -112,7 +119,7 @@ const (
 	ScriptAddress = "commands.apply"
 	// TeardownScriptAddress takes its place in a teardown.
 	TeardownScriptAddress = "commands.destroy"
-	// UnplannedScript begins the text of a plan that cannot show the script's effects. A sentence with the reason follows.
+	// UnplannedScript begins the text of a plan with Changes.Unplanned, which follows as a sentence. Saved plans have only that text.
 	UnplannedScript = "The apply command will run. "
 )
 

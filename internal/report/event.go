@@ -128,6 +128,10 @@ type Note struct {
 	Brief, BriefWord string
 	// Routine marks a line that brief output omits, such as an expected wait. Logs always have it.
 	Routine bool
+	// Detail marks a line that a terminal writes only with --verbose. Previewed marks one that the last Preview may have made redundant.
+	Detail, Previewed bool
+	// Unit is set if the note is a remark on that Unit's result. Logs put the name before the Text.
+	Unit string
 	// Warning marks a risk. Brief output puts WARN before the Word.
 	Warning bool
 	// Explanation is that of its Problem, or nil.
@@ -142,6 +146,12 @@ func Notef(word, format string, arguments ...any) Note {
 // AsRoutine returns the note marked as routine.
 func (n Note) AsRoutine() Note {
 	n.Routine = true
+	return n
+}
+
+// AsDetail returns the note marked as a detail, which is also routine.
+func (n Note) AsDetail() Note {
+	n.Routine, n.Detail = true, true
 	return n
 }
 

@@ -100,6 +100,12 @@ func (u *UnitResult) Fail(message string) {
 	}
 }
 
+// FailWith is Fail for an error, whose place in a document it keeps.
+func (u *UnitResult) FailWith(err error) {
+	u.Fail(err.Error())
+	u.ErrAt = Problems(err)[0].Position
+}
+
 // Progress is the work that a run had done on a Unit before its final outcome.
 type Progress struct {
 	// Applied has the changes of the applies that succeeded, if the Unit has failed or waited since. Otherwise it is nil.

@@ -71,11 +71,11 @@ func problemOf(invalid *document.Error) Problem {
 func (s Severity) Word() string {
 	switch s {
 	case Error:
-		return "ERROR"
+		return LabelError
 	case Warning:
-		return "WARN"
+		return LabelWarn
 	}
-	return "NOTE"
+	return LabelNote
 }
 
 // A ProblemGroup is one problem and the other places that have it.

@@ -31,6 +31,8 @@ type UnitResult struct {
 	Adoption *AdoptionWarning
 	// Err is the whole error text of a failed Unit.
 	Err string
+	// ErrAt is the place in a document with which Err starts, or the zero value.
+	ErrAt Position
 	// Approval is the code with which an operator let the Unit run despite the review of its plan.
 	Approval string
 	// Approver is the user who gave the Approval. NeededApproval is the code that would unblock the Unit, if there is one.

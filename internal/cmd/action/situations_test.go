@@ -177,6 +177,7 @@ func migration(name string) report.UnitResult {
 	u := resting(name)
 	u.Reason = reason.Parse(u.SourceDir + "/002_add_orders.sql changed")
 	u.Changes = driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: driver.ScriptAddress, Action: "update"}}}
+	u.Changes.Unplanned = "the Unit has no plan command, so its effects are not shown"
 	u.PlanText = driver.UnplannedScript + "The Unit has no plan command, so its effects are not shown.\n"
 	return u
 }
@@ -219,6 +220,7 @@ func deployed(u report.UnitResult) report.UnitResult {
 
 func released(u report.UnitResult) report.UnitResult {
 	u.Release, u.PlanText = report.ReleaseName{Revision: reporttest.RevA, Subject: "Add orders (#7)"}, "uploaded 12 files\n"
+	u.Changes.Unplanned = ""
 	return u
 }
 

@@ -30,9 +30,8 @@ func (m UnitErrors) Fail(results []report.UnitResult, c *desired.Candidate) {
 		if pending := r.Is(report.Waiting, report.Planned) || len(d.Waits) > 0; !pending {
 			continue
 		}
-		r.Outcome = report.Failed
-		r.Err = mistake.Error()
-		r.Position = report.Problems(mistake)[0].Position
+		r.FailWith(mistake)
+		r.Position = r.ErrAt
 	}
 }
 

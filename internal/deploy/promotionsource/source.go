@@ -165,7 +165,7 @@ func (r Reader) Prove(ctx context.Context, repository *environment.Repository, f
 	}
 	s.Observed = proof.Commit
 	r.Emit(report.Notef("OBSERVED", "%s was clean at %s of %s",
-		report.Abbreviate(s.Desired.Revision()), report.Abbreviate(s.Observed.Revision()), s.Refs.Observed).AsRoutine())
+		report.Abbreviate(s.Desired.Revision()), report.Abbreviate(s.Observed.Revision()), s.Refs.Observed).AsDetail())
 	return nil
 }
 

@@ -75,7 +75,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 		result.Outcome = report.Blocked
 	}
 	if err != nil {
-		result.Fail(err.Error())
+		result.FailWith(err)
 	}
 	if unconfirmed, ok := errors.AsType[*review.UnconfirmedError](err); ok {
 		result = awaitingAnswer(result, unconfirmed, outcome.planFailure)

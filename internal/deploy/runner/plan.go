@@ -22,7 +22,7 @@ func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 			plan.Outputs = nil
 		}
 		if missing := w.missingImage(ctx, t, u.Log); missing != nil {
-			plan.Text = strings.TrimPrefix(strings.TrimRight(plan.Text, "\n")+"\nWARN    "+missing.Error()+"\n", "\n")
+			plan.Text = strings.TrimPrefix(strings.TrimRight(plan.Text, "\n")+"\n"+driver.WarningPrefix+missing.Error()+"\n", "\n")
 			plan.Warnings = append(plan.Warnings, missing.Error())
 		}
 		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err

@@ -65,7 +65,7 @@ func (w *Session) runCheck(ctx context.Context, check environment.PlanCheck, u d
 		return "", fmt.Errorf("plan-check, which cannot run: %w", err)
 	}
 	var output checkOutput
-	_, _ = fmt.Fprintln(u.Log, "RUN     plan-check")
+	_, _ = fmt.Fprintln(u.Log, driver.StepLine("plan-check"))
 	err = driver.Command{
 		Name: "plan-check", Path: "sh", Args: []string{"-e", "-c", check.Command}, Install: "plan-check needs a POSIX shell in PATH",
 		Dir: dir, Stdin: file, Log: io.MultiWriter(u.Log, &output), Mask: e.Masker, ReadOnly: true, Script: true,

@@ -31,7 +31,7 @@ func (w *Session) verify(ctx context.Context, t Task) report.UnitResult {
 		result.Changes = driver.Changes{Outputs: len(changed), OutputNames: changed}
 		result.PlanText = text
 		for line := range strings.Lines(text) {
-			w.executor.Emit(report.Notef("|", "%s", strings.TrimRight(line, "\n")).AsRoutine())
+			w.executor.Emit(report.Notef(report.LabelOutput, "%s", strings.TrimRight(line, "\n")).AsRoutine())
 		}
 		result.Reason = reason.OutputsOutdated.Naming(changed...)
 	case drift.Drifted:

@@ -74,6 +74,13 @@ func (*Driver) SecretNeed(op driver.Operation, u driver.Unit, _ string) driver.S
 
 const skippedByRollback = "rollbackPolicy is skip, so no command runs while the rollback's hold lasts, and the last outputs stay."
 
+// unplanned completes a plan that cannot show the effects of the apply command.
+func unplanned(u driver.Unit, plan driver.Plan, why string) driver.Plan {
+	plan.Changes.Unplanned = why
+	plan.Text = note(u, driver.UnplannedScript+wording.Capitalize(why)+".")
+	return plan
+}
+
 // Plan runs the plan command, if there is one and its inputs are known. It never runs apply.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	s := document.As[spec](u.Spec)
@@ -82,13 +89,10 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}
 	plan := driver.Plan{Changes: applyChange(u), Outputs: s.plannedOutputs(nil)}
 	if s.Commands.Plan == "" {
-		plan.Text = note(u, driver.UnplannedScript+"The Unit has no plan command, so its effects are not shown.")
-		return plan, nil
+		return unplanned(u, plan, "the Unit has no plan command, so its effects are not shown"), nil
 	}
 	if unknown := s.unknownVariables(u); len(unknown) > 0 {
-		plan.Text = note(u, fmt.Sprintf(driver.UnplannedScript+"The plan command was skipped, because it needs %s (known after apply).",
-			wording.List(unknown)))
-		return plan, nil
+		return unplanned(u, plan, "the plan command was skipped, because it needs "+wording.List(unknown)+" (known after apply)"), nil
 	}
 	run, err := d.newRun(u, s, "plan", s.Commands.Plan)
 	if err != nil {

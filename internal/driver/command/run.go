@@ -128,7 +128,7 @@ func (r *run) check(ctx context.Context) (changes bool, err error) {
 
 // execute logs the command's name and runs it.
 func (r *run) execute(ctx context.Context) error {
-	_, _ = fmt.Fprintln(r.unit.Log, "RUN     "+r.command.Name) // a full log must not stop the command
+	_, _ = fmt.Fprintln(r.unit.Log, driver.StepLine(r.command.Name)) // a full log must not stop the command
 	return r.unit.RunScripts(ctx, func() error { return r.command.Run(ctx) })
 }
 

@@ -35,7 +35,7 @@ func (t *transcript) warn(format string, args ...any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !slices.Contains(t.warnings, text) {
-		t.log("WARN    %s", text)
+		t.log(driver.WarningPrefix+"%s", text)
 		t.warnings = append(t.warnings, text)
 	}
 }

@@ -26,7 +26,7 @@ func checkArchives(ctx context.Context, u driver.Unit) (warnings []string, err e
 	}
 	warnings, err = chart.CheckArchives(ctx, u)
 	for _, warning := range warnings {
-		_, _ = fmt.Fprintln(u.Log, "WARN    "+warning) // a full transcript must not stop the delivery
+		_, _ = fmt.Fprintln(u.Log, driver.WarningPrefix+warning) // a full transcript must not stop the delivery
 	}
 	return warnings, err
 }

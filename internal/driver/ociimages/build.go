@@ -48,7 +48,7 @@ func (b *builder) build(ctx context.Context) (*image, error) {
 		}
 	}
 	if b.settings.lacksCacheToken(b.env()) {
-		b.logf("WARN    buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: %s", cacheVariables)
+		b.logf(driver.WarningPrefix+"buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: %s", cacheVariables)
 	}
 	var img *image
 	if kit := b.buildKit(ctx); kit.writesLayouts {

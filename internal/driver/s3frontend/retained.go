@@ -15,6 +15,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // A page that is open during a deployment may load assets of the old release later. These assets are therefore retained in the bucket
@@ -92,7 +93,7 @@ func (s *session) readRetained(ctx context.Context) (retained, error) {
 	}
 	var list retained
 	if json.Unmarshal(data, &list) != nil || list == nil {
-		s.logf("WARN    %s is damaged and is ignored", retainedName)
+		s.logf(driver.WarningPrefix+"%s is damaged and is ignored", retainedName)
 		list = retained{}
 	}
 	return list, nil

@@ -38,7 +38,7 @@ func (s *session) build(ctx context.Context) (archive string, err error) {
 	}
 	s.logf("BUILD   %s", s.spec.describeBuild())
 	for _, command := range commands {
-		s.logf("RUN     %s", command.Name)
+		s.logf("%s", driver.StepLine(command.Name))
 		if err := s.unit.Checkout.WithGit(ctx, driver.GitInRoot, func() error { return command.Run(ctx) }); err != nil {
 			return "", err
 		}

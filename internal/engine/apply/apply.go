@@ -204,6 +204,6 @@ func (op *Operation) Tidy(ctx context.Context, view *environment.View) {
 func (op *Operation) ReportLineage(ctx context.Context, run *report.Run, head *gitstate.Snapshot) {
 	promotions := promotionsource.Reader{Store: op.Environments.Store, Emit: op.Report.Emit}
 	if run.Lineage = promotions.Lineage(ctx, run.Environment, head); run.Lineage != nil {
-		op.Report.Emit(report.Notef("LINEAGE", "%v", run.Lineage).AsRoutine())
+		op.Report.Emit(report.Notef("LINEAGE", "%v", run.Lineage).AsDetail())
 	}
 }

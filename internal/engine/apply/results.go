@@ -67,8 +67,7 @@ func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]repor
 			out[i].Reason = waitReason(d)
 		}
 		if d.Err != nil {
-			out[i].Outcome = report.Failed
-			out[i].Err = d.Err.Error()
+			out[i].FailWith(d.Err)
 		}
 		if len(out[i].Producers) == 0 && d.Declaration != nil && d.Declaration.Unit != nil {
 			out[i].Producers = slices.Clone(a.Documents().Producers[out[i].Unit])
@@ -144,7 +143,8 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 		a.op.Report.Emit(report.UnitState{Unit: d.Unit, State: report.Wait, Reason: waitReason(d)})
 	}
 	if len(consumers) > 0 {
-		a.op.Report.Emit(report.Notef("WAIT", "until their producers have run: %s", wording.Some(consumers, 10)).AsRoutine())
+		a.op.Report.Emit(report.Note{Word: report.LabelWait, Text: "until their producers have run: " + wording.Some(consumers, 10),
+			Routine: true, Previewed: true})
 	}
 	for _, d := range c.Decisions {
 		a.op.Report.Fallbacks(d)

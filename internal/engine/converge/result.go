@@ -126,7 +126,10 @@ func (res result) explain(r *report.UnitResult, idle idleUnit) {
 	}
 	// If the new document cannot be built, the Unit fails even if its previous document was deployed.
 	if d, ok := res.source.candidate.Decision(r.Unit); ok && d.Err != nil {
-		r.Fail(cmp.Or(r.Err, d.Err.Error()))
+		if r.Err == "" {
+			r.FailWith(d.Err)
+		}
+		r.Fail(r.Err) // an error of its driver comes first
 	}
 }
 

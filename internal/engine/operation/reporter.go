@@ -140,7 +140,7 @@ func (rep Reporter) Diffs(units []report.ProposedUnit) {
 			rep.Emit(report.Notef("DIFF", "%s is %s", u.Unit, u.Change))
 		}
 		for _, line := range sanitize.Lines(u.Diff) {
-			rep.Emit(report.Notef("|", "%s", line))
+			rep.Emit(report.Notef(report.LabelOutput, "%s", line))
 		}
 	}
 }

@@ -61,7 +61,7 @@ func (k *forecast) awaited(waits []*expression.Unavailable) []report.Awaited {
 func (s *summary) reportApproximate(run report.Run) {
 	for _, r := range run.Units {
 		if r.Forecast != nil && r.Forecast.Certainty == report.Approximate {
-			s.report.Emit(report.Notef("APPROX", "%s: %s", r.Unit, r.Reason))
+			s.report.Emit(report.Note{Word: "APPROX", Unit: r.Unit, Text: r.Reason.String()})
 		}
 	}
 	if warning := phrase.Plain().OldValues(run); warning != "" {

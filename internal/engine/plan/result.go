@@ -67,7 +67,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	}
 	d := s.known.decision(r.Unit)
 	if d != nil && d.Err != nil { // the new document cannot be built, even if the published one could be planned
-		r.Fail(d.Err.Error())
+		r.FailWith(d.Err)
 	}
 	if f.Teardown {
 		f.Remade = d != nil && d.Declaration != nil
@@ -125,7 +125,7 @@ func (s *summary) addDestroyPlan(r *report.UnitResult) {
 	if plan.Is(report.Failed) {
 		r.Outcome = plan.Outcome
 		r.Action = plan.Action
-		r.Err = plan.Err
+		r.Err, r.ErrAt = plan.Err, plan.ErrAt
 	}
 }
 

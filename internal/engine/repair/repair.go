@@ -117,7 +117,7 @@ func remaining(converged report.Run, checked map[string]report.UnitResult) repor
 			checked[u.Unit] = u
 		case u.Is(report.Failed) && drifted.Outcome == report.Drifted:
 			drifted.Reason = reason.RepairFailed.List()
-			drifted.Err = u.Err
+			drifted.Err, drifted.ErrAt = u.Err, u.ErrAt
 			checked[u.Unit] = drifted
 		}
 	}

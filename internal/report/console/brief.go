@@ -150,16 +150,16 @@ func (t *Terminal) briefNote(to stream, n report.Note) {
 			n.Text = strings.Replace(n.Text, report.QuoteHold(t.brief.hold), ", despite the hold above", 1)
 		}
 		t.brief.warnings = append(t.brief.warnings, n.Text)
-	} else if n.Word == "HELD" {
+	} else if n.Word == report.LabelHeld {
 		t.brief.hold = n.Text
 	}
-	remark, followsItsUnit := strings.CutPrefix(n.Text, t.lastUnit+": ")
 	switch {
-	case n.Word == "|":
+	case n.Word == report.LabelOutput:
 		t.quote(n.Text)
-	case n.Word == "APPROX" && followsItsUnit:
-		t.say(to, continuation, remark)
+	case n.Unit != "" && n.Unit == t.lastUnit:
+		t.say(to, continuation, n.Text)
 	default:
+		n.Text = noteText(n)
 		word, message := briefLabel(n)
 		t.sayOnce(to, word, message)
 	}
@@ -171,15 +171,15 @@ var leadingUnits = lazyregexp.New(`^\S+(, \S+)*( and \d+ more)?: `)
 // briefLabel returns the label and the text of a note. Brief output has few labels, so most words follow WARN or NOTE in lower case.
 func briefLabel(n report.Note) (word, message string) {
 	switch n.Word {
-	case "FAILED", "ERROR":
-		return "FAILED", n.Text
-	case "HELD", "HOLD":
-		return "HELD", n.Text
-	case "WARN", "WAIT", "BRINGS":
+	case report.LabelFailed, report.LabelError:
+		return report.LabelFailed, n.Text
+	case report.LabelHeld, report.LabelHold:
+		return report.LabelHeld, n.Text
+	case report.LabelWarn, report.LabelWait, report.LabelBrings:
 		return n.Word, n.Text
-	case "NOTE", "NEXT":
+	case report.LabelNote, report.LabelNext:
 		if n.Warning {
-			return "WARN", n.Text
+			return report.LabelWarn, n.Text
 		}
 		return n.Word, n.Text
 	}
@@ -188,7 +188,7 @@ func briefLabel(n report.Note) (word, message string) {
 		topic += ":"
 	}
 	if n.Warning || isProblem(n) {
-		return "WARN", topic + " " + n.Text
+		return report.LabelWarn, topic + " " + n.Text
 	}
-	return "NOTE", topic + " " + n.Text
+	return report.LabelNote, topic + " " + n.Text
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
@@ -18,7 +19,7 @@ const continuation = " "
 func (t *Terminal) say(to stream, word, message string) {
 	given := sanitize.Lines(message)
 	prose := given[0]
-	if word == "WARN" || word == "FAILED" {
+	if word == report.LabelWarn || word == report.LabelFailed {
 		prose = remedyBelow(prose)
 	}
 	var lines []string
@@ -27,7 +28,7 @@ func (t *Terminal) say(to stream, word, message string) {
 	}
 	message = strings.Join(append(lines, given[1:]...), "\n")
 	units := ""
-	if word != "RESULT" && word != "NOTE" && word != "WARN" { // these may begin with another word and a colon
+	if word != report.LabelResult && word != report.LabelNote && word != report.LabelWarn { // these may begin with another word and a colon
 		units = strings.TrimSuffix(leadingUnits.FindString(message), ": ")
 	}
 	t.lines(to, []Line{{Word: word, spans: []span{{entity, units}, {text, message[len(units):]}}}})

@@ -138,7 +138,7 @@ func (t *Terminal) nextSteps(run report.Run) (steps []string) {
 		steps = append(steps, "to apply "+plans+", repeat the command with --approve "+strings.Join(codes, ","))
 	} else {
 		for _, line := range t.transcript.runFinished(run) {
-			if line.Word == "NEXT" {
+			if line.Word == report.LabelNext {
 				steps = append(steps, line.Text())
 			}
 		}

@@ -72,7 +72,7 @@ func runsCommand(r report.UnitResult) bool {
 // briefPlanned writes the summary of a Unit's plan, and the plan below it.
 func (t *Terminal) briefPlanned(r report.UnitResult, stopped reason.Stopped) {
 	t.sayOf(r.Unit, "PLAN", planSummary(r, stopped))
-	if r.Changes.Any() && !strings.HasPrefix(r.PlanText, driver.UnplannedScript) {
+	if r.Changes.Any() && r.Changes.Unplanned == "" {
 		t.quotePlan(r)
 	}
 }
@@ -83,21 +83,15 @@ func planSummary(r report.UnitResult, stopped reason.Stopped) string {
 	if runsCommand(r) {
 		summary = "will run"
 	}
-	whyNoPlan, hasNoPlan := strings.CutPrefix(r.PlanText, driver.UnplannedScript)
+	hasNoPlan := r.Changes.Unplanned != ""
 	onlyFollows := hasNoPlan && r.Reason.StartsWith(reason.NewResults) // as a smoke test does
 	if len(r.Reason) > 0 && !onlyFollows {
 		summary += " (" + r.Reason.Plain(stopped) + ")"
 	}
 	if hasNoPlan {
-		summary += "; " + asClause(whyNoPlan)
+		summary += "; " + r.Changes.Unplanned
 	}
 	return summary
-}
-
-// asClause returns a sentence without its capital letter and full stop.
-func asClause(sentence string) string {
-	first, rest, _ := strings.Cut(strings.TrimRight(sentence, ".\n"), " ")
-	return strings.ToLower(first) + " " + rest
 }
 
 // quotePlan writes a Unit's plan, if it has one.
@@ -108,12 +102,9 @@ func (t *Terminal) quotePlan(r report.UnitResult) {
 	t.brief.afterQuote = plan != ""
 }
 
-var pastTense = strings.NewReplacer("to create", "created", "to update", "updated", "to replace", "replaced", "to destroy", "destroyed",
-	"to forget", "forgotten", "to move", "moved", "to import", "imported", "to change", "changed")
-
 // accomplished describes a successful apply or teardown, as in "1 updated, 3s".
 func accomplished(r report.UnitResult) string {
-	done := pastTense.Replace(r.Changes.String())
+	done := r.Changes.Done()
 	switch {
 	case runsCommand(r):
 		done = "ran"
@@ -131,7 +122,7 @@ func (t *Terminal) briefFailed(r report.UnitResult, output []string) {
 	t.brief.stopped[r.Unit] = reason.StopFailed
 	failure := sanitize.Lines(strings.TrimSpace(cmp.Or(r.Err, r.Reason.Plain(t.brief.stopped))))
 	step, _, _ := strings.Cut(failure[0], ":")
-	if len(output) > 0 && output[0] == "RUN     "+step { // the error names the step
+	if len(output) > 0 && output[0] == driver.StepLine(step) { // the error names the step
 		output = output[1:]
 	}
 	if len(output) > 0 && t.brief.afterQuote {

@@ -1,6 +1,10 @@
 package console
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
 
 // Colour reports whether a stream should be coloured (docs/spec/inspection.md, section 8). Empty variables count as unset,
 // and FORCE_COLOR=0 turns colour off.
@@ -90,7 +94,7 @@ func wordRole(word, message string) role {
 		return success
 	case "WAIT", "REFRESH", "SKIP", "RETRY", "DRY", "MANUAL", "DRIFT", "UNSCOPED", "APPROVE", "DECLINED", "WARN", "LOCKED", "UNSAVED":
 		return warning
-	case "FAILED", "BLOCKED", "ERROR", "INVALID":
+	case report.LabelFailed, report.LabelBlocked, report.LabelError, report.LabelInvalid:
 		return failure
 	case "READY", "CHANGED", "RUN", "NEXT", "PROMOTE", "PIN", "VERIFY", "PLAN", "REVIEW":
 		return focus

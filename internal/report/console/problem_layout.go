@@ -60,7 +60,9 @@ func opensQuote(message string, i int) bool {
 }
 
 // isProblem reports whether a note is a warning or an error.
-func isProblem(n report.Note) bool { return n.Word == "WARN" || wordRole(n.Word, "") == failure }
+func isProblem(n report.Note) bool {
+	return n.Word == report.LabelWarn || wordRole(n.Word, "") == failure
+}
 
 // FailureLines renders the error that ends a command, with one FAILED entry per cause. Its prose wraps at a positive width.
 func FailureLines(err error, width int) []Line {

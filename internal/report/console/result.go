@@ -15,7 +15,7 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 		if run.Result == report.RunFailed {
 			return nil
 		}
-		return []Line{{Word: "NEXT", spans: []span{{text, next(run)}}}}
+		return []Line{{Word: report.LabelNext, spans: []span{{text, next(run)}}}}
 	}
 	name := map[report.Operation]string{report.OpConverge: "Convergence", report.OpVerify: "Verification"}[run.Operation]
 	if name == "" {
@@ -23,28 +23,28 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 	}
 	lines := []Line{
 		headline(name+" result for ", run.Environment),
-		{Word: "RESULT", spans: []span{{text, verdict(run)}}},
+		{Word: report.LabelResult, spans: []span{{text, verdict(run)}}},
 	}
 	held, promoted := report.SplitHeld(run.NextPromotion)
 	if len(promoted) > 0 {
 		next := report.Run{Units: promoted}
 		sentence := fmt.Sprintf("the next promotion (%s): %s",
 			many(report.Named(next, report.Planned, report.Waiting, report.Failed, report.Unchanged)), report.CountPlan(next))
-		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
+		lines = append(lines, Line{Word: report.LabelNext, spans: []span{{text, sentence}}})
 	}
 	if units := slices.Concat(run.AfterLift, held); len(units) > 0 {
 		sentence := fmt.Sprintf("once the hold is lifted: %s", report.CountPlan(report.Run{Units: units}))
-		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
+		lines = append(lines, Line{Word: report.LabelNext, spans: []span{{text, sentence}}})
 	}
 	if len(run.NextDestroys) > 0 {
-		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, "the next converge destroys the resources of " + many(run.NextDestroys)}}})
+		lines = append(lines, Line{Word: report.LabelNext, spans: []span{{text, "the next converge destroys the resources of " + many(run.NextDestroys)}}})
 	}
 	if codes := report.TeardownApproval(run); codes != "" {
 		sentence := "to approve the whole teardown, run converge with --approve, or start a manual run with the input approve, set to " + codes
-		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
+		lines = append(lines, Line{Word: report.LabelNext, spans: []span{{text, sentence}}})
 	}
 	if sentence, ok := report.NoOp(run); ok {
-		lines = append(lines, Line{Word: "DONE", spans: []span{{text, sentence}}})
+		lines = append(lines, Line{Word: report.LabelDone, spans: []span{{text, sentence}}})
 	}
 	return lines
 }

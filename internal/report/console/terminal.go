@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
@@ -247,7 +248,7 @@ func (t *Terminal) output(e report.UnitOutput) {
 	}
 	for _, line := range sanitize.Lines(e.Line) {
 		a.last = append(a.last, strings.TrimSpace(line))
-		if message, isWarning := strings.CutPrefix(line, "WARN    "); isWarning {
+		if message, isWarning := strings.CutPrefix(line, driver.WarningPrefix); isWarning {
 			a.warnings = append(a.warnings, message)
 		}
 	}

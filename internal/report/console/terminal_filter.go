@@ -32,8 +32,7 @@ func (t *Terminal) isDetail(event report.Event) bool {
 	case report.RefRead, report.RefUpdated, report.RefKept:
 		return true
 	case report.Note:
-		repeatsPreview := e.Word == "WAIT" && t.listedConsumers
-		return repeatsPreview || e.Word == "OBSERVED" || e.Word == "LINEAGE"
+		return e.Detail || (e.Previewed && t.listedConsumers)
 	case report.RunFinished:
 		return t.ThenConverges && isDeployable(e.Run)
 	}

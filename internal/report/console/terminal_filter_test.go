@@ -47,7 +47,7 @@ func TestTerminalKeepsAHealthyRunShort(t *testing.T) {
 		report.RefRead{Plane: "desired", Ref: "desired/dev", Revision: reporttest.RevA},
 		report.Preview{Operation: "converge", Environment: "dev",
 			Actions: []report.PlannedAction{{Verb: report.WillApply, On: "net"}, {Verb: report.MayApply, On: "app"}}},
-		report.Notef("WAIT", "until their producers have run: app"),
+		report.Note{Word: report.LabelWait, Text: "until their producers have run: app", Previewed: true},
 		report.RefUpdated{Plane: "desired", Ref: "desired/dev", New: reporttest.RevB},
 		report.UnitStarted{Unit: "net", Kind: "Terraform", Action: report.Apply, Reason: reason.Parse("new Unit")},
 		report.UnitOutput{Unit: "net", Line: "Creating..."},

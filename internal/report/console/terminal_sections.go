@@ -37,7 +37,7 @@ func (t *Terminal) writeEvent(event report.Event, lines []Line) {
 		}
 		lines = slices.DeleteFunc(lines, func(l Line) bool {
 			repeatsHeading := l.Heading && t.section == runSection
-			repeatsResult := l.Word == "DONE" && !t.Verbose
+			repeatsResult := l.Word == report.LabelDone && !t.Verbose
 			return repeatsHeading || repeatsResult
 		})
 	}
@@ -47,7 +47,7 @@ func (t *Terminal) writeEvent(event report.Event, lines []Line) {
 // asIntermediate relabels the result of a plan that the same command goes on to deploy, so that the log has one RESULT.
 func asIntermediate(lines []Line) []Line {
 	for i := range lines {
-		if lines[i].Word == "RESULT" {
+		if lines[i].Word == report.LabelResult {
 			lines[i].Word = "PLAN"
 		}
 	}

@@ -101,11 +101,16 @@ func (t *Transcript) Lines(e report.Event) []Line {
 		if isProblem(e) {
 			e.Text = remedyBelow(e.Text)
 		}
-		return []Line{{Word: e.Word, spans: []span{{text, e.Text}}}}
+		return []Line{{Word: e.Word, spans: []span{{text, noteText(e)}}}}
 	case report.RunFinished:
 		return t.runFinished(e.Run)
 	}
 	return nil
+}
+
+// noteText returns the text of a note, after the name of its Unit.
+func noteText(n report.Note) string {
+	return report.Problem{Unit: n.Unit, Message: n.Text}.String()
 }
 
 func (t *Transcript) runStarted(e report.RunStarted) []Line {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
@@ -44,6 +45,11 @@ func TestAnnotationsOfAPlan(t *testing.T) {
 	warned := func(name string) report.UnitResult {
 		return report.UnitResult{Unit: name, Outcome: report.Unchanged, Position: shared, Warnings: []string{"deprecated"}}
 	}
+	invalid := func(name string, line int32, pointer, message string) report.UnitResult {
+		u := failed(name, "")
+		u.FailWith(&document.Error{File: name + ".yaml", Line: line, Column: 3, Pointer: pointer, Message: message})
+		return u
+	}
 	for name, c := range map[string]struct {
 		units    []report.UnitResult
 		problems []report.Problem
@@ -64,14 +70,14 @@ func TestAnnotationsOfAPlan(t *testing.T) {
 			want: []string{"warning modules/main.tf:4 Warning for a and b: deprecated", "notice :0 Plan for dev: no changes"}},
 		"a mistake in a shared module": {units: []report.UnitResult{failed("a", "on ../m/x.tf line 2, in module.a"), failed("b", "on ../m/x.tf line 2, in module.b"), unit("c", true, update)},
 			want: []string{"error m/x.tf:2 a and b in dev failed: on ../m/x.tf line 2, in module.a"}},
-		"a cycle": {units: []report.UnitResult{failed("a", "a.yaml:7:3: /spec/x: a cycle"), failed("b", "b.yaml:9:3: /spec/y: a cycle")},
+		"a cycle": {units: []report.UnitResult{invalid("a", 7, "/spec/x", "a cycle"), invalid("b", 9, "/spec/y", "a cycle")},
 			want: []string{"error a.yaml:7 a and b in dev failed: a cycle"}},
 		"two mistakes": {units: []report.UnitResult{failed("a", "one"), failed("b", "two")},
 			want: []string{"error a.yaml:1 a in dev failed: one", "error b.yaml:1 b in dev failed: two"}},
-		"a mistake that is also a warning": {units: []report.UnitResult{failed("a", "a.yaml:7:3: /spec/x: no such Unit")},
+		"a mistake that is also a warning": {units: []report.UnitResult{invalid("a", 7, "/spec/x", "no such Unit")},
 			problems: []report.Problem{{Severity: report.Warning, Unit: "a", Position: report.Position{File: "a.yaml", Line: 7, Pointer: "/spec/x"}, Message: "undefined"}},
 			want:     []string{"error a.yaml:7 a in dev failed: no such Unit"}},
-		"a mistake that is also a problem": {units: []report.UnitResult{failed("a", "a.yaml:7:3: bad")},
+		"a mistake that is also a problem": {units: []report.UnitResult{invalid("a", 7, "", "bad")},
 			problems: []report.Problem{{Severity: report.Error, Position: report.Position{File: "a.yaml", Line: 7, Column: 3}, Message: "bad"}},
 			want:     []string{"error a.yaml:7 Error in dev: bad"}},
 	} {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -84,6 +85,9 @@ func (u jsonUnit) result() (report.UnitResult, error) {
 		return report.UnitResult{}, errors.New("the plan has a unit of unknown certainty")
 	case slices.ContainsFunc(c.Resources, func(r driver.ResourceChange) bool { return !slices.Contains(driver.Actions(), r.Action) }):
 		return report.UnitResult{}, errors.New("the plan has a resource with an unknown action")
+	}
+	if why, unplanned := strings.CutPrefix(u.Plan, driver.UnplannedScript); unplanned {
+		c.Unplanned = why
 	}
 	return report.UnitResult{
 		Unit: u.Unit, Kind: u.Kind, Outcome: u.Outcome, Reason: u.Reason, PlanText: u.Plan, Err: u.Error, Tool: u.Tool,

@@ -77,7 +77,7 @@ func TestHeadline(t *testing.T) {
 func TestWill(t *testing.T) {
 	t.Parallel()
 	hidden := planned(script, report.Exact)
-	hidden.PlanText = driver.UnplannedScript
+	hidden.Changes.Unplanned = "the Unit has no plan command"
 	for want, u := range map[string]report.UnitResult{
 		"replace 1 resource, create 2 resources": planned(driver.Changes{Create: 2, Replace: 1, Outputs: 1}, report.Exact),
 		"change 1 output":                        planned(driver.Changes{Outputs: 1}, report.Exact),
@@ -134,7 +134,9 @@ func TestBecause(t *testing.T) {
 		"it reads <db.host> (the plan of db failed)":                     awaits("waits on db.host (the plan of db failed)", "the plan of db failed"),
 		"the plan uses the <dryFallback> of <inputs.a/b>":                {Forecast: &report.Forecast{Fallbacks: []report.Fallback{{At: "/spec/inputs/a~1b"}}}},
 
-		"app/spec/x is missing (source.path)":  failed("a.yaml:3:1: /spec/source: app/spec/x is missing (/spec/source/path)"),
+		"app/spec/x is missing (source.path)": {Outcome: report.Failed, Err: "a.yaml:3:1: /spec/source: app/spec/x is missing (/spec/source/path)",
+			ErrAt: report.Position{File: "a.yaml", Line: 3, Column: 1, Pointer: "/spec/source"}},
+
 		"prepare: no such file":                failed("prepare: exit status 2:\nbuilding\nno such file\n"),
 		"Unsupported argument":                 failed("terraform plan: exit status 1:\n\nError: Unsupported argument\n\n  on main.tf line 3"),
 		"Invalid block":                        failed("╷\n│ Error: Terraform encountered problems during initialisation\n╵\n╷\n│ Error: Invalid block\n╵"),

@@ -3,9 +3,8 @@ package phrase
 import (
 	"path/filepath"
 	"slices"
-	"strconv"
+	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -34,16 +33,11 @@ func Notices(run report.Run) []report.Problem {
 	})
 }
 
-// documentPosition matches the location at the start of an error in a document, with its JSON Pointer.
-var documentPosition = lazyregexp.New(`^([^\s:]+):(\d{1,9}):(\d{1,9}): (?:/\S+: )?`)
-
 // DocumentError splits the error of a Unit that failed because of a document into its location and its message.
 func DocumentError(u report.UnitResult) (at report.Position, message string, found bool) {
-	match := documentPosition.FindStringSubmatch(u.Err)
-	if match == nil || !u.Is(report.Failed) || !filepath.IsLocal(match[1]) {
+	if u.ErrAt.Line == 0 || !u.Is(report.Failed) || !filepath.IsLocal(u.ErrAt.File) {
 		return report.Position{}, "", false
 	}
-	line, _ := strconv.Atoi(match[2]) // the pattern allows only small numbers
-	column, _ := strconv.Atoi(match[3])
-	return report.Position{File: match[1], Line: line, Column: column}, Fields(u.Err[len(match[0]):]), true
+	message, found = strings.CutPrefix(u.Err, report.Problem{Position: u.ErrAt}.String())
+	return report.Position{File: u.ErrAt.File, Line: u.ErrAt.Line, Column: u.ErrAt.Column}, Fields(message), found
 }

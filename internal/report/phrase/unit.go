@@ -2,7 +2,6 @@ package phrase
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -15,9 +14,7 @@ func IsScript(u report.UnitResult) bool {
 }
 
 // HidesEffects reports whether the Unit runs a script that has no plan.
-func HidesEffects(u report.UnitResult) bool {
-	return IsScript(u) && strings.HasPrefix(u.PlanText, driver.UnplannedScript)
-}
+func HidesEffects(u report.UnitResult) bool { return u.Changes.Unplanned != "" }
 
 // IsDestructive reports whether the Unit is deleted, or a resource of it is destroyed, replaced or forgotten.
 func IsDestructive(u report.UnitResult) bool {

@@ -210,7 +210,7 @@ func (c *Checkout) runPrepare(ctx context.Context, u driver.Unit, scripts []stri
 			Dir: filepath.Join(u.Checkout.Dir, filepath.FromSlash(c.call.Source.Path)), Env: u.Env.Apply(c.sources.Env),
 			Log: u.Log, Mask: c.sources.Masker, ReadOnly: true, Script: true,
 		}
-		_, _ = fmt.Fprintln(u.Log, "RUN     "+command.Name)
+		_, _ = fmt.Fprintln(u.Log, driver.StepLine(command.Name))
 		if err := command.Run(ctx); err != nil {
 			return err
 		}

@@ -34,7 +34,7 @@ func (t *transcript) warn(format string, args ...any) {
 	}
 	t.mu.Unlock()
 	if !repeated {
-		t.log("WARN    %s", text)
+		t.log(driver.WarningPrefix+"%s", text)
 	}
 }
 
