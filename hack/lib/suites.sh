@@ -19,6 +19,7 @@ tools_for_test() {
     optional need_providers
     optional need_attesters
     optional need_sops
+    optional need_conftest
     optional need curl curl
     optional need openssl openssl
     optional need ssh openssh-client
@@ -81,7 +82,9 @@ tools_for_kube() {
     need git git
     need_terraform
     need_sops
+    need jq jq
     need_kubernetes
+    optional need_conftest
 }
 
 # Sets mirror to a filesystem mirror of the example's providers.

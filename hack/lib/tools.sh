@@ -5,6 +5,7 @@ ACTIONLINT_VERSION=1.7.12
 ACT_VERSION=0.2.87
 BUILDX_VERSION=0.34.1
 BUN_VERSION=1.5.0
+CONFTEST_VERSION=0.68.0
 COSIGN_VERSION=3.0.4
 GITEA_VERSION=1.25.5
 GOLANGCI_LINT_VERSION=2.12.2
@@ -124,6 +125,11 @@ need_tofu() {
 # need_sops: sops, for the tests of encrypted files.
 need_sops() {
     command -v sops >/dev/null || need_conda sops "$SOPS_VERSION" "go-sops=$SOPS_VERSION"
+}
+
+# need_conftest: conftest, for the recipe about policies.
+need_conftest() {
+    need_conda conftest "$CONFTEST_VERSION" "conftest=$CONFTEST_VERSION"
 }
 
 # need_terragrunt: Terragrunt, without the terraform that its package depends on.
