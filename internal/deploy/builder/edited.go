@@ -26,7 +26,9 @@ func (e Expansion) Edited(ctx context.Context, base Expansion) map[string]inputs
 		d := &e.Documents.Declarations[i]
 		old := before[d.Name()]
 		bothValid := old != nil && old.Unit != nil && d.Unit != nil
-		differs := !bothValid || old.Kind() != d.Kind() ||
+		// A Stack that has lost its document is still expanded from its template, so its Units have declarations in both commits.
+		addedOrRemoved := base.Documents.Defines(d.Name()) != e.Documents.Defines(d.Name())
+		differs := !bothValid || addedOrRemoved || old.Kind() != d.Kind() ||
 			!document.Equal(settings(base.builder.Scope.Configuration, old), settings(e.builder.Scope.Configuration, d))
 		switch {
 		case differs:

@@ -20,6 +20,11 @@ type edits struct {
 	fork fork
 }
 
+// removes reports whether the commit of head has removed the document of a Unit, or of its Stack.
+func (e edits) removes(head *apply.Applier, unit string) bool {
+	return !head.Documents().Defines(unit) && (e.base == nil || e.base.Documents().Defines(unit))
+}
+
 // EditedSince returns the Units that the commits after base have edited for a converge, sorted. It returns nil if that is unknown, or if
 // the converge does not deploy those documents.
 func (op *Operation) EditedSince(ctx context.Context, r ApplyRequest, base string) ([]string, error) {
@@ -65,7 +70,8 @@ func (p *planning) pullRequestEdits(ctx context.Context) (edits, error) {
 		return edited, err
 	}
 	for name := range head.Documents().Given { // an edit that waits for a promotion changes nothing yet
-		if edited.units[name] != inputs.OwnEdit || !p.known.rewrites(name) {
+		takesEffect := p.known.rewrites(name) || edited.removes(head, name)
+		if edited.units[name] != inputs.OwnEdit || !takesEffect {
 			edited.units[name] = inputs.Unedited
 		}
 	}
