@@ -39,6 +39,24 @@ type Attempt struct {
 	Inventory []string `json:"inventory"`
 	// BlockedPromotion is the digest of the promotion whose deployment was blocked, or "". It stays until a run may make changes.
 	BlockedPromotion string `json:"blockedPromotion,omitzero"`
+	// Blocked is the last blocked plan of the desired document, or nil.
+	Blocked *BlockedPlan `json:"blocked,omitzero"`
+}
+
+// A BlockedPlan says what an approval code allows, for a reader who cannot run the plan. It has no values.
+type BlockedPlan struct {
+	Code string `json:"code"`
+	// Changes begin with those that destroy or replace a resource. Omitted counts the changes that did not fit.
+	Changes []BlockedChange `json:"changes"`
+	Omitted int64           `json:"omitted"`
+	// UnlistedLosses reports that the plan may destroy or replace resources that Changes lacks.
+	UnlistedLosses bool `json:"unlistedLosses"`
+}
+
+// A BlockedChange is an action of a plan, such as "replace", and the address of its resource.
+type BlockedChange struct {
+	Action  string `json:"action"`
+	Address string `json:"address"`
 }
 
 // An AttemptOperation is the driver call of an Attempt.
@@ -100,6 +118,17 @@ var attemptShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Required("dirty", shape.AnyFlag, ""),
 	shape.Default("unrecordedOutputs", shape.AnyFlag, document.NewBool(false), ""),
 	shape.Optional("blockedPromotion", shape.AnyText, ""),
+	shape.Optional("blocked", blockedPlanShape, ""),
 	shape.Required("changed", shape.AnyTexts, ""),
 	shape.Required("changedOmitted", shape.AnyInteger, ""),
 	shape.Required("inventory", shape.AnyTexts, "")))
+
+var blockedPlanShape = shape.Open(shape.Object("",
+	shape.Required("code", shape.Text(nonEmpty), ""),
+	shape.Required("changes", shape.List(blockedChangeShape), ""),
+	shape.Required("omitted", shape.AnyInteger, ""),
+	shape.Required("unlistedLosses", shape.AnyFlag, "")))
+
+var blockedChangeShape = shape.Open(shape.Object("",
+	shape.Required("action", shape.AnyText, ""),
+	shape.Required("address", shape.AnyText, "")))

@@ -64,11 +64,46 @@ func (r *Reviewer) approval(s Subject, p driver.Proposal, objections []objection
 	if slices.ContainsFunc(r.policy.Approvals, func(given string) bool { return strings.HasPrefix(given, s.Unit.Name+":") }) {
 		texts = append(texts, "The given approval is for a different plan.")
 	}
-	return "", fmt.Errorf("%w: %s\n%w", ErrBlocked, strings.Join(texts, "\n"), &ApprovalError{Code: code})
+	return "", fmt.Errorf("%w: %s\n%w", ErrBlocked, strings.Join(texts, "\n"),
+		&ApprovalError{Code: code, Changes: r.blockedChanges(p, objections), UnlistedLosses: p.Incomparable != ""})
+}
+
+// blockedChanges returns the actions and redacted addresses that an approval lets through: the losses of the plan, and then the other
+// changes of the objections. A loss is listed even if it needs no approval itself, so that the list never looks harmless when the plan is not.
+func (r *Reviewer) blockedChanges(p driver.Proposal, objections []objection) (changes []changeset.Change) {
+	type key struct {
+		action  changeset.Action
+		address string
+	}
+	listed := map[key]bool{}
+	add := func(action changeset.Action, address string) {
+		if !listed[key{action, address}] {
+			listed[key{action, address}] = true
+			changes = append(changes, changeset.Change{Action: action, Address: address})
+		}
+	}
+	for _, lost := range lossOf(p).resources {
+		add(lost.Action, r.redact(lost.Address))
+		for _, content := range lost.Contents {
+			add(changeset.Destroy, r.redact(content))
+		}
+	}
+	for _, o := range objections {
+		for _, c := range o.changes {
+			add(c.Action, c.Address)
+		}
+	}
+	return changes
 }
 
 // An ApprovalError asks for the code that lifts a block.
-type ApprovalError struct{ Code string }
+type ApprovalError struct {
+	Code string
+	// Changes are those that the code lets through, without their attributes. The destructive ones come first.
+	Changes []changeset.Change
+	// UnlistedLosses is set if the plan cannot be read in full, so that the code may allow any change.
+	UnlistedLosses bool
+}
 
 func (e *ApprovalError) Error() string {
 	return "To apply exactly these changes, repeat the command with --approve, or start a manual run with the input approve, set to " + e.Code

@@ -68,6 +68,9 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	result.GuardedData = outcome.guardedData
 	if needed, ok := errors.AsType[*review.ApprovalError](err); ok {
 		result.NeededApproval = needed.Code
+		if t.journal != nil { // a plan records nothing
+			t.journal.AwaitsApproval(needed)
+		}
 	} else if result.Approval != "" {
 		result.Approver = e.approver()
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -13,6 +14,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
+
+// AwaitsApproval notes the blocked changes of the task, which Fail then records.
+func (j *Journal) AwaitsApproval(needed *review.ApprovalError) { j.needed = needed }
 
 // Fail records why the task did not succeed and adds the record to its result. cause is nil if the driver was never called.
 func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResult) {
@@ -52,6 +56,9 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 			record = j.record(previous, outcome)
 			if result.Is(report.Blocked) && j.Promotion != "" {
 				record.BlockedPromotion = j.Promotion
+			}
+			if j.needed != nil {
+				record.Blocked = j.blockedPlan(j.needed)
 			}
 			return j.writeAttempt(current, record, "Record unsuccessful")
 		})

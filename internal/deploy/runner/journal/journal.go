@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -66,6 +67,8 @@ type Journal struct {
 	series string
 	// announced are the first changes that the driver planned.
 	announced driver.Changes
+	// needed is the approval that the task's plan needs, or nil.
+	needed *review.ApprovalError
 
 	// These fields collect the driver's reports for the attempt record. See driver.Change and driver.Unit.Changed.
 	step, planned      string

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
@@ -33,6 +34,9 @@ func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 	if !j.begun && previous.Operation == j.Operation {
 		a.BlockedPromotion = previous.BlockedPromotion
 	}
+	if previous.UnitBlob == j.Unit.Blob { // the code may still be valid
+		a.Blocked = previous.Blocked
+	}
 	for _, change := range j.changed {
 		switch change = j.recordable(change); {
 		case slices.Contains(a.Changed, change):
@@ -44,6 +48,20 @@ func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 	}
 	a.ChangedOmitted = max(a.ChangedOmitted, previous.ChangedOmitted) // a sum would count a repeated change twice
 	return a
+}
+
+// blockedPlan returns the record of the changes for which a run has asked for an approval.
+func (j *Journal) blockedPlan(needed *review.ApprovalError) *resource.BlockedPlan {
+	plan := &resource.BlockedPlan{Code: needed.Code, Changes: []resource.BlockedChange{}, UnlistedLosses: needed.UnlistedLosses}
+	for _, c := range needed.Changes {
+		if len(plan.Changes) < maxRecordedChanges {
+			plan.Changes = append(plan.Changes, resource.BlockedChange{Action: string(c.Action), Address: j.recordable(c.Address)})
+			continue
+		}
+		plan.Omitted++
+		plan.UnlistedLosses = plan.UnlistedLosses || c.Action.Destructive()
+	}
+	return plan
 }
 
 // seriesAfter returns the DesiredRevision of the record that replaces previous. Consecutive attempts for the same document form a series,
