@@ -51,15 +51,25 @@ const (
 type RollbackPreview struct {
 	// Target is the desired commit to restore.
 	Target, Reason string
-	Units          []ProposedUnit
+	Units          []RestoredUnit
+}
+
+// A RestoredUnit is a Unit whose desired document a rollback changes. Its Effect has the restored release.
+type RestoredUnit struct {
+	Effect
+	// Service is the name of its Stack or declared service, or else its own.
+	Service string
+	// From is the release that the rollback withdraws.
+	From ReleaseName
 }
 
 // Masked redacts the preview with hide.
 func (p RollbackPreview) Masked(hide func(string) string) RollbackPreview {
 	p.Reason = hide(p.Reason)
-	p.Units = masked(p.Units, hide, func(u ProposedUnit, hide func(string) string) ProposedUnit {
+	p.Units = masked(p.Units, hide, func(u RestoredUnit, hide func(string) string) RestoredUnit {
 		u.Reason = u.Reason.Masked(hide)
-		u.Diff = hide(u.Diff)
+		u.Release = u.Release.Masked(hide)
+		u.From = u.From.Masked(hide)
 		return u
 	})
 	return p

@@ -114,7 +114,7 @@ func effectsIn(summary string) (effects []string) {
 	table, _, _ = strings.Cut(table, "|\n\n")
 	for _, row := range unitRow.FindAllStringSubmatch(table, -1) {
 		switch unit, action := row[1], row[2]; {
-		case action == "changed" && strings.Contains(summary, "holds them"): // a rollback
+		case action == "deploy" && strings.Contains(summary, "places a hold"): // a rollback
 			effects = append(effects, "deploy "+unit, "hold "+unit)
 		case action == "run; effects not shown": // a plan
 			effects = append(effects, "deploy "+unit)

@@ -93,9 +93,9 @@ func (op *Operation) Rollback(ctx context.Context, r Request) (operation.Outcome
 	case err != nil:
 		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	case r.Plan:
-		return s.plan(ctx, d)
+		return s.plan(ctx, view, d)
 	}
-	return s.concludeDry(run, view, d)
+	return s.concludeDry(ctx, run, view, d)
 }
 
 // deployment describes the converge that deploys the rollback. With a selection, it runs only the restored Units and their consumers.

@@ -37,7 +37,9 @@ type draft struct {
 	builder *Builder
 	change  *publish.Change
 	// after is the view with the change.
-	after   *environment.View
+	after *environment.View
+	// changes are the files and fields that it restores, by Unit.
+	changes map[string][]report.UnitChange
 	older   olderSecrets
 	notices []report.Problem
 }
@@ -92,7 +94,8 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 		return d, err
 	}
 	restored := d.after.State
-	d.change.Actions = restoreActions(d.change.Units, op.Inspect.RestoredChanges(ctx, view, restored, d.change.Units))
+	d.changes = op.Inspect.RestoredChanges(ctx, view, restored, d.change.Units)
+	d.change.Actions = restoreActions(d.change.Units, d.changes)
 	if err := s.images.run(ctx, view, restored); err != nil {
 		return d, err
 	}
@@ -134,21 +137,21 @@ func (s *steps) publish(ctx context.Context, view *environment.View) (publicatio
 }
 
 // plan asks the drivers for the changes of a draft.
-func (s *steps) plan(ctx context.Context, d draft) (operation.Outcome, error) {
-	preview := s.preview(d)
+func (s *steps) plan(ctx context.Context, view *environment.View, d draft) (operation.Outcome, error) {
+	preview := s.preview(ctx, view, d)
 	planned, err := s.op.Plan(ctx, s.request.Target, d.after.State.Desired.Revision, d.change.Units)
 	s.addFindings(d, &planned.Run)
 	return operation.Outcome{Run: planned.Run, Rollback: preview}, err
 }
 
 // concludeDry reports the changes of a draft to the desired documents.
-func (s *steps) concludeDry(run report.Run, view *environment.View, d draft) (operation.Outcome, error) {
+func (s *steps) concludeDry(ctx context.Context, run report.Run, view *environment.View, d draft) (operation.Outcome, error) {
 	units := publish.Units(s.base, d.change.Edits)
 	s.op.Report.Diffs(units)
 	s.op.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
 		view.Refs.Desired, report.Abbreviate(d.builder.Target.Revision()), describeUnits(units)))
 	run.Result = report.RunPlanned
-	outcome := operation.Outcome{Run: run, Rollback: s.preview(d)}
+	outcome := operation.Outcome{Run: run, Rollback: s.preview(ctx, view, d)}
 	if !view.Gated() || len(d.change.Edits) == 0 {
 		outcome.Draft = &operation.Draft{View: d.after, Deployment: d.builder.deployment(s.request.Target, d.after.State)}
 	}
@@ -196,8 +199,4 @@ func (s *steps) addFindings(d draft, run *report.Run) {
 	run.Problems = append(run.Problems, d.notices...)
 	s.warn.pinnedInputs(d.after.State, run.Units)
 	s.op.warnAboutSecrets(d.older, run.Units)
-}
-
-func (s *steps) preview(d draft) *report.RollbackPreview {
-	return &report.RollbackPreview{Target: d.builder.Target.Revision(), Reason: s.request.Reason, Units: restoredUnits(s.base, d.change)}
 }

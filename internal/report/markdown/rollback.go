@@ -2,56 +2,72 @@ package markdown
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
-// RollbackPreview renders the target of a rollback and its changes to the desired documents. converge has the effects of the converge
-// that follows, and may be nil.
+// RollbackPreview renders the services and the releases of a rollback. converge has the effects of the converge that follows, and may be nil.
 func RollbackPreview(environment string, p report.RollbackPreview, converge *report.Effects, problems []report.Problem, o Options) Topic {
-	title := "Preview of the rollback of " + codeSpan(environment) + " to " + o.site().commitLink(p.Target)
+	const named = 5
 	o.Limit = o.limit(SummaryLimit)
 	l := layout{Options: o, run: report.Run{Problems: problems}}
-	further := furtherEffects(p, converge)
-	for _, u := range p.Units {
-		l.run.Focus = append(l.run.Focus, u.Unit)
-	}
-	for _, e := range further {
+	effects := rollbackEffects(p, converge)
+	for _, e := range effects {
 		l.run.Focus = append(l.run.Focus, e.Unit)
 	}
-	losses := l.losses(resultsOf(further))
-	head := losses + "\nReason: " + inline(p.Reason) + "\n"
+	var services []string
+	withdrawn := map[string]report.ReleaseName{}
+	for _, u := range p.Units {
+		withdrawn[u.Unit] = u.From
+		services = append(services, u.Service)
+	}
+	slices.Sort(services)
+	subjects := prose.Names(slices.Compact(services), named)
+
+	losses := l.losses(resultsOf(effects))
+	title, head := "Preview of the rollback of "+codeSpan(environment), losses+"\nReason: "+inline(p.Reason)+"\n"
 	switch {
 	case len(p.Units) > 0:
-		head += "\nThe rollback restores these Units and holds them until the hold is lifted.\n"
-	case len(further) == 0:
+		title = "Preview of the rollback of " + subjects + " in " + codeSpan(environment)
+		head += "\nThe rollback restores " + subjects + " as of " + o.site().commitLink(p.Target) + ", and places a hold so that no deployment undoes it.\n"
+	case len(effects) == 0:
 		head += "\nNo Unit changes.\n"
 	}
-	rows, diffs := proposedChanges(p.Units)
-	rows.open = strings.TrimPrefix(rows.open, changesHeading)
-	others := l.effectTable(further, nil)
-	others.open = "\nThe job also does this:\n" + others.open
 	risks, remarks := l.problems()
 	mark := phrase.Changes
 	if losses != "" {
 		mark = phrase.Risky
 	}
-	return newTopic(mark, title, page{head: head, sections: []section{risks, rows, others, remarks, diffs}}, o.Limit)
+	return newTopic(mark, title, page{head: head, sections: []section{risks, l.effectTable(effects, nil, withdrawn), remarks}}, o.Limit)
 }
 
-// furtherEffects returns the effects of a converge on the Units that its rollback does not restore.
-func furtherEffects(p report.RollbackPreview, converge *report.Effects) []report.Effect {
+// rollbackEffects returns the effects on the restored Units, and then the other effects of the converge, which may be nil. The converge
+// decides the action on a restored Unit. If it has none, the Unit runs the restored version already, and is only held.
+func rollbackEffects(p report.RollbackPreview, converge *report.Effects) (effects []report.Effect) {
+	position := map[string]int{}
+	for i, u := range p.Units {
+		position[u.Unit] = i
+		if converge != nil {
+			u.Action = report.EffectHold
+		}
+		effects = append(effects, u.Effect)
+	}
 	if converge == nil {
-		return nil
+		return effects
 	}
-	restored := map[string]bool{}
-	for _, u := range p.Units {
-		restored[u.Unit] = true
+	for _, e := range converge.Units {
+		switch i, restored := position[e.Unit]; {
+		case !restored:
+			effects = append(effects, e)
+		case e.Action.Destroys() || e.Action == report.EffectFail:
+			effects[i] = e
+		default:
+			effects[i].Action, effects[i].Document = e.Action, e.Document
+		}
 	}
-	return slices.DeleteFunc(slices.Clone(converge.Units), func(e report.Effect) bool { return restored[e.Unit] && !e.Action.Destroys() })
+	return effects
 }
 
 // RollbackTargets renders the choices of a rollback without a revision. input is the input that takes one of them.

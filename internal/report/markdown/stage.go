@@ -24,7 +24,7 @@ func NextStage(plans []StagePlan, o Options) (topics []Topic) {
 	for _, plan := range plans {
 		l := layout{Options: o, run: plan.Run, groups: phrase.Grouping{Subject: phrase.Plan}}
 		risks, remarks := l.problems()
-		body := page{head: l.losses(resultsOf(plan.Effects)) + "\n" + l.nextJob(plan) + "\n", sections: []section{risks, l.effectTable(plan.Effects, plan.Warnings), remarks}}
+		body := page{head: l.losses(resultsOf(plan.Effects)) + "\n" + l.nextJob(plan) + "\n", sections: []section{risks, l.effectTable(plan.Effects, plan.Warnings, nil), remarks}}
 		topics = append(topics, newTopic(phrase.Waiting, "Next: deployment to "+codeSpan(plan.Environment), body, o.Limit))
 	}
 	return topics
@@ -47,8 +47,8 @@ func (l layout) nextJob(plan StagePlan) string {
 	return subject + " This list compares documents and source files; no plan has run."
 }
 
-// effectTable lists the effects of a converge, with the warnings about their Units.
-func (l layout) effectTable(effects []report.Effect, warnings map[string]string) section {
+// effectTable lists the effects of a converge, with the warnings about their Units and the releases that they leave, both by Unit.
+func (l layout) effectTable(effects []report.Effect, warnings map[string]string, from map[string]report.ReleaseName) section {
 	actions := map[string]string{}
 	for _, e := range effects {
 		text := string(e.Action)
@@ -61,7 +61,13 @@ func (l layout) effectTable(effects []report.Effect, warnings map[string]string)
 		actions[e.Unit] = text
 	}
 	action := func(u report.UnitResult) string { return actions[u.Unit] }
-	release := func(u report.UnitResult) string { return l.site().release(u.Release) }
+	release := func(u report.UnitResult) string {
+		old, next := l.site().release(from[u.Unit]), l.site().release(u.Release)
+		if old == "" || next == "" || old == next {
+			return next
+		}
+		return old + " → " + next
+	}
 	return l.unitTable(resultsOf(effects), column{"Action", action}, column{"Because", cell.Because}, column{"Release", release})
 }
 

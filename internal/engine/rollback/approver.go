@@ -1,0 +1,69 @@
+package rollback
+
+import (
+	"context"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// preview describes a draft for the approver of its job: the services, their releases, and the files and fields that return.
+func (s *steps) preview(ctx context.Context, view *environment.View, d draft) *report.RollbackPreview {
+	p := &report.RollbackPreview{Target: d.builder.Target.Revision(), Reason: s.request.Reason}
+	action := report.EffectDeploy
+	if view.Gated() {
+		action = report.EffectPropose
+	}
+	namer, services := s.op.Inspect.NewNamer(view.Scope), selection.OfState(d.after.State)
+	for _, name := range d.change.Units {
+		u := report.RestoredUnit{Effect: report.Effect{Unit: name, Action: action, Reason: reasonOf(d.changes[name])}, Service: name}
+		if service := services.ServiceOf(name); service.Stack || service.Declared {
+			u.Service = service.Name
+		}
+		if now := view.State.Unit(name); now != nil {
+			u.From = namer.Name(ctx, history.VersionOf(now.Unit))
+		}
+		if then := d.after.State.Unit(name); then != nil {
+			u.Release = namer.Name(ctx, history.VersionOf(then.Unit))
+			if source := then.Source(); source != nil {
+				u.SourceDir = source.Path
+			}
+		}
+		if u.From != u.Release && u.From.String() == u.Release.String() { // one version with other files
+			u.From, u.Release = u.From.Commit(), u.Release.Commit()
+		}
+		p.Units = append(p.Units, u)
+	}
+	return p
+}
+
+// reasonOf names the files and the fields that a rollback changes in a Unit, as its author knows them.
+func reasonOf(changes []report.UnitChange) reason.List {
+	const named = 3
+	var edited []string
+	var others reason.List
+	for _, c := range changes {
+		isField := strings.HasPrefix(c.Subject, "/")
+		addsVersion := c.To != "" && c.Releases == "" // the names of the releases lack it
+		switch {
+		case c.Subject == report.SourceSubject:
+			edited = append(edited, c.Files...)
+		case isField && !addsVersion:
+			edited = append(edited, phrase.Field(c.Subject))
+		case isField:
+			c.Subject = phrase.Field(c.Subject)
+			fallthrough
+		default:
+			others = others.And(reason.Text(c.Description()))
+		}
+	}
+	if len(edited) == 0 {
+		return others
+	}
+	return reason.Edited.NamingSome(edited, named).And(others)
+}
