@@ -3,7 +3,25 @@ package report
 import (
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 )
+
+// An ApprovalCode is a code that an operator has given to a job, with the changes that it approves. Its texts are redacted.
+type ApprovalCode struct {
+	Code, Unit string
+	// Recorded is set if a blocked run has stored the changes. Otherwise they are unknown, and the other fields are empty.
+	Recorded bool
+	// Whole is the action on a Unit whose tool has no plan of resources, or "".
+	Whole changeset.Action
+	// Changes have only actions and addresses. Omitted counts the further ones.
+	Changes []changeset.Change
+	Omitted int
+	// UnlistedLosses is set if the code may destroy or replace resources that Changes lacks.
+	UnlistedLosses bool
+	// RunURL is the page of the blocked run, or "".
+	RunURL string
+}
 
 // TeardownApproval returns the approval codes of all pending teardowns, separated by commas. An environment's policy may require an
 // operator to approve each destroy with a code. Passing this list to the option approve lets the next run finish all of them.

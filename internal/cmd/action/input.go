@@ -91,7 +91,7 @@ func (p *parser) list(o params.Option) (values []string) {
 	case o.List == params.Names:
 		return p.names(o.Name, value)
 	case o.List == params.Words:
-		return strings.Fields(strings.ReplaceAll(value, ",", " "))
+		return words(value)
 	}
 	for line := range strings.Lines(value) {
 		if line = strings.TrimSpace(line); line != "" {
@@ -100,6 +100,9 @@ func (p *parser) list(o params.Option) (values []string) {
 	}
 	return values
 }
+
+// words splits a list of the kind params.Words.
+func words(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
 
 // units combines the inputs unit and units.
 func (p *parser) units() []string {

@@ -92,9 +92,10 @@ type step struct {
 	all report.Run
 	// tally sums up the operations for the step's outputs.
 	tally tally
-	// result and topics make up the job summary. result is nil before the first operation.
-	result *stepResult
-	topics []markdown.Topic
+	// leading, result and topics make up the job summary, in this order. result is nil before the first operation.
+	leading []markdown.Topic
+	result  *stepResult
+	topics  []markdown.Topic
 	// previous is the result of the last operation.
 	previous Result
 	// repair is the result of the step's drift repair, if it made one.

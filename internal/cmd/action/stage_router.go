@@ -188,9 +188,10 @@ func (s *step) optionsFor(environment string) markdown.Options {
 }
 
 // startSelected starts the job of the form's environment.
-func (s *step) startSelected(stages stage.Sequence) int {
+func (s *step) startSelected(ctx context.Context, ops Operations, stages stage.Sequence) int {
 	environment := s.event.Form["environment"]
 	if index := stages.Index(environment); index >= 0 {
+		s.announceApprovals(ctx, ops, environment)
 		return s.start(index, []string{environment})
 	}
 	return s.end(report.RunFailed, errNoStage(environment))

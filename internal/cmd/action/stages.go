@@ -57,7 +57,7 @@ func (s *step) route(ctx context.Context, ops Operations) int {
 			return s.end(report.RunFailed, err)
 		}
 	}
-	return s.startSelected(router.Stages)
+	return s.startSelected(ctx, ops, router.Stages)
 }
 
 // warnOfNewEnvironments warns about each environment that the workflow neither deploys nor omits.
@@ -98,7 +98,7 @@ func (s *step) deliver(ctx context.Context, ops Operations) int {
 			s.note("the promotion changes nothing in " + form["environment"] + ", so its job is not started")
 			return exitOK
 		}
-		return s.startSelected(router.Stages)
+		return s.startSelected(ctx, ops, router.Stages)
 	}
 	own := router.Stages.IndexOfJob(environment, s.gh.Getenv("GITHUB_JOB"))
 	switch {

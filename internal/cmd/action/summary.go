@@ -41,6 +41,7 @@ func (s *step) writeSummary() {
 	if s.result != nil {
 		topics = append(s.topicsOf(*s.result), topics...)
 	}
+	topics = slices.Concat(s.leading, topics)
 	if len(topics) > 0 {
 		s.warnOf(s.files().Summary(markdown.JobSummary(s.summaryOptions(), topics...)+"\n"), "the job has no summary")
 	}

@@ -86,9 +86,20 @@ func TestPageHasTheRowsOfTheApprovedJob(t *testing.T) {
 			approved("a deletion behind a change gate", "release db v2; push; apply -e dev --authored; remove dev/cache; "+gated, "operation=delete-removed",
 				"destroy later cache", "ran none"),
 			approved("a rollback of a producer", "release db v2; deploy dev", rollback+" unit=db",
-				"changed api, changed db", "ran dev/db dev/api"),
+				"deploy api, deploy db", "ran dev/db dev/api"),
 			approved("a rollback that finishes a deletion", "release db v2; deploy dev; remove dev/cache; push; "+mark+"cache", rollback,
-				"changed api, changed db, destroy cache", "live dev/db v1; live dev/cache none"),
+				"deploy api, deploy db, destroy cache", "live dev/db v1; live dev/cache none"),
+			approved("a rollback behind a change gate", "release cache v2; deploy dev; "+gated, rollback+" unit=cache",
+				"propose cache", "ran none"),
+			approved("a rollback of a release that never ran", "release cache v2; push; apply -e dev --authored", rollback+" unit=cache",
+				"hold cache", "ran none; live dev/cache v1"),
+			{Name: "a rollback names the service and its releases",
+				Given: "stack dev/shop; commit first; deploy dev; release shop v2; commit second; deploy dev",
+				Skips: "page operation=rollback reason=errors revision=previous stack=shop",
+				Prints: "Preview of the rollback of `shop` in `dev`…| Unit | Action | Because | Release |…" +
+					"| `shop/api` `modules/shop` | deploy | `modules/shop/release` changed | `… \"second\"` → `… \"first\"` |",
+				Then:   "omits inputHash; omits /terraform; prints terraform.variables.input v2…v1",
+				Allows: "deploy dev"},
 			approved("a rollback that has failed before", "release cache v2; deploy dev; break dev/cache; job "+rollback+" unit=cache; mend dev/cache",
 				rollback+" unit=cache", "deploy cache", "ran dev/cache; live dev/cache v1"),
 			approved("a lift of two holds", "hold -e dev --unit db --reason audit; hold -e dev --unit db --reason freeze", "operation=lift-hold",
@@ -96,5 +107,82 @@ func TestPageHasTheRowsOfTheApprovedJob(t *testing.T) {
 			approved("a reapply of a marked producer", "remove dev/db dev/api; push; "+mark+"db", "operation=reapply unit=db",
 				"none db", "ran none"),
 		},
+	}.Run(t)
+}
+
+func TestPageShowsWhatEachCodeApproves(t *testing.T) {
+	const (
+		blocked    = "unset dev/db spec.terraform.variables.disk; push; ! converge -e dev --yes; "
+		loss       = "[!CAUTION] > `db` destroys `disk`."
+		unrecorded = "may destroy or replace resources"
+		record     = "show observed/dev:.gitopsctr/attempts/units/db.json"
+	)
+	enginetest.Table{
+		Steps: formSteps,
+		Given: "unit dev/db; var dev/db disk hunter2; unit dev/cache; set dev spec.policy.destroy approve; deploy dev; mark good desired/dev",
+		Rows: []enginetest.Row{{
+			Name:   "a loss",
+			Given:  blocked + record + "; prints ${code}; omits hunter2",
+			Skips:  "page approve=${code}",
+			Prints: "### ⚠️ Approval for `dev`: the next job destroys or replaces resources…" + loss + "…`${code}`…- **destroy** `disk`",
+			Then:   "omits " + unrecorded,
+			Allows: "job approve=${code}; live dev/db v1; files observed/dev; omits attempts",
+		}, {
+			Name:   "a change that was not reviewed",
+			Given:  "set dev spec.policy.reviewedPlan require; release cache v2; push; ! converge -e dev --yes",
+			Skips:  "page approve=${code}",
+			Prints: "Approval for `dev`: the next job deploys blocked changes…- update `release`",
+			Then:   "omits CAUTION",
+			Allows: "job approve=${code}; live dev/cache v2",
+		}, {
+			Name:   "a loss among changes that were not reviewed",
+			Given:  "set dev spec.policy.destroy allow; set dev spec.policy.reviewedPlan require; var dev/db size 2; " + blocked,
+			Skips:  "page approve=${code}",
+			Prints: loss + "…- **destroy** `disk` - create `size`",
+			Allows: "job approve=${code}; live dev/db v1 size=2",
+		}, {
+			Name:   "a code that no run has recorded",
+			Given:  blocked,
+			Skips:  "page approve=db:0123456789abcdef",
+			Prints: "the next job " + unrecorded + "…`db` " + unrecorded,
+			Then:   "omits `disk`",
+			Allows: "job approve=db:0123456789abcdef; live dev/db v1 disk=hunter2",
+		}, {
+			Name:   "an approved job that has failed",
+			Given:  blocked + "break dev/db; job approve=${code}; mend dev/db",
+			Skips:  "page approve=${code}",
+			Prints: loss,
+			Allows: "job approve=${code}; live dev/db v1",
+		}, {
+			Name:     "the failure of another document",
+			Given:    blocked + "var dev/db disk bigger; push; break dev/db; ! converge -e dev --yes",
+			Succeeds: record,
+			Then:     "omits ${code}",
+		}, {
+			Name:   "a teardown",
+			Given:  "remove dev/db; push; delete unit db -e dev --yes; ! converge -e dev --yes",
+			Skips:  "page operation=delete-removed approve=${code}",
+			Prints: "`db` destroys `disk` and `release`.",
+			Allows: "job operation=delete-removed approve=${code}; live dev/db none",
+		}, {
+			Name:   "a rollback",
+			Given:  "var dev/db size 2; deploy dev; ! rollback -e dev --unit db --to ${good} --reason errors --converge --yes",
+			Skips:  "page operation=rollback unit=db reason=errors revision=${good} approve=${code}",
+			Prints: "`db` destroys `size`.",
+			Allows: "job operation=rollback unit=db reason=errors revision=${good} approve=${code}; live dev/db v1 disk=hunter2",
+		}, {
+			Name:   "a repair of drift",
+			Given:  "drift dev/db v1 disk=hunter2 size=2; ! reconcile -e dev --unit db --reapply --yes",
+			Skips:  "page operation=reapply unit=db approve=${code}",
+			Prints: "`db` destroys `size`.",
+			Allows: "job operation=reapply unit=db approve=${code}; live dev/db v1 disk=hunter2",
+		}, {
+			Name:   "no code",
+			Given:  "remove dev/cache; push",
+			Skips:  "page operation=delete unit=cache approve=keep-resources",
+			Prints: "stop managing",
+			Then:   "omits Approval",
+			Allows: "job operation=delete unit=cache approve=keep-resources; live dev/cache v1",
+		}},
 	}.Run(t)
 }

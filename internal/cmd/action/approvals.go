@@ -1,0 +1,42 @@
+package action
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// announceApprovals shows the approvers of an environment's job what the approval codes of the form allow, whatever its operation is.
+func (s *step) announceApprovals(ctx context.Context, ops Operations, name string) {
+	presets := s.event.Form.deployment(name)
+	codes := words(presets[len(presets)-1]["approve"])
+	if len(codes) == 0 {
+		return
+	}
+	approvals, err := s.explainCodes(ctx, ops, name, codes)
+	if err != nil {
+		s.warnOf(err, "the summary does not say what the approval codes approve")
+		approvals = stage.UnrecordedCodes(codes)
+	}
+	s.leading = append(s.leading, markdown.Approvals(name, approvals, s.summaryOptions()))
+}
+
+func (s *step) explainCodes(ctx context.Context, ops Operations, name string, codes []string) (approvals []report.ApprovalCode, _ error) {
+	job, err := s.parsePresets([]preset{{"operation": string(params.Status), "environment": name}})
+	if err != nil {
+		return nil, err
+	}
+	req := job.Requests[0]
+	req.Queued = QueuedRun{}
+	req.Call = readCall(func(e *engine.Engine) (err error) {
+		approvals, err = e.Stages.ExplainCodes(ctx, environment.Target{Environment: name}, codes)
+		return err
+	})
+	_, err = ops.Run(ctx, req, report.Serial())
+	return approvals, err
+}
