@@ -51,7 +51,8 @@ func (k ageCheck) findDropped(ctx context.Context) (_ *OlderError, warnings []re
 	}
 	for _, commits := range slices.Sorted(maps.Keys(dropping)) {
 		note := report.Notef("DROPS", "%s: this commit lacks %s, which %s has now", wording.Some(dropping[commits], 10), commits, k.view.Environment).
-			Explained(report.Explain("this removes commits from %s that `%s` has now", report.Names(dropping[commits]), k.view.Environment).Quoting(commits))
+			Explained(report.Explain("this removes commits from %s that `%s` has now", report.Names(dropping[commits]), k.view.Environment).Quoting(commits).
+				Advising("to keep them, merge them first"))
 		warnings = append(warnings, note)
 	}
 	return nil, warnings, nil

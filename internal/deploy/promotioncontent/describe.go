@@ -177,6 +177,9 @@ func (f *findings) notes() (notes []report.Note) {
 		if fact, warns := warningFacts[one.word]; warns {
 			note.Explanation = report.Explain(fact, report.Names(one.units)).Quoting(one.text)
 		}
+		if one.word == "DROPS" {
+			note.Explanation = note.Explanation.Advising("to keep a hotfix among them, merge it first")
+		}
 		notes = append(notes, note)
 	}
 	return notes

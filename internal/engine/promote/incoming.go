@@ -172,31 +172,45 @@ func (in *incoming) unmerged(ctx context.Context, name, head string) (string, er
 	return strings.Join(found, ", "), nil
 }
 
-// lost lists the commits, such as a hotfix, whose changes a Unit has now and would not have after the promotion, or returns "".
-func (in *incoming) lost(ctx context.Context, name string) (string, error) {
+// A loss lists the commits, such as a hotfix, whose changes a Unit has now and would not have after the promotion.
+type loss struct {
+	// commits is "" if there are none.
+	commits string
+	// unmerged is set if the source branch lacks some of them.
+	unmerged bool
+}
+
+// lost returns the loss of a Unit.
+func (in *incoming) lost(ctx context.Context, name string) (loss, error) {
 	has, gets, err := in.filesOf(ctx, name)
 	if err != nil {
-		return "", err
+		return loss{}, err
 	}
 	for _, f := range has {
 		next := promotionsource.VersionOf(f.Inputs, gets)
 		if next == "" && f.Name == name { // its own files have moved
 			next = in.release.Units[name].Revision
 		}
-		if commits, err := in.lacking(ctx, f.Content(in.files), next); commits != "" || err != nil {
-			return commits, err
+		commits, err := in.lacking(ctx, f.Content(in.files), next)
+		if err != nil {
+			return loss{}, err
+		}
+		if commits != "" {
+			unmerged, err := in.lacking(ctx, f.Content(in.files), in.policy.BranchHead)
+			return loss{commits: commits, unmerged: unmerged != ""}, err
 		}
 	}
 	from, err := in.view.Origins().Of(name)
 	if err != nil || from.Document == "" {
-		return "", err
+		return loss{}, err
 	}
 	documents := in.op.Sources.Documents(from.Document, in.documentsOf(name))
 	// If the source branch has these documents and the request does not, the job is late, and Guards.NotOlder decides.
 	if commits, err := in.lacking(ctx, documents, in.policy.BranchHead); commits == "" || err != nil {
-		return "", err
+		return loss{}, err
 	}
-	return in.lacking(ctx, documents, in.envs.revision)
+	commits, err := in.lacking(ctx, documents, in.envs.revision)
+	return loss{commits: commits, unmerged: true}, err
 }
 
 // lacking is promotionsource.Reader.Unmerged for commits that may be unknown or lost, which leaves nothing to compare.

@@ -192,19 +192,30 @@ func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Servi
 			continue
 		}
 		if commits, err := r.tried(ctx, name); commits != "" || err != nil {
-			reason := fmt.Sprintf("%s runs %s, which %s lacks", r.from, commits, r.in.policy.Branch)
+			reason := fmt.Sprintf("%s runs %s, which %s lacks; merge them into %[3]s first", r.from, commits, r.in.policy.Branch)
 			because := report.Explain("`%s` runs commits that `%s` lacks", r.from, r.in.policy.Branch).Quoting(commits).
+				Advising("merge them into `%s` first", r.in.policy.Branch).
 				Advising(overrideAdvice, strings.Join(service.Units, ","))
 			return selection.Obstacle{Cause: selection.Unmerged, Reason: reason + override(service.Service), Because: because}, err
 		}
-		if commits, err := r.in.lost(ctx, name); commits != "" || err != nil {
-			reason := fmt.Sprintf("%s would lose %s, which %s does not run", name, commits, r.from)
-			because := report.Explain("`%s` would lose commits that `%s` does not run", name, r.from).Quoting(commits).
+		if lost, err := r.in.lost(ctx, name); lost.commits != "" || err != nil {
+			keep := r.keepAdvice(lost)
+			reason := fmt.Sprintf("%s would lose %s, which %s does not run; %s", name, lost.commits, r.from, keep)
+			because := report.Explain("`%s` would lose commits that `%s` does not run", name, r.from).Quoting(lost.commits).
+				Advising("%s", keep).
 				Advising(overrideAdvice, strings.Join(service.Units, ","))
 			return selection.Obstacle{Cause: selection.LosesCommits, Reason: reason + override(service.Service), Because: because}, err
 		}
 	}
 	return r.returning(ctx, service.Service)
+}
+
+// keepAdvice says how to promote a service without a loss.
+func (r *readiness) keepAdvice(lost loss) report.Text {
+	if lost.unmerged {
+		return report.Textf("to keep them, merge them into `%s`, and promote again once `%s` runs them", r.in.policy.Branch, r.from)
+	}
+	return report.Textf("to keep them, promote again once `%s` runs them", r.from)
 }
 
 // unclean describes a Unit that the service needs and that is not clean in the source, or returns the zero value. It prefers a Unit that failed to

@@ -39,14 +39,20 @@ func TestServiceIsNotReady(t *testing.T) {
 			Name:      "the source runs an unmerged commit",
 			Given:     "checkout topic main; release cron trial; deploy dev; checkout main",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "which main lacks (name the service to promote it anyway)",
+			Says:      "which main lacks; merge them into main first (name the service to promote it anyway)",
 			Allows:    "live prod/cron v1; live prod/app v2; checkout main topic; push; ship; live prod/cron trial",
 		}, {
 			Name:      "it would lose a hotfix",
 			Given:     "hotfix app",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "app would lose…which dev does not run",
+			Says:      "app would lose…which dev does not run; to keep them, merge them into main, and promote again once dev runs them (name",
 			Allows:    "live prod/app fixed; ship --unit app; live prod/app v2",
+		}, {
+			Name:      "it would lose a hotfix that is merged, but not deployed in the source",
+			Given:     "hotfix app; release app fixed; push",
+			LeavesOut: "promote -e prod --converge --yes",
+			Says:      "app would lose…which dev does not run; to keep them, promote again once dev runs them (name",
+			Allows:    "deploy dev; promote -e prod --converge --yes; omits left out; live prod/app fixed",
 		}, {
 			Name:      "it is held",
 			Given:     "hold -e prod --unit cron --reason incident; release cron v2; deploy dev",
