@@ -172,6 +172,10 @@ func (r *reader) failedPush(othersChange bool) {
 		r.followStatus("test")
 		return
 	}
+	if liveWaits := othersChange || service != "cache"; !liveWaits && len(r.steps(page, "rollback")) == 0 { // only test has cache
+		r.followStatus("test")
+		return
+	}
 	r.rollBackAsOffered("test", service)
 	for _, step := range r.steps(page, "converge") {
 		before := r.everyDeployment()

@@ -76,13 +76,7 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 		s.announce(plans...)
 		return s.start(next.Index, names)
 	case next.Declined != nil:
-		err := fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", next.Declined.Environment, next.Declined.Reason)
-		if first == 0 || next.Declined.State == stage.Refused {
-			problem := problemsOf(err)[0].Explained(explainDeclined(*next.Declined))
-			s.topics = append(s.topics, markdown.Declined(next.Declined.Environment, problem, s.optionsFor(next.Declined.Environment)))
-			return max(s.fail(report.Serial(newSink(s.log)), err), s.end(report.RunFailed, nil))
-		}
-		s.stopStages(next.Declined.Environment, err.Error(), "", explainDeclined(*next.Declined))
+		return s.reportDeclined(ctx, router, *next.Declined, first == 0)
 	case first == 0:
 		s.topics = append(s.topics, markdown.UpToDate())
 		return s.runJob(ctx, ops, Job{Idle: "every environment of the workflow is up to date"}, nil)
@@ -90,17 +84,36 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 	return exitOK
 }
 
-// explainDeclined words the reason why an environment stops the later stages.
-func explainDeclined(work stage.Work) *report.Explanation {
-	consequence := report.Explain("`%s` cannot be deployed, so no later stage starts", work.Environment)
+// reportDeclined says why an environment is not deployed, and returns the exit code. isRoute is set in the job route.
+func (s *step) reportDeclined(ctx context.Context, router stage.Router, work stage.Work, isRoute bool) int {
+	consequence := ""
+	if work.State.Stops() && router.LaterStageWaits(ctx, router.Stages.Index(work.Environment)) {
+		consequence = ", so no later stage starts"
+	}
+	err := fmt.Errorf("%s cannot be deployed%s: %w", work.Environment, consequence, work.Reason)
+	problem := problemsOf(err)[0].Explained(explainDeclined(work, consequence))
+	code := exitOK
+	if isRoute || work.State == stage.Refused {
+		code = max(s.fail(report.Serial(newSink(s.log)), err), s.end(report.RunFailed, nil))
+	} else {
+		problem.Severity = report.Warning
+		s.warn(err.Error(), "")
+	}
+	s.topics = append(s.topics, markdown.Declined(work.Environment, problem, s.optionsFor(work.Environment)))
+	return code
+}
+
+// explainDeclined words the reason why an environment is not deployed. consequence continues that statement.
+func explainDeclined(work stage.Work, consequence string) *report.Explanation {
+	effect := report.Explain("`%s` cannot be deployed%s", work.Environment, consequence)
 	cause := report.ExplanationOf(work.Reason)
 	if cause == nil && work.State != stage.Refused && len(work.Run.LeftOut) > 0 {
 		cause = work.Run.LeftOut[0].Problem().Explanation
 	}
 	if cause == nil {
-		return consequence.Quoting(work.Reason.Error())
+		return effect.Quoting(work.Reason.Error())
 	}
-	return cause.Advising("until then, %s", consequence.Fact)
+	return cause.Advising("until then, %s", effect.Fact)
 }
 
 // stopStages warns that a job starts no later stage, although it has succeeded.

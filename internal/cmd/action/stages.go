@@ -133,6 +133,9 @@ func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Ro
 		return s.end(report.RunFailed, err)
 	}
 	if len(unfinished) > 0 {
+		if !router.LaterStageWaits(ctx, own) {
+			return exitOK
+		}
 		s.stopStages(environment, "this job starts no later stage, because work is left in "+strings.Join(unfinished, ", "),
 			"the job that finishes it continues, or else the next push or scheduled run",
 			report.Explain("this job starts no later stage, because work is left in %s", report.Names(unfinished)).

@@ -100,7 +100,7 @@ func (r stepResult) details(options markdown.Options) []markdown.Topic {
 // failureTopic describes an error outside the step's requests.
 func (s *step) failureTopic(err error) markdown.Topic {
 	if s.result != nil {
-		return markdown.StagesStopped(problemsOf(err)[0], s.summaryOptions())
+		return markdown.NoNextJob(problemsOf(err)[0], s.summaryOptions())
 	}
 	environment := s.gh.GetInput("environment")
 	if s.usesForm() {

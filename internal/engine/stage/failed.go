@@ -13,7 +13,8 @@ import (
 )
 
 // Rollbacks returns the rollbacks after which the other services continue to the next stage, although Units have failed in an environment
-// of the stage with an index. It returns none if they would not: services are not independent, or a Unit has nothing to return to.
+// of the stage with an index. It returns none if they would not: no stage waits, services are not independent, or a Unit has nothing to
+// return to.
 func (r Router) Rollbacks(ctx context.Context, index int, name string, failed []string) (rollbacks []report.ServiceRollback, err error) {
 	if len(failed) == 0 || index+1 >= len(r.Stages) {
 		return nil, nil
@@ -29,6 +30,9 @@ func (r Router) Rollbacks(ctx context.Context, index int, name string, failed []
 		rollbacks = s.rollbacksOf(ctx, view, failed)
 		return nil
 	})
+	if len(rollbacks) > 0 && !r.LaterStageWaits(ctx, index) {
+		return nil, err
+	}
 	return rollbacks, err
 }
 

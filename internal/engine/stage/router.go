@@ -75,7 +75,7 @@ func (r Router) Unfinished(ctx context.Context, index int, deployed string, l Li
 		} else {
 			work = r.workAt(ctx, index, name)
 		}
-		if work.State == Pending || work.State.stops() {
+		if work.State == Pending || work.State.Stops() {
 			names = append(names, name)
 		}
 	}
@@ -86,6 +86,13 @@ func (r Router) Unfinished(ctx context.Context, index int, deployed string, l Li
 func (r Router) Next(ctx context.Context, first int) (Next, error) {
 	next := r.Stages.next(first, func(index int, name string) Work { return r.workAt(ctx, index, name) })
 	return next, ctx.Err()
+}
+
+// LaterStageWaits reports whether a stage after the one with an index has work that it would start next. For example, a stage that only
+// promotions change has none after a push.
+func (r Router) LaterStageWaits(ctx context.Context, index int) bool {
+	later := slices.Concat(r.Stages[index+1:]...)
+	return slices.ContainsFunc(later, func(name string) bool { return r.Preview(ctx, name, Limits{}).State == Pending })
 }
 
 // Unlisted returns the environments of the checkout that are neither in a stage nor omitted on purpose.

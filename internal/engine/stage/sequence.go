@@ -60,14 +60,14 @@ func (s Sequence) next(first int, workOf func(index int, environment string) Wor
 			switch work := workOf(i, name); {
 			case work.State == Pending:
 				pending = append(pending, work)
-			case work.State.stops(), work.State == ServicesHeld && declined == nil:
+			case work.State.Stops(), work.State == ServicesHeld && declined == nil:
 				declined = &work
 			}
 		}
 		if len(pending) > 0 {
 			return Next{Index: i, Pending: pending}
 		}
-		if declined != nil && declined.State.stops() {
+		if declined != nil && declined.State.Stops() {
 			break
 		}
 	}

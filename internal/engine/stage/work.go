@@ -39,8 +39,8 @@ const (
 	Refused
 )
 
-// stops reports whether the environment keeps later stages from starting, although it has nothing to run.
-func (s State) stops() bool { return s == Held || s == Refused }
+// Stops reports whether the environment keeps later stages from starting, although it has nothing to run.
+func (s State) Stops() bool { return s == Held || s == Refused }
 
 // workOf returns the work of a predicted converge.
 func workOf(environment string, predicted operation.Outcome, independent bool) Work {

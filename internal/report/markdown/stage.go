@@ -96,6 +96,11 @@ func StagesStopped(cause report.Problem, o Options) Topic {
 	return o.problemTopic(markOf(cause), stagesStopped, cause)
 }
 
+// NoNextJob is the topic of an error after the operation of a step.
+func NoNextJob(cause report.Problem, o Options) Topic {
+	return o.problemTopic(markOf(cause), "No further job is started", cause)
+}
+
 // UpToDate is the topic of a run that has no stage to start.
 func UpToDate() Topic {
 	return Options{}.problemTopic(phrase.Settled, "There is nothing to do: every environment of the workflow is up to date")

@@ -163,6 +163,18 @@ func TestRollbacksThatLetOtherServicesContinue(t *testing.T) {
 			Skips:  "rollbacks mail",
 			Prints: "¶nothing¶",
 			Allows: "rollbacks app; stdout ¶app to",
+		}, {
+			Name:   "none if the next stage changes only by promotion",
+			Given:  "set prod spec.promotion {allowedSources: [dev]}; set prod spec.policy.changesBy promotion; push",
+			Skips:  "rollbacks app",
+			Prints: "¶nothing¶",
+			Allows: "unset prod spec.policy.changesBy; push; rollbacks app; stdout ¶app to",
+		}, {
+			Name:   "none if the next stage has no work",
+			Given:  "deploy prod",
+			Skips:  "rollbacks app",
+			Prints: "¶nothing¶",
+			Allows: "var prod/cron size 2; push; rollbacks app; stdout ¶app to",
 		}},
 	}.Run(t)
 }
