@@ -44,9 +44,13 @@ func (l layout) errors(units []report.UnitResult, unitIsKnown bool) section {
 	return s
 }
 
-// errorText returns a Unit's error. It omits a last line with the approval code, if the next steps have that code.
+// errorText returns a Unit's error. It omits the output of a plan check, which has its own section, and a last line with the approval
+// code, if the next steps have that code.
 func (l layout) errorText(u report.UnitResult) string {
 	text := u.Err
+	if u.Rejected() {
+		text = withoutQuoted(text, u.CheckOutput)
+	}
 	asksForApproval := u.NeededApproval != "" && strings.HasSuffix(text, u.NeededApproval)
 	if end := strings.LastIndexByte(text, '\n'); asksForApproval && end > 0 && l.groups.Subject == phrase.Deployment {
 		text = text[:end]
@@ -55,6 +59,23 @@ func (l layout) errorText(u report.UnitResult) string {
 		return phrase.Fields(text)
 	}
 	return text
+}
+
+// withoutQuoted removes from an error the lines of a command's output, and the colon that introduces them.
+func withoutQuoted(err, output string) string {
+	quoted := map[string]bool{}
+	for line := range strings.Lines(output) {
+		quoted[strings.TrimSpace(line)] = true
+	}
+	var kept []string
+	for line := range strings.SplitSeq(err, "\n") {
+		if last := len(kept) - 1; last >= 0 && quoted[strings.TrimSpace(line)] {
+			kept[last] = strings.TrimSuffix(kept[last], ":")
+			continue
+		}
+		kept = append(kept, line)
+	}
+	return strings.Join(kept, "\n")
 }
 
 // plans has a section for each Unit with details. Destructive plans are expanded, and the others only if they have at most room lines

@@ -121,6 +121,7 @@ func TestLosses(t *testing.T) {
 
 func TestBecause(t *testing.T) {
 	t.Parallel()
+	rejected := report.UnitResult{Outcome: report.Blocked, Err: "blocked by plan-check: exit status 1:\n1 failure", CheckOutput: "public bucket\n\n1 failure\n"}
 	quoted := Style{Text: Plain().Text, Code: func(s string) string { return "<" + s + ">" }}
 	awaits := func(text, cause string) report.UnitResult {
 		return report.UnitResult{Reason: reason.Parse(text), Forecast: &report.Forecast{Awaited: []report.Awaited{{Value: "db.host", Cause: reason.Parse(cause)}, {Value: "db.host", Cause: reason.Parse(cause)}}}}
@@ -143,11 +144,14 @@ func TestBecause(t *testing.T) {
 		"no credentials":                       failed("no credentials\nmore"),
 		"blocked by plan-check: exit status 1": {Outcome: report.Blocked, Err: "blocked by plan-check: exit status 1"},
 		"not reviewed":                         {Outcome: report.Blocked, Err: "blocked: not reviewed", CheckOutput: "passed"},
-		"blocked by plan-check: public bucket 1 failure": {Outcome: report.Blocked, Err: "blocked by plan-check: exit status 1:\n1 failure",
-			CheckOutput: "public bucket\n\n1 failure\n"},
+
+		"blocked by plan-check: see its output below": rejected,
 	} {
 		if got := quoted.Because(u); got != want {
 			t.Errorf("want %q, got %q", want, got)
 		}
+	}
+	if want, got := "blocked by plan-check: public bucket 1 failure", Plain().Because(rejected); got != want {
+		t.Errorf("want %q in an annotation, got %q", want, got)
 	}
 }

@@ -1,7 +1,6 @@
 package phrase
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -25,7 +24,7 @@ func (s Style) Because(u report.UnitResult) string {
 	}
 	switch {
 	case u.Is(report.Failed):
-		return s.Text(clip(Fields(oneLine(failureMessage(u))), longestReason))
+		return s.Text(clip(Fields(oneLine(s.failureMessage(u))), longestReason))
 	case IsRemoved(u):
 		return "its document was removed"
 	}
@@ -139,13 +138,17 @@ func Fields(message string) string {
 var exitStatus = lazyregexp.New(`exit status \d+:?$`)
 
 // failureMessage returns the cause of a failure in one line. If that line ends with an exit status, the status is replaced
-// by the last line that the command printed, or by the whole output of a plan check.
-func failureMessage(u report.UnitResult) string {
+// by the last line that the command printed. An annotation has the whole output of a plan check instead, and a page shows that elsewhere.
+func (s Style) failureMessage(u report.UnitResult) string {
 	line := report.WithoutBlockedWord(errorLine(u.Failure()))
 	_, output, _ := strings.Cut(strings.TrimSpace(u.Err), "\n")
 	message := output[strings.LastIndexByte(output, '\n')+1:]
-	if u.Is(report.Blocked) { // checks print their findings first, and totals last
-		message = cmp.Or(u.CheckOutput, message)
+	switch {
+	case !u.Is(report.Blocked), u.CheckOutput == "":
+	case s.annotation: // checks print their findings first, and totals last
+		message = u.CheckOutput
+	default:
+		message = "see its output below"
 	}
 	if words := strings.Fields(message); len(words) > 0 {
 		return exitStatus.ReplaceAllLiteralString(line, strings.Join(words, " "))
