@@ -61,7 +61,7 @@ func CheckFlags(op Operation, value Values) *Error {
 	}
 	c.common(op)
 	if op == Apply && !c.has("partition") { // with a partition, an apply without documents is valid and empties it
-		c.requireDocuments()
+		c.requireDocuments(op)
 	}
 	return c.err
 }
@@ -89,7 +89,7 @@ func CheckInputs(op Operation, value Values) *Error {
 	case op == Delete:
 		c.require("name")
 	case op == Apply, op == Plan && value("authored") == "false":
-		c.requireDocuments()
+		c.requireDocuments(op)
 	case op == Converge && partitionWithoutFiles && value("authored") == "":
 		c.fail(Conflict, "authored", `must be set if partition is set without files; use "true" if the environment's documents `+
 			`are the whole partition, or "false" to deploy it from the desired branch`)
@@ -121,7 +121,7 @@ func (c *checker) common(op Operation) {
 		c.exclusive("plan", "reviewed")
 		c.needs("plan-out", "plan")
 		if c.has("partition") || c.value("authored") == "false" { // no default here: a partition deletes the Units that its documents lack
-			c.requireDocuments()
+			c.requireDocuments(op)
 		}
 	case Rollback:
 		if c.has("rollback-revision") { // without one, the engine lists the possible revisions
@@ -163,10 +163,15 @@ func (c *checker) require(names ...string) {
 	}
 }
 
-func (c *checker) requireDocuments() {
-	if !c.has("files") && !c.has("authored") {
-		c.fail(Conflict, "files", "is required; set it, or enable "+c.spell("authored")+" to use the environment's own documents")
+func (c *checker) requireDocuments(op Operation) {
+	if c.has("files") || c.has("authored") {
+		return
 	}
+	problem := "is required; set it, or enable " + c.spell("authored") + " to use the environment's own documents"
+	if op == Apply { // users of other tools expect it to deploy
+		problem += "; to deploy them too, use converge"
+	}
+	c.fail(Conflict, "files", problem)
 }
 
 // needs refuses an option unless one of the others is set too.
