@@ -129,6 +129,8 @@ type Run struct {
 	Gated, Recorded bool
 	// Next is the operation that should follow the run, as its own preview has found, or nil.
 	Next *remedy.Remedy
+	// Promotion brings merged changes to the environment. It is nil unless only promotions change the environment.
+	Promotion *remedy.Remedy
 	// Status is set by status.
 	Status *EnvironmentStatus
 	// Leases are sorted by Unit, and read only for machine-readable reports.

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
@@ -159,9 +160,6 @@ func userDir(s *cli.IO, variable, fallback string) string {
 func controller(s *cli.IO) runner.Controller {
 	job := currentJob(s)
 	c := runner.Controller{Version: cli.Version, Revision: s.Getenv("GITHUB_SHA"), WorkflowURL: job.url}
-	c.By = cmp.Or(job.user, s.Getenv("USER"), s.Getenv("LOGNAME"))
-	if c.By != "" && c.WorkflowURL != "" {
-		c.By += " in " + c.WorkflowURL
-	}
+	c.By = report.Actor{Name: cmp.Or(job.user, s.Getenv("USER"), s.Getenv("LOGNAME")), Run: job.url}.String()
 	return c
 }

@@ -2,7 +2,6 @@ package hold
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -31,14 +30,14 @@ func liftEffects(view *environment.View, lift holds.Lift, named bool) *report.Ef
 	}
 	for _, h := range lifted {
 		for _, unit := range h.FreedBy(selected) {
-			why := fmt.Sprintf("held by %s (%s)", cmp.Or(h.By, "an unknown user"), h.Reason)
+			why := h.Reason
 			switch {
 			case after.Hold(unit).Frozen():
 				why += "; another hold remains"
 			case h.IsRollback():
 				why += "; the next deployment can undo this rollback"
 			}
-			e.Add(report.EffectLiftHold, reason.Text(why), unit)
+			e.Add(report.EffectLiftHold, reason.HeldBy.With(cmp.Or(h.By, "an unknown user")).And(reason.Text(why)), unit)
 		}
 	}
 	if len(lifted) == 0 {

@@ -5,7 +5,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -153,7 +155,20 @@ func NewRun(operation report.Operation, view *environment.View) report.Run {
 		ObservedRef: view.Refs.Observed, ObservedBefore: view.Observed.Revision(), ObservedRevision: view.Observed.Revision(),
 	}
 	run.Problems = HoldNotices(view)
+	run.Promotion = promotionTo(view)
 	return run
+}
+
+// promotionTo returns the operation that brings merged changes to an environment, or nil if their merge deploys them.
+func promotionTo(view *environment.View) *remedy.Remedy {
+	if policy, err := view.Rules.Policy(); err != nil || !policy.ByPromotion() { // the operation reports an invalid policy
+		return nil
+	}
+	promotion := remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Converges: true}
+	if len(view.Rules.AllowedSources()) > 1 {
+		promotion.Source = inspect.PromotionSource(view)
+	}
+	return &promotion
 }
 
 // Fail finishes a failed run.

@@ -59,7 +59,7 @@ func (l layout) after(deployment report.Run, repair bool) (phrase.Headline, page
 		Problems: report.MergeProblems(deployment.Problems, l.run.Problems)}}
 	risks, remarks := all.problems()
 	sections := slices.Concat(
-		[]section{risks, first.errors(deployed, false), l.errors(checked, false), first.table(deployed), l.table(checked), approvals(deployed),
+		[]section{risks, first.errors(deployed, false), l.errors(checked, false), first.table(deployed), l.table(checked), l.approvals(deployed),
 			remarks, first.plans(deployed, openLines), l.plans(checked, openLines), first.checks(deployed), l.repairedResources()},
 		first.lists(deployed), l.lists(checked),
 		[]section{first.graph(), stepSection(slices.Concat(first.nextSteps(), l.driftSteps())), first.teardownApproval()},
@@ -97,7 +97,10 @@ func (f DriftFacts) age(u report.UnitResult) string {
 
 // driftSteps says how to repair the drift, or to keep it.
 func (l layout) driftSteps() (steps []string) {
-	const keep = "To keep a manual change, make the same change in Git."
+	keep := "To keep a manual change, make the same change in Git."
+	if l.run.Promotion != nil {
+		keep = "To keep a manual change, make the same change in Git, and " + l.promotionStep()
+	}
 	drifted := report.Named(l.run, report.Drifted)
 	if len(report.Named(l.run, report.Failed)) > 0 {
 		steps = append(steps, "Fix the cause of the error, or "+link("run the job again", l.FullText)+".")

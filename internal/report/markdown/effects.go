@@ -18,7 +18,7 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 		if u.Action.Destroys() {
 			action, rank, mark = bold(action), rankDestroyed, phrase.Risky
 		}
-		rows.addRow(rank, cellCode(shorten(u.Unit, 300)), action, cell.Because(report.UnitResult{Reason: u.Reason}))
+		rows.addRow(rank, cellCode(shorten(u.Unit, 300)), action, o.withActors(cell).Because(report.UnitResult{Reason: u.Reason}))
 	}
 	head := ""
 	for _, note := range e.Notes {

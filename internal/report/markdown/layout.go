@@ -50,7 +50,7 @@ func (l layout) page() page {
 	held, promoted := report.SplitHeld(l.run.NextPromotion)
 	sections := slices.Concat(
 		[]section{risks, l.errors(units, l.namesOnlyTheFailure()), table, l.heldServices(), earlierApplies(units), endpoints(l.Endpoints),
-			approvals(units), remarks, l.plans(units, openLines), l.checks(units), l.teardowns()},
+			l.approvals(units), remarks, l.plans(units, openLines), l.checks(units), l.teardowns()},
 		l.lists(units),
 		l.later(phrase.Pending(l.run), "Already pending",
 			"This pull request does not cause these changes, and is not their review. The next deployment makes those that are not blocked."),
@@ -117,11 +117,11 @@ func earlierApplies(units []report.UnitResult) section {
 }
 
 // approvals names the users who approved blocked Units.
-func approvals(units []report.UnitResult) section {
+func (l layout) approvals(units []report.UnitResult) section {
 	s := section{name: "approval", open: "\n"}
 	for _, u := range units {
 		if u.Approval != "" {
-			text := fmt.Sprintf("- %s was approved by %s with %s.\n", codeSpan(u.Unit), codeSpan(u.Approver), codeSpan(u.Approval))
+			text := fmt.Sprintf("- %s was approved by %s with %s.\n", codeSpan(u.Unit), l.withActors(prose).Code(u.Approver), codeSpan(u.Approval))
 			s.parts = append(s.parts, part{text, rankAttention})
 		}
 	}

@@ -18,7 +18,7 @@ func (l layout) heldServices() section {
 		return t
 	}
 	for _, s := range l.run.Emptied.Held {
-		t.addRow(rankProblem, cellCode(shorten(s.Service, 300)), cell.Holds(s.Holds))
+		t.addRow(rankProblem, cellCode(shorten(s.Service, 300)), l.withActors(cell).Holds(s.Holds))
 	}
 	return t
 }
@@ -66,7 +66,7 @@ func (l layout) releaseSteps() (steps []string) {
 			steps = append(steps, l.remedyStep(r))
 		}
 		for _, advice := range p.Explanation.Advice {
-			steps = append(steps, wording.Capitalize(prose.Clause(advice))+".")
+			steps = append(steps, wording.Capitalize(l.withActors(prose).Clause(advice))+".")
 		}
 		if details := p.Explanation.Details; len(details) > 0 {
 			steps = append(steps, foldedDetails(details))

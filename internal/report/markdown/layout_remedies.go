@@ -54,7 +54,7 @@ func (o Options) belowFact(e report.Explanation) (text string) {
 		text += "\n  - " + wording.Capitalize(o.advising(prose).Remedy(r))
 	}
 	for _, advice := range e.Advice {
-		text += "\n  - " + wording.Capitalize(prose.Clause(advice))
+		text += "\n  - " + wording.Capitalize(o.withActors(prose).Clause(advice))
 	}
 	if len(e.Details) > 0 {
 		text += "\n\n  " + strings.ReplaceAll(strings.TrimSpace(foldedDetails(e.Details)), "\n\n", "\n\n  ")

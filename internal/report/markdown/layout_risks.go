@@ -98,7 +98,7 @@ func (l layout) problem(group report.ProblemGroup) string {
 	}
 	switch p := group.First; {
 	case p.Explanation != nil:
-		return cmp.Or(prose.Clause(p.Explanation.Fact), "the Unit reports") + where + l.belowFact(*p.Explanation)
+		return cmp.Or(l.withActors(prose).Clause(p.Explanation.Fact), "the Unit reports") + where + l.belowFact(*p.Explanation)
 	case p.Severity == report.Error || p.Fix == "":
 		return logText(report.Problem{Message: p.Message, Fix: p.Fix}.String()) + where
 	default:

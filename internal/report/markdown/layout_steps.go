@@ -127,8 +127,7 @@ func (l layout) deploymentSteps() (steps []string) {
 		stuck = stuck || u.NeedsRecovery()
 		switch {
 		case u.Is(report.Blocked) && u.NeededApproval != "":
-			steps = append(steps, "To deploy the blocked changes of "+codeSpan(u.Unit)+", "+l.manualRun()+" with `approve` set to "+
-				codeSpan(u.NeededApproval)+".")
+			steps = append(steps, "To deploy the blocked changes of "+codeSpan(u.Unit)+", "+l.approvingRun()+" "+codeSpan(u.NeededApproval)+".")
 		case u.Is(report.Failed):
 			needsFix = true
 			if u.LastFailure != nil && u.LastFailure.Dirty {
@@ -181,9 +180,13 @@ func (l layout) resumeStep() string {
 
 // fixStep returns the remedy for a failed deployment. unfinished are the Units that may have changed something before they failed.
 func (l layout) fixStep(unfinished []string) string {
-	step := "Fix the cause in a new pull request, or " + link("run the job again", l.FullText) + "."
-	if l.run.Operation != report.OpConverge || l.run.Stopped { // a merge would not continue a rollback, a promotion or a reapply, or pass a hold
-		step = "Fix the cause, and " + link("run the job again", l.FullText) + "."
+	step := "Fix the cause, and " + link("run the job again", l.FullText) + "."
+	switch op := l.run.Operation; {
+	case l.run.Stopped: // a merged fix would not pass the hold
+	case l.run.Promotion != nil && (op == report.OpConverge || op == report.OpPromote):
+		step += " If the fix needs a pull request, " + l.promotionStep()
+	case op == report.OpConverge: // a merge would not continue a rollback, a promotion or a reapply
+		step = "Fix the cause in a new pull request, or " + link("run the job again", l.FullText) + "."
 	}
 	if len(unfinished) > 0 {
 		step = prose.Names(unfinished, 5) + " may be partly " + l.partly(unfinished) + ". " + step
@@ -195,6 +198,11 @@ func (l layout) fixStep(unfinished []string) string {
 		step += " The Units that succeeded are not repeated."
 	}
 	return step
+}
+
+// promotionStep completes a sentence about a change in Git, whose merge does not deploy the environment. The run must have a Promotion.
+func (l layout) promotionStep() string {
+	return "promote it after the merge: " + l.advising(prose).Run(*l.run.Promotion) + "."
 }
 
 // partly names the work that some failed Units have begun.
@@ -256,19 +264,46 @@ func (l layout) keepingStep(removed []report.UnitResult) []string {
 func (l layout) teardownApproval() section {
 	s := section{name: "list of approval codes"}
 	if codes := report.TeardownApproval(l.run); codes != "" {
-		s.parts = []part{{"\nTo approve destroying all these Units, " + l.manualRun() + " with `approve` set to:\n\n" + fenced(codes, ""), rankProblem}}
+		s.parts = []part{{"\nTo approve destroying all these Units, " + l.approvingRun() + ":\n\n" + fenced(codes, ""), rankProblem}}
 	}
 	return s
 }
 
-// manualRun returns the words for starting a run, with a link to the form of the generated workflow. They name the environment, because
-// the form refuses an approval for all stages, which is its default.
-func (l layout) manualRun() string {
+// approvingRun returns the words for starting the run that takes the page's approval codes, up to the codes. They name the environment,
+// because the form refuses an approval for all stages, which is its default.
+func (l layout) approvingRun() string {
 	text := "start a manual run"
 	if l.Workflow.Generated {
 		text = link(text, l.Workflow.URL)
 	}
-	return text + " for " + codeSpan(shorten(l.run.Environment, 100))
+	entries := append(l.approvingEntries(), "`approve` set to")
+	return text + " for " + codeSpan(shorten(l.run.Environment, 100)) + " with " + wording.All(entries)
+}
+
+// approvingEntries names the operation of that run. A converge continues any blocked deployment, but it neither runs an unchanged Unit
+// again, nor starts a promotion or a deletion that is only planned.
+func (l layout) approvingEntries() []string {
+	operation := func(inForm, inAction report.Operation) string {
+		if l.Workflow.Generated {
+			return formEntry("operation", codeSpan(string(inForm)))
+		}
+		return formEntry("operation", codeSpan(string(inAction)))
+	}
+	awaitsDeletion := func(u report.UnitResult) bool { return u.NeededApproval != "" && u.DeleteWith != nil }
+	switch {
+	case l.run.Operation == report.OpReconcile:
+		entries := []string{operation(report.OpReapply, report.OpReconcile)}
+		if blocked := report.Named(l.run, report.Blocked); len(blocked) == 1 {
+			entries = append(entries, formEntry("unit", codeSpan(blocked[0])))
+		}
+		return entries
+	case l.groups.Subject != phrase.Plan:
+	case slices.ContainsFunc(l.run.Units, awaitsDeletion):
+		return []string{operation(report.OpDeleteRemoved, report.OpDelete)}
+	case l.run.Operation == report.OpPromote:
+		return []string{operation(report.OpPromote, report.OpPromote)}
+	}
+	return []string{operation(report.OpConverge, report.OpConverge)}
 }
 
 // operation returns the words for starting an operation in the form of the generated workflow.

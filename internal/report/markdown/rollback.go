@@ -76,7 +76,7 @@ func RollbackTargets(environment, input string, targets []report.ReleaseRow, o O
 	head := "\nNothing was changed. Run the rollback again with one of these revisions as " + codeSpan(input) + ".\n"
 	rows := newTable("Revision", "Time (UTC)", "By", "State", "Services", "Release")
 	for _, t := range targets {
-		rows.addRow(rankAttention, o.site().commitLink(t.Revision), t.Time.UTC().Format("2006-01-02 15:04"), inline(shorten(t.By, 100)),
+		rows.addRow(rankAttention, o.site().commitLink(t.Revision), t.Time.UTC().Format("2006-01-02 15:04"), o.withActors(cell).Code(shorten(t.By, 300)),
 			string(t.State), inline(wording.Some(t.Services, 5)), cellCode(shorten(t.Description(report.LongestSubject), 1000)))
 	}
 	return newTopic(phrase.Failed, title, page{head: head, sections: []section{rows}}, o.limit(SummaryLimit))

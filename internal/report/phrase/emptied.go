@@ -42,8 +42,8 @@ func (s Style) Holds(events []report.HoldEvent) string {
 		if h.Rollback {
 			act = "rolled it back"
 		}
-		who := clip(cmp.Or(h.By, "an unknown user"), longestName)
-		texts = append(texts, s.Text(detailed(fmt.Sprintf("%s %s on %s", who, act, h.At.UTC().Format("2 January")), clip(h.Reason, longestReason))))
+		event := fmt.Sprintf("%s %s on %s", cmp.Or(s.name(h.By), "an unknown user"), act, h.At.UTC().Format("2 January"))
+		texts = append(texts, detailed(event, s.Text(clip(h.Reason, longestReason))))
 	}
 	return strings.Join(texts, "; ")
 }

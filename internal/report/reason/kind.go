@@ -105,6 +105,9 @@ const (
 	RecoverWorkflow
 	ReleaseLease
 
+	// Holds.
+	HeldBy
+
 	// Deletions.
 	Marked
 	IsMarked

@@ -131,6 +131,8 @@ var wordings = map[Kind]wording{
 		page: "once all its processes have stopped, run the workflow with `recover`, or: $unlock; if the lock stays: $release"},
 	ReleaseLease: {text: "once the run and all its processes have stopped: $release"},
 
+	HeldBy: {text: "held by $detail", page: "held by `$detail`"},
+
 	Marked:              {text: "marked for deletion"},
 	IsMarked:            {text: "it is marked for deletion"},
 	DocumentRemoved:     {text: "its document was removed"},

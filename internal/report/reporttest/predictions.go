@@ -64,7 +64,7 @@ var (
 	field       = regexp.MustCompile("`?\\b(unit|stack|from|revision|reason|approve)`?(?: set to)? `([^`]+)`")
 )
 
-// Steps returns the advice of a page, in order. A sentence is advice if it has a command, or if it has an operation or an approval as
+// Steps returns the advice of a page, in order. A sentence is advice if it has a command, or if it has an operation as
 // code. environments are the names that it may give the form, besides "all stages".
 func (p Page) Steps(environments ...string) (steps []Step) {
 	_, text, _ := strings.Cut(withoutEarlierPlan(p.Text), p.Headline)
@@ -90,13 +90,10 @@ func (p Page) Steps(environments ...string) (steps []Step) {
 	return steps
 }
 
-// operationsIn returns the operations of the form that a sentence names. An approval uses the form's default.
+// operationsIn returns the operations of the form that a sentence names.
 func operationsIn(sentence string) (names []string) {
 	for _, match := range operation.FindAllStringSubmatch(sentence, -1) {
 		names = append(names, match[1])
-	}
-	if names == nil && strings.Contains(sentence, "`approve` set to `") {
-		return []string{"converge"}
 	}
 	return names
 }

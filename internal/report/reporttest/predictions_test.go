@@ -12,7 +12,7 @@ func code(text string) string { return strings.ReplaceAll(text, "'", "`") }
 func TestSteps(t *testing.T) {
 	t.Parallel()
 	page := Page{Headline: code("Preview of 'delete'"), Text: code(`### Preview of 'delete'
-To deploy the blocked changes of 'db', [start a manual run](url) for 'prod' with 'approve' set to 'db:12'.
+To deploy the blocked changes of 'db', [start a manual run](url) for 'prod' with the operation 'converge' and 'approve' set to 'db:12'.
 Run the workflow with the operation 'rollback', the environment 'dev', the stack 'web' and a reason. Then choose 'converge' for 'all stages'.
 - dev: 'gitopsctr converge -e dev'
 <sub>gitopsctr · commit</sub>`)}
