@@ -33,10 +33,14 @@ inputs:
     description: >-
       Comma-separated Unit names, in addition to unit.
     default: ""
-  stacks:
+  services:
     description: >-
       Comma-separated services to promote, roll back, hold or free, in addition to unit and units. Like --service, it
       takes Stacks and services of direct Units.
+    default: ""
+  stacks:
+    description: >-
+      The earlier name of services. It takes the same values.
     default: ""
   kind:
     description: >-
@@ -209,6 +213,11 @@ inputs:
       Release the named Units even if their run's status is unknown. First make sure that the run and all its processes
       have stopped.
     default: "false"
+  lease-token:
+    description: >-
+      Token of the lease that a confirmation is for, as shown by the report of the locked Unit. A lease with another
+      token stays, and fails the step.
+    default: ""
   confirm-dealt-with:
     description: >-
       Release the named Units that need state recovery. Push the rescued state first.

@@ -8,7 +8,7 @@ name: gitopsctr
 # A manual run is named like "rollback prod orders". Other runs keep their default name.
 run-name: |-
   ${{ inputs.operation
-  && format('{0} {1} {2}', inputs.operation, inputs.environment, inputs.stack || inputs.unit)
+  && format('{0} {1} {2}', inputs.operation, inputs.environment, inputs.service || inputs.unit)
   || '' }}
 
 on:
@@ -35,7 +35,15 @@ on:
           - reapply
           - delete
           - delete-removed
+          - cancel-delete
+          - confirm-destroyed
+          - replace-resource
+          - rebuild-without-state
           - recover
+          - release-lease
+          - unlock-state
+          - push-unsaved-state
+          - confirm-state-stored
           - status
       environment:
         description: The environment; converge and status also take all stages
@@ -49,8 +57,8 @@ on:
       unit:
         description: Only this Unit
         type: string
-      stack:
-        description: "promote, rollback, hold, lift-hold: only this service; delete: the Stack"
+      service:
+        description: "promote, rollback, hold, lift-hold: only this service; delete, cancel-delete: the Stack"
         type: string
       from:
         description: "promote: the source, if there are several; NAME@TAG for a release"
@@ -65,6 +73,11 @@ on:
         type: string
       approve:
         description: Approval codes of blocked changes, separated by commas
+        type: string
+      id:
+        description: |-
+          replace-resource: the resource's address;
+          the recovery operations: the value that the Unit's report gives
         type: string
 
 permissions:

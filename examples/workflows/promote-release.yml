@@ -1,6 +1,6 @@
 # Promotes each published release to production, except pre-releases. It starts the operation "promote" of gitopsctr.yml on the
 # default branch, so the plan, the approvers and the credentials are those of a manual promotion.
-# Replace "production" and "staging" with your target and its source. A tag releases all services, unless you add "-f stack=NAME".
+# Replace "production" and "staging" with your target and its source. A tag releases all services, unless you add "-f service=NAME".
 name: Promote a release
 
 on:

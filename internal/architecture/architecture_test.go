@@ -33,6 +33,7 @@ var layers = []string{
 	"git",
 	"forge",
 	"project",
+	"report/remedy",
 	"driver", "driver/oci", "driver/kube", "driver/*",
 	"report",
 	"examples",

@@ -1,6 +1,10 @@
 package driver
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+)
 
 // An Error is a driver's failure. Its message contains no command line and no secret.
 type Error struct {
@@ -12,6 +16,8 @@ type Error struct {
 	Pointer string
 	// Fix is the remedy, or "".
 	Fix string
+	// Remedies are the operations of gitopsctr that Fix names. One without a Name is for the driver's own Unit.
+	Remedies []remedy.Remedy
 	// EffectUnknown reports that the tool was killed and may have made changes.
 	EffectUnknown bool
 	// Leftover lists files for an operator, or is nil.
@@ -36,6 +42,14 @@ func (e *Error) Error() string {
 }
 
 func (e *Error) Unwrap() error { return e.Err }
+
+// Offered implements remedy.Offerer.
+func (e *Error) Offered() []remedy.Remedy {
+	if e.Remedies == nil {
+		return remedy.Of(e.Err)
+	}
+	return e.Remedies
+}
 
 // ErrUnsupported is returned by a driver that cannot do this for this Unit.
 var ErrUnsupported = errors.New("not supported for this Unit")

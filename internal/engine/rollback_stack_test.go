@@ -114,7 +114,7 @@ func TestRollbackBesideADeletion(t *testing.T) {
 	deletion := "  deletion: {generation: 1, resourceDigest: '" + digestOne + "'}\n"
 	f.publish(plain("two", deletion))
 
-	if _, err := f.rollback(good, "lone"); err == nil || !strings.Contains(err.Error(), "the Unit lone is being deleted") {
+	if _, err := f.rollback(good, "lone"); err == nil || !strings.Contains(err.Error(), "lone is being deleted") {
 		t.Errorf("rollback of a Unit that is being deleted: got %v, want a refusal", err)
 	}
 	if _, err := f.rollback(good, "net"); err != nil || f.variable("net") != "one" {

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -16,8 +17,12 @@ import (
 
 // invalidEvidence describes the problem and its remedy.
 func invalidEvidence(state *observed.State, status observed.Status) string {
-	return fmt.Sprintf("%s; restore the file, or regenerate it with gitopsctr reconcile --environment %s --unit %s --reapply",
-		status.Reason, cmp.Or(state.Environment, "ENVIRONMENT"), status.Unit)
+	return fmt.Sprintf("%s; restore the file, or regenerate it with %s", status.Reason, regeneration(state, status.Unit).Command())
+}
+
+// regeneration returns the operation that writes a Unit's evidence again.
+func regeneration(state *observed.State, unit string) remedy.Remedy {
+	return remedy.Remedy{Operation: remedy.Reapply, Environment: cmp.Or(state.Environment, "ENVIRONMENT"), Name: unit}
 }
 
 // An InvalidEvidenceError reports the Units whose recorded evidence was changed. The details and the remedy are in the results of those

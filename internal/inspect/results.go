@@ -24,6 +24,7 @@ func Results(state *observed.State, names []string) ([]report.UnitResult, error)
 		case observed.Invalid:
 			r.Outcome = report.Failed
 			r.Err = invalidEvidence(state, status)
+			r.Remedies = append(r.Remedies, regeneration(state, status.Unit))
 		}
 		if u := state.Unit(status.Unit); u != nil {
 			r.Kind = u.Kind

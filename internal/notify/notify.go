@@ -31,6 +31,8 @@ type Notifier struct {
 	Checkout string
 	// Workflow is the manual workflow that next steps name; see FindWorkflow.
 	Workflow markdown.Workflow
+	// WorkflowFile is the base name of the running workflow's file, or "" if the forge does not pass it.
+	WorkflowFile string
 	// Recreate posts each plan as a new comment instead of editing the last one.
 	Recreate bool
 	// OnlyChanges adds no comment for a plan that has nothing to review.

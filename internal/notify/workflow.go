@@ -3,13 +3,18 @@ package notify
 import (
 	"bytes"
 	"io/fs"
+	"maps"
 	"net/url"
 	"os"
 	"path"
+	"slices"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 var workflowName = lazyregexp.New(`(?m)^name:[ \t]*["']?([^"'\n#]+)`)
@@ -39,14 +44,34 @@ func (n Notifier) FindWorkflow(workspace string, inStages bool) (found markdown.
 			}
 			w.Generated = inStages && bytes.Contains(data, []byte("delete-removed"))
 			if w.Generated {
-				return w
+				w.Form = formIn(data)
 			}
-			if found.Name == "" {
+			switch {
+			case w.Generated && f.Name() == n.WorkflowFile:
+				return w
+			case found.Name == "", w.Generated && !found.Generated:
 				found = w
 			}
 		}
 	}
 	return found
+}
+
+// formIn returns the form of a generated workflow. A file that cannot be parsed gives the zero Form.
+func formIn(workflow []byte) remedy.Form {
+	var file struct {
+		On struct {
+			Dispatch struct {
+				Inputs map[string]struct{ Options []string }
+			} `yaml:"workflow_dispatch"`
+		}
+	}
+	if err := yaml.Unmarshal(workflow, &file); err != nil {
+		return remedy.Form{}
+	}
+	fields := file.On.Dispatch.Inputs
+	return remedy.Form{Operations: fields["operation"].Options, Environments: fields["environment"].Options,
+		Fields: slices.Sorted(maps.Keys(fields))}
 }
 
 // workflowURL returns the page on which users start the workflow in a file, or "".

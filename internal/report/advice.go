@@ -123,6 +123,15 @@ func (e EnvironmentStatus) Next() Instruction { return e.NextWith(nil) }
 
 // NextWith is Next with other remarks for some Steps. They have the placeholders of instructions.
 func (e EnvironmentStatus) NextWith(remarks map[Step]string) Instruction {
+	first, rows := e.mostUrgent()
+	if first.Step == 0 {
+		return Instruction{}
+	}
+	return e.instruction(first, remarks[first.Step], rows...)
+}
+
+// mostUrgent returns the first advice of an environment, or the zero value, and the Units that share it.
+func (e EnvironmentStatus) mostUrgent() (Advice, []UnitStatus) {
 	all := []Advice{e.Advice}
 	units := map[Advice][]UnitStatus{}
 	for _, u := range e.Units {
@@ -131,10 +140,10 @@ func (e EnvironmentStatus) NextWith(remarks map[Step]string) Instruction {
 	}
 	all = slices.DeleteFunc(all, func(a Advice) bool { return a.Step == 0 })
 	if len(all) == 0 {
-		return Instruction{}
+		return Advice{}, nil
 	}
 	first := slices.MinFunc(all, func(a, b Advice) int { return cmp.Compare(a.Step, b.Step) })
-	return e.instruction(first, remarks[first.Step], units[first]...)
+	return first, units[first]
 }
 
 // Shown returns the flag that reports show in place of the Unit's state, or "". For a clean or materialized Unit, that is

@@ -11,6 +11,8 @@ type Effects struct {
 	Units []Effect
 	// Notes are sentences about the operation as a whole.
 	Notes []string
+	// Risks are sentences about the harm that the operation does if its user is mistaken.
+	Risks []string
 }
 
 // An Effect is the action of an operation on one Unit.
@@ -40,6 +42,9 @@ const (
 	EffectTearDown        EffectAction = "destroy"
 	EffectTearDownLater   EffectAction = "destroy later"
 	EffectStopManaging    EffectAction = "stop managing"
+	EffectKeep            EffectAction = "keep"
+	EffectReplace         EffectAction = "replace resources"
+	EffectRebuild         EffectAction = "rebuild"
 	EffectHold            EffectAction = "hold"
 	EffectLiftHold        EffectAction = "lift hold"
 	EffectReleaseLease    EffectAction = "unlock"
@@ -47,6 +52,9 @@ const (
 
 // Destroys reports whether the action is a teardown, by this job or a later one.
 func (a EffectAction) Destroys() bool { return a == EffectTearDown || a == EffectTearDownLater }
+
+// IsRisky reports whether the action destroys resources, or may create them twice.
+func (a EffectAction) IsRisky() bool { return a.Destroys() || a == EffectReplace || a == EffectRebuild }
 
 // Add appends the same Effect for each of the Units.
 func (e *Effects) Add(action EffectAction, why reason.List, units ...string) {
@@ -85,6 +93,7 @@ func (e Effects) Then(converge Effects) Effects {
 		}
 	}
 	e.Notes = slices.Concat(e.Notes, converge.Notes)
+	e.Risks = slices.Concat(e.Risks, converge.Risks)
 	return e
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // String returns "unit: file:line:column: /pointer: message; fix", omitting unknown parts.
@@ -53,9 +54,21 @@ func Problems(err error) []Problem {
 		inner = Problems(e.Unwrap())
 	}
 	if slices.ContainsFunc(inner, func(p Problem) bool { return p.Position != Position{} }) {
-		return inner
+		return withOffered(err, inner)
 	}
 	return []Problem{{Severity: Error, Message: err.Error(), Explanation: ExplanationOf(err)}}
+}
+
+// withOffered gives the pages of an error's findings the remedies that this link of the chain offers. They replace the Fix there.
+func withOffered(err error, findings []Problem) []Problem {
+	offerer, offers := err.(remedy.Offerer) //nolint:errorlint // see Problems
+	if !offers || len(offerer.Offered()) == 0 {
+		return findings
+	}
+	for i, p := range findings {
+		findings[i].Explanation = Explain("%s", p.Message).Offering(offerer.Offered()...)
+	}
+	return findings
 }
 
 func problemOf(invalid *document.Error) Problem {

@@ -33,6 +33,8 @@ type UnitResult struct {
 	Err string
 	// ErrAt is the place in a document with which Err starts, or the zero value.
 	ErrAt Position
+	// Remedies are the operations that resolve the failure. A page shows them as next steps.
+	Remedies []remedy.Remedy
 	// Approval is the code with which an operator let the Unit run despite the review of its plan.
 	Approval string
 	// Approver is the user who gave the Approval. NeededApproval is the code that would unblock the Unit, if there is one.

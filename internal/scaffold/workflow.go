@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"text/template"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // A Workflow is the CI workflow of a Project, for GitHub Actions or the compatible runners of Gitea and Forgejo. It has these jobs:
@@ -55,6 +57,8 @@ type Workflow struct {
 	tests map[string][]string
 	// passesNext keeps the job output next. Earlier releases wrote it, and one of the team's own jobs still reads it.
 	passesNext bool
+	// keepsStackField reports that the existing form has the earlier name of the field service, which scripts may set.
+	keepsStackField bool
 }
 
 //go:embed workflow.yml.tmpl
@@ -104,6 +108,14 @@ func (w Workflow) data() workflowData { return workflowData{w, w.environments(),
 
 // Uses returns the value of "uses" for the Action.
 func (w workflowData) Uses() string { return cmp.Or(w.Action, defaultAction()).uses(w.Host()) }
+
+// ServiceField returns the name of the form's field that selects a service.
+func (w workflowData) ServiceField() string {
+	if w.keepsStackField {
+		return remedy.EarlierServiceField
+	}
+	return remedy.ServiceField
+}
 
 // In returns the path of a file in the Project's directory.
 func (w workflowData) In(name string) string { return path.Join(w.Directory, name) }

@@ -76,7 +76,8 @@ func (j job) StartedEnvironments() expression {
 
 const (
 	// isUrgent is the condition that is true for the manual operations that do not need the team's tests.
-	isUrgent     = `contains(fromJSON('["rollback", "hold", "recover", "status"]'), inputs.operation)`
+	isUrgent = `contains(fromJSON('["rollback", "hold", "recover", "status", "cancel-delete",` + "\n" +
+		`    "release-lease", "unlock-state", "push-unsaved-state", "confirm-state-stored"]'), inputs.operation)`
 	urgentRemark = "The operations in this list deploy nothing from the branch, so they run even if a test failed."
 	// nothingFailed replaces the default condition success(). That would skip a job whenever a direct or indirect need was skipped, as
 	// every stage without work is.

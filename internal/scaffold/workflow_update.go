@@ -36,6 +36,7 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 		return nil, nil, err
 	}
 	u.carrySettings(fresh)
+	u.warnOfLongForm(formIn(fresh))
 	if err := u.checkDefaultTools(fresh); err != nil {
 		return nil, nil, err
 	}
@@ -81,6 +82,7 @@ func newUpdate(w Workflow, existing string) *update {
 		u.DefaultTool = keptDefaultTool(old)
 	}
 	u.warnOfStages(textOf(field(old, "env", stagesVariable)), w.Stages)
+	u.adoptForm(formIn(old))
 	u.classify(jobs)
 	u.tests = map[string][]string{}
 	for _, id := range keys(jobs) {
@@ -160,10 +162,11 @@ func (u *update) carrySettings(fresh *yaml.Node) {
 		old.Content[0].HeadComment = ""
 	}
 	// The inputs of a manual run are generated, so their old definitions must not override the new ones.
-	form := field(old, "on", "workflow_dispatch", "inputs")
+	form := formIn(old)
 	remove(form, "operation", "environment", "from", "revision", "unit", "uid")
-	remove(field(form, "stack"), "description") // these two descriptions list operations, which may have changed
+	remove(field(form, u.data().ServiceField()), "description") // these descriptions list operations, which may have changed
 	remove(field(form, "reason"), "description")
+	remove(field(form, "id"), "description")
 	remove(field(old, "env"), stagesVariable, omittedVariable)
 	remove(old, "jobs")
 	overlay(fresh, old, "jobs")

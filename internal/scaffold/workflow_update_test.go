@@ -112,6 +112,7 @@ func releasedWorkflow(t *testing.T, commit string) string {
 func TestUpdateOfAnUneditedFileEqualsANewOne(t *testing.T) {
 	t.Parallel()
 	want, _ := updated(t, exampleWorkflow(), "")
+	want = edit(t, want, "inputs.service", "inputs.stack", "      service:\n", "      stack:\n") // an update keeps this name
 	got, _ := updated(t, exampleWorkflow(), releasedWorkflow(t, "2b050b37"))
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-new +updated):\n%s", diff)

@@ -21,7 +21,9 @@ func TestPreviewShowsTheEffect(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, false, "form.txtar")
 	w.commit("orders", "v0")
-	var tested []string
+	// These need a failure or Terraform, and the scripts and tables about the form test their previews.
+	tested := []string{"cancel-delete", "confirm-destroyed", "replace-resource", "rebuild-without-state", "release-lease", "unlock-state",
+		"push-unsaved-state", "confirm-state-stored"}
 	for _, c := range []struct {
 		operation, fields string
 		prepare           func()
@@ -34,7 +36,7 @@ func TestPreviewShowsTheEffect(t *testing.T) {
 		{"promote", "environment=live", nil, []string{"deploy web/app"}},
 		{"reapply", "unit=dns", nil, []string{"deploy dns"}},
 		{"recover", "unit=dns", func() { gittest.Run(t, w.remote, "branch", "--force", "gitopsctr/leases", "leased") }, []string{"unlock dns"}},
-		{"rollback", "stack=web revision=previous reason=errors", nil, []string{"deploy web/app", "hold web/app"}},
+		{"rollback", "service=web revision=previous reason=errors", nil, []string{"deploy web/app", "hold web/app"}},
 		{"hold", "unit=db,dns reason=audit", nil, []string{"hold db", "hold dns"}},
 		{"lift-hold", "unit=db", nil, []string{"lift hold db"}},
 		{"lift-hold", "", nil, []string{"lift hold dns", "lift hold web/app"}},

@@ -2,11 +2,14 @@ package action
 
 import (
 	"errors"
+	"path"
 	"path/filepath"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // openForge opens the job's repository on the forge, once.
@@ -29,15 +32,22 @@ func (s *step) notifier(req Request) notify.Notifier {
 	if err != nil {
 		directory = req.Directory
 	}
+	workflowPath, _, _ := strings.Cut(s.gh.Getenv("GITHUB_WORKFLOW_REF"), "@")
 	n := notify.Notifier{
 		Open: s.openForge, ServerURL: s.event.ServerURL, APIURL: s.event.APIURL, Repository: s.event.Repository,
 		Environment: req.Environment, Directory: filepath.ToSlash(directory), RunID: s.event.RunID, Attempt: s.event.Attempt,
 		Recreate: req.CommentMode == "recreate", OnlyChanges: req.CommentMode == "changes", Pause: s.process.Pause, Log: s.note,
-		Checkout: s.event.SHA, Selective: isSelective(req.Call),
+		Checkout: s.event.SHA, Selective: isSelective(req.Call), WorkflowFile: path.Base(workflowPath),
 	}
 	inStages := stage.ParseSequence(s.gh.Getenv(stagesVariable)).Index(req.Environment) >= 0
-	n.Workflow = n.FindWorkflow(s.gh.Getenv("GITHUB_WORKSPACE"), inStages)
+	forAllStages := req.Environment == "" && s.inWorkflow()
+	n.Workflow = n.FindWorkflow(s.gh.Getenv("GITHUB_WORKSPACE"), inStages || forAllStages)
 	return n
+}
+
+// formDefinition returns the operations and the fields of the form that has started the run.
+func (s *step) formDefinition() remedy.Form {
+	return s.notifier(Request{}).Workflow.Form
 }
 
 // commentsEnabled reports whether the request allows comments and the job has a forge to post them on.

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // A form holds the values that the user entered to start a manual run of the generated workflow (its workflow_dispatch inputs), by name.
@@ -25,16 +27,36 @@ const (
 // formFields lists the fields that each operation of the form uses, apart from the environment.
 var formFields = map[string][]string{
 	"converge":       {"unit", "approve"},
-	"plan-promotion": {"unit", "stack", "from", "revision"},
-	"promote":        {"unit", "stack", "from", "revision", "approve"},
-	"rollback":       {"unit", "stack", "revision", "reason", "approve"},
-	"hold":           {"unit", "stack", "reason"},
-	"lift-hold":      {"unit", "stack", "revision"},
+	"plan-promotion": {"unit", "service", "from", "revision"},
+	"promote":        {"unit", "service", "from", "revision", "approve"},
+	"rollback":       {"unit", "service", "revision", "reason", "approve"},
+	"hold":           {"unit", "service", "reason"},
+	"lift-hold":      {"unit", "service", "revision"},
 	"reapply":        {"unit", "approve"},
-	"delete":         {"unit", "stack", "approve"},
+	"delete":         {"unit", "service", "approve"},
 	"delete-removed": {"approve"},
 	"recover":        {"unit"},
 	"status":         {"unit"},
+
+	"cancel-delete":         {"unit", "service"},
+	"confirm-destroyed":     {"unit"},
+	"replace-resource":      {"unit", "id", "approve"},
+	"rebuild-without-state": {"unit", "approve"},
+	"release-lease":         {"unit", "id"},
+	"unlock-state":          {"unit", "id"},
+	"push-unsaved-state":    {"unit", "id"},
+	"confirm-state-stored":  {"unit", "id"},
+}
+
+// requiredFields lists the fields without which an operation would do something else than its name says. Parse checks the other operations.
+var requiredFields = map[string][]string{
+	"confirm-destroyed":     {"unit"},
+	"replace-resource":      {"unit", "id"},
+	"rebuild-without-state": {"unit"},
+	"release-lease":         {"unit", "id"},
+	"unlock-state":          {"unit", "id"},
+	"push-unsaved-state":    {"unit", "id"},
+	"confirm-state-stored":  {"unit"},
 }
 
 func formOf(payload map[string]any) form {
@@ -47,6 +69,22 @@ func formOf(payload map[string]any) form {
 	return f
 }
 
+// within returns the values of the generated fields, given the definition of the form. A user may have added the field service or id to
+// the form of an earlier release, for the workflow's other steps.
+func (f form) within(definition remedy.Form) form {
+	f = maps.Clone(f)
+	if slices.Contains(definition.Fields, remedy.ServiceField) && definition.Field(remedy.ServiceField) != remedy.ServiceField {
+		delete(f, remedy.ServiceField)
+	}
+	if slices.Contains(definition.Fields, "id") && definition.Lacks("release-lease") {
+		delete(f, "id")
+	}
+	return f
+}
+
+// service returns the value of the field that selects a service, under either of its names.
+func (f form) service() string { return cmp.Or(f[remedy.EarlierServiceField], f[remedy.ServiceField]) }
+
 // followsStages reports whether the run deploys all stages in order, as a push does.
 func (f form) followsStages() bool {
 	return len(f) == 0 || (f["operation"] == "converge" && f["environment"] == allStages)
@@ -55,8 +93,8 @@ func (f form) followsStages() bool {
 // deploysCommit reports whether the run applies the documents of its commit.
 func (f form) deploysCommit() bool { return len(f) == 0 || f["operation"] == "converge" }
 
-// check refuses a form with a field that its operation would ignore.
-func (f form) check() error {
+// check refuses a form that lacks a field, or has one that its operation would ignore.
+func (f form) check(definition remedy.Form) error {
 	op := f["operation"]
 	all := f["environment"] == allStages
 	used, known := formFields[op]
@@ -67,10 +105,18 @@ func (f form) check() error {
 		return &InputError{"operation", fmt.Sprintf("is %q", op), "use " + wording.Either(slices.Sorted(maps.Keys(formFields)))}
 	case f["environment"] == "", all && op != "converge" && op != "status":
 		return &InputError{"environment", "must name one environment for the operation " + op, "select it"}
-	case op == "delete" && (f["unit"] == "") == (f["stack"] == ""):
-		return &InputError{"unit", "or stack must name the resource to delete", "set exactly one of them"}
+	case (op == "delete" || op == "cancel-delete") && (f["unit"] == "") == (f.service() == ""):
+		return &InputError{"unit", "or " + definition.Field(remedy.ServiceField) + " must name the resource to delete", "set exactly one of them"}
 	}
-	for _, name := range []string{"unit", "stack", "from", "revision", "reason", "approve"} {
+	for _, name := range requiredFields[op] {
+		if f[name] == "" {
+			return &InputError{name, "is required by the operation " + op, "set it"}
+		}
+	}
+	if slices.Contains(used, remedy.ServiceField) {
+		used = append(slices.Clip(used), remedy.EarlierServiceField)
+	}
+	for _, name := range []string{"unit", "stack", "service", "from", "revision", "reason", "approve", "id"} {
 		if f[name] != "" && (all || !slices.Contains(used, name)) {
 			return &InputError{name, fmt.Sprintf("is not used by the operation %s on %s", op, f["environment"]), "leave it empty"}
 		}
@@ -95,26 +141,41 @@ func (f form) deployment(environment string) []preset {
 		p["reviewed-plan"] = "require"
 		return []preset{{"operation": string(params.Promote), "to-environment": environment, "reviewed": promotionRecord}, p}
 	case "rollback":
-		p["stacks"] = f["stack"]
+		p["stacks"] = f.service()
 		p["rollback-revision"] = f["revision"]
 		p["reason"] = f["reason"]
 	case "lift-hold":
-		p["stacks"] = f["stack"]
+		p["stacks"] = f.service()
 		p["hold"] = f["revision"] // the forms of all releases have this field
 	case "hold":
-		p["stacks"] = f["stack"]
+		p["stacks"] = f.service()
 		p["reason"] = f["reason"]
 	case "reapply":
 		p["operation"] = string(params.Reconcile)
 		p["reapply"] = "true"
 		p["accept-new-result"] = "true"
+	case "replace-resource":
+		p["operation"] = string(params.Reconcile)
+		p["replace"] = f["id"]
+	case "rebuild-without-state":
+		p["operation"] = string(params.Reconcile)
+		p["rebuild"] = "true"
+	case "release-lease":
+		p["operation"] = string(params.Recover)
+		p["confirm-stopped"] = "true"
+		p["lease-token"] = f["id"]
+	case "confirm-state-stored":
+		p["operation"] = string(params.Recover)
+		p["confirm-dealt-with"] = "true"
+		p["lease-token"] = f["id"]
+	case "cancel-delete":
+		p = f.deletion(environment)
+		p["cancel"] = "true"
+	case "confirm-destroyed":
+		p = f.deletion(environment)
+		p["torn-down-by-hand"] = "true"
 	case "delete":
-		p["units"] = ""
-		p["name"] = f["unit"]
-		if f["stack"] != "" {
-			p["kind"] = "stack"
-			p["name"] = f["stack"]
-		}
+		p = f.deletion(environment)
 		if f["approve"] == "keep-resources" { // the forms of all releases have this field
 			p["approve"] = ""
 			p["keep-resources"] = "true"
@@ -124,6 +185,16 @@ func (f form) deployment(environment string) []preset {
 		p["kind"] = "removed"
 	}
 	return []preset{p}
+}
+
+// deletion returns the operation delete for the form's Unit or Stack.
+func (f form) deletion(environment string) preset {
+	p := preset{"operation": string(params.Delete), "environment": environment, "units": "", "name": f["unit"], "approve": f["approve"]}
+	if f.service() != "" {
+		p["kind"] = "stack"
+		p["name"] = f.service()
+	}
+	return p
 }
 
 // preview returns the read-only operations that run before anyone is asked to approve the deployment.
@@ -145,7 +216,7 @@ func (f form) promotionPlan() []preset {
 	from, fromRevision, _ := strings.Cut(f["from"], "@")
 	return []preset{{"operation": string(params.Promote), "plan": "true", "plan-out": promotionRecord, "to-environment": f["environment"],
 		"from-environment": from, "source-desired-revision": fromRevision, "specification-revision": f["revision"],
-		"units": f["unit"], "stacks": f["stack"]}}
+		"units": f["unit"], "stacks": f.service()}}
 }
 
 // over returns an input lookup that prefers the preset's values. It falls back to get for the other inputs that the preset's

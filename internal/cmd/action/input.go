@@ -65,7 +65,7 @@ func (in inputs) bind(fields params.Fields) {
 		case *string:
 			*field = value
 		case *[]string:
-			*field = in.list(o)
+			*field = append(*field, in.list(o)...) // two inputs may share a field
 		case *bool:
 			*field = in.boolean(o.Name)
 		case params.Not:

@@ -1,8 +1,11 @@
 package action
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 )
 
 // A selecting input that is misspelt would otherwise select everything.
@@ -13,6 +16,9 @@ func TestMisspeltInputsAreNotIgnored(t *testing.T) {
 		"INPUT_PARTITON=core":          `did you mean "partition"`,
 		"INPUT_ENVIRONMENTT=dev":       `did you mean "environment"`,
 		"INPUT_ROLLBACK_REVISION=x":    `did you mean "rollback-revision"`,
+		"INPUT_SERVICE=orders":         `did you mean "services"`,
+		"INPUT_SERVICES=orders":        "",
+		"INPUT_SERVICE_URL=x":          "",
 		"INPUT_UNITS=web":              "",
 		"INPUT_UNTIS=":                 "",
 		"INPUT_GITHUB-TOKEN=x":         "",
@@ -25,5 +31,16 @@ func TestMisspeltInputsAreNotIgnored(t *testing.T) {
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: want %q, got %v", entry, want, err)
 		}
+	}
+}
+
+func TestServicesAndStacksSelectTogether(t *testing.T) {
+	t.Parallel()
+	job, err := parse(map[string]string{"operation": "promote", "to-environment": "prod", "services": "a,b", "stacks": "c"}, Event{Name: "push"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := job.Requests[0].Call.(*engineCall[promote.Request]).Request.Stacks; !slices.Equal(got, []string{"a", "b", "c"}) {
+		t.Errorf("want a, b and c, got %v", got)
 	}
 }

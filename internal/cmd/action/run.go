@@ -111,6 +111,9 @@ func (s *step) run(ctx context.Context, ops Operations) int {
 		return s.end(report.RunFailed, err)
 	}
 	s.event = event
+	if s.usesForm() {
+		s.event.Form = event.Form.within(s.formDefinition())
+	}
 	s.event.lookupErr = s.lookUpPullRequest(ctx)
 	switch params.Operation(s.gh.GetInput("operation")) {
 	case params.Route:

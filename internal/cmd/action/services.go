@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 )
 
-// expandServices treats the input stacks, and so the form's field stack, like --service: Stacks stay in the request, and services of
+// expandServices treats the inputs services and stacks, and so the form's field, like --service: Stacks stay in the request, and services of
 // direct Units become Units. Workflows of earlier releases can thus select any service.
 func expandServices(ctx context.Context, e *engine.Engine, call Call) error {
 	switch c := call.(type) {

@@ -179,7 +179,7 @@ func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index in
 	}
 	othersWait, err := router.OthersWait(ctx, environment, rollbacks, report.Named(s.all, report.Failed))
 	s.warnOf(err, "the summary does not say whether other services wait")
-	s.topics = append(s.topics, markdown.ServiceRollbacks(rollbacks, othersWait))
+	s.topics = append(s.topics, markdown.ServiceRollbacks(rollbacks, othersWait, s.optionsFor(environment)))
 }
 
 // mayBeBroken reports whether a Unit has failed, unless it was blocked before any change.

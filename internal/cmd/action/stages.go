@@ -79,7 +79,7 @@ func (s *step) checkRoute(stages stage.Sequence) error {
 	if len(stages) == 0 {
 		return errors.New(stagesVariable + " is not set; run gitopsctr create workflow --force")
 	}
-	return s.event.Form.check()
+	return s.event.Form.check(s.formDefinition())
 }
 
 // deliver implements the jobs that have credentials. It plans a promotion, or deploys one environment of a stage.

@@ -117,7 +117,7 @@ func (c *checker) common(op Operation) {
 		c.require("unit")
 	case Promote:
 		c.require("to-environment")
-		c.excludes("partition", "unit", "stacks", "service")
+		c.excludes("partition", "unit", "stacks", "service", "services")
 		c.exclusive("plan", "reviewed")
 		c.needs("plan-out", "plan")
 		if c.has("partition") || c.value("authored") == "false" { // no default here: a partition deletes the Units that its documents lack

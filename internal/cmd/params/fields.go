@@ -68,7 +68,7 @@ func PromoteFields(r *promote.Request) Fields {
 	return Fields{
 		"from-environment": &r.From, "to-environment": &r.To, "source-desired-revision": &r.SourceDesiredRevision,
 		"specification-revision": &r.SpecificationRevision, "require-proven-source": &r.RequireProvenSource,
-		"unit": &r.Units, "stacks": &r.Stacks, "plan": &r.Plan,
+		"unit": &r.Units, "stacks": &r.Stacks, "services": &r.Stacks, "plan": &r.Plan,
 		"candidate-ref": &r.CandidateRef, "files": &r.Files, "authored": &r.Authored, "partition": &r.Partition, "dry": &r.Dry,
 		"lift-hold": &r.LiftHold, "gate-covers": &r.GateCovers, "allow-older-source": &r.AllowOlderSource,
 		"allow-empty": &r.AllowEmpty, "allow-unpushed": &r.AllowUnpushed,
@@ -87,13 +87,14 @@ func ReconcileFields(r *reconcile.Request) Fields {
 func RollbackFields(r *rollback.Request) Fields {
 	return TargetFields(&r.Target).With(Fields{
 		"rollback-revision": &r.ToDesiredRevision, "reason": &r.Reason, "unit": &r.Units, "stacks": &r.Stacks, "dry": &r.Dry,
-		"plan": &r.Plan,
+		"services": &r.Stacks, "plan": &r.Plan,
 	})
 }
 
 // HoldFields binds the options of hold and lift-hold.
 func HoldFields(r *hold.Request) Fields {
-	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "stacks": &r.Stacks, "reason": &r.Reason, "hold": &r.IDs})
+	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "stacks": &r.Stacks, "services": &r.Stacks,
+		"reason": &r.Reason, "hold": &r.IDs})
 }
 
 // DeleteFields binds the options of delete.
@@ -113,6 +114,7 @@ func VerifyFields(r *reconcile.VerifyRequest) Fields {
 func RecoverFields(r *recovery.RecoverLeasesRequest) Fields {
 	return TargetFields(&r.Target).With(Fields{
 		"unit": &r.Units, "stacks": &r.Stacks, "confirm-stopped": &r.Stopped, "confirm-dealt-with": &r.StateRecovered,
+		"lease-token": &r.Token,
 	})
 }
 

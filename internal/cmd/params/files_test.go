@@ -147,7 +147,7 @@ func page(old string) string {
 			if in.Default != "" {
 				in.Text += " Default: `" + in.Default + "`."
 			}
-			if in.Flag != "" {
+			if in.Flag != "" && in.Name != "stacks" { // it takes any service, unlike --stack
 				in.Text += " CLI: `--" + in.Flag + "`."
 			}
 			fmt.Fprintf(b, "| `%s` | %s | %s |\n", in.Name, operationsOf(in), in.Text)

@@ -79,6 +79,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	}
 	if err != nil {
 		result.FailWith(err)
+		result.Remedies = t.remediesFor(err)
 	}
 	if unconfirmed, ok := errors.AsType[*review.UnconfirmedError](err); ok {
 		result = awaitingAnswer(result, unconfirmed, outcome.planFailure)

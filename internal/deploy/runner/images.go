@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -53,9 +54,9 @@ func (w *Session) missingImage(ctx context.Context, t Task, log io.Writer) *driv
 	_ = group.Wait() // the functions return no error
 	for i, pin := range t.inputs.images {
 		if gone[i] {
-			return &driver.Error{Op: "look up " + pin.URI,
-				Detail: "it is gone from its registry, so the Unit would run without it",
-				Fix:    imageRemedy(w.scope.Environment, t.Unit.Name, pin)}
+			fix, remedies := imageRemedy(w.scope.Environment, t.Unit.Name, pin)
+			return &driver.Error{Op: "look up " + pin.URI, Detail: "it is gone from its registry, so the Unit would run without it",
+				Fix: fix, Remedies: remedies}
 		}
 		if err := unsigned[i]; err != nil {
 			var known *driver.Error
@@ -69,14 +70,15 @@ func (w *Session) missingImage(ctx context.Context, t Task, log io.Writer) *driv
 }
 
 // imageRemedy explains how to replace a missing image.
-func imageRemedy(environment, unit string, pin observed.ImagePin) string {
+func imageRemedy(environment, unit string, pin observed.ImagePin) (fix string, remedies []remedy.Remedy) {
 	switch {
 	case pin.Producer == "":
-		return "bring it back with gitopsctr reconcile --unit UNIT --reapply in the environment that it came from, or promote what is there now"
+		return "bring it back with gitopsctr reconcile --unit UNIT --reapply in the environment that it came from, or promote what is there now", nil
 	case pin.Outdated():
-		return fmt.Sprintf("Unit %s has recorded %s since; a converge with the documents gives it to %s", pin.Producer, pin.Now, unit)
+		return fmt.Sprintf("Unit %s has recorded %s since; a converge with the documents gives it to %s", pin.Producer, pin.Now, unit), nil
 	}
-	return fmt.Sprintf("bring it back with gitopsctr reconcile --environment %s --unit %s --reapply", environment, pin.Producer)
+	reapply := remedy.Remedy{Operation: remedy.Reapply, Environment: environment, Name: pin.Producer}
+	return "bring it back with " + reapply.Command(), []remedy.Remedy{reapply}
 }
 
 // Rehearse returns the digest that a Unit of a view would publish; see driver.Rehearser.

@@ -44,7 +44,8 @@ func (o *operation) warnAboutRepeatedVariables(next, deployed object) {
 	}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		o.out.warn("%s repeats the variable %s, and this release's client-side apply removes all of its entries when one is removed; "+
-			"set it only once, and after that deployment restore it with gitopsctr reconcile --environment %s --unit %s --reapply",
+			"set it only once, and after that deployment restore it with gitopsctr reconcile --environment %s --unit %s --reapply, "+
+			"or the workflow's operation reapply",
 			next.ID, name, o.unit.Environment, o.unit.QualifiedName)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // A deployer runs the Helm action of a previewed intent. It is the only part of an operation that changes the cluster. Each action
@@ -46,7 +47,7 @@ func (d *deployer) explain(ctx context.Context, err error) error {
 	case ctx.Err() != nil:
 		return &driver.Error{Op: d.intent.step.command(), Err: context.Cause(ctx)}
 	case cluster.Conflicts(err) != nil: // a hook or an operator has changed an object since the preview
-		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: conflictRemedy, Err: err}
+		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: conflictRemedy, Remedies: remedy.ForUnit(remedy.Reapply), Err: err}
 	default:
 		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: d.remedy(err), Err: err}
 	}

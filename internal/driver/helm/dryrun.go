@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // This file has the comparisons that need the server. They send the write of an object as a dry run, to learn its result, its
@@ -144,11 +145,12 @@ func conflictError(e *effect, conflicts []cluster.Conflict) error {
 	for _, conflict := range conflicts {
 		fields = append(fields, conflict.String())
 	}
-	fix := conflictRemedy
+	fix, remedies := conflictRemedy, remedy.ForUnit(remedy.Reapply)
 	if e.shared {
+		remedies = nil
 		fix = "set crds to skip if something else manages the definitions, or forceConflicts to true"
 	}
-	return &driver.Error{Op: "apply " + e.String(), Detail: wording.Some(fields, 5), Fix: fix}
+	return &driver.Error{Op: "apply " + e.String(), Detail: wording.Some(fields, 5), Fix: fix, Remedies: remedies}
 }
 
 // dryRun sends a write as a dry run and returns the resulting object. If the server reports conflicts, dryRun repeats the request

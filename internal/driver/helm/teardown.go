@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // teardown follows the Unit's deletion policy. For the policy delete, it uninstalls the release if that still belongs to the Unit.
@@ -84,8 +85,9 @@ func (o *operation) checkReleaseIsGone() error {
 		return nil
 	}
 	return &driver.Error{Op: "uninstall " + o.spec.String(), Pointer: clusterPointer,
-		Detail: o.spec.Cluster.Name() + " is not the cluster in which it was deployed",
-		Fix:    "use the kubeconfig of that cluster or, if it is gone, finish with gitopsctr delete unit --torn-down-by-hand"}
+		Detail:   o.spec.Cluster.Name() + " is not the cluster in which it was deployed",
+		Remedies: remedy.ForUnit(remedy.ConfirmTeardown),
+		Fix:      "use the kubeconfig of that cluster or, if it is gone, finish with gitopsctr delete unit --torn-down-by-hand"}
 }
 
 // findSuccessor returns another Unit that declares the same release in the same cluster, as after a rename, or nil. It returns

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // checkOrigin returns an error unless the Receipt or the image's label confirms that an image under the Unit's tag was built from
@@ -31,6 +32,7 @@ func (p *publisher) checkOrigin(from lookup, img *image) error {
 		Op: "copy " + name,
 		Detail: fmt.Sprintf("it has the Unit's tag, but neither a Receipt nor its label %s says that it was built from these inputs; nothing was copied",
 			hashLabel),
+		Remedies: remedy.ForUnit(remedy.AcceptResult),
 		Fix: fmt.Sprintf("delete the tag %s to have the image built, or accept it with reconcile --unit %s --reapply --accept-new-result",
 			from.target.Repository.Tagged(p.spec.Tag), p.unit.QualifiedName),
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // The values of driver.Result.State (docs/spec/drivers.md, section 2.5).
@@ -67,7 +68,9 @@ func (s *session) checkStateExists(ctx context.Context, p *plans.Plan) error {
 	consequence := "every resource would be created again"
 	override := fmt.Sprintf("to start from an empty state, run gitopsctr reconcile --environment %s --unit %s --rebuild",
 		u.Environment, u.QualifiedName)
+	overriding := remedy.Rebuild
 	if p.Destroy {
+		overriding = remedy.ConfirmTeardown
 		consequence = "the teardown would leave every resource behind"
 		override = fmt.Sprintf("if nothing is left to destroy, run gitopsctr delete unit --environment %s --name %s --uid %s --torn-down-by-hand",
 			u.Environment, u.QualifiedName, u.UID)
@@ -76,7 +79,9 @@ func (s *session) checkStateExists(ctx context.Context, p *plans.Plan) error {
 	if s.state.Type == "local" {
 		fix = "restore the state file (a container loses it unless its directory is mounted)"
 	}
-	return specError("/terraform/backend", "the Unit was applied before, but its state is missing: "+consequence, fix+"; "+override)
+	missing := specError("/terraform/backend", "the Unit was applied before, but its state is missing: "+consequence, fix+"; "+override)
+	missing.Remedies = remedy.ForUnit(overriding)
+	return missing
 }
 
 // deployedNothing plans the document of the last Receipt, and reports whether neither it nor its state has resources.
@@ -150,9 +155,11 @@ func (s *session) checkMoved(ctx context.Context, p *plans.Plan) error {
 		return nil
 	}
 	u := s.unit
-	return specError("/terraform/backend",
+	moved := specError("/terraform/backend",
 		fmt.Sprintf("the resources of Unit %s are in %s, but its new state is empty: "+
 			"an apply would duplicate the resources and orphan the originals", u.QualifiedName, from),
 		fmt.Sprintf("move the state first (terraform init -migrate-state), or revert the settings; to start over and orphan the existing resources: "+
 			"gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources", u.Environment, u.QualifiedName, u.UID))
+	moved.Remedies = remedy.ForUnit(remedy.StopManaging)
+	return moved
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
@@ -70,7 +71,8 @@ func CancelChange(view *environment.View, r Request) (*publish.Change, error) {
 		return c.change, c.unmarkRoot(roots.Get(kind, r.Name))
 	}
 	if owner := roots.Stack(resource.StackOf(r.Name)); owner != nil && owner.Metadata.Deletion != nil {
-		return nil, fmt.Errorf("%s is being deleted with its Stack; use gitopsctr delete stack %s --cancel", r.Name, owner.Name)
+		whole := remedy.Remedy{Operation: remedy.CancelDelete, Environment: view.Environment, Kind: "stack", Name: owner.Name, UID: owner.Metadata.UID}
+		return nil, report.Explain("`%s` is being deleted with its `Stack`", r.Name).Offering(whole).Err()
 	}
 	return c.change, c.unmarkUnit(r.Name)
 }

@@ -18,10 +18,16 @@ import (
 func (r Request) OfUnit() bool { return !r.Removed && (r.Kind == "" || r.Kind == "Unit") }
 
 // effectsOf describes a deletion that has passed its dry run, and would mark some Units. Only a converge tears those down. It returns nil
-// for a request that only cancels or finishes a deletion.
+// if the resource is deleted already.
 func (op *Operation) effectsOf(view *environment.View, r Request, marked []string) *report.Effects {
-	if r.Cancel || r.TornDownByHand || retainedAlready(view, r) {
+	switch {
+	case retainedAlready(view, r):
 		return nil
+	case r.Cancel:
+		return effectsOfCancellation(view, r)
+	case r.TornDownByHand:
+		return &report.Effects{Units: []report.Effect{{Unit: r.Name, Action: report.EffectStopManaging, Reason: reason.RemovedByHand.List()}},
+			Risks: []string{"Nothing checks that the resources were removed. Those that are left will belong to no Unit."}}
 	}
 	e := &report.Effects{}
 	if view.Gated() {
@@ -43,6 +49,18 @@ func (op *Operation) effectsOf(view *environment.View, r Request, marked []strin
 	leaving := slices.Concat(marked, view.State.Deleting())
 	for _, name := range marked {
 		e.Add(report.EffectTearDownLater, op.teardownReason(view.State, name, why, leaving), name)
+	}
+	return e
+}
+
+// effectsOfCancellation describes a cancellation that has passed its dry run.
+func effectsOfCancellation(view *environment.View, r Request) *report.Effects {
+	e := &report.Effects{}
+	if c, err := CancelChange(view, r); err == nil { // the dry run has reported any error
+		e.Add(report.EffectKeep, reason.DeletionCanceled.List(), c.Units...)
+	}
+	if view.Gated() && len(e.Units) > 0 {
+		e.Notes = append(e.Notes, "The job proposes this in a pull request. It takes effect after the merge.")
 	}
 	return e
 }

@@ -33,9 +33,21 @@ func (op *Operation) effectsOf(view *environment.View, r Request) (*report.Effec
 	if err != nil {
 		return nil, err
 	}
-	switch kind, _ := resource.UnitKindOf(u.Kind); {
+	kind, _ := resource.UnitKindOf(u.Kind)
+	if err := op.checkRebuild(u, r); err != nil {
+		return nil, err
+	}
+	switch {
 	case skipsDriver(r, u, kind, status):
 		e.Add(report.EffectNone, status.Reason, r.Unit)
+	case len(r.Replace) > 0:
+		e.Add(report.EffectReplace, runReason(status, r), r.Unit)
+		e.Risks = append(e.Risks, "No plan has run. The job also replaces the resources that depend on this one, if their settings require it.")
+	case r.Rebuild:
+		e.Add(report.EffectRebuild, runReason(status, r), r.Unit)
+		if op.Drivers.Runner.Drivers.Capabilities(kind.Kind).Stateful {
+			e.Risks = append(e.Risks, "If the Unit's state is missing, all its resources are created again. The old ones will belong to no Unit.")
+		}
 	case status.Condition == observed.Clean:
 		e.Add(report.EffectDeploy, reason.AppliesAgain.List(), r.Unit)
 	default:

@@ -206,10 +206,8 @@ func (op *Operation) reconcileUnit(ctx context.Context, view *environment.View, 
 	if u != nil {
 		kind, _ = resource.UnitKindOf(u.Kind)
 	}
-	hasState := op.Drivers.Runner.Drivers.Capabilities(kind.Kind).Stateful
-	rebuildable := len(kind.Artifacts) > 0 || hasState
-	if u != nil && r.Rebuild && !rebuildable {
-		return none, false, fmt.Errorf("Unit %s is of kind %s, which has nothing to rebuild; omit --rebuild", r.Unit, u.Kind)
+	if err := op.checkRebuild(u, r.Request); err != nil {
+		return none, false, err
 	}
 	switch {
 	case skipsDriver(r.Request, u, kind, status):
@@ -245,6 +243,18 @@ func checkUnit(view *environment.View, r Request) error {
 		return fmt.Errorf("cannot replace or rebuild resources of Unit %s: it is marked for deletion", r.Unit)
 	}
 	return nil
+}
+
+// checkRebuild refuses to rebuild a Unit that has neither Artifacts nor a state. u may be nil.
+func (op *Operation) checkRebuild(u *observed.Unit, r Request) error {
+	if u == nil || !r.Rebuild {
+		return nil
+	}
+	kind, _ := resource.UnitKindOf(u.Kind)
+	if hasState := op.Drivers.Runner.Drivers.Capabilities(kind.Kind).Stateful; hasState || len(kind.Artifacts) > 0 {
+		return nil
+	}
+	return fmt.Errorf("Unit %s is of kind %s, which has nothing to rebuild; omit --rebuild", r.Unit, u.Kind)
 }
 
 // skipsDriver reports whether a reconcile has nothing to run: the Unit waits, is clean, or is delivered by another controller.

@@ -28,6 +28,8 @@ type RecoverLeasesRequest struct {
 	Stopped bool
 	// StateRecovered confirms that the unsaved state of the named Units was stored or is not needed.
 	StateRecovered bool
+	// Token limits a confirmation to the lease that the user has seen, or is "".
+	Token string
 	// Dry only returns the Effects.
 	Dry bool
 }
@@ -78,6 +80,9 @@ func (op *Operation) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) 
 	}
 	all, err := op.Runner.Leases.Own(ctx, s, view.Desired, view.Observed)
 	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := r.checkToken(all, members); err != nil {
 		return operation.Outcome{}, err
 	}
 	released := false
@@ -185,7 +190,10 @@ func (op *Operation) effectsOf(ctx context.Context, view *environment.View, r Re
 	if err != nil {
 		return nil, err
 	}
-	e := &report.Effects{}
+	if err := r.checkToken(all, members); err != nil {
+		return nil, err
+	}
+	e := &report.Effects{Risks: r.risks()}
 	for _, l := range all {
 		if !r.selects(l.QualifiedName, members) {
 			continue

@@ -1,6 +1,7 @@
 package rollback
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
@@ -67,7 +69,7 @@ func (b *Builder) expandRequest(view *environment.View) error {
 		case now == nil:
 			return view.UnknownUnit(name, b.current.Names())
 		case now.Metadata.Deletion != nil:
-			return fmt.Errorf("the Unit %s is being deleted; cancel that with delete --cancel, or roll back other Units", name)
+			return beingDeleted(remedy.Remedy{Environment: b.scope.Environment, Kind: "unit", Name: name, UID: now.Metadata.UID})
 		default:
 			units = append(units, name)
 		}
@@ -77,7 +79,7 @@ func (b *Builder) expandRequest(view *environment.View) error {
 			return fmt.Errorf("the environment %s has no Stack %q with Units on %s; get stacks lists them", b.scope.Environment, name, b.scope.Refs.Desired)
 		}
 		if b.liveStack(name) == nil {
-			return fmt.Errorf("the Stack %s is being deleted; cancel that with delete stack --cancel, or roll back other Stacks", name)
+			return b.stackBeingDeleted(name)
 		}
 		members := slices.Concat(b.members(name), b.returning(name))
 		if len(members) == 0 {
@@ -204,4 +206,20 @@ func (b *Builder) nameAtTarget(unit string) string {
 		}
 	}
 	return unit
+}
+
+// stackBeingDeleted refuses the rollback of a Stack that is marked or unreadable.
+func (b *Builder) stackBeingDeleted(name string) error {
+	roots, err := b.current.Roots.All()
+	root := roots.Stack(name)
+	if root == nil {
+		return cmp.Or(err, fmt.Errorf("the Stack %s is being deleted; roll back other Stacks", name))
+	}
+	return beingDeleted(remedy.Remedy{Environment: b.scope.Environment, Kind: "stack", Name: name, UID: root.Metadata.UID})
+}
+
+// beingDeleted refuses the rollback of the marked Unit or Stack that a remedy names.
+func beingDeleted(marked remedy.Remedy) error {
+	marked.Operation = remedy.CancelDelete
+	return report.Explain("`%s` is being deleted, so it cannot be rolled back", marked.Name).Offering(marked).Err()
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // Effects renders the preview of an operation, for its approvers. Teardowns are omitted last.
@@ -15,12 +16,16 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 	mark := phrase.Changes
 	for _, u := range e.ByUnit() {
 		action, rank := string(u.Action), rankAttention
-		if u.Action.Destroys() {
+		if u.Action.IsRisky() {
 			action, rank, mark = bold(action), rankDestroyed, phrase.Risky
 		}
 		rows.addRow(rank, cellCode(shorten(u.Unit, 300)), action, o.withActors(cell).Because(report.UnitResult{Reason: u.Reason}))
 	}
 	head := ""
+	for _, risk := range e.Risks {
+		head += "\n> [!CAUTION]\n> " + prose.Text(risk) + "\n"
+		mark = phrase.Risky
+	}
 	for _, note := range e.Notes {
 		head += "\n" + prose.Text(shorten(note, 2000)) + "\n"
 	}
@@ -34,14 +39,14 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 
 // ServiceRollbacks renders the rollbacks that let the other services continue, as fields of the workflow's form and as commands.
 // othersWait adds the step that then deploys those.
-func ServiceRollbacks(rollbacks []report.ServiceRollback, othersWait bool) Topic {
+func ServiceRollbacks(rollbacks []report.ServiceRollback, othersWait bool, o Options) Topic {
 	head := "\nPush a fix, or roll back each failed service. It is then on hold, and stops no other service.\n"
 	if othersWait {
 		head += "\nOther services wait. After the rollback, choose `converge` for `all stages` to deploy them.\n"
 	}
 	s := section{name: "rollback"}
 	for _, r := range rollbacks {
-		field, value, selection := "stack", r.Service, report.Selection{Services: []string{r.Service}}
+		field, value, selection := o.Workflow.Form.Field(remedy.ServiceField), r.Service, report.Selection{Services: []string{r.Service}}
 		if r.Units != nil {
 			field, value, selection = "unit", strings.Join(r.Units, ","), report.Selection{Units: r.Units}
 		}

@@ -1,6 +1,7 @@
 package markdown
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -15,15 +16,19 @@ const longestArgument = 1000
 // advising returns a Style that also words remedies: as entries of the generated workflow's form if possible, and otherwise as commands.
 func (o Options) advising(s phrase.Style) phrase.Style {
 	s.Run = func(r remedy.Remedy) string {
-		form := r.Form()
-		if form == nil || !o.Workflow.Generated {
-			return "run " + s.Code(shorten(r.Command(), longestArgument))
+		form, command := r.Form(), "run "+s.Code(shorten(r.Command(), longestArgument))
+		if form == nil || !o.Workflow.Generated || !o.Workflow.Form.Serves(r.Environment) {
+			return command
 		}
 		var entries []string
 		for _, e := range form {
-			entries = append(entries, formEntry(e.Field, s.Code(shorten(e.Value, longestArgument))))
+			entries = append(entries, formEntry(o.Workflow.Form.Field(e.Field), s.Code(shorten(e.Value, longestArgument))))
 		}
-		return link("run the workflow", o.Workflow.URL) + " for " + s.Code(shorten(r.Environment, 100)) + " with " + wording.All(entries)
+		start := link("run the workflow", o.Workflow.URL) + " for " + s.Code(shorten(r.Environment, 100)) + " with " + wording.All(entries)
+		if !o.Workflow.Form.Lacks(form[0].Value) {
+			return start
+		}
+		return command + ", or merge the result of " + s.Code("gitopsctr create workflow --force") + ", which adds the missing entry, and " + start
 	}
 	return s
 }
@@ -38,6 +43,18 @@ func formEntry(field, value string) string {
 // remedyStep renders a remedy as a sentence.
 func (o Options) remedyStep(r remedy.Remedy) string {
 	return wording.Capitalize(o.advising(prose).Remedy(r)) + "."
+}
+
+// remedySteps renders the remedies of the failed Units. The Units of a Stack may share one.
+func (l layout) remedySteps() (steps []string) {
+	for _, u := range l.run.Units {
+		for _, r := range u.Remedies {
+			if step := codeSpan(shorten(r.Name, 300)) + ": " + l.advising(prose).Remedy(r) + "."; !slices.Contains(steps, step) {
+				steps = append(steps, step)
+			}
+		}
+	}
+	return steps
 }
 
 // longestText limits the bytes of each part of a problem.

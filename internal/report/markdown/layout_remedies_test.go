@@ -36,8 +36,8 @@ func TestRemedies(t *testing.T) {
 			alone, alone},
 		{"a lease", report.Run{Result: report.RunWaiting, Units: []report.UnitResult{abandoned}},
 			"has ended; once all its processes have stopped, run the workflow for `prod` with the operation `recover` and `unit` set to `db`; " +
-				"if the lease stays, run `gitopsctr recover-effect-lease ",
-			"has ended; once all its processes have stopped, run `gitopsctr recover ended-runs --environment prod --unit db`; if the lease stays"},
+				"if its run has stopped and the lock stays, run the workflow for `prod` with the operation `release-lease`, `unit` set to `db` and `id` set to `t`",
+			"has ended; once all its processes have stopped, run `gitopsctr recover ended-runs --environment prod --unit db`; if its run has stopped"},
 	} {
 		tt.run.Operation, tt.run.Environment = report.OpConverge, "prod"
 		for generated, want := range map[bool]string{true: tt.form, false: tt.command} {

@@ -83,6 +83,7 @@ func (l layout) planSteps() (steps []string) {
 	if count.Unplanned > 0 {
 		steps = append(steps, "Review the Units that are not planned with care: their changes are unknown and may be destructive.")
 	}
+	steps = append(steps, l.remedySteps()...)
 	if warning := prose.OldValues(run); warning != "" {
 		steps = append(steps, warning)
 	}
@@ -151,8 +152,9 @@ func (l layout) deploymentSteps() (steps []string) {
 	case l.run.Result == report.RunPublished && slices.Contains([]report.Operation{report.OpLiftHold, report.OpRecover}, l.run.Operation):
 		steps = append(steps, l.resumeStep())
 	}
+	steps = append(steps, l.remedySteps()...)
 	if stuck {
-		steps = append(steps, "No run continues a Unit that needs recovery; its row says why."+l.inForm("recover", "releases the locks of ended runs"))
+		steps = append(steps, "No run continues a Unit that needs recovery; its row says why, and what to do.")
 	}
 	return steps
 }
@@ -309,12 +311,4 @@ func (l layout) approvingEntries() []string {
 // operation returns the words for starting an operation in the form of the generated workflow.
 func (l layout) operation(name string) string {
 	return link("run the workflow", l.Workflow.URL) + " for " + codeSpan(shorten(l.run.Environment, 100)) + " with the operation " + codeSpan(name)
-}
-
-// inForm returns a further sentence about an operation of the generated workflow, or "" without that workflow.
-func (l layout) inForm(name, effect string) string {
-	if !l.Workflow.Generated {
-		return ""
-	}
-	return " The operation " + codeSpan(name) + " of " + link("the workflow", l.Workflow.URL) + " " + effect + "."
 }

@@ -24,15 +24,19 @@ func Overview(overview report.Overview, now time.Time, o Options) Topic {
 		}
 		remarks.parts = append(remarks.parts, part{text, rankWaiting})
 	}
-	p.sections = append(p.sections, remarks, advice(overview))
+	p.sections = append(p.sections, remarks, advice(overview, o))
 	return newTopic("", "Status of each Unit", p, o.limit(SummaryLimit))
 }
 
 // advice lists the next step of each environment, with the reasons of the Units that need an operator.
-func advice(overview report.Overview) section {
+func advice(overview report.Overview, o Options) section {
+	style := prose
+	if o.Workflow.Generated {
+		style = o.advising(prose)
+	}
 	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	for _, e := range overview {
-		if step := prose.NextStep(e); step != "" {
+		if step := style.NextStep(e); step != "" {
 			s.parts = append(s.parts, part{"- " + inline(e.Name) + ": " + step + "\n", rankAttention})
 		}
 		for _, u := range e.Units {

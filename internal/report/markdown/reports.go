@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 const (
@@ -47,8 +48,9 @@ type Options struct {
 // A Workflow is a workflow that users start manually. It is zero if the repository has none.
 type Workflow struct {
 	Name, URL string
-	// Generated reports that it is the generated workflow and deploys the environment, so that its form has all operations.
+	// Generated reports that it is the generated workflow and deploys the environment. Form is then its form.
 	Generated bool
+	Form      remedy.Form
 }
 
 // Comment renders a run for a pull request. External text is escaped and cannot mention users. The result fits the limit, lists the

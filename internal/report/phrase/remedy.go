@@ -3,4 +3,10 @@ package phrase
 import "github.com/gitopsctr/gitopsctr/internal/report/remedy"
 
 // Remedy returns a clause that says why and how to run an operation. The Style must have Run.
-func (s Style) Remedy(r remedy.Remedy) string { return r.Purpose() + ", " + s.Run(r) }
+func (s Style) Remedy(r remedy.Remedy) string {
+	clause := r.Purpose() + ", " + s.Run(r)
+	if risk := r.Risk(); risk != "" {
+		return clause + " (" + risk + ")"
+	}
+	return clause
+}

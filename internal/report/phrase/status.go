@@ -44,10 +44,13 @@ var stepRemarks = map[report.Step]string{
 // longestStep limits the characters of a command or a remark in a status.
 const longestStep = 2000
 
-// NextStep returns the most urgent advice of an environment, or "".
+// NextStep returns the most urgent advice of an environment, or "". A Style with Run words its operation.
 func (s Style) NextStep(e report.EnvironmentStatus) string {
 	next := e.NextWith(stepRemarks)
 	command, remark := s.Code(clip(next.Command, longestStep)), s.Marked(clip(next.Remark, longestStep))
+	if r := e.NextRemedy(); s.Run != nil && r.Form() != nil {
+		command = s.Run(r)
+	}
 	if command == "" || remark == "" {
 		return command + remark
 	}

@@ -101,6 +101,7 @@ const (
 	StoreState
 	ConfirmRecovery
 	AwaitHolder
+	MayBeRunning
 	RecoverProcess
 	RecoverWorkflow
 	ReleaseLease
@@ -139,6 +140,8 @@ const (
 	DataNeedsApproval
 	TeardownNeedsReview
 	NoTeardown
+	NeedsRemovalByHand
+	DeletionCanceled
 	RemovedByHand
 	TornDownAlready
 	Finalized

@@ -1,6 +1,10 @@
 package reason
 
-import "github.com/gitopsctr/gitopsctr/internal/report/remedy"
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+)
 
 // A Lease has the facts about the lock of a Unit. For unsaved state without a lease, only Environment and Unit are set.
 type Lease struct {
@@ -29,13 +33,23 @@ func (l List) Apart() (facts List, remedies []remedy.Remedy) {
 		switch r.Kind {
 		case RecoverProcess, RecoverWorkflow:
 			remedies = append(remedies, r.Lease.Recovery()...)
+		case AwaitHolder:
+			facts = facts.And(MayBeRunning.List())
+			remedies = append(remedies, r.Lease.Remedy(remedy.ReleaseLease))
+		case ReleaseLease:
+			remedies = append(remedies, r.Lease.Remedy(remedy.ReleaseLease))
+		case ConfirmRecovery:
+			remedies = append(remedies, r.Lease.Remedy(remedy.ConfirmRecovery))
+		case NoTeardown:
+			facts = facts.And(NeedsRemovalByHand.With(r.Detail))
+			remedies = append(remedies, *r.Remedy)
 		case DestroyFirst:
 			remedies = append(remedies, *r.Remedy)
 		default:
 			facts = append(facts, r)
 		}
 	}
-	return facts, remedies
+	return facts, slices.CompactFunc(remedies, func(a, b remedy.Remedy) bool { return a.Command() == b.Command() })
 }
 
 func (l *Lease) fact(name string) string {

@@ -1,13 +1,45 @@
 package remedy
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
+
+// A Form lists the choices and the fields of one generated workflow's form. An earlier release has generated fewer of them. The zero
+// value stands for a new workflow.
+type Form struct{ Operations, Environments, Fields []string }
+
+// The names of the field that selects a service. An update of a workflow keeps the earlier one.
+const (
+	ServiceField        = "service"
+	EarlierServiceField = "stack"
+)
+
+// Field returns the form's own name for a field of a new workflow.
+func (f Form) Field(name string) string {
+	if name == ServiceField && slices.Contains(f.Fields, EarlierServiceField) {
+		return EarlierServiceField
+	}
+	return name
+}
+
+// Lacks reports whether the workflow must be updated before its form has an operation.
+func (f Form) Lacks(operation string) bool {
+	return len(f.Operations) > 0 && !slices.Contains(f.Operations, operation)
+}
+
+// Serves reports whether the form can select an environment.
+func (f Form) Serves(environment string) bool {
+	return len(f.Environments) == 0 || slices.Contains(f.Environments, environment)
+}
 
 // An Entry is a field of the generated workflow's form, and the value to enter.
 type Entry struct{ Field, Value string }
 
-// Form returns the entries that start the operation in the generated workflow, apart from the environment. It returns nil if the form
-// cannot start it.
+// Form returns the entries that start the operation in a new workflow, apart from the environment. The first is the operation. It returns
+// nil if the form cannot start it.
 func (r Remedy) Form() []Entry {
+	unit := Entry{"unit", r.Name}
 	//exhaustive:enforce
 	switch r.Operation {
 	case LiftHold:
@@ -16,25 +48,47 @@ func (r Remedy) Form() []Entry {
 		return entries("hold", list("unit", r.Units), Entry{"reason", r.Reason})
 	case Converge:
 		if !r.WithoutProducers {
-			return entries("converge", list("unit", r.Covered))
+			return entries("converge", list("unit", r.Covered), Entry{"approve", r.Approval})
 		}
 	case Promote:
 		return entries("promote", list("unit", r.Covered), Entry{"from", r.Source})
 	case Rollback:
-		return entries("rollback", list("stack", r.Services), list("unit", r.Units), Entry{"revision", r.Revision}, Entry{"reason", r.Reason})
+		return entries("rollback", list(ServiceField, r.Services), list("unit", r.Units), Entry{"revision", r.Revision}, Entry{"reason", r.Reason})
 	case Delete:
-		return entries("delete", Entry{r.Kind, r.Name})
+		return entries("delete", r.deleted())
 	case StopManaging:
-		return entries("delete", Entry{r.Kind, r.Name}, Entry{"approve", "keep-resources"})
-	case DestroyFirst:
-		return entries("reapply", Entry{"unit", r.Name})
+		return entries("delete", r.deleted(), Entry{"approve", "keep-resources"})
+	case CancelDelete:
+		return entries("cancel-delete", r.deleted())
+	case ConfirmTeardown:
+		return entries("confirm-destroyed", unit)
+	case DestroyFirst, Reapply, AcceptResult:
+		return entries("reapply", unit)
+	case Rebuild:
+		return entries("rebuild-without-state", unit)
 	case Recover:
-		return entries("recover", Entry{"unit", r.Name})
+		return entries("recover", unit)
+	case ReleaseLease:
+		return entries("release-lease", unit, Entry{"id", r.Token})
+	case UnlockState:
+		return entries("unlock-state", unit, Entry{"id", r.ID})
+	case PushUnsavedState:
+		return entries("push-unsaved-state", unit, Entry{"id", r.ID})
+	case ConfirmRecovery:
+		return entries("confirm-state-stored", unit, Entry{"id", r.Token})
 	case ShowStatus:
 		return entries("status")
-	case Opaque, ConfirmTeardown, ReleaseLease, ConfirmRecovery, ShowLeases:
+	case Opaque, ShowLeases:
 	}
 	return nil
+}
+
+// deleted returns the entry that names the Unit or the Stack of a deletion.
+func (r Remedy) deleted() Entry {
+	if r.Kind == "stack" {
+		return Entry{ServiceField, r.Name}
+	}
+	return Entry{"unit", r.Name}
 }
 
 // entries returns the form's operation, and those of the arguments that have a value.

@@ -5,19 +5,33 @@ func (r Remedy) Purpose() string { return purposes[r.Operation] }
 
 //exhaustive:enforce
 var purposes = map[Operation]string{
-	Opaque:          "to resolve it",
-	LiftHold:        "to lift the hold",
-	KeepRestored:    "to keep the restored release",
-	Converge:        "to deploy the other changes",
-	Promote:         "to promote the other changes",
-	Rollback:        "to restore the previous release",
-	Delete:          "to delete it",
-	StopManaging:    "to stop managing it",
-	ConfirmTeardown: "once its resources are removed",
-	DestroyFirst:    "to destroy it now, if a successor needs its resources gone",
-	Recover:         "once all its processes have stopped",
-	ReleaseLease:    "if the lease stays",
-	ConfirmRecovery: "once its state is recovered",
-	ShowLeases:      "to see how to release it",
-	ShowStatus:      "to see why",
+	Opaque:           "to resolve it",
+	LiftHold:         "to lift the hold",
+	KeepRestored:     "to keep the restored release",
+	Converge:         "to deploy the other changes",
+	Promote:          "to promote the other changes",
+	Rollback:         "to restore the previous release",
+	Delete:           "to delete it",
+	StopManaging:     "to stop managing it",
+	ConfirmTeardown:  "once its resources are removed",
+	DestroyFirst:     "to destroy it now, if a successor needs its resources gone",
+	Recover:          "once all its processes have stopped",
+	ReleaseLease:     "if its run has stopped and the lock stays",
+	ConfirmRecovery:  "if its state was stored by hand",
+	ShowLeases:       "to see how to release it",
+	ShowStatus:       "to see why",
+	CancelDelete:     "to cancel the deletion and keep it",
+	Reapply:          "to deploy it again as Git describes it",
+	AcceptResult:     "to accept the new result",
+	Rebuild:          "if its state cannot be restored",
+	UnlockState:      "if no process uses the state",
+	PushUnsavedState: "to store the saved state",
+}
+
+// Risk returns the harm that the operation does if the user is mistaken about its purpose, or "".
+func (r Remedy) Risk() string { return risks[r.Operation] }
+
+var risks = map[Operation]string{
+	ConfirmRecovery: "resources that the stored state lacks are then created again",
+	Rebuild:         "all its resources are then created again",
 }

@@ -18,15 +18,19 @@ type Remedy struct {
 	// Services are selected besides the Units, and Covered are the Units of both. WithoutProducers adds no producer to them.
 	Services, Covered []string
 	WithoutProducers  bool
+	// Approval has the approval codes of a converge, or is "".
+	Approval string
 	// Source is the environment to promote from, or "" for the only one. Converges makes the command deploy the promotion too.
 	Source    string
 	Converges bool
 	// Revision is the target of a rollback, and Reason the reason of a rollback or a hold.
 	Revision, Reason string
-	// Kind is "unit" or "stack". Name and UID identify the resource to delete, or the Unit of a lease.
+	// Kind is "unit" or "stack". Name and UID identify the resource to delete, or the Unit of the other operations on one Unit.
 	Kind, Name, UID string
 	// Token identifies a lease.
 	Token string
+	// ID identifies the lock of a state, or the run that has saved a state.
+	ID string
 	// Text is the command of an Opaque remedy.
 	Text string
 }
@@ -64,6 +68,16 @@ const (
 	ShowLeases
 	// ShowStatus prints why the next operation would be refused.
 	ShowStatus
+	// CancelDelete removes the deletion mark of a Unit or a Stack.
+	CancelDelete
+	// Reapply runs a Unit again, and AcceptResult also records a result that differs from its Receipt.
+	Reapply
+	AcceptResult
+	// Rebuild creates the resources of a Unit whose state is missing.
+	Rebuild
+	// UnlockState removes the lock of a Unit's state, and PushUnsavedState stores the state that a failed run has saved.
+	UnlockState
+	PushUnsavedState
 )
 
 // deleteCommand has the kind, the environment, the name and the UID.
@@ -73,6 +87,7 @@ const deleteCommand = "gitopsctr delete %s --environment %s --name %s --uid %s"
 func (r Remedy) Command() string {
 	target := " --environment " + r.Environment
 	deletion := fmt.Sprintf(deleteCommand, r.Kind, r.Environment, r.Name, r.UID)
+	reconcile := "gitopsctr reconcile" + target + " --unit " + r.Name
 	//exhaustive:enforce
 	switch r.Operation {
 	case Opaque:
@@ -81,7 +96,7 @@ func (r Remedy) Command() string {
 	case KeepRestored:
 		return "gitopsctr hold -e " + r.Environment + listFlag("unit", r.Units) + " --reason " + wording.ShellWord(r.Reason)
 	case Converge:
-		return "gitopsctr converge" + target + r.selection()
+		return "gitopsctr converge" + target + r.selection() + listFlag("approve", strings.Fields(r.Approval))
 	case Promote:
 		return "gitopsctr promote" + target + r.selection() + r.promotionFlags()
 	case Rollback:
@@ -92,14 +107,26 @@ func (r Remedy) Command() string {
 		return deletion + " --keep-resources"
 	case ConfirmTeardown:
 		return deletion + " --torn-down-by-hand"
+	case CancelDelete:
+		return deletion + " --cancel"
 	case DestroyFirst:
-		return "gitopsctr reconcile" + target + " --unit " + r.Name
+		return reconcile
+	case Reapply:
+		return reconcile + " --reapply"
+	case AcceptResult:
+		return reconcile + " --reapply --accept-new-result"
+	case Rebuild:
+		return reconcile + " --rebuild"
 	case Recover:
 		return "gitopsctr recover ended-runs" + target + " --unit " + r.Name
 	case ReleaseLease:
 		return "gitopsctr recover-effect-lease" + target + " --unit " + r.Name + " --uid " + r.UID + " --token " + r.Token + " --confirm-stopped"
 	case ConfirmRecovery:
 		return "gitopsctr confirm-recovery" + target + " --unit " + r.Name + " --confirm-dealt-with"
+	case UnlockState:
+		return "gitopsctr exec" + target + " " + r.Name + " -- force-unlock -force " + wording.ShellWord(r.ID)
+	case PushUnsavedState:
+		return "gitopsctr exec" + target + " " + r.Name + ` -- state push "$PWD/errored.tfstate"`
 	case ShowStatus:
 		return "gitopsctr status -e " + r.Environment
 	case ShowLeases:
@@ -133,7 +160,7 @@ func listFlag(name string, values []string) string {
 	return " --" + name + " " + wording.ShellWord(strings.Join(values, ","))
 }
 
-// Parse reads a command from a saved plan. It knows the deletions, whose advice depends on their arguments. Any other command is Opaque.
+// Parse reads a command from a saved plan or a status. It knows the deletions and the lift of some holds. Any other command is Opaque.
 func Parse(command string) Remedy {
 	var r Remedy
 	_, _ = fmt.Sscanf(command, deleteCommand, &r.Kind, &r.Environment, &r.Name, &r.UID) // the comparison below checks the result
@@ -141,6 +168,11 @@ func Parse(command string) Remedy {
 		if r.Command() == command {
 			return r
 		}
+	}
+	var environment, holds string
+	_, _ = fmt.Sscanf(command, "gitopsctr lift-hold --environment %s --hold %s", &environment, &holds) // checked in the same way
+	if lift := (Remedy{Operation: LiftHold, Environment: environment, Holds: strings.Split(holds, ",")}); lift.Command() == command {
+		return lift
 	}
 	return Remedy{Text: command}
 }

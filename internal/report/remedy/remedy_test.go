@@ -13,7 +13,8 @@ func TestParse(t *testing.T) {
 		deletion:                       {Operation: Delete, Kind: "stack", Environment: "dev", Name: "shop", UID: "d1-1"},
 		deletion + " --keep-resources": {Operation: StopManaging, Kind: "stack", Environment: "dev", Name: "shop", UID: "d1-1"},
 		deletion + " --new-flag":       {Text: deletion + " --new-flag"},
-		"rm -rf":                       {Text: "rm -rf"},
+		"gitopsctr lift-hold --environment dev --hold 1a,2b": {Operation: LiftHold, Environment: "dev", Holds: []string{"1a", "2b"}},
+		"rm -rf": {Text: "rm -rf"},
 	} {
 		got := Parse(command)
 		if diff := cmp.Diff(want, got); diff != "" || got.Command() != command {

@@ -61,7 +61,7 @@ var (
 	sentenceEnd = regexp.MustCompile(`\. |\n`)
 	command     = regexp.MustCompile("(?:^|`)(gitopsctr ([a-z-]+)[^`]*)")
 	operation   = regexp.MustCompile("`(converge|promote|rollback|hold|lift-hold|reapply|delete|delete-removed|recover)`")
-	field       = regexp.MustCompile("`?\\b(unit|stack|from|revision|reason|approve)`?(?: set to)? `([^`]+)`")
+	field       = regexp.MustCompile("`?\\b(unit|service|stack|from|revision|reason|approve)`?(?: set to)? `([^`]+)`")
 )
 
 // Steps returns the advice of a page, in order. A sentence is advice if it has a command, or if it has an operation as

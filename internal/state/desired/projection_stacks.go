@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -113,7 +114,7 @@ func (p *projector) metadata(file, kind, name, partition string) (resource.Metad
 		m := root.Metadata
 		switch {
 		case m.Deletion != nil:
-			return m, errorAt(fmt.Sprintf("%s %q is being deleted", kind, name), p.finishFirst())
+			return m, p.offerCancellation(errorAt(fmt.Sprintf("%s %q is being deleted", kind, name), p.finishFirst()), kind, m)
 		case partition == "" || m.Partition() == partition:
 			return m, nil
 		case m.Partition() != "":
@@ -127,6 +128,14 @@ func (p *projector) metadata(file, kind, name, partition string) (resource.Metad
 		m = m.WithLabel(resource.PartitionLabel, partition)
 	}
 	return m, nil
+}
+
+// offerCancellation adds the remedy that keeps a marked Stack to an error. A StackTemplate is kept together with its Stack.
+func (p *projector) offerCancellation(err error, kind string, m resource.Metadata) error {
+	if kind != "Stack" {
+		return err
+	}
+	return remedy.Offer(err, remedy.Remedy{Operation: remedy.CancelDelete, Environment: p.Environment, Kind: "stack", Name: m.Name, UID: m.UID})
 }
 
 // finishFirst returns the remedy for the document of a root that is being deleted.

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -24,6 +25,9 @@ func (e *ConflictError) Error() string {
 	return fmt.Sprintf("Unit %s: the driver's result differs from the recorded one of the same desired document, so the Receipt was left as it is; "+
 		"accept the new one with reconcile --reapply --accept-new-result, or change the Unit (or what it reads)", e.Unit)
 }
+
+// Offered implements remedy.Offerer.
+func (e *ConflictError) Offered() []remedy.Remedy { return remedy.ForUnit(remedy.AcceptResult) }
 
 // Published locates a Receipt on the observed branch.
 type Published struct {

@@ -215,7 +215,8 @@ func (u Unadopted) Warnings(unit driver.Unit) (warnings []string) {
 	const shown = 5
 	for _, tool := range slices.Sorted(maps.Keys(u)) {
 		warnings = append(warnings, fmt.Sprintf("%s still owns fields of %s, so it may prune the objects, and fields that leave the manifests may stay; "+
-			"once that tool no longer deploys them, take the fields with gitopsctr reconcile --environment %s --unit %s --reapply",
+			"once that tool no longer deploys them, take the fields with gitopsctr reconcile --environment %s --unit %s --reapply, "+
+			"or the workflow's operation reapply",
 			tool, wording.Some(u[tool], shown), unit.Environment, unit.QualifiedName))
 	}
 	return warnings

@@ -19,6 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 var dryRun = []string{metav1.DryRunAll}
@@ -264,7 +265,8 @@ func (w *write) failure(spec *config.Spec) error {
 
 func conflictError(id manifest.ID, conflicts []cluster.Conflict) *driver.Error {
 	return &driver.Error{Op: "apply " + id.String(), Detail: "conflict with another field manager: " + cluster.DescribeConflicts(conflicts),
-		Fix: "remove the fields from the manifest, or take them back with gitopsctr reconcile --reapply or delivery.forceConflicts"}
+		Remedies: remedy.ForUnit(remedy.Reapply),
+		Fix:      "remove the fields from the manifest, or take them back with gitopsctr reconcile --reapply or delivery.forceConflicts"}
 }
 
 func terminating(o metav1.Object) bool { return o.GetDeletionTimestamp() != nil }

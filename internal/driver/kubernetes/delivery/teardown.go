@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // Teardown follows the Unit's deletion policy and returns the number of deleted objects.
@@ -78,8 +79,9 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 	}
 	if d.history.elsewhere {
 		return nil, &rejectedError{&driver.Error{Op: "delete the objects", Pointer: "/delivery/kubeContext",
-			Detail: "context " + d.spec.Delivery.ClusterName() + " points at a different cluster than the last delivery",
-			Fix:    "run with the kubeconfig of that cluster, or finish the deletion with delete unit --torn-down-by-hand if it is gone"}}
+			Detail:   "context " + d.spec.Delivery.ClusterName() + " points at a different cluster than the last delivery",
+			Remedies: remedy.ForUnit(remedy.ConfirmTeardown),
+			Fix:      "run with the kubeconfig of that cluster, or finish the deletion with delete unit --torn-down-by-hand if it is gone"}}
 	}
 	deployed := d.history.digest != "" || d.history.markers[hooksStarted]
 	// Add the payload's objects to the history. An older gitopsctr may have created them in a failed run, of which it kept no record.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // marker is a flag that Run adds to the command, to recognize the resulting call among Terragrunt's other calls to terraform. It is
@@ -36,7 +37,8 @@ func (u *Unit) Run(ctx context.Context, op Operation) error {
 		return r.failure
 	case err == nil && !r.worked:
 		return &driver.Error{Op: command.Name, Detail: "Terragrunt skipped " + u.options.Path + " without running the command",
-			Fix: "remove its exclude block or skip setting, or delete the Unit with --keep-resources"}
+			Remedies: remedy.ForUnit(remedy.StopManaging),
+			Fix:      "remove its exclude block or skip setting, or delete the Unit with --keep-resources"}
 	}
 	return err
 }

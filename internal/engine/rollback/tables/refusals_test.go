@@ -101,7 +101,7 @@ func TestRollbackRequest(t *testing.T) {
 			Name:    "a Unit that is being deleted",
 			Given:   "delete unit app -e dev --yes",
 			Refuses: "rollback -e dev --to ${good} --reason bad --unit app",
-			Says:    "the Unit app is being deleted",
+			Says:    "app is being deleted…--cancel",
 			Allows:  "delete unit app -e dev --yes --cancel; restore --unit app; live dev/app v1 input=v1",
 		}, {
 			Name:    "a locked Unit that would not change",
@@ -237,7 +237,7 @@ func TestRollbackOfStack(t *testing.T) {
 			Name:    "a Stack that is being deleted",
 			Given:   "delete stack shop -e dev --yes",
 			Refuses: "rollback -e dev --to ${good} --reason bad --stack shop",
-			Says:    "the Stack shop is being deleted",
+			Says:    "shop is being deleted…delete stack…--cancel",
 			Allows:  "delete stack shop -e dev --yes --cancel; rollback -e dev --to ${good} --reason bad --stack shop",
 		}, {
 			Name: "a newer Stack whose Units are all being deleted",

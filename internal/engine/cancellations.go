@@ -1,0 +1,28 @@
+package engine
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// OfferCancellations gives each Unit whose teardown was blocked or has failed the remedy that cancels its deletion, if that is still
+// possible. Until the deletion ends either way, the Unit cannot be promoted or rolled back.
+func (e *Engine) OfferCancellations(ctx context.Context, run *report.Run) {
+	staysMarked := func(u report.UnitResult) bool { return u.Action == report.Destroy && u.Is(report.Failed) }
+	if !slices.ContainsFunc(run.Units, staysMarked) {
+		return
+	}
+	view, err := e.environments.View(ctx, environment.Target{Environment: run.Environment})
+	if err != nil || view.Refs.Desired != run.DesiredRef { // a remedy names no other branch
+		return
+	}
+	for i, u := range run.Units {
+		if staysMarked(u) {
+			run.Units[i].Remedies = append(deletion.CancelRemedy(view, u.Unit), u.Remedies...)
+		}
+	}
+}

@@ -1,0 +1,173 @@
+package tables
+
+import (
+	"context"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
+)
+
+// formSteps run the jobs of a manual run for dev, and print their pages. Their arguments are the form's fields, as NAME=VALUE.
+var formSteps = map[string]enginetest.Step{
+	"preview": func(w *enginetest.World, fields string) {
+		formJob(w, fields, 0, "operation=route", "source-branch=main")
+	},
+	"job": func(w *enginetest.World, fields string) {
+		formJob(w, fields, 0, "operation=deliver", "environment=dev")
+	},
+	"failing": func(w *enginetest.World, fields string) {
+		formJob(w, fields, 1, "operation=deliver", "environment=dev")
+	},
+	// follow runs both jobs with the entries that the last page gives for an operation, and prints both pages.
+	"follow": func(w *enginetest.World, operation string) {
+		advice := regexp.MustCompile("the operation `" + operation + "`((?:(?:,| and) `\\w+` set to `[^`]+`)*)").FindStringSubmatch(w.Summary())
+		if advice == nil {
+			w.T.Fatalf("the page does not offer %s:\n%s", operation, w.Summary())
+		}
+		fields := "operation=" + operation + formEntry.ReplaceAllString(advice[1], " $1=$2")
+		w.Do("preview " + fields)
+		preview := w.Stdout
+		w.Do("job " + fields)
+		w.Stdout = preview + w.Stdout
+	},
+	"earlier-workflow": func(w *enginetest.World, _ string) {
+		writeWorkflow(w, strings.NewReplacer(" service:\n", " stack:\n", "- cancel-delete", ""))
+	},
+	"update-workflow": func(w *enginetest.World, _ string) { writeWorkflow(w, strings.NewReplacer(" service:\n", " stack:\n")) },
+	// new-machine forgets the local block of an unsaved state.
+	"new-machine": func(w *enginetest.World, _ string) { w.Configure = nil },
+	"lose-backend": func(w *enginetest.World, _ string) {
+		w.Configure = func(c *engine.Config) { c.Drivers["Terraform"] = withoutState{c.Drivers["Terraform"]} }
+	},
+}
+
+var formEntry = regexp.MustCompile("(?:,| and) `(\\w+)` set to `([^`]+)`")
+
+// workspace returns the directory with the workflow that a job finds.
+func workspace(w *enginetest.World) string { return w.Dir + "-workspace" }
+
+// writeWorkflow gives the jobs an edited copy of the generated workflow.
+func writeWorkflow(w *enginetest.World, edits *strings.Replacer) {
+	text, err := os.ReadFile("../../../../examples/workflows/gitopsctr.yml")
+	w.Check(err)
+	gittest.Write(w.T, filepath.Join(workspace(w), ".github/workflows/gitopsctr.yml"), edits.Replace(string(text)))
+}
+
+func formJob(w *enginetest.World, fields string, want int, inputs ...string) {
+	if _, err := os.Stat(workspace(w)); err != nil {
+		writeWorkflow(w, strings.NewReplacer())
+	}
+	form := map[string]string{"environment": "dev"}
+	for field := range strings.FieldsSeq(fields) {
+		name, value, _ := strings.Cut(field, "=")
+		form[name] = value
+	}
+	variables := map[string]string{"GITHUB_EVENT_NAME": "workflow_dispatch", "GITOPSCTR_STAGES": "dev prod", "GITHUB_WORKSPACE": workspace(w)}
+	if got := w.EventJob(map[string]any{"inputs": form}, variables, inputs...); got != want {
+		w.T.Fatalf("%s: want the exit code %d, got %d:\n%s%s", fields, want, got, w.Stdout, w.Summary())
+	}
+	w.Stdout = w.Summary()
+	w.Check(reporttest.CheckVocabulary(w.Stdout))
+	if strings.Contains(w.Stdout, "run `gitopsctr ") && !strings.Contains(w.Stdout, "adds the missing entry") {
+		w.T.Errorf("%s: the page advises a command:\n%s", fields, w.Stdout)
+	}
+}
+
+// withoutState is a driver that deploys only in a rebuild.
+type withoutState struct{ driver.Driver }
+
+func (d withoutState) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
+	if u.Mode.Rebuild {
+		return d.Driver.Reconcile(ctx, u)
+	}
+	return driver.Result{}, &driver.Error{Op: "plan", Detail: "its state is missing", Remedies: remedy.ForUnit(remedy.Rebuild)}
+}
+
+func TestPagesLeadThroughTheForm(t *testing.T) {
+	const (
+		guarded = "set dev spec.policy.destroy approve; push; "
+		deploys = "release app v2; push; job operation=converge; live dev/app v2"
+	)
+	all := maps.Clone(steps)
+	maps.Copy(all, formSteps)
+	enginetest.Table{
+		Given: "set project spec.effectLease {store: {branch: {ref: gitopsctr/leases}}}; unit dev/app; stack dev/shop; deploy dev",
+		Steps: all,
+		Rows: []enginetest.Row{{
+			Name:     "a state that was stored by hand",
+			Given:    "lose-state app; new-machine; unchanged failing operation=recover; prints lacks are then created again",
+			Succeeds: "follow confirm-state-stored",
+			Prints:   "CAUTION…Nothing checks that the state was stored…`app` | unlock…1 Unit was unlocked",
+			Then:     deploys,
+		}, {
+			Name:   "a confirmed lease does not release an unsaved state",
+			Given:  "lose-state app; new-machine; failing operation=recover",
+			Skips:  "failing operation=release-lease unit=app id=lease-other",
+			Prints: "is not the token of that lock",
+			Allows: "failing operation=recover; follow confirm-state-stored; " + deploys,
+		}, {
+			Name:     "the lease of an unknown holder",
+			Given:    "kill app; new-machine; release app v2; push; failing operation=converge; prints it may still be running",
+			Succeeds: "follow release-lease",
+			Prints:   "CAUTION…Nothing checks that the run with the lock has stopped…`app` | unlock",
+			Then:     "job operation=converge; live dev/app v2",
+		}, {
+			Name:   "the lease of a later run",
+			Given:  "kill app; new-machine",
+			Skips:  "failing operation=release-lease unit=app id=lease-earlier",
+			Prints: `"lease-earlier" is not the token of that lock`,
+			Allows: "failing operation=recover; follow release-lease; " + deploys,
+		}, {
+			Name:     "a deletion that nobody approves",
+			Given:    guarded + "failing operation=delete unit=app",
+			Succeeds: "follow cancel-delete",
+			Prints:   "`app` | keep",
+			Then:     "live dev/app v1; " + deploys,
+		}, {
+			Name:     "the deletion of a Stack that nobody approves",
+			Given:    guarded + "failing operation=delete service=shop; prints `cancel-delete` and `service` set to `shop`",
+			Succeeds: "follow cancel-delete",
+			Prints:   "`shop/api` | keep…`shop/web` | keep",
+			Then:     "job operation=converge; live dev/shop/api v1",
+		}, {
+			Name:     "a mark that stops a rollback",
+			Given:    guarded + "mark good desired/dev; failing operation=delete unit=app; failing operation=rollback unit=app revision=${good} reason=errors",
+			Succeeds: "follow cancel-delete",
+			Then:     deploys,
+		}, {
+			Name: "a workflow of an earlier release",
+			Given: "earlier-workflow; " + guarded +
+				"failing operation=delete stack=shop; prints `gitopsctr create workflow --force`…`cancel-delete` and `stack` set to `shop`; " +
+				"update-workflow",
+			Succeeds: "follow cancel-delete",
+			Then:     "job operation=converge; live dev/shop/api v1",
+		}, {
+			Name:     "a teardown that fails",
+			Given:    "break dev/app; remove dev/app; push; failing operation=delete unit=app; prints `cancel-delete`…`keep-resources`",
+			Succeeds: "follow confirm-destroyed",
+			Prints:   "Nothing checks that the resources were removed…`app` | stop managing",
+			Then:     "ran none; get units -e dev; omits app",
+		}, {
+			Name:     "a missing state",
+			Given:    "lose-backend; release app v2; push; failing operation=converge; prints all its resources are then created again",
+			Succeeds: "follow rebuild-without-state",
+			Prints:   "CAUTION…`app` | **rebuild**",
+			Then:     "live dev/app v2",
+		}, {
+			Name:     "the next step of a status",
+			Given:    "hold -e dev --unit app --reason audit; release app v2; push; preview operation=status",
+			Succeeds: "follow lift-hold",
+			Then:     "preview operation=status; follow converge; live dev/app v2",
+		}},
+	}.Run(t)
+}
