@@ -34,12 +34,12 @@ type ServiceSelector struct {
 
 // ForConverge selects among the published Units and those of the request's documents.
 func (s *ServiceSelector) ForConverge(ctx context.Context, r *converge.Request, names []string) error {
-	return s.expand(names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) { return s.applied(ctx, r.ApplyRequest) })
+	return s.expand(ctx, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) { return s.applied(ctx, r.ApplyRequest) })
 }
 
 // ForPlan selects as ForConverge does, or among the Units of the request's candidate.
 func (s *ServiceSelector) ForPlan(ctx context.Context, r *plan.Request, names []string) error {
-	return s.expand(names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
+	return s.expand(ctx, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
 		if r.Candidate == "" {
 			return s.applied(ctx, r.ApplyRequest)
 		}
@@ -58,12 +58,22 @@ func (s *ServiceSelector) ForPlan(ctx context.Context, r *plan.Request, names []
 	})
 }
 
-// ForPromotion selects among the target's documents, because the target may have no Units yet.
+// ForPromotion selects among the target's documents, because the target may have no Units yet. It adds the producers that a hotfix
+// of the services changes.
 func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, names []string) error {
 	if len(names) > 0 {
 		r.Given = slices.Concat(r.Units, names)
 	}
-	return s.expandWith((*workset.Catalog).SelectRelease, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
+	rule := func(c *workset.Catalog, names []string) (workset.Selection, []report.Note, error) {
+		selected, notes, err := c.SelectRelease(names)
+		if err != nil {
+			return selected, nil, err
+		}
+		fixed, err := s.promote.FixedProducers(ctx, s.withReview(*r), c.HotfixProducers(names))
+		selected.Units = append(selected.Units, fixed...)
+		return selected, notes, err
+	}
+	return s.expandWith(ctx, rule, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
 		view, request, err := s.promote.Specification(ctx, s.withReview(*r))
 		if err != nil {
 			return nil, err
@@ -74,32 +84,36 @@ func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, 
 
 // ForRollback selects among the desired Units that are not being deleted.
 func (s *ServiceSelector) ForRollback(ctx context.Context, r *rollback.Request, names []string) error {
-	return s.expand(names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
+	rule := func(c *workset.Catalog, names []string) (workset.Selection, []report.Note, error) {
+		r.Group = c.GroupOf(names, r.Units)
+		return c.Select(names)
+	}
+	return s.expandWith(ctx, rule, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
 }
 
 // ForHistory selects among the same Units as ForRollback, but a name means what it does for a promotion.
 func (s *ServiceSelector) ForHistory(ctx context.Context, r *rollback.Request, names []string) error {
-	return s.expandWith((*workset.Catalog).SelectHistory, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
+	return s.expandWith(ctx, (*workset.Catalog).SelectHistory, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
 }
 
 // ForHold selects among the published Units, for a hold or a lift.
 func (s *ServiceSelector) ForHold(ctx context.Context, r *hold.Request, names []string) error {
-	return s.expand(names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.PublishedCatalog))
+	return s.expand(ctx, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.PublishedCatalog))
 }
 
 // ForVerify selects among the desired Units.
 func (s *ServiceSelector) ForVerify(ctx context.Context, r *reconcile.VerifyRequest, names []string) error {
-	return s.expand(names, &r.Members, &r.Stacks, s.current(ctx, r.Target, workset.DesiredCatalog))
+	return s.expand(ctx, names, &r.Members, &r.Stacks, s.current(ctx, r.Target, workset.DesiredCatalog))
 }
 
 // ForRecovery selects among the desired Units.
 func (s *ServiceSelector) ForRecovery(ctx context.Context, r *recovery.RecoverLeasesRequest, names []string) error {
-	return s.expand(names, &r.Members, &r.Stacks, s.current(ctx, r.Target, workset.DesiredCatalog))
+	return s.expand(ctx, names, &r.Members, &r.Stacks, s.current(ctx, r.Target, workset.DesiredCatalog))
 }
 
 // ForStatus selects among the desired Units and the new ones of the checkout.
 func (s *ServiceSelector) ForStatus(ctx context.Context, r *StatusRequest, names []string) error {
-	return s.expand(names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
+	return s.expand(ctx, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
 		view, err := r.view(ctx, s.environments)
 		if err != nil {
 			return nil, err
@@ -111,13 +125,13 @@ func (s *ServiceSelector) ForStatus(ctx context.Context, r *StatusRequest, names
 // ForDependencies selects among the Units of the request's source. It reads the branches only if they are that source.
 func (s *ServiceSelector) ForDependencies(ctx context.Context, r *inspect.DependenciesRequest, names []string) error {
 	if r.From == inspect.FromDesired {
-		return s.expand(names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.DesiredCatalog))
+		return s.expand(ctx, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.DesiredCatalog))
 	}
 	target := r.Target
 	if r.From == inspect.FromSource {
 		target.Revision = r.SourceRevision
 	}
-	return s.expand(names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) { return s.authored(ctx, target) })
+	return s.expand(ctx, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) { return s.authored(ctx, target) })
 }
 
 // Names returns the services that the worktree's documents give an environment, sorted.
@@ -133,19 +147,22 @@ func (s *ServiceSelector) Names(ctx context.Context, name string) ([]string, err
 type catalogReader func() (*workset.Catalog, error)
 
 // expand appends the named services to the Units and Stacks of a request.
-func (s *ServiceSelector) expand(names []string, units, stacks *[]string, read catalogReader) error {
-	return s.expandWith((*workset.Catalog).Select, names, units, stacks, read)
+func (s *ServiceSelector) expand(ctx context.Context, names []string, units, stacks *[]string, read catalogReader) error {
+	return s.expandWith(ctx, (*workset.Catalog).Select, names, units, stacks, read)
 }
 
 // A catalogRule is a method of Catalog that turns names into a selection.
 type catalogRule func(c *workset.Catalog, names []string) (workset.Selection, []report.Note, error)
 
-func (s *ServiceSelector) expandWith(rule catalogRule, names []string, units, stacks *[]string, read catalogReader) error {
+func (s *ServiceSelector) expandWith(ctx context.Context, rule catalogRule, names []string, units, stacks *[]string, read catalogReader) error {
 	if len(names) == 0 {
 		return nil
 	}
 	catalog, err := read()
 	if err != nil {
+		return err
+	}
+	if err := catalog.MarkOtherConsumers(ctx); err != nil {
 		return err
 	}
 	selected, notes, err := rule(catalog, names)

@@ -24,7 +24,11 @@ type Policy struct {
 func (p Policy) IsZero() bool { return reflect.ValueOf(p).IsZero() }
 
 // Independent reports whether references between services carry only values, and neither versions nor holds.
-func (p Policy) Independent() bool { return p.Services == ServicesIndependent }
+func (p Policy) Independent() bool { return p.Services == ServicesIndependent || p.NamesServices() }
+
+// NamesServices reports whether the name of an undeclared direct Unit selects only that Unit with its own Artifacts and tests, in every
+// operation. It overrides PromotesNamedService.
+func (p Policy) NamesServices() bool { return p.Services == ServicesNamed }
 
 // ReviewsAdoption reports whether a first deployment is compared with the application that it finds, also without spec.existing.
 func (p Policy) ReviewsAdoption() bool { return p.Adoption == AdoptionReview }
@@ -42,6 +46,7 @@ const (
 	PromoteProven       = "proven"
 	PromoteNamed        = "named"
 	ServicesIndependent = "independent"
+	ServicesNamed       = "named"
 	AdoptionReview      = "review"
 )
 
@@ -69,7 +74,8 @@ var policyRules = []policyRule{
 	{"promote", func(p *Policy) *string { return &p.Promote }, []string{"head", PromoteProven}, "head",
 		"A promotion brings the files of its commit (head), or those that the source environment runs (proven, which implies changesBy: promotion).", shape.Omitted},
 	{"promoteService", func(p *Policy) *string { return &p.PromoteService }, []string{"connected", PromoteNamed}, "connected",
-		"named: promote --service NAME leaves out the undeclared direct Units that only share a producer or a test with NAME.", shape.Added},
+		"named: promote --service NAME leaves out the undeclared direct Units that only share a producer or a test with NAME. services: named overrides it.",
+		shape.Added},
 	{"gateCovers", func(p *Policy) *string { return &p.GateCovers }, []string{"chain", "step"}, "step",
 		"A merge behind the change gate approves one proposal (step), or also the resulting updates of consumers (chain).", shape.Omitted},
 	{"equalInputs", func(p *Policy) *string { return &p.EqualInputs }, []string{"carry", "plan", "run"}, "run",
@@ -173,10 +179,11 @@ func policyField() shape.Field {
 		fields = append(fields, r.field(r.name, shape.OneOf(r.values...), r.doc+" Default: "+r.fallback+"."))
 	}
 	fields = append(fields,
-		shape.Omitted("services", shape.OneOf("together", ServicesIndependent),
-			"independent: a release, rollback or hold of one service changes only the values that other services read from it. Default: together."),
+		shape.Omitted("services", shape.OneOf("together", ServicesIndependent, ServicesNamed),
+			"independent: a release, rollback or hold of one service changes only the values that other services read from it. "+
+				"named: also, the name of an undeclared direct Unit selects only that Unit with its own Artifacts and tests. Default: together."),
 		shape.Added("serviceUnits", serviceUnitsShape,
-			"Under services: independent, the direct Units of each named service. Other direct Units are one service if dependencies connect them."),
+			"Under services: named or independent, the direct Units of each declared service. Holds and failures reach other direct Units if dependencies connect them."),
 		shape.Added("disposable", shape.List(shape.Text(disposableType)),
 			"Kubernetes kinds and Terraform resource types whose deletion or replacement needs no approval under destroy: data or approve."),
 		shape.Omitted("planCheck", shape.Text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))

@@ -25,6 +25,8 @@ type UnitKind struct {
 	Scaffold Scaffold
 	// TextValues is the pointer, below spec, of a mapping whose values the tool receives as text, or "".
 	TextValues string
+	// CanBeTest is set if a Unit of the kind with rerunAfter and without consumers is a test, which belongs to the service that it tests.
+	CanBeTest bool
 
 	// added marks a kind that the Python implementation does not have.
 	added  bool

@@ -3,6 +3,9 @@ package history
 import (
 	"context"
 	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // Previous returns the newest desired commit at which the selection was deployed in another version than the present one, and that was
@@ -52,6 +55,16 @@ func (w *Walk) Previous(ctx context.Context) (revision string, err error) {
 		return revision == "", err
 	})
 	return revision, err
+}
+
+// ChangedSince returns the selected Units that have another version than at a desired commit, sorted. It visits no state.
+func (w *Walk) ChangedSince(ctx context.Context, commit *gitstate.Snapshot) ([]string, error) {
+	now := w.present
+	then, err := observed.Next(now.State, plane(now.Desired.Ref, commit), now.Observed)
+	if err != nil {
+		return nil, err
+	}
+	return w.changed(ctx, NewState(commit, then), now, w.scope.Named(now.State)), nil
 }
 
 // rollbackThatProduced returns the visited rollback whose result is the given state, or nil.

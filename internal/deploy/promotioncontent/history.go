@@ -22,6 +22,10 @@ type history struct {
 	bases    map[string]string
 }
 
+func newHistory(reader *builder.Reader, scope *environment.Scope, request builder.Request, head string) *history {
+	return &history{reader: reader, scope: scope, request: request, head: head, versions: map[string]*builder.Version{}, bases: map[string]string{}}
+}
+
 // version returns the documents of the request as they are at a commit. It returns nil if the commit is "" or no longer exists, or if
 // its documents are invalid.
 func (h *history) version(ctx context.Context, commit string) (*builder.Version, error) {

@@ -35,8 +35,7 @@ type patch struct {
 }
 
 func newPatch(d *draft) *patch {
-	h := &history{reader: d.reader, scope: d.Target.Scope, request: d.Trial.Request, head: d.documents.Revision,
-		versions: map[string]*builder.Version{}, bases: map[string]string{}}
+	h := newHistory(d.reader, d.Target.Scope, d.Trial.Request, d.documents.Revision)
 	return &patch{draft: d, history: h, decisions: map[string]*decision{}, keptTexts: map[string]*observed.Root{}}
 }
 

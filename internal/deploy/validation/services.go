@@ -19,7 +19,7 @@ func (v *validation) checkServices(env *resource.Environment, g *unitGraph) {
 	}
 	if !env.Policy.Independent() {
 		v.problems.warn(&document.Error{File: env.File, Line: services[0].Line, Column: services[0].Column, Pointer: pointer,
-			Message: "has no effect, because the services of " + env.Name + " are not independent", Fix: "add services: independent to the policy"})
+			Message: "has no effect, because the services of " + env.Name + " are not independent", Fix: "add services: named to the policy"})
 	}
 	direct := v.units[env.Name]
 	movedFrom := map[string]bool{}

@@ -12,9 +12,8 @@ import (
 // Specification returns the view of a promotion's target and the request for its documents, without starting the promotion. If the
 // request has a reviewed plan, that plan supplies the commit, the files and the declared services.
 func (op *Operation) Specification(ctx context.Context, r Request) (*environment.View, apply.Request, error) {
-	var plan *changeset.Record
-	if len(r.Reviewed) == 1 && r.Reviewed[0].Promotion != nil { // Promote refuses other files
-		plan = r.Reviewed[0]
+	plan := r.reviewedPromotion()
+	if plan != nil {
 		r = op.withSelection(r, plan.Promotion.Selection)
 		r.SpecificationRevision = plan.Promotion.SpecificationRevision
 	}
@@ -27,4 +26,12 @@ func (op *Operation) Specification(ctx context.Context, r Request) (*environment
 	}
 	view, err := op.readTarget(ctx, target, plan)
 	return view, documents, err
+}
+
+// reviewedPromotion returns the reviewed plan of a request, or nil. It ignores the files that Promote refuses.
+func (r Request) reviewedPromotion() *changeset.Record {
+	if len(r.Reviewed) != 1 || r.Reviewed[0].Promotion == nil {
+		return nil
+	}
+	return r.Reviewed[0]
 }

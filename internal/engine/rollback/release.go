@@ -13,7 +13,8 @@ import (
 
 // resolveTarget returns the desired commit that a selection names with a tag, a source commit or "previous". It returns any other
 // revision unchanged. A rollback calls it once, so that a retried publication restores the same state.
-func (op *Operation) resolveTarget(ctx context.Context, view *environment.View, s Selection) (string, error) {
+func (op *Operation) resolveTarget(ctx context.Context, view *environment.View, r Request) (string, error) {
+	s := r.Selection
 	store, head := op.Environments.Store, view.Desired.Revision()
 	search := release.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}
 	if s.ToDesiredRevision == release.Previous {
@@ -21,7 +22,10 @@ func (op *Operation) resolveTarget(ctx context.Context, view *environment.View, 
 			return commit, nil
 		}
 		revision, err := search.Previous(ctx)
-		return revision, preferUnknownName(view, s, err)
+		if err != nil {
+			return "", preferUnknownName(view, s, err)
+		}
+		return revision, op.checkNeighbors(ctx, view, r, revision)
 	}
 	name, isRelease := release.Parse(ctx, store, head, s.ToDesiredRevision)
 	if !isRelease {

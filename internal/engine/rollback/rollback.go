@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -48,7 +49,9 @@ type Previewer interface {
 type Request struct {
 	environment.Target
 	Selection
-	Dry bool
+	// Group has the Units of the Selection that are only connected to the services that the user named.
+	Group workset.Group
+	Dry   bool
 	// Plan asks the drivers for the resource changes. Like Dry, it publishes nothing.
 	Plan bool
 	// ConfirmsDeployment adds the actions and plans of the following converge to the question, so that the user accepts or declines both.
@@ -76,7 +79,7 @@ func (op *Operation) Rollback(ctx context.Context, r Request) (operation.Outcome
 	}
 	op.Report.Refs(view)
 	run := operation.NewRun(report.OpRollback, view)
-	if r.ToDesiredRevision, err = op.resolveTarget(ctx, view, r.Selection); err != nil {
+	if r.ToDesiredRevision, err = op.resolveTarget(ctx, view, r); err != nil {
 		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
 

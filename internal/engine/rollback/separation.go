@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// separationWarnings warns if the rollback restores Units only because they share an undeclared producer with the requested ones.
+// separationWarnings warns if the rollback restores Units that a declaration would separate from the requested ones.
 func (b *Builder) separationWarnings(view *environment.View) []report.Problem {
 	if !b.request.limited() {
 		return nil
@@ -21,6 +21,7 @@ func (b *Builder) separationWarnings(view *environment.View) []report.Problem {
 	if advice == "" {
 		return nil
 	}
-	e := report.Explain("the rollback also restores other Units, only because a Unit that they share joins them into one service").Folding(advice)
+	others := slices.DeleteFunc(affected, func(name string) bool { return slices.Contains(b.request.Units, name) })
+	e := report.Explain("the rollback also restores %s, which the environment does not separate from the selected Units", report.Names(others)).Folding(advice)
 	return []report.Problem{{Severity: report.Warning, Message: advice, Explanation: e}}
 }

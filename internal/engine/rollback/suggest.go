@@ -106,12 +106,15 @@ func recordsPromotion(parent, commit *gitstate.Snapshot) bool {
 // are restored alone. Otherwise the cause may be in any service that the promotion changed.
 func servicesToRestore(view *environment.View, changed, failed []string) []selection.Service {
 	graph := selection.OfState(view.State)
-	released := graph.WholeServices(changed)
+	servicesOf, released := graph.Services, graph.WholeServices(changed)
+	if view.NamesServices() {
+		servicesOf, released = graph.Applications, graph.WholeApplications(changed)
+	}
 	failedByProducer := slices.ContainsFunc(failed, func(name string) bool { return !slices.Contains(released, name) })
 	if view.Independent() && !failedByProducer {
-		return graph.Services(failed)
+		return servicesOf(failed)
 	}
-	return graph.Services(changed)
+	return servicesOf(changed)
 }
 
 // selectionOf returns the selection of some services, for a request and for a remedy.

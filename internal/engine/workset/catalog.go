@@ -1,7 +1,9 @@
 package workset
 
 import (
+	"context"
 	"maps"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -95,6 +97,39 @@ func (c *Catalog) add(unit string, edges selection.Unit) {
 		return
 	}
 	c.direct[unit] = c.direct[unit].Merge(edges)
+}
+
+// MarkOtherConsumers notes the direct Units that Stacks or other environments read, which are no application's own images or tests. The
+// Catalog lacks those consumers, so it takes them from the desired branches. Only services: named needs them.
+func (c *Catalog) MarkOtherConsumers(ctx context.Context) error {
+	if !c.view.NamesServices() {
+		return nil
+	}
+	graph := c.graph()
+	inStack := func(unit string) bool { return resource.StackOf(unit) != "" }
+	var read []string
+	for _, name := range c.direct.Names() {
+		if slices.ContainsFunc(c.view.State.Consumers(name), inStack) {
+			read = append(read, name)
+			continue
+		}
+		if c.view.State.Unit(name) == nil || graph.ApplicationOf(name).Name == name { // other consumers would change nothing
+			continue
+		}
+		external, err := c.view.HasExternalConsumers(ctx, name)
+		if err != nil {
+			return err
+		}
+		if external {
+			read = append(read, name)
+		}
+	}
+	for _, name := range read {
+		u := c.direct[name]
+		u.ReadElsewhere = true
+		c.direct[name] = u
+	}
+	return nil
 }
 
 func (c *Catalog) graph() *selection.Graph {

@@ -19,6 +19,10 @@ func (c *Catalog) Select(names []string) (selected Selection, notes []report.Not
 	if err != nil {
 		return Selection{}, nil, err
 	}
+	if c.view.NamesServices() {
+		selected.Units = append(selected.Units, graph.WholeApplications(undeclared)...)
+		return selected, nil, nil
+	}
 	selected.Units = append(selected.Units, graph.WholeServices(undeclared)...)
 	for _, name := range undeclared {
 		notes = append(notes, c.explain(graph, name, graph.ServiceOf(name))...)
@@ -26,8 +30,9 @@ func (c *Catalog) Select(names []string) (selected Selection, notes []report.Not
 	return selected, notes, nil
 }
 
-// SelectRelease is Select for a promotion. Under policy.promoteService: named, the name of an undeclared direct Unit
-// selects only its own Units. The note names the neighbours, which are left out under that policy and released otherwise.
+// SelectRelease is Select for a promotion, and has the same Units under services: named. Otherwise policy.promoteService: named limits
+// the name of an undeclared direct Unit to its own Units. The note names the neighbours, which are left out under these two policies and
+// released otherwise.
 func (c *Catalog) SelectRelease(names []string) (Selection, []report.Note, error) {
 	policy, err := c.view.Rules.Policy()
 	if err != nil {
@@ -41,21 +46,74 @@ func (c *Catalog) SelectRelease(names []string) (Selection, []report.Note, error
 	if err != nil {
 		return Selection{}, nil, err
 	}
-	subject, neighbours := wording.All(undeclared), graph.Neighbours(undeclared...)
+	own := graph.OwnUnits(undeclared...)
+	if policy.NamesServices() {
+		own = graph.WholeApplications(undeclared)
+	}
+	subject, neighbours := wording.All(undeclared), graph.LeftBehind(own)
 	var note report.Note
-	if policy.PromotesNamedService() {
-		selected.Units = append(selected.Units, graph.OwnUnits(undeclared...)...)
+	if policy.NamesServices() || policy.PromotesNamedService() {
+		selected.Units = append(selected.Units, own...)
 		note = report.Notef("NOTE", "this promotion of %s leaves out the files and settings of %s", subject, wording.Some(neighbours, 10))
 	} else {
 		whole := graph.WholeServices(undeclared)
 		selected.Units = append(selected.Units, whole...)
-		note = report.Notef("SHARED", "the service of %s consists of %s; to promote it without %s, push this line in spec.policy of %s: promoteService: named",
-			subject, wording.Some(whole, 10), wording.Some(neighbours, 10), c.view.Configuration.File).AsWarning()
+		line := "promoteService: named"
+		if policy.Independent() { // under together, this value would also change holds and rollbacks
+			line = "services: named"
+		}
+		note = report.Notef("SHARED", "the service of %s consists of %s; to promote it without %s, push this line in spec.policy of %s: %s",
+			subject, wording.Some(whole, 10), wording.Some(neighbours, 10), c.view.Configuration.File, line).AsWarning()
 	}
 	if len(neighbours) == 0 {
 		return selected, nil, nil
 	}
 	return selected, []report.Note{note}, nil
+}
+
+// HotfixProducers returns the producers that a hotfix of the named services brings if it changes them. There are none unless the policy
+// has services: named.
+func (c *Catalog) HotfixProducers(names []string) []string {
+	if !c.view.NamesServices() {
+		return nil
+	}
+	graph := c.graph()
+	_, undeclared, _ := c.resolve(graph, names) // SelectRelease reports an unknown name
+	return graph.UndeclaredProducers(graph.WholeApplications(undeclared))
+}
+
+// A Group has the Units that the names of undeclared direct Units select only because they are connected. It is empty under services: named.
+type Group struct {
+	Names []string
+	// Shared are the producers and tests that other services use too, and Neighbors those other services.
+	Shared, Neighbors []string
+}
+
+// OnlyConnects reports whether a Unit is shared or a neighbor.
+func (g Group) OnlyConnects(unit string) bool {
+	return slices.Contains(g.Shared, unit) || slices.Contains(g.Neighbors, unit)
+}
+
+// GroupOf returns the Group of some names, without the Units that a request also selects by themselves.
+func (c *Catalog) GroupOf(names, units []string) Group {
+	if c.view.NamesServices() {
+		return Group{}
+	}
+	graph := c.graph()
+	_, undeclared, _ := c.resolve(graph, names) // Select reports an unknown name
+	meant := slices.Concat(units, graph.OwnUnits(undeclared...))
+	neighbors := graph.Neighbours(undeclared...)
+	group := Group{Names: undeclared}
+	for _, unit := range graph.WholeServices(undeclared) {
+		switch {
+		case slices.Contains(meant, unit):
+		case slices.Contains(neighbors, unit):
+			group.Neighbors = append(group.Neighbors, unit)
+		default:
+			group.Shared = append(group.Shared, unit)
+		}
+	}
+	return group
 }
 
 // SelectHistory is SelectRelease without notes. If the policy cannot be read, it selects whole services, because history must work during
@@ -93,6 +151,12 @@ func (c *Catalog) resolve(graph *selection.Graph, names []string) (selected Sele
 func (c *Catalog) Names() []string {
 	names := slices.Collect(maps.Keys(c.stacks))
 	graph := c.graph()
+	if c.view.NamesServices() {
+		for _, application := range graph.Applications(c.direct.Names()) {
+			names = append(names, application.Name)
+		}
+		return sorted(names)
+	}
 	hasNeighbours := func(unit string) bool { return len(graph.Neighbours(unit)) > 0 }
 	for _, service := range graph.AllServices() {
 		if !service.Declared && slices.ContainsFunc(service.Units, hasNeighbours) {
@@ -110,7 +174,7 @@ func (c *Catalog) explain(graph *selection.Graph, name string, service selection
 	if _, shared := graph.Separation(spread.Causes, spread.Affected); !shared {
 		return nil
 	}
-	advice := "to separate them, set services: independent and serviceUnits in the environment's policy"
+	advice := "to separate them, set services: named and serviceUnits in the environment's policy"
 	if c.view.Independent() {
 		advice = c.view.Separation(graph, spread)
 	}

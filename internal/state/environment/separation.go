@@ -18,20 +18,22 @@ type Spread struct {
 	Command string
 }
 
-// Separation returns the advice for a Spread that reaches Units only because they share an undeclared producer: the selection that can
-// still be deployed, and the line of the policy that separates them. It returns "" for any other Spread.
+// Separation returns the advice for a Spread that reaches Units only because they share an undeclared producer, or that reaches other
+// applications under services: named. It has the selection that can still be deployed, and the line of the policy that separates them. It
+// is "" for any other Spread.
 func (v *View) Separation(graph *selection.Graph, spread Spread) string {
 	if !v.Independent() {
 		return ""
 	}
-	s, found := graph.Separation(spread.Causes, spread.Affected)
+	separate := graph.Separation
+	if v.NamesServices() {
+		separate = graph.ApplicationSeparation
+	}
+	s, found := separate(spread.Causes, spread.Affected)
 	if !found {
 		return ""
 	}
-	advice := fmt.Sprintf("this affects %s only because %s shares a service with its consumers", wording.Some(s.Spared, 5), s.Producers[0])
-	if len(s.Producers) > 1 {
-		advice = fmt.Sprintf("this affects %s only because %s share a service with their consumers", wording.Some(s.Spared, 5), wording.All(s.Producers))
-	}
+	advice := fmt.Sprintf("this affects %s only because %s", wording.Some(s.Spared, 5), connection(s))
 	withTests := slices.DeleteFunc(graph.WithTests(s.Spared), func(unit string) bool { return !graph.SameService(unit, s.Spared[0]) })
 	if units := graph.Unblocked(withTests, spread.Causes); len(units) > 0 && spread.Command != "" {
 		advice += fmt.Sprintf("; to deploy the other changes: gitopsctr %s --environment %s --unit %s (the input units)",
@@ -39,4 +41,15 @@ func (v *View) Separation(graph *selection.Graph, spread Spread) string {
 	}
 	maps.Copy(s.Services, v.Rules.policy.ServiceUnits) // the line replaces the present field
 	return fmt.Sprintf("%s; to separate them, push this line in spec.policy of %s: %s", advice, v.Configuration.File, s.Services.Line())
+}
+
+// connection returns the clause that says what joins the Units which a Separation would part.
+func connection(s selection.Separation) string {
+	switch len(s.Producers) {
+	case 0:
+		return "of a connection to " + wording.All(s.Applications)
+	case 1:
+		return s.Producers[0] + " shares a service with its consumers"
+	}
+	return wording.All(s.Producers) + " share a service with their consumers"
 }

@@ -15,6 +15,16 @@ import (
 // Independent reports whether the rules of policy.services: independent apply to operations on the view.
 func (v *View) Independent() bool { return v.origins.Independent }
 
+// NamesServices reports whether the policy has services: named.
+func (v *View) NamesServices() bool { return v.Rules.policy.NamesServices() }
+
+// WithNamedServices returns the view with the release history that it would have under services: named.
+func (v *View) WithNamedServices() *View {
+	state := *v.State
+	state.NamedServices = true
+	return v.WithState(&state)
+}
+
 // declaredServices returns the ServiceUnits with both names of each Unit that has movedFrom, or nil unless services are independent.
 func (p *Policy) declaredServices() resource.ServiceUnits {
 	if !p.Independent() {
@@ -55,6 +65,7 @@ func (v *View) WithServiceUnits(services resource.ServiceUnits) *View {
 
 // declareServices puts the services into a new State.
 func (v *View) declareServices() {
+	v.State.NamedServices = v.NamesServices()
 	v.State.ServiceUnits = nil
 	if len(v.services) > 0 {
 		v.State.ServiceUnits = v.services.Following(references.RenamesIn(v.State))

@@ -25,6 +25,7 @@ func Next(before *State, desired, observed Plane) (*State, error) {
 		return nil, err
 	}
 	s.ServiceUnits = before.ServiceUnits
+	s.NamedServices = before.NamedServices
 	s.external = before.external
 	return s, nil
 }

@@ -12,6 +12,7 @@
 //   - Converge adds producers (from other services, only missing ones and those of Artifacts).
 //   - Promotion adds producers and tests for a release, missing producers for a setting, and neither for a hotfix. All add the readers of a
 //     renamed Unit, and the rest of a Stack that gains or loses Units (producers as for Converge, and no tests of other services).
+//   - ApplicationOf has the Units that every operation starts with for --service, under "services: named".
 //   - OwnUnits are the Units that a promotion starts with for --service, under "promoteService: named".
 //   - Rollback adds consumers (only within the service).
 //   - WithOwnArtifacts adds the producers of Artifacts that only the selection reads. Rollbacks and hotfixes use it under that policy only.

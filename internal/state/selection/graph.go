@@ -15,6 +15,8 @@ type Graph struct {
 	consumers map[string][]string // nil until first used
 	members   map[string][]string // by Stack; nil until first used
 	services  map[string]*Service // by Unit; filled on demand
+	// applications is filled on demand too.
+	applications partition
 }
 
 // Units supplies the nodes of a Graph.
@@ -32,6 +34,10 @@ type Unit struct {
 	Artifacts, Tested []string
 	// Missing is set if the environment does not have the Unit yet.
 	Missing bool
+	// CanBeTest is that property of its kind.
+	CanBeTest bool
+	// ReadElsewhere is set if it has a consumer that the Graph lacks, such as one in another environment.
+	ReadElsewhere bool
 }
 
 // A Map is a fixed set of Units, by name.
@@ -47,7 +53,9 @@ func (m Map) Lookup(name string) (Unit, bool) {
 }
 
 // New returns the Graph of some Units.
-func New(units Units) *Graph { return &Graph{units: units, services: map[string]*Service{}} }
+func New(units Units) *Graph {
+	return &Graph{units: units, services: map[string]*Service{}, applications: partition{}}
+}
 
 // WithServices returns a Graph of the same Units in which exactly these services are declared.
 func (g *Graph) WithServices(declared resource.ServiceUnits) *Graph {

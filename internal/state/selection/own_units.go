@@ -16,9 +16,12 @@ func (g *Graph) OwnUnits(named ...string) []string {
 }
 
 // Neighbours returns the Units of their services that a release of the OwnUnits leaves out, sorted.
-func (g *Graph) Neighbours(named ...string) []string {
-	released := g.Promotion(g.OwnUnits(named...), PromotionOptions{Independent: true})
-	return without(g.WholeServices(named), released.Units)
+func (g *Graph) Neighbours(named ...string) []string { return g.LeftBehind(g.OwnUnits(named...)) }
+
+// LeftBehind returns the Units of their services that a release of some Units leaves out, sorted.
+func (g *Graph) LeftBehind(units []string) []string {
+	released := g.Promotion(units, PromotionOptions{Independent: true})
+	return without(g.WholeServices(units), released.Units)
 }
 
 // toNextConsumer is the step to the consumer that continues a Unit's service: the one that all its other consumers depend on. There is

@@ -13,6 +13,8 @@ type Separation struct {
 	// Producers are the shared Units, and Services the entries of policy.serviceUnits that declare them.
 	Producers []string
 	Services  resource.ServiceUnits
+	// Applications is set in place of Producers if the entries declare the applications of the causes.
+	Applications []string
 	// Spared are the affected Units that would no longer be in a service with a cause, sorted.
 	Spared []string
 }
@@ -39,6 +41,25 @@ func (g *Graph) Separation(causes, affected []string) (Separation, bool) {
 		}
 	}
 	return Separation{Producers: producers, Services: g.entries(producers), Spared: most}, true
+}
+
+// ApplicationSeparation is Separation under policy.services: named, where an application's consumers are its neighbors too. If no
+// declaration of shared producers spares all neighbors, it declares the applications of the causes.
+func (g *Graph) ApplicationSeparation(causes, affected []string) (Separation, bool) {
+	undeclared := where(causes, func(unit string) bool { return !g.declared.Assigned(unit) })
+	own := g.WholeApplications(undeclared)
+	// An application is not advised to leave its producers, because its promotion would no longer bring its migration.
+	others := setOf(without(g.WholeServices(undeclared), g.WholeApplications(g.upstream(own...))))
+	neighbors := where(affected, func(unit string) bool { return others[unit] })
+	if shared, found := g.Separation(causes, affected); len(without(neighbors, shared.Spared)) == 0 {
+		return shared, found
+	}
+	s := Separation{Services: resource.ServiceUnits{}, Spared: neighbors}
+	for _, application := range g.Applications(undeclared) {
+		s.Applications = append(s.Applications, application.Name)
+		s.Services[g.freeName(application.Name, s.Services)] = application.Units
+	}
+	return s, true
 }
 
 // sharedProducers returns those of some undeclared Units whose users would be several services if all of the result were declared. They
@@ -72,13 +93,17 @@ func (g *Graph) declaring(producers []string) *Graph {
 func (g *Graph) entries(producers []string) resource.ServiceUnits {
 	services := resource.ServiceUnits{}
 	for _, producer := range producers {
-		name := producer
-		for len(g.membersOf(name))+len(g.declared[name])+len(services[name]) > 0 {
-			name += "-shared"
-		}
-		services[name] = union([]string{producer}, without(g.ownImagesAndTests(producer), producers))
+		services[g.freeName(producer, services)] = union([]string{producer}, without(g.ownImagesAndTests(producer), producers))
 	}
 	return services
+}
+
+// freeName returns a name like the given one that no Stack, declared service or new entry has.
+func (g *Graph) freeName(name string, entries resource.ServiceUnits) string {
+	for len(g.membersOf(name))+len(g.declared[name])+len(entries[name]) > 0 {
+		name += "-shared"
+	}
+	return name
 }
 
 // ownImagesAndTests returns the undeclared Artifact producers that only one Unit reads, and the tests that depend on it alone.

@@ -68,13 +68,15 @@ func (g *Graph) SameService(a, b string) bool {
 }
 
 // Services returns the services of some Units, each once, in the order of the sorted Units.
-func (g *Graph) Services(units []string) []Service {
-	var services []Service
+func (g *Graph) Services(units []string) []Service { return distinct(units, g.ServiceOf) }
+
+// distinct returns the result of a lookup for some Units, each once, in the order of the sorted Units.
+func distinct(units []string, lookup func(unit string) Service) (services []Service) {
 	seen := map[serviceID]bool{}
 	for _, unit := range union(units) {
-		if id := g.idOf(unit); !seen[id] {
-			seen[id] = true
-			services = append(services, g.ServiceOf(unit))
+		if service := lookup(unit); !seen[service.id()] {
+			seen[service.id()] = true
+			services = append(services, service)
 		}
 	}
 	return services
@@ -103,9 +105,12 @@ func (g *Graph) ServiceNames(units []string) (names []string) {
 }
 
 // WholeServices returns some Units together with the other Units of their services, sorted.
-func (g *Graph) WholeServices(units []string) []string {
+func (g *Graph) WholeServices(units []string) []string { return withMembers(units, g.Services(units)) }
+
+// withMembers returns some Units together with those of some services, sorted.
+func withMembers(units []string, services []Service) []string {
 	all := slices.Clone(units)
-	for _, service := range g.Services(units) {
+	for _, service := range services {
 		all = append(all, service.Units...)
 	}
 	return union(all)
@@ -117,7 +122,6 @@ type serviceID struct {
 	stack, declared bool
 }
 
-func (g *Graph) idOf(unit string) serviceID {
-	service := g.ServiceOf(unit)
-	return serviceID{name: service.Name, stack: service.Stack, declared: service.Declared}
-}
+func (s Service) id() serviceID { return serviceID{name: s.Name, stack: s.Stack, declared: s.Declared} }
+
+func (g *Graph) idOf(unit string) serviceID { return g.ServiceOf(unit).id() }

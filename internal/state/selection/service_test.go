@@ -51,6 +51,27 @@ func TestServiceByName(t *testing.T) {
 	}
 }
 
+func TestApplicationSeparation(t *testing.T) {
+	reads := func(producers string) Unit { return Unit{Producers: names(producers)} }
+	for _, c := range []struct {
+		name, causes, affected string
+		more                   Map
+		line, spared           string
+	}{
+		{name: "a shared producer is enough", causes: "api", affected: "api image web", line: "db: [db]", spared: "web"},
+		{name: "a caller", causes: "api", affected: "api web", more: Map{"web": reads("api db")}, line: "api: [api, image]", spared: "web"},
+		{name: "a single consumer", causes: "db", affected: "api db", more: Map{"web": {}}, line: "db: [db]", spared: "api"},
+		{name: "its own producer", causes: "api", affected: "api db", more: Map{"web": {}}},
+		{name: "its own image", causes: "image", affected: "api"},
+		{name: "another group", causes: "api", affected: "web", more: Map{"web": {}}},
+	} {
+		got, found := applications(nil, c.more).ApplicationSeparation(names(c.causes), names(c.affected))
+		if got.Services.Line() != "serviceUnits: {"+c.line+"}" || strings.Join(got.Spared, " ") != c.spared || found != (c.line != "") {
+			t.Errorf("%s: want {%s} to spare %q, got %+v, %t", c.name, c.line, c.spared, got, found)
+		}
+	}
+}
+
 func TestSeparation(t *testing.T) {
 	reads := func(producers string) Unit { return Unit{Producers: names(producers)} }
 	test := Unit{Producers: names("api"), Tested: names("api")}

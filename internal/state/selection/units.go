@@ -26,12 +26,12 @@ func Desired(state *observed.State, name string) Unit {
 		return Unit{}
 	}
 	return Unit{Producers: union(u.Producers(), state.Roots.TemplateDependencies(u)), Tested: u.RerunAfter(),
-		Artifacts: u.ResolvedInputs().ArtifactProducers()}
+		Artifacts: u.ResolvedInputs().ArtifactProducers(), CanBeTest: canBeTest(u.Kind)}
 }
 
 // Authored returns the edges of an authored document.
 func Authored(u *resource.AuthoredUnit) Unit {
-	node := Unit{Producers: desired.Producers(u), Tested: u.RerunAfter()}
+	node := Unit{Producers: desired.Producers(u), Tested: u.RerunAfter(), CanBeTest: canBeTest(u.Kind)}
 	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // validation reports parse errors
 		if r.Kind == expression.FromArtifact {
 			node.Artifacts = append(node.Artifacts, r.Unit)
@@ -41,11 +41,17 @@ func Authored(u *resource.AuthoredUnit) Unit {
 	return node
 }
 
+func canBeTest(name string) bool {
+	kind, _ := resource.UnitKindOf(name) // validation reports an unknown one
+	return kind.CanBeTest
+}
+
 // Merge returns the Unit with the edges of another of its documents added.
 func (u Unit) Merge(other Unit) Unit {
 	u.Producers = union(u.Producers, other.Producers)
 	u.Artifacts = union(u.Artifacts, other.Artifacts)
 	u.Tested = union(u.Tested, other.Tested)
+	u.CanBeTest = u.CanBeTest || other.CanBeTest
 	return u
 }
 

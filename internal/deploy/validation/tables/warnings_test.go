@@ -167,7 +167,7 @@ func TestDeclaredServices(t *testing.T) {
 			Name:     "services that are not independent",
 			Given:    "replace dev independent together",
 			Succeeds: "validate -e dev",
-			Says:     "has no effect…add services: independent",
+			Says:     "has no effect…add services: named",
 		}, {
 			Name:    "a service with the name of a Stack",
 			Given:   "replace dev web: orders:",

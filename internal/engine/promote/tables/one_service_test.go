@@ -65,7 +65,7 @@ func TestPromotionOfNamedService(t *testing.T) {
 			Given:    "unset prod spec.policy.promoteService; push",
 			Succeeds: "promote -e prod --service orders --dry-run",
 			Then: `prints SHARED the service of orders consists of billing, network, orders
-				prints to promote it without billing, push this line in spec.policy of deployment/environments/prod/environment.yaml: promoteService: named
+				prints to promote it without billing, push this line in spec.policy of deployment/environments/prod/environment.yaml: services: named
 				prints INCLUDES billing is promoted too, because it reads from network; omits network is promoted too
 				ship --service orders; live prod/billing unfinished input=v1`,
 		}, {
@@ -78,6 +78,11 @@ func TestPromotionOfNamedService(t *testing.T) {
 			Given:    "unset prod spec.policy.services; push",
 			Succeeds: ship + "--service orders",
 			Then:     onlyOrders,
+		}, {
+			Name:     "with services together, the warning names the field that changes only promotions",
+			Given:    "unset prod spec.policy.services; unset prod spec.policy.promoteService; push",
+			Succeeds: "promote -e prod --service orders --dry-run",
+			Then:     "prints environment.yaml: promoteService: named",
 		}, {
 			Name:     "a declared service stays whole",
 			Given:    "set prod spec.policy.serviceUnits {shop: [billing, orders]}; push",
@@ -192,7 +197,7 @@ func TestWhatNamedServicesShare(t *testing.T) {
 			Name:     "a test of both, without the field",
 			Given:    test + "; unset prod spec.policy.promoteService; start; work",
 			Succeeds: ship + "--service orders",
-			Then:     "prints SHARED; prints promoteService: named; live prod/billing unfinished input=v1",
+			Then:     "prints SHARED; prints services: named; live prod/billing unfinished input=v1",
 		}, {
 			Name:     "a Unit that reads both",
 			Given:    "both unit gateway orders; both set gateway spec.dependsOn [billing]; start; release gateway v2; work",

@@ -1,0 +1,116 @@
+package selection
+
+import (
+	"maps"
+	"slices"
+)
+
+// An application is an undeclared direct Unit with the producers of Artifacts that only it reads, and with its own tests. Under
+// policy.services: named, it is what the name of any of those Units selects (docs/spec/policy.md, "Named services"). The applications
+// of a group never overlap. Holds, stages and proofs still treat the whole group as one service.
+
+// ApplicationOf returns the Units that the name of a Unit selects under policy.services: named. For a Unit of a Stack or a declared
+// service, that is its service.
+func (g *Graph) ApplicationOf(unit string) Service {
+	if g.declared.Assigned(unit) {
+		return g.ServiceOf(unit)
+	}
+	if g.applications[unit] == nil {
+		maps.Copy(g.applications, g.splitGroup(g.ServiceOf(unit).Units))
+	}
+	return *g.applications[unit]
+}
+
+// Applications returns the applications of some Units, each once, in the order of the sorted Units.
+func (g *Graph) Applications(units []string) []Service { return distinct(units, g.ApplicationOf) }
+
+// WholeApplications returns some Units together with the other Units of their applications, sorted.
+func (g *Graph) WholeApplications(units []string) []string {
+	return withMembers(units, g.Applications(units))
+}
+
+// UndeclaredProducers returns the other Units of their groups that some Units depend on, directly or through others, sorted.
+func (g *Graph) UndeclaredProducers(units []string) []string {
+	return without(g.upstream(units...), units)
+}
+
+// A partition has the application of each Unit of a group. The Units of one application share the pointer.
+type partition map[string]*Service
+
+// splitGroup returns the applications of a group. Each Unit starts as one, and an application then joins the one that owns it, until
+// none has an owner.
+func (g *Graph) splitGroup(group []string) partition {
+	p := partition{}
+	for _, unit := range group {
+		p[unit] = &Service{Name: unit, Units: []string{unit}}
+	}
+	for joined := true; joined; {
+		joined = false
+		for _, unit := range group {
+			if p[unit].Name != unit { // it has joined one already
+				continue
+			}
+			if owner := g.ownerOf(unit, p); owner != nil {
+				p.join(p[unit], owner)
+				joined = true
+			}
+		}
+	}
+	return p
+}
+
+// ownerOf returns the other application that a Unit tests, or that alone reads the Unit's Artifacts. It returns nil if there is none.
+func (g *Graph) ownerOf(unit string, p partition) *Service {
+	if g.unit(unit).ReadElsewhere {
+		return nil
+	}
+	if g.isTest(unit) {
+		return p.onlyOther(p[unit], g.unit(unit).Tested)
+	}
+	var users, readers []string
+	for _, consumer := range g.consumersOf(unit) {
+		standsFor := []string{consumer}
+		// A test of both an image and its reader belongs to neither until they have joined, so its targets count in its place.
+		if g.isTest(consumer) && slices.Contains(g.unit(consumer).Tested, unit) {
+			standsFor = g.unit(consumer).Tested
+		}
+		users = append(users, standsFor...)
+		if slices.Contains(g.unit(consumer).Artifacts, unit) {
+			readers = append(readers, standsFor...)
+		}
+	}
+	if p.onlyOther(p[unit], readers) == nil {
+		return nil
+	}
+	return p.onlyOther(p[unit], users)
+}
+
+// isTest reports whether a Unit is an undeclared Command with rerunAfter and without consumers.
+func (g *Graph) isTest(unit string) bool {
+	u := g.unit(unit)
+	hasConsumers := u.ReadElsewhere || len(g.consumersOf(unit)) > 0
+	return u.CanBeTest && len(u.Tested) > 0 && !hasConsumers && !g.declared.Assigned(unit)
+}
+
+// onlyOther returns the one application besides own that has some Units. It returns nil if there are none or several, or if a Unit is
+// outside the group.
+func (p partition) onlyOther(own *Service, units []string) (other *Service) {
+	for _, unit := range units {
+		switch application := p[unit]; {
+		case application == own:
+		case application == nil, other != nil && application != other:
+			return nil
+		default:
+			other = application
+		}
+	}
+	return other
+}
+
+// join moves the Units of an application to its owner.
+func (p partition) join(owned, owner *Service) {
+	owner.Units = union(owner.Units, owned.Units)
+	for _, unit := range owned.Units {
+		p[unit] = owner
+	}
+}
