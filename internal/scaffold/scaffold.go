@@ -111,8 +111,6 @@ func (e Environment) YAML() string {
 		policy += `
     # proven deploys only promotions, with the files that the source environment runs.
     promote: proven
-    # named promotes a service without the Units that only share a producer with it.
-    promoteService: named
     # approve blocks a plan that destroys or replaces resources until an operator approves it.
     destroy: approve
     # These kinds and resource types need no approval, because ordinary releases replace them.
@@ -132,9 +130,9 @@ func (e Environment) YAML() string {
     adoption: review
     # carry skips a Unit if its producers ran but its values did not change; run deploys it again.
     equalInputs: carry
-    # independent releases, holds and rolls back each service without the others; together takes connected ones along.
-    services: independent
-    # A service is a Stack, or a group of connected Units. Declare a shared producer to separate the Units that read from it.
+    # named releases, holds and rolls back each service by itself: a Stack, or a Unit with its own images and tests.
+    services: named
+    # A hold or a failure can still stop connected Units. Declare a shared producer to separate the Units that read from it.
     # Leave out a root that others read through remote state, because it cannot keep an output for them.
     # serviceUnits: {database: [database]}
   # Branches of this environment, in place of the Project's.

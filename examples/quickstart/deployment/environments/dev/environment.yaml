@@ -6,6 +6,6 @@ spec:
   changeGate: none
   policy:
     destroy: data
-    services: independent
+    services: named
     adoption: review
     equalInputs: carry

@@ -7,5 +7,5 @@ spec:
     reviewedPlan: require # deploy only what the pull request's plan showed
     destroy: data # delete data only with an approval
     equalInputs: carry
-    services: independent
+    services: named
     adoption: review

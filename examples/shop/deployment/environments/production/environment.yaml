@@ -6,9 +6,8 @@ spec:
   promotion: {allowedSources: [dev]}
   policy:
     promote: proven # the files and the template that dev runs
-    promoteService: named
     destroy: approve
     disposable: [Job, ConfigMap, aws_ecs_task_definition]
     equalInputs: carry
-    services: independent
+    services: named
     adoption: review

@@ -4,5 +4,5 @@ metadata: {name: shared}
 spec:
   policy:
     destroy: data
-    services: independent
+    services: named
     adoption: review
