@@ -27,5 +27,6 @@ const (
 	OpPreview       Operation = "preview"
 	OpReapply       Operation = "reapply"
 	OpDeleteRemoved Operation = "delete-removed"
+	OpCancelDelete  Operation = "cancel-delete"
 	OpPlanPromotion Operation = "plan-promotion"
 )

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
@@ -71,10 +72,28 @@ func (s *step) topicsOf(r stepResult) []markdown.Topic {
 	options.Graph, options.GraphSize = dependencyGraph(r.Run)
 	options.WithoutMerge = r.request.Operation != params.Plan
 	options.Endpoints = r.Endpoints
+	if s.usesForm() {
+		options.Repeat = s.event.Form.repetition()
+	}
+	r.Run = r.asRequested()
 	if r.check != nil {
 		return slices.Insert(details, 0, markdown.CheckedResult(r.Run, *r.check, len(r.Repaired) > 0, options))
 	}
 	return slices.Insert(details, 0, markdown.Result(r.Run, options))
+}
+
+// asRequested returns the run for its page. The engine reports a cancellation as a deletion, and a deletion by hand as unchanged.
+func (r stepResult) asRequested() report.Run {
+	run := r.Run
+	call, deletes := r.request.Call.(*engineCall[deletion.Request])
+	switch {
+	case !deletes:
+	case call.Request.Cancel:
+		run.Operation = report.OpCancelDelete
+	case call.Request.TornDownByHand && run.Result == report.RunUnchanged && !call.Request.Dry:
+		run.Result = report.RunPublished
+	}
+	return run
 }
 
 // details returns the topics that an operation has besides its run.

@@ -20,10 +20,7 @@ func (o Options) advising(s phrase.Style) phrase.Style {
 		if form == nil || !o.Workflow.Generated || !o.Workflow.Form.Serves(r.Environment) {
 			return command
 		}
-		var entries []string
-		for _, e := range form {
-			entries = append(entries, formEntry(o.Workflow.Form.Field(e.Field), s.Code(shorten(e.Value, longestArgument))))
-		}
+		entries := o.formEntries(s, form)
 		start := link("run the workflow", o.Workflow.URL) + " for " + s.Code(shorten(r.Environment, 100)) + " with " + wording.All(entries)
 		if !o.Workflow.Form.Lacks(form[0].Value) {
 			return start
@@ -31,6 +28,14 @@ func (o Options) advising(s phrase.Style) phrase.Style {
 		return command + ", or merge the result of " + s.Code("gitopsctr create workflow --force") + ", which adds the missing entry, and " + start
 	}
 	return s
+}
+
+// formEntries words some entries with the names that the workflow's form has.
+func (o Options) formEntries(s phrase.Style, form []remedy.Entry) (entries []string) {
+	for _, e := range form {
+		entries = append(entries, formEntry(o.Workflow.Form.Field(e.Field), s.Code(shorten(e.Value, longestArgument))))
+	}
+	return entries
 }
 
 func formEntry(field, value string) string {

@@ -66,6 +66,7 @@ var titles = map[report.Operation]struct{ noun, preposition string }{
 	report.OpRollback:      {"Rollback", "of"},
 	report.OpDelete:        {"Deletion", "in"},
 	report.OpDeleteRemoved: {"Deletion", "in"},
+	report.OpCancelDelete:  {"Cancelling the deletion", "in"},
 	report.OpReapply:       {"Deployment", "to"},
 	report.OpPlan:          {"Plan", "for"},
 	report.OpPlanPromotion: {"Plan", "for"},

@@ -28,6 +28,9 @@ var formSteps = map[string]enginetest.Step{
 	"failing": func(w *enginetest.World, fields string) {
 		formJob(w, fields, 1, "operation=deliver", "environment=dev")
 	},
+	"failing-promotion": func(w *enginetest.World, _ string) {
+		formJob(w, "operation=promote environment=prod", 1, "operation=deliver", "plan=true")
+	},
 	// follow runs both jobs with the entries that the last page gives for an operation, and prints both pages.
 	"follow": func(w *enginetest.World, operation string) {
 		advice := regexp.MustCompile("the operation `" + operation + "`((?:(?:,| and) `\\w+` set to `[^`]+`)*)").FindStringSubmatch(w.Summary())
@@ -60,7 +63,7 @@ func workspace(w *enginetest.World) string { return w.Dir + "-workspace" }
 func writeWorkflow(w *enginetest.World, edits *strings.Replacer) {
 	text, err := os.ReadFile("../../../../examples/workflows/gitopsctr.yml")
 	w.Check(err)
-	gittest.Write(w.T, filepath.Join(workspace(w), ".github/workflows/gitopsctr.yml"), edits.Replace(string(text)))
+	gittest.Write(w.T, filepath.Join(workspace(w), ".github/workflows/gitopsctr.yml"), edits.Replace(strings.ReplaceAll(string(text), "production", "prod")))
 }
 
 func formJob(w *enginetest.World, fields string, want int, inputs ...string) {
@@ -110,9 +113,9 @@ func TestPagesLeadThroughTheForm(t *testing.T) {
 			Prints:   "CAUTION…Nothing checks that the state was stored…`app` | unlock…1 Unit was unlocked",
 			Then:     deploys,
 		}, {
-			Name:   "a confirmed lease does not release an unsaved state",
-			Given:  "lose-state app; new-machine; failing operation=recover",
-			Skips:  "failing operation=release-lease unit=app id=lease-other",
+			Name:   "the unsaved state of a later run",
+			Given:  "lose-state app; new-machine",
+			Skips:  "failing operation=confirm-state-stored unit=app id=lease-earlier",
 			Prints: "is not the token of that lock",
 			Allows: "failing operation=recover; follow confirm-state-stored; " + deploys,
 		}, {
@@ -131,7 +134,7 @@ func TestPagesLeadThroughTheForm(t *testing.T) {
 			Name:     "a deletion that nobody approves",
 			Given:    guarded + "failing operation=delete unit=app",
 			Succeeds: "follow cancel-delete",
-			Prints:   "`app` | keep",
+			Prints:   "`app` | keep…Cancelling the deletion in `dev` succeeded",
 			Then:     "live dev/app v1; " + deploys,
 		}, {
 			Name:     "the deletion of a Stack that nobody approves",
@@ -155,7 +158,7 @@ func TestPagesLeadThroughTheForm(t *testing.T) {
 			Name:     "a teardown that fails",
 			Given:    "break dev/app; remove dev/app; push; failing operation=delete unit=app; prints `cancel-delete`…`keep-resources`",
 			Succeeds: "follow confirm-destroyed",
-			Prints:   "Nothing checks that the resources were removed…`app` | stop managing",
+			Prints:   "Nothing checks that the resources were removed…`app` | stop managing…Deletion in `dev` succeeded",
 			Then:     "ran none; get units -e dev; omits app",
 		}, {
 			Name:     "a missing state",
@@ -163,6 +166,18 @@ func TestPagesLeadThroughTheForm(t *testing.T) {
 			Succeeds: "follow rebuild-without-state",
 			Prints:   "CAUTION…`app` | **rebuild**",
 			Then:     "live dev/app v2",
+		}, {
+			Name:     "a replacement that needs an approval",
+			Given:    guarded + "var dev/app size 2; deploy dev; set dev/app spec.terraform.variables {}; push; apply -e dev --authored",
+			Succeeds: "failing operation=replace-resource unit=app id=size",
+			Prints:   "the operation `replace-resource`, `unit` set to `app`, `id` set to `size` and `approve` set to",
+			Then:     "follow replace-resource; live dev/app v1",
+		}, {
+			Name: "a mark that stops a promotion",
+			Given: "unit prod/app; stack prod/shop; set prod spec.policy.destroy approve; push; promote -e prod --converge --yes; " +
+				"delete stack shop -e prod --yes; failing-promotion; prints `cancel-delete` and `service` set to `shop`",
+			Succeeds: "delete stack shop -e prod --cancel --yes",
+			Then:     "delete unit app -e prod --yes; failing-promotion; prints is being deleted…`cancel-delete` and `unit` set to `app`",
 		}, {
 			Name:     "the next step of a status",
 			Given:    "hold -e dev --unit app --reason audit; release app v2; push; preview operation=status",
