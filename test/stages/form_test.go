@@ -21,9 +21,7 @@ func TestPreviewShowsTheEffect(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, false, "form.txtar")
 	w.commit("orders", "v0")
-	// These need a failure or Terraform, and the scripts and tables about the form test their previews.
-	tested := []string{"cancel-delete", "confirm-destroyed", "replace-resource", "rebuild-without-state", "release-lease", "unlock-state",
-		"push-unsaved-state", "confirm-state-stored"}
+	var tested []string
 	for _, c := range []struct {
 		operation, fields string
 		prepare           func()
@@ -68,7 +66,7 @@ func TestPreviewShowsTheEffect(t *testing.T) {
 	}
 }
 
-// formOperations returns the first list of choices in the generated workflow.
+// formOperations returns the first list of choices in the generated workflow, apart from the incidentOperations.
 func formOperations(t *testing.T) []string {
 	t.Helper()
 	workflow, err := os.ReadFile("../../examples/workflows/gitopsctr.yml")
@@ -76,8 +74,12 @@ func formOperations(t *testing.T) []string {
 		t.Fatal(err)
 	}
 	list := regexp.MustCompile(`options:((?:\s+- \S+)+)`).FindSubmatch(workflow)[1]
-	return without(strings.Fields(string(list)), []string{"-"})
+	return without(strings.Fields(string(list)), append([]string{"-"}, incidentOperations...))
 }
+
+// incidentOperations need Terraform or a killed run. The tables of engine/recovery and the scripts about Terraform test them and their pages.
+var incidentOperations = []string{"cancel-delete", "confirm-destroyed", "replace-resource", "rebuild-without-state", "release-lease",
+	"unlock-state", "push-unsaved-state", "confirm-state-stored"}
 
 // submit runs the jobs of a manual run. It returns the summary that the approver reads, the effects in it, and those of the approved job.
 func (w *world) submit(operation, fields string) (summary string, shown, done []string) {
