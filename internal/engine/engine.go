@@ -180,11 +180,8 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	e.environments = &environment.Repository{Store: store, Work: e.work, Remote: cmp.Or(options.RemoteName, "origin"),
 		Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner}
 	e.environments.LostPin = func(pin pins.Pin) {
-		e.emit(report.Problem{Severity: report.Warning,
-			Message: fmt.Sprintf("the source commit %s that %s names is not on the remote, so it cannot be kept", pin.Revision, pin.Name),
-			Fix:     "push it to a branch again, or apply the template at a commit that is there",
-			Explanation: report.Explain("the commit `%s` is still in use, but is not on the remote, so it cannot be kept", report.Abbreviate(pin.Revision)).
-				Quoting(pin.Name).Advising("push it to a branch again, or deploy the template at a commit that is there")})
+		e.emit(report.Explain("the commit `%s` is still in use, but is not on the remote, so it cannot be kept", pin.Revision).
+			Quoting(pin.Name).Advising("push it to a branch again, or deploy the template at a commit that is there").Problem(report.Warning))
 	}
 	if !c.Drivers.Complete() {
 		e.environments.CheckKind = c.Drivers.CheckBuiltIn

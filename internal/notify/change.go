@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -112,9 +111,8 @@ func (c change) run() report.Run {
 		}
 	}
 	if failed := slices.DeleteFunc(report.Named(c.whole, report.Failed), func(unit string) bool { return c.units[unit] }); len(failed) > 0 {
-		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning,
-			Message: "the job also failed for " + wording.Some(failed, 3) + ", which this pull request does not change", Fix: "see its log",
-			Explanation: report.Explain("the job also failed for %s, which this pull request does not change", report.Names(failed)).Advising("see its log")})
+		e := report.Explain("the job also failed for %s, which this pull request does not change", report.Names(failed)).Advising("see its log")
+		run.Problems = append(run.Problems, e.Problem(report.Warning))
 	}
 	if endedEarly(c.whole) || c.whole.Result == report.RunStale {
 		return run

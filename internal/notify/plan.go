@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -76,11 +75,8 @@ func (c *PlanComment) Attach(record *changeset.Record, run *report.Run) error {
 	packed, omitted, err := record.Pack(comments.RecordLimit)
 	c.record = packed
 	if len(omitted) > 0 {
-		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning,
-			Message: "the plans of " + wording.Some(omitted, 10) + " are too large for a comment and will not count as reviewed",
-			Fix:     "split the change, or approve them after the merge",
-			Explanation: report.Explain("the plans of %s are too large for a comment, and are no reviewed plans", report.Names(omitted)).
-				Advising("split the change, or approve them after the merge")})
+		e := report.Explain("the plans of %s are too large for a comment and will not count as reviewed", report.Names(omitted))
+		run.Problems = append(run.Problems, e.Advising("split the change, or approve them after the merge").Problem(report.Warning))
 	}
 	return err
 }

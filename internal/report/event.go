@@ -117,7 +117,7 @@ type Problem struct {
 	Position Position `json:"position"`
 	Message  string   `json:"message"`
 	Fix      string   `json:"fix"`
-	// Explanation is nil for a problem that is only text.
+	// Explanation is the source of Message and Fix, or nil for a problem that is only text.
 	Explanation *Explanation `json:"-"`
 }
 
@@ -134,7 +134,7 @@ type Note struct {
 	Unit string
 	// Warning marks a risk. Brief output puts WARN before the Word.
 	Warning bool
-	// Explanation is that of its Problem, or nil.
+	// Explanation is the source of Text, or nil.
 	Explanation *Explanation `json:"-"`
 }
 
@@ -163,10 +163,10 @@ func (n Note) AsWarning() Note {
 
 // Problem returns the note as a finding for a run's report.
 func (n Note) Problem(severity Severity) Problem {
-	if n.Explanation != nil && n.Explanation.String() == n.Text {
+	if n.Explanation != nil {
 		return n.Explanation.Problem(severity)
 	}
-	return Problem{Severity: severity, Message: n.Text, Explanation: n.Explanation}
+	return Problem{Severity: severity, Message: n.Text}
 }
 
 // RunFinished closes a run.

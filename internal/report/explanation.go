@@ -11,13 +11,15 @@ import (
 // An Explanation words a problem: one fact of at most 25 words, and then its remedies. Log lines, annotations, JSON messages, errors and
 // pages are all made from it. No method modifies its receiver.
 type Explanation struct {
-	// Fact is a clause. It is empty for the warning of a tool, which is only quoted.
+	// Fact is a clause. It is empty for a Quote.
 	Fact Text
 	// Quotes are texts that were not written for the page, such as the reason of a hold, a list of commits or an error.
 	Quotes   []string
 	Remedies []remedy.Remedy
 	// Advice has the remedies that are none of our operations.
 	Advice []Text
+	// Hints are advice for the command line, which pages omit.
+	Hints []Text
 	// Details are long texts, which a page folds.
 	Details []string
 	// About are the Units that the problem concerns, or nil for the environment or the job. See Run.IsAbout.
@@ -31,11 +33,8 @@ func Explain(format string, arguments ...any) *Explanation {
 	return &Explanation{Fact: Textf(format, arguments...)}
 }
 
-// Omitted returns the Explanation of a problem that pages omit, because their other parts say the same.
-func Omitted() *Explanation { return &Explanation{OffPage: true} }
-
-// FromTool returns the Explanation of a warning that a driver or its tool has worded.
-func FromTool(warning string) *Explanation { return Explanation{}.Quoting(warning) }
+// Quote returns the Explanation of a problem that is only known as text, such as the warning of a tool.
+func Quote(text string) *Explanation { return Explanation{}.Quoting(text) }
 
 // After returns a copy with more words before the Fact.
 func (e Explanation) After(format string, arguments ...any) *Explanation {
@@ -58,6 +57,12 @@ func (e Explanation) Offering(remedies ...remedy.Remedy) *Explanation {
 // Advising returns a copy with more Advice, which it formats.
 func (e Explanation) Advising(format string, arguments ...any) *Explanation {
 	e.Advice = append(slices.Clip(e.Advice), Textf(format, arguments...))
+	return &e
+}
+
+// Hinting returns a copy with more Hints, which it formats.
+func (e Explanation) Hinting(format string, arguments ...any) *Explanation {
+	e.Hints = append(slices.Clip(e.Hints), Textf(format, arguments...))
 	return &e
 }
 
@@ -89,7 +94,7 @@ func (e *Explanation) Problem(severity Severity) Problem {
 	for _, r := range e.Remedies {
 		fixes = append(fixes, r.Purpose()+": "+r.Command())
 	}
-	for _, advice := range e.Advice {
+	for _, advice := range slices.Concat(e.Advice, e.Hints) {
 		fixes = append(fixes, advice.String())
 	}
 	return Problem{Severity: severity, Message: e.message(), Fix: strings.Join(fixes, "; "), Explanation: e}
@@ -146,39 +151,27 @@ func ExplanationOf(err error) *Explanation {
 	return explainer.Explain()
 }
 
-// Explained returns the problem with an Explanation.
-func (p Problem) Explained(e *Explanation) Problem {
-	p.Explanation = e
-	return p
-}
-
-// Explained returns the note with the Explanation of its Problem.
-func (n Note) Explained(e *Explanation) Note {
-	n.Explanation = e
-	return n
-}
-
-// Warn adds a warning with its Explanation. It does not modify the lists of a copy of the result.
-func (u *UnitResult) Warn(message string, e *Explanation) {
-	u.Warnings = append(slices.Clip(u.Warnings), message)
-	u.Explained = append(slices.Clip(u.Explained), Problem{Message: message, Explanation: e})
-}
-
 // AddWarning adds a warning about the Unit. It does not modify the lists of a copy of the result.
-func (u *UnitResult) AddWarning(e *Explanation) { u.Warn(e.String(), e) }
+func (u *UnitResult) AddWarning(e *Explanation) {
+	u.Warnings = append(slices.Clip(u.Warnings), e.String())
+	u.Explained = append(slices.Clip(u.Explained), e)
+}
 
 // explanationOf returns the Explanation of one of the Warnings.
 func (u UnitResult) explanationOf(warning string) *Explanation {
-	for _, p := range u.Explained {
-		if p.Message == warning {
-			return p.Explanation
+	for _, e := range u.Explained {
+		if e.String() == warning {
+			return e
 		}
 	}
-	return FromTool(warning)
+	return Quote(warning)
 }
 
 // SameAs reports whether two problems have the same place and text.
-func (p Problem) SameAs(other Problem) bool { return p.Explained(nil) == other.Explained(nil) }
+func (p Problem) SameAs(other Problem) bool {
+	p.Explanation, other.Explanation = nil, nil
+	return p == other
+}
 
 func (e *Explanation) masked(hide func(string) string) *Explanation {
 	if e == nil {
@@ -188,6 +181,7 @@ func (e *Explanation) masked(hide func(string) string) *Explanation {
 	hidden.Fact = e.Fact.masked(hide)
 	hidden.Quotes = masked(e.Quotes, hide, maskedText)
 	hidden.Advice = masked(e.Advice, hide, Text.masked)
+	hidden.Hints = masked(e.Hints, hide, Text.masked)
 	hidden.Details = masked(e.Details, hide, maskedText)
 	return &hidden
 }

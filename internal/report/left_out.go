@@ -16,7 +16,7 @@ type LeftOut struct {
 	// Reason completes the sentence "SERVICE is left out: ". Remedy removes the cause, and may be nil.
 	Reason string         `json:"reason"`
 	Remedy *remedy.Remedy `json:"remedy,omitempty"`
-	// Because words the Reason for a page. It is nil if only the text is known, as in a saved plan.
+	// Because is the source of the Reason. It is nil if only the text is known, as in a saved plan.
 	Because *Explanation `json:"-"`
 	// Separation says how to release those of the Units that only share a producer with the cause, or is "".
 	Separation string `json:"separation,omitempty"`
@@ -29,7 +29,7 @@ const LeftOutWord = "HELD"
 
 // Note returns the log line for the service.
 func (l LeftOut) Note() Note {
-	note := Note{Word: LeftOutWord, Text: l.String()}
+	note := l.explain().Note(LeftOutWord)
 	if !l.OnHold {
 		note.BriefWord = "WARN"
 	}
@@ -37,33 +37,19 @@ func (l LeftOut) Note() Note {
 }
 
 // Problem returns the warning about the service.
-func (l LeftOut) Problem() Problem {
-	e := l.explanation().Folding(l.Separation).Concerning(l.Units...)
+func (l LeftOut) Problem() Problem { return l.explain().Problem(Warning) }
+
+func (l LeftOut) String() string { return l.explain().String() }
+
+func (l LeftOut) explain() *Explanation {
+	e := Explain("`%s` is left out", l.Service).Quoting(l.Reason)
+	if l.Because != nil && len(l.Because.Fact) > 0 {
+		e = l.Because.After("`%s` is left out: ", l.Service)
+	}
 	if l.Remedy != nil {
 		e = e.Offering(*l.Remedy)
 	}
-	return Problem{Severity: Warning, Message: l.String(), Explanation: e}
-}
-
-func (l LeftOut) explanation() *Explanation {
-	switch {
-	case l.Because != nil:
-		return l.Because.After("`%s` is left out, because ", l.Service)
-	case l.OnHold:
-		return Explain("`%s` is left out because of a hold", l.Service).Folding(l.Reason)
-	}
-	return Explain("`%s` is left out", l.Service).Quoting(l.Reason)
-}
-
-func (l LeftOut) String() string {
-	text := l.Service + " is left out: " + l.Reason
-	if l.Remedy != nil {
-		text += "; to release it: " + l.Remedy.Command()
-	}
-	if l.Separation != "" {
-		text += "; " + l.Separation
-	}
-	return text
+	return e.Folding(l.Separation).Concerning(l.Units...)
 }
 
 // MarkHeld sets the result of a run that left services out, unless it failed, is stale or has Units that still wait.
@@ -89,6 +75,3 @@ func ServicesLeftOut(services []LeftOut) string {
 	}
 	return wording.Some(names, 5)
 }
-
-// QuoteHold returns the clause that adds the description of a hold to a refusal. Brief output shortens it if it has shown that hold.
-func QuoteHold(description string) string { return ", and " + description }

@@ -122,10 +122,9 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 		u.Earlier.Applied = new(maskedChanges(*u.Earlier.Applied, hide))
 	}
 	u.Warnings = masked(u.Warnings, hide, maskedText)
-	u.Explained = masked(u.Explained, hide, maskedProblem)
+	u.Explained = masked(u.Explained, hide, (*Explanation).masked)
 	if w := u.Adoption; w != nil {
-		u.Adoption = &AdoptionWarning{Text: hide(w.Text), OnMerge: hide(w.OnMerge), EmptyState: w.EmptyState,
-			Explanation: w.Explanation.masked(hide), MergeExplanation: w.MergeExplanation.masked(hide)}
+		u.Adoption = &AdoptionWarning{Warning: w.Warning.masked(hide), OnMerge: w.OnMerge.masked(hide), EmptyState: w.EmptyState}
 	}
 	if u.Forecast != nil {
 		f := *u.Forecast

@@ -148,11 +148,11 @@ const unreviewedMessage = "the deployment will be blocked after the merge, becau
 
 // Unreviewed returns the warning for a plan that ran no driver, in an environment that deploys only reviewed plans.
 func Unreviewed() Problem {
-	return Problem{Severity: Warning, Message: unreviewedMessage,
-		Fix: "for a full plan, push a commit of your own to a branch of this repository; or approve the blocked run after the merge",
-		Explanation: Explain("the deployment will be blocked after the merge, because no tool ran for this plan, so it is no reviewed plan").
-			Advising("for a full plan, push a commit of your own to a branch of this repository").
-			Advising("or approve the blocked deployment after the merge")}
+	p := Explain("the deployment will be blocked after the merge, because no tool ran for this plan, so it is no reviewed plan").
+		Advising("for a full plan, push a commit of your own to a branch of this repository").
+		Advising("or approve the blocked deployment after the merge").Problem(Warning)
+	p.Message = unreviewedMessage
+	return p
 }
 
 // IsUnreviewed reports whether p is the warning that Unreviewed returns.

@@ -1,9 +1,6 @@
 package report
 
 import (
-	"fmt"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
@@ -23,29 +20,7 @@ type Resumption struct {
 	OnlyLaterStages bool
 }
 
-// String returns the prediction as a clause.
-func (r Resumption) String() string {
-	const most = 10
-	operation := "the next deployment of " + r.Branch
-	if r.Source != "" {
-		operation = "the next promotion from " + r.Source
-	}
-	switch {
-	case len(r.Changes) == 0 && len(r.Held) > 0:
-		return fmt.Sprintf("%s still stops at the hold on %s", operation, wording.Some(r.Held, most))
-	case len(r.Unclean) > 0:
-		return fmt.Sprintf("the next promotion waits until %s has deployed %s", r.Source, wording.Some(r.Unclean, most))
-	case r.Refused:
-		return fmt.Sprintf("%s would be refused; to see why: gitopsctr status -e %s", operation, r.Environment)
-	case len(r.Changes) > 0:
-		return fmt.Sprintf("%s changes %s in %s", operation, wording.Some(r.Changes, most), r.Environment)
-	case r.Source != "":
-		return operation + " changes nothing in " + r.Environment
-	}
-	return fmt.Sprintf("%s has no edits that wait for a deployment to %s", r.Branch, r.Environment)
-}
-
-// Explain returns the prediction in the words of a page.
+// Explain returns the prediction.
 func (r Resumption) Explain() *Explanation {
 	operation := Textf("the next deployment of `%s`", r.Branch)
 	if r.Source != "" {

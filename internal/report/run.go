@@ -24,9 +24,9 @@ type UnitResult struct {
 	PlanText string
 	// Tool is the program and its version, such as "terraform 1.11.4", or "".
 	Tool string
-	// Warnings come from the run, the driver and its tool. Explained has those of the run, with their Explanation.
+	// Warnings come from the run, the driver and its tool. Explained has the sources of those of the run.
 	Warnings  []string
-	Explained []Problem
+	Explained []*Explanation
 	// Adoption describes one of the Warnings of a plan, or is nil.
 	Adoption *AdoptionWarning
 	// Err is the whole error text of a failed Unit.
@@ -78,10 +78,8 @@ func (u UnitResult) FailedToApply() bool { return u.Outcome == Failed && u.Actio
 
 // An AdoptionWarning says that the first plan of a Unit differs from the resources that it adopts.
 type AdoptionWarning struct {
-	// Text is the warning. OnMerge replaces it in a pull request whose plan reviews the differences.
-	Text, OnMerge string
-	// Explanation and MergeExplanation word them for a page.
-	Explanation, MergeExplanation *Explanation
+	// OnMerge replaces the Warning in a pull request whose plan reviews the differences.
+	Warning, OnMerge *Explanation
 	// EmptyState is set if the plan finds none of the resources.
 	EmptyState bool
 }

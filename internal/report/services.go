@@ -45,14 +45,3 @@ func (s Selection) Flags() string {
 	}
 	return strings.Join(flags, " ")
 }
-
-// Inputs returns the names of the Action's inputs that stand for those flags.
-func (s Selection) Inputs() (inputs []string) {
-	if len(s.Services) > 0 {
-		inputs = append(inputs, "stacks")
-	}
-	if len(s.Units) > 0 {
-		inputs = append(inputs, "units")
-	}
-	return inputs
-}

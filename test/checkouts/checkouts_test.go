@@ -156,7 +156,7 @@ func (o outcome) wantLocked() {
 // must then warn.
 func (o outcome) wantKept(unit, want string) {
 	choosesCommit := !o.writer.is("promote") || o.writer.is("promote --hotfix")
-	warns := regexp.MustCompile(`DROPS .*` + unit + `.*: this commit lacks`).MatchString(o.log)
+	warns := regexp.MustCompile(`DROPS +this removes commits from .*` + unit).MatchString(o.log)
 	if o.writer.is("rollback") || (choosesCommit && warns) {
 		return
 	}

@@ -108,7 +108,7 @@ func TestFaults(t *testing.T) {
 						t.Fatalf("the run makes no such request:\n%s", r.stderr)
 					}
 					// The driver's outcome stands if only the release of its lease is refused.
-					onlyRelease := strings.Contains(r.stderr, "its lease was not released")
+					onlyRelease := strings.Contains(r.stderr, "the lock of this Unit was not released")
 					if trouble.refuses && !onlyRelease {
 						explained(t, r)
 					} else if r.code != 0 {

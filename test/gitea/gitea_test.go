@@ -250,7 +250,7 @@ func testFork(t *testing.T, r *repository) {
 	var request map[string]any
 	r.api(t, "GET", r.path(fmt.Sprintf("/pulls/%d", opened.Number)), nil, &request)
 	run := r.action(t, "pull_request", map[string]any{"number": opened.Number, "pull_request": request}, dev)
-	wants(t, "the plan of a fork", run.log, "documents only, no driver runs: the pull request comes from another repository, "+stranger+"/fork", "1 not planned")
+	wants(t, "the plan of a fork", run.log, "this plan only compares documents, because it may not run untrusted code: the pull request comes from another repository, "+stranger+"/fork", "1 not planned")
 	if run.code != 0 || content(ran) != "" || len(run.outputs["drivers-ran"]) > 2 {
 		t.Errorf("the job ended with %d, and drivers ran for %s", run.code, run.outputs["drivers-ran"])
 	}

@@ -40,7 +40,7 @@ func TestReviewCoversAnUnbuiltImageWhileTheShownOneRuns(t *testing.T) {
 			s.shopChart(template)
 			s.shop("wait: false, values: {image: " + reference + "}")
 		}
-		s.contains(s.preview(0, "--out", file), "the image of an Artifact replaces example.test/web:one", "unless they are reviewed or approved")
+		s.contains(s.preview(0, "--out", file), "the image of an Artifact replaces example.test/web:one", "blocked without a reviewed plan or an approval")
 
 		s.shell("kubectl -n NS set image deployment/web web=example.test/web:hotfix")
 		s.contains(s.converge(1, "--reviewed", file), "it differs from what runs", "replaces example.test/web:hotfix")

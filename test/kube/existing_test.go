@@ -60,7 +60,7 @@ func TestExistingUnitAppliesWhatAReaderHasReviewed(t *testing.T) {
 
 		s.setExisting(web("one", "", debug+", readinessProbe: {httpGet: {port: 80}}") + configMap("a", "x: two") + configMap("b", "x: one"))
 		s.contains(s.converge(1), "marked as existing", "update ConfigMap NS/a: data/x", "create ConfigMap NS/b")
-		s.contains(reader.preview(0, "--out", file), "unless they are reviewed or approved")
+		s.contains(reader.preview(0, "--out", file), "blocked without a reviewed plan or an approval")
 		s.converge(0, "--reviewed", file)
 		s.contains(s.value("a", "x")+spec(s.get(deployments, "web")), "two", "readinessProbe")
 

@@ -302,8 +302,8 @@ func (c *company) edit(service, file string) {
 }
 
 var (
-	otherChanges = regexp.MustCompile(`to deploy the other changes: gitopsctr \S+ \S+ \S+ --unit (\S+)`)
-	liftCommand  = regexp.MustCompile(`to lift the hold: gitopsctr lift-hold --environment (\S+) --hold (\S+)`)
+	otherChanges = regexp.MustCompile(`to deploy the other changes: gitopsctr \S+ \S+ \S+ --unit ([^\s;]+)`)
+	liftCommand  = regexp.MustCompile(`to lift the hold: gitopsctr lift-hold --environment (\S+) --hold ([^\s;]+)`)
 )
 
 // printed returns the submatches of a remedy in the problems of a run, or nil.

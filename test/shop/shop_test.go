@@ -171,7 +171,7 @@ func (s *shop) shipHotfix() {
 	s.push("Go on without the fix")
 	s.job(1, "promote --to-environment production --converge --yes", "shop is left out: .* would lose")
 	s.shows("production", "New shop Cocoa Coffee Tea API 2.1")
-	s.job(0, "promote --to-environment production --stack shop --converge --yes", "DROPS +shop/image: .*Fix the API", "CLEAN: 7/7")
+	s.job(0, "promote --to-environment production --stack shop --converge --yes", "DROPS +the promotion removes commits from shop/image: .*Fix the API", "CLEAN: 7/7")
 	s.shows("production", "New shop Cocoa Coffee Tea API 2.0")
 }
 

@@ -367,7 +367,7 @@ func TestPlanFailsOnDestroy(t *testing.T) {
 	run := planOf("dev", "a")
 	run.Units[0].Changes = driver.Changes{Destroy: 1}
 	j := newPullRequestJob(t, forgetest.New(t), "dev", 10, map[string]string{"INPUT_FAIL-ON": "destroy"})
-	if code := j.run(run, nil); code != exitFailed || !strings.Contains(j.log.String(), "the plan destroys or replaces resources of a (see the input fail-on)") {
+	if code := j.run(run, nil); code != exitFailed || !strings.Contains(j.log.String(), "fail-on forbids this plan: the plan destroys or replaces resources of a") {
 		t.Errorf("want 1 and the reason, got %d:\n%s", code, &j.log)
 	}
 	j = newPullRequestJob(t, forgetest.New(t), "dev", 10, map[string]string{"INPUT_FAIL-ON": "waiting,drift"})

@@ -59,9 +59,8 @@ func (r *Result) predict(ctx context.Context, e *engine.Engine, next *Request) {
 	next.limitTo(operation.Outcome{Run: r.Run, Deployment: r.Draft.Deployment})
 	predicted, err := e.PredictConverge(ctx, *call.Request, r.Draft.View)
 	if err = cmp.Or(err, predicted.Declined); err != nil {
-		warning := report.Problem{Severity: report.Warning, Message: "the deployment that follows cannot be previewed: " + err.Error(),
-			Explanation: cmp.Or(report.ExplanationOf(err), report.Explain("the deployment that follows cannot be previewed").Quoting(err.Error()))}
-		r.Run.Problems = append(r.Run.Problems, warning)
+		why := cmp.Or(report.ExplanationOf(err), report.Explain("the deployment that follows cannot be previewed").Quoting(err.Error()))
+		r.Run.Problems = append(r.Run.Problems, why.Problem(report.Warning))
 	}
 	if predicted.Effects != nil {
 		r.Effects = new(cmp.Or(r.Effects, &report.Effects{}).Then(*predicted.Effects))

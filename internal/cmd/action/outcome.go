@@ -79,9 +79,8 @@ func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
 		}
 		commits, err := e.Checkout.FirstParents(ctx, revision, maxDelivered)
 		if err != nil {
-			r.Run.Problems = append(r.Run.Problems, report.Problem{Severity: report.Warning,
-				Message:     "cannot find all pull requests of this deployment: " + err.Error(),
-				Explanation: report.Explain("some pull requests of this deployment could not be found").Quoting(err.Error())})
+			r.Run.Problems = append(r.Run.Problems,
+				report.Explain("some pull requests of this deployment could not be found").Quoting(err.Error()).Problem(report.Warning))
 		}
 		return commits
 	}

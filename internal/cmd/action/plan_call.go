@@ -63,10 +63,8 @@ func (c *planCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) 
 		return resultOf(c.plan(ctx, e))
 	}
 	c.Static = true
-	note := report.Notef("DOCUMENTS", "documents only, no driver runs: %s; to run drivers on untrusted code, set allow-fork-plans",
-		c.Untrusted.Reason).
-		Explained(report.Explain("this plan only compares documents, because it may not run untrusted code").Quoting(c.Untrusted.Reason).
-			Advising("to run the tools on such code, set `allow-fork-plans`"))
+	note := report.Explain("this plan only compares documents, because it may not run untrusted code").Quoting(c.Untrusted.Reason).
+		Advising("to run the tools on such code, set `allow-fork-plans`").Note("DOCUMENTS")
 	sink.Event(note)
 	outcome, err := c.plan(ctx, e)
 	outcome.Run.Problems = append(outcome.Run.Problems, note.Problem(report.Notice))
@@ -82,8 +80,7 @@ func (c *planCall) plan(ctx context.Context, e *engine.Engine) (operation.Outcom
 	stages := stage.Sequence(c.Stages)
 	warnings, err := e.Stages.MarkHeld(ctx, c.ApplyRequest, stages.Before(stages.Index(c.Environment), c.Environment), outcome.Run)
 	if err != nil {
-		warnings = append(warnings, report.Problem{Severity: report.Warning, Message: "cannot check the holds of earlier stages: " + err.Error(),
-			Explanation: report.Explain("the holds of earlier stages could not be checked").Quoting(err.Error())})
+		warnings = append(warnings, report.Explain("the holds of earlier stages could not be checked").Quoting(err.Error()).Problem(report.Warning))
 	}
 	outcome.Run.Problems = append(outcome.Run.Problems, warnings...)
 	return outcome, nil

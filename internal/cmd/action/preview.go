@@ -19,8 +19,7 @@ func (r *Result) listEndpoints(ctx context.Context, e *engine.Engine, req Reques
 	}
 	var err error
 	if r.Endpoints, err = e.Inspect.Endpoints(ctx, call.Request.Target, call.Request.Partition, r.Run.Units); err != nil {
-		r.Run.Problems = append(r.Run.Problems, report.Problem{Severity: report.Warning, Message: "cannot list the preview's URLs: " + err.Error(),
-			Explanation: report.Explain("the preview's URLs could not be listed").Quoting(err.Error())})
+		r.Run.Problems = append(r.Run.Problems, report.Explain("the preview's URLs could not be listed").Quoting(err.Error()).Problem(report.Warning))
 	}
 }
 

@@ -2,7 +2,6 @@ package action
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
@@ -37,15 +36,11 @@ func (q QueuedRun) warnings(ctx context.Context, e *engine.Engine, run report.Ru
 	head, exists, err := e.Checkout.RemoteHead(ctx, q.Branch)
 	switch {
 	case err != nil:
-		return []report.Problem{{Severity: report.Warning, Message: fmt.Sprintf("cannot check %s for newer commits: %v", q.Branch, err),
-			Explanation: report.Explain("`%s` could not be checked for newer commits", q.Branch).Quoting(err.Error())}}
+		return []report.Problem{report.Explain("`%s` could not be checked for newer commits", q.Branch).Quoting(err.Error()).Problem(report.Warning)}
 	case !exists || head == q.Commit:
 		return nil
 	}
-	return []report.Problem{{Severity: report.Warning,
-		Message: fmt.Sprintf("this run is for commit %s, but %s is now at %s, whose queued job it may have cancelled",
-			report.Abbreviate(q.Commit), q.Branch, report.Abbreviate(head)),
-		Fix: "if the run of that commit was cancelled, re-run it",
-		Explanation: report.Explain("this run may have cancelled the queued job of the newer commit `%s` on `%s`", report.Abbreviate(head), q.Branch).
-			Advising("if the run of that commit was cancelled, re-run it")}}
+	return []report.Problem{report.Explain("this run is for commit `%s`, but `%s` is now at `%s`, whose queued job it may have cancelled",
+		report.Abbreviate(q.Commit), q.Branch, report.Abbreviate(head)).
+		Advising("if the run of that commit was cancelled, re-run it").Problem(report.Warning)}
 }

@@ -2,7 +2,6 @@ package action
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -90,14 +89,14 @@ func (s *step) reportDeclined(ctx context.Context, router stage.Router, work sta
 	if work.State.Stops() && router.LaterStageWaits(ctx, router.Stages.Index(work.Environment)) {
 		consequence = ", so no later stage starts"
 	}
-	err := fmt.Errorf("%s cannot be deployed%s: %w", work.Environment, consequence, work.Reason)
-	problem := problemsOf(err)[0].Explained(explainDeclined(work, consequence))
+	why := explainDeclined(work, consequence)
+	problem := why.Problem(report.Error)
 	code := exitOK
 	if isRoute || work.State == stage.Refused {
-		code = max(s.fail(report.Serial(newSink(s.log)), err), s.end(report.RunFailed, nil))
+		code = max(s.fail(report.Serial(newSink(s.log)), why.Err()), s.end(report.RunFailed, nil))
 	} else {
 		problem.Severity = report.Warning
-		s.warn(err.Error(), "")
+		s.raise(report.Serial(newSink(s.log)), problem)
 	}
 	s.topics = append(s.topics, markdown.Declined(work.Environment, problem, s.optionsFor(work.Environment)))
 	return code
@@ -117,9 +116,9 @@ func explainDeclined(work stage.Work, consequence string) *report.Explanation {
 }
 
 // stopStages warns that a job starts no later stage, although it has succeeded.
-func (s *step) stopStages(environment, message, fix string, e *report.Explanation) {
-	s.warn(message, fix)
-	cause := report.Problem{Severity: report.Warning, Message: message, Fix: fix, Explanation: e}
+func (s *step) stopStages(environment string, e *report.Explanation) {
+	cause := e.Problem(report.Warning)
+	s.raise(report.Serial(newSink(s.log)), cause)
 	s.topics = append(s.topics, markdown.StagesStopped(cause, s.optionsFor(environment)))
 }
 
@@ -134,8 +133,7 @@ func (s *step) previewConverge(ctx context.Context, router stage.Router) error {
 	s.warnOf(err, "the summary does not compare "+name+" with the source branch")
 	plan := stagePlan(router.Preview(ctx, name, limits))
 	for _, text := range limits.Warnings() {
-		plan.Problems = append(plan.Problems, report.Problem{Severity: report.Warning, Message: text,
-			Explanation: report.Explain("the approved deployment leaves a Unit as it is").Quoting(text)})
+		plan.Problems = append(plan.Problems, report.Explain("the approved deployment leaves a Unit as it is").Quoting(text).Problem(report.Warning))
 	}
 	if limits.Approval == nil {
 		limits, err = router.Limits(ctx, name, router.Stages.Before(own, name))
@@ -162,9 +160,8 @@ func stagePlan(work stage.Work) markdown.StagePlan {
 	if len(work.Objections) == 0 {
 		return markdown.StagePlan{Run: work.Run, Effects: work.Effects}
 	}
-	return markdown.StagePlan{Run: report.Run{Environment: work.Environment, Result: report.RunStale,
-		Problems: []report.Problem{{Severity: report.Warning, Message: stage.Describe(work.Objections),
-			Explanation: report.Explain("a change of this commit was withdrawn").Quoting(stage.Describe(work.Objections))}}}}
+	warning := report.Explain("a change of this commit was withdrawn").Quoting(stage.Describe(work.Objections)).Problem(report.Warning)
+	return markdown.StagePlan{Run: report.Run{Environment: work.Environment, Result: report.RunStale, Problems: []report.Problem{warning}}}
 }
 
 // offerRollbacks adds to the summary of a failed job the rollbacks that let the other services reach the later stages.

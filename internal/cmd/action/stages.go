@@ -136,10 +136,8 @@ func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Ro
 		if !router.LaterStageWaits(ctx, own) {
 			return exitOK
 		}
-		s.stopStages(environment, "this job starts no later stage, because work is left in "+strings.Join(unfinished, ", "),
-			"the job that finishes it continues, or else the next push or scheduled run",
-			report.Explain("this job starts no later stage, because work is left in %s", report.Names(unfinished)).
-				Advising("the job that finishes it continues, or else the next push or scheduled run"))
+		s.stopStages(environment, report.Explain("this job starts no later stage, because work is left in %s", report.AllNames(unfinished)).
+			Advising("the job that finishes it continues, or else the next push or scheduled run"))
 		return exitOK
 	}
 	return s.startNextStage(ctx, ops, router, own+1)
@@ -162,11 +160,9 @@ func (s *step) deploy(ctx context.Context, ops Operations, name string, limits s
 
 // decline ends the job with the result stale.
 func (s *step) decline(name string, findings []stage.Finding) int {
-	problem := report.Problem{Severity: report.Error,
-		Message: fmt.Sprintf("commit %s was not deployed: %s", report.Abbreviate(s.event.SHA), stage.Describe(findings)),
-		Fix:     "the run of a newer commit deploys the changes that remain; to start one, run converge for " + allStages,
-		Explanation: report.Explain("commit `%s` was not deployed", report.Abbreviate(s.event.SHA)).Quoting(stage.Describe(findings)).
-			Advising("the run of a newer commit deploys the changes that remain; to start one, run the workflow with `converge` for `%s`", allStages)}
+	problem := report.Explain("commit `%s` was not deployed", report.Abbreviate(s.event.SHA)).Quoting(stage.Describe(findings)).
+		Advising("the run of a newer commit deploys the changes that remain; to start one, run the workflow with `converge` for `%s`", allStages).
+		Problem(report.Error)
 	s.raise(report.Serial(newSink(s.log)), problem)
 	s.topics = append(s.topics, markdown.Declined(name, problem, s.optionsFor(name)))
 	return max(exitFailed, s.end(report.RunStale, nil))

@@ -78,27 +78,25 @@ func meeting(run report.Run, c condition) []string {
 
 // StepProblems returns an error-level problem for each forbidden outcome of an Action step whose operation has succeeded.
 func (f FailOn) StepProblems(done operation.Outcome) []report.Problem {
-	return f.problems(done, "this step", "the input fail-on")
+	return f.problems(done, "this step")
 }
 
 // CommandProblems is like StepProblems, for a command of the CLI.
 func (f FailOn) CommandProblems(done operation.Outcome) []report.Problem {
-	return f.problems(done, "this command", "--fail-on")
+	return f.problems(done, "this command")
 }
 
-// problems lists the forbidden outcomes. Their messages say that subject fails, and refer to the option in the given words.
-func (f FailOn) problems(done operation.Outcome, subject, option string) []report.Problem {
+// problems lists the forbidden outcomes. Their messages say that subject fails.
+func (f FailOn) problems(done operation.Outcome, subject string) []report.Problem {
 	run := done.Run
 	var out []report.Problem
-	add := func(e *report.Explanation, format string, values ...any) {
-		out = append(out, report.Problem{Severity: report.Error, Message: fmt.Sprintf(format, values...) + " (see " + option + ")", Explanation: e})
-	}
+	add := func(e *report.Explanation) { out = append(out, e.Problem(report.Error)) }
 	because := func(format string, arguments ...any) *report.Explanation {
 		return report.Explain("`fail-on` fails %s, because %s", subject, report.Textf(format, arguments...))
 	}
 	if run.Operation == report.OpPlan {
 		if text := f.inPlan(run); text != "" {
-			add(report.Explain("`fail-on` forbids this plan").Quoting(text), "%s", text)
+			add(report.Explain("`fail-on` forbids this plan").Quoting(text))
 		}
 		return out
 	}
@@ -106,32 +104,28 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 	onlyWaited := run.Result == report.RunWaiting && len(run.DriversRan) == 0 && done.Publication.CandidateRef == ""
 	switch waiting := report.Matching(run, report.UnitResult.Waits); {
 	case f.Waiting && run.Result == report.RunWaiting:
-		add(because("Units wait: %s", report.Names(waiting)), "units that wait fail %s: %s", subject, strings.Join(waiting, ", "))
+		add(because("Units wait: %s", report.AllNames(waiting)))
 	case f.Stuck && len(stuck) > 0:
-		add(because("Units need recovery by hand: %s", report.Names(stuck)), "units that need manual recovery fail %s: %s", subject, strings.Join(stuck, ", "))
+		add(because("Units need recovery by hand: %s", report.AllNames(stuck)))
 	case f.Idle && onlyWaited && run.Operation == report.OpRecover:
-		out = append(out, report.Problem{Severity: report.Error, Message: "units are still locked: " + strings.Join(waiting, ", "),
-			Explanation: report.Explain("Units are still locked: %s", report.Names(waiting))})
+		add(report.Explain("Units are still locked: %s", report.AllNames(waiting)))
 	case f.Idle && onlyWaited:
-		out = append(out, report.Problem{Severity: report.Error, Message: "nothing was deployed, because units wait: " + strings.Join(waiting, ", "),
-			Explanation: report.Explain("nothing was deployed, because Units wait: %s", report.Names(waiting))})
+		add(report.Explain("nothing was deployed, because Units wait: %s", report.AllNames(waiting)))
 	}
 	if f.Drift && run.Result == report.RunDrifted {
-		add(report.Omitted(), "units that have drifted fail %s: %s", subject, strings.Join(meeting(run, hasDrifted), ", "))
+		add(because("Units have drifted: %s", report.AllNames(meeting(run, hasDrifted))).OmittedFromPages())
 	}
 	if f.Stale && run.Result == report.RunStale {
-		add(because("a newer commit was already deployed"), "a newer commit was already applied, which fails %s", subject)
+		add(because("a newer commit was already deployed"))
 	}
 	if f.Unpublished {
 		deployedOthers := len(run.LeftOut) > 0 && !run.Stopped
 		exempt := f.ExceptHeld || (f.ExceptLeftOut && deployedOthers)
 		switch p := done.Publication; {
 		case run.Result == report.RunHeld && !exempt:
-			add(because("some changes were not deployed"), "some changes were not deployed, which fails %s", subject)
+			add(because("some changes were not deployed"))
 		case p.CandidateRef != "" && p.Status == "manual":
-			add(because("no pull request was opened for `%s`", p.CandidateRef).Advising("open it by hand, or grant the permission named in the log"),
-				"no pull request was opened for %s, which fails %s: open it by hand, or grant the permission named in the log",
-				p.CandidateRef, subject)
+			add(because("no pull request was opened for `%s`", p.CandidateRef).Advising("open it by hand, or grant the permission named in the log"))
 		}
 	}
 	return out

@@ -17,7 +17,7 @@ func TestFailOnDestroyIgnoresSupersededFiles(t *testing.T) {
 		{Unit: "db", Outcome: report.Planned, Changes: driver.Changes{Replace: 1}},
 		{Unit: "site", Outcome: report.Planned, Changes: driver.Changes{Destroy: 2, Superseded: 2}},
 	}}
-	want := []report.Problem{{Severity: report.Error, Message: "the plan destroys or replaces resources of db (see the input fail-on)",
+	want := []report.Problem{{Severity: report.Error, Message: "fail-on forbids this plan: the plan destroys or replaces resources of db",
 		Explanation: report.Explain("`fail-on` forbids this plan").Quoting("the plan destroys or replaces resources of db")}}
 	if diff := cmp.Diff(want, params.FailOn{Destroy: true}.StepProblems(operation.Outcome{Run: run})); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -30,8 +30,8 @@ func TestFailOnWaitingNamesAppliedUnitsWithWorkLeft(t *testing.T) {
 		{Unit: "db", Outcome: report.Applied, State: report.Ready},
 		{Unit: "net", Outcome: report.Applied, State: report.Clean},
 	}}
-	want := []report.Problem{{Severity: report.Error, Message: "units that wait fail this command: db (see --fail-on)",
-		Explanation: report.Explain("`fail-on` fails this command, because Units wait: %s", report.Names([]string{"db"}))}}
+	want := []report.Problem{{Severity: report.Error, Message: "fail-on fails this command, because Units wait: db",
+		Explanation: report.Explain("`fail-on` fails this command, because %s", report.Textf("Units wait: %s", report.AllNames([]string{"db"})))}}
 	if diff := cmp.Diff(want, params.FailOn{Waiting: true}.CommandProblems(operation.Outcome{Run: run})); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

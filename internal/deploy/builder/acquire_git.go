@@ -51,12 +51,10 @@ func (g *gitTemplate) read(ctx context.Context, untrusted *driver.Distrust) erro
 	var unreachable *transport.FetchError
 	mayKeepCurrent := t.Implied && g.sameSource
 	if errors.As(err, &unreachable) && mayKeepCurrent && ctx.Err() == nil {
-		g.reader.Emit(report.Problem{Severity: report.Warning,
-			Position: report.Position{File: t.File, Line: int(g.from.Line), Pointer: "/spec/source/fromGit"},
-			Message: fmt.Sprintf("StackTemplate %s stays at commit %s, since its repository cannot be read: %s", t.Name,
-				report.Abbreviate(g.currentCommit), unreachable),
-			Explanation: report.Explain("the template `%s` stays at commit `%s`, because its repository cannot be read", t.Name, report.Abbreviate(g.currentCommit)).
-				Quoting(unreachable.Error())})
+		warning := report.Explain("the template `%s` stays at commit `%s`, because its repository cannot be read", t.Name, report.Abbreviate(g.currentCommit)).
+			Quoting(unreachable.Error()).Problem(report.Warning)
+		warning.Position = report.Position{File: t.File, Line: int(g.from.Line), Pointer: "/spec/source/fromGit"}
+		g.reader.Emit(warning)
 		reuseTemplate(t, g.current)
 		return nil
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
@@ -40,7 +39,7 @@ func (k ageCheck) findDropped(ctx context.Context) (_ *OlderError, warnings []re
 			return nil, nil, err
 		}
 		if lost.Merged != "" && refuses {
-			return &OlderError{Ref: k.view.Refs.Desired, Unit: name, Ours: k.documents.Revision, Theirs: origins[name], Lacks: lost.Merged}, nil, nil
+			return &OlderError{Unit: name, Ours: k.documents.Revision, Theirs: origins[name], Lacks: lost.Merged}, nil, nil
 		}
 		if lost.Merged != "" || (lost.All != "" && promoting != nil) {
 			dropping[lost.All] = append(dropping[lost.All], name)
@@ -50,10 +49,8 @@ func (k ageCheck) findDropped(ctx context.Context) (_ *OlderError, warnings []re
 		return nil, nil, err
 	}
 	for _, commits := range slices.Sorted(maps.Keys(dropping)) {
-		note := report.Notef("DROPS", "%s: this commit lacks %s, which %s has now", wording.Some(dropping[commits], 10), commits, k.view.Environment).
-			Explained(report.Explain("this removes commits from %s that `%s` has now", report.Names(dropping[commits]), k.view.Environment).Quoting(commits).
-				Advising("to keep them, merge them first"))
-		warnings = append(warnings, note)
+		e := report.Explain("this removes commits from %s that `%s` has now", report.Names(dropping[commits]), k.view.Environment)
+		warnings = append(warnings, e.Quoting(commits).Advising("to keep them, merge them first").Note("DROPS"))
 	}
 	return nil, warnings, nil
 }

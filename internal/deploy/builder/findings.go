@@ -78,7 +78,7 @@ func withoutErrors(findings, reported []report.Problem) []report.Problem {
 func (r *Reader) warn(findings []report.Problem) {
 	for _, p := range findings {
 		p.Severity = report.Warning
-		if _, repeated := r.warned.LoadOrStore(p.Explained(nil), true); !repeated {
+		if _, repeated := r.warned.LoadOrStore(p.String(), true); !repeated {
 			r.Emit(p)
 		}
 	}

@@ -3,12 +3,10 @@ package builder
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -19,7 +17,6 @@ import (
 
 // A HeldError reports that documents were not applied because they would change frozen Units. It does not fail the run.
 type HeldError struct {
-	Ref string
 	// Units are the frozen Units that would change. Holds are the holds that freeze them.
 	Units []string
 	Holds holds.List
@@ -31,67 +28,31 @@ type HeldError struct {
 	Services selection.Exclusions
 }
 
+func (e *HeldError) Error() string { return e.Explain().String() }
+
 // Explain implements report.Explainer.
 func (e *HeldError) Explain() *report.Explanation {
-	x := e.Holds.Explain("a hold stops the deployment, which would change %s", report.Names(e.Units)).Offering(e.Holds.Remedy())
+	return e.ExplainAs("a hold stops the deployment, because the documents would change %s", report.Names(e.Units))
+}
+
+// ExplainAs returns the holds and their remedies after a subject, which it formats.
+func (e *HeldError) ExplainAs(format string, arguments ...any) *report.Explanation {
+	x := e.Holds.Explain(format, arguments...).Offering(e.Holds.Remedy())
 	if e.Others != nil {
 		x = x.Offering(*e.Others)
 	}
-	if e.Lifting {
-		x = x.Advising(liftsOnlyKnown)
-	}
-	return x.Folding(e.separations()...)
-}
-
-const liftsOnlyKnown = "this run lifts only the holds that it found at its start or in its reviewed plan, for the Units that it selects"
-
-func (e *HeldError) separations() (advice []string) {
 	for _, service := range e.Services {
-		if service.Separation != "" {
-			advice = append(advice, service.Separation)
-		}
+		x = x.Folding(service.Separation)
 	}
-	return advice
-}
-
-func (e *HeldError) Error() string {
-	text := fmt.Sprintf("%s stays as it is: the documents would change %s%s; to lift the hold: %s (%s)",
-		e.Ref, wording.Some(e.Units, 5), report.QuoteHold(reasonOf(e.Holds)), e.Holds.LiftCommand(), holds.LiftInForm)
 	if e.Lifting {
-		text += "; " + liftsOnlyKnown
-	} else {
-		text += ", or pass --lift-hold to apply in the same run"
+		return x.Advising("this run lifts only the holds that it found at its start or in its reviewed plan, for the Units that it selects")
 	}
-	for _, advice := range e.separations() {
-		text += "; " + advice
-	}
-	if e.Others == nil {
-		return text
-	}
-	inputs := report.Selection{Services: e.Others.Services, Units: e.Others.Units}.Inputs()
-	if e.Others.WithoutProducers {
-		inputs = append(inputs, "with-dependencies")
-	}
-	noun := "input"
-	if len(inputs) > 1 {
-		noun = "inputs"
-	}
-	return fmt.Sprintf("%s; to deploy the other changes: %s (the %s %s)", text, e.Others.Command(), noun, wording.All(inputs))
-}
-
-// reasonOf says who placed the holds, when and why.
-func reasonOf(list holds.List) string {
-	text := list[0].Text()
-	for _, h := range list[1:] {
-		text += report.QuoteHold(h.Text())
-	}
-	return text
+	return x.Hinting("to lift it and deploy in the same run, pass %s", report.Option("lift-hold"))
 }
 
 // heldBy returns the obstacle of a service that some holds freeze.
 func heldBy(freezing holds.List) selection.Obstacle {
-	return selection.Obstacle{Cause: selection.Held, Reason: reasonOf(freezing), Remedy: new(freezing.Remedy()),
-		Because: freezing.Explain("it is on hold")}
+	return selection.Obstacle{Cause: selection.Held, Remedy: new(freezing.Remedy()), Because: freezing.Explain("it is on hold")}
 }
 
 // NotHeld returns a *HeldError if the documents would change frozen Units, unless the run lifts their holds. It accepts every build
@@ -107,7 +68,7 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, built Resu
 		return nil
 	}
 	freezing := view.Origins().Freezing(units)
-	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Lifting: built.builder.Request.LiftHold}
+	refusal := &HeldError{Units: units, Holds: freezing, Lifting: built.builder.Request.LiftHold}
 	if view.Independent() {
 		held := heldBy(freezing).Exclude(built.servicesOf(view, units)...)
 		refusal.Services = built.withSeparations(view, c, held, units)

@@ -79,7 +79,6 @@ func (r Result) withRequestedExclusions(ctx context.Context, view *environment.V
 		for _, service := range r.servicesOf(view, present) {
 			obstacle := requested.Obstacle
 			if freezing := view.Origins().Freezing(service.Units); len(freezing) > 0 && obstacle.Remedy == nil {
-				obstacle.Reason += report.QuoteHold(reasonOf(freezing))
 				obstacle.Remedy = new(freezing.Remedy())
 				obstacle.Because = alsoHeld(requested.Obstacle, freezing)
 			}
@@ -122,7 +121,7 @@ func (r Result) heldServices(ctx context.Context, view *environment.View) (held 
 func (e Expansion) waitingForTemplate(view *environment.View, conflict *desired.TemplateConflictError) selection.Exclusions {
 	units := slices.DeleteFunc(e.knownUnits(view), func(name string) bool { return !slices.Contains(conflict.Others, resource.StackOf(name)) })
 	because := report.Explain("the new version of its template does not fit another service that is left out").Folding(conflict.Error())
-	return selection.Obstacle{Cause: selection.SharesTemplate, Reason: conflict.Error(), Because: because}.Exclude(e.servicesOf(view, units)...)
+	return selection.Obstacle{Cause: selection.SharesTemplate, Because: because}.Exclude(e.servicesOf(view, units)...)
 }
 
 // waitingForOutputs returns the services that read a Unit or an output which only the release of a left-out service would bring.
@@ -135,8 +134,7 @@ func (r Result) waitingForOutputs(view *environment.View) (services selection.Ex
 		for _, w := range d.Waits {
 			missing := w.Cause == expression.OutputRolledBack || view.State.Unit(w.Producer) == nil
 			if missing && r.Excluded.Has(w.Producer) {
-				reason := fmt.Sprintf("%s needs the new version of %s, which is left out", d.Unit, w.Producer)
-				obstacle := selection.Obstacle{Cause: selection.NeedsOther, Reason: reason,
+				obstacle := selection.Obstacle{Cause: selection.NeedsOther,
 					Because: report.Explain("`%s` needs the new version of `%s`, which is left out", d.Unit, w.Producer)}
 				services = append(services, obstacle.Exclude(r.graph(view).ServiceOf(d.Unit))...)
 			}
@@ -177,10 +175,10 @@ func keepsWaiting(view *environment.View, u *observed.Unit) bool {
 	return u.Metadata.Owner == nil && view.State.Blocks[u.Name] != "" && !stopped
 }
 
-// alsoHeld words the obstacle of a service that some holds freeze too. A page keeps its first cause, which a lift does not remove.
+// alsoHeld words the obstacle of a service that some holds freeze too. It keeps its first cause, which a lift does not remove.
 func alsoHeld(first selection.Obstacle, freezing holds.List) *report.Explanation {
-	if first.Because == nil {
-		return heldBy(freezing).Because.Folding(first.Reason)
+	if len(first.Because.Fact) == 0 {
+		return heldBy(freezing).Because.Folding(first.Reason())
 	}
 	held := freezing.Explain("it is also on hold")
 	return first.Because.Advising("%s", held.Fact).Quoting(held.Quotes...)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -53,10 +52,8 @@ func (r *Reader) withoutLost(ctx context.Context, view *environment.View, last s
 		}
 	}
 	if len(unreadable) > 0 {
-		r.Emit(report.Problem{Severity: report.Warning,
-			Message:     fmt.Sprintf("a promoted commit no longer exists, so new values may not reach %s", wording.Some(unreadable, 5)),
-			Fix:         "promote again",
-			Explanation: report.Explain("a promoted commit no longer exists, so new values may not reach %s", report.Names(unreadable)).Advising("promote again")})
+		r.Emit(report.Explain("a promoted commit no longer exists, so new values may not reach %s", report.Names(unreadable)).
+			Advising("promote again").Problem(report.Warning))
 	}
 	return readable, nil
 }

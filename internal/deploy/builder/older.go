@@ -3,7 +3,6 @@ package builder
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -24,7 +23,6 @@ import (
 
 // An OlderError reports that the source of a run is older than the applied one. The run stops without failing.
 type OlderError struct {
-	Ref string
 	// Unit is a Unit that would be reverted, "" if the whole promotion is older.
 	Unit string
 	// Ours is the commit that this run applies, Theirs the newer one.
@@ -35,24 +33,7 @@ type OlderError struct {
 	Unpulled bool
 }
 
-func (e *OlderError) Error() string {
-	const flag = "--allow-older-source (the input allow-older-source)"
-	if e.Lacks != "" {
-		return fmt.Sprintf("commit %s lacks merged changes that %s has now: %s; nothing was changed; "+
-			"check out the newest commit of the deployed branch, or merge it; to revert them on purpose, use %s",
-			report.Abbreviate(e.Ours), e.Unit, e.Lacks, flag)
-	}
-	what := e.Ref
-	if e.Unit != "" {
-		what = fmt.Sprintf("Unit %s on %s", e.Unit, e.Ref)
-	}
-	pull := ""
-	if e.Unpulled {
-		pull = "run git pull, or "
-	}
-	return fmt.Sprintf("commit %s is older than the applied commit: %s comes from the newer commit %s; nothing was changed; "+
-		"%sto go back to that commit on purpose, use %s, or roll back", report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs), pull, flag)
-}
+func (e *OlderError) Error() string { return e.Explain().String() }
 
 // Explain implements report.Explainer.
 func (e *OlderError) Explain() *report.Explanation {
@@ -60,7 +41,7 @@ func (e *OlderError) Explain() *report.Explanation {
 	if e.Lacks != "" {
 		return report.Explain("%s it lacks merged changes that `%s` has now", lead, e.Unit).Quoting(e.Lacks).
 			Advising("check out the newest commit of the deployed branch, or merge it").
-			Advising("to revert them on purpose, set `allow-older-source`")
+			Advising("to revert them on purpose, use %s", report.Option("allow-older-source"))
 	}
 	what := report.Textf("the environment")
 	if e.Unit != "" {
@@ -70,7 +51,7 @@ func (e *OlderError) Explain() *report.Explanation {
 	if e.Unpulled {
 		x = x.Advising("run `git pull`")
 	}
-	return x.Advising("to go back on purpose, roll back, or set `allow-older-source`")
+	return x.Advising("to go back on purpose, roll back, or use %s", report.Option("allow-older-source"))
 }
 
 // Older describes a deliberate return to an older commit, for the commit trailers.
@@ -121,11 +102,9 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, built Res
 	}
 	g.Older.checked = true
 	g.Older.Than = found.refusal.Theirs
-	note := report.Notef("OLDER", "commit %s is applied on purpose (%s) although the newer commit %s was applied before",
-		report.Abbreviate(revision), g.Older.Why, report.Abbreviate(g.Older.Than)).AsWarning()
-	e := report.Explain("commit `%s` replaces the newer commit `%s` on purpose", report.Abbreviate(revision), report.Abbreviate(g.Older.Than)).
-		Quoting(g.Older.Why)
-	g.warnings = append(g.warnings, note.Problem(report.Warning).Explained(e))
+	note := report.Explain("commit `%s` replaces the newer commit `%s` on purpose", report.Abbreviate(revision), report.Abbreviate(g.Older.Than)).
+		Quoting(g.Older.Why).Note("OLDER").AsWarning()
+	g.warnings = append(g.warnings, note.Problem(report.Warning))
 	b.reader.Emit(note)
 	return nil
 }
@@ -183,7 +162,7 @@ func (k ageCheck) run(ctx context.Context) (found ageFindings, err error) {
 
 // newError returns an OlderError that lacks the Unit and the newer commit.
 func (k ageCheck) newError() *OlderError {
-	return &OlderError{Ref: k.builder.Scope.Refs.Desired, Ours: k.documents.Revision, Unpulled: k.unpulled}
+	return &OlderError{Ours: k.documents.Revision, Unpulled: k.unpulled}
 }
 
 // forcedBack reports whether a force push reset the branch to the source commit, and the branch is still there.

@@ -2,7 +2,6 @@ package builder
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -11,15 +10,13 @@ import (
 // An UnpromotedError refuses documents that no promotion has released.
 type UnpromotedError struct{ Environment string }
 
-func (e *UnpromotedError) Error() string {
-	return fmt.Sprintf("%s has the policy changesBy: promotion, and these documents are not promoted; release them with promote, "+
-		"then run converge without --authored, --file and --source-revision (the inputs authored, files and source-revision)", e.Environment)
-}
+func (e *UnpromotedError) Error() string { return e.Explain().String() }
 
 // Explain implements report.Explainer.
 func (e *UnpromotedError) Explain() *report.Explanation {
 	return report.Explain("these documents are not deployed, because `%s` has `changesBy: promotion`, and no promotion has released them", e.Environment).
-		Advising("promote them, and then deploy without `authored`, `files` and `source-revision`")
+		Advising("promote them, and then deploy without `authored`, `files` and `source-revision`").
+		Hinting("their flags are --authored, --file and --source-revision")
 }
 
 // Promoted refuses, under changesBy: promotion, documents from any commit but that of the last promotion.
@@ -49,6 +46,6 @@ func (*Guards) Promoted(_ context.Context, view *environment.View, built Result)
 		return &UnpromotedError{view.Environment}
 	}
 	// The run read its documents from a promotion, and another promotion has been published since.
-	return &SupersededError{Ref: view.Refs.Desired, Unit: documents.Units[0].Name(), Ours: documents.Revision,
+	return &SupersededError{Unit: documents.Units[0].Name(), Ours: documents.Revision,
 		Theirs: recorded.SpecificationRevision}
 }

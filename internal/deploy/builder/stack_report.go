@@ -2,7 +2,6 @@ package builder
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -42,7 +41,6 @@ func templateNote(c desired.TemplateChange) report.Note {
 			stacks[i] = fmt.Sprintf("%s (%d, not among the documents)", s.Name, s.Units)
 		}
 	}
-	return report.Notef("STACKS", "the template %s %s: %s of %s run again: %s", c.Template, change, wording.Count(units, "Unit"),
-		wording.Count(len(stacks), "Stack"), strings.Join(stacks, ", ")).
-		Explained(report.Explain("the template `%s` %s, which affects %s of %s", c.Template, change, wording.Count(units, "Unit"), report.Names(names)))
+	return report.Explain("the template `%s` %s, which affects %s of %s", c.Template, change, wording.Count(units, "Unit"), report.Names(names)).
+		Folding(wording.List(stacks)).Note("STACKS")
 }

@@ -2,7 +2,6 @@ package builder
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -11,20 +10,12 @@ import (
 
 // A SupersededError reports that another run applied a newer commit during this one. Publishing again would silently undo it.
 type SupersededError struct {
-	Ref  string
 	Unit string
 	// Ours is the commit that this run applies. Theirs is the newer one, "" when the Unit was deleted instead.
 	Ours, Theirs string
 }
 
-func (e *SupersededError) Error() string {
-	what := fmt.Sprintf("its Unit %s is now that of the newer commit %s", e.Unit, report.Abbreviate(e.Theirs))
-	if e.Theirs == "" {
-		what = fmt.Sprintf("its Unit %s was deleted", e.Unit)
-	}
-	return fmt.Sprintf("%s was changed by another run meanwhile: %s, so that of commit %s was not applied; to go back to that commit on purpose, run again",
-		e.Ref, what, report.Abbreviate(e.Ours))
-}
+func (e *SupersededError) Error() string { return e.Explain().String() }
 
 // Explain implements report.Explainer.
 func (e *SupersededError) Explain() *report.Explanation {
@@ -48,7 +39,7 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, buil
 		slices.Sort(changed)
 		changed = slices.Compact(changed)
 	}
-	refusal := &SupersededError{Ref: built.builder.Scope.Refs.Desired, Ours: built.Documents.Revision}
+	refusal := &SupersededError{Ours: built.Documents.Revision}
 	for _, name := range changed {
 		if !built.Documents.Given[name] {
 			continue

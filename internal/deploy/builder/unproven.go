@@ -48,14 +48,11 @@ func (e Expansion) unprovenSources(ctx context.Context, view *environment.View) 
 			continue
 		}
 		line, column := d.Unit.Spec.Locate("/source")
-		warnings = append(warnings, report.Problem{Unit: d.Name(),
-			Position: report.Position{File: d.File, Line: int(line), Column: int(column)},
-			Message: fmt.Sprintf("was promoted from %[1]s, but these documents move it to %[2]s at %[3]s, which %[1]s has not run",
-				upstream.Environment, dir, report.Abbreviate(revision)),
-			Fix: "to deploy only files that it has run, set spec.policy.promote to proven",
-			Explanation: report.Explain("this Unit was promoted from `%s`, which has not run the files of `%s` at commit `%s`",
-				upstream.Environment, dir, report.Abbreviate(revision)).
-				Advising("to deploy only files that it has run, set `spec.policy.promote` to `proven`")})
+		warning := report.Explain("this Unit was promoted from `%s`, but these documents move it to `%s` at `%s`, which `%s` has not run",
+			upstream.Environment, dir, report.Abbreviate(revision), upstream.Environment).
+			Advising("to deploy only files that it has run, set `spec.policy.promote` to `proven`").UnitProblem(report.Warning, d.Name())
+		warning.Position = report.Position{File: d.File, Line: int(line), Column: int(column)}
+		warnings = append(warnings, warning)
 	}
 	return warnings
 }

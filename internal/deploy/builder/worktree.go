@@ -2,7 +2,6 @@ package builder
 
 import (
 	"context"
-	"fmt"
 	"io/fs"
 	"path"
 	"slices"
@@ -68,14 +67,10 @@ func (c cloneReport) warnAboutJobEdits(ctx context.Context, committed *authored.
 	if len(edited) == 0 {
 		return
 	}
-	c.reader.warn([]report.Problem{{
-		Message: fmt.Sprintf("%s changed in the job; commit %s is used instead",
-			wording.Some(edited, maxUncommitted), report.Abbreviate(c.documents.Revision)),
-		Fix: "commit and push the changes; for an image tag, see \"Deploy an image that another job built\" in docs/guides/recipes.md",
-		Explanation: report.Explain("the job has changed %s, but the files of commit `%s` are used", report.Names(edited), report.Abbreviate(c.documents.Revision)).
-			Advising("commit and push the changes").
-			Advising("for an image tag, see \"Deploy an image that another job built\" in `docs/guides/recipes.md`"),
-	}})
+	e := report.Explain("%s changed in the job, but commit `%s` is used instead", report.Names(edited), report.Abbreviate(c.documents.Revision)).
+		Advising("commit and push the changes").
+		Advising("for an image tag, see \"Deploy an image that another job built\" in `docs/guides/recipes.md`")
+	c.reader.warn([]report.Problem{e.Problem(report.Warning)})
 }
 
 // A changeLister returns the changed files of the worktree below some directories.

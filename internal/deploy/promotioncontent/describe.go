@@ -158,24 +158,24 @@ func (f *findings) add(word, unit, text string) {
 	}
 }
 
-// warningFacts words the warnings for a page, by their label. Each takes the names of the Units, and is followed by the message.
+// warningFacts has the facts of the warnings, by their label. Each takes the names of the Units, and quotes the text of its finding.
 var warningFacts = map[string]string{
-	"RESTORES": "this promotion gives %s changes that were since reverted",
-	"DROPS":    "this promotion removes commits from %s",
-	"REPLACES": "this promotion replaces a blocked hotfix of %s",
-	"IGNORES":  "this promotion does not bring a changed parameter of %s",
+	"RESTORES": "the promotion gives %s changes that were since reverted",
+	"DROPS":    "the promotion removes commits from %s",
+	"REPLACES": "the promotion replaces a blocked hotfix of %s",
+	"IGNORES":  "the promotion does not bring a changed parameter of %s",
 }
 
-// notPromoted words the warning about a Unit or a Stack that the promotion skips.
-func notPromoted(name, reason string) *report.Explanation {
-	return report.Explain("`%s` is not promoted", name).Quoting(reason)
+// notPromoted returns the warning about a Unit or a Stack that the promotion skips.
+func notPromoted(name, reason string) report.Note {
+	return report.Explain("`%s` is not promoted", name).Quoting(reason).Note("SKIPS")
 }
 
 func (f *findings) notes() (notes []report.Note) {
 	for _, one := range *f {
 		note := report.Notef(one.word, "%s: %s", wording.Some(one.units, 10), one.text)
 		if fact, warns := warningFacts[one.word]; warns {
-			note.Explanation = report.Explain(fact, report.Names(one.units)).Quoting(one.text)
+			note = report.Explain(fact, report.Names(one.units)).Quoting(one.text).Note(one.word)
 		}
 		if one.word == "DROPS" {
 			note.Explanation = note.Explanation.Advising("to keep a hotfix among them, merge it first")

@@ -8,7 +8,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
@@ -112,8 +111,7 @@ func (d *draft) collect(selected []string) error {
 		case d.isNamed(name):
 			return fmt.Errorf("%s cannot be promoted: %s", name, u.skipped)
 		default:
-			d.result.Warnings = append(d.result.Warnings, report.Notef("SKIPS", "%s is not promoted: %s", name, u.skipped).
-				Explained(notPromoted(name, u.skipped)))
+			d.result.Warnings = append(d.result.Warnings, notPromoted(name, u.skipped))
 		}
 	}
 	d.result.Complete = len(d.result.Units) == len(d.units) && len(d.skippedStacks) == 0 && len(d.dropped) == 0

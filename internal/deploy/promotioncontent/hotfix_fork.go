@@ -50,9 +50,8 @@ func (h *hotfix) findFork(ctx context.Context, names []string) error {
 	}
 	if h.fork == "" {
 		h.fork = forks[0]
-		h.result.Warnings = append(h.result.Warnings, report.Notef("NOTHING", "commit %s changes no file or document of the selected Units since %s",
-			report.Abbreviate(hotfix), report.Abbreviate(h.fork)).
-			Explained(report.Explain("commit `%s` changes nothing in the selected Units since `%s`", report.Abbreviate(hotfix), report.Abbreviate(h.fork))))
+		h.result.Warnings = append(h.result.Warnings, report.Explain("commit `%s` changes no file or document of the selected Units since `%s`",
+			report.Abbreviate(hotfix), report.Abbreviate(h.fork)).Note("NOTHING"))
 	}
 	h.result.Fork = h.fork
 	return nil

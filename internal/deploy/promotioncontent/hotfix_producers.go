@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -52,6 +51,6 @@ func (h *hotfix) skipProducer(name string, err error) bool {
 		return false
 	}
 	h.ownArtifacts = slices.DeleteFunc(h.ownArtifacts, func(a selection.Addition) bool { return a.Unit == name })
-	h.result.Warnings = append(h.result.Warnings, report.Notef("SKIPS", "%s is not promoted: %s", name, err).Explained(notPromoted(name, err.Error())))
+	h.result.Warnings = append(h.result.Warnings, notPromoted(name, err.Error()))
 	return true
 }

@@ -35,8 +35,7 @@ func (d *draft) chooseTemplates(ctx context.Context, chooseText func(context.Con
 		case d.selectsIn(name):
 			return fmt.Errorf("the Stack %s cannot be promoted: %s", name, reason)
 		case !d.Selection.Limited() && !d.leavesOut(name):
-			d.result.Warnings = append(d.result.Warnings, report.Notef("SKIPS", "the Stack %s is not promoted: %s", name, reason).
-				Explained(notPromoted(name, reason)))
+			d.result.Warnings = append(d.result.Warnings, notPromoted(name, reason))
 		}
 	}
 	stacks := slices.DeleteFunc(slices.Clone(d.documents.Stacks), func(s desired.StackInput) bool { return d.skippedStacks[s.Name] != "" })

@@ -42,14 +42,9 @@ func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change,
 		address, created, err := p.ensurePullRequest(ctx, pr)
 		switch {
 		case err != nil:
-			fix := "the candidate is published: open the pull request by hand, or run this again"
-			if remedy := forge.Remedy(err); remedy != "" {
-				fix = "the candidate is published: open the pull request by hand; " + remedy
-			}
-			p.Emit(report.Problem{Severity: report.Warning,
-				Message: fmt.Sprintf("no pull request was opened for %s: %s", ref, p.Mask(err.Error())), Fix: fix,
-				Explanation: report.Explain("no pull request was opened for the branch `%s`", ref).Quoting(p.Mask(err.Error())).
-					Advising("open it by hand").Advising("%s", cmp.Or(forge.Remedy(err), "or run this again"))})
+			p.Emit(report.Explain("no pull request was opened for `%s`", ref).Quoting(p.Mask(err.Error())).
+				Advising("the branch is pushed: open the pull request by hand").Advising("%s", cmp.Or(forge.Remedy(err), "or run this again")).
+				Problem(report.Warning))
 		case address != "" && created:
 			p.Emit(report.Notef("REVIEW", "opened %s", address))
 			return statusCreated, address

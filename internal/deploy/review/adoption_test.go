@@ -79,7 +79,7 @@ func TestAdoptionsThatNoReviewAllows(t *testing.T) {
 func TestMergeAppliesAShownDifference(t *testing.T) {
 	t.Parallel()
 	got := reviewerWith().AdoptionWarning(newUnit(true), adoptionWith(hostChange(changeset.Update, changeset.String("a")))).OnMerge
-	if want := "Merging applies them.\nupdate web: host\n"; !strings.Contains(got, want) {
+	if want := "merging deploys the differences:\nThis Unit is marked as existing, but its plan has changes\nupdate web: host\n"; !strings.Contains(got, want) {
 		t.Errorf("want %q in %q", want, got)
 	}
 }

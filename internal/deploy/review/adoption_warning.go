@@ -20,9 +20,6 @@ const (
 	otherNames     = "it gives the objects of its release other names, so it would create them all again"
 	hasChanges     = "its plan has changes. "
 
-	unlessReviewed = "Its deployment will be blocked unless they are reviewed or approved.\n"
-	unlessApproved = "Its deployment will be blocked unless it is approved.\n"
-	appliedByMerge = "Merging applies them.\n"
 	adoptionRemedy = "If it is a new Unit, remove spec.existing from its document."
 )
 
@@ -40,29 +37,25 @@ func (r *Reviewer) AdoptionWarning(s Subject, p driver.Proposal) *report.Adoptio
 	if !s.Adopts(p) || problem == "" {
 		return nil
 	}
-	lead, advice := "This "+premiseOf(s)+problem, adoptionAdvice(s, p)
-	differences := ""
-	if p.Adoption != nil && !p.EmptyState {
-		differences = strings.Join(r.describeDifferences(p.Adoption), "\n") + "\n"
-	}
 	plan := "the first plan"
 	if s.Receipt != nil {
 		plan = "the plan"
 	}
 	explain := func(consequence string, advice []string) *report.Explanation {
+		parts := []string{"This " + premiseOf(s) + strings.TrimSuffix(problem, ". ")}
+		if p.Adoption != nil && !p.EmptyState {
+			parts = append(parts, strings.Join(r.describeDifferences(p.Adoption), "\n"))
+		}
 		return report.Explain("%s of this Unit differs from what runs already, and %s", plan, consequence).
-			Quoting(lead, differences, strings.Join(advice, " "))
+			Quoting(append(parts, strings.Join(advice, " "))...)
 	}
 	if !reviewable {
-		e := explain("its deployment will be blocked unless it is approved", advice)
-		text := lead + unlessApproved + differences + strings.Join(advice, " ")
-		return &report.AdoptionWarning{Text: text, OnMerge: text, EmptyState: p.EmptyState, Explanation: e, MergeExplanation: e}
+		e := explain("its deployment will be blocked unless it is approved", adoptionAdvice(s, p))
+		return &report.AdoptionWarning{Warning: e, OnMerge: e, EmptyState: p.EmptyState}
 	}
 	return &report.AdoptionWarning{
-		Text:             lead + unlessReviewed + differences + strings.Join(advice, " "),
-		OnMerge:          lead + appliedByMerge + differences + strings.Join(likelyCauses(s, p), " "),
-		Explanation:      explain("its deployment will be blocked without a reviewed plan or an approval", advice),
-		MergeExplanation: explain("merging deploys the differences", likelyCauses(s, p)),
+		Warning: explain("its deployment will be blocked without a reviewed plan or an approval", adoptionAdvice(s, p)),
+		OnMerge: explain("merging deploys the differences", likelyCauses(s, p)),
 	}
 }
 
@@ -142,6 +135,3 @@ func (p Policy) PromotionAdvice() []string {
 	}
 	return []string{"This environment deploys only promotions, so the corrected Unit needs a new promotion."}
 }
-
-// sentence turns a clause that begins with an ASCII letter into a sentence.
-func sentence(clause string) string { return strings.ToUpper(clause[:1]) + clause[1:] + "." }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -144,30 +143,24 @@ func (r *Reviewer) GuardedData(s Subject, p driver.Proposal) []string {
 
 // LossWarning returns the warning for the preview of a plan whose loss needs an approval, or nil. It has the approval code of a
 // rollback, which needs no review, so that its code depends on nothing that happens before its deployment.
-func (r *Reviewer) LossWarning(s Subject, p driver.Proposal) (*report.Problem, error) {
+func (r *Reviewer) LossWarning(s Subject, p driver.Proposal) (*report.Explanation, error) {
 	o := r.checkLoss(s, p)
 	if o == nil {
 		return nil, nil
 	}
-	fact := "this plan destroys or replaces resources, so its deployment will need an approval"
-	var lines, notes []string
-	if o.answerable {
-		fact = "this plan deletes data, so its deployment will need an approval"
-		lines, notes = o.lines, o.notes
-	}
-	explanation := report.Explain("%s", fact).Quoting(strings.Join(r.GuardedData(s, p), ", "), strings.Join(notes, " "))
 	if o.answerable && s.Asked {
-		message := objection{summary: "This plan deletes data, and answering yes approves that:", lines: lines}
-		return &report.Problem{Message: message.String(), Explanation: explanation}, nil
+		return report.Explain("this plan deletes data, and answering yes approves that").Quoting(o.lines...), nil
+	}
+	e := report.Explain("this plan destroys or replaces resources, so its deployment will need an approval").Quoting(wording.List(r.GuardedData(s, p)))
+	if o.answerable {
+		e = report.Explain("this plan deletes data, so its deployment will need an approval").Quoting(o.lines...).Quoting(o.notes...)
 	}
 	if s.Restores && !s.tearsDown() {
 		code, err := r.codeFor(s, p, append(r.checkObjections(s, p), *o))
 		if err != nil {
 			return nil, err
 		}
-		notes = append(notes, "To approve this rollback, use --approve, or the input approve, set to "+code)
-		explanation = explanation.Advising("to approve this rollback, set `approve` to `%s`", code)
+		e = e.Advising("to approve this rollback, set `approve` to `%s`", code).Hinting("its flag is --approve")
 	}
-	message := strings.Join(slices.Concat([]string{sentence(fact)}, lines, notes), "\n  ")
-	return &report.Problem{Message: message, Explanation: explanation}, nil
+	return e, nil
 }

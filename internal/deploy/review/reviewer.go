@@ -133,7 +133,7 @@ type Verdict struct {
 	Sources []string
 	// Warning describes its unreviewed changes in mode Warn.
 	Warning string
-	// RunWarning replaces Warning if there is nothing to compare with. Only the first such Verdict has it.
+	// RunWarning replaces Warning, and says why there is nothing to compare with. Only the first such Verdict has it.
 	RunWarning string
 	// Approval is the code that allowed it, if it needed one.
 	Approval string
@@ -179,7 +179,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 		case r.modeOf(s) == Warn && o.runWarning != "":
 			runWarning = o.runWarning
 		case r.modeOf(s) == Warn:
-			verdict.Warning = "reviewed-plan: require would block this Unit: " + o.String()
+			verdict.Warning = o.String()
 		default:
 			objections = append(objections, *o)
 		}
@@ -263,7 +263,7 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 		var reviewed []changeset.Change
 		for plan, problem := range r.reviewedPlans(ctx, s) {
 			if errors.Is(problem, ErrNoForge) && len(sources) == 0 {
-				o.runWarning = "changes are applied without a review (reviewedPlan: warn), because " + errors.Unwrap(problem).Error()
+				o.runWarning = errors.Unwrap(problem).Error()
 			}
 			if problem != nil {
 				notes = append(notes, problem.Error())
@@ -295,7 +295,7 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 	newAndUnreviewed := s.Receipt == nil && len(sources) == 0
 	destroysNothing := p.Incomparable == "" && r.destructive(p) == nil
 	if newAndUnreviewed && destroysNothing && o.runWarning == "" {
-		o.runWarning = strings.Join(append([]string{"new Units are deployed without a review (reviewedPlan: warn)"}, notes...), "; ")
+		o.runWarning = strings.Join(append([]string{"new Units have none"}, notes...), "; ")
 	}
 	return nil, o
 }

@@ -2,9 +2,9 @@ package review
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -28,11 +28,10 @@ func (r *Reviewer) takeovers(p driver.Proposal) (objections []objection) {
 }
 
 // TakeoverWarnings returns the warnings for the preview of a plan that takes resources from another deployer.
-func (r *Reviewer) TakeoverWarnings(p driver.Proposal) (warnings []report.Problem) {
+func (r *Reviewer) TakeoverWarnings(p driver.Proposal) (warnings []*report.Explanation) {
 	for _, o := range r.takeovers(p) {
-		e := report.Explain("this Unit takes objects from another release, so its deployment will be blocked unless it is approved").
-			Quoting(o.summary, strings.Join(o.lines, ", "), strings.Join(o.notes, " "))
-		warnings = append(warnings, report.Problem{Message: "This deployment will be blocked unless it is approved, because " + o.String(), Explanation: e})
+		e := report.Explain("this Unit takes objects from another release, so its deployment will be blocked unless it is approved")
+		warnings = append(warnings, e.Quoting(o.summary).Quoting(o.lines...).Quoting(o.notes...))
 	}
 	return warnings
 }
@@ -49,3 +48,6 @@ func (r *Reviewer) isStray(s Subject, p driver.Proposal) bool {
 	defer r.mu.Unlock()
 	return deployed && !s.AwaitsReview && len(p.Resources) > 0 && !r.approved[s.Unit.Name]
 }
+
+// sentence turns a clause that begins with an ASCII letter into a sentence.
+func sentence(clause string) string { return wording.Capitalize(clause) + "." }

@@ -24,7 +24,7 @@ type callReport struct {
 	text     string
 	warnings []string
 	// reviewWarnings follow those of the driver.
-	reviewWarnings []report.Problem
+	reviewWarnings []*report.Explanation
 	// adoption, guardedData, checkOutput, approval and teardownCode come from the review.
 	guardedData                         []string
 	adoption                            *report.AdoptionWarning
@@ -42,8 +42,8 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 		Producers: t.Unit.Producers()}
 	e.Emit(report.UnitStarted{Unit: t.Unit.Name, Kind: t.Unit.Kind, Action: t.action, Reason: t.Reason})
 	var outcome callReport
-	var warnings []report.Problem
-	warn := func(warning report.Problem) { warnings = append(warnings, warning) }
+	var warnings []*report.Explanation
+	warn := func(warning *report.Explanation) { warnings = append(warnings, warning) }
 	err := w.withLimits(ctx, t, func(ctx context.Context) error {
 		return w.callDriver(ctx, t, warn, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
 			u.Tool = func(name string) { result.Tool = name }
@@ -54,12 +54,12 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	result.Duration = e.Now().Sub(start)
 	result.Changes = outcome.changes
 	result.PlanText = outcome.text
-	for _, warning := range slices.CompactFunc(warnings, report.Problem.SameAs) {
-		result.Warn(warning.Message, warning.Explanation)
+	for _, warning := range slices.CompactFunc(warnings, func(a, b *report.Explanation) bool { return a.String() == b.String() }) {
+		result.AddWarning(warning)
 	}
 	result.Warnings = append(result.Warnings, outcome.warnings...)
 	for _, warning := range outcome.reviewWarnings {
-		result.Warn(warning.Message, warning.Explanation)
+		result.AddWarning(warning)
 	}
 	result.Adoption = outcome.adoption
 	result.CheckOutput = outcome.checkOutput
@@ -89,7 +89,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 
 // callDriver builds the driver.Unit of a task, with its checkout and secrets, and passes it to call. warn collects warnings.
 // If it is nil, the checkout is not checked for missing inputs.
-func (w *Session) callDriver(ctx context.Context, t Task, warn func(report.Problem),
+func (w *Session) callDriver(ctx context.Context, t Task, warn func(*report.Explanation),
 	call func(context.Context, driver.Driver, driver.Unit) error) error {
 	e := w.executor
 	action := t.action

@@ -39,7 +39,7 @@ type outputReading struct {
 }
 
 // outputsFor returns the reader for the Unit of a task. In a plan, changing and missing outputs are unknown.
-func (w *Session) outputsFor(t Task, log io.Writer, warn func(report.Problem)) secrets.OutputFunc {
+func (w *Session) outputsFor(t Task, log io.Writer, warn func(*report.Explanation)) secrets.OutputFunc {
 	r := outputReading{session: w, environment: w.scope.Environment, log: log,
 		consumers: []string{resource.ExternalName(w.scope.Environment, t.Unit.Name)}}
 	return func(ctx context.Context, source resource.OutputSource) (secrets.Output, error) {
@@ -47,8 +47,7 @@ func (w *Session) outputsFor(t Task, log io.Writer, warn func(report.Problem)) s
 		output.Unknown = slices.Contains(t.preview().ChangingOutputs, source)
 		if t.action == report.Plan && errors.Is(err, errNoOutput) {
 			if !output.Unknown {
-				warn(report.Problem{Message: "Planned with an unknown value. The apply will fail if this is still so: " + err.Error(),
-					Explanation: report.Explain("this Unit is planned with an unknown value, and its deployment will fail unless that is known by then").Quoting(err.Error())})
+				warn(report.Explain("this Unit is planned with an unknown value, and its deployment will fail unless that is known by then").Quoting(err.Error()))
 			}
 			return secrets.Output{Unknown: true}, nil
 		}

@@ -59,7 +59,7 @@ func (r *Renderer) Materialize(ctx context.Context, request desired.Rendering) (
 		return desired.Payload{}, err
 	}
 	for _, warning := range payload.Warnings {
-		r.executor.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: warning, Explanation: report.FromTool(warning)})
+		r.executor.Emit(report.Quote(warning).UnitProblem(report.Warning, request.Unit))
 	}
 	out := desired.Payload{Files: payload.Files, MediaType: payload.MediaType, Metadata: payload.Metadata}
 	r.last[request.Unit] = rendered{spec: request.Spec, payload: out}
@@ -87,9 +87,7 @@ func (r *Renderer) render(ctx context.Context, request desired.Rendering) (drive
 	if src := request.Source; src != nil {
 		_, files, err := r.sources.Open(ctx, checkout.Call{Kind: request.Kind, Spec: request.Spec, Source: src, TempDir: temp,
 			Version: resource.CurrentCheckout,
-			Warn: func(message string, x *report.Explanation) {
-				e.Emit(report.Problem{Severity: report.Warning, Unit: request.Unit, Message: message, Explanation: x})
-			}})
+			Warn:    func(x *report.Explanation) { e.Emit(x.UnitProblem(report.Warning, request.Unit)) }})
 		if err != nil {
 			return driver.Payload{}, fmt.Errorf("check out its source: %w", err)
 		}

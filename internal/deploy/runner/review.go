@@ -99,7 +99,7 @@ type unitReview struct {
 	teardownCode string
 	// guardedData is set by a preview; see report.UnitResult.GuardedData.
 	guardedData []string
-	warnings    []report.Problem
+	warnings    []*report.Explanation
 	adoption    *report.AdoptionWarning
 	// rerun is the change of a Unit that runs only because of rerunAfter. It needs no review, but the user must have seen it.
 	rerun *changeset.Resource
@@ -128,8 +128,7 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	case r.failedCheck == nil || policy.Declared:
 		subject.FailedCheck = r.failedCheck // under a declared policy, Admit lets an operator approve a failed check
 	case subject.Rollback:
-		r.warn("Only a rollback may apply this plan. Any other run would be "+blockedBy(r.failedCheck).Error(),
-			report.Explain("this plan fails its check, so only a rollback may deploy it").Quoting(r.failedCheck.Error()))
+		r.warn(report.Explain("this plan fails its check, so only a rollback may deploy it").Quoting(r.failedCheck.Error()))
 	default:
 		return blockedBy(r.failedCheck)
 	}
@@ -147,12 +146,12 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 		}
 	}
 	if verdict.Warning != "" {
-		r.warn(verdict.Warning, report.Explain("no reviewed plan shows these changes, so `reviewedPlan: require` would block this Unit").
+		r.warn(report.Explain("no reviewed plan shows these changes, so `reviewedPlan: require` would block this Unit").
 			Folding(verdict.Warning))
 	}
 	if verdict.RunWarning != "" {
-		e.Emit(report.Problem{Severity: report.Warning, Message: verdict.RunWarning,
-			Explanation: report.Explain("some changes are deployed without a reviewed plan, which `reviewedPlan: warn` allows").Folding(verdict.RunWarning)})
+		e.Emit(report.Explain("some changes are deployed without a reviewed plan, which `reviewedPlan: warn` allows").
+			Folding(verdict.RunWarning).Problem(report.Warning))
 	}
 	if len(verdict.Sources) > 0 {
 		r.log("the plan matches " + strings.Join(verdict.Sources, ", "))
@@ -164,23 +163,20 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	return err
 }
 
-func (r *unitReview) warn(message string, e *report.Explanation) {
-	r.warnings = append(r.warnings, report.Problem{Message: message, Explanation: e})
-}
+func (r *unitReview) warn(e *report.Explanation) { r.warnings = append(r.warnings, e) }
 
 // warnInPreview adds warnings about the reasons for which the deployment of a plan could be blocked.
 func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) error {
 	policy := r.session.policy
 	if p.Incomparable != "" && policy.Mode != review.Off {
-		r.warn("This plan will not count as reviewed: "+p.Incomparable,
-			report.Explain("this plan will not count as a reviewed plan").Quoting(p.Incomparable))
+		r.warn(report.Explain("this plan will not count as a reviewed plan").Quoting(p.Incomparable))
 	}
 	if err := r.warnAboutLoss(subject, p); err != nil {
 		return err
 	}
 	r.warnings = append(r.warnings, r.session.reviewer.TakeoverWarnings(p)...)
 	if r.adoption = r.session.reviewer.AdoptionWarning(subject, p); r.adoption != nil {
-		r.warn(r.adoption.Text, r.adoption.Explanation)
+		r.warn(r.adoption.Warning)
 	}
 	return nil
 }
@@ -190,7 +186,7 @@ func (r *unitReview) warnAboutLoss(subject review.Subject, p driver.Proposal) er
 	r.guardedData = r.session.reviewer.GuardedData(subject, p)
 	warning, err := r.session.reviewer.LossWarning(subject, p)
 	if warning != nil {
-		r.warnings = append(r.warnings, *warning)
+		r.warn(warning)
 	}
 	return err
 }

@@ -64,8 +64,7 @@ func (r *unitReview) show(p driver.Proposal) {
 	}
 	r.task.Shown.Add(r.task.Unit.Name, p)
 	if p.Incomparable != "" {
-		r.warn("The apply may do more than this plan shows, and the two cannot be compared: "+p.Incomparable,
-			report.Explain("the deployment may do more than this plan shows, and the two cannot be compared").Quoting(p.Incomparable))
+		r.warn(report.Explain("the deployment may do more than this plan shows, and the two cannot be compared").Quoting(p.Incomparable))
 	}
 }
 
@@ -82,7 +81,7 @@ func (r *unitReview) planWhole(ctx context.Context, d driver.Driver) {
 	r.proposal.Changes = plan.Changes
 	r.proposal.Text = plan.Text
 	for _, warning := range plan.Warnings {
-		r.warn(warning, report.FromTool(warning))
+		r.warn(report.Quote(warning))
 	}
 	if err != nil && !errors.Is(err, driver.ErrUnsupported) {
 		r.planFailure = err.Error()

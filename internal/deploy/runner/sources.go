@@ -18,13 +18,12 @@ func (e *Executor) sources(s *environment.Scope, open func(ctx context.Context, 
 // sourceWarnings returns checkout.Call.Warn for a task. It returns nil, which disables the checks of the source, for a
 // teardown and for a Unit with a payload: a teardown destroys everything anyway, and a payload's source was checked when it
 // was rendered.
-func (w *Session) sourceWarnings(t Task, warn func(report.Problem)) func(string, *report.Explanation) {
+func (w *Session) sourceWarnings(t Task, warn func(*report.Explanation)) func(*report.Explanation) {
 	if warn == nil || t.Unit.Metadata.Deletion != nil || w.executor.Drivers.Materializer(t.Unit.Kind) != nil {
 		return nil
 	}
-	return func(message string, e *report.Explanation) {
-		warning := report.Problem{Severity: report.Warning, Unit: t.Unit.Name, Message: message, Explanation: e}
-		w.executor.Emit(warning)
-		warn(warning)
+	return func(e *report.Explanation) {
+		w.executor.Emit(e.UnitProblem(report.Warning, t.Unit.Name))
+		warn(e)
 	}
 }

@@ -22,7 +22,7 @@ func (w *Session) RunTool(ctx context.Context, t Task, in driver.Invocation) (co
 	if !ok {
 		return 0, fmt.Errorf("cannot lock Unit %s: %s", t.Unit.Name, result.Failure())
 	}
-	err = w.callDriver(driver.WithInheritedLock(ctx, held.file), t, func(report.Problem) {},
+	err = w.callDriver(driver.WithInheritedLock(ctx, held.file), t, func(*report.Explanation) {},
 		func(ctx context.Context, _ driver.Driver, u driver.Unit) (err error) {
 			code, err = tool.RunTool(ctx, u, in)
 			return err

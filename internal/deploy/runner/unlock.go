@@ -46,9 +46,8 @@ func (e *Executor) withdrawAttempt(ctx context.Context, unitLock *lock) {
 	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	if err := unitLock.journal.Withdraw(ctx, unitLock.release); err != nil {
-		e.Emit(report.Problem{Severity: report.Warning, Unit: unitLock.lease.QualifiedName,
-			Message:     "it was not changed, but its attempt record says that it may have been: " + e.Masker.String(err.Error()),
-			Explanation: report.Explain("this Unit was not changed, but its record says that it may have been").Quoting(err.Error())})
+		e.Emit(report.Explain("this Unit was not changed, but its record says that it may have been").Quoting(err.Error()).
+			UnitProblem(report.Warning, unitLock.lease.QualifiedName))
 	}
 }
 
@@ -60,11 +59,8 @@ func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *re
 	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	if err := s.Leases.Release(ctx, l); err != nil {
-		facts := leases.Facts(s.Environment, l)
-		warning := report.Problem{Severity: report.Warning, Unit: l.QualifiedName,
-			Message: "its lease was not released: " + e.Masker.String(err.Error()),
-			Fix:     "once this run has ended: " + facts.RecoverCommands()}
-		e.Emit(warning.Explained(report.Explain("the lock of this Unit was not released").Quoting(err.Error()).Offering(facts.Recovery()...)))
+		e.Emit(report.Explain("the lock of this Unit was not released").Quoting(err.Error()).
+			Offering(leases.Facts(s.Environment, l).Recovery()...).UnitProblem(report.Warning, l.QualifiedName))
 	}
 }
 

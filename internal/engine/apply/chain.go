@@ -202,10 +202,8 @@ func (c *Chain) Status(blocks resource.TransitionBlocks) report.Note {
 	if c.PushRejected {
 		follow = "as pull requests with the proof of their approval"
 	}
-	return report.Notef("CHAIN", "%d of %d levels of the change that was merged with %s have their documents; %s will follow %s",
-		done, levels, report.Abbreviate(c.Merge.Revision()), wording.List(waiting), follow).
-		Explained(report.Explain("the change that was merged with `%s` is not complete: %s will follow %s",
-			report.Abbreviate(c.Merge.Revision()), report.Names(waiting), follow))
+	return report.Explain("the change merged with `%s` is at step %d of %d: %s will follow %s",
+		report.Abbreviate(c.Merge.Revision()), done, levels, report.AllNames(waiting), follow).Note("CHAIN")
 }
 
 // advanceChain records the result of pushing a level directly. If the branch is protected, the rest is proposed instead.

@@ -83,11 +83,9 @@ func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 	if len(reverted) == 0 {
 		return nil
 	}
-	fact := "the documents match the rollback, but its hold remains and will stop the next change to " + wording.Some(reverted.Units(), 5)
-	note := report.Notef("NOTE", "%s; to lift it: %s (%s)", fact, reverted.LiftCommand(), holds.LiftInForm)
 	e := report.Explain("Git now matches the rollback, but its hold remains and will stop the next change to %s", report.Names(reverted.Units())).
 		Concerning(reverted.Units()...)
-	return []report.Problem{a.op.Report.Problem(report.Notice, note).Explained(e.Offering(reverted.Remedy()))}
+	return []report.Problem{a.op.Report.Problem(report.Notice, e.Offering(reverted.Remedy()).Note("NOTE"))}
 }
 
 // declaresAll reports whether the documents of the run declare each of the Units.

@@ -118,7 +118,7 @@ func (op *Operation) refuseLeased(ctx context.Context, view *environment.View, h
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	refusal := &leases.LeasedError{Ref: view.Refs.Desired, Reasons: map[string]reason.List{}}
+	refusal := &leases.LeasedError{Reasons: map[string]reason.List{}}
 	for name, l := range all {
 		refusal.Reasons[name] = op.Runner.Leases.Reason(ctx, view.Scope, l, "")
 	}

@@ -50,9 +50,8 @@ func (op *Operation) ComebacksAfter(ctx context.Context, view *environment.View,
 
 // Unchecked returns the warning for a failed search for rolled-back releases, which must not prevent a lift.
 func (op *Operation) Unchecked(err error) report.Problem {
-	return report.Problem{Severity: report.Warning,
-		Message:     "could not check whether the lift lets a rolled-back release return: " + op.Runner.Masker.String(err.Error()),
-		Explanation: report.Explain("it is unknown whether lifting the hold lets a rolled-back release return").Quoting(op.Runner.Masker.String(err.Error()))}
+	return report.Explain("it is unknown whether lifting the hold lets a rolled-back release return").
+		Quoting(op.Runner.Masker.String(err.Error())).Problem(report.Warning)
 }
 
 // warnOfComebacks warns once about each rolled-back release that --lift-hold lets the documents bring back. A promotion has its own warning.
@@ -65,7 +64,7 @@ func (a *Applier) warnOfComebacks(ctx context.Context, view *environment.View, c
 		a.warnOnce(a.op.Unchecked(err))
 	}
 	for _, comeback := range comebacks {
-		a.warnOnce(report.Problem{Severity: report.Warning, Message: comeback.Message("this"), Explanation: comeback.Explain(report.Textf("this"))})
+		a.warnOnce(comeback.Explain(report.Textf("this")).Problem(report.Warning))
 	}
 }
 

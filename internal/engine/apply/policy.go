@@ -46,19 +46,15 @@ func (op *Operation) ReportPolicy(rep operation.Reporter, view *environment.View
 	}
 	if len(policy.Loosened) > 0 {
 		line, column := s.Configuration.Document.Locate("/spec/policy")
-		problem := report.Problem{Severity: report.Warning,
-			Position: report.Position{File: s.Configuration.File, Line: int(line), Column: int(column)},
-			Message: "this version loosens the policy of " + s.Environment + ": " + strings.Join(policy.Loosened, ", ") +
-				"; that takes effect only once it is on " + policy.Branch,
-			Explanation: report.Explain("this commit loosens the policy of `%s`, which takes effect only once it is on `%s`", s.Environment, policy.Branch).
-				Quoting(strings.Join(policy.Loosened, ", "))}
+		problem := report.Explain("this commit loosens the policy of `%s`, which takes effect only once it is on `%s`", s.Environment, policy.Branch).
+			Quoting(strings.Join(policy.Loosened, ", ")).Problem(report.Warning)
+		problem.Position = report.Position{File: s.Configuration.File, Line: int(line), Column: int(column)}
 		rep.Emit(problem)
 		problems = append(problems, problem)
 	}
 	if policy.ByPromotion() && a != nil && a.Documents().FromDesiredState {
-		note := report.Notef("NOTE", "%s changes by promotion: edits to its documents and source files take effect with the next promote",
-			s.Environment)
-		problems = append(problems, rep.Problem(report.Notice, note.Explained(report.Omitted())))
+		e := report.Explain("`%s` changes by promotion: edits to its documents and source files take effect with the next promote", s.Environment)
+		problems = append(problems, rep.Problem(report.Notice, e.OmittedFromPages().Note("NOTE")))
 	}
 	return problems, nil
 }

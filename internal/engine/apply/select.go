@@ -68,8 +68,7 @@ func (a *Applier) reportAdded(set workset.Set) {
 	named := set.Graph().WholeServices(set.Targets())
 	for _, added := range set.Selected().Added {
 		if !slices.Contains(named, added.Unit) {
-			note := report.Notef("INCLUDES", "%s is deployed too, because %s", added.Unit, added.Why()).
-				Explained(report.Explain("`%s` is deployed too", added.Unit).Quoting(added.Why()))
+			note := report.Explain("`%s` is deployed too", added.Unit).Quoting(added.Why()).Note("INCLUDES")
 			a.log.added = append(a.log.added, a.op.Report.Problem(report.Notice, note))
 		}
 	}

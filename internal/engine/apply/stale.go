@@ -25,9 +25,9 @@ func Declined(err error) report.Result {
 func (op *Operation) RecordDeclined(run *report.Run, cause error) {
 	ReportStopped(run, cause)
 	if run.Result = Declined(cause); run.Result == report.RunHeld {
-		run.Problems = append(run.Problems, op.Report.Refusal(report.Warning, "HELD", "", cause))
+		run.Problems = append(run.Problems, op.Report.Refusal(report.Warning, "HELD", cause))
 	} else {
-		run.Problems = append(run.Problems, op.Report.Refusal(report.Notice, "STALE", "", cause))
+		run.Problems = append(run.Problems, op.Report.Refusal(report.Notice, "STALE", cause))
 	}
 }
 

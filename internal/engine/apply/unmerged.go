@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
@@ -113,8 +112,7 @@ func UnmergedNotes(branch string, lacking map[string]string) (notes []report.Not
 		}
 	}
 	for _, commits := range slices.Sorted(maps.Keys(units)) {
-		notes = append(notes, report.Notef("UNMERGED", "%s: %s lacks %s", wording.Some(units[commits], 10), branch, commits).
-			Explained(report.Explain("this gives %s commits that `%s` lacks", report.Names(units[commits]), branch).Quoting(commits)))
+		notes = append(notes, report.Explain("this gives %s commits that `%s` lacks", report.Names(units[commits]), branch).Quoting(commits).Note("UNMERGED"))
 	}
 	return notes
 }

@@ -2,7 +2,6 @@ package apply
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -13,11 +12,9 @@ import (
 // A ReturningArtifact is an Artifact that a rollback took from a Unit, and that the Unit takes again after a lift.
 type ReturningArtifact struct{ Unit, Producer string }
 
-// Warning returns the warning about it, with a remedy for the log. The caller adds the remedies of the page.
-func (r ReturningArtifact) Warning(remedy string) report.Problem {
-	return report.Problem{Severity: report.Warning, Unit: r.Unit, Fix: remedy,
-		Message:     fmt.Sprintf("%s still has the Artifact that was rolled back; without the hold, a converge deploys it to %s again", r.Producer, r.Unit),
-		Explanation: report.Explain("`%s` still has the build that was rolled back, and without the hold this Unit gets it again", r.Producer)}
+// Explain returns the warning about it, without a remedy.
+func (r ReturningArtifact) Explain() *report.Explanation {
+	return report.Explain("`%s` still has the build that was rolled back, and without the hold this Unit gets it again", r.Producer)
 }
 
 // ReturningArtifacts returns the rolled-back Artifacts that a lift lets return. The view must still have the holds.
@@ -41,8 +38,7 @@ func (a *Applier) warnOfReturningArtifacts(ctx context.Context, view *environmen
 	}
 	for _, r := range ReturningArtifacts(ctx, view, a.HoldLift(view)) {
 		if !r.isReplacedBy(c) {
-			warning := r.Warning("release a fix of " + r.Producer + " in the same run, or roll it back too")
-			a.warnOnce(warning.Explained(warning.Explanation.Advising("release a fix of `%s` in the same run, or roll it back too", r.Producer)))
+			a.warnOnce(r.Explain().Advising("release a fix of `%s` in the same run, or roll it back too", r.Producer).UnitProblem(report.Warning, r.Unit))
 		}
 	}
 }

@@ -36,7 +36,7 @@ func (op *Operation) Predict(ctx context.Context, r Request, after *environment.
 	switch {
 	case isRefusal(err):
 		outcome.Declined, outcome.OnHold = err, apply.Declined(err) == report.RunHeld
-		outcome.Run.Problems = append(outcome.Run.Problems, src.apply.Report.Refusal(report.Warning, "STALE", "", err))
+		outcome.Run.Problems = append(outcome.Run.Problems, src.apply.Report.Refusal(report.Warning, "STALE", err))
 		return outcome, nil
 	case err != nil:
 		return operation.Outcome{}, err

@@ -301,26 +301,24 @@ func (s *source) note(severity report.Severity, note report.Note) {
 
 // noteUncovered reports that an approved chain cannot continue without another review.
 func (s *source) noteUncovered(cause error) {
-	s.note(report.Warning, report.Notef("CHAIN", "the follow-up change on %s needs an approval of its own: %s", s.view.Refs.Desired, cause).
-		Explained(report.Explain("the rest of this change needs an approval of its own").Folding(cause.Error())))
+	s.note(report.Warning, report.Explain("the rest of this change needs an approval of its own").Folding(cause.Error()).Note("CHAIN"))
 }
 
 // report adds the source's findings to a run.
 func (s *source) report(run *report.Run) {
 	if s.held != nil {
 		apply.ReportStopped(run, s.held)
-		s.problems = append(s.problems, s.apply.Report.Refusal(report.Warning, "HELD", "", s.held))
+		s.problems = append(s.problems, s.apply.Report.Refusal(report.Warning, "HELD", s.held))
 		if run.Result == report.RunClean {
 			run.Result = report.RunHeld
 		}
 	}
-	unread := report.Notef("NOTE", "no documents were read, only %s; to deploy edits, pass --authored or --file (the input authored or files)",
-		s.view.Refs.Desired)
+	unread := report.Explain("no documents were read, so this run deploys no edits").
+		Advising("to deploy them, set `authored` or `files`").Hinting("their flags are --authored and --file").Note("NOTE")
 	switch {
 	case s.request.hasDocuments() || s.policy.ByPromotion() || s.view.Desired.Revision() == "": // the note does not apply
 	case s.request.Partition != "": // users easily miss that --partition turns off the default documents, so the report says it too
-		s.note(report.Notice, unread.Explained(report.Explain("this run read no documents, so it deploys no edits").
-			Advising("to deploy them, set `authored` or `files`")))
+		s.note(report.Notice, unread)
 	default:
 		s.request.background(s.apply.Report).Emit(unread)
 	}

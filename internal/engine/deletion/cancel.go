@@ -30,11 +30,9 @@ func (op *Operation) cancelDeletion(ctx context.Context, view *environment.View,
 			return publish.Outcome{}, err
 		}
 		if attempt.Invalidates() && attempt.Operation == resource.AttemptTeardown {
-			op.Report.Emit(report.Problem{Severity: report.Warning, Unit: name,
-				Message: "its teardown may have destroyed resources already; changed: " + report.FailureOf(attempt).Impact(),
-				Fix:     "run plan to see which resources the next converge recreates",
-				Explanation: report.Explain("some resources of this Unit may be destroyed already").Quoting("changed: "+report.FailureOf(attempt).Impact()).
-					Advising("to see which ones the next deployment creates again, run `gitopsctr plan -e %s`", view.Environment)})
+			op.Report.Emit(report.Explain("some resources of this Unit may be destroyed already").Quoting("changed: "+report.FailureOf(attempt).Impact()).
+				Advising("to see which ones the next deployment creates again, run `gitopsctr plan -e %s`", view.Environment).
+				UnitProblem(report.Warning, name))
 		}
 	}
 	switch {

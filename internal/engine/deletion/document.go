@@ -1,7 +1,6 @@
 package deletion
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -16,20 +15,18 @@ func (op *Operation) warnOfDocument(ctx context.Context, view *environment.View,
 		return nil
 	}
 	dir := authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment)
-	consequence := "once it is destroyed, a converge or promotion creates it again"
+	consequence := "once it is destroyed, a deployment or promotion creates it again"
 	if r.Kind == "Stack" {
-		consequence = "that document is refused until the Stack is destroyed, and then creates it again"
+		consequence = "that document is refused until it is destroyed, and then creates it again"
 		dir = authored.StacksOf(view.Project.EnvironmentsPath, view.Environment)
 	}
 	file := op.findDocument(ctx, dir, r.Name)
 	if file == "" {
 		return nil
 	}
-	note := report.Notef("WARN", "%s still defines %s %s: %s; to delete it permanently, remove that file and push before the next converge",
-		file, cmp.Or(r.Kind, "Unit"), r.Name, consequence).
-		Explained(report.Explain("`%s` still defines `%s`, so a later deployment or promotion creates it again", file, r.Name).
-			Advising("to delete it permanently, remove that file and push before the next deployment"))
-	return []report.Problem{op.Report.Problem(report.Warning, note)}
+	e := report.Explain("`%s` still defines `%s`: %s", file, r.Name, consequence).
+		Advising("to delete it permanently, remove that file and push before the next deployment")
+	return []report.Problem{op.Report.Problem(report.Warning, e.Note("WARN"))}
 }
 
 // findDocument returns the file of a named document below dir in the worktree or at HEAD, or "".

@@ -109,7 +109,7 @@ func (op *Operation) LiftHold(ctx context.Context, r Request) (operation.Outcome
 	if r.Dry {
 		effects := liftEffects(view, lift, len(r.IDs) > 0)
 		if next := op.Inspect.AfterLift(ctx, view.WithHolds(view.Holds.After(lift))); next != nil {
-			effects.Notes = append(effects.Notes, "Afterwards, "+next.String()+".")
+			effects.Notes = append(effects.Notes, "Afterwards, "+next.Explain().String()+".")
 		}
 		return operation.Outcome{Run: report.Run{Problems: warnings}, Effects: effects}, nil
 	}
@@ -149,7 +149,7 @@ func (op *Operation) reportResumption(ctx context.Context, view *environment.Vie
 	if resumption == nil {
 		return
 	}
-	run.Problems = append(run.Problems, op.Report.Problem(report.Notice, report.Notef("NOTE", "%s", resumption).Explained(resumption.Explain())))
+	run.Problems = append(run.Problems, op.Report.Problem(report.Notice, resumption.Explain().Note("NOTE")))
 	if run.Next = resumption.Next; run.Next != nil && !resumption.OnlyLaterStages {
 		op.Report.Emit(report.Notef("NEXT", "%s", run.Next.Command()))
 	}

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -17,20 +16,19 @@ import (
 // are not deployed yet, and open pull requests. The hold is already in place, so an error is also reported as a
 // warning.
 func (op *Operation) reportPublishedWork(ctx context.Context, view *environment.View, h holds.Hold) (warnings []report.Problem) {
-	warn := func(e *report.Explanation, format string, arguments ...any) {
-		warnings = append(warnings, op.Report.Problem(report.Warning, report.Notef("PENDING", format, arguments...).Explained(e)))
+	warn := func(e *report.Explanation) {
+		warnings = append(warnings, op.Report.Problem(report.Warning, e.Note("PENDING")))
 	}
 	if pending := pendingUnits(view, h); len(pending) > 0 {
 		e := report.Explain("the hold does not stop the pending changes of %s, and the next deployment makes them", report.Names(pending))
-		warn(e.Advising("to undo them, roll back"), "the next converge still deploys the published changes of %s; to undo them, roll back", wording.Some(pending, 10))
+		warn(e.Advising("to undo them, roll back"))
 	}
 	proposals, err := op.openProposals(ctx, view, h)
 	if err != nil {
-		warn(report.Explain("open pull requests could not be checked").Quoting(err.Error()), "could not check for open pull requests: %s", err)
+		warn(report.Explain("open pull requests could not be checked").Quoting(err.Error()))
 	}
 	for _, ref := range slices.Sorted(maps.Keys(proposals)) {
-		e := report.Explain("merging `%s` would still deploy %s", ref, report.Names(proposals[ref])).Advising("to stop that, close its pull request")
-		warn(e, "merging %s would still deploy %s; close its pull request to stop that", ref, wording.Some(proposals[ref], 10))
+		warn(report.Explain("merging `%s` would still deploy %s", ref, report.Names(proposals[ref])).Advising("to stop that, close its pull request"))
 	}
 	return warnings
 }

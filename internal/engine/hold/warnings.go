@@ -2,7 +2,6 @@ package hold
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -14,9 +13,8 @@ import (
 // liftWarnings returns a warning for each rolled-back Artifact or release that a lift lets return.
 func (op *Operation) liftWarnings(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem) {
 	for _, r := range apply.ReturningArtifacts(ctx, view, lift) {
-		keep := holdAgain(view, r.Unit)
-		warning := r.Warning(fmt.Sprintf("release a fix of %s next, or keep the restored one with %s", r.Producer, keep.Command()))
-		warnings = append(warnings, warning.Explained(warning.Explanation.Offering(keep).Advising("or release a fix of `%s` next", r.Producer)))
+		e := r.Explain().Offering(holdAgain(view, r.Unit)).Advising("or release a fix of `%s` next", r.Producer)
+		warnings = append(warnings, e.UnitProblem(report.Warning, r.Unit))
 	}
 	pushed, err := op.warnOfPushedReleases(ctx, view, lift)
 	if err != nil {
@@ -40,10 +38,8 @@ func (op *Operation) warnOfPushedReleases(ctx context.Context, view *environment
 	}
 	comebacks, err := op.Apply.ComebacksAfter(ctx, view, lifted, candidate)
 	for _, c := range comebacks {
-		keep := holdAgain(view, c.Units...)
-		warnings = append(warnings, report.Problem{Severity: report.Warning, Message: c.Message("the next deployment of " + branch),
-			Fix:         fmt.Sprintf("revert or fix it on %s first, or keep the restored one with %s", branch, keep.Command()),
-			Explanation: c.Explain(report.Textf("the next deployment of `%s`", branch)).Offering(keep).Advising("or revert or fix it on `%s` first", branch)})
+		e := c.Explain(report.Textf("the next deployment of `%s`", branch)).Offering(holdAgain(view, c.Units...))
+		warnings = append(warnings, e.Advising("or revert or fix it on `%s` first", branch).Problem(report.Warning))
 	}
 	return warnings, err
 }

@@ -105,9 +105,9 @@ func (rep Reporter) PinnedInputs(state *observed.State, results []report.UnitRes
 	for i := range results {
 		r := &results[i]
 		for _, in := range state.OutdatedInputs(r.Unit, observed.LiftHold) {
-			text := "it keeps its values until the hold is lifted, although " + in.Change
-			r.Warn(text, report.Explain("this Unit keeps its old values until the hold is lifted").Quoting(in.Change).Concerning(r.Unit))
-			rep.Emit(report.Notef("WARN", "%s: %s", r.Unit, text))
+			e := report.Explain("this Unit keeps its old values until the hold is lifted").Quoting(in.Change).Concerning(r.Unit)
+			r.AddWarning(e)
+			rep.Emit(e.UnitProblem(report.Warning, r.Unit))
 		}
 	}
 }
@@ -115,14 +115,16 @@ func (rep Reporter) PinnedInputs(state *observed.State, results []report.UnitRes
 // HoldNotices returns a notice for each hold of a view, with the command that lifts it.
 func HoldNotices(view *environment.View) (notices []report.Problem) {
 	for _, h := range view.Holds {
-		notice := report.Problem{Severity: report.Notice, Message: h.Text(),
-			Fix: "when newer documents may be applied again, run " + h.LiftCommand() + " (" + holds.LiftInForm + ")"}
-		notices = append(notices, notice.Explained(explainHold(view, h).Offering(holds.List{h}.Remedy())))
+		e := explainHold(view, h).Offering(holds.List{h}.Remedy())
+		if h.IsRollback() {
+			e = e.Hinting("the rollback restored `%s`", report.Abbreviate(h.Target))
+		}
+		notices = append(notices, e.Problem(report.Notice))
 	}
 	return notices
 }
 
-// explainHold words a hold for the pages about its services.
+// explainHold returns the notice of a hold, which concerns its services.
 func explainHold(view *environment.View, h holds.Hold) *report.Explanation {
 	switch {
 	case h.All && len(h.Except) > 0:
@@ -186,16 +188,15 @@ func (rep Reporter) Problem(severity report.Severity, note report.Note) report.P
 	return note.Problem(severity)
 }
 
-// Refusal logs an error after a lead, and returns it as a finding for the run's report. word is the label of the log line.
-func (rep Reporter) Refusal(severity report.Severity, word, lead string, err error) report.Problem {
+// Refusal logs an error, and returns it as a finding for the run's report. word is the label of the log line.
+func (rep Reporter) Refusal(severity report.Severity, word string, err error) report.Problem {
 	e := cmp.Or(report.ExplanationOf(err), report.Explain("the deployment is refused").Quoting(err.Error()))
-	return rep.Problem(severity, report.Notef(word, "%s%s", lead, err).Explained(e))
+	return rep.Problem(severity, e.Note(word))
 }
 
 // Unconfirmed returns the warning for a run whose work is done and recorded, but whose last read of the branches has failed.
 func Unconfirmed(err error) report.Note {
-	return report.Notef("WARN", "every result is recorded, but the branches could not be read afterwards: %s", err).
-		Explained(report.Explain("every result is recorded, but the branches could not be read afterwards").Quoting(err.Error()))
+	return report.Explain("every result is recorded, but the branches could not be read afterwards").Quoting(err.Error()).Note("WARN")
 }
 
 // Fallbacks logs the dryFallback values in a planned document.

@@ -24,9 +24,8 @@ func (s *summary) approvalWarnings(units []report.UnitResult, order []string, re
 	a := approvals{known: s.known, reviewedLater: reviewedLater, reasons: map[string]string{}}
 	for _, name := range order {
 		if a.reasons[name] = a.reason(results[name]); a.reasons[name] != "" {
-			warning := report.Problem{Severity: report.Warning, Unit: name,
-				Message:     name + " will need approval for any change that is not shown here, because " + a.reasons[name],
-				Explanation: report.Explain("the plan of this Unit is incomplete, so a change that it does not show will need approval").Quoting(a.reasons[name])}
+			warning := report.Explain("the plan of this Unit is incomplete, so a change that it does not show will need approval").
+				Quoting(a.reasons[name]).UnitProblem(report.Warning, name)
 			s.report.Emit(warning)
 			warnings = append(warnings, warning)
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -72,17 +71,14 @@ func (l lag) correct(run *report.Run, log operation.Reporter) (omitted []string)
 			u.Forecast.Certainty = report.Approximate
 		}
 	}
-	text := "the planned commit is behind " + l.branch
 	e := report.Explain("this plan is not exact, because the planned commit is behind `%s`", l.branch).Advising("update the branch")
 	if len(omitted) > 0 {
-		text += "; the plan leaves out " + wording.Some(omitted, 5) + ", which the newer commits change"
 		e = e.Advising("the plan leaves out %s, which the newer commits change", report.Names(omitted))
 	}
 	if len(mixed) > 0 {
-		text += "; the plan of " + wording.Some(mixed, 5) + " may show newer changes as reverted, but the merge keeps them"
 		e = e.Advising("the plan of %s may show newer changes as reverted, but the merge keeps them", report.Names(mixed))
 	}
-	run.Problems = append(run.Problems, log.Problem(report.Warning, report.Notef("BEHIND", "%s; update the branch for an exact plan", text).Explained(e)))
+	run.Problems = append(run.Problems, log.Problem(report.Warning, e.Note("BEHIND")))
 	return omitted
 }
 

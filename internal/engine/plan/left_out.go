@@ -21,8 +21,7 @@ func (p *planning) addAfterLift(ctx context.Context, run *report.Run) {
 	}
 	var err error
 	if run.AfterLift, err = p.planAfterLift(ctx); err != nil {
-		note := report.Notef("HELD", "the changes on hold cannot be planned: %s", err).
-			Explained(report.Explain("the changes on hold cannot be planned").Quoting(err.Error()).Concerning(p.applier.LeftOut().Units()...))
+		note := report.Explain("the changes on hold cannot be planned").Quoting(err.Error()).Concerning(p.applier.LeftOut().Units()...).Note("HELD")
 		run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, note))
 	}
 }
@@ -88,8 +87,6 @@ func (p *planning) reportHolds(ctx context.Context, run *report.Run) {
 			u.Forecast.Held = true
 		}
 	}
-	warning := p.op.Report.Refusal(report.Warning, "HELD", "converge would stop at the new values of frozen Units: ", held)
-	e := held.Explain()
-	e.Fact = held.Holds.Explain("a hold will stop the deployment at the new values for %s", report.Names(held.Units)).Fact
-	run.Problems = append(run.Problems, warning.Explained(e))
+	e := held.ExplainAs("a hold will stop the deployment at the new values for %s", report.Names(held.Units))
+	run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, e.Note("HELD")))
 }

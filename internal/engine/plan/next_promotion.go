@@ -52,8 +52,7 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 		return nil, err
 	}
 	if err != nil {
-		note := report.Notef("NEXT", "the next promotion to %s cannot be planned: %s", p.scope.Environment, err).
-			Explained(report.Explain("the next promotion to `%s` cannot be planned", p.scope.Environment).Quoting(err.Error()))
+		note := report.Explain("the next promotion to `%s` cannot be planned", p.scope.Environment).Quoting(err.Error()).Note("NEXT")
 		run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, note))
 	}
 	return documents, nil
@@ -91,11 +90,10 @@ func (p *planning) heldUpstream(ctx context.Context, a *apply.Applier, run *repo
 		held, warnings, err = p.op.HeldUpstream(ctx, next)
 	}
 	if err != nil {
-		warnings = append(warnings, report.Problem{Severity: report.Warning, Message: "cannot check the holds of other environments: " + err.Error(),
-			Explanation: report.Explain("the holds of other environments could not be checked").Quoting(err.Error())})
+		warnings = append(warnings, report.Explain("the holds of other environments could not be checked").Quoting(err.Error()).Problem(report.Warning))
 	}
 	for _, warning := range warnings {
-		p.op.Report.Emit(report.Notef("HELD", "%s", warning.Message))
+		p.op.Report.Emit(report.Notef("HELD", "%s", warning))
 	}
 	run.Problems = append(run.Problems, warnings...)
 	return held

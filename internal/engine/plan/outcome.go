@@ -55,7 +55,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	reviewedLater := p.view.Gated() && (p.proposed == nil || p.proposed.chainView == nil)
 	run.Problems = append(run.Problems, s.approvalWarnings(run.Units, p.units().Schedule().Order(), reviewedLater)...)
 	if p.declined != nil {
-		run.Problems = append(run.Problems, op.Report.Refusal(report.Warning, "STALE", "converge would stop here: ", p.declined))
+		run.Problems = append(run.Problems, op.Report.Refusal(report.Warning, "STALE", p.declined))
 	}
 	run.Problems = append(run.Problems, p.applier.Findings()...)
 	op.Report.Finish(&run, start)

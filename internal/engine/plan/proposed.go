@@ -65,9 +65,8 @@ func (p *planning) propose(ctx context.Context, revision string) error {
 	err = p.followChain(ctx, commit)
 	if uncovered, ok := errors.AsType[*apply.UncoveredError](err); ok {
 		p.proposed.unverified = true
-		note := report.Notef("CHAIN", "the later levels of this change are not planned, because its approval record cannot be verified: %s",
-			uncovered).
-			Explained(report.Explain("the later steps of this change are not planned, because its approval cannot be verified").Folding(uncovered.Error()))
+		note := report.Explain("the later steps of this change are not planned, because its approval cannot be verified").
+			Folding(uncovered.Error()).Note("CHAIN")
 		p.proposed.problems = append(p.proposed.problems, p.op.Report.Problem(report.Warning, note))
 		return nil
 	}

@@ -70,17 +70,16 @@ func (p *planning) judgeAdoption(r *report.UnitResult) {
 	if r.Adoption == nil {
 		return
 	}
-	i := slices.Index(r.Warnings, r.Adoption.Text)
+	i := slices.Index(r.Warnings, r.Adoption.Warning.String())
 	mergeDeploys := !p.view.Gated() || p.proposed != nil
 	switch {
 	case i < 0: // the Unit has lost its plan
 	case r.Adoption.EmptyState && r.Outcome == report.Planned:
 		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
-		r.Fail(r.Adoption.Text)
+		r.Fail(r.Adoption.Warning.String())
 	case p.known.recorded && mergeDeploys:
-		r.Warnings = slices.Clone(r.Warnings)
-		r.Warnings[i] = r.Adoption.OnMerge
-		r.Explained = append(slices.Clip(r.Explained), report.Problem{Message: r.Adoption.OnMerge, Explanation: r.Adoption.MergeExplanation})
+		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
+		r.AddWarning(r.Adoption.OnMerge)
 	}
 }
 
@@ -92,8 +91,9 @@ func (p *planning) judgeFailure(r *report.UnitResult, graph *selection.Graph, af
 		return
 	}
 	if advice := p.view.Separation(graph, environment.Spread{Causes: []string{r.Unit}, Affected: affected}); advice != "" {
-		r.Warn(advice, report.Explain("the failure of this Unit also stops %s, in the same service", report.Names(affected)).Folding(advice))
-		p.op.Report.Emit(report.Notef("NOTE", "%s fails; %s", r.Unit, advice))
+		e := report.Explain("the failure of this Unit also stops %s, in the same service", report.Names(affected)).Folding(advice)
+		r.AddWarning(e)
+		p.op.Report.Emit(report.Notef("NOTE", "%s: %s", r.Unit, e))
 	}
 }
 
@@ -105,7 +105,7 @@ func (p *planning) tolerateFailure(r *report.UnitResult) {
 		r.Outcome = report.Skipped
 	}
 	r.Reason = reason.UnrelatedFailure.List()
-	r.Warn(r.Reason.String()+":\n"+r.Err, report.Explain("the plan of this Unit fails, but this pull request does not change its service").Quoting(r.Err))
+	r.AddWarning(report.Explain("the plan of this Unit fails, but this pull request does not change its service").Quoting(r.Err))
 	r.Err = ""
 	p.op.Report.Emit(report.Notef("NOTE", "%s: %s", r.Unit, r.Reason))
 }

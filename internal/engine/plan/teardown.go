@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -66,21 +65,17 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 		case r.DeleteWith == nil, r.Withdrawn() && !planned:
 		case !showsAll && len(plan.GuardedData) == 0:
 			if plan.Is(report.Failed) {
-				r.Warn("Its teardown may delete data and need approval, but the destroy plan failed:\n"+plan.Err,
-					report.Explain("destroying this Unit may delete data and need an approval, but the plan for that failed").Quoting(plan.Err))
+				r.AddWarning(report.Explain("destroying this Unit may delete data and need an approval, but the plan for that failed").Quoting(plan.Err))
 			}
 		case !planned:
-			r.Warn("Its teardown will need approval, because the Unit has a pending deployment.",
-				report.Explain("destroying this Unit will need an approval, because it has a pending deployment"))
+			r.AddWarning(report.Explain("destroying this Unit will need an approval, because it has a pending deployment"))
 		case plan.Is(report.Failed):
-			r.Warn("Its teardown will need approval, because the destroy plan failed:\n"+plan.Err,
-				report.Explain("destroying this Unit will need an approval, because the plan for that failed").Quoting(plan.Err))
+			r.AddWarning(report.Explain("destroying this Unit will need an approval, because the plan for that failed").Quoting(plan.Err))
 		default:
 			r.PlanText = plan.PlanText
 			r.NeededApproval, r.GuardedData = plan.NeededApproval, plan.GuardedData
 			if data := strings.Join(plan.GuardedData, ", "); data != "" {
-				r.Warn("Its teardown will need approval, because it deletes data: "+data,
-					report.Explain("destroying this Unit will need an approval, because that deletes data").Quoting(data))
+				r.AddWarning(report.Explain("destroying this Unit will need an approval, because that deletes data").Quoting(data))
 			}
 		}
 	}
@@ -145,11 +140,8 @@ func (p *planning) planDestroys(ctx context.Context, names []string, why reason.
 func (s *summary) blockedTeardowns(units []report.UnitResult) (warnings []report.Problem) {
 	for _, u := range units {
 		if consumers := s.known.next.External().Consumers[u.Unit]; u.Teardown() && len(consumers) > 0 {
-			warning := report.Problem{Severity: report.Warning, Unit: u.Unit,
-				Message: "the teardown of " + u.Unit + " will wait, because it is still needed by " + wording.List(consumers),
-				Fix:     "delete those consumers, or remove their references, and converge their environments",
-				Explanation: report.Explain("this Unit will not be destroyed while it is needed by %s", report.Names(consumers)).
-					Advising("delete those Units or remove their references, and deploy their environments")}
+			warning := report.Explain("this Unit will not be destroyed while it is still needed by %s", report.AllNames(consumers)).
+				Advising("delete those Units or remove their references, and deploy their environments").UnitProblem(report.Warning, u.Unit)
 			s.report.Emit(warning)
 			warnings = append(warnings, warning)
 		}

@@ -3,10 +3,8 @@ package plan
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -33,9 +31,7 @@ func (p *planning) warnOfIgnoredEdits(ctx context.Context, results []report.Unit
 		if slices.Contains(p.view.State.Deleting(), r.Unit) {
 			fix = "cancel the deletion and deploy them first"
 		}
-		const most = 10
-		message := fmt.Sprintf("its teardown ignores the changes to %s; to use them, %s", wording.Some(changed, most), fix)
-		r.Warn(message, report.Explain("destroying this Unit ignores the changes to %s", report.Names(changed)).Advising("to use them, %s", fix))
+		r.AddWarning(report.Explain("destroying this Unit ignores the changes to %s", report.Names(changed)).Advising("to use them, %s", fix))
 	}
 }
 

@@ -91,8 +91,7 @@ func (s sourcePicker) checkAllowed(ctx context.Context) (warnings []report.Note,
 	if s.order.publishes() || !slices.Contains(s.envs.target.Configuration.AllowedSources, s.envs.source.Environment) {
 		return nil, refusal
 	}
-	return []report.Note{report.Notef("WARN", "this promotion cannot be published: %s", refusal.Message).
-		Explained(report.Explain("this promotion will be refused").Quoting(refusal.Message))}, nil
+	return []report.Note{report.Explain("this promotion will be refused").Quoting(refusal.Message).Note("WARN")}, nil
 }
 
 // sourceRefusal returns the error for a source that is not allowed, or nil.

@@ -62,19 +62,15 @@ func (d description) redacted() []report.Note {
 func (d description) logUntested(found untested) (warnings []report.Problem) {
 	p := d.promotion
 	from := p.envs.source.Environment
-	consequence := "not proven in " + from
-	fact := report.Textf("this promotion has files that `%s` has not run", from)
+	fact := report.Explain("this promotion has files that `%s` has not run", from)
 	if p.content.release != nil {
-		consequence = "the deployment will need an approval"
-		fact = report.Textf("%s, so %s", fact, consequence)
+		fact = report.Explain("the deployment will need an approval")
 	}
 	for _, text := range found.files {
-		note := report.Notef("UNPROVEN", "%s (%s)", text, consequence).Explained(report.Explain("%s", fact).Quoting(text))
-		warnings = append(warnings, p.op.Report.Problem(report.Warning, note))
+		warnings = append(warnings, p.op.Report.Problem(report.Warning, fact.Quoting(text).Note("UNPROVEN")))
 	}
 	for _, text := range found.images {
-		problem := report.Problem{Severity: report.Warning, Message: text,
-			Explanation: report.Explain("this promotion builds an image again, and does not deploy the one that `%s` ran", from).Folding(text)}
+		problem := report.Explain("this promotion builds an image again, and does not deploy the one that `%s` ran", from).Folding(text).Problem(report.Warning)
 		p.op.Report.Emit(problem)
 		warnings = append(warnings, problem)
 	}

@@ -23,10 +23,8 @@ func (s sourcePicker) tightenEvidence(ctx context.Context, source *promotionsour
 	if s.order.publishes() {
 		return source.WithEvidenceOf(branch), nil, nil
 	}
-	warning := report.Notef("WARN",
-		"%s requires minimumEvidence: reconciled, so a Unit that is only MATERIALIZED in %s cannot be promoted", branch, from).
-		Explained(report.Explain("`%s` requires `minimumEvidence: reconciled`, so a Unit that is only rendered in `%s` cannot be promoted", branch, from))
-	return source, []report.Note{warning}, nil
+	warning := report.Explain("`%s` requires `minimumEvidence: reconciled`, so a Unit that is only rendered in `%s` cannot be promoted", branch, from)
+	return source, []report.Note{warning.Note("WARN")}, nil
 }
 
 // evidenceBranch returns the branch that requires more evidence of the source than the specification revision does, or "".

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -31,7 +32,7 @@ func plannedExclusions(planned *changeset.Promotion, view *environment.View) (ex
 		isMember := func(unit string) bool { return slices.Contains(recorded.Units, unit) }
 		units := slices.DeleteFunc(slices.Clone(unexplained), func(unit string) bool { return !isMember(unit) })
 		unexplained = slices.DeleteFunc(unexplained, isMember)
-		obstacle := selection.Obstacle{Cause: selection.NotReviewed, Reason: recorded.Reason}
+		obstacle := selection.Obstacle{Cause: selection.NotReviewed, Because: report.Quote(recorded.Reason)}
 		if recorded.OnHold {
 			obstacle.Cause = selection.Held
 		}

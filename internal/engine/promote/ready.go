@@ -3,7 +3,6 @@ package promote
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -59,7 +58,7 @@ func (c chooser) nextLeftOut(ctx context.Context, p *promotion) (selection.Exclu
 	for _, service := range services {
 		var obstacle selection.Obstacle
 		if service.Unmet != "" {
-			obstacle = selection.Obstacle{Cause: selection.NeedsOther, Reason: service.Unmet}
+			obstacle = selection.Obstacle{Cause: selection.NeedsOther, Because: report.Quote(service.Unmet)}
 		} else if check != nil {
 			var err error
 			if obstacle, err = check.obstacle(ctx, service); err != nil {
@@ -95,18 +94,18 @@ type notReadyError struct {
 }
 
 func (e notReadyError) Error() string {
-	return e.text(func(o selection.Obstacle) string { return o.Reason })
+	return e.text(selection.Obstacle.Reason)
 }
 
 // Brief implements report.BriefError.
 func (e notReadyError) Brief() string {
-	return e.text(func(o selection.Obstacle) string { return cmp.Or(o.Brief, o.Reason) })
+	return e.text(func(o selection.Obstacle) string { return cmp.Or(o.Brief, o.Reason()) })
 }
 
 func (e notReadyError) text(describe func(selection.Obstacle) string) string {
 	text := e.lead + describe(e.obstacle)
 	for i, service := range e.leftOut.Report() {
-		service.Reason = describe(e.leftOut[i].Obstacle)
+		service.Reason, service.Because = describe(e.leftOut[i].Obstacle), nil
 		text += "; " + service.String()
 	}
 	return text
@@ -163,25 +162,21 @@ func (c chooser) readUpstream(ctx context.Context) (*environment.View, error) {
 	return c.op.Environments.ReadWithHolds(ctx, c.envs.source, c.source.state.Desired, c.source.state.Observed)
 }
 
-// override returns the end of the reasons that apply only to a service which is not named. The name of an undeclared group may select
-// only some of its Units; see workset.Catalog.SelectRelease.
-func override(service selection.Service) string {
+// overridable returns an obstacle that applies only to a service which is not named. The name of an undeclared group may select only some
+// of its Units; see workset.Catalog.SelectRelease.
+func overridable(cause selection.Cause, service selection.Service, because *report.Explanation) selection.Obstacle {
 	if service.Stack || service.Declared || len(service.Units) == 1 {
-		return " (name the service to promote it anyway)"
+		return selection.Obstacle{Cause: cause, Because: because.Advising("to promote it anyway, select the service by name")}
 	}
-	return " (name the Units " + strings.Join(service.Units, ",") + " to promote it anyway)"
+	return selection.Obstacle{Cause: cause, Because: because.Advising("to promote it anyway, select the Units `%s`", strings.Join(service.Units, ","))}
 }
-
-// overrideAdvice says the same on a page. It takes the service's Units, separated by commas.
-const overrideAdvice = "to promote it anyway, select the Units `%s`"
 
 // obstacle returns the reason why a service is not ready, if there is one.
 func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Service) (selection.Obstacle, error) {
 	for _, name := range service.Counterparts {
 		if h := r.upstream.Origins().Hold(name); h.RolledBack {
-			reason := fmt.Sprintf("%s has rolled back %s (%s)", r.from, name, h.Rollbacks[len(h.Rollbacks)-1].Reason)
 			because := report.Explain("`%s` has rolled back `%s`", r.from, name).Quoting(h.Rollbacks[len(h.Rollbacks)-1].Reason)
-			return selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason, Because: because}, nil
+			return selection.Obstacle{Cause: selection.HeldUpstream, Because: because}, nil
 		}
 	}
 	if obstacle := r.unclean(service); obstacle.Cause != selection.NoCause {
@@ -192,19 +187,13 @@ func (r *readiness) obstacle(ctx context.Context, service promotioncontent.Servi
 			continue
 		}
 		if commits, err := r.tried(ctx, name); commits != "" || err != nil {
-			reason := fmt.Sprintf("%s runs %s, which %s lacks; merge them into %[3]s first", r.from, commits, r.in.policy.Branch)
 			because := report.Explain("`%s` runs commits that `%s` lacks", r.from, r.in.policy.Branch).Quoting(commits).
-				Advising("merge them into `%s` first", r.in.policy.Branch).
-				Advising(overrideAdvice, strings.Join(service.Units, ","))
-			return selection.Obstacle{Cause: selection.Unmerged, Reason: reason + override(service.Service), Because: because}, err
+				Advising("merge them into `%s` first", r.in.policy.Branch)
+			return overridable(selection.Unmerged, service.Service, because), err
 		}
 		if lost, err := r.in.lost(ctx, name); lost.commits != "" || err != nil {
-			keep := r.keepAdvice(lost)
-			reason := fmt.Sprintf("%s would lose %s, which %s does not run; %s", name, lost.commits, r.from, keep)
-			because := report.Explain("`%s` would lose commits that `%s` does not run", name, r.from).Quoting(lost.commits).
-				Advising("%s", keep).
-				Advising(overrideAdvice, strings.Join(service.Units, ","))
-			return selection.Obstacle{Cause: selection.LosesCommits, Reason: reason + override(service.Service), Because: because}, err
+			because := report.Explain("`%s` would lose commits that `%s` does not run", name, r.from).Quoting(lost.commits).Advising("%s", r.keepAdvice(lost))
+			return overridable(selection.LosesCommits, service.Service, because), err
 		}
 	}
 	return r.returning(ctx, service.Service)
@@ -226,15 +215,11 @@ func (r *readiness) unclean(service promotioncontent.Service) (first selection.O
 			continue
 		}
 		if r.failed(status.Unit) {
-			return selection.Obstacle{Cause: selection.NotPassed, Reason: fmt.Sprintf("%s failed in %s", status.Unit, r.from),
-				Because: report.Explain("`%s` failed in `%s`", status.Unit, r.from)}
+			return selection.Obstacle{Cause: selection.NotPassed, Because: report.Explain("`%s` failed in `%s`", status.Unit, r.from)}
 		}
 		if first.Cause == selection.NoCause {
-			text := func(why string) string {
-				return fmt.Sprintf("%s is not clean in %s (%s)", status.Unit, r.from, why)
-			}
-			first = selection.Obstacle{Cause: selection.NotPassed, Reason: text(status.Reason.String()), Brief: text(status.Reason.Quoted()),
-				Because: report.Explain("`%s` has yet to deploy `%s`", r.from, status.Unit).Folding(status.Reason.String())}
+			e := report.Explain("`%s` has yet to deploy `%s`", r.from, status.Unit)
+			first = selection.Obstacle{Cause: selection.NotPassed, Because: e.Folding(status.Reason.String()), Brief: e.Folding(status.Reason.Quoted()).String()}
 		}
 	}
 	return first

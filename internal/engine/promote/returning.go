@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -70,7 +69,7 @@ func (in *incoming) isHotfix(ctx context.Context) (bool, error) {
 func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, err error) {
 	returns, _, err := in.findReturns(ctx)
 	for _, c := range apply.Comebacks(in.view.Environment, returns) {
-		notes = append(notes, report.Notef("RETURNS", "%s", c.Message("this")).Explained(c.Explain(report.Textf("this promotion"))))
+		notes = append(notes, c.Explain(report.Textf("this")).Note("RETURNS"))
 	}
 	return notes, err
 }
@@ -91,9 +90,8 @@ func (r *readiness) returning(ctx context.Context, service selection.Service) (s
 			return selection.Obstacle{}, err
 		}
 		if !fixed {
-			reason := "it would get " + apply.DescribeRelease(r.in.view.Environment, back.Rollback)
-			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override(service),
-				Because: apply.ExplainReturn(report.Textf("it would get"), r.in.view.Environment, back.Rollback).Advising(overrideAdvice, strings.Join(service.Units, ","))}, nil
+			because := report.Explain("it would get %s", apply.DescribeRelease(r.in.view.Environment, back.Rollback))
+			return overridable(selection.Returns, service, because.Quoting(back.Rollback.Reason)), nil
 		}
 	}
 	return selection.Obstacle{}, nil

@@ -108,7 +108,7 @@ func (op *Operation) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) 
 	}
 	for _, unit := range r.Units {
 		if !slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.Unit == unit }) {
-			run.Problems = append(run.Problems, op.Report.Problem(report.Notice, notLeased(s, unit)))
+			run.Problems = append(run.Problems, op.Report.Problem(report.Notice, notLeased(unit)))
 		}
 	}
 	run.Result = report.ResultOf(report.OpRecover, run.Units)
@@ -214,7 +214,6 @@ func by(who string) string {
 	return "by " + who
 }
 
-func notLeased(s *environment.Scope, unit string) report.Note {
-	return report.Notef("KEEP", "%s: Unit %s is not leased; nothing to recover", s.Leases.Ref(), unit).
-		Explained(report.Explain("`%s` is not locked, so there is nothing to recover", unit))
+func notLeased(unit string) report.Note {
+	return report.Explain("`%s` is not locked, so there is nothing to recover", unit).Note("KEEP")
 }

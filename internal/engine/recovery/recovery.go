@@ -52,7 +52,7 @@ func (op *Operation) RecoverEffectLease(ctx context.Context, r RecoverRequest) (
 	case err != nil:
 		return "", err
 	case revision == "":
-		op.Report.Emit(notLeased(s, r.Unit))
+		op.Report.Emit(notLeased(r.Unit))
 	default:
 		op.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
 			Message: "Recover abandoned effect lease for " + r.Unit})

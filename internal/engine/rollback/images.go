@@ -162,9 +162,8 @@ func (c *imageCheck) rehearse(ctx context.Context, view *environment.View, resto
 }
 
 func (c *imageCheck) warn(image pinnedImage, consequence string) {
-	c.warnings = append(c.warnings, report.Problem{Severity: report.Warning, Unit: image.unit,
-		Message:     fmt.Sprintf("%s needs %s, which is gone from its registry; %s", image.unit, image.uri, consequence),
-		Explanation: report.Explain("this Unit needs the image `%s`, which is gone from its registry", image.uri).Quoting(consequence)})
+	e := report.Explain("this Unit needs `%s`, which is gone from its registry", image.uri).Quoting(consequence)
+	c.warnings = append(c.warnings, e.UnitProblem(report.Warning, image.unit))
 }
 
 // refusal returns the error for an image that none of the producers restores.

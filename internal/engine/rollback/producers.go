@@ -46,11 +46,9 @@ func (b *Builder) acceptsProducer(ctx context.Context, view *environment.View, n
 		return false, err
 	}
 	if obstacle != "" {
-		b.skippedProducers = append(b.skippedProducers, report.Problem{Severity: report.Warning, Unit: name,
-			Message: fmt.Sprintf("%s is not rolled back with the Units that read its Artifacts, because %s", name, obstacle),
-			Fix:     "keep the hold until you release the fix with --lift-hold",
-			Explanation: report.Explain("this Unit is not rolled back with the Units that use its build").Quoting(obstacle).
-				Advising("keep the hold until you release the fix")})
+		e := report.Explain("this Unit is not rolled back with the Units that use its build").Quoting(obstacle).
+			Advising("keep the hold until you release the fix").Hinting("%s lifts it with that release", report.Option("lift-hold"))
+		b.skippedProducers = append(b.skippedProducers, e.UnitProblem(report.Warning, name))
 	}
 	return obstacle == "", nil
 }

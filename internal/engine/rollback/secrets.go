@@ -83,10 +83,9 @@ func (s olderSecrets) facts() (facts []report.Fact) {
 func (op *Operation) warnAboutSecrets(older olderSecrets, results []report.UnitResult) {
 	for i := range results {
 		if r := &results[i]; len(older[r.Unit]) > 0 {
-			text := "the rollback restores older SOPS secrets from " + wording.List(older[r.Unit]) + "; check that they are still valid"
-			r.Warn(text, report.Explain("the rollback restores older SOPS secrets from %s", report.Names(older[r.Unit])).
-				Advising("check that they are still valid"))
-			op.Report.Emit(report.Notef("WARN", "%s: %s", r.Unit, text))
+			e := report.Explain("the rollback restores older SOPS secrets from %s", report.AllNames(older[r.Unit])).Advising("check that they are still valid")
+			r.AddWarning(e)
+			op.Report.Emit(e.UnitProblem(report.Warning, r.Unit))
 		}
 	}
 }

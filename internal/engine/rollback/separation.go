@@ -23,5 +23,5 @@ func (b *Builder) separationWarnings(view *environment.View) []report.Problem {
 	}
 	others := slices.DeleteFunc(affected, func(name string) bool { return slices.Contains(b.request.Units, name) })
 	e := report.Explain("the rollback also restores %s, which the environment does not separate from the selected Units", report.Names(others)).Folding(advice)
-	return []report.Problem{{Severity: report.Warning, Message: advice, Explanation: e}}
+	return []report.Problem{e.Problem(report.Warning)}
 }

@@ -137,29 +137,22 @@ func (b *Builder) omissions() (texts []string) {
 func (b *Builder) omissionNotices() (notices []report.Problem) {
 	target := report.Abbreviate(b.Target.Revision())
 	for _, name := range slices.Sorted(maps.Keys(b.leftOut)) {
-		notice := report.Problem{Severity: report.Notice, Unit: name}
+		var e *report.Explanation
 		switch b.leftOut[name] {
 		case newer:
-			notice.Message = fmt.Sprintf("%s did not exist at %s, and stays as it is", name, target)
-			notice.Fix = "if it needs the release that is rolled back, remove it"
-			notice.Explanation = report.Explain("this Unit did not exist in the restored release, and stays as it is").Advising("%s", notice.Fix)
+			e = report.Explain("this Unit did not exist at `%s`, and stays as it is", target).
+				Advising("if it needs the release that is rolled back, remove it")
 		case undeployed:
-			notice.Message = fmt.Sprintf("%s was never deployed as %s has it, and stays as it is", name, target)
-			notice.Fix = "if it needs the release that is rolled back, roll it back to another revision"
-			notice.Explanation = report.Explain("the version that the restored release has of this Unit was never deployed, so it stays as it is").
-				Advising("%s", notice.Fix)
+			e = report.Explain("this Unit was never deployed as `%s` has it, and stays as it is", target).
+				Advising("if it needs the release that is rolled back, roll it back to another revision")
 		case stackDeleted:
-			notice.Message = fmt.Sprintf("%s does not return, because its Stack has been deleted since %s", name, target)
-			notice.Fix = "to bring the Stack back, restore its document and deploy it"
-			notice.Explanation = report.Explain("this Unit does not return, because its service has been deleted").
+			e = report.Explain("this Unit does not return, because its service has been deleted since `%s`", target).
 				Advising("to bring it back, restore its document and deploy it")
 		case needsDeleted:
-			notice.Message = fmt.Sprintf("%s stays as it is, because at %s it depended on a Stack that has been deleted", name, target)
-			notice.Fix = "roll it back to a later revision"
-			notice.Explanation = report.Explain("this Unit stays as it is, because in the restored release it depended on a service that has been deleted").
-				Advising("%s", notice.Fix)
+			e = report.Explain("this Unit stays as it is, because at `%s` it depended on a service that has been deleted", target).
+				Advising("roll it back to a later revision")
 		}
-		notices = append(notices, notice)
+		notices = append(notices, e.UnitProblem(report.Notice, name))
 	}
 	return append(notices, b.skippedProducers...)
 }

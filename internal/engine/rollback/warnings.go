@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -61,11 +60,8 @@ func (b *Builder) bypassWarnings(view *environment.View, restored *observed.Stat
 		producers := slices.Concat(selection.Desired(restored, name).Producers, restored.Unit(name).ExternalProducers())
 		producers = slices.DeleteFunc(producers, func(producer string) bool { return b.restores(producer) || !isUnfinished(restored, producer) })
 		if len(producers) > 0 {
-			warnings = append(warnings, report.Problem{Severity: report.Warning, Unit: name,
-				Message: fmt.Sprintf("%s does not wait for %s, whose last change is not deployed", name, wording.All(producers)),
-				Fix:     "check that the restored values still work",
-				Explanation: report.Explain("this Unit does not wait for %s, whose last change is not deployed", report.Names(producers)).
-					Advising("check that the restored values still work")})
+			e := report.Explain("this Unit does not wait for %s, whose last change is not deployed", report.AllNames(producers))
+			warnings = append(warnings, e.Advising("check that the restored values still work").UnitProblem(report.Warning, name))
 		}
 	}
 	return warnings

@@ -138,7 +138,7 @@ func (c *check) approvalOf(approved, withConsumers []string) Approval {
 	objections := slices.Concat(c.verdict.Withdrawn, c.verdict.Held)
 	for _, service := range c.verdict.LeaveOut {
 		for _, unit := range service.Units {
-			add(&objections, unit, service.Reason)
+			add(&objections, unit, service.Reason())
 		}
 	}
 	for _, unit := range withConsumers {

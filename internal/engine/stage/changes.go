@@ -205,15 +205,14 @@ func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *tar
 	if passed || err != nil {
 		return err
 	}
-	reason := t.name + " has not deployed this version of " + u.name
-	add(&c.verdict.Untested, ch.name, reason)
+	because := report.Explain("`%s` has not deployed this version of `%s`", t.name, u.name)
+	add(&c.verdict.Untested, ch.name, because.String())
 	switch {
 	case !t.policy.Independent() && !c.hasOtherBuild(ch, t, u):
 	case c.own.policy.Independent():
-		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.NotPassed, Reason: reason,
-			Because: report.Explain("`%s` has not deployed this version of `%s`", t.name, u.name)})
+		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.NotPassed, Because: because})
 	default:
-		add(&c.verdict.Held, ch.name, reason+", and the services of "+c.own.name+" are not independent")
+		add(&c.verdict.Held, ch.name, because.String()+", and the services of "+c.own.name+" are not independent")
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package stage
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -41,8 +40,7 @@ func (c *check) followHolds(ctx context.Context, own *release, ch change, u held
 		return unrelated, err
 	}
 	if c.own.policy.Independent() {
-		reason := fmt.Sprintf("it is held in %s (%s)", u.in.name, u.lastHold().Reason)
-		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason, Remedy: new(u.holds.Remedy()),
+		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.HeldUpstream, Remedy: new(u.holds.Remedy()),
 			Because: u.holds.Explain("it is on hold in `%s`", u.in.name)})
 		c.adviseOfHold(ch, u)
 	}

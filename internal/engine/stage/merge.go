@@ -3,10 +3,8 @@ package stage
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -44,8 +42,7 @@ func (op *Operation) MarkHeld(ctx context.Context, documents apply.Request, earl
 		for _, u := range plan.Units {
 			u.Forecast.Held = u.Forecast.Held || slices.Contains(stopped.units, u.Unit)
 		}
-		fact := fmt.Sprintf("a hold in the earlier stage %s (%s) stops the changes to %s", t.name, stopped.holds[0].Reason, wording.Some(stopped.units, 5))
-		warnings = append(warnings, stopped.warning(fact, report.Textf("the earlier stage `%s`", t.name)))
+		warnings = append(warnings, stopped.warning(report.Textf("the earlier stage `%s`", t.name)))
 	}
 	return warnings, nil
 }
@@ -73,11 +70,10 @@ func (s stoppage) and(more stoppage) stoppage {
 	return s
 }
 
-// warning returns a fact with the remedy that lifts the holds. place names their environment for a page.
-func (s stoppage) warning(fact string, place report.Text) report.Problem {
-	warning := report.Problem{Severity: report.Warning, Message: fact, Fix: "to lift it: " + s.holds.LiftCommand()}
+// warning returns the warning about the stoppage. place names the environment of the holds.
+func (s stoppage) warning(place report.Text) report.Problem {
 	e := s.holds.Explain("a hold in %s stops the changes to %s", place, report.Names(s.units))
-	return warning.Explained(e.Offering(s.holds.Remedy()).Concerning(s.units...))
+	return e.Offering(s.holds.Remedy()).Concerning(s.units...).Problem(report.Warning)
 }
 
 func (t *target) hasHolds() bool { return len(t.view.Holds) > 0 }

@@ -2,10 +2,8 @@ package stage
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
@@ -28,9 +26,7 @@ func (op *Operation) HeldUpstream(ctx context.Context, p plan.NextPromotion) ([]
 	if err != nil || len(stopped.units) == 0 || len(stopped.holds) == 0 {
 		return nil, nil, err
 	}
-	first := stopped.holds[0]
-	fact := fmt.Sprintf("a hold in %s (%s) stops the changes to %s", first.Environment, first.Reason, wording.Some(stopped.units, 5))
-	return stopped.units, []report.Problem{stopped.warning(fact, report.Textf("`%s`", first.Environment))}, nil
+	return stopped.units, []report.Problem{stopped.warning(report.Textf("`%s`", stopped.holds[0].Environment))}, nil
 }
 
 // An upstream is one HeldUpstream in progress.

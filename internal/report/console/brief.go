@@ -32,7 +32,6 @@ type briefState struct {
 	afterQuote  bool                      // the last line is a tool's output or plan
 	said        map[string]bool           // the notes and problems
 	warnings    []string                  // the texts of the warning notes
-	hold        string                    // the description of the last hold, which a refusal quotes
 	plans       map[string]string         // the last plan of each Unit
 	outcomes    map[string]report.Outcome // the last general outcome of each Unit in the current run
 	stopped     reason.Stopped            // the failed and blocked Units
@@ -146,12 +145,7 @@ func (t *Terminal) briefNote(to stream, n report.Note) {
 	t.printed.event(n)
 	n.Word, n.Text = cmp.Or(n.BriefWord, n.Word), cmp.Or(n.Brief, n.Text)
 	if n.Warning {
-		if t.brief.hold != "" {
-			n.Text = strings.Replace(n.Text, report.QuoteHold(t.brief.hold), ", despite the hold above", 1)
-		}
 		t.brief.warnings = append(t.brief.warnings, n.Text)
-	} else if n.Word == report.LabelHeld {
-		t.brief.hold = n.Text
 	}
 	switch {
 	case n.Word == report.LabelOutput:

@@ -43,9 +43,6 @@ func TestBriefOutput(t *testing.T) {
     NOTE     new: an unknown label`},
 		{"a later run repeats neither heading nor warning", events{risk, report.RunStarted{Operation: "converge"}, risk}, `
     WARN     unmerged db: main lacks it`},
-		{"a refusal refers to its hold", events{report.Notef("HELD", "prod is frozen"), report.Notef("HELD", "db would change, and prod is frozen").AsWarning()}, `
-    HELD     prod is frozen
-    HELD     db would change, despite the hold above`},
 		{"only a hold is HELD", events{report.LeftOut{Service: "a", Reason: "it is on hold", OnHold: true}.Note(), unproven.Note(),
 			report.RunFinished{Run: report.Run{Operation: "converge", Result: report.RunHeld, LeftOut: []report.LeftOut{unproven}}}}, `
     HELD     a is left out: it is on hold

@@ -46,7 +46,7 @@ func ReadPlan(r io.Reader) (report.Run, error) {
 			return report.Run{}, errors.New("the plan has a problem of an unknown severity")
 		}
 		if p.IsUnreviewed() {
-			run.Problems[i].Explanation = report.Unreviewed().Explanation
+			run.Problems[i] = report.Unreviewed()
 		}
 	}
 	if run.Units, err = resultsOf(in.Units); err != nil {

@@ -33,7 +33,7 @@ func TestPageOfAnEmptiedPromotion(t *testing.T) {
 		},
 		"a declined promotion keeps its other remedy": {
 			run: report.Run{Operation: report.OpPromote, Result: report.RunHeld, Stopped: true,
-				Problems: []report.Problem{report.Problem{Severity: report.Warning}.Explained(report.Explain("the branch stays as it is").Offering(lift, others))}},
+				Problems: []report.Problem{report.Explain("the branch stays as it is").Offering(lift, others).Problem(report.Warning)}},
 			want:   []string{"1 service is on hold\n", "To promote the other changes, run `gitopsctr promote --environment prod --unit web`."},
 			absent: []string{"the branch stays"},
 		},

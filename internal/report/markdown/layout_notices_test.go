@@ -12,13 +12,13 @@ func TestNoticeIsAFactAndThenItsRemedy(t *testing.T) {
 	t.Parallel()
 	lift := remedy.Remedy{Operation: remedy.LiftHold, Environment: "prod", Holds: []string{"a1"}}
 	warning := func(e *report.Explanation) report.Problem {
-		return report.Problem{Severity: report.Warning, Message: "the text of the log", Explanation: e}
+		return e.Problem(report.Warning)
 	}
 	for name, c := range map[string]struct {
 		problem report.Problem
 		want    string
 	}{
-		"all parts": {warning(report.Explain("`a` and `b` wait").Quoting("slow", "wrong").Offering(lift).Advising("or set `x`").Folding("more")),
+		"all parts": {warning(report.Explain("`a` and `b` wait").Quoting("slow", "wrong").Offering(lift).Advising("or set `x`").Hinting("or pass a flag").Folding("more")),
 			"- **Warning:** `a` and `b` wait\n  > slow\n  >\n  > wrong\n" +
 				"  - To lift the hold, run `gitopsctr lift-hold --environment prod --hold a1`\n  - Or set `x`\n\n" +
 				"  <details><summary>Details</summary>\n\n  More\n\n  </details>\n"},
@@ -31,13 +31,13 @@ func TestNoticeIsAFactAndThenItsRemedy(t *testing.T) {
 		"a backtick in prose starts no code": {warning(report.Explain("%s, so `app` waits", "it`s late")), "it&#96;s late, so `app` waits\n"},
 		"a secret is redacted in each part": {warning(report.Explain("`canary` waits").Quoting("canary").Advising("set canary").Folding("a canary")),
 			"`X` waits\n  > X\n  - Set X\n\n  <details><summary>Details</summary>\n\n  A X\n"},
-		"a driver's warning is quoted": {warning(report.FromTool("it is deprecated")), "- **Warning:** the Unit reports\n  > it is deprecated\n"},
+		"a driver's warning is quoted": {warning(report.Quote("it is deprecated")), "- **Warning:** the Unit reports\n  > it is deprecated\n"},
 		"a warning without an Explanation": {report.Problem{Severity: report.Warning, Message: "it is unused", Fix: "remove it"},
 			"- **Warning:** it is unused\n  - Remove it\n"},
 	} {
 		run := report.Run{Operation: report.OpConverge, Environment: "prod", Problems: []report.Problem{c.problem}}
 		run = report.MaskedRun(run, strings.NewReplacer("canary", "X").Replace)
-		if got := Comment(run, Options{}); !strings.Contains(got, c.want) || strings.Contains(got, "the text of the log") {
+		if got := Comment(run, Options{}); !strings.Contains(got, c.want) {
 			t.Errorf("%s: want %q in:\n%s", name, c.want, got)
 		}
 	}
@@ -47,7 +47,7 @@ func TestPageOmitsTheNoticesOfOtherServices(t *testing.T) {
 	t.Parallel()
 	const fact = "something is wrong"
 	about := func(units ...string) report.Problem {
-		return report.Problem{Severity: report.Warning, Explanation: report.Explain(fact).Concerning(units...)}
+		return report.Explain(fact).Concerning(units...).Problem(report.Warning)
 	}
 	units := func(name string) []report.UnitResult {
 		return []report.UnitResult{{Unit: name, Outcome: report.Unchanged}}

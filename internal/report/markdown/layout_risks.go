@@ -73,14 +73,29 @@ func (l layout) problems() (risks, remarks section) {
 	return risks, remarks
 }
 
-// withoutRepeats removes the notices that a warning includes, as the warning about a hold's effect includes the hold.
+// withoutRepeats removes the notice of a hold if a warning about its effect offers to lift it.
 func withoutRepeats(problems []report.Problem) []report.Problem {
-	return slices.DeleteFunc(slices.Clone(problems), func(p report.Problem) bool {
-		includes := func(other report.Problem) bool {
-			return other.Severity == report.Warning && strings.Contains(other.Message, p.Message)
+	var warnedOf []string
+	for _, p := range problems {
+		if p.Severity == report.Warning {
+			warnedOf = append(warnedOf, liftedBy(p)...)
 		}
-		return p.Severity == report.Notice && slices.ContainsFunc(problems, includes)
+	}
+	return slices.DeleteFunc(slices.Clone(problems), func(p report.Problem) bool {
+		holds := liftedBy(p)
+		return p.Severity == report.Notice && len(holds) == 1 && slices.Contains(warnedOf, holds[0])
 	})
+}
+
+// liftedBy returns the IDs of the holds that the remedies of a problem lift.
+func liftedBy(p report.Problem) (holds []string) {
+	if p.Explanation == nil {
+		return nil
+	}
+	for _, r := range p.Explanation.Remedies {
+		holds = append(holds, r.Holds...)
+	}
+	return holds
 }
 
 // problem renders a fact, followed by the places that have it and by its remedies.

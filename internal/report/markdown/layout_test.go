@@ -153,12 +153,15 @@ func TestDeletionSteps(t *testing.T) {
 	}
 }
 
-func TestNoticeThatAWarningQuotesIsLeftOut(t *testing.T) {
+func TestNoticeOfAHoldThatAWarningLiftsIsLeftOut(t *testing.T) {
 	t.Parallel()
+	lift := func(holds ...string) remedy.Remedy {
+		return remedy.Remedy{Operation: remedy.LiftHold, Environment: "dev", Holds: holds}
+	}
 	got := Comment(report.Run{Operation: "plan", Problems: []report.Problem{
-		{Severity: report.Warning, Message: "web is left out: dev is on hold (audit); lift it"},
-		{Severity: report.Notice, Message: "dev is on hold (audit)"},
-		{Severity: report.Notice, Message: "dev is on hold (incident)"},
+		report.Explain("web is left out: dev is on hold (audit)").Offering(lift("0a", "1a")).Problem(report.Warning),
+		report.Explain("dev is on hold (audit)").Offering(lift("1a")).Problem(report.Notice),
+		report.Explain("dev is on hold (incident)").Offering(lift("2b")).Problem(report.Notice),
 	}}, Options{})
 	if strings.Count(got, "(audit)") != 1 || strings.Count(got, "(incident)") != 1 {
 		t.Errorf("want each hold once, got:\n%s", got)

@@ -76,9 +76,6 @@ func (l List) ChangedBy(lift Lift) List {
 	})
 }
 
-// LiftInForm tells users of the generated workflow how to run a LiftCommand.
-const LiftInForm = "in the workflow's form: lift-hold, with the ID as revision"
-
 // Remedy returns the operation that lifts these holds of one environment, and no later ones.
 func (l List) Remedy() remedy.Remedy {
 	return remedy.Remedy{Operation: remedy.LiftHold, Environment: l[0].Environment, Holds: l.IDs()}

@@ -20,15 +20,21 @@ type Exclusion struct {
 // An Obstacle is the reason why a service cannot be released. The zero value means that it can.
 type Obstacle struct {
 	Cause Cause
-	// Reason completes the sentence "SERVICE is left out: ". Remedy removes the cause, and may be nil.
-	Reason string
-	Remedy *remedy.Remedy
-	// Because words the Reason for a page: its Fact completes "SERVICE is left out, because ". Without it, a page quotes the Reason.
+	// Because completes the sentence "SERVICE is left out: ". Remedy removes the cause, and may be nil.
 	Because *report.Explanation
-	// Brief, if set, replaces Reason in the brief output of a terminal.
+	Remedy  *remedy.Remedy
+	// Brief, if set, replaces the Reason in the brief output of a terminal.
 	Brief string
 	// Separation says how to release the Units that only share a producer with the cause, or is "".
 	Separation string
+}
+
+// Reason returns the text of Because, or "" for the zero value.
+func (o Obstacle) Reason() string {
+	if o.Because == nil {
+		return ""
+	}
+	return o.Because.String()
 }
 
 // A Cause is a kind of Obstacle. Upstream is the source of a promotion, or an earlier stage.
@@ -65,7 +71,7 @@ func Unreviewed(units []string, reason string) Exclusions {
 	if len(units) == 0 {
 		return nil
 	}
-	return Obstacle{Cause: NotReviewed, Reason: reason}.Exclude(Service{Name: units[0], Units: units})
+	return Obstacle{Cause: NotReviewed, Because: report.Quote(reason)}.Exclude(Service{Name: units[0], Units: units})
 }
 
 // With returns the exclusions together with more, sorted by service. A service keeps its first obstacle, and one without Units is ignored.
@@ -102,7 +108,7 @@ func (e Exclusions) Set() desired.LeftOut { return desired.LeaveOut(e.Units()) }
 // Report returns the exclusions as a run reports them.
 func (e Exclusions) Report() (services []report.LeftOut) {
 	for _, service := range e {
-		services = append(services, report.LeftOut{Service: service.Name, Units: service.Units, Reason: service.Reason, Remedy: service.Remedy,
+		services = append(services, report.LeftOut{Service: service.Name, Units: service.Units, Reason: service.Reason(), Remedy: service.Remedy,
 			Because: service.Because, Separation: service.Separation, OnHold: service.Cause == Held || service.Cause == HeldUpstream})
 	}
 	return services

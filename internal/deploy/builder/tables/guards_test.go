@@ -67,21 +67,21 @@ func TestOlderSource(t *testing.T) {
 			Name:  "older files",
 			Given: "checkout main v1",
 			Skips: "converge -e dev --yes",
-			Says:  "is older than the applied commit: Unit db on gitopsctr/desired/dev comes from the newer commit",
-			Allows: `converge -e dev --yes --allow-older-source; prints is applied on purpose (--allow-older-source); live dev/db v1
+			Says:  "is not deployed, because db already has the newer commit",
+			Allows: `converge -e dev --yes --allow-older-source; prints on purpose: --allow-older-source; live dev/db v1
 				show desired/dev; prints Older-Source-Than: ${v2} (--allow-older-source); checkout main; deploy dev
 				live dev/db v2`,
 		}, {
 			Name:   "older files on a branch without trailers",
 			Given:  "checkout desired/dev; squash; checkout main v1",
 			Skips:  "converge -e dev --yes",
-			Says:   "Unit db on gitopsctr/desired/dev comes from the newer commit",
+			Says:   "db already has the newer commit",
 			Allows: "checkout main; release db v1; deploy dev; live dev/db v1",
 		}, {
 			Name:  "an older document without files",
 			Given: "write job.yaml " + job + "; tag old; replace job.yaml 0 1; push; apply -e dev -f job.yaml",
 			Skips: "apply -e dev -f job.yaml --source-revision old",
-			Says:  "Unit job on gitopsctr/desired/dev comes from the newer commit",
+			Says:  "job already has the newer commit",
 			Allows: `release db v3; tag v3; replace job.yaml exit return; push; apply -e dev -f job.yaml
 				deploy dev --authored --source-revision v3 --unit db; live dev/db v3`,
 		}, {
@@ -90,37 +90,37 @@ func TestOlderSource(t *testing.T) {
 				deploy dev -f deployment/environments/dev/units/app.yaml --source-revision three; live dev/app v1
 				show desired/dev; prints Source-Revision: ${three} Newest-Source-Revision: ${four}`,
 			Skips:  "converge -e dev --yes --authored --source-revision three",
-			Says:   "is older than the applied commit: Unit db",
+			Says:   "is not deployed, because db already has the newer commit",
 			Allows: "deploy dev; omits STALE",
 		}, {
 			Name:   "an older list of a partition's members",
 			Given:  "unit dev/late; deploy dev --authored --partition all",
 			Skips:  "converge -e dev --yes --authored --partition all --source-revision v2",
-			Says:   "is older than the applied commit: Unit late",
+			Says:   "is not deployed, because late already has the newer commit",
 			Allows: "remove dev/late; deploy dev --authored --partition all; live dev/late none",
 		}, {
 			Name:   "an older commit after a rollback",
 			Given:  "release db v3; deploy dev; rollback -e dev --to v2 --reason bad --converge --yes",
 			Skips:  "apply -e dev --authored --lift-hold --source-revision v1",
-			Says:   "is older than the applied commit",
+			Says:   "is not deployed, because …already has the newer commit",
 			Allows: "apply -e dev --authored --lift-hold; prints RESULT PUBLISHED",
 		}, {
 			Name:   "an older promotion",
 			Given:  "commit; push; promote -e prod; checkout main v2",
 			Skips:  "promote -e prod",
-			Says:   "older than the applied commit: gitopsctr/desired/prod comes from the newer commit",
-			Allows: "promote -e prod --allow-older-source; prints is applied on purpose",
+			Says:   "is not deployed, because the environment already has the newer commit",
+			Allows: "promote -e prod --allow-older-source; prints replaces the newer commit…on purpose",
 		}, {
 			Name:   "a proven promotion of older documents",
 			Given:  "set prod spec.policy.promote proven; push; promote -e prod; commit; push; promote -e prod; checkout main main~",
 			Skips:  "promote -e prod",
-			Says:   "Unit db on gitopsctr/desired/prod comes from the newer commit",
+			Says:   "db already has the newer commit",
 			Allows: "promote -e prod --allow-older-source --converge --yes; live prod/db v2",
 		}, {
 			Name:   "a proven promotion of older files",
 			Given:  "set prod spec.policy.promote proven; push; promote -e prod",
 			Skips:  "promote -e prod --release v1",
-			Says:   "Unit db on gitopsctr/desired/prod comes from the newer commit",
+			Says:   "db already has the newer commit",
 			Allows: "promote -e prod --release v1 --allow-older-source --converge --yes; live prod/db v1",
 		}},
 	}.Run(t)
@@ -133,13 +133,13 @@ func TestSupersededRun(t *testing.T) {
 			Name:   "a newer commit is applied",
 			Given:  "release db v3; push; apply -e dev --authored; race desired/dev start; checkout main v2",
 			Skips:  "apply -e dev --authored",
-			Says:   "was changed by another run meanwhile: its Unit db is now that of the newer commit",
+			Says:   "another run has meanwhile given db the newer commit",
 			Allows: "checkout main; deploy dev; live dev/db v3",
 		}, {
 			Name:   "a Unit is deleted",
 			Given:  "delete unit app -e dev --yes --keep-resources; race desired/dev start",
 			Skips:  "apply -e dev --authored",
-			Says:   "was changed by another run meanwhile: its Unit app was deleted",
+			Says:   "another run has meanwhile deleted app",
 			Allows: "deploy dev; live dev/db v2",
 		}},
 	}.Run(t)
@@ -151,19 +151,19 @@ func TestUnpromotedDocuments(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:    "before the first promotion",
 			Refuses: "converge -e prod --yes --authored",
-			Says:    "prod has the policy changesBy: promotion, and these documents are not promoted",
+			Says:    "prod has changesBy: promotion, and no promotion has released them",
 			Allows:  "promote -e prod; converge -e prod --yes --authored; live prod/db v1",
 		}, {
 			Name:    "of a later commit",
 			Given:   "promote -e prod; release db v2; push",
 			Refuses: "converge -e prod --yes --authored",
-			Says:    "these documents are not promoted",
+			Says:    "no promotion has released them",
 			Allows:  "deploy prod; live prod/db v1",
 		}, {
 			Name:      "of a promotion that another has replaced",
 			Given:     "promote -e prod; var prod/app size 2; push; promote -e prod; race desired/prod desired/prod~",
 			LeavesOut: "converge -e prod --yes",
-			Says:      "was changed by another run meanwhile: its Unit app is now that of the newer commit",
+			Says:      "another run has meanwhile given app the newer commit",
 			Allows:    "converge -e prod --yes; live prod/app v1 input=v1 size=2",
 		}},
 	}.Run(t)

@@ -79,7 +79,7 @@ func TestFrozenStack(t *testing.T) {
 			Given: `set template spec.unitTemplates.web.spec.source.inputs [main.tf]; deploy dev
 				hold -e dev --unit blog/web --reason busy; release blog v3; deploy dev; prints RESULT HELD`,
 			LeavesOut: "converge -e dev --yes --authored=false",
-			Says:      "blog/web: it keeps its values until the hold is lifted",
+			Says:      "blog/web: this Unit keeps its old values until the hold is lifted",
 			Allows:    "live dev/blog/api v3; live dev/blog/web v1 input=v1; deploy dev --lift-hold; live dev/blog/web v1 input=v3",
 		}},
 	}.Run(t)
@@ -107,7 +107,7 @@ func TestHeldService(t *testing.T) {
 				set template spec.unitTemplates.api.spec.terraform.variables.size {fromParameter: {name: size}}
 				set dev/shop spec.parameters.size big; set dev/blog spec.parameters.size big; push`,
 			LeavesOut: "converge -e dev --yes",
-			Says:      "blog is left out: the change to the StackTemplate service cannot be applied without shop",
+			Says:      "blog is left out: the new version of its template does not fit another service that is left out: the change to the StackTemplate service cannot be applied without shop",
 			Allows:    "live dev/blog/api v1; deploy dev --lift-hold; live dev/blog/api v1 size=big",
 		}, {
 			Name: "with an output that another needs",

@@ -95,7 +95,7 @@ func TestHotfixMustStartFromTheRunningVersion(t *testing.T) {
 			Refuses: "promote -e prod --stack billing --hotfix fix --plan",
 			Says:    "prod has renamed billing to invoices",
 			Allows: `ship-approved --stack invoices --hotfix fix; live prod/billing/app fixed disk=t1 input=z1 size=1
-				status -e prod; stdout CLEAN invoices/worker; omits ¶billing/; omits ¶… billing/; stdout DROPS invoices/app: …"Fix the app"`,
+				status -e prod; stdout CLEAN invoices/worker; omits ¶billing/; omits ¶… billing/; stdout DROPS the promotion removes commits from invoices/app: …"Fix the app"`,
 		}, {
 			Name: "files that have moved since",
 			Given: `files-of shop-app; files-of shop-worker; remove modules/orders-app modules/orders-worker
@@ -133,7 +133,7 @@ func TestHotfixOfCopiedImage(t *testing.T) {
 			Name:     "a build of its own is unproven",
 			Given:    "checkout fix released; release img fixed; image prod/img app; finish Build in prod",
 			Succeeds: "ship-approved --hotfix fix",
-			Says:     "UNPROVEN img: dev has not run modules/img/release",
+			Says:     "UNPROVEN …: img: dev has not run modules/img/release",
 			Then:     "live prod/app v1 image=fixed",
 		}},
 	}.Run(t)

@@ -126,14 +126,14 @@ func TestTextOfSharedTemplate(t *testing.T) {
 			Given: `replace template directory folder; set prod/orders spec.parameters.folder orders; push
 				! promote -e prod --stack orders; stderr the Stack orders cannot be promoted`,
 			LeavesOut: "promote -e prod",
-			Says:      "SKIPS the Stack orders is not promoted: it does not fit the text of the template service that dev runs",
+			Says:      "SKIPS orders is not promoted: it does not fit the text of the template service that dev runs",
 			Allows:    "deploy dev; ship; omits SKIPS",
 		}, {
 			Name: "the source has rolled a Stack back to another text",
 			Given: `mark good desired/dev; replace template t1 t2; deploy dev
 				rollback -e dev --to ${good} --stack billing --reason errors --converge --yes`,
 			LeavesOut: "ship",
-			Says:      "SKIPS the Stack billing is not promoted: dev runs it with another text of the template service",
+			Says:      "SKIPS billing is not promoted: dev runs it with another text of the template service",
 			Allows: `live prod/orders/app v1 disk=t2 input=z1 size=1; live prod/billing/app v1 disk=t1 input=z1 size=1
 				ship --stack billing; live prod/billing/app v1 disk=t1 input=z1 size=1`,
 		}, {
@@ -149,7 +149,7 @@ func TestTextOfSharedTemplate(t *testing.T) {
 			Name:     "the source has changed a parameter",
 			Given:    "set dev/orders spec.parameters.replicas 4; deploy dev",
 			Succeeds: "ship",
-			Says:     "IGNORES orders: dev has changed the parameter replicas to 4, and prod keeps its own value",
+			Says:     "IGNORES the promotion does not bring a changed parameter of orders: dev has changed the parameter replicas to 4, and prod keeps its own value",
 			Then:     "live prod/orders/app v1 disk=t1 input=z1 size=1; ship; omits IGNORES",
 		}},
 	}.Run(t)

@@ -21,7 +21,7 @@ func TestPlanThatWaitsUndoesNothing(t *testing.T) {
 			Refuses: "promote -e prod --reviewed plan.json --yes",
 			Says:    `would drop commits that prod has got since it was made (shop/api: …"Close the hole"…) merge them …plan and promote again`,
 			Allows: `unchanged ! promote -e prod --reviewed plan.json --dry-run
-				plan-promotion --stack shop; stdout DROPS shop/api…"Close the hole"; promote -e prod --reviewed plan.json`,
+				plan-promotion --stack shop; stdout DROPS the promotion removes commits from shop/api…"Close the hole"; promote -e prod --reviewed plan.json`,
 		}, {
 			Name: "a hotfix has changed a document",
 			Given: `plan-promotion; checkout fix v1; set prod/blog spec.overrides.web.timeout 1h; commit Wait longer; push; checkout main

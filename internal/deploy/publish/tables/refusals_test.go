@@ -145,7 +145,7 @@ func TestLostRace(t *testing.T) {
 			Name:    "a lease that is taken before the push",
 			Given:   "lock dev/db; unlock dev/db; lock dev/db; race leases/dev leases/dev~",
 			Refuses: "apply -e dev --authored",
-			Says:    "Unit db cannot be changed on gitopsctr/desired/dev now",
+			Says:    "db cannot be changed now, because of the lock",
 			Allows:  "unlock dev/db; deploy dev; live dev/db v2",
 		}},
 	}.Run(t)

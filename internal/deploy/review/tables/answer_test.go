@@ -37,7 +37,7 @@ func answers(w *enginetest.World, args string) {
 }
 
 func TestAnswerApprovesLossOfData(t *testing.T) {
-	const names = "This plan deletes data, and answering yes approves that: destroy disk"
+	const names = "this plan deletes data, and answering yes approves that: destroy disk"
 	enginetest.Table{
 		Given: withData + "unit dev/web; set dev spec.policy.destroy data; deploy dev",
 		Steps: map[string]enginetest.Step{"answers": answers},

@@ -95,14 +95,14 @@ func TestRequiredReview(t *testing.T) {
 			Name:   "a change that warn would apply",
 			Blocks: "converge -e dev --yes",
 			Says:   "the plan has changes that were not reviewed",
-			Allows: "set dev spec.policy.reviewedPlan warn; deploy dev; prints applied without a review; live dev/db v2",
+			Allows: "set dev spec.policy.reviewedPlan warn; deploy dev; prints deployed without a reviewed plan; live dev/db v2",
 		}, {
 			Name:   "a blocked plan is not called applied",
 			Given:  "set dev spec.policy {reviewedPlan: warn, destroy: approve}; push; delete unit db -e dev --yes",
 			Blocks: "converge -e dev --yes --authored=false",
 			Says:   "destroys or replaces",
-			Allows: `omits applied without a review; converge -e dev --yes --authored=false --approve ${code}
-				prints applied without a review; live dev/db none`,
+			Allows: `omits deployed without a reviewed plan; converge -e dev --yes --authored=false --approve ${code}
+				prints deployed without a reviewed plan; live dev/db none`,
 		}, {
 			Name:   "a change of a Unit on hold",
 			Given:  "apply -e dev --authored; hold -e dev --reason wait",

@@ -19,7 +19,7 @@ func TestDataNeedsApproval(t *testing.T) {
 		Given: withData + "set dev spec.policy.destroy data; deploy dev",
 		Rows: []enginetest.Row{{
 			Name:   "a plan that deletes data",
-			Given:  removeDisk + removeSize + "push; plan -e dev; prints This plan deletes data…destroy disk…To keep the data",
+			Given:  removeDisk + removeSize + "push; plan -e dev; prints this plan deletes data…destroy disk…To keep the data",
 			Blocks: "converge -e dev --yes",
 			Says:   deletesDisk + ", revert the change…To apply exactly these changes",
 			Allows: "deploy dev --approve ${code}; live dev/db v1",
@@ -68,7 +68,7 @@ func TestDataNeedsApproval(t *testing.T) {
 		}, {
 			Name: "a rollback, with the code of its plan",
 			Given: `unit dev/cache; deploy dev; var dev/cache disk new; deploy dev; rollback -e dev --to previous --reason bad --plan
-				prints This plan deletes data…destroy disk…do not finish this rollback…To approve this rollback`,
+				prints this plan deletes data…destroy disk…do not finish this rollback…to approve this rollback`,
 			Succeeds: "rollback -e dev --to previous --reason bad --converge --yes --approve ${code}",
 			Then:     "live dev/cache v1",
 		}, {
@@ -87,7 +87,7 @@ func TestTeardownOfData(t *testing.T) {
 		Given: withData + "unit dev/web; set dev spec.policy.destroy data; push",
 		Rows: []enginetest.Row{{
 			Name:     "with the code of its plan",
-			Given:    "deploy dev; remove dev/db; push; plan -e dev; prints because it deletes data: disk",
+			Given:    "deploy dev; remove dev/db; push; plan -e dev; prints because that deletes data: disk",
 			Succeeds: "delete unit db -e dev --yes",
 			Then:     "prints deleting data needs an approval; deploy dev --approve ${code}; live dev/db none",
 		}, {

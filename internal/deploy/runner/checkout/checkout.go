@@ -53,7 +53,7 @@ type Call struct {
 	// TempDir is the call's private directory, which must exist until Close.
 	TempDir string
 	// Warn receives the warnings about the Unit. Nil skips all checks, for a call that does not deploy the source.
-	Warn func(message string, e *report.Explanation)
+	Warn func(*report.Explanation)
 }
 
 // A Checkout is the source of one driver call.

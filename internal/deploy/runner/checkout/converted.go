@@ -52,14 +52,13 @@ func (c *Checkout) checkConverted(ctx context.Context, w worktree) error {
 	if resource.HasPrepare(c.call.Kind) {
 		fix = "convert them with spec.prepare, or " + fix
 	}
-	const problem = "files that Git converts in the working tree, but the Unit's checkout has them as they were committed"
 	if len(optional) > 0 {
-		c.call.Warn(fmt.Sprintf("it may use %s: %s; if that matters, %s", problem, wording.Some(optional, 3), fix),
-			report.Explain("Git converts %s in the working tree, but this Unit gets the committed content", report.Names(optional)).
-				Advising("if that matters, %s", fix))
+		c.call.Warn(report.Explain("Git converts %s in the working tree, but this Unit gets the committed content", report.Names(optional)).
+			Advising("if that matters, %s", fix))
 	}
 	if len(required) > 0 {
-		return fmt.Errorf("the tool reads %s: %s; %s", problem, wording.Some(required, 3), fix)
+		return fmt.Errorf("the tool reads files that Git converts in the working tree, but the Unit's checkout has them as they were committed: %s; %s",
+			wording.Some(required, 3), fix)
 	}
 	return nil
 }

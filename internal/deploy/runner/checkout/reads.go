@@ -2,14 +2,12 @@ package checkout
 
 import (
 	"encoding/json"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -30,9 +28,8 @@ func (c *Checkout) checkReads(read []string) {
 		return
 	}
 	if scanned(missed, read, c.index) {
-		c.call.Warn("it read the whole repository, so its inputs cannot be checked; list the files that it depends on in source.extraInputs",
-			report.Explain("this Unit read the whole repository, so its inputs cannot be checked").
-				Advising("list the files that it depends on in `source.extraInputs`"))
+		c.call.Warn(report.Explain("this Unit read the whole repository, so its inputs cannot be checked").
+			Advising("list the files that it depends on in `source.extraInputs`"))
 		return
 	}
 	verb := "is not an input, so a change to it"
@@ -40,10 +37,8 @@ func (c *Checkout) checkReads(read []string) {
 		verb = "are not inputs, so a change to them"
 	}
 	inputs := flowList(src.ExtraInputs, c.summarize(missed, read))
-	c.call.Warn(fmt.Sprintf("it read %s, which %s does not redeploy the Unit; set in spec.source: extraInputs: %s",
-		wording.Some(missed, 3), verb, inputs),
-		report.Explain("this Unit read %s, which %s does not deploy it", report.Names(missed), verb).
-			Advising("set `extraInputs: %s` in `spec.source`", inputs))
+	c.call.Warn(report.Explain("this Unit read %s, which %s does not redeploy the Unit", report.Names(missed), verb).
+		Advising("set `extraInputs: %s` in `spec.source`", inputs))
 }
 
 // metadataNames are files that tools look for in every directory, or load with a package, without using them for the result.

@@ -1,10 +1,8 @@
 package checkout
 
 import (
-	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -21,9 +19,7 @@ func (c *Checkout) checkSubmodules() {
 	}
 	if len(missed) > 0 {
 		inputs := flowList(c.call.Source.ExtraInputs, missed)
-		c.call.Warn(fmt.Sprintf("it fetched Git submodules that are not inputs, so their updates do not redeploy the Unit: %s; "+
-			"set in spec.source: extraInputs: %s", wording.Some(missed, 3), inputs),
-			report.Explain("this Unit fetched Git submodules that are not inputs, so their updates do not deploy it: %s", report.Names(missed)).
-				Advising("set `extraInputs: %s` in `spec.source`", inputs))
+		c.call.Warn(report.Explain("this Unit fetched Git submodules that are not inputs, so their updates do not redeploy the Unit: %s", report.Names(missed)).
+			Advising("set `extraInputs: %s` in `spec.source`", inputs))
 	}
 }

@@ -1,7 +1,6 @@
 package checkout
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path"
@@ -75,9 +74,7 @@ func (c *Checkout) warnUntracked(files []driver.LocalFile) {
 		fix += ", or build them with spec.prepare"
 	}
 	if len(names) > 0 {
-		c.call.Warn(fmt.Sprintf("it runs without untracked files of the working tree: %s; if it needs them, %s",
-			wording.Some(names, 3), fix),
-			report.Explain("this Unit runs without untracked files of the working tree: %s", report.Names(names)).Advising("if it needs them, %s", fix))
+		c.call.Warn(report.Explain("this Unit runs without untracked files of the working tree: %s", report.Names(names)).Advising("if it needs them, %s", fix))
 	}
 }
 
@@ -113,13 +110,12 @@ func (c *Checkout) checkExpressions(w worktree) (reported *source.Paths, _ error
 		if len(missing) == 0 {
 			continue
 		}
-		problem := fmt.Sprintf("%s reads untracked files, which the Unit's checkout does not have: %s; %s",
-			read.Location, wording.Some(missing, 3), c.remedy("commit them", "build them"))
+		problem := report.Explain("`%s` reads untracked files, which the Unit's checkout does not have: %s", read.Location, report.Names(missing)).
+			Advising("%s", c.remedy("commit them", "build them"))
 		if read.Listing && len(contentFiles(read, c.Dir())) == 0 {
-			return nil, errors.New(problem)
+			return nil, problem.Err()
 		}
-		c.call.Warn(problem, report.Explain("`%s` reads untracked files, which this Unit does not get: %s", read.Location, report.Names(missing)).
-			Advising("%s", c.remedy("commit them", "build them")))
+		c.call.Warn(problem)
 		reported.Add(missing...)
 	}
 	return reported, nil

@@ -78,7 +78,7 @@ func TestWorkingTreeThatDiffersFromTheCheckout(t *testing.T) {
 		{name: "a converted file that the tool reads is refused", committed: "app/banner", local: "app/banner",
 			wantErr: "the tool reads " + converted + "app/banner (filter=crypt)"},
 		{name: "another converted file is a warning", committed: "app/notes", local: "app/notes",
-			wantWarning: "it may use " + converted + "app/notes (filter=crypt)"},
+			wantWarning: "Git converts app/notes (filter=crypt) in the working tree, but this Unit gets the committed content"},
 		{name: "a file outside the source does not matter", committed: "app/banner", local: "other/banner"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -88,7 +88,7 @@ func TestWorkingTreeThatDiffersFromTheCheckout(t *testing.T) {
 			var warnings string
 			ctx, c, err := s.Open(t.Context(), Call{Kind: "Terraform", Spec: document.NewMap(), TempDir: t.TempDir(),
 				Source: &resource.Source{Path: "app", Revision: revision}, Version: resource.CurrentCheckout,
-				Warn: func(message string, _ *report.Explanation) { warnings += message }})
+				Warn: func(e *report.Explanation) { warnings += e.String() }})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -65,9 +65,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 	result.LastFailure = report.FailureOf(record)
 	if err != nil {
 		// Only the details are lost: BeginChange has already invalidated the Receipt if that was necessary.
-		j.Emit(report.Problem{Severity: report.Warning, Unit: j.Unit.Name,
-			Message:     "the details of its failure were not recorded: " + err.Error(),
-			Explanation: report.Explain("the details of this Unit's failure were not recorded").Quoting(err.Error())})
+		j.Emit(report.Explain("the details of this Unit's failure were not recorded").Quoting(err.Error()).UnitProblem(report.Warning, j.Unit.Name))
 		return
 	}
 	j.early = nil

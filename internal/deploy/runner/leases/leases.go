@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -249,17 +248,10 @@ func (in *Inspector) RequireOurs(ctx context.Context, s *environment.Scope, l *r
 
 // A LeasedError refuses to change the desired documents of leased Units.
 type LeasedError struct {
-	Ref     string
 	Reasons map[string]reason.List // by Unit
 }
 
-func (e *LeasedError) Error() string {
-	var lines []string
-	for _, name := range slices.Sorted(maps.Keys(e.Reasons)) {
-		lines = append(lines, fmt.Sprintf("Unit %s cannot be changed on %s now: %s", name, e.Ref, e.Reasons[name]))
-	}
-	return strings.Join(lines, "\n")
-}
+func (e *LeasedError) Error() string { return e.Explain().String() }
 
 // Explain implements report.Explainer.
 func (e *LeasedError) Explain() *report.Explanation {

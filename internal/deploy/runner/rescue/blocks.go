@@ -63,9 +63,7 @@ func (b *Blocks) Add(ctx context.Context, s *environment.Scope, l *resource.Effe
 	}
 	if l != nil {
 		if err := s.Leases.Keep(ctx, l, b.Masker.String(fmt.Sprintf("its tool left %s on %s", files, hostname()))); err != nil {
-			b.Emit(report.Problem{Severity: report.Warning, Unit: u.Name,
-				Message:     "its lease stays, but does not say why: " + err.Error(),
-				Explanation: report.Explain("this Unit stays locked, and the reason was not recorded").Quoting(err.Error())})
+			b.Emit(report.Explain("this Unit stays locked, and the reason was not recorded").Quoting(err.Error()).UnitProblem(report.Warning, u.Name))
 		}
 		return text
 	}

@@ -111,7 +111,7 @@ func TestDriverCall(t *testing.T) {
 			Given:  "unit dev/db; set dev/app spec.secretEnv.TF_VAR_size {fromOutput: {unit: db, name: size}}; push; deploy dev --unit db",
 			Blocks: "converge -e dev --yes",
 			Says:   `Unit db has no output "size", or it is null…its outputs are: release`,
-			Allows: `plan -e dev; prints Planned with an unknown value
+			Allows: `plan -e dev; prints this Unit is planned with an unknown value
 				set dev/app spec.secretEnv.TF_VAR_size.fromOutput.name release; deploy dev; live dev/app v1`,
 		}},
 	}.Run(t)

@@ -83,7 +83,7 @@ func TestEveryGuardIsAsked(t *testing.T) {
 			Name:    "Promoted",
 			Given:   "unit prod/db; set prod spec.policy.changesBy promotion; push",
 			Refuses: "apply -e prod --authored",
-			Says:    "these documents are not promoted",
+			Says:    "no promotion has released them",
 			Allows:  "promote -e prod",
 		}, {
 			Name:    "NotEmpty",
@@ -101,14 +101,14 @@ func TestEveryGuardIsAsked(t *testing.T) {
 			Name:   "NotSuperseded",
 			Given:  "release db v3; push; apply -e dev --authored; race desired/dev desired/dev~; checkout main main~",
 			Skips:  "apply -e dev --authored",
-			Says:   "STALE…was changed by another run meanwhile",
+			Says:   "STALE…another run has meanwhile",
 			Allows: "checkout main; deploy dev; live dev/db v3",
 		}, {
 			Name:   "NotOlder",
 			Given:  "apply -e dev --authored; checkout main main~",
 			Skips:  "apply -e dev --authored",
-			Says:   "STALE…is older than the applied commit",
-			Allows: "apply -e dev --authored --allow-older-source; prints is applied on purpose",
+			Says:   "STALE…is not deployed, because …already has the newer commit",
+			Allows: "apply -e dev --authored --allow-older-source; prints replaces the newer commit…on purpose",
 		}, {
 			Name:    "Pushed",
 			Given:   "commit",
@@ -126,18 +126,18 @@ func TestLockedUnit(t *testing.T) {
 			Name:    "apply",
 			Given:   "release db v2; push",
 			Refuses: "apply -e dev --authored",
-			Says:    "Unit db cannot be changed on gitopsctr/desired/dev now",
+			Says:    "db cannot be changed now, because of the lock",
 			Allows:  "release db v1; release cron v2; push; apply -e dev --authored",
 		}, {
 			Name:    "delete",
 			Refuses: "delete unit db -e dev --yes",
-			Says:    "Unit db cannot be changed on gitopsctr/desired/dev now",
+			Says:    "db cannot be changed now, because of the lock",
 			Allows:  "delete unit cron -e dev --yes",
 		}, {
 			Name:    "converge with a rename",
 			Given:   "rename dev/db data; unset dev/app spec.dependsOn; push",
 			Refuses: "converge -e dev --yes",
-			Says:    "Unit db cannot be changed on gitopsctr/desired/dev now",
+			Says:    "db cannot be changed now, because of the lock",
 			Allows:  "unlock dev/db; converge -e dev --yes",
 		}, {
 			Name:      "converge with a dependent",

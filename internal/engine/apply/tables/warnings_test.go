@@ -13,7 +13,7 @@ func TestWarningAboutALooserPolicy(t *testing.T) {
 			Name:   "until it is merged",
 			Given:  "checkout topic main; unset dev spec.policy; push",
 			Skips:  "plan -e dev",
-			Says:   "this version loosens the policy of dev…that takes effect only once it is on main",
+			Says:   "this commit loosens the policy of dev, which takes effect only once it is on main",
 			Allows: "checkout main HEAD; push; plan -e dev; omits loosens",
 		}},
 	}.Run(t)
@@ -27,14 +27,14 @@ func TestWarningAboutALift(t *testing.T) {
 			Name:   "that brings back a rolled-back release",
 			Given:  "rollback -e dev --unit db --to-desired-revision ${good} --reason slow --converge --yes",
 			Skips:  "apply -e dev --authored --lift-hold --dry-run",
-			Says:   "db: this brings back the release that dev rolled back on…(slow)",
+			Says:   "for db, this brings back the release that dev rolled back on…: slow",
 			Allows: "release db v3; deploy dev --lift-hold; omits brings back; live dev/db v3",
 		}, {
 			Name:   "that brings back a rolled-back Artifact",
 			Given:  "rollback -e dev --unit app --to-desired-revision ${good} --reason slow --converge --yes",
 			Skips:  "apply -e dev --authored --lift-hold --dry-run",
-			Says:   "img still has the Artifact that was rolled back",
-			Allows: "release img v3; deploy dev --lift-hold; omits still has the Artifact; live dev/app v1 image=v3",
+			Says:   "img still has the build that was rolled back",
+			Allows: "release img v3; deploy dev --lift-hold; omits still has the build; live dev/app v1 image=v3",
 		}},
 	}.Run(t)
 }
@@ -48,23 +48,23 @@ func TestWarningAboutMergedCode(t *testing.T) {
 			Name:     "converge",
 			Given:    fix,
 			Succeeds: "converge -e dev --yes --quiet",
-			Says:     `DROPS billing: this commit lacks … "Fix", which dev has now`,
-			Then:     "omits DROPS orders; live dev/billing v1 input=v1; live dev/orders trial input=v1",
+			Says:     `DROPS this removes commits from billing that dev has now: … "Fix"`,
+			Then:     "omits removes commits from orders; omits removes commits from billing, orders; live dev/billing v1 input=v1; live dev/orders trial input=v1",
 		}, {
 			Name:     "apply of a Stack",
 			Given:    "checkout main; release shop v2; commit Fix; deploy dev; checkout feature",
 			Succeeds: "apply -e dev --authored",
-			Says:     `DROPS shop/api…: this commit lacks … "Fix"`,
+			Says:     `DROPS this removes commits from shop/api… that dev has now: … "Fix"`,
 		}, {
 			Name:     "a Unit that waits for its producer",
 			Given:    fix + "; release db v2; push",
 			Succeeds: "converge -e dev --yes",
-			Says:     `DROPS billing: this commit lacks … "Fix"`,
+			Says:     `DROPS this removes commits from billing that dev has now: … "Fix"`,
 		}, {
 			Name:     "behind a change gate",
 			Given:    fix + "; checkout main; set dev spec.changeGate pullRequest; push; checkout feature",
 			Succeeds: "apply -e dev --authored",
-			Says:     `DROPS billing: this commit lacks … "Fix"`,
+			Says:     `DROPS this removes commits from billing that dev has now: … "Fix"`,
 		}, {
 			Name:     "the branch has a copy of the fix",
 			Given:    fix + "; release billing v2; push",

@@ -59,7 +59,7 @@ func TestFreeze(t *testing.T) {
 			Name:     "published work is named, and deploys to its end",
 			Given:    "release shop v2; push; apply -e dev --authored",
 			Succeeds: "hold -e dev --reason freeze",
-			Says:     "PENDING the next converge still deploys the published changes of shop/api, shop/web",
+			Says:     "PENDING the hold does not stop the pending changes of shop/api, shop/web",
 			Then: `deploy dev --authored=false; live dev/shop/api v2; live dev/shop/web v2 input=v2; live dev/blog/api v1
 				live dev/blog/web v1 input=v1; deploy dev; stderr RESULT CLEAN`,
 		}, {
@@ -71,7 +71,7 @@ func TestFreeze(t *testing.T) {
 			Name:   "a new Unit stays out",
 			Given:  frozen + "push",
 			Skips:  "converge -e dev --yes",
-			Says:   "would change cron, and dev was put on hold by operator…(freeze)",
+			Says:   "would change cron (placed by operator…): freeze",
 			Allows: "lift-hold -e dev; deploy dev; live dev/cron v1",
 		}, {
 			Name:  "an edit stays out, a rollback deploys, and an exception for one service leaves the freeze in force",

@@ -43,8 +43,8 @@ func TestPlan(t *testing.T) {
 			Name:   "an older commit is planned, with the warning that a converge would stop",
 			Given:  "release cache v2; deploy dev",
 			Skips:  "plan -e dev --authored --source-revision ${old}",
-			Prints: "converge would stop here",
-			Allows: "plan -e dev; omits converge would stop",
+			Prints: "STALE commit…is not deployed, because",
+			Allows: "plan -e dev; omits STALE",
 		}, {
 			Name:   "a marked Unit is planned as a teardown",
 			Given:  "delete unit cache -e dev --yes; remove dev/cache; push",

@@ -14,7 +14,7 @@ func TestCheckoutThatLacksPromotedDocuments(t *testing.T) {
 		scale   = "var prod/app size 5; commit Scale; push; " + release + "; "
 		feature = "checkout feature fork; write NOTES.md draft; push; "
 		hotfix  = "checkout fix main; var prod/app size 7; commit Fix; push; " + release + " --hotfix HEAD; "
-		stale   = `STALE … lacks merged changes that app has now: … "Scale"`
+		stale   = `STALE …it lacks merged changes that app has now: … "Scale"`
 	)
 	for _, policy := range []string{"{}", "{promote: proven}"} {
 		t.Run(policy, enginetest.Table{

@@ -19,7 +19,7 @@ func TestPromotionAroundHold(t *testing.T) {
 			Allows:    "live prod/shop/api v1; live prod/blog/web v2 input=v2",
 		}, {
 			Name:     "a plan brings only what it showed, even if the hold ends",
-			Given:    "plan-promotion; stdout shop is left out: …(audit); lift-hold -e prod",
+			Given:    "plan-promotion; stdout shop is left out: …: audit; lift-hold -e prod",
 			Succeeds: "publish-plan",
 			Then:     "live prod/shop/api v1; live prod/blog/web v2 input=v2",
 		}, {
@@ -44,14 +44,14 @@ func TestPublicationKeepsTheReasonsOfItsPlan(t *testing.T) {
 			Given:    "break dev/app; ! converge -e dev --yes; hold -e prod --stack shop --reason audit; plan-promotion",
 			Succeeds: publish,
 			Says:     "¶…app is left out: app failed in dev¶",
-			Then: `stderr ¶…shop is left out: prod was put on hold…(audit)…to release it: gitopsctr lift-hold
+			Then: `stderr ¶…shop is left out: it is on hold (placed by…): audit…to lift the hold: gitopsctr lift-hold
 				omits does not include it; omits , and prod was put
 				converge -e prod --yes; live prod/app v1; live prod/shop/api v1; live prod/blog/api v2`,
 		}, {
 			Name:     "a hold that has ended needs no lift",
 			Given:    "deploy dev; hold -e prod --stack shop --reason audit; plan-promotion; lift-hold -e prod",
 			Succeeds: publish,
-			Says:     "shop is left out: prod was put on hold",
+			Says:     "shop is left out: it is on hold (placed by",
 			Then:     "omits gitopsctr lift-hold; converge -e prod --yes; live prod/shop/api v1; ship; live prod/shop/api v2",
 		}, {
 			Name:     "the plan of an earlier release has none",

@@ -24,7 +24,7 @@ func TestSourceMustBeAllowedOnTheNamedBranchToo(t *testing.T) {
 	job(1, "source-branch=main")
 	w.Do("prints allowed on develop: staging … on main: dev … keep the old source on develop until the change reaches main")
 	job(0, "source-branch=main plan=true")
-	w.Do("prints this promotion cannot be published")
+	w.Do("prints this promotion will be refused")
 	job(0, "source-branch=main source-desired-revision=last")
 	w.Do("converge -e prod --yes; live prod/app v1 size=2")
 

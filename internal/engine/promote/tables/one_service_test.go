@@ -242,7 +242,7 @@ func TestAdviceForNamedServices(t *testing.T) {
 // A group of direct Units has the name of its first one, billing. The obstacles below are those of orders.
 func TestAdviceToPromoteAGroupAnyway(t *testing.T) {
 	const (
-		advice = "(name the Units billing,network,orders to promote it anyway)"
+		advice = "to promote it anyway, select the Units billing,network,orders"
 		follow = "ship --unit billing,network,orders; live prod/orders "
 	)
 	for _, policy := range []string{"named", "connected"} {

@@ -27,31 +27,31 @@ func TestServiceIsNotReady(t *testing.T) {
 			Name:    "no service has run in the source",
 			Given:   "release cron v2; release app v3; push; apply -e dev --authored",
 			Refuses: "promote -e prod",
-			Says:    "no service is ready to be promoted from dev…app is not clean in dev",
+			Says:    "no service is ready to be promoted from dev…app is left out: dev has yet to deploy app",
 			Allows:  "deploy dev --unit app; ship; live prod/app v3; live prod/cron v1",
 		}, {
 			Name:      "the source has rolled it back",
 			Given:     "release app v3; deploy dev; rollback -e dev --to previous --unit app --reason bad --converge --yes",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "dev has rolled back app (bad)",
+			Says:      "dev has rolled back app: bad",
 			Allows:    "live prod/app v1; ship --unit app; live prod/app v2",
 		}, {
 			Name:      "the source runs an unmerged commit",
 			Given:     "checkout topic main; release cron trial; deploy dev; checkout main",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "which main lacks; merge them into main first (name the service to promote it anyway)",
+			Says:      "dev runs commits that main lacks: …; merge them into main first; to promote it anyway, select the service by name",
 			Allows:    "live prod/cron v1; live prod/app v2; checkout main topic; push; ship; live prod/cron trial",
 		}, {
 			Name:      "it would lose a hotfix",
 			Given:     "hotfix app",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "app would lose…which dev does not run; to keep them, merge them into main, and promote again once dev runs them (name",
+			Says:      "app would lose commits that dev does not run: …; to keep them, merge them into main, and promote again once dev runs them; to promote it anyway",
 			Allows:    "live prod/app fixed; ship --unit app; live prod/app v2",
 		}, {
 			Name:      "it would lose a hotfix that is merged, but not deployed in the source",
 			Given:     "hotfix app; release app fixed; push",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "app would lose…which dev does not run; to keep them, promote again once dev runs them (name",
+			Says:      "app would lose commits that dev does not run: …; to keep them, promote again once dev runs them; to promote it anyway",
 			Allows:    "deploy dev; promote -e prod --converge --yes; omits left out; live prod/app fixed",
 		}, {
 			Name:      "it is held",
@@ -99,8 +99,8 @@ func TestRolledBackReleaseDoesNotReturn(t *testing.T) {
 			Name:      "until it is named",
 			Given:     "release cron v2; deploy dev",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "it would get the release that prod rolled back on…(bad) (name the service to promote it anyway)",
-			Allows: `live prod/app v1; live prod/cron v2; promote -e prod --unit app; prints RETURNS app: this brings back; deploy prod
+			Says:      "it would get the release that prod rolled back on…: bad…to promote it anyway, select the service by name",
+			Allows: `live prod/app v1; live prod/cron v2; promote -e prod --unit app; prints RETURNS for app, this brings back; deploy prod
 				live prod/app v2`,
 		}, {
 			Name:      "until its files change",
@@ -132,7 +132,7 @@ func TestHalfOfRolledBackRelease(t *testing.T) {
 			Name:      "its files with other settings",
 			LeavesOut: "promote -e prod --converge --yes",
 			Says:      "app is left out: it would get the release that prod rolled back…shop is left out: it would get the release",
-			Allows: `prints RETURNS blog/api: this brings back the setting terraform.variables.size of the release that prod rolled back on…(errors)
+			Allows: `prints RETURNS for blog/api, this brings back the setting terraform.variables.size of the release that prod rolled back on…: errors
 				live prod/shop/api v1; live prod/app v1; live prod/blog/api v2 size=0`,
 		}, {
 			Name:      "its files behind a gate",
@@ -141,7 +141,7 @@ func TestHalfOfRolledBackRelease(t *testing.T) {
 			Says:      "app is left out",
 			Allows: `omits RETURNS; omits shop is left out; merge prod; deploy prod; live prod/shop/api v1 size=5; live prod/app v1
 				live prod/blog/api v2 size=0; promote -e prod --unit app
-				prints RETURNS app: this brings back the release that prod rolled back`,
+				prints RETURNS for app, this brings back the release that prod rolled back`,
 		}},
 	}.Run(t)
 }

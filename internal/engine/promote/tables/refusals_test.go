@@ -48,7 +48,7 @@ func TestPromotionRequest(t *testing.T) {
 			Given:   "set prod spec.promotion.allowedSources [qa]; push; checkout main main~",
 			Refuses: "promote -e prod --from-environment dev",
 			Says:    "may not be promoted from dev…allowed on main: qa",
-			Allows:  "promote -e prod --from-environment dev --dry-run; prints this promotion cannot be published",
+			Allows:  "promote -e prod --from-environment dev --dry-run; prints this promotion will be refused",
 		}, {
 			Name:    "standard input",
 			Refuses: "promote -e prod -f -",

@@ -160,7 +160,7 @@ func TestOutdatedPlanOfStack(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name: "a second hotfix that the plan did not name",
 			Given: `checkout fix v1; release shop fixed; commit Close the hole; push; checkout main
-				promote -e prod --stack shop --hotfix fix; plan-promotion --stack shop; prints DROPS shop/api…"Close the hole"
+				promote -e prod --stack shop --hotfix fix; plan-promotion --stack shop; prints DROPS the promotion removes commits from shop/api…"Close the hole"
 				checkout fix; set prod/shop spec.overrides.web.timeout 1h; commit Wait longer; push; checkout main
 				promote -e prod --stack shop --hotfix fix`,
 			Refuses: "promote -e prod --reviewed plan.json",

@@ -98,7 +98,7 @@ func TestRecoveryWithLeases(t *testing.T) {
 			Name:   "the lease of another Unit",
 			Given:  "kill app; run-is over",
 			Skips:  endedRuns + " --unit db",
-			Says:   "Unit db is not leased",
+			Says:   "db is not locked",
 			Allows: endedRuns + " --unit app; " + free,
 		}, {
 			Name:      "a lease outside the selected Stack",
@@ -115,7 +115,7 @@ func TestRecoveryWithLeases(t *testing.T) {
 			Name:   "the lease of another environment",
 			Given:  "unit prod/app; deploy prod; kill app",
 			Skips:  "recover ended-runs -e prod --unit app --confirm-stopped",
-			Says:   "Unit app is not leased",
+			Says:   "app is not locked",
 			Allows: endedRuns + " --unit app --confirm-stopped; " + free,
 		}, {
 			Name:     "a lease whose Receipt is published needs no confirmation",

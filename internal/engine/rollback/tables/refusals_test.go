@@ -107,13 +107,13 @@ func TestRollbackRequest(t *testing.T) {
 			Name:    "a locked Unit that would not change",
 			Given:   "lock dev/db",
 			Refuses: "rollback -e dev --to ${good} --reason bad",
-			Says:    "Unit db cannot be changed on gitopsctr/desired/dev now",
+			Says:    "db cannot be changed now, because of the lock",
 			Allows:  "rollback -e dev --to ${good} --reason bad --unit app",
 		}, {
 			Name:   "a Unit that is locked after the hold is placed",
 			Given:  "lock dev/app; race leases/dev",
 			Blocks: "rollback -e dev --to ${good} --reason bad",
-			Says:   "Unit app cannot be changed on gitopsctr/desired/dev now",
+			Says:   "app cannot be changed now, because of the lock",
 			Allows: "unlock dev/app; release app v3; deploy dev; live dev/app v3 input=v1",
 		}, {
 			Name:   "a push after the rollback",
@@ -251,7 +251,7 @@ func TestRollbackOfStack(t *testing.T) {
 			Name:      "a Stack that was deleted",
 			Given:     "delete stack blog -e dev --yes; deploy dev --authored=false",
 			LeavesOut: "rollback -e dev --to ${good} --reason bad --converge --yes",
-			Says:      "blog/api does not return, because its Stack has been deleted",
+			Says:      "blog/api: this Unit does not return, because its service has been deleted",
 			Allows:    "live dev/blog/api none; live dev/shop/api v1",
 		}, {
 			Name: "a Unit that is torn down but not finalized",

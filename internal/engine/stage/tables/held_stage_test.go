@@ -31,7 +31,7 @@ func TestNextPromotionFollowsTheStagesOfItsSource(t *testing.T) {
 			Name:   "a hold in an earlier stage",
 			Given:  "hold -e dev --unit app --reason audit; checkout topic main; release app v2; release cron v2; push",
 			Skips:  "plan-partner",
-			Prints: "app is held: true cron is held: false…a hold in dev (audit) stops the changes to app",
+			Prints: "app is held: true cron is held: false…a hold in dev stops the changes to app (placed by…): audit",
 			Allows: "lift-hold -e dev; plan-partner; stdout app is held: false",
 		}},
 	}.Run(t)

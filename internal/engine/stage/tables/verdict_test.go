@@ -86,20 +86,20 @@ func TestJobFollowsTheEarlierStage(t *testing.T) {
 			Name:      "a service that is held there is left out",
 			Given:     independent + "release app v2; deploy dev; hold -e dev --unit app --reason audit",
 			LeavesOut: "limits",
-			Prints:    "left out app: it is held in dev (audit)",
+			Prints:    "left out app: it is on hold in dev (…): audit",
 			Allows:    "lift-hold -e dev; limits" + nothing,
 		}, {
 			Name:      "a setting passes a hold, unless the held Unit has it too",
 			Given:     independent + "var dev/app size 2; deploy dev; hold -e dev --unit app --reason audit; var prod/app size 2; push",
 			LeavesOut: "limits",
-			Prints:    "left out app: it is held in dev (audit)",
+			Prints:    "left out app: it is on hold in dev (…): audit",
 			Allows:    "unset prod/app spec.terraform.variables.size; var prod/app disk 3; push; limits" + nothing,
 		}, {
 			Name: "the version that a rollback has deployed passes its hold",
 			Given: independent + `release app v2; deploy dev; release app v3; deploy dev
 				rollback -e dev --to previous --unit app --reason bad; release app v2; push`,
 			LeavesOut: "limits",
-			Prints:    "left out app: it is held in dev (bad)",
+			Prints:    "left out app: it is on hold in dev (…): bad",
 			Allows:    "deploy dev; limits" + nothing + "; hold -e dev --unit app --reason audit; limits; stdout left out app",
 		}, {
 			Name:      "a counterpart with another name has the same directory",
@@ -128,7 +128,7 @@ func TestJobFollowsTheEarlierStage(t *testing.T) {
 			Name:   "the plan of a pull request names all changes that a hold stops",
 			Given:  "hold -e dev --unit app --reason audit; release app v2; release cron v2; push",
 			Skips:  "plan-merge",
-			Prints: "¶a hold in the earlier stage dev (audit) stops the changes to app, cron¶",
+			Prints: "¶a hold in the earlier stage dev stops the changes to app, cron (placed by…): audit¶",
 			Allows: independent + "push; plan-merge; stdout stops the changes to app¶; release app v1; var prod/app size 2; push; plan-merge" + nothing,
 		}},
 	}.Run(t)
@@ -262,7 +262,7 @@ func TestApprovalContinuesTheBlockedRun(t *testing.T) {
 			Name:      "a held consumer is skipped",
 			Given:     "hold -e prod --unit web --reason audit",
 			LeavesOut: "limits ${code}",
-			Prints:    "approved [app] at…skipped web: it is held in prod",
+			Prints:    "approved [app] at…skipped web: it is on hold in prod",
 			Allows:    "lift-hold -e prod; limits ${code}; stdout approved [app web]",
 		}, {
 			Name:     "behind a gate it applies no documents",

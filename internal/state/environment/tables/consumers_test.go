@@ -24,7 +24,7 @@ func TestProducerThatAnotherEnvironmentReads(t *testing.T) {
 			Name:     "a plan announces the wait",
 			Given:    removeAll,
 			Succeeds: "plan -e prod --authored --partition all --allow-empty",
-			Says:     "teardown of dns will wait, because it is still needed by dev:app",
+			Says:     "dns: this Unit will not be destroyed while it is still needed by dev:app",
 			Then:     "omits teardown of other",
 		}, {
 			Name:      "converge destroys only the Unit without consumers",

@@ -23,7 +23,7 @@ func TestWhichLeasesBlockAUnit(t *testing.T) {
 			Name:    "the lease of a run that may be active",
 			Given:   "kill dev; release app v2; push",
 			Refuses: apply,
-			Says:    "Unit app cannot be changed on gitopsctr/desired/dev now: leased by",
+			Says:    "app cannot be changed now, because of the lock of another run: app: leased by",
 			Then:    "status -e dev; prints leased by",
 			Allows:  "release app v1; release db v2; deploy dev; live dev/db v2",
 		}, {
