@@ -35,18 +35,23 @@ func TestFormPassesTheSelectionOfAHold(t *testing.T) {
 func TestFormRewordsOnlyItsOwnOptions(t *testing.T) {
 	t.Parallel()
 	for message, want := range map[string]string{
-		`input "stacks" is "--unit"`:                                   `the field "stack" is "--unit"`,
+		`input "stacks" is "--unit"`:                                   `the field "service" is "--unit"`,
+		`--replace does not support it`:                                `the field "id" does not support it`,
 		`input "max-parallel" is "x"`:                                  `input "max-parallel" is "x"`,
 		`use --unit; or: gitopsctr hold --unit a`:                      `use the field "unit"; or: gitopsctr hold --unit a`,
 		`name it with --from-environment (the input from-environment)`: `name it with the field "from"`,
 	} {
-		if got := (form{}).reword(message); got != want {
+		if got := (form{}).reword(message, remedy.Form{}); got != want {
 			t.Errorf("want %s, got %s", want, got)
 		}
 	}
+	if got := (form{}).reword("use --service", remedy.Form{Fields: []string{"stack"}}); got != `use the field "stack"` {
+		t.Errorf("want the field of the earlier form, got %s", got)
+	}
 }
 
-// commandsOnly are the remedies that have no entry in the form, and why.
+// commandsOnly are the remedies that have no entry in the form, and why. Neither has a Converge that is WithoutProducers: it only saves
+// waiting for a hold, whose lift the same page offers.
 var commandsOnly = map[remedy.Operation]string{
 	remedy.Opaque:     "it is the text of a plan that another release has saved",
 	remedy.ShowLeases: "only logs have it; a page offers ReleaseLease",
