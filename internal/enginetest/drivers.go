@@ -190,7 +190,8 @@ func (b imageBuilder) Reconcile(_ context.Context, u driver.Unit) (driver.Result
 	}
 	b.cloud.set(key, built)
 	uri := imagePrefix + built[release] + "@sha256:" + document.SHA256Hex([]byte(built[release]))
-	images, err := document.Decode("containers.yaml", fmt.Appendf(nil, "images: {main: {uri: %q}}", uri))
+	target := u.Spec.Path("publish", "targets").Fields()[0].Key
+	images, err := document.Decode("containers.yaml", fmt.Appendf(nil, "images: {%s: {uri: %q}}", target, uri))
 	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"containers": images}}, err
 }
 

@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 
@@ -33,6 +34,8 @@ func (a *adviser) forWaiting(row *report.UnitStatus) report.Advice {
 		return report.Advice{Step: report.StepContinueRollback}
 	case !unresolved && len(state.OutdatedInputs(row.Unit, observed.AwaitProducer)) > 0:
 		return report.Advice{Step: report.StepAwaitProducers}
+	case a.outlook.undeployed == nil && a.outlook.promotion != nil && !unresolved && readsRemoved(state, row.Unit):
+		return a.promote(row.Unit)
 	case unresolved && a.outlook.promotion != nil && awaited.promotion:
 		return a.promote(row.Unit)
 	case unresolved && !producersDeployed(state, row.Unit, awaited.producers):
@@ -41,6 +44,11 @@ func (a *adviser) forWaiting(row *report.UnitStatus) report.Advice {
 		return report.Advice{Step: report.StepRun}
 	}
 	return a.apply(row.Unit)
+}
+
+// readsRemoved reports whether a Unit reads a value that its producer no longer has.
+func readsRemoved(state *observed.State, unit string) bool {
+	return slices.ContainsFunc(state.OutdatedInputs(unit, observed.ApplyDocuments), func(in observed.OutdatedInput) bool { return in.Removed })
 }
 
 // forNew returns the advice for a Unit that only the worktree has.

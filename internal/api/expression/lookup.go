@@ -1,6 +1,9 @@
 package expression
 
-import "github.com/gitopsctr/gitopsctr/internal/api/document"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
 
 // A Lookup finds the evidence for references: the documents that they read. If a method returns an *Unavailable, the Unit waits. Any
 // other error fails the command.
@@ -20,8 +23,8 @@ type Lookup interface {
 type Evidence struct {
 	Document    *document.Node
 	Fingerprint string
-	// Kept has the values to use for pointers that Document no longer has.
-	Kept map[string]*document.Node
+	// Kept has the values to use for pointers that the producer no longer has. They count even if the lookup returns an error.
+	Kept map[string]Kept
 	// Imported records where an artifact that a Stack imports came from. It is nil for an artifact of this environment.
 	Imported *document.Node
 	// Artifact is set for a promoted Unit. It returns an artifact that the Unit had in the promoted state.
@@ -31,6 +34,26 @@ type Evidence struct {
 	// KeepPartial applies to a planned list or mapping of which only some parts are known. A reference to it then does not take its
 	// dryFallback, which would discard the known parts. It waits unless an Assumer completes the value.
 	KeepPartial bool
+}
+
+// Lacks reports whether the evidence shows that a reference has no value. A planned result shows that only within the outputs that it has.
+func (e Evidence) Lacks(ref *Reference) bool {
+	if e.Planned {
+		return LacksPlanned(e.Document, ref.Pointer)
+	}
+	in := e.Document
+	if ref.Kind == FromArtifact {
+		in = resource.ArtifactFor(in, ref.Pointer)
+	}
+	_, err := in.At(ref.Pointer)
+	return err != nil
+}
+
+// Kept is the value that a reference took from an earlier version of its evidence.
+type Kept struct {
+	Value *document.Node
+	// Image is the uri of the image whose digest or tag the value is, or nil.
+	Image *document.Node
 }
 
 // A Cause is the reason why a reference waits.
@@ -52,6 +75,8 @@ const (
 	NotDeployed Cause = "producer is not deployed"
 	// OutputRolledBack means that a producer in another service was rolled back to a version without the output.
 	OutputRolledBack Cause = "output is missing after a rollback"
+	// OutputRemoved means that a producer has removed the output since the consumer's document was published.
+	OutputRemoved Cause = "output was removed"
 	// NotPlanned means that the producer's plan does not know the value. It occurs only in plans.
 	NotPlanned Cause = "value is known after apply"
 )

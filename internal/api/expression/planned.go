@@ -37,6 +37,13 @@ func PlannedAt(result *document.Node, pointer string) *document.Node {
 	return nil
 }
 
+// LacksPlanned reports whether a planned result has the output that a pointer leads into, and nothing at that pointer.
+func LacksPlanned(result *document.Node, pointer string) bool {
+	tokens, _ := document.ParsePointer(pointer) // an invalid one has no tokens
+	inKnownOutput := len(tokens) > 2 && tokens[0] == "outputs" && result.Get("outputs").Has(tokens[1])
+	return inKnownOutput && PlannedAt(result, pointer) == nil
+}
+
 // awaitPlanned returns the reason to wait if a producer's plan does not fully know the value at a pointer. Otherwise it returns nil. A
 // plan counts as evidence only for single outputs, so a pointer to /outputs or to the whole result always waits.
 func awaitPlanned(e Evidence, pointer, producer string) *Unavailable {

@@ -162,22 +162,29 @@ var errParameter = errors.New("direct Units have no parameters")
 
 func (r *resolver) readReceipt(ref *Reference) (*document.Node, error) {
 	evidence, err := r.lookup.Receipt(ref.Unit)
+	if kept, ok := evidence.Kept[ref.Pointer]; ok {
+		r.inputs.Receipts.set(ref.Unit, document.NewString(evidence.Fingerprint))
+		return kept.Value, nil
+	}
 	if err != nil {
 		return nil, err
-	}
-	if kept := evidence.Kept[ref.Pointer]; kept != nil {
-		r.inputs.Receipts.set(ref.Unit, document.NewString(evidence.Fingerprint))
-		return kept, nil
 	}
 	return readEvidence(evidence, ref.Pointer, &r.inputs.Receipts, ref.Unit)
 }
 
 func (r *resolver) readArtifact(at string, ref *Reference) (*document.Node, error) {
+	key := ref.Unit + "/" + ref.Name
 	evidence, err := r.lookup.Artifact(ref)
+	if kept, ok := evidence.Kept[ref.Pointer]; ok {
+		r.inputs.Artifacts.set(key, document.NewString(evidence.Fingerprint))
+		if kept.Image != nil {
+			r.inputs.Images.set(at, kept.Image)
+		}
+		return kept.Value, nil
+	}
 	if err != nil {
 		return nil, err
 	}
-	key := ref.Unit + "/" + ref.Name
 	if evidence.Imported == nil {
 		return r.readArtifactValue(at, evidence, ref.Pointer, &r.inputs.Artifacts, key)
 	}

@@ -92,7 +92,7 @@ func (e Expansion) undeclared(in *desired.Input, u *observed.Unit) bool {
 
 // freeze adds a Unit's current desired document to the declarations, and marks the Unit as frozen.
 func freeze(in *desired.Input, u *observed.Unit) {
-	d := desired.Declaration{File: u.Path, Stored: true, Canonical: u.Unit, Owner: u.Metadata.Owner}
+	d := desired.Declaration{File: u.Path, Stored: true, Published: true, Canonical: u.Unit, Owner: u.Metadata.Owner}
 	in.Declarations = append(slices.Clip(in.Declarations), d)
 	in.Frozen = append(in.Frozen, u.Name)
 }

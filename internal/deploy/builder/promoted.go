@@ -124,6 +124,7 @@ func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *en
 		return nil, err
 	}
 	q.Authored = false
+	documents = documents.published()
 	documents.context = nil
 	documents.followed = view.Promotions().PromotedID()
 	trial := r.New(&s, q, documents.Restrict(names), nil)
@@ -165,4 +166,13 @@ func samePin(a, b *resource.Source) bool {
 		return a == b
 	}
 	return a.InputHash == b.InputHash && a.Revision == b.Revision
+}
+
+// published returns the documents with their direct Units marked as published.
+func (docs *Documents) published() *Documents {
+	units := slices.Clone(docs.Units)
+	for i := range units {
+		units[i].Published = true
+	}
+	return docs.withUnits(units)
 }

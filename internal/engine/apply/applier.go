@@ -47,7 +47,7 @@ type runLog struct {
 	locks        map[string]bool
 	separations  []string         // the left-out services that AnnounceSeparations has logged
 	added        []report.Problem // the producers that the selection adds
-	returning    []report.Problem // the warnings about rolled-back Artifacts and releases
+	returning    []report.Problem // the warnings about rolled-back Artifacts and releases, and about removed outputs
 }
 
 // start returns an Applier that has built, seen and logged nothing.
@@ -120,6 +120,7 @@ func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.
 	}
 	a.warnOfReturningArtifacts(ctx, view, c)
 	a.warnOfComebacks(ctx, view, c)
+	a.WarnOfVanished(ctx, view, c)
 	return nil
 }
 

@@ -95,6 +95,10 @@ func (k *forecast) cause(w *expression.Unavailable) reason.List {
 	switch {
 	case plan != nil && plan.result.Is(report.Failed):
 		return reason.ProducerPlanFailed.About(w.Producer)
+	case w.Cause == expression.OutputRemoved, w.Cause == expression.OutputRolledBack:
+		return reason.WaitOf(w).List()
+	case plan != nil && expression.LacksPlanned(assumption{k}.result(w.Producer), w.Reference.Pointer):
+		return reason.AbsentFromPlan.About(w.Producer)
 	case plan != nil:
 		return reason.KnownAfterApply.About(w.Producer)
 	case k.recreated(w.Producer):

@@ -57,7 +57,14 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	if p.declined != nil {
 		run.Problems = append(run.Problems, op.Report.Refusal(report.Warning, "STALE", p.declined))
 	}
-	run.Problems = append(run.Problems, p.applier.Findings()...)
+	if p.proposed == nil {
+		p.applier.WarnOfVanished(ctx, p.view, p.known.candidate)
+	}
+	for _, finding := range p.applier.Findings() {
+		if !slices.ContainsFunc(run.Problems, finding.SameAs) { // the promotion that is planned may have it too
+			run.Problems = append(run.Problems, finding)
+		}
+	}
 	op.Report.Finish(&run, start)
 	record := p.session.Record()
 	if record != nil {

@@ -34,8 +34,10 @@ func (p *promotion) findIncluded(ctx context.Context, view *environment.View) (n
 			notes = append(notes, report.Notef("INCLUDES", "%s is promoted too, because %s", added.Unit, added.Why()))
 		}
 	}
+	vanished := candidate.Vanished()
 	for _, reader := range selection.OfState(view.State).ArtifactReaders(changed) {
-		if !slices.Contains(named, reader.Unit) && !view.Origins().Hold(reader.Unit).Frozen() {
+		keepsOld := slices.ContainsFunc(vanished, func(v desired.Vanished) bool { return v.Consumer == reader.Unit && v.Producer == reader.Because })
+		if !keepsOld && !slices.Contains(named, reader.Unit) && !view.Origins().Hold(reader.Unit).Frozen() {
 			notes = append(notes, report.Notef("INCLUDES", "%s is deployed too, because %s", reader.Unit, reader.Why()))
 		}
 	}

@@ -151,6 +151,7 @@ const (
 	Value
 	KnownAfterApply
 	KnownAfterRecreation
+	AbsentFromPlan
 	ProducerPlanFailed
 	ProducerWaitsToo
 	AwaitsValues

@@ -50,6 +50,7 @@ var awaitedFor = map[expression.Cause]awaited{
 	expression.NoImport:           somethingElse,
 	expression.NotDeployed:        somethingElse,
 	expression.OutputRolledBack:   somethingElse,
+	expression.OutputRemoved:      somethingElse,
 	expression.NotPlanned:         somethingElse,
 }
 

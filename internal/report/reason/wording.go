@@ -181,6 +181,7 @@ var wordings = map[Kind]wording{
 	Value:                    {text: "$detail ($causes)"},
 	KnownAfterApply:          {text: "known after apply of $unit"},
 	KnownAfterRecreation:     {text: "known after $unit is recreated"},
+	AbsentFromPlan:           {text: "absent from the plan of $unit"},
 	ProducerPlanFailed:       {text: "the plan of $unit failed"},
 	ProducerWaitsToo:         {text: "$unit is waiting too"},
 	AwaitsValues:             {text: "waits on $items", restated: true},

@@ -51,6 +51,9 @@ func (r Remedy) Form() []Entry {
 			return entries("converge", list("unit", r.Covered), Entry{"approve", r.Approval})
 		}
 	case Promote:
+		if r.Settings {
+			r.Source += "@last"
+		}
 		return entries("promote", list("unit", r.Covered), Entry{"from", r.Source})
 	case Rollback:
 		return entries("rollback", list(ServiceField, r.Services), list("unit", r.Units), Entry{"revision", r.Revision}, Entry{"reason", r.Reason})

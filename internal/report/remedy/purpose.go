@@ -1,7 +1,15 @@
 package remedy
 
 // Purpose returns the words that introduce the operation.
-func (r Remedy) Purpose() string { return purposes[r.Operation] }
+func (r Remedy) Purpose() string {
+	switch {
+	case r.Updates:
+		return "to bring it up to date"
+	case r.Settings:
+		return "to deploy only the settings"
+	}
+	return purposes[r.Operation]
+}
 
 //exhaustive:enforce
 var purposes = map[Operation]string{

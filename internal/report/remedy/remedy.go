@@ -23,6 +23,9 @@ type Remedy struct {
 	// Source is the environment to promote from, or "" for the only one. Converges makes the command deploy the promotion too.
 	Source    string
 	Converges bool
+	// Updates marks a Converge or a Promote that ends the use of a removed output. Settings limits a Promote to the target's own settings;
+	// only the form then needs the Source.
+	Updates, Settings bool
 	// Revision is the target of a rollback, and Reason the reason of a rollback or a hold.
 	Revision, Reason string
 	// Kind is "unit" or "stack". Name and UID identify the resource to delete, or the Unit of the other operations on one Unit.
@@ -144,7 +147,9 @@ func (r Remedy) selection() string {
 }
 
 func (r Remedy) promotionFlags() (flags string) {
-	if r.Source != "" {
+	if r.Settings {
+		flags = " --settings"
+	} else if r.Source != "" {
 		flags = " --from-environment " + r.Source
 	}
 	if r.Converges {

@@ -202,7 +202,7 @@ func admit(declarations []Declaration) (map[string]*unitInput, error) {
 	return inputs, errors.Join(errs...)
 }
 
-// checkDeclaration validates one document against the others.
+// checkDeclaration validates one document against the others. A published document need not fit their newer versions.
 func checkDeclaration(d *Declaration, inputs map[string]*unitInput) error {
 	if d.Unit == nil {
 		return nil
@@ -213,7 +213,7 @@ func checkDeclaration(d *Declaration, inputs map[string]*unitInput) error {
 	}
 	known := func(name string) (string, *document.Node, bool) {
 		in := inputs[name]
-		if in == nil || in.doc.Unit == nil {
+		if in == nil || in.doc.Unit == nil || d.Published {
 			return "", nil, false
 		}
 		return in.doc.Unit.Kind, in.doc.Unit.Spec, true

@@ -15,6 +15,9 @@ type Declaration struct {
 	File string
 	// Stored is set if the document was read from the desired branch, so that its positions are not those of the source.
 	Stored bool
+	// Published is set if an earlier request has applied the document, and the build only gives it new values. Its producers may have
+	// changed since; see vanishedLookup.
+	Published bool
 	// Unit is an authored Unit; Canonical is a desired Unit given as input (it has a metadata.uid). Exactly one is set.
 	Unit      *resource.AuthoredUnit
 	Canonical *resource.Unit

@@ -211,7 +211,7 @@ func (p *projector) project(e *expansion) error {
 			continue
 		}
 		d := Declaration{File: template.content.File, Stored: template.stored, Unit: made.unit, Owner: owner, Node: made.node,
-			Environment: e.context.environment, Imports: imports, Pinning: p.pinning(e, u),
+			Environment: e.context.environment, Imports: imports, Pinning: p.pinning(e, u), Published: p.repeats(e, u),
 			FixedSource: u.OwnRevision || template.sourceContext.Get("repository").Str() != "."}
 		if imports != nil || made.readsPromotion {
 			if d.Promotion, err = p.promotion(e.context); err != nil {

@@ -37,6 +37,11 @@ func (p *projector) requests(e *expansion, unit string) bool {
 	return p.selects(unit) && (e.asked || e.template.movesUnits)
 }
 
+// repeats reports whether an expanded Unit is outside the request, and has the declaration that its desired Stack has.
+func (p *projector) repeats(e *expansion, u stack.Unit) bool {
+	return !p.requests(e, e.metadata.Name+"/"+u.Name) && !changesSpec(e.before, u)
+}
+
 // leftOver returns the local names of the Units that a rollback left in a Stack without a declaration, and that the new projection
 // does not declare either. They stay until a request includes them.
 func (p *projector) leftOver(e *expansion) []string {

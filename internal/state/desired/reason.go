@@ -78,6 +78,8 @@ func (r *resolver) hint(in *unitInput, wait *expression.Unavailable) string {
 	switch {
 	case wait.Producer == "":
 		return ""
+	case wait.Cause == expression.OutputRemoved:
+		return "deploy or promote a version of this Unit that no longer reads it"
 	case resource.IsExternal(wait.Producer):
 		return externalHint(r.State, wait.Producer)
 	case wait.Producer == in.name:

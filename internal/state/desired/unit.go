@@ -150,11 +150,11 @@ func (r *resolver) lookup(in *unitInput) expression.Lookup {
 	}
 	stored := unitLookup{Evidence: evidence, promotion: r.promotionOf(in.doc), kind: in.doc.Kind(), imports: in.doc.Imports,
 		known: func(unit string) bool { return r.inputs[unit] != nil || r.State.Unit(unit) != nil }}
-	present := vanishedLookup{Lookup: stored, resolver: r, consumer: in}
+	var lookup expression.Lookup = stored
 	if r.Predictions.Planned != nil {
-		return plannedLookup{Lookup: present, receipt: r.Predictions.Planned}
+		lookup = plannedLookup{Lookup: stored, receipt: r.Predictions.Planned}
 	}
-	return present
+	return vanishedLookup{Lookup: lookup, resolver: r, consumer: in}
 }
 
 // fill resolves a Unit's references with a lookup and records its waits. If nothing waits, it writes the Unit.

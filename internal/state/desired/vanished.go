@@ -9,8 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// A vanishedLookup tolerates outputs that the rollback of another service has removed. A reference to a missing output is otherwise an
-// error, which would stop the whole environment. The consumer keeps its last value instead, or waits if it never had one.
+// A vanishedLookup tolerates the outputs and images that a producer has removed, if the consumer was not deployed together with that
+// change (docs/spec/deployments.md, "Removed outputs"). A reference to a missing value is otherwise an error, which would stop the whole
+// environment. The consumer keeps its last value instead, or waits if it never had one.
 type vanishedLookup struct {
 	expression.Lookup
 	resolver *resolver
@@ -20,37 +21,128 @@ type vanishedLookup struct {
 // Receipt implements expression.Lookup.
 func (l vanishedLookup) Receipt(producer string) (expression.Evidence, error) {
 	evidence, err := l.Lookup.Receipt(producer)
-	sameService := !l.resolver.State.ServiceUnits.Separates(l.consumer.name, producer)
-	restored := slices.Contains(l.resolver.Followed, producer)
-	tolerated := restored || (l.resolver.KeepsVanished && !resource.IsExternal(producer))
-	if err != nil || sameService || !tolerated {
-		return evidence, err
-	}
-	evidence.Kept = map[string]*document.Node{}
-	for _, ref := range references.Record(l.consumer.references).To(producer, "") {
-		if _, err := evidence.Document.At(ref.Pointer); err == nil {
-			continue
-		}
-		value, fingerprint := l.lastValue(ref)
-		if value == nil && !restored {
-			continue // resolving the reference reports the error
-		}
-		if value == nil {
-			return evidence, &expression.Unavailable{Cause: expression.OutputRolledBack, Producer: producer, Detail: ref.Pointer}
-		}
-		evidence.Kept[ref.Pointer] = value
-		evidence.Fingerprint = fingerprint // with the current one, status would no longer report the kept value
-	}
-	return evidence, nil
+	return l.withKept(producer, "", evidence, err)
 }
 
-// lastValue returns the value that the consumer's desired document took for a reference, or nil, and the fingerprint of its Receipt.
-func (l vanishedLookup) lastValue(ref *expression.Reference) (value *document.Node, fingerprint string) {
+// Artifact implements expression.Lookup.
+func (l vanishedLookup) Artifact(ref *expression.Reference) (expression.Evidence, error) {
+	evidence, err := l.Lookup.Artifact(ref)
+	return l.withKept(ref.Unit, ref.Name, evidence, err)
+}
+
+// withKept adds the last values of the consumer to the result of a lookup. artifact is "" for the producer's Receipt.
+func (l vanishedLookup) withKept(producer, artifact string, evidence expression.Evidence, err error) (expression.Evidence, error) {
+	r := l.resolver
+	separate := r.State.ServiceUnits.Separates(l.consumer.name, producer)
+	restored := separate && slices.Contains(r.Followed, producer)
+	tolerated := restored || (separate && r.KeepsVanished) || l.consumer.doc.Published
+	if !tolerated || resource.IsExternal(producer) || evidence.Imported != nil {
+		return evidence, err
+	}
+	evidence.Kept = map[string]expression.Kept{}
+	for _, ref := range references.Record(l.consumer.references).To(producer, artifact) {
+		// A plan has no Artifacts and may lack outputs, so it relies on the producer's document too.
+		foreseen := r.Predictions.Planned != nil && r.rulesOut(ref)
+		if missing := err == nil && evidence.Lacks(ref); !missing && !foreseen {
+			continue
+		}
+		kept, fingerprint := l.lastValue(ref)
+		switch {
+		case kept.Value != nil:
+			evidence.Kept[ref.Pointer] = kept
+			evidence.Fingerprint = fingerprint // with the current one, status would no longer report the kept value
+		case restored:
+			return expression.Evidence{}, &expression.Unavailable{Cause: expression.OutputRolledBack, Producer: producer, Detail: ref.Pointer}
+		case l.consumer.doc.Published && r.rulesOut(ref):
+			return expression.Evidence{}, &expression.Unavailable{Cause: expression.OutputRemoved, Producer: producer, Detail: ref.Pointer}
+		}
+	}
+	return evidence, err
+}
+
+// lastValue returns the value that the consumer's desired document took for a reference, if any, and the fingerprint of its evidence.
+func (l vanishedLookup) lastValue(ref *expression.Reference) (kept expression.Kept, fingerprint string) {
 	state := l.resolver.State
 	current := state.Unit(l.consumer.name)
 	if current == nil || !references.Read(state.Desired.Tree, current.Name, current.Spec).Has(ref) {
-		return nil, ""
+		return kept, ""
 	}
-	value, _ = current.Spec.At(ref.At) // Read has checked the pointer
-	return value, current.ResolvedInputs().Receipts().Get(ref.Unit)
+	kept.Value, _ = current.Spec.At(ref.At) // Read has checked the pointer
+	if ref.Kind == expression.FromReceipt {
+		return kept, current.ResolvedInputs().Receipts().Get(ref.Unit)
+	}
+	kept.Image = current.Spec.Path("resolvedInputs", "images", ref.At)
+	return kept, current.ResolvedInputs().Artifacts().Get(ref.Unit + "/" + ref.Name)
+}
+
+// rulesOut reports whether the document that a producer has in this build cannot give the value of a reference.
+func (r *resolver) rulesOut(ref *expression.Reference) bool {
+	kind, spec := r.documentOf(ref.Unit)
+	switch {
+	case spec == nil:
+		return false
+	case ref.Kind == expression.FromArtifact:
+		return resource.CheckArtifactPointer(resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}, kind, spec, ref.Pointer) != nil
+	}
+	return resource.CheckResultPointer(kind, spec, ref.Pointer) != nil
+}
+
+// documentOf returns the kind and the spec that a Unit has in this build. The spec may have references, and is nil for an unknown Unit.
+func (r *resolver) documentOf(name string) (kind string, spec *document.Node) {
+	if in := r.inputs[name]; in != nil && in.doc.Unit != nil && !slices.Contains(r.Frozen, name) {
+		return in.doc.Unit.Kind, in.doc.Unit.Spec
+	}
+	if u := r.State.Unit(name); u != nil {
+		return u.Kind, u.Spec
+	}
+	return "", nil
+}
+
+// Vanished are the values that a desired Unit has read from one producer, and that the producer lacks once a candidate is deployed.
+type Vanished struct {
+	Consumer, Producer string
+	References         references.Record
+	// Requested is set if the request has the consumer's document, so that deploying it again would not help.
+	Requested bool
+}
+
+// Vanished returns the values that consumers keep although their producers no longer have them, sorted by consumer.
+func (c *Candidate) Vanished() (all []Vanished) {
+	if c == nil || c.resolved == nil {
+		return nil
+	}
+	r := c.resolved
+	for _, name := range r.State.Names() {
+		u, in := r.State.Unit(name), r.inputs[name]
+		if d, _ := c.Decision(name); d.Disposition == Marked || u.Metadata.Deletion != nil || len(u.Producers()) == 0 {
+			continue
+		}
+		gone := slices.DeleteFunc(references.Read(r.State.Desired.Tree, name, u.Spec), func(ref *expression.Reference) bool {
+			stillRead := in == nil || references.Record(in.references).Has(ref)
+			return !stillRead || !r.willLack(ref)
+		})
+		for _, producer := range u.Producers() {
+			if lacking := gone.From(producer); len(lacking) > 0 {
+				all = append(all, Vanished{Consumer: name, Producer: producer, References: lacking, Requested: in != nil && !in.doc.Published})
+			}
+		}
+	}
+	return all
+}
+
+// willLack reports whether the document, the plan or the Receipt of a producer shows that it does not have the value of a reference.
+func (r *resolver) willLack(ref *expression.Reference) bool {
+	if r.rulesOut(ref) {
+		return true
+	}
+	if ref.Kind != expression.FromReceipt || resource.IsExternal(ref.Unit) {
+		return false
+	}
+	if r.Predictions.Planned != nil {
+		if planned, ok := r.Predictions.Planned(ref.Unit); ok {
+			return expression.LacksPlanned(planned.Document, ref.Pointer)
+		}
+	}
+	receipt, err := r.evidence.Receipt(ref.Unit)
+	return err == nil && receipt.Lacks(ref)
 }

@@ -82,10 +82,17 @@ func (in input) valueAt(pointer string) (*document.Node, error) {
 	return resource.ArtifactFor(in.current, pointer).At(pointer)
 }
 
+// lacks reports whether the input no longer has the value of a reference.
+func (in input) lacks(ref *expression.Reference) bool {
+	_, err := in.valueAt(ref.Pointer)
+	return err != nil
+}
+
 // outdated returns the finding for an input that has changed, with the remedy that the consumer's link to it allows.
 func (in input) outdated(u *observed.Unit, record references.Record, change string, link origin.Link) observed.OutdatedInput {
 	found := observed.OutdatedInput{UnitBlob: u.Blob, Producer: in.producer, Artifact: in.artifact, Change: change,
 		References: record.To(in.producer, in.artifact)}
+	found.Removed = slices.ContainsFunc(found.References, in.lacks)
 	switch link {
 	case origin.Live:
 		found.Remedy = observed.ApplyDocuments
@@ -108,6 +115,9 @@ func (in input) findings(ctx context.Context, origins origin.Set, u *observed.Un
 	byLink := map[origin.Link]references.Record{}
 	for _, ref := range record.To(in.producer, in.artifact) {
 		link := origins.LinkOf(ctx, u, ref)
+		if link == origin.Restored && in.lacks(ref) { // the consumer kept this value in the restored state too
+			link = origin.Pinned
+		}
 		byLink[link] = append(byLink[link], ref)
 	}
 	var found []observed.OutdatedInput

@@ -21,7 +21,9 @@ type OutdatedInput struct {
 	Change string
 	// References are the fields that read the input, nil if they are not known.
 	References []*expression.Reference
-	Remedy     Remedy
+	// Removed is set if the producer no longer has one of those values, so that the consumer's present document cannot get it.
+	Removed bool
+	Remedy  Remedy
 }
 
 // A Remedy is the step that brings an outdated input up to date.

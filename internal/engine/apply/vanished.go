@@ -1,0 +1,66 @@
+package apply
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// WarnOfVanished warns once about each Unit that keeps a value which its producer lacks after a candidate, and says how to bring it up
+// to date. A rollback has its own warning while its hold lasts.
+func (a *Applier) WarnOfVanished(ctx context.Context, view *environment.View, c *desired.Candidate) {
+	for _, v := range c.Vanished() {
+		if view.Origins().Hold(v.Producer).Restored() {
+			continue
+		}
+		var values []string
+		for _, ref := range v.References {
+			values = append(values, strings.ReplaceAll(strings.Trim(strings.TrimPrefix(ref.Pointer, "/outputs/"), "/"), "/", "."))
+		}
+		e := report.Explain("`%s` keeps the last value of %s, which `%s` no longer has",
+			v.Consumer, report.Names(slices.Compact(slices.Sorted(slices.Values(values)))), v.Producer).Concerning(v.Consumer, v.Producer)
+		switch {
+		case v.Requested:
+			e = e.Advising("change its reference, or restore that value")
+		case !view.Origins().Hold(v.Consumer).Frozen():
+			e = e.Offering(a.update(ctx, view, c, v))
+		}
+		a.warnOnce(e.Problem(report.Warning))
+	}
+}
+
+// update returns the operation that makes a consumer and its producer fit again.
+func (a *Applier) update(ctx context.Context, view *environment.View, c *desired.Candidate, v desired.Vanished) remedy.Remedy {
+	r := remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment, Updates: true, Units: []string{v.Consumer}}
+	if policy, err := view.Rules.Policy(); err == nil && policy.ByPromotion() { // the run has reported an invalid policy
+		r.Operation, r.Converges = remedy.Promote, true
+		switch {
+		case !policy.Proven(): // it cannot select Units
+			r.Units = nil
+		case a.producerIsBehind(ctx, view, c, v):
+			r.Units = []string{v.Producer}
+		}
+	}
+	r.Covered = r.Units
+	return r
+}
+
+// producerIsBehind reports whether the producer was promoted from an earlier commit than the consumer, as after its rollback, and the
+// request does not release it. It is false if the commits cannot be compared.
+func (a *Applier) producerIsBehind(ctx context.Context, view *environment.View, c *desired.Candidate, v desired.Vanished) bool {
+	if d, _ := c.Decision(v.Producer); d.Declaration != nil && !d.Declaration.Published {
+		return false
+	}
+	producer, _ := view.Origins().Of(v.Producer) // an invalid record has no commits
+	consumer, _ := view.Origins().Of(v.Consumer)
+	if producer.Document == "" || consumer.Document == "" || producer.Document == consumer.Document {
+		return false
+	}
+	earlier, _ := a.op.Environments.Store.History.IsAncestor(ctx, producer.Document, consumer.Document)
+	return earlier
+}
