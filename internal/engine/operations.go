@@ -101,7 +101,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.deletions = &deletion.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
 	e.rollback = &rollback.Operation{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
-		Inspect: e.Inspect, Report: e.report, Converge: e.converge,
+		Inspect: e.Inspect, Report: e.report, Converge: e.converge, Silent: e.newPreviewer().apply.Builder,
 		Plan: func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error) {
 			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: candidate, RolledBack: restored})
 		}}

@@ -88,6 +88,14 @@ func (c Comparer) Edits(ctx context.Context, a, b Version) []string {
 	return edits
 }
 
+// SharesField reports whether other, a version of any environment, has a value that the step from one version to the next has set.
+func (c Comparer) SharesField(from, to, other Version) bool {
+	return slices.ContainsFunc(c.editedFields(from, to), func(field string) bool {
+		_, err := to.Spec.At(field)
+		return err == nil && other.Spec != nil && sameField(field, to, other)
+	})
+}
+
 func (c Comparer) editedFiles(ctx context.Context, a, b Version) []string {
 	if a.Spec == nil {
 		a, b = b, a

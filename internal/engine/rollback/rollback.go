@@ -9,6 +9,7 @@ package rollback
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -32,6 +33,8 @@ type Operation struct {
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
 	Converge     Previewer
+	// Silent reads documents and logs nothing. It is for the checks of other environments.
+	Silent *builder.Reader
 	// Plan plans the unpublished commit of a rollback.
 	Plan func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error)
 }

@@ -174,6 +174,7 @@ func (s *steps) conclude(ctx context.Context, run report.Run, p publication) (op
 		deployment.Confirmed = append(slices.Clip(d.change.Actions), report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired})
 	}
 	run.Result = done.Result()
+	run.Problems = append(run.Problems, s.op.warnOfDownstream(ctx, d, s.request.Reason)...)
 	return s.finish(d, operation.Outcome{Run: run, Publication: done.Publication, Deployment: deployment}, view.State, nil)
 }
 

@@ -1,0 +1,118 @@
+package rollback
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// warnOfDownstream logs and returns a warning for each environment that was promoted from this one, and still has a release that a draft
+// withdraws. An environment that cannot be read must not stop the rollback, so it gets a warning too.
+func (op *Operation) warnOfDownstream(ctx context.Context, d draft, reason string) (warnings []report.Problem) {
+	names := promotedFrom(d.after)
+	if len(names) == 0 || len(d.change.Units) == 0 {
+		return nil
+	}
+	views, failures := op.Environments.ReadAll(ctx, names)
+	for _, name := range names {
+		var e *report.Explanation
+		err := failures[name]
+		if err == nil {
+			e, err = op.explainDownstream(ctx, d, views[name], reason)
+		}
+		if err != nil {
+			e = report.Explain("`%s` may still run the withdrawn release; it could not be checked", name).Quoting(err.Error())
+		}
+		if e != nil {
+			warnings = append(warnings, op.Report.Problem(report.Warning, e.Note("WARN")))
+		}
+	}
+	return warnings
+}
+
+// promotedFrom returns the environments that may be promoted from that of a view, directly or through others, sorted. It skips invalid
+// documents.
+func promotedFrom(view *environment.View) []string {
+	names, _ := environment.Names(view.Tree, view.Project)
+	targets := map[string][]string{}
+	for _, name := range names {
+		if configuration, _, err := environment.Load(view.Tree, view.Project, name); err == nil {
+			for _, source := range configuration.AllowedSources {
+				targets[source] = append(targets[source], name)
+			}
+		}
+	}
+	reached := map[string]bool{}
+	for pending := targets[view.Environment]; len(pending) > 0; pending = pending[1:] {
+		if name := pending[0]; !reached[name] && name != view.Environment {
+			reached[name] = true
+			pending = slices.Concat(pending, targets[name])
+		}
+	}
+	return slices.Sorted(maps.Keys(reached))
+}
+
+// explainDownstream returns the warning about one promoted environment, or nil.
+func (op *Operation) explainDownstream(ctx context.Context, d draft, promoted *environment.View, reason string) (*report.Explanation, error) {
+	if promoted.Desired.Revision() == "" {
+		return nil, nil
+	}
+	rolledBack, err := op.rolledBack(d)
+	if err != nil {
+		return nil, err
+	}
+	state, err := rolledBack.Tracer.At(promoted.Environment, promoted.Desired)
+	if err != nil {
+		return nil, err
+	}
+	units, err := rolledBack.StillIn(ctx, state)
+	if err != nil || len(units) == 0 {
+		return nil, err
+	}
+	e := report.Explain("`%s` still runs the withdrawn release of %s", promoted.Environment, report.Names(units))
+	target := op.earlierRelease(ctx, rolledBack, promoted, units)
+	if target == "" {
+		return e.Advising("roll it back there too, or promote a fix"), nil
+	}
+	return e.Offering(remedy.Remedy{Operation: remedy.Rollback, Environment: promoted.Environment, Units: units,
+		Revision: report.Abbreviate(target), Reason: reason}), nil
+}
+
+// rolledBack describes a draft to the search in other environments.
+func (op *Operation) rolledBack(d draft) (r promotionsource.RolledBack, err error) {
+	r = promotionsource.RolledBack{Target: d.builder.Target.Revision(), Units: d.change.Units,
+		Tracer: promotionsource.Reader{Store: op.Environments.Store, Emit: func(report.Event) {}}.NewTracer()}
+	if r.Files, err = op.Silent.NewComparer().WithoutDocuments(d.after.Project, d.after.Tree); err != nil {
+		return r, err
+	}
+	r.After, err = r.Tracer.At(d.after.Environment, d.after.Desired)
+	return r, err
+}
+
+// earlierRelease returns the desired commit with the previous release of some promoted Units. It returns "" if that has withdrawn
+// changes too, or if a rollback to it would be refused.
+func (op *Operation) earlierRelease(ctx context.Context, rolledBack promotionsource.RolledBack, promoted *environment.View, units []string) string {
+	previous, err := release.Search{Reader: op.Silent, View: promoted, Names: units}.Previous(ctx)
+	if err != nil {
+		return ""
+	}
+	b := op.Rollbacks.begin(promoted, Selection{Units: units, ToDesiredRevision: previous})
+	if _, err := op.rehearse(ctx, promoted, b); err != nil {
+		return ""
+	}
+	then, err := rolledBack.Tracer.At(promoted.Environment, b.Target)
+	if err != nil {
+		return ""
+	}
+	withdrawn, err := rolledBack.StillIn(ctx, then)
+	if err != nil || slices.ContainsFunc(withdrawn, func(name string) bool { return slices.Contains(units, name) }) {
+		return ""
+	}
+	return previous
+}
