@@ -91,10 +91,10 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.gate = &gate.Operation{Environments: e.environments, Apply: applier, Promote: promoter, Rollbacks: restorer,
 		Report: e.report}
 	e.plan = &plan.Operation{Environments: e.environments, Apply: applier, Drafts: e.silent(applier), Gate: e.gate, Drivers: drivers, Inspect: e.Inspect,
-		Report: e.report, HeldUpstream: e.Stages.HeldUpstream}
+		Report: e.report, HeldUpstream: e.Stages.HeldUpstream, Settings: e.newPreviewer().promote}
 	promoter.Plan = e.plan.PlanPromotion
 	e.converge = &converge.Operation{Environments: e.environments, Apply: applier, Gate: e.gate, Plan: e.plan, Drivers: drivers,
-		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
+		Inspect: e.Inspect, Confirm: confirm, Report: e.report, Settings: e.plan.Settings}
 	e.reconcile = &reconcile.Operation{Environments: e.environments, Apply: applier, Drivers: drivers, Inspect: e.Inspect,
 		Confirm: confirm, Report: e.report}
 	e.repair = &repair.Operation{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}

@@ -62,6 +62,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	for _, note := range status.Notes {
 		e.emit(note)
 	}
+	e.adviseSettings(ctx, view, &run)
 	run.Result = report.ResultOf(report.OpStatus, run.Units)
 	e.Inspect.ReportUnauthored(run.Units)
 	e.report.PinnedInputs(view.State, run.Units)
@@ -72,6 +73,17 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 		return operation.Outcome{Run: run}, &inspect.InvalidEvidenceError{Units: invalid}
 	}
 	return operation.Outcome{Run: run}, nil
+}
+
+// adviseSettings names the promotion that brings only settings, unless the status shows that the next promotion would change nothing.
+func (e *Engine) adviseSettings(ctx context.Context, view *environment.View, run *report.Run) {
+	next := run.Status.Promotion
+	if next == nil || (len(next.Changes)+len(next.Warnings) == 0 && next.Error == "") {
+		return
+	}
+	if advice := e.plan.Settings.UnpromotedSettings(ctx, view, ""); advice != nil && run.Concerns(advice.About) {
+		run.Problems = append(run.Problems, e.report.Problem(report.Notice, advice.Note("NOTE")))
+	}
 }
 
 // ResolveDesired finds the commit of a desired ref: its head, or one in its history.

@@ -33,6 +33,7 @@ type Operation struct {
 	Inspect      *inspect.Reader
 	Confirm      operation.Confirmer
 	Report       operation.Reporter
+	Settings     operation.SettingsAdviser
 }
 
 // ApplyRequest selects the documents.
@@ -139,6 +140,7 @@ func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome
 	if err == nil {
 		op.Apply.ReportLineage(ctx, &run, view.Desired)
 		res.emitIdleLeases(ctx, run.Units)
+		op.adviseSettings(ctx, r, view, &run)
 		err = operation.DriversFailed(run.Units)
 	}
 	if begun {
@@ -146,4 +148,14 @@ func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome
 	}
 	moved := run.DesiredBefore != run.DesiredRevision || l.ledger.progressed
 	return operation.Outcome{Run: run, Publication: src.publication, Reconciled: &moved, Gated: view.Gated()}, err
+}
+
+// adviseSettings names the promotion that deploys edited settings, which a converge of a promoted environment ignores.
+func (op *Operation) adviseSettings(ctx context.Context, r Request, view *environment.View, run *report.Run) {
+	if !r.Default || r.FollowsPublication {
+		return
+	}
+	if advice := op.Settings.UnpromotedSettings(ctx, view, r.SourceRevision); advice != nil {
+		run.Problems = append(run.Problems, op.Report.Problem(report.Notice, advice.Note("NOTE")))
+	}
 }

@@ -43,6 +43,7 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 		run.NextPromotion, err = p.planNextPromotion(ctx, a)
 	}
 	if err == nil {
+		p.adviseSettings(ctx, a.Documents().Revision, run)
 		err = p.markHeld(ctx, a, run)
 	}
 	if a != nil {
@@ -56,6 +57,21 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 		run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, note))
 	}
 	return documents, nil
+}
+
+// adviseSettings names the promotion that brings only settings, if it has a part of the next promotion.
+func (p *planning) adviseSettings(ctx context.Context, revision string, run *report.Run) {
+	if len(run.NextPromotion) == 0 {
+		return
+	}
+	advice := p.op.Settings.UnpromotedSettings(ctx, p.view, revision)
+	if advice == nil || !slices.ContainsFunc(run.NextPromotion, func(u report.UnitResult) bool { return slices.Contains(advice.About, u.Unit) }) {
+		return
+	}
+	if p.request.Unmerged {
+		advice = advice.After("after the merge, ")
+	}
+	run.Problems = append(run.Problems, p.op.Report.Problem(report.Notice, advice.Note("NOTE")))
 }
 
 // markHeld marks the changes of the next promotion that a hold will stop, in this environment or on their way to it.

@@ -39,6 +39,7 @@ type Operation struct {
 	Drivers      operation.Drivers
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
+	Settings     operation.SettingsAdviser
 	// Drafts is like Apply, but logs nothing. It builds the candidates of a converge that has reported its own.
 	Drafts *apply.Operation
 	// HeldUpstream returns the Units that the holds of other environments keep out of a promotion, and warnings about those holds.

@@ -1,0 +1,78 @@
+package promote
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// UnpromotedSettings returns the advice to run promote --settings, if that would change Units with the documents at revision. It returns nil
+// if the promotion would change nothing or be refused. The Operation must be one that logs nothing.
+func (op *Operation) UnpromotedSettings(ctx context.Context, view *environment.View, revision string) *report.Explanation {
+	if policy, err := view.Rules.Policy(); err != nil || !policy.Proven() || len(view.State.Names()) == 0 {
+		return nil
+	}
+	source, units, err := op.previewSettings(ctx, view, revision)
+	if err != nil || len(units) == 0 {
+		return nil
+	}
+	return report.Explain("the edited settings of %s wait for a promotion to `%s`", report.Names(units), view.Environment).Concerning(units...).
+		Offering(remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Source: source, Settings: true, Converges: true})
+}
+
+// previewSettings returns the source of promote --settings, and the Units that it would change.
+func (op *Operation) previewSettings(ctx context.Context, view *environment.View, revision string) (source string, units []string, _ error) {
+	o, err := op.newOrder(ctx, Request{To: view.Environment, SpecificationRevision: revision, SourceDesiredRevision: LastPromoted,
+		AllowUnpushed: true, Dry: true})
+	if err != nil {
+		return "", nil, err
+	}
+	spec, err := opener{op, o}.readSpecification(ctx)
+	if err != nil || promotedAt(view, spec.revision) {
+		return "", nil, err
+	}
+	if o.From, err = defaultSource(o, spec.tree, view); err != nil {
+		return "", nil, err
+	}
+	envs, err := opener{op, o}.openConfigured(ctx)
+	if err != nil {
+		return "", nil, err
+	}
+	p, err := op.choose(ctx, o, envs, view)
+	if err != nil {
+		return "", nil, err
+	}
+	units, err = p.changedUnits(ctx, view)
+	return o.From, units, err
+}
+
+// promotedAt reports whether all Units have the documents of a commit.
+func promotedAt(view *environment.View, revision string) bool {
+	return !slices.ContainsFunc(view.State.Names(), func(name string) bool {
+		origin, err := view.Origins().Of(name)
+		return err != nil || origin.Document != revision
+	})
+}
+
+// changedUnits returns the released Units that the promotion changes, or the error of a guard.
+func (p *promotion) changedUnits(ctx context.Context, view *environment.View) ([]string, error) {
+	in, err := p.newIncoming(ctx, view)
+	if err != nil {
+		return nil, err
+	}
+	candidate, err := p.applier.ReleasedWithLastValues(ctx, view)
+	if err != nil {
+		return nil, err
+	}
+	units := slices.DeleteFunc(p.content.release.Names(), func(name string) bool {
+		stillWaits := candidate.Unit(name) == nil && view.State.Blocks[name] != ""
+		return stillWaits || p.applier.LeavesOut(name) || !in.changes(ctx, candidate, name)
+	})
+	if len(units) == 0 {
+		return nil, nil
+	}
+	return units, p.applier.Admit(ctx, view, candidate)
+}
