@@ -78,6 +78,16 @@ func (e Explanation) Concerning(units ...string) *Explanation {
 	return &e
 }
 
+// NamingOptions returns a copy in which each Option has the name that a reader knows it by. name returns nil to keep one.
+func (e Explanation) NamingOptions(name func(option string) Text) *Explanation {
+	e.Fact = e.Fact.namingOptions(name)
+	e.Advice = slices.Clone(e.Advice)
+	for i, advice := range e.Advice {
+		e.Advice[i] = advice.namingOptions(name)
+	}
+	return &e
+}
+
 // OmittedFromPages returns a copy that is OffPage.
 func (e Explanation) OmittedFromPages() *Explanation {
 	e.OffPage = true

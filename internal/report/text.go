@@ -105,6 +105,17 @@ func (t Text) String() string {
 	return b.String()
 }
 
+func (t Text) namingOptions(name func(option string) Text) (named Text) {
+	for _, span := range t {
+		if span.Kind == OptionSpan && name(span.Values[0]) != nil {
+			named = append(named, name(span.Values[0])...)
+		} else {
+			named = append(named, span)
+		}
+	}
+	return named
+}
+
 func (t Text) masked(hide func(string) string) Text {
 	t = slices.Clone(t)
 	for i := range t {

@@ -50,6 +50,7 @@ var formFields = map[string][]string{
 
 // requiredFields lists the fields without which an operation would do something else than its name says. Parse checks the other operations.
 var requiredFields = map[string][]string{
+	"reapply":               {"unit"},
 	"confirm-destroyed":     {"unit"},
 	"replace-resource":      {"unit", "id"},
 	"rebuild-without-state": {"unit"},
@@ -112,6 +113,9 @@ func (f form) check(definition remedy.Form) error {
 		if f[name] == "" {
 			return &InputError{name, "is required by the operation " + op, "set it"}
 		}
+	}
+	if runsOneUnit := f.deployment("")[0]["operation"] == string(params.Reconcile); runsOneUnit && len(words(f["unit"])) > 1 {
+		return &InputError{"unit", "names more than one Unit, and " + op + " runs one", "start a run for each"}
 	}
 	if slices.Contains(used, remedy.ServiceField) {
 		used = append(slices.Clip(used), remedy.EarlierServiceField)

@@ -31,7 +31,7 @@ func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) 
 	done, err := ops.Run(ctx, req, report.Serial())
 	if err != nil {
 		s.warnOf(err, "the operation cannot be previewed")
-		done.Effects = &report.Effects{Notes: []string{"The operation cannot be previewed, and will probably fail: " + s.reword(err.Error())}}
+		done.Effects = &report.Effects{Notes: []string{"The operation cannot be previewed, and will probably fail: " + s.problemsOf(err)[0].String()}}
 	}
 	options := markdown.Options{Workflow: s.notifier(req).Workflow}
 	s.topics = append(s.topics, markdown.Effects(s.operation(), req.Environment, *done.Effects, done.Run.Problems, options))

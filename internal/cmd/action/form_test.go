@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
@@ -32,21 +33,27 @@ func TestFormPassesTheSelectionOfAHold(t *testing.T) {
 	}
 }
 
-func TestFormRewordsOnlyItsOwnOptions(t *testing.T) {
+func TestFormRenamesOnlyItsOwnOptions(t *testing.T) {
 	t.Parallel()
-	for message, want := range map[string]string{
-		`input "stacks" is "--unit"`:                                   `the field "service" is "--unit"`,
-		`--replace does not support it`:                                `the field "id" does not support it`,
-		`input "max-parallel" is "x"`:                                  `input "max-parallel" is "x"`,
-		`use --unit; or: gitopsctr hold --unit a`:                      `use the field "unit"; or: gitopsctr hold --unit a`,
-		`name it with --from-environment (the input from-environment)`: `name it with the field "from"`,
-	} {
-		if got := (form{}).reword(message, remedy.Form{}); got != want {
-			t.Errorf("want %s, got %s", want, got)
-		}
+	earlier := remedy.Form{Fields: []string{"stack"}}
+	advising := func(option string) error {
+		return report.Explain("`%s` fails", "--unit").Advising("use %s", report.Option(option)).Err()
 	}
-	if got := (form{}).reword("use --service", remedy.Form{Fields: []string{"stack"}}); got != `use the field "stack"` {
-		t.Errorf("want the field of the earlier form, got %s", got)
+	for _, c := range []struct {
+		err  error
+		form remedy.Form
+		want string
+	}{
+		{&InputError{"stacks", `is "--unit"`, "correct it"}, remedy.Form{}, `the field "service" is "--unit"; correct it`},
+		{&InputError{"stacks", "is empty", ""}, earlier, `the field "stack" is empty`},
+		{&InputError{"max-parallel", `is "x"`, ""}, remedy.Form{}, `input "max-parallel" is "x"`},
+		{advising("from-environment"), remedy.Form{}, `--unit fails; use the field "from"`},
+		{advising("service"), earlier, `--unit fails; use the field "stack"`},
+		{advising("lift-hold"), remedy.Form{}, `--unit fails; use --lift-hold`},
+	} {
+		if got := (form{}).problemsOf(c.err, c.form)[0].String(); got != c.want {
+			t.Errorf("want %s, got %s", c.want, got)
+		}
 	}
 }
 

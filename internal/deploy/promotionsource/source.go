@@ -63,37 +63,38 @@ type UncleanError struct {
 	Proven bool
 }
 
-func (e *UncleanError) Error() string {
-	return e.text(func(u observed.Status) string { return strings.ToLower(string(u.Condition)) + ": " + u.Reason.String() })
+func (e *UncleanError) Error() string { return e.Explain().String() }
+
+// Explain implements report.Explainer.
+func (e *UncleanError) Explain() *report.Explanation {
+	return e.explain(func(u observed.Status) string { return strings.ToLower(string(u.Condition)) + ": " + u.Reason.String() })
 }
 
 // Brief implements report.BriefError.
 func (e *UncleanError) Brief() string {
-	return e.text(func(u observed.Status) string {
+	return e.explain(func(u observed.Status) string {
 		if u.Reason.WaitsForReceipt() {
 			return u.Reason.Plain(nil)
 		}
 		return strings.ToLower(string(u.Condition)) + ": " + u.Reason.Quoted()
-	})
+	}).String()
 }
 
-func (e *UncleanError) text(describe func(observed.Status) string) string {
+func (e *UncleanError) explain(describe func(observed.Status) string) *report.Explanation {
 	parts := make([]string, len(e.Units))
 	for i, u := range e.Units {
 		parts[i] = u.Unit + " (" + describe(u) + ")"
 	}
-	fix := fmt.Sprintf("run converge for %s first, ", e.Environment)
+	x := report.Explain("environment `%s` is not `clean` at `%s`", e.Environment, report.Abbreviate(e.Revision)).Quoting(strings.Join(parts, ", "))
 	switch {
 	case e.Searched:
-		fix = "no commit of its observed history proves that this state worked; choose a revision that was reconciled as a whole"
+		return x.Advising("no commit of its history proves that this state worked; choose a revision that was deployed as a whole")
 	case e.Proven:
-		fix += "promote other services with --unit or --stack, or promote an earlier state with --release"
-	default:
-		fix += "or set policy.promote: proven in the target and promote an earlier state with --release; " +
-			"without that policy, the flag still ships the files of HEAD"
+		return x.Advising("run `converge` for `%s` first, promote other services with %s, or promote an earlier state with %s",
+			e.Environment, report.Option("service"), report.Option("release"))
 	}
-	return fmt.Sprintf("environment %s is not clean at %s: %s; %s", e.Environment, report.Abbreviate(e.Revision),
-		strings.Join(parts, ", "), fix)
+	return x.Advising("run `converge` for `%s` first, or set `policy.promote: proven` in the target and promote an earlier state with %s",
+		e.Environment, report.Option("release")).Hinting("without that policy, the flag still ships the files of HEAD")
 }
 
 // Pin reads the source at a desired commit, "" for the head, and at its observed head (docs/spec/promotion-git-action.md, section

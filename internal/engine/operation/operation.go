@@ -109,9 +109,21 @@ func (o Outcome) Published() []stepfile.Output {
 }
 
 // A UsageError reports invalid arguments. The exit code is 2.
-type UsageError struct{ Message string }
+type UsageError struct {
+	Message string
+	// explanation is the source of the Message, or nil.
+	explanation *report.Explanation
+}
+
+// Usage returns the UsageError with an Explanation.
+func Usage(e *report.Explanation) *UsageError {
+	return &UsageError{Message: e.String(), explanation: e}
+}
 
 func (e *UsageError) Error() string { return e.Message }
+
+// Explain implements report.Explainer.
+func (e *UsageError) Explain() *report.Explanation { return e.explanation }
 
 // A Promotion holds the additional outputs of promote.
 type Promotion struct {

@@ -41,26 +41,25 @@ func defaultSource(o order, tree *authored.Tree, view *environment.View) (string
 			return sources[0], nil
 		}
 	}
-	return "", &operation.UsageError{Message: fmt.Sprintf("name the source with --from-environment (the input from-environment); %s allows: %s%s",
-		o.To, wording.OrNone(allowed), mistakenForTarget(tree, view.Project, view.Configuration))}
+	e := report.Explain("name the source with %s; `%s` allows: %s", report.Option("from-environment"), o.To, wording.OrNone(allowed))
+	if targets := promotedFrom(tree, view.Project, view.Configuration); len(targets) > 0 {
+		e = e.Advising("%s names the target; to promote from `%s`, set it to %s", report.Option("environment"), o.To, wording.Either(targets))
+	}
+	return "", operation.Usage(e)
 }
 
-// mistakenForTarget returns a hint if an environment has no source but is the source of others, or else "".
-func mistakenForTarget(tree *authored.Tree, p environment.Project, named *resource.Environment) string {
+// promotedFrom returns the targets of an environment that has no source itself, and so was probably named by mistake.
+func promotedFrom(tree *authored.Tree, p environment.Project, named *resource.Environment) (targets []string) {
 	if len(named.AllowedSources) > 0 {
-		return ""
+		return nil
 	}
 	names, _ := environment.Names(tree, p) // an unreadable environment only costs the hint
-	var flags []string
 	for _, name := range names {
 		if other, _, err := environment.Load(tree, p, name); err == nil && slices.Contains(other.AllowedSources, named.Name) {
-			flags = append(flags, "-e "+name)
+			targets = append(targets, name)
 		}
 	}
-	if len(flags) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("\n-e (the input to-environment) names the target; to promote from %s, use %s", named.Name, wording.Either(flags))
+	return targets
 }
 
 // lastSources returns the environments from which the selected Units were last promoted, sorted.

@@ -84,10 +84,10 @@ func (b *Builder) checkKind(name, why string) error {
 		return nil
 	}
 	if why != "" {
-		why = " (" + why + ", so it is rolled back too)"
+		why += ", so it is rolled back too"
 	}
-	return fmt.Errorf("Unit %s%s is of kind %s now and was of kind %s then: a rollback would orphan its current resources; "+
-		"revert its document and converge, which deletes the present one first, or roll back other Units with --unit", name, why, now.Kind, then.Kind)
+	return report.Explain("Unit `%s` is of kind %s now and was of kind %s then: a rollback would orphan its current resources", name, now.Kind, then.Kind).
+		Quoting(why).Advising("revert its document and `converge`, which deletes the present one first, or roll back other Units with %s", report.Option("unit")).Err()
 }
 
 // checkReturns refuses to bring back a marked Unit that is already torn down. Its deletion must be finalized first.

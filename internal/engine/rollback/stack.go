@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -180,7 +181,8 @@ func (b *Builder) selectRoot(name string, now, then observed.RootIndex) error {
 	case len(returning) == 0:
 		b.rebound = append(b.rebound, name)
 	case obstacle != "":
-		return fmt.Errorf("cannot bring back %s: %s; roll back the other Units with --unit, or revert the source instead", wording.List(returning), obstacle)
+		return report.Explain("cannot bring back %s", report.AllNames(returning)).Quoting(obstacle).
+			Advising("roll back the other Units with %s, or revert the source instead", report.Option("unit")).Err()
 	case sameText(now.Template(template), then.Template(template)):
 		// Only the commit of the template has changed, so the earlier document also fits the present template.
 		b.stacks = append(b.stacks, name)

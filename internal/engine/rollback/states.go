@@ -3,10 +3,10 @@ package rollback
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // checkStates refuses a rollback that would give a Unit another Terraform state than that of its last successful deployment. A state that
@@ -38,8 +38,8 @@ func (op *Operation) checkState(ctx context.Context, b *Builder, name string) er
 		then.Shown += " at " + then.Location[part]
 		now.Shown += " at " + now.Location[part]
 	}
-	return fmt.Errorf("cannot roll back %s: it would return to %s, but its resources are now in %s; "+
-		"revert the bad change in the source, ship a hotfix, or roll back other Units with --unit", name, then.Shown, now.Shown)
+	return report.Explain("cannot roll back `%s`", name).Quoting("it would return to "+then.Shown+", but its resources are now in "+now.Shown).
+		Advising("revert the bad change in the source, ship a hotfix, or roll back other Units with %s", report.Option("unit")).Err()
 }
 
 // stateOf returns the state of a version of a Unit, which may be nil. An unknown state has no location, and so stops no rollback.

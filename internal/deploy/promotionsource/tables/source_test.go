@@ -46,7 +46,7 @@ func TestSourceMustBeClean(t *testing.T) {
 			Name:    "an earlier state that never ran",
 			Given:   "deploy dev; mark good desired/dev; var dev/app size 2; push; apply -e dev --authored; var dev/app size 3; deploy dev",
 			Refuses: "promote -e prod --release ${desired/dev~}",
-			Says:    "no commit of its observed history proves that this state worked",
+			Says:    "no commit of its history proves that this state worked",
 			Allows:  "ship --release ${good}; live prod/app v1 size=1",
 		}, {
 			Name:    "a Unit is only published",
