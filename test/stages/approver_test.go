@@ -17,15 +17,20 @@ type announcement struct {
 	page reporttest.Page
 	// job identifies that job, and the branches that the page has seen; see identify.
 	job string
+	// codes are the approval codes of that job.
+	codes []string
 }
 
-var nextEnvironment = regexp.MustCompile(`(?m)^next-environments="(\w+)"$`)
+var (
+	nextEnvironment = regexp.MustCompile(`(?m)^next-environments="(\w+)"$`)
+	approvalCode    = regexp.MustCompile(`[a-z/]+:[0-9a-f]{16}\b`)
+)
 
 // announce keeps the last page if its job has started another.
 func (w *world) announce(commit string, form []string) {
 	w.announced = announcement{}
 	if next := nextEnvironment.FindStringSubmatch(w.read("output")); next != nil {
-		w.announced = announcement{w.page.NextJob(), w.identify(commit, next[1], form)}
+		w.announced = announcement{w.page.NextJob(), w.identify(commit, next[1], form), approvalCode.FindAllString(strings.Join(form, " "), -1)}
 	}
 }
 
@@ -56,6 +61,25 @@ func (w *world) checkAnnouncement(page reporttest.Page, environment string, befo
 		if unannounced || (omitted && !w.hasStopped()) {
 			w.falsehood(page, "the approver read %q about %s, and the job gave it %v in %s", page.Says[unit], unit, effects, environment)
 		}
+		w.checkApproval(page, unit, wasDestroyed, unit == replaced && wasDeployed && before[unit] > 0)
+	}
+}
+
+// checkApproval compares the warnings that an approver has read about a Unit with the job's effect on it.
+func (w *world) checkApproval(page reporttest.Page, unit string, wasDestroyed, wasReplaced bool) {
+	warns := func(pattern string) bool {
+		return regexp.MustCompile("(?m)^> .*`" + unit + "`.* " + pattern).MatchString(page.Text)
+	}
+	i := slices.IndexFunc(w.announced.codes, func(code string) bool { return strings.HasPrefix(code, unit+":") })
+	isListed := i >= 0 && strings.Contains(page.Text, "`"+w.announced.codes[i]+"` approves")
+	isUnknown := warns("may destroy or replace")
+	switch {
+	case i >= 0 && !isListed && !isUnknown:
+		w.falsehood(page, "the approver has read nothing about the code of %s", unit)
+	case wasReplaced && !warns("replaces") && !isUnknown, wasDestroyed && !warns("(is deleted|destroys)") && !isUnknown && i >= 0:
+		w.falsehood(page, "no warning has named the loss of %s", unit)
+	case warns("replaces") && !wasReplaced && !w.hasStopped():
+		w.falsehood(page, "the approver was warned of a replacement of %s, and the job has made none", unit)
 	}
 }
 

@@ -2,8 +2,10 @@ package stages
 
 import (
 	"cmp"
+	"flag"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
@@ -27,10 +29,14 @@ var (
 	approvedTeardown = story{"approved teardown", (*reader).approvedTeardown}
 	revertedMerge    = story{"reverted merge", (*reader).revertedMerge}
 	repeatedJob      = story{"repeated job", (*reader).repeatedJob}
+	replacement      = story{"approved replacement", (*reader).approvedReplacement}
+	removedStack     = story{"removed Stack", (*reader).removedStack}
+	unmergedHotfix   = story{"unmerged hotfix", (*reader).unmergedHotfix}
+	failedStage      = story{"failure before a promoted environment", (*reader).failureBeforePromotion}
 	// scripted has the stories of the first seeds. Together they play each story once, with nothing else in the way.
 	scripted = map[uint64][]story{
-		1: {repeatedJob, revertedMerge, failedRollback, failedPromotion, heldSource},
-		2: {heldPromotion, partialPromotion, failedPush, partlyFailedPush, unplannedMerge, approvedTeardown},
+		1: {repeatedJob, revertedMerge, failedRollback, failedPromotion, heldSource, replacement, removedStack},
+		2: {heldPromotion, partialPromotion, failedPush, partlyFailedPush, unplannedMerge, approvedTeardown, unmergedHotfix, failedStage},
 	}
 )
 
@@ -46,6 +52,9 @@ func TestPredictionsComeTrue(t *testing.T) {
 			stories, calm := scripted[seed]
 			if !calm {
 				stories = r.draw(cmp.Or(*rounds, 3))
+			}
+			if *onlyStories != "" {
+				stories = storiesNamed(t, *onlyStories)
 			}
 			for i, s := range stories {
 				t.Log("story:", s.name)
@@ -65,6 +74,21 @@ func (r *reader) draw(count int) (stories []story) {
 	all := slices.Concat(scripted[1], scripted[2])
 	for range count {
 		stories = append(stories, all[r.random.IntN(len(all))])
+	}
+	return stories
+}
+
+var onlyStories = flag.String("stories", "", "names of the stories that each seed plays, separated by commas")
+
+func storiesNamed(t *testing.T, names string) (stories []story) {
+	t.Helper()
+	all := slices.Concat(scripted[1], scripted[2])
+	for name := range strings.SplitSeq(names, ",") {
+		i := slices.IndexFunc(all, func(s story) bool { return s.name == name })
+		if i < 0 {
+			t.Fatalf("no story is named %q", name)
+		}
+		stories = append(stories, all[i])
 	}
 	return stories
 }
@@ -159,6 +183,7 @@ func (r *reader) failedPromotion() {
 }
 
 // failedPush takes the rollback that a failed push offers between independent services, and the step after it. No service may then wait.
+// It needs no offer if live, which has only web, has no work.
 func (r *reader) failedPush(othersChange bool) {
 	service := r.pick("shop/app", "cache")
 	if othersChange {
@@ -172,8 +197,13 @@ func (r *reader) failedPush(othersChange bool) {
 		r.followStatus("test")
 		return
 	}
-	if liveWaits := othersChange || service != "cache"; !liveWaits && len(r.steps(page, "rollback")) == 0 { // only test has cache
+	if len(r.steps(page, "rollback")) == 0 {
+		before := r.deployments("live")
 		r.followStatus("test")
+		r.convergeAll()
+		if waited := r.changedSince("live", before); len(waited) > 0 {
+			r.falsehood(page, "it offers no rollback, although %v waited in live", waited)
+		}
 		return
 	}
 	r.rollBackAsOffered("test", service)

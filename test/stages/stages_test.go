@@ -4,6 +4,7 @@
 //	GITOPSCTR_TESTS=long go test ./test/stages -seed 17 -sequences 1 -v
 //	GITOPSCTR_TESTS=long go test ./test/stages -run TestReportsAreTrue -pages -v
 //	GITOPSCTR_TESTS=long go test ./test/stages -run TestPredictionsComeTrue -seed 3 -sequences 100 -timeout 0
+//	GITOPSCTR_TESTS=long go test ./test/stages -run TestPredictionsComeTrue -stories 'removed Stack,unmerged hotfix' -pages -v
 package stages
 
 import (

@@ -20,7 +20,7 @@ import (
 var logPages = flag.Bool("pages", false, "log every job summary, comment and issue")
 
 // loggedUnits are the Units of all projects that log the versions that they deploy.
-var loggedUnits = []string{"orders/app", "billing/app", "web/app", "shop/app", "api", "db", "cache", "smoke"}
+var loggedUnits = []string{"orders/app", "billing/app", "web/app", "shop/app", "api", "db", "cache", "smoke", "blog/app", "store"}
 
 // The last entry in the log of a Unit is one of these if it runs no release.
 const (
