@@ -10,6 +10,8 @@ type Leftover struct {
 	Next string
 	// Blocks reports that the Unit must not run again before that.
 	Blocks bool
+	// State is the zero value if no file is a state that the driver can push.
+	State UnsavedState
 }
 
 // LeftoverOf returns the Leftover of an error, or nil.

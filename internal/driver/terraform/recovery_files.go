@@ -1,6 +1,8 @@
 package terraform
 
 import (
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -10,9 +12,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 )
 
 // erroredState is the file to which the tool writes the state if it cannot store it in the backend. That file is then the only record
@@ -76,6 +80,7 @@ func (c *cli) saveRecoveryFiles(st step, before map[string]fileStamp, failure er
 		left.Files = append(left.Files, path)
 		if name == erroredState {
 			left.Next = c.pushCommand(path)
+			left.State = c.identifyState(path)
 		}
 	}
 	if len(left.Files) > 0 {
@@ -117,21 +122,29 @@ func saveFile(u driver.Unit, dir, name string) (string, error) {
 
 // pushCommand returns the command that uploads a saved state to the Unit's backend.
 func (c *cli) pushCommand(path string) string {
-	var b strings.Builder
-	if workspace, _ := driver.Lookup(c.env, "TF_WORKSPACE"); workspace != "" {
-		b.WriteString("export TF_WORKSPACE=" + wording.ShellWord(workspace) + " && ")
+	command := c.execCommand("state push " + wording.ShellWord(path))
+	if workspace := c.workspace(); workspace != cmp.Or(c.spec.Terraform.Workspace, defaultWorkspace) { // the job or a hook has selected it
+		return "TF_WORKSPACE=" + wording.ShellWord(workspace) + " " + command
 	}
-	fmt.Fprintf(&b, "git checkout %s && cd %s && ", c.spec.Source.Revision, wording.ShellWord(c.spec.Source.Path))
-	if unit := c.spec.Terraform.generatedUnit(); unit != "" {
-		b.WriteString("terragrunt stack generate && cd " + wording.ShellWord(unit) + " && ")
+	return command
+}
+
+// identifyState describes a saved state. It returns the zero value for one that OpenTofu has encrypted, because state push rejects that.
+func (c *cli) identifyState(path string) driver.UnsavedState {
+	var state struct {
+		Encrypted json.RawMessage `json:"encrypted_data"`
 	}
-	if c.spec.Terraform.Terragrunt != nil {
-		return b.String() + "TG_TF_PATH=" + c.tool.Name + " terragrunt state push " + wording.ShellWord(path)
+	content, err := os.ReadFile(path)
+	if err != nil || json.Unmarshal(content, &state) != nil || state.Encrypted != nil {
+		return driver.UnsavedState{}
 	}
-	b.WriteString(c.tool.Name + " init")
-	for _, entry := range c.spec.Terraform.backendConfig() {
-		b.WriteString(" " + wording.ShellWord("-backend-config="+entry))
-	}
-	fmt.Fprintf(&b, " && %s state push %s", c.tool.Name, wording.ShellWord(path))
-	return b.String()
+	return driver.UnsavedState{Digest: document.SHA256Hex(content), Workspace: c.workspace()}
+}
+
+const defaultWorkspace = "default"
+
+// workspace returns the name of the workspace in which the next step runs.
+func (c *cli) workspace() string {
+	selected, _ := backend.Read(c.dataDir(), c.env) // an error concerns only the backend's settings
+	return cmp.Or(selected.Workspace, defaultWorkspace)
 }

@@ -3,7 +3,6 @@ package terraform_test
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -47,7 +46,7 @@ func TestWhatAToolLeavesIsKept(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t, map[string]string{"main.tf": "", "crash.old.log": "of the source"})
-			u := f.with("{backend: {path: it's here}, variables: {}, observeOutputs: []}")
+			u := f.with("{backend: {path: here}, variables: {}, observeOutputs: []}")
 			u.KeepDir = filepath.Join(t.TempDir(), "keep", "app")
 			_, err := terraform.New(leavingStub(t, test.step, test.code, test.left...)).Reconcile(t.Context(), u)
 			e := driverError(t, err)
@@ -75,7 +74,7 @@ func TestWhatAToolLeavesIsKept(t *testing.T) {
 			if left.Blocks != test.blocks {
 				t.Errorf("blocks: want %t, got %t", test.blocks, left.Blocks)
 			}
-			if test.next && !strings.HasSuffix(left.Next, " init '-backend-config=path=it'\\''s here' && leaving state push "+left.Files[0]) {
+			if test.next && left.Next != "gitopsctr exec --environment dev infra -- state push "+left.Files[0] {
 				t.Errorf("next: got %s", left.Next)
 			}
 		})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // The causes that explain finds in the output of a failed command.
@@ -15,6 +16,8 @@ var (
 	errCreationRefused = errors.New("the identity may not create the state")
 	// errUnlistedWorkspace marks an init whose workspace is not among those that the backend listed.
 	errUnlistedWorkspace = errors.New("the workspace does not exist")
+	// errLocked marks a command that could not lock the state, although it has the right to.
+	errLocked = errors.New("the state is locked")
 )
 
 // These match the errors of backends and providers, with all white space reduced to single spaces.
@@ -39,8 +42,13 @@ var (
 	decoration = lazyregexp.New(`\x1b\[[0-9;]*m|│`)
 	// errorStart matches the first line of an error. Plain errors, such as those of "state pull", have no common prefix.
 	errorStart = lazyregexp.New(`(?m)^\W*(Error|Failed)\b`)
-	lockID     = lazyregexp.New(`(?m)^[^\w\n]*ID:\s+([0-9A-Za-z][0-9A-Za-z-]*)\s*$`)
+	// lockInfoID matches the ID in the tool's description of a lock, and lockMessageID that in the error of the backend http or of HCP.
+	lockInfoID    = lazyregexp.New(`(?m)^[^\w\n]*ID:[ \t]+(` + lockIDPattern + `)\s*$`)
+	lockMessageID = lazyregexp.New(`(?:already locked: ID=|\(lock ID: ")(` + lockIDPattern + `)`)
 )
+
+// lockIDPattern covers UUIDs, the generation numbers of gcs and the workspace names of HCP. An ID cannot be taken for a flag.
+const lockIDPattern = `[0-9A-Za-z][\w./-]*`
 
 // s3Permissions holds the permissions of the S3 operations that need one of another name.
 var s3Permissions = map[string]string{
@@ -65,6 +73,9 @@ func (c *cli) explain(err error, st step, output string) error {
 	permission := missingPermission(text, locking || creating || st.effects)
 
 	explained := *failure
+	if _, release, kept := strings.Cut(output, "Error releasing the state lock"); kept {
+		explained.Remedies = unlocking(lockIDIn(release))
+	}
 	switch {
 	case expiredLogin.MatchString(text):
 		explained.Fix = "the login has expired: log in again, or give the job a longer session"
@@ -78,10 +89,13 @@ func (c *cli) explain(err error, st step, output string) error {
 	case refused && permission != "":
 		explained.Fix = lacks(permission) + ": grant it, or use another identity"
 	case locking:
-		explained.Fix = c.unlockRemedy(output)
+		explained.Err = errors.Join(failure.Err, errLocked)
+		id := lockIDIn(output)
+		explained.Fix = c.unlockRemedy(id)
+		explained.Remedies = unlocking(id)
 	case unlistedWorkspace.MatchString(text):
 		explained.Err = errors.Join(failure.Err, errUnlistedWorkspace)
-	default:
+	case explained.Remedies == nil:
 		return err
 	}
 	return &explained
@@ -129,10 +143,31 @@ func creationRemedy(text, permission string) string {
 		"if its Unit was deployed before, restore the state or correct the backend settings"
 }
 
-func (c *cli) unlockRemedy(output string) string {
+// lockIDIn returns the ID of the lock that an error of the tool describes, or "". For the backend http, only the message has that ID:
+// the description is that of Terraform's own failed attempt.
+func lockIDIn(output string) string {
+	text := strings.Join(strings.Fields(output), " ")
+	if m := lockMessageID.FindStringSubmatch(text); m != nil {
+		return m[1]
+	}
+	if m := lockInfoID.FindStringSubmatch(output); m != nil && !strings.Contains(text, "HTTP remote state") {
+		return m[1]
+	}
+	return ""
+}
+
+// unlocking returns the remedy that removes a lock, or nil if its ID is unknown.
+func unlocking(id string) []remedy.Remedy {
+	if id == "" {
+		return nil
+	}
+	return []remedy.Remedy{{Operation: remedy.UnlockState, ID: id}}
+}
+
+func (c *cli) unlockRemedy(id string) string {
 	unlock := "remove the lock manually"
-	if m := lockID.FindStringSubmatch(output); m != nil {
-		unlock = "remove the lock with " + c.execCommand("force-unlock "+m[1])
+	if id != "" {
+		unlock = "remove the lock with " + c.execCommand("force-unlock -force "+id)
 	}
 	return "another run holds the state's lock: run again when it has ended; if none is running, " + unlock
 }

@@ -2,10 +2,13 @@ package terraform
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // The texts of Azure follow the source of its backends, because no test runs those.
@@ -60,5 +63,37 @@ func TestExplain(t *testing.T) {
 				t.Errorf("want a refused creation: %t, got %t", c.create, got)
 			}
 		})
+	}
+}
+
+func TestErrorNamesTheLockThatIsHeld(t *testing.T) {
+	t.Parallel()
+	const locking, info = "Error: Error acquiring the state lock\n\nError message: ", "\nLock Info:\n  ID:        described-1\n  Path:      a\n"
+	for name, c := range map[string]struct{ output, want string }{
+		"s3":                        {locking + "StatusCode: 412" + info, "described-1"},
+		"http":                      {locking + "HTTP remote state already locked:\nID=held-2" + info, "held-2"},
+		"http with an invalid body": {locking + "HTTP remote state already locked, failed to unmarshal body" + info, ""},
+		"HCP":                       {locking + `workspace already locked (lock ID: "acme/app")`, "acme/app"},
+		"a refused lock":            {locking + "AccessDenied" + info, ""},
+		"a lock that stays":         {"Error: Error releasing the state lock\n\nError message: ExpiredToken" + info, "described-1"},
+		"another error":             {"Error: Invalid reference" + info, ""},
+	} {
+		if got := remedy.StateLockOf(new(cli).explain(&driver.Error{Op: "terraform"}, step{}, c.output)); got != c.want {
+			t.Errorf("%s: want the lock %q, got %q", name, c.want, got)
+		}
+	}
+}
+
+func TestOnlyAPlainStateCanBePushed(t *testing.T) {
+	t.Parallel()
+	for content, want := range map[string]bool{`{"serial": 2, "resources": []}`: true, `{"serial": 2, "encrypted_data": "AAAA"}`: false, `{"serial`: false} {
+		c := &cli{dir: t.TempDir()}
+		path := filepath.Join(c.dir, erroredState)
+		if err := os.WriteFile(path, []byte(content), privateFile); err != nil {
+			t.Fatal(err)
+		}
+		if got := c.identifyState(path).Digest != ""; got != want {
+			t.Errorf("%s: want a digest: %t, got %t", content, want, got)
+		}
 	}
 }

@@ -41,7 +41,7 @@ resource "terraform_data" "slow" {
 	_, err := d.Reconcile(t.Context(), other)
 	cancel()
 	group.Wait()
-	want := regexp.MustCompile(`^another run holds the state's lock: .* gitopsctr exec --environment dev infra -- force-unlock [0-9a-f]{8}-[0-9a-f-]{27}$`)
+	want := regexp.MustCompile(`^another run holds the state's lock: .* gitopsctr exec --environment dev infra -- force-unlock -force [0-9a-f]{8}-[0-9a-f-]{27}$`)
 	if e := driverError(t, err); !want.MatchString(e.Fix) {
 		t.Errorf("want a fix that matches %s, got %q", want, e.Fix)
 	}

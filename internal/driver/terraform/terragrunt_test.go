@@ -234,7 +234,7 @@ func TestTerragruntUnsavedStateIsKept(t *testing.T) {
 	u.KeepDir = t.TempDir()
 	_, err := newDriver(t, nil).Reconcile(t.Context(), u)
 	left := driver.LeftoverOf(err)
-	if left == nil || !left.Blocks || !strings.Contains(left.Next, "terragrunt state push "+filepath.Join(u.KeepDir, "errored.tfstate")) {
+	if left == nil || !left.Blocks || !strings.Contains(left.Next, " infra -- state push "+filepath.Join(u.KeepDir, "errored.tfstate")) {
 		t.Fatalf("want a saved state, got %+v from %v", left, err)
 	}
 	if n := strings.Count(f.Log.String(), "terraform_data.a: Creation complete"); n != 1 {

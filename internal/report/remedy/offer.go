@@ -16,6 +16,16 @@ func Of(err error) []Remedy {
 	return nil
 }
 
+// StateLockOf returns the ID of the state lock whose removal an error offers, or "".
+func StateLockOf(err error) string {
+	for _, r := range Of(err) {
+		if r.Operation == UnlockState {
+			return r.ID
+		}
+	}
+	return ""
+}
+
 // Offer returns an error with the message of err that offers some remedies.
 func Offer(err error, remedies ...Remedy) error { return &offer{err, remedies} }
 

@@ -1,5 +1,5 @@
-// Package backendtest serves one bucket on loopback to the s3 and gcs backends of the real Terraform and OpenTofu. It enforces the rights
-// of a few identities, so that a test can give a job only the rights that the manual grants it.
+// Package backendtest serves one bucket on loopback to the s3, gcs and http backends of the real Terraform and OpenTofu. It enforces the
+// rights of a few identities, so that a test can give a job only the rights that the manual grants it.
 package backendtest
 
 import (
@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -16,7 +17,7 @@ import (
 // Bucket is the name of the server's bucket.
 const Bucket = "states"
 
-// An Identity is an access key of AWS and an access token of Google Cloud.
+// An Identity is an access key of AWS, an access token of Google Cloud and a password of the backend http.
 type Identity string
 
 // The identities. Any other is refused like Expired.
@@ -35,11 +36,13 @@ func (i Identity) valid() bool    { return i.mayList() || i == Getter }
 func (i Identity) mayList() bool  { return i.mayWrite() || i == Reader }
 func (i Identity) mayWrite() bool { return i == Deployer }
 
-// A Server holds the objects of the bucket in memory. Both backends see the same objects.
+// A Server holds the objects of the bucket in memory. All backends see the same objects.
 type Server struct {
 	url     string
 	mu      sync.Mutex
 	objects map[string][]byte
+	// expiry is the file of ExpireAfter, or "".
+	expiry string
 }
 
 // Start starts a server that stops when the test ends.
@@ -52,12 +55,15 @@ func Start(t testing.TB) *Server {
 		case r.Method == http.MethodConnect:
 			t.Errorf("a tool tried to reach %s", r.Host)
 			w.WriteHeader(http.StatusForbidden)
+		case r.URL.Path == httpPath:
+			_, password, _ := r.BasicAuth()
+			s.serveHTTP(w, r, s.identify(password))
 		case strings.HasPrefix(authorization, "AWS4"):
 			_, credential, _ := strings.Cut(authorization, "Credential=")
 			key, _, _ := strings.Cut(credential, "/")
-			s.serveS3(w, r, Identity(key))
+			s.serveS3(w, r, s.identify(key))
 		default:
-			s.serveGCS(w, r, Identity(strings.TrimPrefix(authorization, "Bearer ")))
+			s.serveGCS(w, r, s.identify(strings.TrimPrefix(authorization, "Bearer ")))
 		}
 	}))
 	t.Cleanup(server.Close)
@@ -65,7 +71,23 @@ func Start(t testing.TB) *Server {
 	return s
 }
 
-// Env returns the variables that log a tool in to both clouds. They also direct its requests for any other host to the server, which
+// identify returns the identity of a request's credential.
+func (s *Server) identify(credential string) Identity {
+	if _, err := os.Stat(s.expiry); err == nil {
+		return Expired
+	}
+	return Identity(credential)
+}
+
+// ExpireAfter makes all logins expire as soon as a file exists, which a provisioner can create during an apply. Removing the file
+// renews them.
+func (s *Server) ExpireAfter(file string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.expiry = file
+}
+
+// Env returns the variables that log a tool in to all backends. They also direct its requests for any other host to the server, which
 // fails the test.
 func (s *Server) Env(identity Identity) []string {
 	return []string{
@@ -73,11 +95,16 @@ func (s *Server) Env(identity Identity) []string {
 		"AWS_ACCESS_KEY_ID=" + string(identity), "AWS_SECRET_ACCESS_KEY=secret-of-the-test",
 		"GOOGLE_STORAGE_CUSTOM_ENDPOINT=" + s.url + "/storage/v1/", "GOOGLE_OAUTH_ACCESS_TOKEN=" + string(identity),
 		"GCE_METADATA_HOST=" + strings.TrimPrefix(s.url, "http://"), "HTTPS_PROXY=" + s.url, "https_proxy=" + s.url,
+		"TF_HTTP_ADDRESS=" + s.url + httpPath, "TF_HTTP_LOCK_ADDRESS=" + s.url + httpPath, "TF_HTTP_UNLOCK_ADDRESS=" + s.url + httpPath,
+		"TF_HTTP_USERNAME=job", "TF_HTTP_PASSWORD=" + string(identity),
 	}
 }
 
-// Arguments returns the arguments that a block of the backend "s3" or "gcs" needs besides its key or prefix, in HCL.
+// Arguments returns the arguments that a block of the backend "s3", "gcs" or "http" needs besides its key or prefix, in HCL.
 func Arguments(backend string) string {
+	if backend == "http" {
+		return ""
+	}
 	arguments := fmt.Sprintf("bucket = %q\n", Bucket)
 	if backend != "s3" {
 		return arguments
