@@ -6,9 +6,9 @@ inputs:
   operation:
     description: >-
       Operation to run: prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate,
-      hold, lift-hold, delete, recover, status, get or validate. Defaults to converge on workflow_dispatch and pushes to
-      source-branch, converge then verify on schedule, and plan on pull_request, pull_request_review and merge_group.
-      The generated workflow also uses route and deliver.
+      hold, lift-hold, delete, recover, unlock-state, push-unsaved-state, status, get or validate. Defaults to converge
+      on workflow_dispatch and pushes to source-branch, converge then verify on schedule, and plan on pull_request,
+      pull_request_review and merge_group. The generated workflow also uses route and deliver.
     default: ""
   environment:
     description: >-
@@ -222,6 +222,11 @@ inputs:
     description: >-
       Release the named Units that need state recovery. Push the rescued state first.
     default: "false"
+  id:
+    description: >-
+      For unlock-state, the ID of the lock to remove. For push-unsaved-state, the ID of the run that saved the state; an
+      earlier step must download its artifact.
+    default: ""
   reviewed-plan:
     description: >-
       What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, warn reports

@@ -229,6 +229,16 @@ jobs:
             '**/.terraform.lock.hcl', '**/.*-version*',
             'deployment/environments/dev/**', 'deployment/stack-templates/**') }}
           restore-keys: gitopsctr-dev-
+      # Without the artifact, the next step explains how to continue.
+      - name: Download state that Terraform could not store
+        if: inputs.operation == 'push-unsaved-state'
+        continue-on-error: true
+        uses: actions/download-artifact@v8
+        with:
+          name: gitopsctr-recovery-dev
+          run-id: ${{ inputs.id }}
+          github-token: ${{ github.token }}
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/downloaded
       - name: Deploy, or run the manual operation
         id: gitopsctr
         uses: gitopsctr/gitopsctr@v1
@@ -277,6 +287,16 @@ jobs:
             '**/.terraform.lock.hcl', '**/.*-version*',
             'deployment/environments/staging/**', 'deployment/stack-templates/**') }}
           restore-keys: gitopsctr-staging-
+      # Without the artifact, the next step explains how to continue.
+      - name: Download state that Terraform could not store
+        if: inputs.operation == 'push-unsaved-state'
+        continue-on-error: true
+        uses: actions/download-artifact@v8
+        with:
+          name: gitopsctr-recovery-staging
+          run-id: ${{ inputs.id }}
+          github-token: ${{ github.token }}
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/downloaded
       - name: Deploy, or run the manual operation
         id: gitopsctr
         uses: gitopsctr/gitopsctr@v1
@@ -328,6 +348,16 @@ jobs:
         uses: actions/download-artifact@v8
         with:
           name: gitopsctr-promotion
+      # Without the artifact, the next step explains how to continue.
+      - name: Download state that Terraform could not store
+        if: inputs.operation == 'push-unsaved-state'
+        continue-on-error: true
+        uses: actions/download-artifact@v8
+        with:
+          name: gitopsctr-recovery-production
+          run-id: ${{ inputs.id }}
+          github-token: ${{ github.token }}
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/downloaded
       - name: Deploy, or run the manual operation
         id: gitopsctr
         uses: gitopsctr/gitopsctr@v1

@@ -65,6 +65,8 @@ type (
 		RecoverLeases(context.Context, recovery.RecoverLeasesRequest) (operation.Outcome, error)
 		RecoverEffectLease(context.Context, recovery.RecoverRequest) (string, error)
 		ConfirmRecovery(context.Context, recovery.ConfirmRecoveryRequest) (string, error)
+		UnlockState(context.Context, recovery.StateRequest) (operation.Outcome, error)
+		PushUnsavedState(context.Context, recovery.StateRequest) (operation.Outcome, error)
 	}
 )
 
@@ -107,7 +109,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 		}}
 	e.Stages.Rollback = e.rollback
 	e.holding = &hold.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Inspect: e.Inspect, Report: e.report}
-	e.recoveries = &recovery.Operation{Environments: e.environments, Runner: e.runner, Inspect: e.Inspect, Report: e.report}
+	e.recoveries = &recovery.Operation{Environments: e.environments, Runner: e.runner, Tools: e.reconcile, Inspect: e.Inspect, Report: e.report}
 	e.Services = &ServiceSelector{environments: e.environments, apply: e.newPreviewer().apply, promote: promoter, withReview: e.withReview,
 		plan: e.plan, emit: e.emit}
 	e.applies = applier

@@ -48,6 +48,8 @@ const (
 	EffectHold            EffectAction = "hold"
 	EffectLiftHold        EffectAction = "lift hold"
 	EffectReleaseLease    EffectAction = "unlock"
+	EffectUnlockState     EffectAction = "remove the state lock"
+	EffectPushState       EffectAction = "store the unsaved state"
 )
 
 // Destroys reports whether the action is a teardown, by this job or a later one.

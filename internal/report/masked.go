@@ -107,6 +107,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Reason = u.Reason.Masked(hide)
 	u.PlanText = hide(u.PlanText)
 	u.Err = hide(u.Err)
+	u.StateRecovery = hide(u.StateRecovery)
 	u.Details = masked(u.Details, hide, maskedNote)
 	u.CheckOutput = hide(u.CheckOutput)
 	u.Release = u.Release.Masked(hide)

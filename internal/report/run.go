@@ -35,6 +35,9 @@ type UnitResult struct {
 	ErrAt Position
 	// Remedies are the operations that resolve the failure. A page shows them as next steps.
 	Remedies []remedy.Remedy
+	// StateRecovery is the end of Err if the failure blocks the Unit until its state is recovered, and "" otherwise. It has the
+	// instructions for a terminal.
+	StateRecovery string
 	// Approval is the code with which an operator let the Unit run despite the review of its plan.
 	Approval string
 	// Approver is the user who gave the Approval. NeededApproval is the code that would unblock the Unit, if there is one.
@@ -73,8 +76,11 @@ type UnitResult struct {
 	Forecast *Forecast
 }
 
-// FailedToApply reports whether the Unit's deployment has failed. A Unit whose plan was blocked has not begun one.
-func (u UnitResult) FailedToApply() bool { return u.Outcome == Failed && u.Action == Apply }
+// FailedToApply reports whether the Unit's deployment has failed. A Unit whose plan was blocked, or whose state is locked, has not
+// begun one.
+func (u UnitResult) FailedToApply() bool {
+	return u.Outcome == Failed && u.Action == Apply && !u.HasLockedState()
+}
 
 // An AdoptionWarning says that the first plan of a Unit differs from the resources that it adopts.
 type AdoptionWarning struct {

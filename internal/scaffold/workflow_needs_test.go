@@ -62,7 +62,9 @@ func TestNewWorkflow(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			steps := jobsOf(t, NewWorkflow(tree, drivers, []WorkflowEnvironment{environmentOf(t, "dev", test.units...)}))["deploy-dev"].Steps
-			steps = slices.DeleteFunc(steps[1:len(steps)-1], func(s step) bool { return strings.HasPrefix(s.Uses, "actions/cache@") })
+			steps = slices.DeleteFunc(steps[1:len(steps)-1], func(s step) bool {
+				return strings.HasPrefix(s.Uses, "actions/cache@") || strings.HasPrefix(s.Uses, "actions/download-artifact@")
+			})
 			if !slices.EqualFunc(steps, test.want, func(s step, want string) bool { return strings.Contains(fmt.Sprint(s), want) }) {
 				t.Errorf("want steps with %q, got %v", test.want, steps)
 			}

@@ -85,7 +85,7 @@ func (g *gitDir) rewrite(t *testing.T, folder string, change func(string) string
 	}
 }
 
-// uploadStandIn replaces actions/upload-artifact and actions/cache, which act cannot fetch offline. It lists the files.
+// uploadStandIn replaces the artifact actions and actions/cache, which act cannot fetch offline. It lists the files.
 const uploadStandIn = `
 inputs:
   path: {description: directory}
@@ -106,7 +106,7 @@ func useLocalAction(t *testing.T, name, workflow string) string {
 	if !released.MatchString(workflow) {
 		t.Fatalf("%s does not use gitopsctr/gitopsctr", name)
 	}
-	workflow = regexp.MustCompile(`uses: actions/(upload-artifact|cache)@[\w.]+`).ReplaceAllString(workflow, "uses: ./"+actionDir+"/upload")
+	workflow = regexp.MustCompile(`uses: actions/(upload-artifact|download-artifact|cache)@[\w.]+`).ReplaceAllString(workflow, "uses: ./"+actionDir+"/upload")
 	workflow = regexp.MustCompile(`uses: aws-actions/configure-aws-credentials@[\w.]+`).ReplaceAllString(workflow, "uses: ./"+actionDir+"/login")
 	workflow = strings.ReplaceAll(workflow, "      deployment: false\n", "") // act does not know this key
 	return released.ReplaceAllString(workflow, "uses: ./"+actionDir)

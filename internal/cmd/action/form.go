@@ -184,6 +184,8 @@ func (f form) deployment(environment string) []preset {
 			p["approve"] = ""
 			p["keep-resources"] = "true"
 		}
+	case "unlock-state", "push-unsaved-state":
+		p["id"] = f["id"]
 	case "delete-removed":
 		p["operation"] = string(params.Delete)
 		p["kind"] = "removed"

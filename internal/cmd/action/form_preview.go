@@ -24,6 +24,8 @@ func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) 
 		call.Request.Dry = true
 	case *engineCall[recovery.RecoverLeasesRequest]:
 		call.Request.Dry = true
+	case *engineCall[recovery.StateRequest]:
+		call.Request.Dry = true
 	default:
 		return
 	}

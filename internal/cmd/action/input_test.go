@@ -29,6 +29,8 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 	}
 	needed[params.Delete] = map[string]string{"environment": "dev", "name": "n", "uid": "u"}
 	needed[params.Recover] = map[string]string{"environment": "dev", "unit": "u"}
+	needed[params.UnlockState] = map[string]string{"environment": "dev", "unit": "u", "id": "1"}
+	needed[params.PushUnsavedState] = needed[params.UnlockState]
 	for _, op := range params.Operations {
 		for _, in := range params.Inputs {
 			if !in.Strict {
@@ -47,7 +49,7 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 				delete(set, "files")
 			case op == params.Converge && in.Name == "partition":
 				set["files"] = "f"
-			case op == params.Reconcile && in.Name == "units":
+			case in.Name == "units" && in.InputOf(op):
 				delete(set, "unit")
 			case op == params.Promote && in.Name == "plan-out":
 				set["plan"] = "true"

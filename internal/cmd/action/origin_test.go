@@ -92,7 +92,7 @@ func TestUnknownSourcesAreUntrusted(t *testing.T) {
 	for _, event := range []string{"issue_comment", "repository_dispatch", "merge_group", "workflow_run", "brand_new", ""} {
 		for _, op := range params.Operations {
 			inputs := map[string]string{"operation": string(op), "environment": "dev", "unit": "u", "from-environment": "a", "to-environment": "b",
-				"rollback-revision": "r", "reason": "r", "plan-json": "p", "name": "n", "uid": "u"}
+				"rollback-revision": "r", "reason": "r", "plan-json": "p", "name": "n", "uid": "u", "id": "1"}
 			for _, in := range unusedBy(op, inputs) {
 				delete(inputs, in)
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -68,6 +69,10 @@ func (in inputs) call() Call {
 		return callOf((*engine.Engine).Verify, r)
 	case params.Recover:
 		return callOf((*engine.Engine).RecoverLeases, bound(in, params.RecoverFields))
+	case params.UnlockState:
+		return callOf((*engine.Engine).UnlockState, in.stateRequest())
+	case params.PushUnsavedState:
+		return callOf((*engine.Engine).PushUnsavedState, in.stateRequest())
 	case params.Hold:
 		return callOf((*engine.Engine).Hold, bound(in, params.HoldFields))
 	case params.LiftHold:
@@ -144,6 +149,16 @@ func (in inputs) callReconcile() Call {
 		in.fail("units", "names more than one Unit, and reconcile runs one", "use converge for several")
 	}
 	return callOf((*engine.Engine).Reconcile, r)
+}
+
+func (in inputs) stateRequest() *recovery.StateRequest {
+	r := bound(in, params.StateFields)
+	units := in.units()
+	r.Unit = cmp.Or(units...)
+	if len(units) > 1 {
+		in.fail("units", "names more than one Unit, and each has its own state", "start a run for each")
+	}
+	return r
 }
 
 func (in inputs) callDelete() Call {

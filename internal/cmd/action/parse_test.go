@@ -44,7 +44,7 @@ func TestInputErrors(t *testing.T) {
 		{"dry before files", map[string]string{"operation": "reconcile", "dry": "true", "files": "a"}, `input "dry" cannot be used with the operation reconcile; it is for apply, rollback, promote or delete`},
 		{"files before partition", map[string]string{"operation": "rollback", "files": "a", "partition": "p"}, `input "files" cannot be used with the operation rollback; it is for apply, converge, promote or plan`},
 		{"partition before required", map[string]string{"operation": "verify", "partition": "p"}, `input "partition" cannot be used with the operation verify; it is for apply, converge, promote or plan`},
-		{"unknown operation", map[string]string{"operation": "deploy"}, `input "operation" is "deploy", which is not an operation; use prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate, hold, lift-hold, delete, recover, status, get or validate`},
+		{"unknown operation", map[string]string{"operation": "deploy"}, `input "operation" is "deploy", which is not an operation; use prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate, hold, lift-hold, delete, recover, unlock-state, push-unsaved-state, status, get or validate`},
 		{"environment first", map[string]string{"operation": "rollback"}, `input "environment" is required by the operation rollback; set it`},
 		{"then the rest in order", map[string]string{"operation": "rollback", "environment": "dev", "rollback-revision": "r"}, `input "reason" is required by the operation rollback; set it`},
 		{"reconcile needs a unit", map[string]string{"operation": "reconcile", "environment": "dev"}, `input "unit" is required by the operation reconcile; set it`},

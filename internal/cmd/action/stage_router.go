@@ -166,7 +166,7 @@ func stagePlan(work stage.Work) markdown.StagePlan {
 
 // offerRollbacks adds to the summary of a failed job the rollbacks that let the other services reach the later stages.
 func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index int, environment string) {
-	if ctx.Err() != nil {
+	if ctx.Err() != nil || s.all.LeftUnsavedState() {
 		return
 	}
 	rollbacks, err := router.Rollbacks(ctx, index, environment, report.Matching(s.all, mayBeBroken))
@@ -179,10 +179,10 @@ func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index in
 	s.topics = append(s.topics, markdown.ServiceRollbacks(rollbacks, othersWait, s.optionsFor(environment)))
 }
 
-// mayBeBroken reports whether a Unit has failed, unless it was blocked before any change.
+// mayBeBroken reports whether a Unit has failed, unless it was blocked before any change, or its state is locked.
 func mayBeBroken(u report.UnitResult) bool {
 	_, changed := u.EarlierApply()
-	return u.Is(report.Failed) && (changed || !u.Rejected())
+	return u.Is(report.Failed) && !u.HasLockedState() && (changed || !u.Rejected())
 }
 
 // announce writes the work of the next job to the summary. It needs at least one plan.

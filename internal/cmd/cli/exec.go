@@ -20,7 +20,8 @@ func newExec(o *globalOptions) *cobra.Command {
 		Short: "Run a terraform or tofu command for one Unit",
 		Long: `Exec checks out a Unit at its desired revision, initializes its backend and
 workspace, and runs its tool with the resolved variables. It holds the Unit's
-lease meanwhile, and exits with the tool's exit code.
+lease meanwhile, and exits with the tool's exit code. It also runs for a Unit
+that needs state recovery, which stays blocked.
 
 The checkout is temporary, so give files as absolute paths. Output is redacted
 unless it goes to a terminal or comes from "state pull". The subcommands apply

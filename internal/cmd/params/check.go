@@ -115,6 +115,8 @@ func (c *checker) common(op Operation) {
 		}
 	case Reconcile:
 		c.require("unit")
+	case UnlockState, PushUnsavedState:
+		c.require("unit", "id")
 	case Promote:
 		c.require("to-environment")
 		c.excludes("partition", "unit", "stacks", "service", "services")

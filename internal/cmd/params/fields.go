@@ -118,6 +118,11 @@ func RecoverFields(r *recovery.RecoverLeasesRequest) Fields {
 	})
 }
 
+// StateFields binds the options of unlock-state and push-unsaved-state, apart from the Unit.
+func StateFields(r *recovery.StateRequest) Fields {
+	return TargetFields(&r.Target).With(Fields{"id": &r.ID})
+}
+
 // StatusFields binds the options of status.
 func StatusFields(r *engine.StatusRequest) Fields {
 	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "stacks": &r.Stacks, "desired-revision": &r.DesiredRevision})

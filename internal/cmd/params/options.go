@@ -10,7 +10,7 @@ import (
 var Options = slices.Concat(
 	group(Common, []Option{
 		{Name: "operation", ActionOnly: Operations,
-			Text: "Operation to run: prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate, hold, lift-hold, delete, recover, status, get or validate. Defaults to converge on workflow_dispatch and pushes to source-branch, converge then verify on schedule, and plan on pull_request, pull_request_review and merge_group. The generated workflow also uses route and deliver."},
+			Text: "Operation to run: prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate, hold, lift-hold, delete, recover, unlock-state, push-unsaved-state, status, get or validate. Defaults to converge on workflow_dispatch and pushes to source-branch, converge then verify on schedule, and plan on pull_request, pull_request_review and merge_group. The generated workflow also uses route and deliver."},
 		{Name: "environment", Short: "e", For: targeting, ActionOnly: ops{Comment, Validate}, Strict: true,
 			Text: "Name of the environment. Optional for status, get and validate, which default to all environments. Not used by promote and check-candidate.",
 			Help: "name of the environment (default: $GITOPSCTR_ENVIRONMENT, or the only environment)"},
@@ -154,6 +154,8 @@ var Options = slices.Concat(
 		{Name: "confirm-dealt-with", Default: "false", For: ops{Recover}, Strict: true,
 			Text: "Release the named Units that need state recovery. Push the rescued state first.",
 			Help: "confirm that the named Units' rescued state was pushed or is not needed"},
+		{Name: "id", ActionOnly: ops{UnlockState, PushUnsavedState},
+			Text: "For unlock-state, the ID of the lock to remove. For push-unsaved-state, the ID of the run that saved the state; an earlier step must download its artifact."},
 	}),
 	group("Review", []Option{
 		{Name: "reviewed-plan", Default: "off", Choices: []string{"require", "warn", "off"}, ActionOnly: reviewing,

@@ -13,23 +13,25 @@ type Operation string
 
 // The operations.
 const (
-	Prepare        Operation = "prepare"
-	Apply          Operation = "apply"
-	Converge       Operation = "converge"
-	Reconcile      Operation = "reconcile"
-	Promote        Operation = "promote"
-	Rollback       Operation = "rollback"
-	Plan           Operation = "plan"
-	Verify         Operation = "verify"
-	Comment        Operation = "comment"
-	CheckCandidate Operation = "check-candidate"
-	Hold           Operation = "hold"
-	LiftHold       Operation = "lift-hold"
-	Delete         Operation = "delete"
-	Recover        Operation = "recover"
-	Status         Operation = "status"
-	Get            Operation = "get"
-	Validate       Operation = "validate"
+	Prepare          Operation = "prepare"
+	Apply            Operation = "apply"
+	Converge         Operation = "converge"
+	Reconcile        Operation = "reconcile"
+	Promote          Operation = "promote"
+	Rollback         Operation = "rollback"
+	Plan             Operation = "plan"
+	Verify           Operation = "verify"
+	Comment          Operation = "comment"
+	CheckCandidate   Operation = "check-candidate"
+	Hold             Operation = "hold"
+	LiftHold         Operation = "lift-hold"
+	Delete           Operation = "delete"
+	Recover          Operation = "recover"
+	UnlockState      Operation = "unlock-state"
+	PushUnsavedState Operation = "push-unsaved-state"
+	Status           Operation = "status"
+	Get              Operation = "get"
+	Validate         Operation = "validate"
 )
 
 // Route and Deliver are the steps of the generated workflow. They run other operations, depending on the event.
@@ -40,7 +42,7 @@ const (
 
 // Operations lists all operations except Route and Deliver.
 var Operations = ops{Prepare, Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Comment, CheckCandidate,
-	Hold, LiftHold, Delete, Recover, Status, Get, Validate}
+	Hold, LiftHold, Delete, Recover, UnlockState, PushUnsavedState, Status, Get, Validate}
 
 // NeedsEnvironment reports whether the operation cannot run without the environment option.
 func (op Operation) NeedsEnvironment() bool {
@@ -54,13 +56,14 @@ var (
 	// authoring operations build desired state from documents.
 	authoring = ops{Apply, Converge, Promote, Plan}
 	// driving operations can run drivers.
-	driving = ops{Converge, Reconcile, Plan, Verify, Rollback, Promote}
+	driving = ops{Converge, Reconcile, Plan, Verify, Rollback, Promote, UnlockState, PushUnsavedState}
 	// reviewing operations check plans against the review options.
 	reviewing = ops{Converge, Reconcile, Rollback, Plan, Delete}
 	// selecting operations can be limited to some Units.
-	selecting = ops{Converge, Reconcile, Promote, Rollback, Plan, Verify, Hold, LiftHold, Recover, Status}
+	selecting = ops{Converge, Reconcile, Promote, Rollback, Plan, Verify, Hold, LiftHold, Recover, UnlockState, PushUnsavedState, Status}
 	// targeting operations take an environment and the names of its branches.
-	targeting = ops{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, Hold, LiftHold, Delete, Recover, Status, Get}
+	targeting = ops{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, Hold, LiftHold, Delete, Recover, UnlockState, PushUnsavedState,
+		Status, Get}
 	// deploying operations have a command that can deploy Units.
 	deploying = ops{Converge, Reconcile, Promote, Rollback}
 	// publishing operations write to the desired branch.

@@ -19,6 +19,8 @@ import (
 // A lock is a Unit's effect lease or, in a Project without leases, its lock on this machine.
 type lock struct {
 	lease *resource.EffectLease // nil without leases
+	// kept is set in place of lease if the task runs under the lease of a state recovery; see lockForOperator.
+	kept *resource.EffectLease
 	// release removes the lease, and is sent with the push that ends the task if possible. It is nil without leases.
 	release *gitstate.Extra
 	// journal is set if the task's attempt record may have been pushed with the lease.
@@ -42,7 +44,6 @@ func (l *lock) token() string {
 //
 // If the task has a journal, its attempt record may be pushed together with the lease (see Journal.StartEarly).
 func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result report.UnitResult, ok bool) {
-	s := t.view.Scope
 	if err := t.view.Rules.CheckWritable(); err != nil {
 		return nil, e.lockFailure(ctx, t, err), false
 	}
@@ -55,6 +56,12 @@ func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result rep
 		result.Outcome = report.Stuck
 		return nil, result, false
 	}
+	return e.lockUnblocked(ctx, t)
+}
+
+// lockUnblocked is lock without its checks of the rules and of this machine's blocks.
+func (e *Executor) lockUnblocked(ctx context.Context, t Task) (unitLock *lock, result report.UnitResult, ok bool) {
+	s := t.view.Scope
 	if t.Contended { // reading the branches is cheaper than taking a lease in vain
 		if result, ok := e.stillNeeded(ctx, t); !ok {
 			return nil, result, false

@@ -9,16 +9,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// RunTool runs an operator's command under the Unit's lease and returns its exit code. It publishes no Receipt, and the
-// Unit's timeout and retry settings do not apply.
+// RunTool runs an operator's command under the Unit's lease, also during a state recovery, and returns its exit code. It publishes no
+// Receipt, and the Unit's timeout and retry settings do not apply.
 func (w *Session) RunTool(ctx context.Context, t Task, in driver.Invocation) (code int, err error) {
 	e := w.executor
 	tool, ok := e.Drivers[t.Unit.Kind].(driver.ToolRunner)
 	if !ok {
 		return 0, fmt.Errorf("exec does not support Unit %s of kind %s", t.Unit.Name, t.Unit.Kind)
 	}
-	t.Reapply = true // a current Receipt is no reason to skip the command
-	held, result, ok := e.lock(ctx, t)
+	held, result, ok := e.lockForOperator(ctx, t)
 	if !ok {
 		return 0, fmt.Errorf("cannot lock Unit %s: %s", t.Unit.Name, result.Failure())
 	}

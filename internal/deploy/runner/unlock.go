@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -18,7 +19,10 @@ import (
 func (e *Executor) unlockAfter(ctx context.Context, unitLock *lock, t Task, driverErr error, result *report.UnitResult) {
 	s := t.view.Scope
 	if left := driver.LeftoverOf(driverErr); left != nil && left.Blocks {
-		result.Err += "\n" + e.Masker.String(e.Unsaved.Add(ctx, s, unitLock.lease, t.Unit, left))
+		instructions, remedies := e.Unsaved.Add(ctx, s, cmp.Or(unitLock.lease, unitLock.kept), t.Unit, left)
+		result.StateRecovery = "\n" + e.Masker.String(instructions)
+		result.Err += result.StateRecovery
+		result.Remedies = append(result.Remedies, remedies...)
 		locallock.Release(unitLock.file)
 		return
 	}
@@ -62,6 +66,12 @@ func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *re
 		e.Emit(report.Explain("the lock of this Unit was not released").Quoting(err.Error()).
 			Offering(leases.Facts(s.Environment, l).Recovery()...).UnitProblem(report.Warning, l.QualifiedName))
 	}
+}
+
+// needsStateRecovery reports whether a driver's error blocks its Unit.
+func needsStateRecovery(err error) bool {
+	left := driver.LeftoverOf(err)
+	return left != nil && left.Blocks
 }
 
 // effectUnknown reports whether any error in err's tree comes from a killed tool.

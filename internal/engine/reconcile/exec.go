@@ -22,26 +22,31 @@ func (op *Operation) Exec(ctx context.Context, r ExecRequest) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := view.Rules.CheckWritable(); err != nil {
-		return 0, err
-	}
-	if err := op.Apply.Publisher.CheckMerged(ctx, view); err != nil {
-		return 0, err
-	}
-	u := view.State.Unit(r.Unit)
-	if reason, waits := view.State.Blocks[r.Unit]; u == nil && waits {
-		return 0, fmt.Errorf("the variables of Unit %s are not resolved yet: %s", r.Unit, reason)
-	}
-	if u == nil {
-		return 0, view.UnknownUnit(r.Unit, view.State.Names())
-	}
-	t, err := op.Drivers.Runner.NewTask(ctx, view, runner.Exec, r.Unit)
-	if err != nil {
-		return 0, err
-	}
-	session, err := op.Drivers.OpenSession(view)
+	session, t, err := op.OpenTool(ctx, view, r.Unit)
 	if err != nil {
 		return 0, err
 	}
 	return session.RunTool(ctx, t, r.Invocation)
+}
+
+// OpenTool checks that the tool of a Unit may run outside a deployment, and returns the session and the task for it.
+func (op *Operation) OpenTool(ctx context.Context, view *environment.View, unit string) (session *runner.Session, t runner.Task, err error) {
+	if err := view.Rules.CheckWritable(); err != nil {
+		return nil, t, err
+	}
+	if err := op.Apply.Publisher.CheckMerged(ctx, view); err != nil {
+		return nil, t, err
+	}
+	u := view.State.Unit(unit)
+	if reason, waits := view.State.Blocks[unit]; u == nil && waits {
+		return nil, t, fmt.Errorf("the variables of Unit %s are not resolved yet: %s", unit, reason)
+	}
+	if u == nil {
+		return nil, t, view.UnknownUnit(unit, view.State.Names())
+	}
+	if t, err = op.Drivers.Runner.NewTask(ctx, view, runner.Exec, unit); err != nil {
+		return nil, t, err
+	}
+	session, err = op.Drivers.OpenSession(view)
+	return session, t, err
 }

@@ -1,5 +1,5 @@
 // Package recovery implements the operations that unblock Units after a failed run. They release the leases of runs
-// that died, and confirm that unsaved state was recovered.
+// that died, remove state locks, and push an unsaved state or confirm that it was recovered.
 package recovery
 
 import (
@@ -18,10 +18,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
-// An Operation releases leases.
+// An Operation releases leases and repairs states.
 type Operation struct {
 	Environments *environment.Repository
 	Runner       *runner.Executor
+	Tools        Tools
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
 }

@@ -25,7 +25,7 @@ const maxPromotionAge = 20
 // releases.
 func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deployed report.Run) *remedy.Remedy {
 	failed := report.Matching(deployed, report.UnitResult.FailedToApply)
-	if len(failed) == 0 {
+	if len(failed) == 0 || deployed.LeftUnsavedState() {
 		return nil
 	}
 	view, err := op.Environments.View(ctx, environment.Target{Environment: deployed.Environment})

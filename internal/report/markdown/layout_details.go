@@ -51,6 +51,9 @@ func (l layout) errorText(u report.UnitResult) string {
 	if u.Rejected() {
 		text = withoutQuoted(text, u.CheckOutput)
 	}
+	if l.Workflow.Generated && u.KeptItsLease() { // the form's entries replace these commands
+		text = strings.TrimSuffix(text, u.StateRecovery)
+	}
 	asksForApproval := u.NeededApproval != "" && strings.HasSuffix(text, u.NeededApproval)
 	if end := strings.LastIndexByte(text, '\n'); asksForApproval && end > 0 && l.groups.Subject == phrase.Deployment {
 		text = text[:end]

@@ -53,7 +53,7 @@ func (o Options) remedyStep(r remedy.Remedy) string {
 // remedySteps renders the remedies of the failed Units. The Units of a Stack may share one.
 func (l layout) remedySteps() (steps []string) {
 	for _, u := range l.run.Units {
-		for _, r := range u.Remedies {
+		for _, r := range l.withRecoverySteps(u).Remedies {
 			if step := codeSpan(shorten(r.Name, 300)) + ": " + l.advising(prose).Remedy(r) + "."; !slices.Contains(steps, step) {
 				steps = append(steps, step)
 			}

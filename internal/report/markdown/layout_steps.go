@@ -129,6 +129,8 @@ func (l layout) deploymentSteps() (steps []string) {
 		switch {
 		case u.Is(report.Blocked) && u.NeededApproval != "":
 			steps = append(steps, "To deploy the blocked changes of "+codeSpan(u.Unit)+", "+l.approvingRun()+" "+codeSpan(u.NeededApproval)+".")
+		case u.LeftUnsavedState(), u.HasLockedState():
+			steps = append(steps, l.stateStep(u))
 		case u.Is(report.Failed):
 			needsFix = true
 			if u.LastFailure != nil && u.LastFailure.Dirty {
@@ -189,6 +191,9 @@ func (l layout) fixStep(unfinished []string) string {
 		step += " If the fix needs a pull request, " + l.promotionStep()
 	case op == report.OpConverge: // a merge would not continue a rollback, a promotion or a reapply
 		step = "Fix the cause in a new pull request, or " + link("run the job again", l.FullText) + "."
+	}
+	if l.run.LeftUnsavedState() {
+		step = "Deal with the other failures once the state is recovered."
 	}
 	if len(unfinished) > 0 {
 		step = prose.Names(unfinished, 5) + " may be partly " + l.partly(unfinished) + ". " + step

@@ -84,7 +84,7 @@ func (l layout) effect(u report.UnitResult) string {
 
 // because returns the reason in a Unit's row. A new release is the whole reason why a Unit was applied.
 func (l layout) because(u report.UnitResult) string {
-	reason := l.advising(cell).Because(u)
+	reason := l.advising(cell).Because(l.withRecoverySteps(u))
 	if l.groups.Subject != phrase.Deployment || u.Release.String() == "" {
 		return reason
 	}

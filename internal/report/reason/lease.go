@@ -14,6 +14,8 @@ type Lease struct {
 	AtLeast bool
 	// Page is the URL of the holder's workflow run, or "".
 	Page string
+	// UnsavedRun is the ID of the holder's workflow run if that has saved a state that a job can push, and "" otherwise.
+	UnsavedRun string
 }
 
 // Of returns the reason of a kind whose fact is a lease.
@@ -39,7 +41,7 @@ func (l List) Apart() (facts List, remedies []remedy.Remedy) {
 		case ReleaseLease:
 			remedies = append(remedies, r.Lease.Remedy(remedy.ReleaseLease))
 		case ConfirmRecovery:
-			remedies = append(remedies, r.Lease.Remedy(remedy.ConfirmRecovery))
+			remedies = append(remedies, r.Lease.StateRecovery()...)
 		case NoTeardown:
 			facts = facts.And(NeedsRemovalByHand.With(r.Detail))
 			remedies = append(remedies, *r.Remedy)
@@ -97,6 +99,15 @@ func (l Lease) Remedy(op remedy.Operation) remedy.Remedy {
 // Recovery returns the operations that release the lease of a run that has ended, in the order in which to try them.
 func (l Lease) Recovery() []remedy.Remedy {
 	return []remedy.Remedy{l.Remedy(remedy.Recover), l.Remedy(remedy.ReleaseLease)}
+}
+
+// StateRecovery returns the operations that release a kept lease, in the order in which to try them.
+func (l Lease) StateRecovery() []remedy.Remedy {
+	confirm := l.Remedy(remedy.ConfirmRecovery)
+	if l.UnsavedRun == "" {
+		return []remedy.Remedy{confirm}
+	}
+	return []remedy.Remedy{{Operation: remedy.PushUnsavedState, Environment: l.Environment, Name: l.Unit, ID: l.UnsavedRun}, confirm}
 }
 
 // RecoverCommands returns the commands of Recovery as one clause.

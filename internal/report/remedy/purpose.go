@@ -25,7 +25,7 @@ var purposes = map[Operation]string{
 	DestroyFirst:     "to destroy it now, if a successor needs its resources gone",
 	Recover:          "once all its processes have stopped",
 	ReleaseLease:     "if its run has stopped and the lock stays",
-	ConfirmRecovery:  "if its state was stored by hand",
+	ConfirmRecovery:  "if its state was recovered by hand",
 	ShowLeases:       "to see how to release it",
 	ShowStatus:       "to see why",
 	CancelDelete:     "to cancel the deletion and keep it",

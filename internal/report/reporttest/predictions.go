@@ -60,8 +60,8 @@ type Step struct {
 var (
 	sentenceEnd = regexp.MustCompile(`\. |\n`)
 	command     = regexp.MustCompile("(?:^|`)(gitopsctr ([a-z-]+)[^`]*)")
-	operation   = regexp.MustCompile("`(converge|promote|rollback|hold|lift-hold|reapply|delete|delete-removed|recover)`")
-	field       = regexp.MustCompile("`?\\b(unit|service|stack|from|revision|reason|approve)`?(?: set to)? `([^`]+)`")
+	operation   = regexp.MustCompile("`(converge|promote|rollback|hold|lift-hold|reapply|delete|delete-removed|recover|unlock-state|push-unsaved-state|confirm-state-stored)`")
+	field       = regexp.MustCompile("`?\\b(unit|service|stack|from|revision|reason|approve|id)`?(?: set to)? `([^`]+)`")
 )
 
 // Steps returns the advice of a page, in order. A sentence is advice if it has a command, or if it has an operation as

@@ -5,25 +5,38 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
 // keptMark separates a lease's owner from the reason for keeping it. Other implementations read both as the owner's name.
 const keptMark = "; kept after its run: "
 
-// Keep marks the caller's lease as kept for an operator after the run ends, and records the reason. It does nothing if the lease
-// is gone, belongs to another run or is already marked.
-func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string) error {
+// stateMark matches the end of that reason if it identifies an unsaved state. Earlier releases reject an unknown field in a lease, and
+// read this as part of the reason.
+var stateMark = lazyregexp.New(`; state sha256:([0-9a-f]{64}) of workspace (\S+)$`)
+
+// Keep marks the caller's lease as kept for an operator after the run ends, and records the reason and the state, which may be the zero
+// value. An earlier mark stays. It returns the marked lease, or nil if the lease is gone or belongs to another run.
+func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string, state driver.UnsavedState) (*resource.EffectLease, error) {
+	var marked *resource.EffectLease
 	_, err := s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		marked = nil
 		stored, err := Find(current, l.QualifiedName)
 		if err != nil || stored == nil || stored.Token != l.Token {
 			return nil, err
 		}
 		if _, _, kept := Kept(stored); kept {
+			marked = stored
 			return nil, nil
 		}
 		kept := *stored
+		marked = &kept
 		kept.Owner += keptMark + strings.Join(strings.Fields(why), " ")
+		if state.Digest != "" {
+			kept.Owner += "; state sha256:" + state.Digest + " of workspace " + state.Workspace
+		}
 		data, err := kept.Encode()
 		if err != nil {
 			return nil, err
@@ -33,11 +46,27 @@ func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string) e
 		change.Edits = append(change.Edits, gitstate.Edit{Path: kept.Path(), Content: data})
 		return []gitstate.Change{change}, nil
 	})
-	return err
+	if err != nil {
+		return nil, err
+	}
+	return marked, nil
 }
 
 // Kept returns the run that marked a lease with Keep, and its reason. ok is false for an unmarked lease.
-func Kept(l *resource.EffectLease) (run, why string, ok bool) { return strings.Cut(l.Owner, keptMark) }
+func Kept(l *resource.EffectLease) (run, why string, ok bool) {
+	run, why, ok = strings.Cut(l.Owner, keptMark)
+	return run, stateMark.ReplaceAllString(why, ""), ok
+}
+
+// UnsavedState returns the state that Keep has recorded. ok is false if the lease has none, like those of earlier releases.
+func UnsavedState(l *resource.EffectLease) (state driver.UnsavedState, ok bool) {
+	_, why, _ := strings.Cut(l.Owner, keptMark)
+	m := stateMark.FindStringSubmatch(why)
+	if m == nil {
+		return driver.UnsavedState{}, false
+	}
+	return driver.UnsavedState{Digest: m[1], Workspace: m[2]}, true
+}
 
 func withoutPath(edits []gitstate.Edit, path string) []gitstate.Edit {
 	var out []gitstate.Edit

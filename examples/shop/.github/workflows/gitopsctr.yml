@@ -282,6 +282,16 @@ jobs:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
           role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
+      # Without the artifact, the next step explains how to continue.
+      - name: Download state that Terraform could not store
+        if: inputs.operation == 'push-unsaved-state'
+        continue-on-error: true
+        uses: actions/download-artifact@v8
+        with:
+          name: gitopsctr-recovery-shared
+          run-id: ${{ inputs.id }}
+          github-token: ${{ github.token }}
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/downloaded
       - name: Deploy, or run the manual operation
         id: gitopsctr
         uses: gitopsctr/gitopsctr/host@v1
@@ -354,6 +364,16 @@ jobs:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
           role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}
+      # Without the artifact, the next step explains how to continue.
+      - name: Download state that Terraform could not store
+        if: inputs.operation == 'push-unsaved-state'
+        continue-on-error: true
+        uses: actions/download-artifact@v8
+        with:
+          name: gitopsctr-recovery-dev
+          run-id: ${{ inputs.id }}
+          github-token: ${{ github.token }}
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/downloaded
       - name: Deploy, or run the manual operation
         id: gitopsctr
         uses: gitopsctr/gitopsctr/host@v1
@@ -419,6 +439,16 @@ jobs:
         uses: actions/download-artifact@v8
         with:
           name: gitopsctr-promotion
+      # Without the artifact, the next step explains how to continue.
+      - name: Download state that Terraform could not store
+        if: inputs.operation == 'push-unsaved-state'
+        continue-on-error: true
+        uses: actions/download-artifact@v8
+        with:
+          name: gitopsctr-recovery-production
+          run-id: ${{ inputs.id }}
+          github-token: ${{ github.token }}
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/downloaded
       - name: Deploy, or run the manual operation
         id: gitopsctr
         uses: gitopsctr/gitopsctr/host@v1

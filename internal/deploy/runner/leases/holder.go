@@ -47,7 +47,13 @@ func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resour
 
 // Facts returns the facts about a lease that need no query.
 func Facts(environment string, l *resource.EffectLease) reason.Lease {
-	return reason.Lease{Environment: environment, Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner}
+	facts := reason.Lease{Environment: environment, Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner}
+	if _, recorded := lease.UnsavedState(l); recorded {
+		run, _, _ := lease.Kept(l)
+		owner, _ := lease.ParseOwner(run) // any other owner has no workflow run
+		facts.UnsavedRun = owner.Run
+	}
+	return facts
 }
 
 // age returns the age of a lease, or "" if it is unknown. atLeast reports that the lease may be older.

@@ -19,6 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // An Inspector examines the leases of one repository. It is safe for concurrent use.
@@ -173,6 +174,29 @@ type Lease struct {
 	*resource.EffectLease
 	// Ended is the result of EndedByReceipt.
 	Ended bool
+}
+
+// IsKept reports whether the lease blocks its Unit until a state recovery. It is false for the zero value.
+func (l Lease) IsKept() bool {
+	if l.EffectLease == nil {
+		return false
+	}
+	_, _, kept := lease.Kept(l.EffectLease)
+	return kept
+}
+
+// OfUnit returns the lease that was taken for a Unit of a view, with its UID. Without one, it returns the zero value.
+func (in *Inspector) OfUnit(ctx context.Context, view *environment.View, u *observed.Unit) (Lease, error) {
+	own, err := in.Own(ctx, view.Scope, view.Desired, view.Observed)
+	if i := slices.IndexFunc(own, func(l Lease) bool { return l.QualifiedName == u.Name && l.UID == u.Metadata.UID }); i >= 0 {
+		return own[i], nil
+	}
+	return Lease{}, err
+}
+
+// Excludes reports whether a lease keeps other runs from locking its Unit. It is false for the zero value.
+func (in *Inspector) Excludes(ctx context.Context, l Lease) bool {
+	return l.EffectLease != nil && !l.Ended && !in.Replaceable(ctx, l.EffectLease)
 }
 
 // Own returns the leases that were taken for the environment with this desired branch.

@@ -39,16 +39,20 @@ type Blocks struct {
 	Now      func() time.Time
 }
 
+var errNoStateDir = errors.New("there is no directory for the user's state; set HOME or XDG_STATE_HOME")
+
 // KeepDir returns a directory for the files that a Unit's tool leaves, or "" without a state directory.
 func (b *Blocks) KeepDir(s *environment.Scope, unit string) string {
 	if b.StateDir == "" {
 		return ""
 	}
-	return filepath.Join(b.StateDir, "recovery", s.Environment, filepath.FromSlash(unit), b.Now().UTC().Format("20060102T150405Z"))
+	return filepath.Join(b.StateDir, keptDir, s.Environment, filepath.FromSlash(unit), b.Now().UTC().Format("20060102T150405Z"))
 }
 
-// Add blocks a Unit until its recovery is confirmed, and returns the instructions. l is nil without leases.
-func (b *Blocks) Add(ctx context.Context, s *environment.Scope, l *resource.EffectLease, u *observed.Unit, left *driver.Leftover) string {
+// Add blocks a Unit until its recovery is confirmed, and returns the instructions. l is nil without leases. There are remedies
+// only if the lease has recorded the block, because they may run on another machine.
+func (b *Blocks) Add(ctx context.Context, s *environment.Scope, l *resource.EffectLease, u *observed.Unit,
+	left *driver.Leftover) (instructions string, remedies []remedy.Remedy) {
 	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	files := strings.Join(left.Files, ", ")
@@ -62,17 +66,21 @@ func (b *Blocks) Add(ctx context.Context, s *environment.Scope, l *resource.Effe
 			"\nDownload that artifact before you re-run the workflow: a re-run makes it inaccessible."
 	}
 	if l != nil {
-		if err := s.Leases.Keep(ctx, l, b.Masker.String(fmt.Sprintf("its tool left %s on %s", files, hostname()))); err != nil {
+		kept, err := s.Leases.Keep(ctx, l, b.Masker.String(fmt.Sprintf("its tool left %s on %s", files, hostname())), left.State)
+		if err != nil {
 			b.Emit(report.Explain("this Unit stays locked, and the reason was not recorded").Quoting(err.Error()).UnitProblem(report.Warning, u.Name))
 		}
-		return text
+		if kept == nil {
+			return text, nil
+		}
+		return text, leases.Facts(s.Environment, kept).StateRecovery()
 	}
 	err := b.writeLocalBlock(s, u.Name, u.Metadata.UID, left)
 	text += "\nThis Project has no effect leases, so the Unit is blocked only on this machine. Do not run it elsewhere until the state is recovered. Set spec.effectLease in the Project to block every machine."
 	if err != nil {
 		text += "\nIt could not be blocked on this machine: " + err.Error()
 	}
-	return text
+	return text, nil
 }
 
 // localBlock is the content of a block's file.
@@ -96,7 +104,7 @@ func (b *Blocks) localBlockPath(s *environment.Scope, unit string) string {
 func (b *Blocks) writeLocalBlock(s *environment.Scope, unit, uid string, left *driver.Leftover) error {
 	path := b.localBlockPath(s, unit)
 	if path == "" {
-		return errors.New("there is no directory for the user's state; set HOME or XDG_STATE_HOME")
+		return errNoStateDir
 	}
 	return localBlock{unit, s.Environment, uid, b.Now().UTC(), left.Files, b.Masker.String(left.Next)}.write(path)
 }
@@ -162,7 +170,7 @@ func (b *Blocks) Share(ctx context.Context, s *environment.Scope, unit string) e
 			return nil
 		}
 		why := fmt.Sprintf("its tool left %s on %s; store it: %s", strings.Join(block.Files, ", "), hostname(), block.Next)
-		if err := s.Leases.Keep(ctx, l, b.Masker.String(why)); err != nil {
+		if _, err := s.Leases.Keep(ctx, l, b.Masker.String(why), driver.UnsavedState{}); err != nil {
 			return err
 		}
 		return os.Remove(b.localBlockPath(s, unit))

@@ -111,7 +111,7 @@ func (n effectNote) findState() string {
 // rescue copies an unsaved state to the Keep directory, blocks the Unit and returns the warning with the remedy.
 func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) {
 	if n.Keep == "" {
-		return report.Problem{}, errors.New("there is no directory for the user's state; set HOME or XDG_STATE_HOME")
+		return report.Problem{}, errNoStateDir
 	}
 	kept := filepath.Join(n.Keep, "killed-"+now.UTC().Format("20060102T150405.000000000Z")+"."+unsavedState)
 	if err := outfile.InheritOwner(kept, func() error { return copyPrivate(state, kept) }); err != nil {

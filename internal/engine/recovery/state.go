@@ -1,0 +1,144 @@
+package recovery
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
+)
+
+// Tools prepares the run of a Unit's tool outside a deployment.
+type Tools interface {
+	OpenTool(ctx context.Context, view *environment.View, unit string) (*runner.Session, runner.Task, error)
+}
+
+// A StateRequest asks to repair the Terraform state of one Unit.
+type StateRequest struct {
+	environment.Target
+	Unit string
+	// ID is that of the lock to remove, or of the workflow run whose artifact has the state to push.
+	ID string
+	// Dry only returns the Effects.
+	Dry bool
+}
+
+// A stateRun is one run of UnlockState or PushUnsavedState.
+type stateRun struct {
+	start time.Time
+	view  *environment.View
+	tool  runner.StateRecovery
+	// lease is that of the Unit at the start.
+	lease leases.Lease
+}
+
+func (op *Operation) startStateRun(ctx context.Context, r StateRequest) (stateRun, error) {
+	start := op.Report.Now()
+	view, err := op.Report.Start(ctx, op.Environments, r.Target, report.OpRecover, "")
+	if err != nil {
+		return stateRun{}, err
+	}
+	session, task, err := op.Tools.OpenTool(ctx, view, r.Unit)
+	if err != nil {
+		return stateRun{}, err
+	}
+	tool, err := session.NewStateRecovery(task)
+	if err != nil {
+		return stateRun{}, err
+	}
+	held, err := op.Runner.Leases.OfUnit(ctx, view, task.Unit)
+	return stateRun{start: start, view: view, tool: tool, lease: held}, err
+}
+
+// UnlockState removes the lock with the request's ID from a Unit's state. It does not release a Unit that needs state recovery.
+func (op *Operation) UnlockState(ctx context.Context, r StateRequest) (operation.Outcome, error) {
+	s, err := op.startStateRun(ctx, r)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if r.Dry {
+		return operation.Outcome{Effects: op.effectsOfUnlock(ctx, s, r)}, nil
+	}
+	result, removed := s.tool.Unlock(ctx, r.ID)
+	succeeded := result.Is(report.Unchanged)
+	run := op.runOf(s, result)
+	if succeeded && !removed {
+		run.Units, run.Result = nil, report.RunUnchanged
+		run.Problems = append(run.Problems, op.Report.Problem(report.Notice, report.Explain("the state of `%s` is not locked", r.Unit).Note("KEEP")))
+	}
+	if succeeded && s.lease.IsKept() {
+		blocked := report.Explain("`%s` still needs state recovery", r.Unit).
+			Offering(leases.Facts(s.view.Environment, s.lease.EffectLease).StateRecovery()...)
+		run.Problems = append(run.Problems, op.Report.Problem(report.Warning, blocked.Note("UNSAVED")))
+	} else {
+		run.Next = op.nextAfter(ctx, s.view, run)
+	}
+	op.Report.Finish(&run, s.start)
+	return operation.Outcome{Run: run, Reconciled: &removed}, nil
+}
+
+// PushUnsavedState stores the state that a failed run could not store, and then releases the Unit.
+func (op *Operation) PushUnsavedState(ctx context.Context, r StateRequest) (operation.Outcome, error) {
+	s, err := op.startStateRun(ctx, r)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if s.view.Leases == nil {
+		return operation.Outcome{}, fmt.Errorf("the Project has no lease branch (spec.effectLease), so no run has recorded a state of Unit %s", r.Unit)
+	}
+	if !s.lease.IsKept() {
+		return operation.Outcome{}, fmt.Errorf("Unit %s needs no state recovery", r.Unit)
+	}
+	if r.Dry {
+		return operation.Outcome{Effects: effectsOfPush(s, r)}, nil
+	}
+	result := s.tool.Push(ctx, s.lease.EffectLease, r.ID)
+	run := op.runOf(s, result)
+	run.Next = op.nextAfter(ctx, s.view, run)
+	op.Report.Finish(&run, s.start)
+	return operation.Outcome{Run: run, Reconciled: new(result.Is(report.Unchanged))}, nil
+}
+
+// runOf reports a Unit's result, and returns the run that has it. A refusal fails the run.
+func (op *Operation) runOf(s stateRun, result report.UnitResult) report.Run {
+	op.Report.Emit(report.UnitFinished{Result: result})
+	run := operation.NewRun(report.OpRecover, s.view)
+	run.Units = []report.UnitResult{result}
+	run.Result = report.RunFailed
+	if result.Is(report.Unchanged) {
+		run.Result = report.RunPublished
+	}
+	return run
+}
+
+func (op *Operation) effectsOfUnlock(ctx context.Context, s stateRun, r StateRequest) *report.Effects {
+	e := &report.Effects{}
+	if held := s.lease; !held.IsKept() && op.Runner.Leases.Excludes(ctx, held) {
+		e.Add(report.EffectFail, op.Runner.Leases.Reason(ctx, s.view.Scope, held.EffectLease, ""), r.Unit)
+		return e
+	}
+	e.Add(report.EffectUnlockState, reason.Text("only if the lock has the ID "+r.ID), r.Unit)
+	e.Risks = []string{"Removing the lock of a Terraform that still runs can corrupt the state."}
+	return e
+}
+
+func effectsOfPush(s stateRun, r StateRequest) *report.Effects {
+	e := &report.Effects{}
+	_, recorded := lease.UnsavedState(s.lease.EffectLease)
+	switch run := leases.Facts(s.view.Environment, s.lease.EffectLease).UnsavedRun; {
+	case !recorded:
+		e.Add(report.EffectFail, reason.Text("the failed run recorded no digest of a state that can be pushed"), r.Unit)
+	case run != "" && run != r.ID:
+		e.Add(report.EffectFail, reason.Text("its state was saved by the run "+run+", not "+r.ID), r.Unit)
+	default:
+		e.Add(report.EffectPushState, reason.Text("the run "+r.ID+" could not store it"), r.Unit)
+		e.Notes = []string{"Only the file that the failed run recorded is pushed, and never by force. The Unit is unlocked once the push has succeeded."}
+	}
+	return e
+}

@@ -1,0 +1,180 @@
+package engine_test
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
+	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+)
+
+const savedState = `{"serial": 2}`
+
+var errPushableState = &driver.Error{Op: "apply", Leftover: &driver.Leftover{Files: []string{"errored.tfstate"}, Blocks: true,
+	State: driver.UnsavedState{Digest: document.SHA256Hex([]byte(savedState)), Workspace: "blue"}}}
+
+// A stateTool is the driver of a system, with the operations on its state. It logs their calls.
+type stateTool struct {
+	*system
+	failure error
+	calls   []string
+}
+
+func (s *system) withStateTool(failure error) *stateTool {
+	tool := &stateTool{system: s, failure: failure}
+	s.config.Drivers = driver.NewRegistry(tool)
+	return tool
+}
+
+func (d *stateTool) UnlockState(_ context.Context, _ driver.Unit, workspace, id string) (bool, error) {
+	d.calls = append(d.calls, strings.TrimSpace("unlock "+id+" "+workspace))
+	return d.failure == nil, d.failure
+}
+
+func (d *stateTool) PushState(_ context.Context, _ driver.Unit, workspace string, content []byte) error {
+	d.calls = append(d.calls, fmt.Sprintf("push %s %s", content, workspace))
+	return d.failure
+}
+
+func (d *stateTool) RunTool(_ context.Context, _ driver.Unit, in driver.Invocation) (int, error) {
+	d.calls = append(d.calls, strings.Join(in.Args, " "))
+	return 0, nil
+}
+
+// offered returns the operations that a run advises for its Units or in its problems.
+func offered(run report.Run) (operations []remedy.Operation) {
+	var all []remedy.Remedy
+	for _, u := range run.Units {
+		all = append(all, u.Remedies...)
+	}
+	for _, p := range run.Problems {
+		if p.Explanation != nil {
+			all = append(all, p.Explanation.Remedies...)
+		}
+	}
+	for _, r := range all {
+		operations = append(operations, r.Operation)
+	}
+	return operations
+}
+
+func TestOnlyTheRecordedStateIsPushed(t *testing.T) {
+	t.Parallel()
+	confirm, pushed := []remedy.Operation{remedy.ConfirmRecovery}, []string{"push " + savedState + " blue"}
+	locked := &driver.Error{Op: "state", Remedies: []remedy.Remedy{{Operation: remedy.UnlockState, ID: "lock-1"}}}
+	for name, c := range map[string]struct {
+		// failure is that of the deployment, and refusal that of the push.
+		failure, refusal error
+		artifact         []string
+		run              string
+		calls            []string
+		// offers is nil if the Unit must be released.
+		offers []remedy.Operation
+	}{
+		"the state, beside another file": {failure: errPushableState, artifact: []string{"{}", savedState}, run: "1", calls: pushed},
+		"another file":                   {failure: errPushableState, artifact: []string{"{}"}, run: "1", offers: confirm},
+		"no artifact":                    {failure: errPushableState, run: "1", offers: confirm},
+		"another run": {failure: errPushableState, run: "7",
+			offers: []remedy.Operation{remedy.PushUnsavedState, remedy.ConfirmRecovery}},
+		"a lease without a digest, as of an earlier release": {failure: errUnsavedState, artifact: []string{savedState}, run: "1", offers: confirm},
+		"a refused push": {failure: errPushableState, refusal: &driver.Error{Op: "state"}, artifact: []string{savedState}, run: "1",
+			calls: pushed, offers: confirm},
+		"a locked state": {failure: errPushableState, refusal: locked, artifact: []string{savedState}, run: "1", calls: pushed,
+			offers: []remedy.Operation{remedy.UnlockState}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, _ := failedSystem(t, withLeases, c.failure)
+			tool := s.withStateTool(c.refusal)
+			s.config.StateDir = t.TempDir()
+			for i, content := range c.artifact {
+				gittest.Write(t, filepath.Join(s.config.StateDir, "downloaded", fmt.Sprint(i), "errored.tfstate"), content)
+			}
+			request := recovery.StateRequest{Target: dev, Unit: "net", ID: c.run}
+			run := s.must(s.open().PushUnsavedState(t.Context(), request)).Run
+			if diff := cmp.Diff(c.calls, tool.calls) + cmp.Diff(c.offers, offered(run)); diff != "" {
+				t.Errorf("calls and remedies (-want +got):\n%s", diff)
+			}
+			if failed := run.Result == report.RunFailed; failed != (c.offers != nil) {
+				t.Errorf("want a failure: %t, got %s", !failed, run.Result)
+			}
+			if c.offers != nil {
+				s.wantLeased("net")
+				return
+			}
+			s.wantLeased()
+			_, err := s.open().PushUnsavedState(t.Context(), request)
+			wantError(t, err, "needs no state recovery")
+		})
+	}
+}
+
+func TestStateIsUnlockedOnlyWithoutALiveRun(t *testing.T) {
+	t.Parallel()
+	longOver := &forge.Run{Over: true, At: time.Now().Add(-time.Hour)}
+	for name, c := range map[string]struct {
+		failure error
+		// holder is the forge's answer about the failed run, or nil if it has none.
+		holder *forge.Run
+		calls  []string
+		leased []string
+		offers []remedy.Operation
+	}{
+		"no lease":                {failure: &driver.Error{Op: "plan"}, calls: []string{"unlock lock-1"}},
+		"a run that is active":    {failure: errToolKilled, holder: &forge.Run{}, leased: []string{"net"}},
+		"a run that may be":       {failure: errToolKilled, leased: []string{"net"}},
+		"a run that is long over": {failure: errToolKilled, holder: longOver, calls: []string{"unlock lock-1"}},
+		"a kept lease, which stays": {failure: errPushableState, holder: longOver, calls: []string{"unlock lock-1 blue"}, leased: []string{"net"},
+			offers: []remedy.Operation{remedy.PushUnsavedState, remedy.ConfirmRecovery}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, _ := failedSystem(t, withLeases, c.failure)
+			tool := s.withStateTool(nil)
+			if c.holder != nil {
+				s.config.WorkflowRun = func(context.Context, int64, int) (forge.Run, error) { return *c.holder, nil }
+			}
+			unlock := func(dry bool) operation.Outcome {
+				return s.must(s.open().UnlockState(t.Context(), recovery.StateRequest{Target: dev, Unit: "net", ID: "lock-1", Dry: dry}))
+			}
+			predicted, run := unlock(true).Effects.Units[0].Action, unlock(false).Run
+			if diff := cmp.Diff(c.calls, tool.calls) + cmp.Diff(c.offers, offered(run)); diff != "" {
+				t.Errorf("calls and remedies (-want +got):\n%s", diff)
+			}
+			if refused := c.calls == nil; (run.Result == report.RunFailed) != refused || (predicted == report.EffectFail) != refused {
+				t.Errorf("want a refusal: %t, got the preview %q and the result %s", refused, predicted, run.Result)
+			}
+			s.wantLeased(c.leased...)
+		})
+	}
+}
+
+func TestExecRunsWhileAUnitNeedsStateRecovery(t *testing.T) {
+	t.Parallel()
+	for name, leases := range map[string]string{"with leases": withLeases, "without leases": withoutLeases} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, _ := failedSystem(t, leases, errUnsavedState)
+			tool := s.withStateTool(nil)
+			_, err := s.open().Exec(t.Context(), reconcile.ExecRequest{Target: dev, Unit: "net", Invocation: driver.Invocation{Args: []string{"state", "push"}}})
+			if err != nil || !slices.Equal(tool.calls, []string{"state push"}) {
+				t.Fatalf("want the command to run, got %v and %v", tool.calls, err)
+			}
+			s.wantBlocked()
+		})
+	}
+}

@@ -1,0 +1,33 @@
+package markdown
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+)
+
+// stateStep explains a failure that a pull request cannot fix, because the Unit's state is unsaved or locked. The Unit's remedies follow it.
+func (l layout) stateStep(u report.UnitResult) string {
+	name := codeSpan(shorten(u.Unit, 300))
+	if !u.LeftUnsavedState() {
+		return "The state of " + name + " is locked. If Terraform still runs elsewhere, wait for it, and " + link("run the job again", l.FullText) + "."
+	}
+	step := "The state of " + name + " was not stored, so a deployment would repeat its changes. "
+	if !u.KeptItsLease() {
+		step += "Only this machine blocks the Unit: start no deployment until an administrator has stored the state. "
+	}
+	return step + "Do not re-run this job, because that makes the saved state inaccessible."
+}
+
+// withRecoverySteps moves the remedies of a Unit that waits for the push of its state from its reason to its next steps. In one cell of
+// the table, the entries of the push would mix with those of its risky alternative.
+func (l layout) withRecoverySteps(u report.UnitResult) report.UnitResult {
+	facts, remedies := u.Reason.Apart()
+	pushes := slices.ContainsFunc(remedies, func(r remedy.Remedy) bool { return r.Operation == remedy.PushUnsavedState })
+	if pushes && l.groups.Subject == phrase.Deployment && l.run.Operation != report.OpStatus {
+		u.Reason, u.Remedies = facts, remedies
+	}
+	return u
+}
