@@ -95,7 +95,7 @@ func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr er
 	default:
 		t.journal.Fail(ctx, driverErr, result)
 	}
-	if result.Outcome == report.Failed && ctx.Err() == nil {
+	if result.Outcome == report.Failed && ctx.Err() == nil && !needsStateRecovery(driverErr) {
 		result.Err += "\n" + w.executor.teardownRemedies(w.scope, t)
 		result.Remedies = append(result.Remedies, t.withoutTeardown()...)
 	}

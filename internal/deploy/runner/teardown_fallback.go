@@ -31,7 +31,7 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 	if t.Fallback == nil || result.Is(report.Blocked) {
 		return t, false
 	}
-	if ctx.Err() != nil || effectUnknown(failure) {
+	if ctx.Err() != nil || effectUnknown(failure) || needsStateRecovery(failure) {
 		return t, false
 	}
 	retryTask := t

@@ -73,6 +73,13 @@ func TestTeardown(t *testing.T) {
 			Then:   "omits MENDED; ran dev/app",
 			Allows: "release app v2; push; ! converge -e dev --yes; stderr MENDED app; ran dev/app dev/app",
 		}, {
+			Name:   "another source is not tried after an unsaved state",
+			Given:  "release app v2; push; fail unsaved",
+			Blocks: "converge -e dev --yes",
+			Says:   "The Unit needs state recovery",
+			Then:   "omits MENDED; omits every run retries",
+			Allows: "recover state -e dev --unit app --confirm-dealt-with; reset-engine; " + tearsDown,
+		}, {
 			Name:   "a source with another backend is not tried",
 			Given:  `replace modules/app/main.tf "local" "s3"; push; break dev/app`,
 			Blocks: "converge -e dev --yes",
