@@ -158,12 +158,12 @@ func (f *findings) add(word, unit, text string) {
 	}
 }
 
-// warningFacts has the facts of the warnings, by their label. Each takes the names of the Units, and quotes the text of its finding.
-var warningFacts = map[string]string{
-	"RESTORES": "the promotion gives %s changes that were since reverted",
-	"DROPS":    "the promotion removes commits from %s",
-	"REPLACES": "the promotion replaces a blocked hotfix of %s",
-	"IGNORES":  "the promotion does not bring a changed parameter of %s",
+// warningWords has the words of the warnings, by their label. Each fact takes the names of the Units, and quotes the text of its finding.
+var warningWords = map[string]struct{ fact, advice string }{
+	"RESTORES": {fact: "the promotion gives %s changes that were since reverted"},
+	"DROPS":    {fact: "the promotion removes commits from %s", advice: "to keep a hotfix among them, merge it first"},
+	"REPLACES": {fact: "the promotion replaces a blocked hotfix of %s"},
+	"IGNORES":  {fact: "the promotion does not bring a changed parameter of %s"},
 }
 
 // notPromoted returns the warning about a Unit or a Stack that the promotion skips.
@@ -173,14 +173,19 @@ func notPromoted(name, reason string) report.Note {
 
 func (f *findings) notes() (notes []report.Note) {
 	for _, one := range *f {
-		note := report.Notef(one.word, "%s: %s", wording.Some(one.units, 10), one.text)
-		if fact, warns := warningFacts[one.word]; warns {
-			note = report.Explain(fact, report.Names(one.units)).Quoting(one.text).Note(one.word)
-		}
-		if one.word == "DROPS" {
-			note.Explanation = note.Explanation.Advising("to keep a hotfix among them, merge it first")
-		}
-		notes = append(notes, note)
+		notes = append(notes, one.note())
 	}
 	return notes
+}
+
+func (f finding) note() report.Note {
+	words, warns := warningWords[f.word]
+	if !warns {
+		return report.Notef(f.word, "%s: %s", wording.Some(f.units, 10), f.text)
+	}
+	e := report.Explain(words.fact, report.Names(f.units)).Quoting(f.text)
+	if words.advice != "" {
+		e = e.Advising("%s", words.advice)
+	}
+	return e.Note(f.word)
 }
