@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changelog"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
@@ -153,6 +154,12 @@ func (e *Engine) Plan(ctx context.Context, r plan.Request) (operation.Outcome, e
 // EditedSince returns the result of plan.Operation.EditedSince.
 func (e *Engine) EditedSince(ctx context.Context, r apply.Request, base string) ([]string, error) {
 	return e.plan.EditedSince(ctx, r, base)
+}
+
+// Changelog returns the source commits that a converge has brought to its environment, or taken out of it.
+func (e *Engine) Changelog(ctx context.Context, r changelog.Request) (report.Changelog, error) {
+	op := changelog.Operation{Environments: e.environments, Builder: e.newPreviewer().apply.Builder}
+	return op.Read(ctx, r)
 }
 
 // Reconcile runs the driver of one Unit.

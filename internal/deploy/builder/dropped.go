@@ -209,7 +209,7 @@ func (k ageCheck) replacedDocuments(ctx context.Context, unit, origin string) (f
 	case has.Unit(unit) != nil && differs(has.UnitSettings(unit), gets.UnitSettings(unit)):
 		files = append(files, has.Unit(unit).File)
 	}
-	if files != nil && readsChangedEnvironment(unit, has, gets) {
+	if files != nil && ReadsChangedEnvironment(unit, has, gets) {
 		files = append(files, has.Environment.File)
 	}
 	if stack != nil && k.replacesText(stack.TemplateName(), has, gets) {
@@ -229,8 +229,8 @@ func (k ageCheck) keepsDocuments(unit string) bool {
 	return ok && released.Promotion.SpecificationRevision != k.documents.Revision
 }
 
-// readsChangedEnvironment reports whether a Unit would get other values from the Environment of another version. A Stack may read all.
-func readsChangedEnvironment(unit string, has, gets *Version) bool {
+// ReadsChangedEnvironment reports whether a Unit would get other values from the Environment of another version. A Stack may read all.
+func ReadsChangedEnvironment(unit string, has, gets *Version) bool {
 	if d := has.Unit(unit); d != nil {
 		return differs(settings(has.Environment, d), settings(gets.Environment, d))
 	}

@@ -63,6 +63,11 @@ func (t *Tracer) At(environment string, desired *gitstate.Snapshot) (*Environmen
 	return s, nil
 }
 
+// PromotionOf returns the last promotion of a Unit, or the zero value.
+func (s *EnvironmentState) PromotionOf(unit string) resource.Promotion {
+	return s.promotions.Unit(unit).Promotion
+}
+
 // SourceOf returns the EnvironmentState that a promotion was made from. It returns nil if p is the zero value or has lapsed (see Reader.Open).
 func (t *Tracer) SourceOf(ctx context.Context, p resource.Promotion) (*EnvironmentState, error) {
 	if p.DesiredRevision == "" {

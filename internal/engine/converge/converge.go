@@ -147,7 +147,8 @@ func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome
 		op.Report.Finish(&run, start)
 	}
 	moved := run.DesiredBefore != run.DesiredRevision || l.ledger.progressed
-	return operation.Outcome{Run: run, Publication: src.publication, Reconciled: &moved, Gated: view.Gated()}, err
+	return operation.Outcome{Run: run, Publication: src.publication, Reconciled: &moved, Gated: view.Gated(),
+		EverHeld: view.HoldRevision != ""}, err
 }
 
 // adviseSettings names the promotion that deploys edited settings, which a converge of a promoted environment ignores.
