@@ -33,6 +33,9 @@ func (j judge) outcomeFor(comment comments.Status, started bool) (outcome, bool)
 	if comment.Scope.Units == nil {
 		return j.ofWholeRun(), j.reportsWholeRun(comment, started)
 	}
+	if len(comment.Scope.Units) == 0 && j.run.Promotion != nil { // only a promotion deploys the change, and its changelog says so
+		return outcome{}, false
+	}
 	own := changeOf(j.run, comment.Scope.Units)
 	o := j.outcomeOf(own.run(), own.pending())
 	if !comment.HasOutcome {

@@ -23,6 +23,9 @@ type Deployment struct {
 	// Merged is the pull request whose merge started the workflow, if any.
 	Merged forge.Merge
 	Recent RecentCommits
+	// Changelog has the commits that promotions and rollbacks have moved. Promoted reports that the job has published a promotion first.
+	Changelog report.Changelog
+	Promoted  bool
 	// Reverted returns those of the Recent commits whose changes a later one has undone. It may fetch, so it is called only for an
 	// outcome about an earlier commit.
 	Reverted func() ([]string, error)
@@ -54,7 +57,10 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 	}
 	d := &delivery{notifier: n, forge: repo, deployed: deployed, seen: map[int]bool{},
 		judge: judge{run: deployed.Run, by: n.runAt(deployed.Commit), selective: n.Selective}}
-	if err = d.announce(ctx); err == nil {
+	if err = d.announceChangelog(ctx); err == nil {
+		err = d.announce(ctx)
+	}
+	if err == nil {
 		err = d.foldOtherPlans(ctx)
 	}
 	if denied(err) {
@@ -77,16 +83,12 @@ type delivery struct {
 // announce posts on the pull request whose merge started the run, then on earlier ones.
 func (d *delivery) announce(ctx context.Context) error {
 	deployed := d.deployed
-	pull := deployed.Merged
-	if deployed.Pushed {
-		found, err := d.forge.Merges.Find(ctx, deployed.Commit, deployed.Branch)
-		if err != nil {
-			return nil //nolint:nilerr // without the lookup, it is unknown whether any pull request needs the outcome
-		}
-		pull = found
+	pull, err := d.startingPull(ctx)
+	if err != nil {
+		return nil //nolint:nilerr // without the lookup, it is unknown whether any pull request needs the outcome
 	}
-	d.seen[pull.Number] = true
-	if pull.Number != 0 {
+	if pull.Number != 0 && !d.seen[pull.Number] {
+		d.seen[pull.Number] = true
 		if err := d.post(ctx, pull, deployed.Commit, true); err != nil {
 			return err
 		}
@@ -95,6 +97,14 @@ func (d *delivery) announce(ctx context.Context) error {
 		return err
 	}
 	return d.catchUp(ctx, deployed.Run.DesiredRef, deployed.Recent.Desired)
+}
+
+// startingPull returns the pull request whose merge started the run, or the zero value.
+func (d *delivery) startingPull(ctx context.Context) (forge.Merge, error) {
+	if !d.deployed.Pushed {
+		return d.deployed.Merged, nil
+	}
+	return d.forge.Merges.Find(ctx, d.deployed.Commit, d.deployed.Branch)
 }
 
 // catchUp posts on the pull requests of earlier commits, whose changes this deployment has delivered too. For example, #1 and #2 are

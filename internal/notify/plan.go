@@ -178,7 +178,8 @@ func (c *PlanComment) scope(run report.Run) comments.Scope {
 
 // post writes the comment and returns its URL, or "" if a newer run has already reported.
 func (c *PlanComment) post(ctx context.Context, run report.Run) (string, error) {
-	url, err := c.thread.Put(ctx, comments.Text{Key: c.notifier.key(), By: c.by, Record: c.record, Line: markdown.Headline(run), Scope: c.scope(run),
+	url, err := c.thread.Put(ctx, comments.Text{Key: c.notifier.key(), By: c.by, Record: c.record, Scope: c.scope(run),
+		Line: markdown.Headline(run), Listed: markdown.Listed(run),
 		Body: func(limit int) string {
 			c.page.Limit = limit
 			return markdown.Comment(run, c.page)

@@ -159,6 +159,15 @@ func (r *reader) mergeAndPromote(unit string) {
 	if wasBrought := r.live("partner", serviceOf(unit)) == p.versions[unit]; isPromised != wasBrought {
 		r.falsehood(comment, "the comment promises %v, and the next promotion brought %v", comment.Units(reporttest.MayDeploy), changed)
 	}
+	r.checkSaysWhereItRuns(unit)
+}
+
+// checkSaysWhereItRuns checks that the last pull request, which changes a Unit, has an outcome for partner once that runs its change.
+func (r *reader) checkSaysWhereItRuns(unit string) {
+	p := r.merged[len(r.merged)-1]
+	if r.live("partner", serviceOf(unit)) == p.versions[unit] && last(r.outcomes("partner")) == "" {
+		r.falsehood(p.plans["partner"], "partner runs the change, but the comment still has only the plan")
+	}
 }
 
 // promoteAsStatusSays compares the changes that status gives the next promotion with the real ones, which it returns.

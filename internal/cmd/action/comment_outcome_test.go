@@ -1,6 +1,7 @@
 package action
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"slices"
@@ -55,6 +56,33 @@ func TestOutcomeReachesEveryDeliveredPullRequest(t *testing.T) {
 		if diff := cmp.Diff(step.want, got); diff != "" {
 			t.Fatalf("run %d (-want +got):\n%s%s", 10+i, diff, &j.log)
 		}
+	}
+}
+
+func TestCancelledDeploymentNoLongerAsksForTheMerge(t *testing.T) {
+	t.Parallel()
+	server := forgetest.New(t)
+	server.AddIssue(forgetest.Issue{Number: 7, State: "closed", Head: "topic", Base: "main", HeadFullName: forgetest.Repository, Merged: "m7"})
+	newPullRequestJob(t, server, "dev", 1, nil).run(planOf("dev", "a"), nil)
+	newPullRequestJob(t, server, "prod", 1, nil).run(planOf("prod", "a"), nil)
+	push := func(run int, commit string) pullRequestJob {
+		return newPullRequestJob(t, server, "dev", run, map[string]string{"GITHUB_EVENT_NAME": "push", "GITHUB_REF": "refs/heads/main",
+			"GITHUB_SHA": commit, "INPUT_OPERATION": "converge"})
+	}
+
+	j := push(10, "m7")
+	ctx, cancel := context.WithCancel(t.Context())
+	j.before = cancel
+	j.runIn(ctx, report.Run{}, context.Canceled)
+	if got := strings.Join(j.bodies(), "\n"); !strings.Contains(got, "the deployment to `dev` was cancelled") || strings.Contains(got, "Merge to deploy") {
+		t.Fatalf("want the cancellation in place of the advice, got:\n%s\n%s", got, &j.log)
+	}
+
+	j = push(11, "later")
+	j.result.Commits.Source = []string{"later", "m7"}
+	j.run(report.Run{Operation: "converge", Environment: "dev", Result: report.RunClean, Units: []report.UnitResult{{Unit: "a", Outcome: report.Applied}}}, nil)
+	if got := strings.Join(j.bodies(), "\n"); !strings.Contains(got, "Deployment to `dev` succeeded") || strings.Contains(got, "cancelled") {
+		t.Errorf("want the outcome of the next deployment, got:\n%s\n%s", got, &j.log)
 	}
 }
 

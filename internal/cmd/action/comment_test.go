@@ -225,6 +225,20 @@ func TestCancellationBeforeAnyDriverMarksThePlan(t *testing.T) {
 	}
 }
 
+func TestListOfEnvironmentsOmitsAnEmptyPlanBeforeThePromotion(t *testing.T) {
+	t.Parallel()
+	server := forgetest.New(t)
+	promoted := unaffected("prod")
+	promoted.NextPromotion = planOf("prod", "b").Units
+	newPullRequestJob(t, server, "prod", 1, nil).run(promoted, nil)
+	j := newPullRequestJob(t, server, "dev", 1, nil)
+	j.run(planOf("dev", "a"), nil)
+	_, list, _ := strings.Cut(strings.Join(j.bodies(), "\n"), "### Environments")
+	if !strings.Contains(list, "\n- 📝 Next promotion to `prod`: 1 Unit changes · [details]") {
+		t.Errorf("want only the next promotion in the line of prod, got:%s", list)
+	}
+}
+
 func TestTokenThatMayNotComment(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changelog"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
@@ -26,8 +27,12 @@ func (s *step) postsOutcome(req Request) bool {
 // postOutcomeOrDrift reports a deployment or drift on the forge. A failure is only a warning, because the job summary has the same report.
 func (s *step) postOutcomeOrDrift(ctx context.Context, req Request, done Result) {
 	switch {
+	case ctx.Err() != nil && s.postsOutcome(req):
+		if err := s.notifier(req).PostCancellation(ctx, s.deploymentOf(done)); err != nil {
+			s.note("the pull request does not say that the deployment was cancelled: " + err.Error())
+		}
 	case ctx.Err() != nil:
-	case s.postsOutcome(req) && hasOutcome(done.Run):
+	case s.postsOutcome(req) && (hasOutcome(done.Run) || len(done.Changelog.Entries) > 0):
 		s.postOutcome(ctx, req, done)
 	case req.DriftIssue && s.hasForge():
 		s.updateDriftIssue(ctx, req, done)
@@ -36,16 +41,22 @@ func (s *step) postOutcomeOrDrift(ctx context.Context, req Request, done Result)
 
 // postOutcome adds the outcome of a converge to the merged pull requests that it deployed.
 func (s *step) postOutcome(ctx context.Context, req Request, done Result) {
+	var err error
+	s.tally.commentURL, err = s.notifier(req).PostOutcome(ctx, s.deploymentOf(done))
+	s.warnOfComment(err, "cannot add the outcome to its pull request")
+}
+
+// deploymentOf describes the step's converge for the comments of pull requests.
+func (s *step) deploymentOf(done Result) notify.Deployment {
 	e := s.event
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
 	d := notify.Deployment{Run: done.Run, Commit: e.SHA, Branch: branch, Pushed: e.Name == "push" && isBranch, Recent: done.Commits,
-		Reverted: done.Reverted, Edited: done.Edited}
+		Reverted: done.Reverted, Edited: done.Edited, Changelog: done.Changelog}
+	d.Promoted = s.result != nil && s.result.Run.Operation == report.OpPromote
 	if e.Closed && e.Proposal.Merged {
 		d.Merged = forge.Merge{Number: e.PullRequest, Head: e.HeadSHA}
 	}
-	var err error
-	s.tally.commentURL, err = s.notifier(req).PostOutcome(ctx, d)
-	s.warnOfComment(err, "cannot add the outcome to its pull request")
+	return d
 }
 
 // updateDriftIssue writes the result of a drift check, and of the repair before it, to the environment's drift issue.
@@ -87,6 +98,21 @@ func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
 	r.Commits.Source = list(r.Run.SourceRevision)
 	if r.Gated {
 		r.Commits.Desired = list(r.Run.DesiredBefore)
+	}
+}
+
+// readChangelog sets r.Changelog, if promotions or rollbacks may have moved commits. since is that of a changelog.Request. A failure is only
+// a warning, because the deployment is done.
+func (r *Result) readChangelog(ctx context.Context, e *engine.Engine, since string) {
+	mayMove := r.Run.Promotion != nil || r.EverHeld
+	followsChange := since != "" && since != r.Run.DesiredRevision
+	if !mayMove || (!hasOutcome(r.Run) && !followsChange) || ctx.Err() != nil {
+		return
+	}
+	var err error
+	if r.Changelog, err = e.Changelog(ctx, changelog.Request{Run: r.Run, Since: since, Limit: maxDelivered}); err != nil {
+		problem := report.Explain("the pull requests of the promoted or restored releases could not be found").Quoting(err.Error())
+		r.Run.Problems = append(r.Run.Problems, problem.Problem(report.Warning))
 	}
 }
 

@@ -25,6 +25,7 @@ func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int 
 	stop := bus.Heartbeat(ctx, heartbeat)
 	req.Review.PullRequests = s.notifier(req).ReviewedPlans(req.PlanAuthor)
 	req.ListCommits = s.postsOutcome(req)
+	req.DesiredAtStart = s.previous.Run.DesiredBefore
 	s.addEarlierStages(req)
 	req.limitTo(s.previous.Outcome)
 	done, err := s.runOnce(ctx, req, bus, ops)

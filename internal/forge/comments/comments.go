@@ -46,8 +46,8 @@ type Text struct {
 	// Key identifies the comment within a pull request.
 	Key string
 	By  Run
-	// Line summarizes the report in one line of Markdown, for the index.
-	Line string
+	// Line summarizes the report in one line of Markdown, for later runs and for the index. Listed replaces it in the index, unless it is "".
+	Line, Listed string
 	// Body renders the report in at most limit bytes.
 	Body func(limit int) string
 	// Record is the packed review record, or "". It is hidden in the comment and must not contain white space; see

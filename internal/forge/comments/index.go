@@ -1,6 +1,7 @@
 package comments
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -113,8 +114,9 @@ func (p page) index() string {
 
 // row returns the note's line in the index.
 func (n note) row() string {
+	row := "- " + cmp.Or(n.listed, n.line)
 	if n.URL == "" {
-		return "- " + n.line
+		return row
 	}
-	return "- " + n.line + " · [details](" + n.URL + ")"
+	return row + " · [details](" + n.URL + ")"
 }

@@ -44,20 +44,25 @@ func normal(body string) string {
 // The outcome follows outcomeMark in a comment without a plan, and in the comments of earlier releases.
 type note struct {
 	forge.Comment
-	key   string
-	by    Run
-	line  string
-	scope Scope
+	key  string
+	by   Run
+	line string
+	// listed replaces line in the index, unless it is "".
+	listed string
+	scope  Scope
 	// digest identifies the content. Bodies cannot be compared, because forges change white space.
 	digest string
 }
 
 // noteFor builds a note from the marker for t and the rendered text. The marker's values are escaped, so that none can close it.
 func noteFor(t Text, text string) note {
-	n := note{key: t.Key, by: t.By, line: t.Line, scope: t.Scope, digest: digest(t.Line + text)}
+	n := note{key: t.Key, by: t.By, line: t.Line, listed: t.Listed, scope: t.Scope, digest: digest(t.Line + text)}
 	values := url.Values{
 		"key": {n.key}, "sha": {n.by.SHA}, "run": {strconv.FormatInt(n.by.ID, 10)},
 		"attempt": {strconv.FormatInt(n.by.Attempt, 10)}, "line": {n.line}, "digest": {n.digest},
+	}
+	if n.listed != "" {
+		values.Set("listed", n.listed)
 	}
 	n.scope.addTo(values)
 	n.Body = noteMark + values.Encode() + markSuffix + text
@@ -89,7 +94,7 @@ func noteOf(c forge.Comment) (note, bool) {
 	run, runErr := strconv.ParseInt(values.Get("run"), 10, 64)
 	attempt, attemptErr := strconv.ParseInt(values.Get("attempt"), 10, 64)
 	return note{Comment: c, key: values.Get("key"), by: Run{values.Get("sha"), run, attempt}, line: values.Get("line"),
-		scope: scopeOf(values), digest: values.Get("digest")}, runErr == nil && attemptErr == nil
+		listed: values.Get("listed"), scope: scopeOf(values), digest: values.Get("digest")}, runErr == nil && attemptErr == nil
 }
 
 // A page is the result of one read of a pull request's comments: the notes of the environments, and the indexes that list them.

@@ -54,7 +54,11 @@ var stories = map[string]string{
 	"a revert before any job": "release app v2; propose; accept; release app v1; release web v2; land; says 1 Plan for; says 2 succeeded",
 	"a change that returns":   failedApp + "mend dev/app; release app v1; push; release app v2; land; says 1 succeeded; live dev/app v2 input=v1",
 	"a rollback": "mark good desired/dev; " + failedApp + "mend dev/app; rollback -e dev --unit app --to ${good} --reason broken --yes" +
-		"; form; live dev/app v1 input=v1; says 1 failed: `app`; lift-hold -e dev; form; says 1 succeeded",
+		"; form; live dev/app v1 input=v1; says 1 Rolled back in `dev`; lift-hold -e dev; form; says 1 succeeded",
+
+	"a rollback behind a newer change": "set dev spec.policy.services independent; deploy dev; mark good desired/dev; var dev/web size 2; land" +
+		"; release app v2; land; rollback -e dev --unit web --to ${good} --reason slow --yes; form; says 1 Rolled back; says 2 succeeded" +
+		"; lift-hold -e dev; break dev/web; form; says 1 failed: `web`; mend dev/web; form; says 1 succeeded; live dev/web v1 size=2",
 
 	"a cancelled job": "release app v2; propose; accept; release web v2; push; form units=web; says 1 Plan for; form; says 1 succeeded",
 	"a held change": "set dev spec.policy.services independent; deploy dev; hold -e dev --unit web --reason audit; release web v2; land" +
@@ -87,7 +91,7 @@ func TestOutcomeIsAboutItsOwnChange(t *testing.T) {
 	for name, story := range stories {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := &repository{World: start.Fork(t), forge: forgetest.New(t), runOf: map[int]int{}}
+			r := &repository{World: start.Fork(t), forge: forgetest.New(t), runOf: map[int]int{}, environment: "dev"}
 			for step := range strings.SplitSeq(story, "; ") {
 				r.do(step)
 			}
@@ -102,6 +106,8 @@ type repository struct {
 	// pulls and runs count the pull requests and the workflow runs. runOf has the run that each merge started.
 	pulls, runs int
 	runOf       map[int]int
+	// environment is that of the plans, the jobs and the assertions.
+	environment string
 	// before is the head of the source branch before the last pull request.
 	before string
 }
@@ -129,6 +135,13 @@ func (r *repository) do(step string) {
 	case "form":
 		r.runs++
 		r.job("workflow_dispatch", nil, r.runs, 1, inputs)
+	case "run":
+		r.runs++
+		r.generatedJob(inputs)
+	case "uncommented":
+		if comments := r.forge.Comments(r.number(inputs[0])); len(comments) > 0 {
+			r.T.Fatalf("want no comment, got %v", comments)
+		}
 	case "rerun":
 		r.Do("checkout main pull" + inputs[0])
 		r.before = r.Revision("pull" + inputs[0] + "~")
@@ -180,9 +193,12 @@ func (r *repository) job(event string, pull map[string]any, run, attempt int, in
 	if pull != nil {
 		payload["pull_request"] = pull
 	}
-	r.EventJob(payload, map[string]string{"GITHUB_EVENT_NAME": event, "GITHUB_RUN_ID": fmt.Sprint(run), "GITHUB_RUN_ATTEMPT": fmt.Sprint(attempt),
-		"GITHUB_REPOSITORY": forgetest.Repository, "GITHUB_API_URL": r.forge.URL, "GITHUB_SERVER_URL": "https://forge.test"},
-		append([]string{"environment=dev", "github-token=token"}, inputs...)...)
+	r.EventJob(payload, r.variables(event, run, attempt), append([]string{"environment=" + r.environment, "github-token=token"}, inputs...)...)
+}
+
+func (r *repository) variables(event string, run, attempt int) map[string]string {
+	return map[string]string{"GITHUB_EVENT_NAME": event, "GITHUB_RUN_ID": fmt.Sprint(run), "GITHUB_RUN_ATTEMPT": fmt.Sprint(attempt),
+		"GITHUB_REPOSITORY": forgetest.Repository, "GITHUB_API_URL": r.forge.URL, "GITHUB_SERVER_URL": "https://forge.test"}
 }
 
 func (r *repository) number(word string) int {

@@ -28,7 +28,7 @@ func TestRemovalOfAServiceReviewsItsTeardown(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := &repository{World: start.Fork(t), forge: forgetest.New(t), runOf: map[int]int{}}
+			r := &repository{World: start.Fork(t), forge: forgetest.New(t), runOf: map[int]int{}, environment: "dev"}
 			for step := range strings.SplitSeq(story, "; ") {
 				if step == "plan-pull" {
 					r.planOpenPull()

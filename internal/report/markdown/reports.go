@@ -85,6 +85,15 @@ func withoutToolOutput(run report.Run) report.Run {
 // Headline returns the outcome of a run in one line, for the marker of its comment and for the index of comments.
 func Headline(run report.Run) string { return prose.Headline(run).String() }
 
+// Listed returns the line for the index of comments, or "" if that is the Headline. For a plan that only promotes, it is the first line of
+// the page, which omits the empty plan.
+func Listed(run report.Run) string {
+	if !phrase.OnlyPromotes(run) {
+		return ""
+	}
+	return prose.NextPromotion(run).String()
+}
+
 // Settled reports whether a headline, also that of an earlier release, leaves nothing to deploy.
 func Settled(headline string) bool { return strings.HasPrefix(headline, string(phrase.Settled)) }
 
@@ -103,6 +112,12 @@ func OutdatedNotice(environment, commit string, o Options) (line, notice string)
 func MergedNotice(environment string, o Options) string {
 	return heading(phrase.Waiting, "Merged; no deployment to "+codeSpan(shorten(environment, 100))+" has reported here yet") +
 		"\nIt may be waiting for an earlier stage or an approval: see " + link("the run", o.FullText) + ".\n"
+}
+
+// CancelledNotice is like MergedNotice for a deployment that has begun.
+func CancelledNotice(environment string, o Options) string {
+	return heading(phrase.Waiting, "Merged; the deployment to "+codeSpan(shorten(environment, 100))+" was cancelled") +
+		"\nThe change may be partly deployed. The next deployment continues it, or " + link("run the job again", o.FullText) + ".\n"
 }
 
 func (o Options) site() site { return newSite(o.ServerURL, o.Repository) }
