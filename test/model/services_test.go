@@ -302,7 +302,7 @@ func (c *company) edit(service, file string) {
 }
 
 var (
-	otherChanges = regexp.MustCompile(`to deploy the other changes: gitopsctr \S+ \S+ \S+ --unit ([^\s;]+)`)
+	otherChanges = regexp.MustCompile(`the other changes: gitopsctr \S+ \S+ \S+ --unit ([^\s;]+)`)
 	liftCommand  = regexp.MustCompile(`to lift the hold: gitopsctr lift-hold --environment (\S+) --hold ([^\s;]+)`)
 )
 

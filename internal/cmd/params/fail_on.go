@@ -78,25 +78,25 @@ func meeting(run report.Run, c condition) []string {
 
 // StepProblems returns an error-level problem for each forbidden outcome of an Action step whose operation has succeeded.
 func (f FailOn) StepProblems(done operation.Outcome) []report.Problem {
-	return f.problems(done, "this step")
+	return f.problems(done, "this step", report.Textf("`fail-on`"))
 }
 
 // CommandProblems is like StepProblems, for a command of the CLI.
 func (f FailOn) CommandProblems(done operation.Outcome) []report.Problem {
-	return f.problems(done, "this command")
+	return f.problems(done, "this command", report.Option("fail-on"))
 }
 
-// problems lists the forbidden outcomes. Their messages say that subject fails.
-func (f FailOn) problems(done operation.Outcome, subject string) []report.Problem {
+// problems lists the forbidden outcomes. Their messages say that the option fails subject.
+func (f FailOn) problems(done operation.Outcome, subject string, option report.Text) []report.Problem {
 	run := done.Run
 	var out []report.Problem
 	add := func(e *report.Explanation) { out = append(out, e.Problem(report.Error)) }
 	because := func(format string, arguments ...any) *report.Explanation {
-		return report.Explain("`fail-on` fails %s, because %s", subject, report.Textf(format, arguments...))
+		return report.Explain("%s fails %s, because %s", option, subject, report.Textf(format, arguments...))
 	}
 	if run.Operation == report.OpPlan {
 		if text := f.inPlan(run); text != "" {
-			add(report.Explain("`fail-on` forbids this plan").Quoting(text))
+			add(report.Explain("%s forbids this plan", option).Quoting(text))
 		}
 		return out
 	}

@@ -30,8 +30,8 @@ func TestFailOnWaitingNamesAppliedUnitsWithWorkLeft(t *testing.T) {
 		{Unit: "db", Outcome: report.Applied, State: report.Ready},
 		{Unit: "net", Outcome: report.Applied, State: report.Clean},
 	}}
-	want := []report.Problem{{Severity: report.Error, Message: "fail-on fails this command, because Units wait: db",
-		Explanation: report.Explain("`fail-on` fails this command, because %s", report.Textf("Units wait: %s", report.AllNames([]string{"db"})))}}
+	want := []report.Problem{{Severity: report.Error, Message: "--fail-on fails this command, because Units wait: db",
+		Explanation: report.Explain("%s fails this command, because %s", report.Option("fail-on"), report.Textf("Units wait: %s", report.AllNames([]string{"db"})))}}
 	if diff := cmp.Diff(want, params.FailOn{Waiting: true}.CommandProblems(operation.Outcome{Run: run})); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

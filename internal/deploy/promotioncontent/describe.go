@@ -126,7 +126,7 @@ func (d *describer) describeMove(ctx context.Context, u *unit, has inputs.Unit, 
 		return nil, err
 	}
 	if lost != "" {
-		d.warnings.add("DROPS", u.Name(), fmt.Sprintf("%s, which %s has now", lost, d.Target.Environment))
+		d.warnings.addDropped(u.Name(), lost, d.Target.Environment)
 	}
 	if gained == "" {
 		return nil, nil
@@ -141,6 +141,18 @@ type findings []finding
 type finding struct {
 	word, text string
 	units      []string
+}
+
+// addDropped records the commits that a Unit of an environment loses.
+func (f *findings) addDropped(unit, commits, environment string) {
+	f.add("DROPS", unit, fmt.Sprintf("%s, which %s has now", commits, environment))
+}
+
+// DropsNote returns the warning about the commits that a promotion removes from one Unit.
+func DropsNote(unit, commits, environment string) report.Note {
+	var f findings
+	f.addDropped(unit, commits, environment)
+	return f.notes()[0]
 }
 
 // add records a message about a Unit, unless the text is empty. word is the label of the log line.

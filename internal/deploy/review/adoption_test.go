@@ -35,10 +35,10 @@ func newUnit(marked bool) review.Subject {
 func warningOf(s review.Subject, p driver.Proposal) string {
 	var warnings []string
 	for _, w := range reviewerWith().TakeoverWarnings(p) {
-		warnings = append(warnings, w.Message)
+		warnings = append(warnings, w.String())
 	}
 	if w := reviewerWith().AdoptionWarning(s, p); w != nil {
-		warnings = append(warnings, w.Text)
+		warnings = append(warnings, w.Warning.String())
 	}
 	return strings.Join(warnings, "\n")
 }
@@ -58,7 +58,7 @@ func TestAdoptionsThatNoReviewAllows(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			warning := reviewerWith().AdoptionWarning(unit, p)
-			if !strings.Contains(warning.OnMerge, "unless it is approved") || warning.EmptyState != p.EmptyState {
+			if !strings.Contains(warning.OnMerge.String(), "unless it is approved") || warning.EmptyState != p.EmptyState {
 				t.Errorf("got the warning %+v", warning)
 			}
 			_, err := reviewerWith().Admit(t.Context(), unit, p)
@@ -78,7 +78,7 @@ func TestAdoptionsThatNoReviewAllows(t *testing.T) {
 
 func TestMergeAppliesAShownDifference(t *testing.T) {
 	t.Parallel()
-	got := reviewerWith().AdoptionWarning(newUnit(true), adoptionWith(hostChange(changeset.Update, changeset.String("a")))).OnMerge
+	got := reviewerWith().AdoptionWarning(newUnit(true), adoptionWith(hostChange(changeset.Update, changeset.String("a")))).OnMerge.String()
 	if want := "merging deploys the differences:\nThis Unit is marked as existing, but its plan has changes\nupdate web: host\n"; !strings.Contains(got, want) {
 		t.Errorf("want %q in %q", want, got)
 	}

@@ -160,7 +160,7 @@ func (r *Reviewer) LossWarning(s Subject, p driver.Proposal) (*report.Explanatio
 		if err != nil {
 			return nil, err
 		}
-		e = e.Advising("to approve this rollback, set `approve` to `%s`", code).Hinting("its flag is --approve")
+		e = e.Advising("to approve this rollback, use %s, set to `%s`", report.Option("approve"), code)
 	}
 	return e, nil
 }

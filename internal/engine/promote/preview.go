@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -106,7 +107,7 @@ func (v previewer) pending(ctx context.Context, view *environment.View) (inspect
 	}
 	dropped, err := v.dropped(ctx, p, view, result.Candidate)
 	for _, note := range dropped {
-		if !slices.Contains(result.Warnings, note) {
+		if !slices.ContainsFunc(result.Warnings, func(other report.Note) bool { return other.Text == note.Text }) {
 			result.Warnings = append(result.Warnings, note)
 		}
 	}
@@ -140,7 +141,7 @@ func (v previewer) dropped(ctx context.Context, p *promotion, view *environment.
 			}
 		}
 		if lost != "" {
-			notes = append(notes, report.Notef("DROPS", "%s: %s, which %s has now", name, lost, view.Environment))
+			notes = append(notes, promotioncontent.DropsNote(name, lost, view.Environment))
 		}
 	}
 	return notes, nil

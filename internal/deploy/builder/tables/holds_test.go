@@ -51,7 +51,7 @@ func TestFrozenUnit(t *testing.T) {
 				release cron v2; push`,
 			Skips:  "promote -e prod",
 			Says:   "the documents would change app",
-			Allows: "omits to deploy the other changes; promote -e prod --lift-hold --converge --yes; live prod/app v2",
+			Allows: "omits the other changes; promote -e prod --lift-hold --converge --yes; live prod/app v2",
 		}, {
 			Name: "a value that a rollback has pinned",
 			Given: `lift-hold -e dev; release db v2; mark good desired/dev; deploy dev

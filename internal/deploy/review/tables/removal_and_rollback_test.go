@@ -68,7 +68,7 @@ func TestPlanFromBeforeARollback(t *testing.T) {
 			Given:   rollBack + "; " + reviewed + " --converge --yes; lift-hold -e prod",
 			Refuses: reviewed,
 			Says:    "the reviewed plan is outdated: since it was made, prod has rolled back billing/api…(errors)",
-			Allows: `promote -e prod --stack billing --converge --yes; stderr RETURNS billing/api
+			Allows: `promote -e prod --stack billing --converge --yes; stderr RETURNS for billing/api
 				live prod/billing/api v2; live prod/billing/web v2 input=v2; live prod/orders/api v2`,
 		}},
 	}.Run(t)

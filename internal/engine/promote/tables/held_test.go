@@ -45,7 +45,7 @@ func TestPublicationKeepsTheReasonsOfItsPlan(t *testing.T) {
 			Succeeds: publish,
 			Says:     "¶…app is left out: app failed in dev¶",
 			Then: `stderr ¶…shop is left out: it is on hold (placed by…): audit…to lift the hold: gitopsctr lift-hold
-				omits does not include it; omits , and prod was put
+				omits does not include it; omits also on hold
 				converge -e prod --yes; live prod/app v1; live prod/shop/api v1; live prod/blog/api v2`,
 		}, {
 			Name:     "a hold that has ended needs no lift",
