@@ -41,8 +41,8 @@ func (a Addition) Why() string {
 		ReadsRenamed:    "it reads " + a.Because + ", which is renamed",
 		StackRegrouped:  "its Stack gains or loses Units",
 		SharesDocuments: "it shares a Stack or template with " + a.Because,
-		OwnArtifact:     a.Because + " reads its Artifacts",
-		ReadsArtifact:   "it reads the Artifacts of " + a.Because,
+		OwnArtifact:     a.Because + " uses its build",
+		ReadsArtifact:   "it uses the build of " + a.Because,
 	}[a.Reason]
 }
 

@@ -171,7 +171,7 @@ func TestWhatNamedServicesShare(t *testing.T) {
 			Name:     "an image",
 			Given:    "both image base orders; both image base billing; deploy dev; promote -e prod; deploy prod; release base v2; work",
 			Succeeds: "promote -e prod --service orders",
-			Then: `prints INCLUDES base is promoted too; prints INCLUDES billing is deployed too, because it reads the Artifacts of base
+			Then: `prints INCLUDES base is promoted too; prints INCLUDES billing is deployed too, because it uses the build of base
 				omits orders is deployed too; deploy prod; live prod/orders v2 image=v2 input=v1; live prod/billing v1 image=v2 input=v1`,
 		}, {
 			Name:     "a migration without changes, behind a changed network",
