@@ -12,7 +12,9 @@ import (
 
 func TestApplications(t *testing.T) {
 	reads := func(producers string) Unit { return Unit{Producers: names(producers)} }
-	tests := func(tested string) Unit { return Unit{Producers: names(tested), Tested: names(tested), CanBeTest: true} }
+	tests := func(tested string) Unit {
+		return Unit{Producers: names(tested), Tested: names(tested), CanBeTest: true}
+	}
 	runs := func(image string) Unit { return Unit{Producers: names(image), Artifacts: names(image)} }
 	for _, c := range []struct {
 		name     string

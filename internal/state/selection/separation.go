@@ -43,13 +43,11 @@ func (g *Graph) Separation(causes, affected []string) (Separation, bool) {
 	return Separation{Producers: producers, Services: g.entries(producers), Spared: most}, true
 }
 
-// ApplicationSeparation is Separation under policy.services: named, where an application's consumers are its neighbors too. If no
+// ApplicationSeparation is Separation under policy.services: named, where all other applications of a group are neighbors. If no
 // declaration of shared producers spares all neighbors, it declares the applications of the causes.
 func (g *Graph) ApplicationSeparation(causes, affected []string) (Separation, bool) {
 	undeclared := where(causes, func(unit string) bool { return !g.declared.Assigned(unit) })
-	own := g.WholeApplications(undeclared)
-	// An application is not advised to leave its producers, because its promotion would no longer bring its migration.
-	others := setOf(without(g.WholeServices(undeclared), g.WholeApplications(g.upstream(own...))))
+	others := setOf(without(g.WholeServices(undeclared), g.WholeApplications(undeclared)))
 	neighbors := where(affected, func(unit string) bool { return others[unit] })
 	if shared, found := g.Separation(causes, affected); len(without(neighbors, shared.Spared)) == 0 {
 		return shared, found

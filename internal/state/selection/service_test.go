@@ -61,7 +61,7 @@ func TestApplicationSeparation(t *testing.T) {
 		{name: "a shared producer is enough", causes: "api", affected: "api image web", line: "db: [db]", spared: "web"},
 		{name: "a caller", causes: "api", affected: "api web", more: Map{"web": reads("api db")}, line: "api: [api, image]", spared: "web"},
 		{name: "a single consumer", causes: "db", affected: "api db", more: Map{"web": {}}, line: "db: [db]", spared: "api"},
-		{name: "its own producer", causes: "api", affected: "api db", more: Map{"web": {}}},
+		{name: "its producer", causes: "api", affected: "api db", more: Map{"web": {}}, line: "api: [api, image]", spared: "db"},
 		{name: "its own image", causes: "image", affected: "api"},
 		{name: "another group", causes: "api", affected: "web", more: Map{"web": {}}},
 	} {

@@ -132,6 +132,12 @@ func TestNamedServices(t *testing.T) {
 			Says:      "affects caller only because of a connection to orders…serviceUnits: {orders: [orders]}",
 			Allows:    "set dev spec.policy.serviceUnits {orders: [orders]}; deploy dev; live dev/caller v2 input=v1",
 		}, {
+			Name:      "a failure that stops a neighbor names it",
+			Given:     "both unit cron; release orders v2; break dev/billing; release billing bad; push; ! converge -e dev --yes",
+			LeavesOut: ship,
+			Says:      "affects orders only because network shares…serviceUnits: {network: [network]}",
+			Allows:    "ship --service orders; " + onlyOrders,
+		}, {
 			Name:   "a failed promotion suggests the rollback of that service",
 			Given:  "release orders bad; deploy dev; break prod/orders",
 			Blocks: ship + "--service orders",
