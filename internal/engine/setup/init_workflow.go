@@ -2,6 +2,7 @@ package setup
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -135,14 +136,24 @@ func isSelfHosted(remote string) bool {
 	return host != nil && !githubHost.MatchString(host[1])
 }
 
-// trunk returns the default branch.
+// trunk returns the default branch. A repository that was not cloned may not have recorded it. The current branch is then the
+// last guess, because a workflow is usually added on a topic branch.
 func (op *Operation) trunk() string {
-	for _, name := range []string{op.Store.Clone.KnownDefaultBranch("origin"), op.Store.Clone.CurrentBranch()} {
-		if name != "" {
+	clone := op.Store.Clone
+	if recorded := clone.KnownDefaultBranch("origin"); recorded != "" {
+		return recorded
+	}
+	usual := []string{"main", "master"}
+	if slices.Contains(usual, clone.CurrentBranch()) {
+		return clone.CurrentBranch()
+	}
+	branches, _ := clone.KnownNames("origin")
+	for _, name := range usual {
+		if slices.Contains(branches, name) {
 			return name
 		}
 	}
-	return "main"
+	return cmp.Or(clone.CurrentBranch(), "main")
 }
 
 // WorkflowsOf returns the workflow directory of the repository's forge, or "" if the forge is unknown.
