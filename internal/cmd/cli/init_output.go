@@ -76,7 +76,7 @@ func (o *globalOptions) printFiles(files []setup.WrittenFile, dry bool) (err err
 }
 
 func nextAfterInit(result setup.InitResult, dry bool) string {
-	next := "gitopsctr validate; then commit, push, and preview the changes: gitopsctr plan"
+	next := "gitopsctr validate; then commit on a new branch, push it, and preview the changes: gitopsctr plan"
 	if len(result.Environments) > 1 {
 		next += " -e " + result.Environments[0]
 	}
