@@ -187,46 +187,6 @@ func cmdPaste(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[2]), []byte(theBlock(ts, args, 3)), 0o644))
 }
 
-// cmdShown fails unless a file has the lines that a page shows, in their order. Ids, ages and what the page leaves out with … may differ.
-func cmdShown(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) < 3 {
-		ts.Fatalf("usage: shown PAGE START FILE [OLD=NEW...]")
-	}
-	got := ts.ReadFile(args[2])
-	at := 0
-	for line := range strings.Lines(theBlock(ts, args, 3)) {
-		found := lineLike(line).FindStringIndex(got[at:])
-		if found == nil {
-			ts.Fatalf("%s shows a line that is not in %s, or not there:\n%s\nin:\n%s", args[0], args[2], line, got)
-		}
-		at += found[1]
-	}
-}
-
-var changing = regexp.MustCompile(`[0-9a-f]{12}|\b[0-9]+[smhd]\b|…|[ \t]+`)
-
-// lineLike matches lines that differ from the given one in ids, ages and widths of columns only.
-func lineLike(line string) *regexp.Regexp {
-	var b strings.Builder
-	line = strings.TrimSpace(line)
-	at := 0
-	for _, m := range changing.FindAllStringIndex(line, -1) {
-		b.WriteString(regexp.QuoteMeta(line[at:m[0]]))
-		switch c := line[m[0]]; {
-		case c == ' ' || c == '\t':
-			b.WriteString(`[ \t]+`)
-		case strings.HasPrefix(line[m[0]:], "…"):
-			b.WriteString(`.*`)
-		case m[1]-m[0] == 12:
-			b.WriteString(`[0-9a-f]{12}`)
-		default:
-			b.WriteString(`[0-9]+[smhd]`)
-		}
-		at = m[1]
-	}
-	return regexp.MustCompile(`(?m)^[ \t]*` + b.String() + regexp.QuoteMeta(line[at:]) + `[ \t]*$`)
-}
-
 // theBlock is the block that a command names by its page and the start of a line, with OLD=NEW of the arguments from the given one on.
 func theBlock(ts *testscript.TestScript, args []string, replacements int) string {
 	if len(args) < 2 {

@@ -14,7 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-var redraw = flag.Bool("redraw", false, "write the manual's pictures of terminals")
+var redraw = flag.Bool("redraw", false, "rewrite the manual's pictures of terminals and its excerpts of output")
 
 // TestPictures checks that the manual's pictures of terminals show real output.
 func TestPictures(t *testing.T) {
