@@ -61,6 +61,7 @@ nav:
       - installation.md
       - tutorial.md
       - tutorial-application.md
+      - init-to-production.md
       - how-it-works.md
   - Guides:
       - guides/existing-terraform.md
