@@ -125,7 +125,9 @@ func (o *observation) mayRestoreInstead(changed []string) bool {
 		return false
 	}
 	chain := []string{"orders", "gateway", "gateway-image"}
-	changesChain := o.gatewayCalls && slices.Contains(chain, o.name) && len(without(changed, chain)) < len(changed)
-	onlyProducers := len(without(changed, sharedUnits)) == 0
-	return slices.Contains(sharedUnits, o.name) || changesChain || onlyProducers
+	others := without(changed, sharedUnits)
+	if o.gatewayCalls && slices.Contains(chain, o.name) {
+		others = without(others, chain)
+	}
+	return slices.Contains(sharedUnits, o.name) || len(others) == 0
 }

@@ -85,7 +85,7 @@ func (c *Catalog) HotfixProducers(names []string) []string {
 // A Group has the Units that the names of undeclared direct Units select only because they are connected. It is empty under services: named.
 type Group struct {
 	Names []string
-	// Shared are the producers and tests that other services use too, and Neighbors those other services.
+	// Neighbors are the other services that only share a producer or a test. Shared is the rest: producers, tests and callers.
 	Shared, Neighbors []string
 }
 
@@ -101,7 +101,7 @@ func (c *Catalog) GroupOf(names, units []string) Group {
 	}
 	graph := c.graph()
 	_, undeclared, _ := c.resolve(graph, names) // Select reports an unknown name
-	meant := slices.Concat(units, graph.OwnUnits(undeclared...))
+	meant := slices.Concat(units, graph.WholeApplications(undeclared))
 	neighbors := graph.Neighbours(undeclared...)
 	group := Group{Names: undeclared}
 	for _, unit := range graph.WholeServices(undeclared) {

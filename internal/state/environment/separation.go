@@ -40,6 +40,10 @@ func (v *View) Separation(graph *selection.Graph, spread Spread) string {
 			spread.Command, v.Environment, strings.Join(units, ","))
 	}
 	maps.Copy(s.Services, v.Rules.policy.ServiceUnits) // the line replaces the present field
+	if len(s.Detached) > 0 {
+		advice += fmt.Sprintf("; once they are separated, a promotion of %s no longer brings the changes of %s",
+			wording.All(s.Applications), wording.Some(s.Detached, 5))
+	}
 	return fmt.Sprintf("%s; to separate them, push this line in spec.policy of %s: %s", advice, v.Configuration.File, s.Services.Line())
 }
 

@@ -15,6 +15,8 @@ type Separation struct {
 	Services  resource.ServiceUnits
 	// Applications is set in place of Producers if the entries declare the applications of the causes.
 	Applications []string
+	// Detached are the undeclared producers of those applications, which their promotions would no longer bring.
+	Detached []string
 	// Spared are the affected Units that would no longer be in a service with a cause, sorted.
 	Spared []string
 }
@@ -52,7 +54,7 @@ func (g *Graph) ApplicationSeparation(causes, affected []string) (Separation, bo
 	if shared, found := g.Separation(causes, affected); len(without(neighbors, shared.Spared)) == 0 {
 		return shared, found
 	}
-	s := Separation{Services: resource.ServiceUnits{}, Spared: neighbors}
+	s := Separation{Services: resource.ServiceUnits{}, Spared: neighbors, Detached: g.UndeclaredProducers(g.WholeApplications(undeclared))}
 	for _, application := range g.Applications(undeclared) {
 		s.Applications = append(s.Applications, application.Name)
 		s.Services[g.freeName(application.Name, s.Services)] = application.Units

@@ -75,7 +75,7 @@ func TestNamedServices(t *testing.T) {
 			Name:     "a rollback names the consumer that it restores",
 			Given:    caller + "; " + badOrders + "; release caller v2; deploy dev; ship --service caller",
 			Succeeds: rollBackOrders,
-			Says:     "affects caller only because of a connection to orders…serviceUnits: {orders: [orders]}",
+			Says:     "affects caller only because of a connection to orders…no longer brings the changes of network…serviceUnits: {orders: [orders]}",
 			Then:     "live prod/caller v1 input=v1",
 		}, {
 			Name:     "that declaration spares the consumer",
@@ -201,6 +201,13 @@ func TestRollbackOfOnlyNeighbors(t *testing.T) {
 			Refuses: rollBackOrders,
 			Says:    "the last release of billing, network, and none of orders",
 			Allows:  "follow rollback; live prod/orders v1 input=v1; live prod/billing v2 input=v2",
+		}, {
+			Name: "with the service's only caller, which was released with the neighbor",
+			Given: "both unit caller orders; deploy dev; ship; " + badOrders +
+				"; release billing v2; release caller v2; deploy dev; ship --unit billing --unit caller",
+			Refuses: rollBackOrders,
+			Says:    "the last release of billing, caller, and none of orders…--unit orders --to",
+			Allows:  "follow rollback; " + ordersTakenBack,
 		}, {
 			Name:    "of a service without an earlier release",
 			Given:   goodBilling,
