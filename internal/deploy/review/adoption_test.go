@@ -79,7 +79,7 @@ func TestAdoptionsThatNoReviewAllows(t *testing.T) {
 func TestMergeAppliesAShownDifference(t *testing.T) {
 	t.Parallel()
 	got := reviewerWith().AdoptionWarning(newUnit(true), adoptionWith(hostChange(changeset.Update, changeset.String("a")))).OnMerge.String()
-	if want := "merging deploys the differences:\nThis Unit is marked as existing, but its plan has changes\nupdate web: host\n"; !strings.Contains(got, want) {
+	if want := "merging deploys the differences:\nThis Unit is marked as existing, but its plan has changes:\nupdate web: host\n"; !strings.Contains(got, want) {
 		t.Errorf("want %q in %q", want, got)
 	}
 }
@@ -141,7 +141,7 @@ func TestPlanOfAnUnbuiltImage(t *testing.T) {
 		r := review.New(review.Policy{Mode: review.Warn}, &environment.Scope{}, environment.Rules{}, nil, strings.NewReplacer("canary", "***").Replace)
 		r.Add(newUnit(false), replacing(running))
 		warning := warningOf(newUnit(false), replacing(running))
-		if got := r.Record().Units["app"].RunningImages; (len(got) == 1) != recorded || strings.Contains(warning, "reviewed or approved") != recorded {
+		if got := r.Record().Units["app"].RunningImages; (len(got) == 1) != recorded || strings.Contains(warning, "without a reviewed plan or an approval") != recorded {
 			t.Errorf("%q: want it recorded: %t, got %q and %q", running, recorded, got, warning)
 		}
 	}

@@ -42,12 +42,11 @@ func (r *Reviewer) AdoptionWarning(s Subject, p driver.Proposal) *report.Adoptio
 		plan = "the plan"
 	}
 	explain := func(consequence string, advice []string) *report.Explanation {
-		parts := []string{"This " + premiseOf(s) + strings.TrimSuffix(problem, ". ")}
+		lead := "This " + premiseOf(s) + strings.TrimSuffix(problem, ". ")
 		if p.Adoption != nil && !p.EmptyState {
-			parts = append(parts, strings.Join(r.describeDifferences(p.Adoption), "\n"))
+			lead += ":\n" + strings.Join(r.describeDifferences(p.Adoption), "\n")
 		}
-		return report.Explain("%s of this Unit differs from what runs already, and %s", plan, consequence).
-			Quoting(append(parts, strings.Join(advice, " "))...)
+		return report.Explain("%s of this Unit differs from what runs already, and %s", plan, consequence).Quoting(lead, strings.Join(advice, " "))
 	}
 	if !reviewable {
 		e := explain("its deployment will be blocked unless it is approved", adoptionAdvice(s, p))

@@ -107,7 +107,7 @@ func (rep Reporter) PinnedInputs(state *observed.State, results []report.UnitRes
 		for _, in := range state.OutdatedInputs(r.Unit, observed.LiftHold) {
 			e := report.Explain("this Unit keeps its old values until the hold is lifted").Quoting(in.Change).Concerning(r.Unit)
 			r.AddWarning(e)
-			rep.Emit(e.UnitProblem(report.Warning, r.Unit))
+			rep.Emit(report.Notef("WARN", "%s: %s", r.Unit, e))
 		}
 	}
 }

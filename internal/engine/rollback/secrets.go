@@ -85,7 +85,7 @@ func (op *Operation) warnAboutSecrets(older olderSecrets, results []report.UnitR
 		if r := &results[i]; len(older[r.Unit]) > 0 {
 			e := report.Explain("the rollback restores older SOPS secrets from %s", report.AllNames(older[r.Unit])).Advising("check that they are still valid")
 			r.AddWarning(e)
-			op.Report.Emit(e.UnitProblem(report.Warning, r.Unit))
+			op.Report.Emit(report.Notef("WARN", "%s: %s", r.Unit, e))
 		}
 	}
 }

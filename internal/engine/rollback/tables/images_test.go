@@ -68,7 +68,7 @@ func TestRollbackOfImage(t *testing.T) {
 			Given: `set dev spec.policy.services independent; unit dev/db; set dev/img spec.dependsOn [db]; deploy dev
 				mark good desired/dev; image dev/img; release img v3; deploy dev; delete unit db -e dev --yes`,
 			Skips: "rollback -e dev --to ${good} --reason bad --unit app --dry-run",
-			Says:  "because it needed db, which has been deleted",
+			Says:  "use its build: it needed db, which has been deleted",
 			Allows: `delete unit db -e dev --yes --cancel; rollback -e dev --to ${good} --reason bad --unit app --dry-run
 				prints img is rolled back too`,
 		}, {

@@ -96,7 +96,7 @@ func TestRollbackRequest(t *testing.T) {
 			Given:   "unit dev/cron; deploy dev",
 			Refuses: "rollback -e dev --to ${good} --reason bad --unit cron",
 			Says:    "the Unit cron does not exist at…choose a later revision",
-			Allows:  "restore; prints cron did not exist at; live dev/cron v1; live dev/app v1 input=v1",
+			Allows:  "restore; prints cron: this Unit did not exist at; live dev/cron v1; live dev/app v1 input=v1",
 		}, {
 			Name:    "a Unit that is being deleted",
 			Given:   "delete unit app -e dev --yes",
@@ -148,7 +148,7 @@ func TestRollbackTarget(t *testing.T) {
 			Given:   "release app v3; push; apply -e dev --authored; mark never desired/dev; release app v4; release db v2; deploy dev",
 			Refuses: "rollback -e dev --to ${never} --reason bad",
 			Says:    "was never fully deployed: no commit of gitopsctr/observed/dev holds Receipts for all of its Units (missing first: app)",
-			Allows:  "rollback -e dev --to ${never} --reason bad --unit db; prints app was never deployed as",
+			Allows:  "rollback -e dev --to ${never} --reason bad --unit db; prints app: this Unit was never deployed as",
 		}, {
 			Name: "a selected Unit that failed",
 			Given: `release app v3; push; break dev/app; ! converge -e dev --yes; mark failed desired/dev; mend dev/app

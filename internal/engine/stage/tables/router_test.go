@@ -63,7 +63,7 @@ func printLimits(w *enginetest.World, codes string) {
 	add("refused", router.Objections(w.T.Context(), "prod", limits))
 	add("untested", limits.Untested)
 	for _, service := range limits.LeaveOut {
-		lines = append(lines, fmt.Sprintf("left out %s: %s", service.Name, service.Reason))
+		lines = append(lines, fmt.Sprintf("left out %s: %s", service.Name, service.Reason()))
 	}
 	if a := limits.Approval; a != nil {
 		lines = append(lines, fmt.Sprintf("approved %v at commit %q", a.Units, a.Commit))

@@ -116,20 +116,20 @@ func TestJobFollowsTheEarlierStage(t *testing.T) {
 			Name:   "a hold stops the later stages",
 			Given:  "hold -e dev --unit app --reason audit; release app v2; var prod/cron size 2; push",
 			Skips:  "next-stage",
-			Prints: "stops at dev: …(audit)",
+			Prints: "stops at dev: a hold stops…: audit",
 			Allows: independent + "push; next-stage; stdout starts prod; lift-hold -e dev; next-stage; stdout starts dev",
 		}, {
 			Name:   "an older commit stops the later stages",
 			Given:  "release app v2; push; mark job main; release app v3; deploy dev; checkout late job",
 			Skips:  "next-stage",
-			Prints: "stops at dev: …older",
+			Prints: "stops at dev: …already has the newer commit",
 			Allows: "checkout main; next-stage; stdout starts prod; deploy prod; next-stage" + nothing,
 		}, {
 			Name:   "the plan of a pull request names all changes that a hold stops",
 			Given:  "hold -e dev --unit app --reason audit; release app v2; release cron v2; push",
 			Skips:  "plan-merge",
 			Prints: "¶a hold in the earlier stage dev stops the changes to app, cron (placed by…): audit¶",
-			Allows: independent + "push; plan-merge; stdout stops the changes to app¶; release app v1; var prod/app size 2; push; plan-merge" + nothing,
+			Allows: independent + "push; plan-merge; stdout stops the changes to app (placed; release app v1; var prod/app size 2; push; plan-merge" + nothing,
 		}},
 	}.Run(t)
 }
@@ -262,7 +262,7 @@ func TestApprovalContinuesTheBlockedRun(t *testing.T) {
 			Name:      "a held consumer is skipped",
 			Given:     "hold -e prod --unit web --reason audit",
 			LeavesOut: "limits ${code}",
-			Prints:    "approved [app] at…skipped web: it is on hold in prod",
+			Prints:    "approved [app] at…skipped web: it is held in prod",
 			Allows:    "lift-hold -e prod; limits ${code}; stdout approved [app web]",
 		}, {
 			Name:     "behind a gate it applies no documents",

@@ -34,7 +34,7 @@ func TestUnitsThatAHoldCovers(t *testing.T) {
 			Given: `mark good desired/dev; release app v2; stack dev/blog; set dev/blog spec.units [api]
 				set dev/blog spec.overrides.api.terraform.variables.input {fromReceipt: {unit: app, pointer: /outputs/release}}; deploy dev`,
 			LeavesOut: "rollback -e dev --to ${good} --unit app --reason bad --converge --yes",
-			Says:      "blog/api did not exist",
+			Says:      "blog/api: this Unit did not exist",
 			Allows:    "deploy dev --authored=false; live dev/app v1; live dev/blog/api v1 input=v2",
 		}},
 	}.Run(t)
@@ -62,7 +62,7 @@ func TestOnlyTheRunOfARollbackNeedsNoReview(t *testing.T) {
 			Given: `unset dev spec.policy.reviewedPlan; release net v3; push; break dev/net; ! converge -e dev --yes
 				set dev spec.policy.reviewedPlan require; push`,
 			Succeeds: restore + "shop --converge --yes",
-			Says:     "shop/api does not wait for net",
+			Says:     "shop/api: this Unit does not wait for net",
 			Then:     "live dev/shop/api v1 input=v1; live dev/net v2",
 		}},
 	}.Run(t)
