@@ -56,7 +56,7 @@ func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int 
 		run.Result = report.RunFailed
 		done = Result{}
 		if errors.As(err, &done.NoTarget) {
-			err = errors.New(done.NoTarget.MessageFor("the input " + s.revisionInput()))
+			err = errors.New(done.NoTarget.MessageFor(s.describeRevisionInput()))
 		}
 		run.Problems = append(run.Problems, s.problemsOf(err)...)
 		code = s.fail(bus, err)

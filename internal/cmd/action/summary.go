@@ -2,6 +2,7 @@ package action
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -138,6 +139,14 @@ func (s *step) operation() string {
 
 func (s *step) summaryOptions() markdown.Options {
 	return markdown.Options{ServerURL: s.event.ServerURL, Repository: s.event.Repository, Checkout: s.event.SHA}
+}
+
+// describeRevisionInput names the revisionInput in a message.
+func (s *step) describeRevisionInput() string {
+	if s.usesForm() {
+		return fmt.Sprintf("the field %q", s.revisionInput())
+	}
+	return "the input " + s.revisionInput()
 }
 
 // revisionInput returns the name of the input that holds a rollback's target. The form of the generated workflow has its own name

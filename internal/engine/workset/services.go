@@ -62,7 +62,7 @@ func (c *Catalog) SelectRelease(names []string) (Selection, []report.Note, error
 		if policy.Independent() { // under together, this value would also change holds and rollbacks
 			line = "services: named"
 		}
-		note = report.Notef("SHARED", "the service of %s consists of %s; to promote it without %s, push this line in spec.policy of %s: %s",
+		note = report.Notef("SHARED", "the service of %s consists of %s; to promote it without %s, set this field in spec.policy of %s: %s",
 			subject, wording.Some(whole, 10), wording.Some(neighbours, 10), c.view.Configuration.File, line).AsWarning()
 	}
 	if len(neighbours) == 0 {

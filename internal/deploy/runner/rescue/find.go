@@ -23,18 +23,19 @@ func (b *Blocks) Find(digest string) ([]byte, error) {
 		return nil, errNoStateDir
 	}
 	var found []byte
+	files := os.DirFS(b.StateDir)
 	visit := func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() || !strings.HasSuffix(entry.Name(), unsavedState) {
 			return nil
 		}
-		if content, err := os.ReadFile(path); err == nil && document.SHA256Hex(content) == digest {
+		if content, err := fs.ReadFile(files, path); err == nil && document.SHA256Hex(content) == digest {
 			found = content
 			return fs.SkipAll
 		}
 		return nil
 	}
 	for _, dir := range []string{downloadedDir, keptDir} {
-		_ = filepath.WalkDir(filepath.Join(b.StateDir, dir), visit) // visit skips unreadable entries, so the walk returns no error
+		_ = fs.WalkDir(files, dir, visit) // visit skips unreadable entries, so the walk returns no error
 		if found != nil {
 			return found, nil
 		}

@@ -65,7 +65,7 @@ func TestPromotionOfNamedService(t *testing.T) {
 			Given:    "unset prod spec.policy.promoteService; push",
 			Succeeds: "promote -e prod --service orders --dry-run",
 			Then: `prints SHARED the service of orders consists of billing, network, orders
-				prints to promote it without billing, push this line in spec.policy of deployment/environments/prod/environment.yaml: services: named
+				prints to promote it without billing, set this field in spec.policy of deployment/environments/prod/environment.yaml: services: named
 				prints INCLUDES billing is promoted too, because it reads from network; omits network is promoted too
 				ship --service orders; live prod/billing unfinished input=v1`,
 		}, {
