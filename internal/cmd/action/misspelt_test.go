@@ -40,7 +40,11 @@ func TestServicesAndStacksSelectTogether(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := job.Requests[0].Call.(*engineCall[promote.Request]).Request.Stacks; !slices.Equal(got, []string{"a", "b", "c"}) {
+	call, ok := job.Requests[0].Call.(*engineCall[promote.Request])
+	if !ok {
+		t.Fatalf("want a promotion, got %T", job.Requests[0].Call)
+	}
+	if got := call.Request.Stacks; !slices.Equal(got, []string{"a", "b", "c"}) {
 		t.Errorf("want a, b and c, got %v", got)
 	}
 }

@@ -39,7 +39,8 @@ func newBlocks(t *testing.T, stateDir string) (*Blocks, *environment.Scope) {
 func block(t *testing.T, b *Blocks, s *environment.Scope) string {
 	t.Helper()
 	app := &observed.Unit{Name: "app", Unit: &resource.Unit{}}
-	return b.Add(t.Context(), s, nil, app, &driver.Leftover{Files: []string{unsavedState}})
+	instructions, _ := b.Add(t.Context(), s, nil, app, &driver.Leftover{Files: []string{unsavedState}})
+	return instructions
 }
 
 func TestLocalBlockNeedsAStateDirectory(t *testing.T) {
