@@ -102,7 +102,7 @@ func TestExistingUnitWithoutObjectsNeedsApproval(t *testing.T) {
 		s.kubectlApply(namespace)
 		s.setExisting(namespace)
 		s.lacks(s.preview(0), "marked as existing")
-		s.contains(s.asNamespaceReader().preview(0, "--out", file), "will not count as reviewed") // it cannot read the Namespace
+		s.contains(s.asNamespaceReader().preview(0, "--out", file), "will not count as a reviewed plan") // it cannot read the Namespace
 		s.setExisting(namespace + configMap("a", "x: one"))
 		s.contains(s.preview(0, "--out", file), "none of its objects")
 		s.contains(s.converge(1, "--reviewed", file), "none of its objects", "remove spec.existing")
@@ -121,7 +121,7 @@ func TestPlanWithoutClusterReviewsNoAdoption(t *testing.T) {
 		kubeconfig := s.kubeconfig
 		s.kubeconfig = filepath.Join(s.t.TempDir(), "missing")
 		plan := s.preview(0, "--out", file)
-		s.contains(plan, "the cluster was not asked", "will not count as reviewed")
+		s.contains(plan, "the cluster was not asked", "will not count as a reviewed plan")
 		s.lacks(plan, ": create", "none of its objects")
 		s.kubeconfig = kubeconfig
 		s.contains(s.converge(1, "--reviewed", file), "create ConfigMap NS/b")

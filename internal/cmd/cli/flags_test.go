@@ -37,6 +37,9 @@ func TestCommandsHaveTheirOptions(t *testing.T) {
 			want = emptyList // only the input has a default
 		}
 		for _, op := range slices.Concat(o.For, o.CLIOnly) {
+			if op == params.UnlockState || op == params.PushUnsavedState { // the CLI does these with exec
+				continue
+			}
 			if f := findCommand(t, cmp.Or(paths[op], string(op))).Flag(o.FlagName()); f == nil || want != "" && want != f.DefValue {
 				t.Errorf("%s: want --%s with default %q, got %+v", op, o.FlagName(), want, f)
 			}
