@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -35,13 +36,30 @@ func (p *promotion) findIncluded(ctx context.Context, view *environment.View) (n
 		}
 	}
 	vanished := candidate.Vanished()
-	for _, reader := range selection.OfState(view.State).ArtifactReaders(changed) {
+	for _, reader := range readersOfOtherBuilds(view.State, changed) {
 		keepsOld := slices.ContainsFunc(vanished, func(v desired.Vanished) bool { return v.Consumer == reader.Unit && v.Producer == reader.Because })
 		if !keepsOld && !slices.Contains(named, reader.Unit) && !view.Origins().Hold(reader.Unit).Frozen() {
 			notes = append(notes, report.Notef("INCLUDES", "%s is deployed too, because %s", reader.Unit, reader.Why()))
 		}
 	}
 	return notes, nil
+}
+
+// readersOfOtherBuilds returns the other Units that get another build when some Units change. They read the Artifacts of those Units. Or
+// they are deployed for a new value, and have kept an earlier build since their rollback.
+func readersOfOtherBuilds(state *observed.State, changed []string) []selection.Addition {
+	graph := selection.OfState(state)
+	readers := graph.ArtifactReaders(changed)
+	for _, name := range graph.Deployment(changed) {
+		if slices.Contains(changed, name) || slices.ContainsFunc(readers, func(a selection.Addition) bool { return a.Unit == name }) {
+			continue
+		}
+		outdated := state.OutdatedInputs(name, observed.ApplyDocuments)
+		if i := slices.IndexFunc(outdated, func(in observed.OutdatedInput) bool { return in.Artifact != "" }); i >= 0 {
+			readers = append(readers, selection.Addition{Unit: name, Reason: selection.ReadsArtifact, Because: outdated[i].Producer})
+		}
+	}
+	return readers
 }
 
 // changes reports whether a trial candidate gives a released Unit other files, settings or promoted values. A Unit that waits although

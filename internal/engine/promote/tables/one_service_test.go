@@ -174,6 +174,14 @@ func TestWhatNamedServicesShare(t *testing.T) {
 			Then: `prints INCLUDES base is promoted too; prints INCLUDES billing is deployed too, because it uses the build of base
 				omits orders is deployed too; deploy prod; live prod/orders v2 image=v2 input=v1; live prod/billing v1 image=v2 input=v1`,
 		}, {
+			Name: "an image that a neighbor has lacked since its rollback",
+			Given: `both image base orders; both image base billing; deploy dev; promote -e prod; deploy prod; mark old desired/prod
+				release base v2; deploy dev; promote -e prod; deploy prod
+				rollback -e prod --unit billing --to ${old} --reason bad --converge --yes; lift-hold -e prod; release network v2; work`,
+			Succeeds: "promote -e prod --service orders",
+			Then: `prints INCLUDES billing is deployed too, because it uses the build of base
+				deploy prod; live prod/billing v1 image=v2 input=v2`,
+		}, {
 			Name:     "a migration without changes, behind a changed network",
 			Given:    "both unit migrate network; both set orders spec.dependsOn [migrate]; start; release network v2; work",
 			Succeeds: ship + "--service orders",
@@ -254,21 +262,21 @@ func TestAdviceToPromoteAGroupAnyway(t *testing.T) {
 					Name:      "the source runs an unmerged commit",
 					Given:     "checkout topic main; release orders trial; deploy dev; checkout main",
 					LeavesOut: ship,
-					Says:      "which main lacks " + advice,
+					Says:      "commits that main lacks…" + advice,
 					Allows:    follow + "trial input=v1",
 				}, {
 					Name: "it would lose a hotfix",
 					Given: `checkout fix v1; release orders fixed; push; checkout main; ! ` + ship + `--unit orders --hotfix fix
 						converge -e prod --yes --approve ${code}; release orders v2; deploy dev`,
 					LeavesOut: ship,
-					Says:      "which dev does not run " + advice,
+					Says:      "commits that dev does not run…" + advice,
 					Allows:    follow + "v2 input=v1",
 				}, {
 					Name: "it was rolled back",
 					Given: `release orders v2; deploy dev; ship; rollback -e prod --to previous --unit orders --reason bad --converge --yes
 						lift-hold -e prod`,
 					LeavesOut: ship,
-					Says:      "(bad) " + advice,
+					Says:      ": bad; " + advice,
 					Allows:    follow + "v2 input=v1",
 				}},
 			}.Run(t)
