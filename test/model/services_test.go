@@ -309,7 +309,7 @@ var (
 // printed returns the submatches of a remedy in the problems of a run, or nil.
 func printed(run report.Run, remedy *regexp.Regexp) []string {
 	for _, problem := range run.Problems {
-		if match := remedy.FindStringSubmatch(problem.Message); match != nil {
+		if match := remedy.FindStringSubmatch(problem.String()); match != nil && problem.Severity != report.Notice {
 			return match
 		}
 	}

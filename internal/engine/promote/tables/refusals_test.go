@@ -29,7 +29,7 @@ func TestPromotionRequest(t *testing.T) {
 			Name:    "the source in place of the target",
 			Refuses: "promote -e dev",
 			Exit:    cli.ExitUsage,
-			Says:    "--environment names the target to promote from dev, set it to prod",
+			Says:    "--environment names the target; to promote from dev, set it to prod",
 			Allows:  "promote -e prod",
 		}, {
 			Name:    "a source that is not allowed",
