@@ -35,7 +35,8 @@ func (w *Walk) Previous(ctx context.Context) (revision string, err error) {
 		}
 		if len(w.changed(ctx, at, now, union(named, selected))) == 0 {
 			oldest = at
-			return true, nil
+			pending, err = w.stillPending(ctx, at, selected, pending)
+			return err == nil, err
 		}
 		if !left {
 			left = true
@@ -55,6 +56,19 @@ func (w *Walk) Previous(ctx context.Context) (revision string, err error) {
 		return revision == "", err
 	})
 	return revision, err
+}
+
+// stillPending returns the pending Units of the present version, or nil if the visited state has deployed that version. A later value from
+// a producer then waits, but not the version itself.
+func (w *Walk) stillPending(ctx context.Context, at *State, selected, pending []string) ([]string, error) {
+	if len(pending) == 0 {
+		return nil, nil
+	}
+	undeployed, err := w.Undeployed(ctx, at, selected)
+	if len(undeployed) == 0 {
+		return nil, err
+	}
+	return pending, err
 }
 
 // ChangedSince returns the selected Units that have another version than at a desired commit, sorted. It visits no state.

@@ -61,6 +61,13 @@ func TestNamedServices(t *testing.T) {
 			Succeeds: rollBackOrders,
 			Then:     "live prod/orders v1 input=v1; live prod/network v2; live prod/billing v2 input=v2",
 		}, {
+			Name: "a new value that waits does not make a finished rollback pending",
+			Given: badOrders + "; release network v2; deploy dev; ship --unit network; " + rollBackOrders +
+				"; lift-hold -e prod; " + goodBilling,
+			Refuses: rollBackOrders,
+			Says:    "prod has no previous state of orders",
+			Allows:  "live prod/orders v1 input=v1",
+		}, {
 			Name:    "a service without an earlier release",
 			Given:   billingAndNewNet,
 			Refuses: rollBackOrders,
