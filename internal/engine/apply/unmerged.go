@@ -112,7 +112,7 @@ func UnmergedNotes(branch string, lacking map[string]string) (notes []report.Not
 		}
 	}
 	for _, commits := range slices.Sorted(maps.Keys(units)) {
-		notes = append(notes, report.Explain("this gives %s commits that `%s` lacks", report.Names(units[commits]), branch).Quoting(commits).Note("UNMERGED"))
+		notes = append(notes, report.Explain("`%s` lacks commits of %s", branch, report.Names(units[commits])).Quoting(commits).Note("UNMERGED"))
 	}
 	return notes
 }

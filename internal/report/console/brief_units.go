@@ -162,7 +162,7 @@ func (t *Terminal) briefBlocked(r report.UnitResult) {
 	for _, line := range linesBesides(objections[1:], sanitize.Lines(r.CheckOutput)) {
 		line = strings.TrimSpace(line)
 		asksForApproval := approvable && strings.HasSuffix(line, r.NeededApproval)
-		warnedOf := slices.ContainsFunc(b.warnings, func(w string) bool { return strings.HasPrefix(w, r.Unit+": "+line) })
+		warnedOf := slices.ContainsFunc(b.warnings, func(w string) bool { return strings.Contains(" "+w, " "+r.Unit+": "+line) })
 		if !asksForApproval && !warnedOf {
 			t.say(t.report, continuation, line)
 		}
