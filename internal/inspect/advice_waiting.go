@@ -34,7 +34,7 @@ func (a *adviser) forWaiting(row *report.UnitStatus) report.Advice {
 		return report.Advice{Step: report.StepContinueRollback}
 	case !unresolved && len(state.OutdatedInputs(row.Unit, observed.AwaitProducer)) > 0:
 		return report.Advice{Step: report.StepAwaitProducers}
-	case a.outlook.undeployed == nil && a.outlook.promotion != nil && !unresolved && readsRemoved(state, row.Unit):
+	case a.changesOnlyByPromotion() && !unresolved && readsRemoved(state, row.Unit):
 		return a.promote(row.Unit)
 	case unresolved && a.outlook.promotion != nil && awaited.promotion:
 		return a.promote(row.Unit)
@@ -44,6 +44,11 @@ func (a *adviser) forWaiting(row *report.UnitStatus) report.Advice {
 		return report.Advice{Step: report.StepRun}
 	}
 	return a.apply(row.Unit)
+}
+
+// changesOnlyByPromotion reports whether the environment's next documents come from a promotion, and not from a push.
+func (a *adviser) changesOnlyByPromotion() bool {
+	return a.outlook.undeployed == nil && a.outlook.promotion != nil
 }
 
 // readsRemoved reports whether a Unit reads a value that its producer no longer has.

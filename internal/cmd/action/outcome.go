@@ -106,7 +106,8 @@ func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
 func (r *Result) readChangelog(ctx context.Context, e *engine.Engine, since string) {
 	mayMove := r.Run.Promotion != nil || r.EverHeld
 	followsChange := since != "" && since != r.Run.DesiredRevision
-	if !mayMove || (!hasOutcome(r.Run) && !followsChange) || ctx.Err() != nil {
+	hasNews := hasOutcome(r.Run) || followsChange
+	if !mayMove || !hasNews || ctx.Err() != nil {
 		return
 	}
 	var err error

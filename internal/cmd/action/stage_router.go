@@ -182,7 +182,8 @@ func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index in
 // mayBeBroken reports whether a Unit has failed, unless it was blocked before any change, or its state is locked.
 func mayBeBroken(u report.UnitResult) bool {
 	_, changed := u.EarlierApply()
-	return u.Is(report.Failed) && !u.HasLockedState() && (changed || !u.Rejected())
+	blockedBeforeAnyChange := u.Rejected() && !changed
+	return u.Is(report.Failed) && !blockedBeforeAnyChange && !u.HasLockedState()
 }
 
 // announce writes the work of the next job to the summary. It needs at least one plan.

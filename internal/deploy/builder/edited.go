@@ -28,7 +28,8 @@ func (e Expansion) Edited(ctx context.Context, base Expansion) map[string]inputs
 		bothValid := old != nil && old.Unit != nil && d.Unit != nil
 		// A Stack that has lost its document is still expanded from its template, so its Units have declarations in both commits.
 		addedOrRemoved := base.Documents.Defines(d.Name()) != e.Documents.Defines(d.Name())
-		differs := !bothValid || addedOrRemoved || old.Kind() != d.Kind() ||
+		sameKind := bothValid && old.Kind() == d.Kind()
+		differs := addedOrRemoved || !sameKind ||
 			!document.Equal(settings(base.builder.Scope.Configuration, old), settings(e.builder.Scope.Configuration, d))
 		switch {
 		case differs:

@@ -35,7 +35,8 @@ func (l vanishedLookup) withKept(producer, artifact string, evidence expression.
 	r := l.resolver
 	separate := r.State.ServiceUnits.Separates(l.consumer.name, producer)
 	restored := separate && slices.Contains(r.Followed, producer)
-	tolerated := restored || (separate && r.KeepsVanished) || l.consumer.doc.Published
+	independent := separate && r.KeepsVanished
+	tolerated := restored || independent || l.consumer.doc.Published
 	if !tolerated || resource.IsExternal(producer) || evidence.Imported != nil {
 		return evidence, err
 	}

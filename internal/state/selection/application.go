@@ -89,7 +89,8 @@ func (g *Graph) ownerOf(unit string, p partition) *Service {
 func (g *Graph) isTest(unit string) bool {
 	u := g.unit(unit)
 	hasConsumers := u.ReadElsewhere || len(g.consumersOf(unit)) > 0
-	return u.CanBeTest && len(u.Tested) > 0 && !hasConsumers && !g.declared.Assigned(unit)
+	testsOthers := u.CanBeTest && len(u.Tested) > 0
+	return testsOthers && !hasConsumers && !g.declared.Assigned(unit)
 }
 
 // onlyOther returns the one application besides own that has some Units. It returns nil if there are none or several, or if a Unit is
