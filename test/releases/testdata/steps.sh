@@ -105,11 +105,18 @@ name_services() { # sets services: named in the project independent, and release
 	converge dev
 	release
 }
-preview() { # OPERATION ENVIRONMENT CODE: runs the job route of a manual run, which writes $LAB/summary
-	printf '{"repository": {"default_branch": "main"}, "inputs": {"operation": "%s", "environment": "%s", "approve": "%s"}}' "$@" >"$LAB/event"
+job() { # EVENT OPERATION ENVIRONMENT: runs a job of the workflow for $LAB/event. It writes $LAB/summary.
 	GITHUB_ACTIONS=true GITHUB_WORKSPACE=$PWD GITHUB_REF=refs/heads/main GITHUB_SHA=$(git rev-parse HEAD) GITHUB_OUTPUT=$LAB/outputs \
-		GITHUB_EVENT_NAME=workflow_dispatch GITHUB_EVENT_PATH=$LAB/event GITHUB_STEP_SUMMARY=$LAB/summary GITOPSCTR_STAGES='dev prod' \
-		INPUT_OPERATION=route gitopsctr action
+		GITHUB_EVENT_NAME=$1 GITHUB_EVENT_PATH=$LAB/event GITHUB_STEP_SUMMARY=$LAB/summary GITOPSCTR_STAGES='dev prod' \
+		INPUT_OPERATION=$2 INPUT_ENVIRONMENT=${3:-} gitopsctr action
+}
+preview() { # OPERATION ENVIRONMENT CODE: runs the job route of a manual run
+	printf '{"repository": {"default_branch": "main"}, "inputs": {"operation": "%s", "environment": "%s", "approve": "%s"}}' "$@" >"$LAB/event"
+	job workflow_dispatch route
+}
+deliver_push() { # ENVIRONMENT: runs its job for a push
+	echo '{"repository": {"default_branch": "main"}}' >"$LAB/event"
+	job push deliver "$1"
 }
 fail_with() { # CONDITION UNIT VALUE: deploys a new value of a Terraform Unit in dev, under a condition of terraform.sh
 	edit "$environments/dev/units/$2.yaml" 'v: [a-z]*' "v: $3"
