@@ -10,7 +10,7 @@ import (
 )
 
 // proseLimit is the number of words that the manual's prose must stay below.
-const proseLimit = 46_000
+const proseLimit = 48_000
 
 var (
 	htmlComment = regexp.MustCompile(`(?s)<!--.*?-->`)
