@@ -47,10 +47,13 @@ func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Out
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	if !r.limited() && (workset.Empty(view) || workset.AwaitsFirstPromotion(view)) {
+	namesRefs := r.DesiredRef != "" || r.ObservedRef != "" // they may be mistyped
+	if !r.limited() && (workset.Empty(view) || (workset.AwaitsFirstPromotion(view) && !namesRefs)) {
 		run := operation.NewRun(report.OpVerify, view)
 		if workset.Empty(view) {
 			op.Report.NothingToDo(view.Scope, "verify")
+		} else if err := view.CheckNeverPublished(ctx); err != nil {
+			return operation.Outcome{}, err
 		} else {
 			notice := report.Explain("nothing is deployed to `%s` yet, because it has had no promotion", view.Environment)
 			run.Problems = append(run.Problems, op.Report.Problem(report.Notice, notice.Note("NONE")))

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
 // CheckLost returns an error if the desired branch was deleted while the observed branch still refers to it. Reading a View
@@ -63,6 +64,21 @@ func (v *View) checkLost(ctx context.Context) error {
 	return fmt.Errorf("the branch %s does not exist, but %s has evidence of its commits %s: it was deleted, and this is not a new environment; "+
 		"restore it (%s): %sgit push %s %s:refs/heads/%[1]s; only if nothing of %[8]s is deployed any more, delete %[2]s too and start over",
 		v.Refs.Desired, v.Refs.Observed, wording.Some(revisions, 5), why, fetch, remote, newest, v.Environment)
+}
+
+// CheckNeverPublished returns an error if the lock branch or a source pin shows that the environment's missing branches were deleted.
+func (v *View) CheckNeverPublished(ctx context.Context) error {
+	refs, err := v.repository.Store.Remote.Branches(ctx, "")
+	if err != nil {
+		return err
+	}
+	trace := pins.Trace(refs, v.Environment, v.Refs.Desired)
+	if trace == "" {
+		return nil
+	}
+	return report.Explain("the branch `%s` does not exist, but `%s` shows that `%s` has had a release", v.Refs.Desired, trace, v.Environment).
+		Advising("restore that branch and `%s` from a clone", v.Refs.Observed).
+		Advising("if nothing is deployed there any more, promote to it again").Err()
 }
 
 // provenRevisions returns the desired commits that Receipts and teardown records name, newest first.

@@ -12,6 +12,7 @@
 package pins
 
 import (
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -96,6 +97,20 @@ func fields(n *document.Node) []document.Field {
 // inEnvironment reports whether the named pin belongs to the environment.
 func inEnvironment(environment, name string) bool {
 	return strings.HasPrefix(name, "stack-templates/"+environment+"/")
+}
+
+// Trace returns a branch which shows that an environment has had a publication, or "". It is the lock of the desired branch, or else a pin.
+// refs are the remote's branches.
+func Trace(refs map[string]string, environment, desired string) string {
+	if refs[LockRef(desired)] != "" {
+		return LockRef(desired)
+	}
+	for _, ref := range slices.Sorted(maps.Keys(refs)) {
+		if name, isPin := strings.CutPrefix(ref, Pins); isPin && inEnvironment(environment, name) {
+			return ref
+		}
+	}
+	return ""
 }
 
 // An owner is a parsed owner ref. It records that the commit revision of a branch needs the named pin.

@@ -107,3 +107,48 @@ func TestVerify(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestVerifyBeforeTheFirstPromotion(t *testing.T) {
+	const (
+		ship = "promote -e prod --converge --yes"
+		lose = ship + "; mark desired desired/prod; mark observed observed/prod; branch desired/prod; branch observed/prod"
+		undo = "branch desired/prod desired; branch observed/prod observed; verify -e prod; stdout RESULT CLEAN"
+	)
+	enginetest.Table{
+		Given: "stack dev/app; stack prod/app; set prod spec.policy.changesBy promotion; deploy dev",
+		Rows: []enginetest.Row{{
+			Name:    "the lock branch shows that it had a promotion",
+			Given:   lose,
+			Refuses: "verify -e prod",
+			Says:    "gitopsctr/desired/prod does not exist, but gitopsctr/locks/",
+			Allows:  undo,
+		}, {
+			Name:    "so does a source pin",
+			Given:   "branch gitopsctr/pins/stack-templates/prod/service/uid/commit main",
+			Refuses: "verify -e prod",
+			Says:    "gitopsctr/desired/prod does not exist, but gitopsctr/pins/",
+			Allows:  "branch gitopsctr/pins/stack-templates/prod/service/uid/commit; verify -e prod",
+		}, {
+			Name:     "the pins of other environments do not",
+			Given:    "branch gitopsctr/pins/stack-templates/prod-eu/service/uid/commit main",
+			Succeeds: "verify -e prod",
+			Prints:   "nothing is deployed to prod yet",
+		}, {
+			Name:    "mistyped refs",
+			Given:   ship,
+			Refuses: "verify -e prod --desired-ref deploy/prod --observed-ref seen/prod",
+			Says:    "deploy/prod does not exist",
+			Allows:  "verify -e prod --desired-ref gitopsctr/desired/prod --observed-ref gitopsctr/observed/prod; stdout RESULT CLEAN",
+		}, {
+			Name:    "a named observed ref",
+			Refuses: "verify -e prod --observed-ref seen/prod",
+			Says:    "gitopsctr/desired/prod does not exist",
+			Allows:  "verify -e prod",
+		}, {
+			Name:     "an environment without Units",
+			Given:    "remove prod/app; push",
+			Succeeds: "verify -e prod --desired-ref deploy/prod --observed-ref seen/prod",
+			Then:     "omits ERROR",
+		}},
+	}.Run(t)
+}
