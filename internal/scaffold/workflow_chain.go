@@ -67,11 +67,15 @@ func isStarted(id string) string { return "contains(needs.*.outputs." + id + ", 
 
 // StartedEnvironments returns the expression for a stage's matrix: the environments that the starting job listed in its output. If the
 // runner dropped that output, the expression falls back to all environments of the stage.
+//
+// Several jobs can start the stage, because each job of a matrix looks for the next stage at another moment. The list of the last one counts.
 func (j job) StartedEnvironments() expression {
-	return expression{
-		"fromJSON(format('[{0}]', join(needs.*.outputs." + j.ID + "-environments, '')",
-		"|| " + literal(jsonItems(j.Environments)) + "))",
+	var lists []string
+	for _, id := range slices.Backward(j.starters) {
+		lists = append(lists, "needs."+id+".outputs."+j.ID+"-environments")
 	}
+	lists = append(lists, literal(jsonItems(j.Environments))+"))")
+	return append(expression{"fromJSON(format('[{0}]',"}, joined("||", lists)...)
 }
 
 const (
@@ -86,12 +90,12 @@ const (
 	needsResults = "needs.*.result"
 )
 
-// waitFor adds the team's test jobs to the needs of a stage's job, and sets the conditions under which the stage does not deploy.
+// waitFor makes a stage's job need its starters and the team's test jobs, and sets the conditions under which the stage does not deploy.
 //
 // If a needed job failed, j.If skips the stage, so that no approver is asked. If a needed job was cancelled or a test was skipped,
 // j.StopIf fails the stage in its first step. Skipping it in these cases could let the run succeed although nothing was deployed.
 func (j *job) waitFor(tests []string) {
-	j.Needs = append(j.Needs, tests...)
+	j.Needs = slices.Concat(j.starters, tests)
 	notPassed := []string{"contains(" + needsResults + ", 'failure')", "contains(" + needsResults + ", 'cancelled')"}
 	switch {
 	case len(j.Needs) == 1:

@@ -29,6 +29,8 @@ type job struct {
 	Environment  string
 	Environments []string
 	Needs        []string
+	// starters are the needs that can start a stage, in the order in which they run.
+	starters []string
 	// If is the job's condition, and Remark the comment above it. StopIf is the condition of a first step that fails the job.
 	If, StopIf expression
 	Remark     string
@@ -103,14 +105,14 @@ func (w workflowData) Jobs() (jobs []job) {
 	tests := w.tests[routeJob]
 	for i, s := range stages {
 		j := w.newJob(s.id, "matrix.environment", s.environments)
-		j.Needs = slices.Clone(earlier)
+		j.starters = slices.Clone(earlier)
 		j.Promoted = s.promoted
 		j.Outputs = w.outputs(stages[i+1:])
 		if s.promoted {
-			j.Needs = append(j.Needs, promotionJob)
+			j.starters = append(j.starters, promotionJob)
 		}
 		if s.promotesTogether() {
-			j.Needs = append(j.Needs, startJob)
+			j.starters = append(j.starters, startJob)
 		}
 		tests = slices.Compact(slices.Sorted(slices.Values(slices.Concat(tests, w.tests[s.id]))))
 		j.waitFor(tests)
