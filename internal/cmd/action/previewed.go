@@ -21,6 +21,15 @@ import (
 // previewedEffects is the output of route, and the input of deliver.
 const previewedEffects = "previewed-effects"
 
+// maxPreviewed is the size of the largest value that a job can receive. The runner passes an input as an environment variable, and Linux
+// limits one to 128 KiB, including its name and a final zero byte.
+const maxPreviewed = 128<<10 - len("INPUT_"+previewedEffects+"=") - 1
+
+// explainLargePreview refuses a run whose job could not start.
+func explainLargePreview() *report.Explanation {
+	return report.Explain("nothing was changed, because the run changes too many Units to pass its preview on to the next job")
+}
+
 // errWouldFail stands for a preview whose page says that the operation would fail.
 var errWouldFail = errors.New("the operation would fail")
 
@@ -53,6 +62,9 @@ func (s *step) passOn(p preview) error {
 	value := s.binding(p)
 	if value == "" {
 		return nil
+	}
+	if len(value) > maxPreviewed {
+		return explainLargePreview().Advising("run it for one service at a time").Err()
 	}
 	return s.files().Outputs([]stepfile.Output{{Name: previewedEffects, Value: value}})
 }

@@ -52,6 +52,8 @@ func (s *step) previewStage(ctx context.Context, ops Operations, selected select
 		return s.runJob(ctx, ops, Job{Idle: "no environment of the stage has work"}, nil)
 	case len(failed) == len(run.Pending):
 		return s.refuseStage(run, selected, report.Explain("nothing was changed, because the preview failed in %s", report.Names(failed)))
+	case len(effects.String()) > maxPreviewed:
+		return s.refuseStage(run, selected, explainLargePreview().Advising("run it for one environment at a time"))
 	case len(failed) > 0:
 		warning := report.Explain("the preview failed in %s, so the run will change only the other environments", report.Names(failed))
 		run.Problems = append(run.Problems, warning.Problem(report.Warning))
