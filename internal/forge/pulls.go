@@ -21,7 +21,7 @@ type Proposal struct {
 	// HeadRepository and BaseRepository are "owner/name", or "" if deleted.
 	HeadRepository, BaseRepository string
 	// HeadRef is empty if the head is not a branch.
-	HeadRef string
+	HeadRef, BaseRef string
 	// HeadSHA is the head commit. Merge is the merge commit, which may be outdated or missing while the pull request is open.
 	HeadSHA, Merge string
 	Closed, Merged bool
@@ -39,7 +39,7 @@ func (r *Repository) PullRequest(ctx context.Context, number int) (Proposal, err
 	}
 	p := Proposal{
 		HeadRepository: found.GetHead().GetRepo().GetFullName(), BaseRepository: found.GetBase().GetRepo().GetFullName(),
-		HeadRef: found.GetHead().GetRef(),
+		HeadRef: found.GetHead().GetRef(), BaseRef: found.GetBase().GetRef(),
 		HeadSHA: found.GetHead().GetSHA(), Merge: found.GetMergeCommitSHA(),
 		Closed: found.GetState() == "closed", Merged: found.GetMerged(),
 	}
@@ -57,18 +57,14 @@ func (r *Repository) FindPullRequest(ctx context.Context, head, base string) (*P
 	})
 }
 
-// PullRequestAt returns the number of the open pull request from owner's branch whose head commit is sha, or 0.
-func (r *Repository) PullRequestAt(ctx context.Context, owner, branch, sha string) (int, error) {
+// PullRequestAt returns the open pull request from owner's branch whose head commit is sha, or nil.
+func (r *Repository) PullRequestAt(ctx context.Context, owner, branch, sha string) (*PullRequest, error) {
 	if owner == "" || branch == "" || sha == "" {
-		return 0, nil
+		return nil, nil
 	}
-	p, err := r.findPullRequest(ctx, url.Values{"head": {owner + ":" + branch}}, func(p *github.PullRequest) bool {
+	return r.findPullRequest(ctx, url.Values{"head": {owner + ":" + branch}}, func(p *github.PullRequest) bool {
 		return p.GetHead().GetSHA() == sha && p.GetHead().GetRef() == branch
 	})
-	if p == nil || err != nil {
-		return 0, err
-	}
-	return p.Number, nil
 }
 
 // findPullRequest returns the first open pull request for which wanted returns true, or nil. filter only shortens the list. Some

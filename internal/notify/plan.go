@@ -28,15 +28,16 @@ type PlanComment struct {
 	forge    *forge.Repository
 	thread   comments.Thread
 	by       comments.Run
+	base     string // see comments.Text.Base
 	page     markdown.Options
 	record   string         // the packed review record, or ""
 	begin    func()         // starts markOutdated in the background; nil once it was called
 	begun    sync.WaitGroup // waits for that goroutine
 }
 
-func (n Notifier) planComment(repo *forge.Repository, number int, head string) *PlanComment {
-	return &PlanComment{notifier: n, forge: repo, by: n.runAt(head), page: n.page(0),
-		thread: comments.Thread{Forge: repo, Number: number, Recreate: n.Recreate, Pause: n.Pause}}
+func (n Notifier) planComment(repo *forge.Repository, pull PullRequest) *PlanComment {
+	return &PlanComment{notifier: n, forge: repo, by: n.runAt(pull.Head), base: pull.BaseRef, page: n.page(0),
+		thread: comments.Thread{Forge: repo, Number: pull.Number, Recreate: n.Recreate, Pause: n.Pause}}
 }
 
 // BeginPlan returns the comment of a plan. The caller must send it the plan's events, and call Finish.
@@ -45,7 +46,7 @@ func (n Notifier) BeginPlan(ctx context.Context, pull PullRequest) (*PlanComment
 	if err != nil {
 		return nil, err
 	}
-	c := n.planComment(repo, pull.Number, pull.Head)
+	c := n.planComment(repo, pull)
 	c.page.Head = pull.Head
 	c.page.Base = pull.Base
 	c.page.BaseRef = pull.BaseRef
@@ -74,11 +75,24 @@ func (c *PlanComment) markOutdated(ctx context.Context, timeout time.Duration) {
 func (c *PlanComment) Attach(record *changeset.Record, run *report.Run) error {
 	packed, omitted, err := record.Pack(comments.RecordLimit)
 	c.record = packed
+	if len(record.Units) == 0 {
+		c.base = "" // it reviews nothing, so no later plan is to keep it
+	}
 	if len(omitted) > 0 {
 		e := report.Explain("the plans of %s are too large for a comment and will not count as reviewed", report.Names(omitted))
 		run.Problems = append(run.Problems, e.Advising("split the change, or approve them after the merge").Problem(report.Warning))
 	}
 	return err
+}
+
+// KeepsRecord reports whether the comment has the review record of an earlier plan of the same head and base branch. Unless Attach is called,
+// that plan stays below the new one, and still counts as reviewed.
+func (c *PlanComment) KeepsRecord(ctx context.Context) bool {
+	c.begun.Wait()
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	defer cancel()
+	keeps, _ := c.thread.KeepsRecord(ctx, comments.Text{Key: c.notifier.key(), By: c.by, Base: c.base}) // Finish reports an error that persists
+	return keeps
 }
 
 // ErrMayNotComment means that the token lacks the permission to comment, as is usual for forks.
@@ -119,15 +133,15 @@ func (n Notifier) PostUntrustedPlan(ctx context.Context, owner, branch, head str
 	if err != nil {
 		return "", err
 	}
-	number, err := repo.PullRequestAt(ctx, owner, branch, head)
+	pull, err := repo.PullRequestAt(ctx, owner, branch, head)
 	if err != nil {
 		return "", err
 	}
-	if number == 0 {
+	if pull == nil {
 		n.Log("no open pull request has this commit as its head; a newer run will report")
 		return "", nil
 	}
-	c := n.planComment(repo, number, head)
+	c := n.planComment(repo, PullRequest{Number: pull.Number, Head: head, BaseRef: pull.Base})
 	c.page.Untrusted = true
 	if wanted, err := c.wanted(ctx, run); !wanted {
 		return "", err
@@ -178,7 +192,7 @@ func (c *PlanComment) scope(run report.Run) comments.Scope {
 
 // post writes the comment and returns its URL, or "" if a newer run has already reported.
 func (c *PlanComment) post(ctx context.Context, run report.Run) (string, error) {
-	url, err := c.thread.Put(ctx, comments.Text{Key: c.notifier.key(), By: c.by, Record: c.record, Scope: c.scope(run),
+	url, err := c.thread.Put(ctx, comments.Text{Key: c.notifier.key(), By: c.by, Record: c.record, Base: c.base, Scope: c.scope(run),
 		Line: markdown.Headline(run), Listed: markdown.Listed(run),
 		Body: func(limit int) string {
 			c.page.Limit = limit

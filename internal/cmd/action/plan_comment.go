@@ -59,15 +59,26 @@ func (s *step) postPlan(ctx context.Context, req Request, comment *notify.PlanCo
 	return nil
 }
 
-// keepRecord stores a plan's review record in the file that plan-out names and in the comment, which may be nil.
-func (s *step) keepRecord(req Request, comment *notify.PlanComment, done *Result) (err error) {
+// keepRecord stores a plan's review record in the file that plan-out names and in the comment, which may be nil. The record of a plan
+// that ran no driver is empty, and so does not replace an earlier one in the comment.
+func (s *step) keepRecord(ctx context.Context, req Request, comment *notify.PlanComment, done *Result) (err error) {
 	if req.PlanOut != "" {
 		err = review.WriteFile(req.Directory, req.PlanOut, s.process.Dir, req.Environment, done.Record)
 	}
 	if err != nil || comment == nil || done.Record == nil {
 		return err
 	}
+	if req.onlyComparesDocuments() && comment.KeepsRecord(ctx) {
+		done.RecordRequired = false // the earlier plan has supplied it
+		return nil
+	}
 	return comment.Attach(reviewedByMerge(*done), &done.Run)
+}
+
+// onlyComparesDocuments reports whether a request that has run was a plan without drivers.
+func (r Request) onlyComparesDocuments() bool {
+	plan, isPlan := r.Call.(*planCall)
+	return isPlan && plan.Static
 }
 
 // reviewedByMerge returns the part of a plan's record that merging its pull request reviews.

@@ -32,7 +32,7 @@ func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int 
 	done.Reverted = revertsIn(ctx, ops, req, done.Commits)
 	done.Edited = s.editsOfPush(ctx, ops, req)
 	s.previous = done
-	err = errors.Join(err, s.keepRecord(req, comment, &done))
+	err = errors.Join(err, s.keepRecord(ctx, req, comment, &done))
 	run := done.Run
 	s.tally.changed = union(s.tally.changed, done.Publication.Units)
 	if done.Reconciled != nil && *done.Reconciled {
@@ -78,10 +78,8 @@ func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int 
 
 // planWarnings warns if a plan cannot count as the review of its pull request, because no driver ran.
 func (s *step) planWarnings(req Request, done Result) []report.Problem {
-	plan, isPlan := req.Call.(*planCall)
-	documentsOnly := isPlan && plan.Static
 	needsReview := done.RecordRequired && s.event.PullRequest != 0
-	if documentsOnly && needsReview && report.CountPlan(report.OwnChanges(done.Run)).Unplanned > 0 {
+	if req.onlyComparesDocuments() && needsReview && report.CountPlan(report.OwnChanges(done.Run)).Unplanned > 0 {
 		return []report.Problem{report.Unreviewed()}
 	}
 	return nil

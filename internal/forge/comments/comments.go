@@ -53,7 +53,9 @@ type Text struct {
 	// Record is the packed review record, or "". It is hidden in the comment and must not contain white space; see
 	// Trusted.Record.
 	Record string
-	Scope  Scope
+	// Base is the branch that the pull request goes into. With "", the text keeps no record, and no later text keeps its own.
+	Base  string
+	Scope Scope
 
 	withoutAdvice func(plan string) string // set only by PutOutcome
 }
@@ -121,7 +123,8 @@ func (t *Thread) MarkOutdated(ctx context.Context, key string, by Run, line, not
 	return err
 }
 
-// Put writes the environment's comment and returns its URL. It returns an *OutdatedError if a newer run has reported.
+// Put writes the environment's comment and returns its URL. It returns an *OutdatedError if a newer run has reported. A text without a
+// record may keep the earlier one; see KeepsRecord.
 func (t *Thread) Put(ctx context.Context, text Text) (string, error) {
 	return t.put(ctx, text, nil)
 }

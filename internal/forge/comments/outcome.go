@@ -101,7 +101,7 @@ func (n note) foldedPlan(number int, withoutAdvice func(string) string) string {
 		return strings.TrimRight(plan, "\n")
 	}
 	visible, line, hasRecord := strings.Cut(plan, recordMark)
-	text := foldStart + strings.TrimSpace(notice+"\n"+withoutAdvice(visible)) + foldEnd
+	text := foldStart + strings.TrimSpace(withoutAdvice(notice)+"\n"+withoutAdvice(visible)) + foldEnd
 	if r, valid := parseRecord(number, n.key, visible, line); valid {
 		text += r.line(number, n.key, text)
 	} else if hasRecord {

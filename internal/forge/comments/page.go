@@ -36,8 +36,8 @@ func normal(body string) string {
 // A note is the comment of one environment, with the values from its marker. Its body has these parts, of which only the marker is required:
 //
 //	<!-- gitopsctr:plan attempt=1&digest=…&key=…&line=…&run=7&sha=…&units=… -->
-//	the outcome of the deployment or a notice that the plan is outdated or merged, and beforeMark
-//	the plan
+//	the outcome of the deployment, a later plan without a record, or a notice that the plan is outdated or merged, and beforeMark
+//	the plan, with its baseLine if it has a record
 //	recordMark and the review record
 //	outcomeMark, if there is an outcome
 //

@@ -37,10 +37,12 @@ func (s *submission) render(notes []note, number int) {
 	case s.text.isOutcome():
 		s.wanted = withOutcome(notes, s.text, number, s.limit)
 	case s.wanted.Body != "": // already rendered
-	case s.final():
-		s.wanted = noteFor(s.text, s.text.render(number, s.limit))
-	default:
+	case !s.final():
 		s.wanted = noteFor(s.text, s.rewrite(notes[0], s.limit))
+	case s.text.keptFrom(notes, number) != "":
+		s.wanted = noteFor(s.text, s.text.renderAbove(s.text.keptFrom(notes, number), number, s.limit))
+	default:
+		s.wanted = noteFor(s.text, s.text.render(number, s.limit))
 	}
 }
 
@@ -94,6 +96,8 @@ func (t *Thread) notesFor(s *submission, p page) []note {
 	notes := p.of(s.text.Key)
 	if s.text.isOutcome() {
 		notes = t.recordFirst(notes, s.text.By)
+	} else if s.text.keptFrom(notes, t.Number) != "" {
+		t.Recreate = false // a copy would hide who wrote and edited the record
 	}
 	if t.Recreate && s.final() {
 		notes = t.createdFirst(notes, s.text.By)

@@ -27,7 +27,11 @@ func (t Text) render(number, limit int) string {
 		return Escape(t.Body(limit))
 	}
 	r := record{commit: t.By.SHA, data: t.Record}
-	body := Escape(t.Body(limit - len(r.line(number, t.Key, ""))))
+	base := ""
+	if t.Base != "" {
+		base = baseLine(t.Base)
+	}
+	body := Escape(t.Body(limit-len(base)-len(r.line(number, t.Key, "")))) + base
 	return body + r.line(number, t.Key, body)
 }
 
