@@ -22,6 +22,8 @@ type Plan struct {
 	State PlannedState
 	// Inexact says why the apply may do more than the plan shows, or is "".
 	Inexact string
+	// FailsAnyway is set beside an error that none of the Unit's Guessed values can have caused.
+	FailsAnyway bool
 }
 
 // A PlannedState describes a tool's own state after a planned apply. Only the driver that made it can read it. It may hold secrets,

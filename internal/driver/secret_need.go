@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // An Operation is the purpose of a driver call.
@@ -64,9 +63,4 @@ func (u Unit) MissingSecrets() (missing []string) {
 		}
 	}
 	return missing
-}
-
-// SkippedBuild returns the warning of a plan that does not build, because its job lacks some credentials.
-func SkippedBuild(missing ...string) string {
-	return "the build was not tested, because this job lacks " + wording.All(missing) + "; give the job that plans read-only credentials for it"
 }

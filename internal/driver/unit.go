@@ -93,6 +93,9 @@ type Unit struct {
 	// Unknown lists the JSON Pointers in Spec whose values are placeholders. It is set only for a plan that is recorded, which
 	// should show everything that the real values could change.
 	Unknown []string
+	// Guessed lists the JSON Pointers in Spec whose real values are known only after an apply. They hold placeholders, last values or
+	// dryFallbacks.
+	Guessed []string
 	// Upstream holds the planned states of the Unit's producers.
 	Upstream Upstream
 }

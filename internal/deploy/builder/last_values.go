@@ -12,7 +12,9 @@ import (
 const PlannedBlob = "0000000000000000000000000000000000000000"
 
 // LastValues returns the Predictions with which consumers do not wait for their changed producers, but take their last values.
-func LastValues(state *observed.State) Predictions { return Predictions{Assumed: lastValues{state}} }
+func LastValues(state *observed.State) Predictions {
+	return Predictions{Assumed: func(string) expression.Assumer { return lastValues{state} }}
+}
 
 // lastValues assumes the values in the last Receipts and Artifacts.
 type lastValues struct{ state *observed.State }

@@ -13,6 +13,7 @@ import (
 func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.Plan) {
 	var plan driver.Plan
 	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
+		u.Guessed = t.preview().Guessed
 		u.Upstream = t.preview().Upstream
 		plan, err = d.Plan(ctx, u)
 		if err != nil {

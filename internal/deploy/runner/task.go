@@ -84,7 +84,8 @@ type Preview struct {
 	RolledBack bool
 	// Unknown lists the places in the spec that hold placeholders.
 	Unknown []string
-	// Upstream is passed to driver.Unit.
+	// Guessed and Upstream are passed to driver.Unit.
+	Guessed  []string
 	Upstream driver.Upstream
 	// ChangingOutputs are the fromOutput sources that the plan treats as unknown.
 	ChangingOutputs []resource.OutputSource

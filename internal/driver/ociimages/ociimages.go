@@ -81,12 +81,21 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, err
 	}
 	s := d.open(u, spec)
-	if spec.pending("/build") || spec.pending("/copy") || spec.pending("/publish") {
+	builds := s.canTestBuild()
+	failedBuild := driver.Plan{FailsAnyway: builds}
+	pending := spec.pending("/build") || spec.pending("/copy") || spec.pending("/publish")
+	if pending && !builds {
 		return s.planPending(), nil
 	}
 	notes, bases, err := s.readSource()
 	if err != nil {
-		return driver.Plan{}, err
+		return failedBuild, err
+	}
+	if pending {
+		if err := s.testBuild(ctx); err != nil {
+			return failedBuild, err
+		}
+		return s.planPending(), nil
 	}
 	p := s.newPublisher(ctx)
 	plan, err := p.preview(ctx)
@@ -95,7 +104,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}
 	if plan.build {
 		if _, err := s.newBuilder().prepare(ctx); err != nil {
-			return driver.Plan{}, err
+			return failedBuild, err
 		}
 	}
 	plan.text += p.pushNotes(ctx)
@@ -111,9 +120,9 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	for line := range strings.Lines(plan.text) {
 		s.logLine(strings.TrimSuffix(line, "\n"))
 	}
-	if d.options.PlanBuild && plan.build {
+	if builds && plan.build {
 		if err := s.testBuild(ctx); err != nil {
-			return driver.Plan{}, err
+			return failedBuild, err
 		}
 	}
 	return driver.Plan{Changes: plan.changes, Text: s.redact(plan.text), Warnings: append(notes, s.warnings...)}, nil

@@ -110,6 +110,6 @@ func (p *publishPlan) addTags(stale []staleTag) {
 func (s *session) planPending() driver.Plan {
 	const text = "Would publish the image. Some of its settings are known only after an apply, so the registries were not queried."
 	s.logf(text)
-	return driver.Plan{Text: text + "\n", Changes: driver.Changes{Create: 1,
+	return driver.Plan{Text: text + "\n", Warnings: s.warnings, Changes: driver.Changes{Create: 1,
 		Resources: []driver.ResourceChange{{Address: "image", Action: "create"}}}}
 }

@@ -6,9 +6,27 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
+
+// TestsBuild implements driver.BuildTester.
+func (d *Driver) TestsBuild(spec *document.Node) bool {
+	return d.options.PlanBuild && spec.Get("copy").IsNull()
+}
+
+// canTestBuild reports whether a plan is to build, and knows the settings of the build. It warns if it does not know them.
+func (s *session) canTestBuild() bool {
+	if !s.driver.TestsBuild(s.unit.Spec) {
+		return false
+	}
+	if warning := s.unit.UnknownBuildSettings(); warning != "" {
+		s.warn(warning)
+		return false
+	}
+	return !s.spec.pending("/build")
+}
 
 // testBuild builds the image for a plan. The job of a plan has fewer credentials than that of a deployment, so a missing secret or
 // login gives a warning instead of an error. It never writes the layer cache, from which deployments would take unreviewed layers.

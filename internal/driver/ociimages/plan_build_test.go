@@ -1,11 +1,13 @@
 package ociimages_test
 
 import (
+	"cmp"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
 )
@@ -56,6 +58,41 @@ func TestPlanSkipsABuildThatLacksCredentials(t *testing.T) {
 			warnings := strings.Join(plan.Warnings, "\n")
 			if (err != nil) != wantError || f.built() != wantBuild || (warnings == "") != (test.lacks == "") || !strings.Contains(warnings, test.lacks) {
 				t.Errorf("want an error: %t, a build: %t, a warning with %q; got %v, %t, %q", wantError, wantBuild, test.lacks, err, f.built(), warnings)
+			}
+		})
+	}
+}
+
+func TestPlanBuildsIfItKnowsTheSettings(t *testing.T) {
+	t.Parallel()
+	image, _ := randomImage(t)
+	const argument, repository = "/build/args/BASE", "/publish/targets/a/repository"
+	for name, test := range map[string]struct {
+		base, repository, guessed string
+		unknownSecret, builds     bool
+	}{
+		"an unknown repository":           {base: "alpine", repository: expression.Placeholder, guessed: repository, builds: true},
+		"the last repository":             {base: "alpine", guessed: repository, builds: true},
+		"an unknown argument":             {base: expression.Placeholder, guessed: argument},
+		"the last or a fallback argument": {base: "alpine", guessed: argument},
+		"an unknown secret":               {base: "alpine", unknownSecret: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t, image)
+			f.Options.PlanBuild = true
+			f.answer("fail-docker-build", "unknown instruction: CPY\n")
+			u := f.unit("{build: {dockerfile: app/Dockerfile, platform: linux/amd64, args: {BASE: " + test.base + "}, secrets: {npm: NPM_TOKEN}}, " +
+				"publish: {targets: {a: {type: registry, repository: " + cmp.Or(test.repository, newServer(t, nil).Host+"/a") + "}}}}")
+			u.Guessed = strings.Fields(test.guessed)
+			u.Secrets = driver.Secrets{{Variable: "NPM_TOKEN"}: {Value: document.NewString(canary), Unknown: test.unknownSecret}}
+
+			plan, err := ociimages.New(f.Options).Plan(t.Context(), u)
+
+			fails := err != nil && strings.Contains(err.Error(), "CPY") && plan.FailsAnyway
+			warns := err == nil && strings.Contains(strings.Join(plan.Warnings, "\n"), "the build was not tested")
+			if f.built() != test.builds || fails != test.builds || warns == test.builds {
+				t.Errorf("want a failed build: %t, or else a warning; got %t, %+v, %v", test.builds, f.built(), plan, err)
 			}
 		})
 	}

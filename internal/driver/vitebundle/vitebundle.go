@@ -94,16 +94,23 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if !d.options.PlanBuild {
 		return plan, nil
 	}
+	warning := u.UnknownBuildSettings()
 	if missing := u.MissingSecrets(); len(missing) > 0 {
-		plan.Warnings = []string{driver.SkippedBuild(missing...)}
-		s.logf("%s", driver.WarningPrefix+plan.Warnings[0])
+		warning = driver.SkippedBuild(missing...)
+	}
+	if warning != "" {
+		plan.Warnings = []string{warning}
+		s.logf("%s", driver.WarningPrefix+warning)
 		return plan, nil
 	}
 	if _, err := s.build(ctx); err != nil {
-		return driver.Plan{}, err
+		return driver.Plan{FailsAnyway: true}, err
 	}
 	return plan, nil
 }
+
+// TestsBuild implements driver.BuildTester.
+func (d *Driver) TestsBuild(*document.Node) bool { return d.options.PlanBuild }
 
 // Reconcile publishes the bundle unless the registry has it, and returns the artifact "frontend", which names it by digest.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {

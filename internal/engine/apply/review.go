@@ -31,7 +31,7 @@ func (p *publication) addCoverage(ctx context.Context, view *environment.View, c
 	if len(levels) < 2 {
 		return nil
 	}
-	drafts, err := a.Predict(ctx, view, builder.Predictions{Assumed: nothingAssumed{}})
+	drafts, err := a.Predict(ctx, view, builder.Predictions{Assumed: func(string) expression.Assumer { return nothingAssumed{} }})
 	if err != nil {
 		return err
 	}

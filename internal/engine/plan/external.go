@@ -21,7 +21,8 @@ import (
 
 // A Unit can read outputs of a Unit in another environment: for example, app in prod reads network in shared. A commit that
 // changes network then changes app too. So a recorded plan of prod starts with a nested plan of network. Only its outputs
-// are used here; its changes are reviewed and reported in the plan of shared.
+// are used here; its changes are reviewed and reported in the plan of shared. If only documents are compared, so are those of network.
+// All its outputs are then unknown.
 
 // An externalProducer is a Unit of another environment that the planned commit would deploy.
 type externalProducer struct {
@@ -117,7 +118,7 @@ func (p *planning) adoptAll(nested *planning, units, needed []string) (unplanned
 
 // openNested builds the first candidate of another environment from the planned commit. It returns nil if there is none.
 func (p *planning) openNested(ctx context.Context, env string, units []string, key string) (*planning, error) {
-	r := Request{Units: units, Unmerged: p.request.Unmerged, Base: p.request.Base, ApplyRequest: apply.Request{
+	r := Request{Units: units, Static: p.request.Static, Unmerged: p.request.Unmerged, Base: p.request.Base, ApplyRequest: apply.Request{
 		Target:   environment.Target{Environment: env, Revision: p.request.Revision},
 		Authored: true, Default: true, SourceRevision: p.request.SourceRevision, Dry: true, Untrusted: p.request.Untrusted}}
 	scope, err := p.op.Environments.Open(ctx, r.Target)

@@ -47,7 +47,9 @@ type unitPlan struct {
 	carried bool
 	// inexact says why the apply may do more than the plan shows, or is "".
 	inexact string
-	result  report.UnitResult
+	// failsAnyway is set if the plan has failed, and would with any other values.
+	failsAnyway bool
+	result      report.UnitResult
 }
 
 // decision returns the decision for a Unit, or nil.

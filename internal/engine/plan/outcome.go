@@ -103,6 +103,7 @@ func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult
 		p.completePayload(ctx, r, certainty == report.DocumentOnly)
 		s.complete(ctx, r, certainty)
 		s.completeSecrets(r)
+		s.warnOfUntestedBuild(r)
 	}
 	if p.request.NameReleases {
 		p.nameReleases(ctx, results)

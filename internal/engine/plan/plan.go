@@ -219,7 +219,8 @@ func canPlanDespite(refusal error) bool {
 		errors.As(refusal, new(*builder.UnpromotedError))
 }
 
-// openSession prepares the driver runs and, if they are recorded, plans the producers in other environments.
+// openSession prepares the driver runs. If they are recorded, it plans the producers in other environments, and if no driver may run, it
+// compares their documents.
 func (p *planning) openSession(ctx context.Context) (err error) {
 	if p.session, err = p.op.Drivers.OpenSession(p.view); err != nil {
 		return err
@@ -235,7 +236,8 @@ func (p *planning) openSession(ctx context.Context) (err error) {
 	}
 	p.equalInputs = runner.EqualInputs(policy.EqualInputs)
 	p.known.recorded = !p.request.Static && len(p.request.RolledBack) == 0 && p.session.Record() != nil
-	if !p.known.recorded || p.proposed != nil { // a proposed candidate pins the Receipts that it read
+	coversExternal := p.known.recorded || p.request.Static
+	if !coversExternal || p.proposed != nil { // a proposed candidate pins the Receipts that it read
 		return nil
 	}
 	return p.planExternal(ctx)
@@ -322,7 +324,7 @@ func (p *planning) rebuild(ctx context.Context) error {
 	}
 	values := builder.Predictions{Planned: p.known.evidence, Changed: p.newOutputs}
 	if p.known.assumed != nil && !p.unassumable {
-		values.Assumed = assumption{p.known}
+		values.Assumed = p.known.assumerFor
 	}
 	candidate, err := p.applier.Predict(ctx, base, values)
 	if err != nil {

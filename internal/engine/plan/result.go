@@ -135,18 +135,19 @@ func (s *summary) readsPlannedOutputs(r *report.UnitResult) bool {
 		slices.ContainsFunc(s.known.externalProducers(r.Unit), func(producer string) bool { return s.known.external[producer].planned })
 }
 
-// completeApproximate marks a plan with assumed values as approximate, or as deferred if it failed.
+// completeApproximate marks a plan with assumed values as approximate, or as deferred if they may have made it fail.
 func (s *summary) completeApproximate(r *report.UnitResult) {
 	f := r.Forecast
+	plan := s.known.plans[r.Unit]
 	switch {
-	case f.Certainty == report.DocumentOnly:
+	case f.Certainty == report.DocumentOnly, plan != nil && plan.failsAnyway:
 	case r.Outcome == report.Failed:
 		r.Outcome = report.Waiting
 		f.Certainty = report.Deferred
-		r.Reason = failsWith(f.Awaited, s.known.recorded)
+		r.Reason = failsWith(f.Awaited, s.known.leavesUnknown(r.Unit))
 	default:
 		f.Certainty = report.Approximate
-		unknown := s.known.recorded && s.known.plans[r.Unit] != nil && s.known.plans[r.Unit].inexact == ""
+		unknown := s.known.leavesUnknown(r.Unit) && plan != nil && plan.inexact == ""
 		for i := range f.Awaited {
 			f.Awaited[i].Unknown = unknown
 		}

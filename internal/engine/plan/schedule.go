@@ -110,6 +110,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	}
 	t.Preview.Upstream = p.known.upstream(p.units(), name)
 	t.Preview.Unknown = p.known.unknownValues(name)
+	t.Preview.Guessed = p.known.guessedValues(name)
 	t.Preview.ChangingOutputs = p.known.changingOutputs(name)
 	t.Reason = workset.Reason(p.known.candidate, name, status)
 	if status.Condition == observed.Clean {
@@ -125,7 +126,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		t.Reason = reason.Replaces.Naming(p.request.Replace...)
 	}
 	if p.known.approximates(name) {
-		t.Reason = t.Reason.And(assuming(p.known.recorded))
+		t.Reason = t.Reason.And(assuming(p.known.leavesUnknown(name)))
 	}
 	if p.request.Static {
 		p.known.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned,
@@ -149,6 +150,7 @@ func (p *planning) collect(results []runner.Result) {
 		plan := p.known.plans[r.Unit]
 		var predicted *document.Node
 		plan.result = r.UnitResult
+		plan.failsAnyway = r.Plan.FailsAnyway
 		if r.Outcome == report.Planned {
 			predicted = predict(plan.unit, r.Plan, plan.receipt)
 			plan.inexact = r.Plan.Inexact

@@ -147,6 +147,27 @@ func (k *forecast) unknownValues(name string) []string {
 	return pointers
 }
 
+// guessedValues returns the places in a Unit's spec that have a dryFallback or an assumed value.
+func (k *forecast) guessedValues(name string) (pointers []string) {
+	d := k.decision(name)
+	if d == nil {
+		return nil
+	}
+	for _, ref := range d.Fallbacks {
+		pointers = append(pointers, ref.At)
+	}
+	for _, wait := range d.Assumed {
+		pointers = append(pointers, wait.Reference.At)
+	}
+	return pointers
+}
+
+// leavesUnknown reports whether a Unit with assumed values is planned with unknown ones, and not with their last values.
+func (k *forecast) leavesUnknown(name string) bool {
+	u := k.next.Unit(name)
+	return k.recorded || (u != nil && len(expression.Placeholders(u.Spec)) > 0)
+}
+
 // plannedCommits returns the pointers in a spec that read a producer's new source commit. Their values count as
 // unknown, because the merge will create a different commit.
 func (k *forecast) plannedCommits(u *resource.AuthoredUnit) (pointers []string) {

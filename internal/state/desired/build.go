@@ -65,8 +65,8 @@ type Predictions struct {
 	// Planned returns the result that a producer's plan predicts. Changed are the Units whose answer differs from the previous build.
 	Planned func(unit string) (expression.Evidence, bool)
 	Changed []string
-	// Assumed supplies the values that no plan knows.
-	Assumed expression.Assumer
+	// Assumed supplies a consumer with the values that no plan knows.
+	Assumed func(consumer string) expression.Assumer
 	// Payloads are earlier renderings that the Materializer may keep.
 	Payloads ProposedPayloads
 }

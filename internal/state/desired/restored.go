@@ -59,7 +59,7 @@ func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *ob
 func (r *resolver) follow(in *unitInput, spec, fingerprints *document.Node) (_, _ *document.Node) {
 	lookup := r.lookup(in)
 	if r.Predictions.Assumed != nil {
-		lookup = assumingLookup{lookup, r.Predictions.Assumed}
+		lookup = assumingLookup{lookup, r.Predictions.Assumed(in.name)}
 	}
 	var read expression.Inputs
 	var waits, assumed []*expression.Unavailable

@@ -135,7 +135,7 @@ func (r *resolver) resolveOnce(ctx context.Context, in *unitInput) error {
 		return err
 	}
 	if r.Predictions.Assumed != nil && len(in.waits) > 0 && in.blocked == "" {
-		r.assume(ctx, in, assumingLookup{lookup, r.Predictions.Assumed})
+		r.assume(ctx, in, assumingLookup{lookup, r.Predictions.Assumed(in.name)})
 	}
 	return nil
 }
