@@ -25,7 +25,7 @@ type Origin struct {
 // Origin classifies the event's code. A merged pull request is trusted, also from a fork.
 func (e Event) Origin() Origin {
 	switch {
-	case e.isPullRequest(), e.Name == "issue_comment" && e.Proposal.SHA != "": // looked up on the forge
+	case e.hasProposal():
 		return e.Proposal.origin(e)
 	case e.Name == "workflow_run":
 		return e.Run.origin(e)
@@ -40,6 +40,11 @@ func (e Event) Origin() Origin {
 		return Origin{Untrusted: &driver.Distrust{Reason: "a merge group may contain pull requests from forks, and the event merge_group does not identify them"}}
 	}
 	return Origin{Untrusted: &driver.Distrust{Reason: "the event " + e.Name + " does not say whose commit is checked out"}}
+}
+
+// hasProposal reports whether the event's pull request is known, from the payload or from the forge.
+func (e Event) hasProposal() bool {
+	return e.isPullRequest() || (e.Name == "issue_comment" && e.Proposal.SHA != "")
 }
 
 // A Proposal is the pull request in an event payload.

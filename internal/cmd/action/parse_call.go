@@ -126,7 +126,7 @@ func (in inputs) callPlan() Call {
 	r := &planCall{Request: *bound(in, params.PlanFields)}
 	r.Default = r.SelectsNothing()
 	r.Authored = len(r.Files) == 0
-	r.Unmerged = (in.event.isPullRequest() && !in.event.Closed) || in.event.Name == "merge_group"
+	r.Unmerged = (in.event.hasProposal() && !in.event.Closed) || in.event.Name == "merge_group"
 	r.Base = strings.TrimPrefix(in.event.Candidate.BaseRef, "refs/heads/")
 	// A pull request into another branch than the default one may be a candidate. planCall.resolve finds out.
 	if r.SourceRevision == "" && in.event.Candidate.BaseRef != in.event.DefaultBranch {

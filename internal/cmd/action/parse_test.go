@@ -78,6 +78,8 @@ func TestParse(t *testing.T) {
 	repo, elsewhere := params.Settings{Directory: "/repo"}, params.Settings{Directory: "/elsewhere", MaxParallel: 4, LockTimeout: 5 * time.Minute}
 	commit := apply.Request{Target: dev, Authored: true, Default: true, SourceRevision: "abc"}
 	plan := &planCall{Request: plan.Request{ApplyRequest: commit, Unmerged: true}, UnderReview: underReview{Configured: true}}
+	planOfFork := *plan
+	planOfFork.Fork = true
 	tests := []struct {
 		name   string
 		inputs map[string]string
@@ -115,7 +117,7 @@ func TestParse(t *testing.T) {
 			"foreign pull request plans without drivers",
 			map[string]string{"environment": "dev"},
 			Event{Name: "pull_request", SHA: "abc", Proposal: fork},
-			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "the pull request comes from another repository, x/b"}}}}},
+			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: &planOfFork, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "the pull request comes from another repository, x/b"}}}}},
 		},
 		{
 			"merge group plans without drivers, as it does not say whose code it is",

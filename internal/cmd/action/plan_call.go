@@ -22,6 +22,8 @@ type planCall struct {
 	UnderReview underReview
 	// PullRequest is set if the event's pull request may be a candidate. It is one if its base is a desired branch.
 	PullRequest gate.CandidateCheck
+	// Fork is that of the event's Origin.
+	Fork bool
 }
 
 // addEarlierStages gives the plan of a pull request the stages that its merge must pass first.
@@ -63,12 +65,20 @@ func (c *planCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) 
 		return resultOf(c.plan(ctx, e))
 	}
 	c.Static = true
-	note := report.Explain("this plan only compares documents, because it may not run untrusted code").Quoting(c.Untrusted.Reason).
-		Advising("to run the tools on such code, set `allow-fork-plans`").Note("DOCUMENTS")
+	note := c.explainDistrust().Note("DOCUMENTS")
 	sink.Event(note)
 	outcome, err := c.plan(ctx, e)
 	outcome.Run.Problems = append(outcome.Run.Problems, note.Problem(report.Notice))
 	return resultOf(outcome, err)
+}
+
+// explainDistrust says why no driver runs, and advises the narrowest input that changes that.
+func (c *planCall) explainDistrust() *report.Explanation {
+	e := report.Explain("this plan only compares documents, because it may not run untrusted code").Quoting(c.Untrusted.Reason)
+	if c.Fork {
+		return e.Advising("to run the tools on such code, set `allow-fork-plans`")
+	}
+	return e.Advising("if you trust everyone who can supply such a commit, set `allow-unknown-source` to run the tools")
 }
 
 // plan makes the plan, and marks the changes that the holds of earlier stages stop.

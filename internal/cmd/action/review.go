@@ -89,5 +89,6 @@ func (s *step) lookUpPullRequest(ctx context.Context) error {
 		Merge: found.Merge, Merged: found.Merged}
 	e.Closed = e.Closed || found.Closed
 	e.HeadSHA = found.HeadSHA
+	e.Candidate.BaseRef = found.BaseRef
 	return nil
 }

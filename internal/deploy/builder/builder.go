@@ -237,13 +237,29 @@ func (b *Builder) revisionUsable(ctx context.Context, revision, other string) (b
 		lost, err = b.reader.isLost(ctx, revision)
 		usable = !lost
 	} else {
-		usable, err = b.reader.Store.History.IsAncestor(ctx, revision, other)
+		usable, err = b.inHistory(ctx, revision, other)
 	}
 	if err != nil {
 		return false, err
 	}
 	b.cache.usable[key] = usable
 	return usable, nil
+}
+
+// inHistory reports whether revision is an ancestor of other. The planned commit of a pull request stands for its merge, which will also have
+// the history of the base branch. That branch may be ahead, because GitHub reuses a test merge for up to twelve hours.
+func (b *Builder) inHistory(ctx context.Context, revision, other string) (bool, error) {
+	store, base := b.reader.Store, b.reader.Environments.PullRequestBase
+	contained, err := store.History.IsAncestor(ctx, revision, other)
+	willBeMerged := base != "" && other == b.documents.Revision && !b.documents.FromDesiredState
+	if contained || err != nil || !willBeMerged {
+		return contained, err
+	}
+	head, exists, err := store.Remote.Head(ctx, base)
+	if !exists || err != nil {
+		return false, err
+	}
+	return store.History.IsAncestor(ctx, revision, head)
 }
 
 // openRecorded returns the source state that a Promotion document names, from which fromPromotion reads its values. It reads the state of

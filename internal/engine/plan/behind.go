@@ -12,7 +12,7 @@ import (
 )
 
 // A pull request is behind if its base branch has commits that the planned commit lacks. Gitea plans the head of a pull request, and GitHub
-// reuses its old test merge when a job runs again. Such a plan would revert the newer commits, which the merge does not do.
+// reuses its test merge for up to twelve hours. Such a plan would revert the newer commits, which the merge does not do.
 
 // A lag is the effect of those commits on a plan. The zero value is that of a plan that is not behind.
 type lag struct {

@@ -27,7 +27,7 @@ type Repository struct {
 	// SourceBranchNamed is set if the workflow names that branch. Otherwise it is just the one that the job runs on, and may be a feature branch.
 	SourceBranchNamed bool
 	// PullRequestBase is the branch into which a planned pull request will be merged, or "". The plan shows the deployment after the
-	// merge, so the pull request's change gate replaces that of this branch.
+	// merge, so the pull request's change gate replaces that of this branch, and the commits of this branch are not lost.
 	PullRequestBase string
 	// Offline reads remote-tracking refs instead of the remote.
 	Offline bool
