@@ -127,7 +127,8 @@ func (m *Merges) lookUp(ctx context.Context, key branchCommit) (err error) {
 		found = []*github.PullRequest{{}}
 		_, err = m.repo.get(ctx, op, "commits/"+key.commit+"/pull", found[0])
 	}
-	if err != nil && !errors.Is(err, ErrNotFound) {
+	// GitHub calls the request invalid if it does not have the commit, such as the local one of a preview.
+	if err != nil && !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrInvalid) {
 		return err
 	}
 	m.lookups++

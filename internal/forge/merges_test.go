@@ -22,6 +22,16 @@ func TestUnindexedMergesMustBeIntoTheBranch(t *testing.T) {
 	}
 }
 
+func TestUnknownCommitMergesNoPullRequest(t *testing.T) {
+	t.Parallel()
+	s := forgetest.New(t)
+	s.Fail(forgetest.Failure{Method: http.MethodGet, Path: "/local/pulls", Status: http.StatusUnprocessableEntity, Message: "No commit found"})
+	r, _ := open(t, s.URL)
+	if got, err := r.Merges.Find(t.Context(), "local", "main"); got.Number != 0 || err != nil {
+		t.Errorf("want no pull request, got #%d: %v", got.Number, err)
+	}
+}
+
 func TestMergesOnGiteaHaveNoLimit(t *testing.T) {
 	t.Parallel()
 	s := forgetest.New(t)
