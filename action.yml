@@ -232,9 +232,10 @@ inputs:
     default: ""
   reviewed-plan:
     description: >-
-      What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, warn reports
-      the difference, off compares nothing. Prefer the Environment's policy.reviewedPlan, which covers every step; this
-      input can only tighten it. Needs pull-requests read.
+      What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, deletions
+      blocks it if it destroys or replaces more, warn reports the difference, off compares nothing. Prefer the
+      Environment's policy.reviewedPlan, which covers every step; this input can only tighten it. Needs pull-requests
+      read.
     default: "off"
   reviewed-plan-author:
     description: >-
@@ -248,7 +249,8 @@ inputs:
   reviewed:
     description: >-
       Files written by plan-out, one per line, to use instead of pull requests. A Unit whose plan does more is blocked,
-      unless reviewed-plan is warn. Promote takes one file, and publishes the planned promotion with it as the review.
+      unless reviewed-plan allows the difference. Promote takes one file, and publishes the planned promotion with it as
+      the review.
     default: ""
   approve:
     description: >-

@@ -36,7 +36,7 @@ func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy
 		return err
 	}
 	policy := options.Under(declared)
-	if policy.TakesApprovals() || policy.GuardsOnlyData() {
+	if policy.TakesApprovals() || policy.GuardsSomeLosses() {
 		return nil
 	}
 	view, err := e.environments.Read(ctx, scope)

@@ -97,8 +97,9 @@ func (e Environment) YAML() string {
 	policy := ""
 	if e.Reviewed {
 		policy += `
-    # warn reports changes that no pull request's plan showed; require blocks them until they are approved.
-    reviewedPlan: warn`
+    # deletions blocks a merge that destroys or replaces more than its pull request's plan showed, and reports other differences.
+    # require blocks every difference until it is approved.
+    reviewedPlan: deletions`
 	}
 	promotion := `
   # promotion:
@@ -112,14 +113,17 @@ func (e Environment) YAML() string {
     # proven deploys only promotions, with the files that the source environment runs.
     promote: proven
     # approve blocks a plan that destroys or replaces resources until an operator approves it.
-    destroy: approve
-    # These kinds and resource types need no approval, because ordinary releases replace them.
-    disposable: [Job, ConfigMap, aws_ecs_task_definition]`
+    destroy: approve`
 	} else {
 		policy += `
     # data blocks a plan that deletes a known kind of data, such as a database or a volume, until an operator approves it.
-    # approve does so for any resource. Use that in production, because Dependabot's upgrades are merged without a plan.
+    # approve does so for any resource. Use that in production.
     destroy: data`
+	}
+	if e.Reviewed || len(e.PromoteFrom) > 0 {
+		policy += `
+    # These kinds and resource types need no approval, because ordinary releases replace them.
+    disposable: [Job, ConfigMap, aws_ecs_task_definition]`
 	}
 	return head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Environment"}, resource.NoProfile, e.Name) + `spec:
   # none: changes of the desired state are published at once.

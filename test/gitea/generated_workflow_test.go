@@ -97,7 +97,7 @@ func (a adopter) firstPush(t *testing.T) {
 }
 
 func (a adopter) pullRequest(t *testing.T) {
-	a.replace(t, "deployment/environments/dev/environment.yaml", "reviewedPlan: warn", "reviewedPlan: require")
+	a.replace(t, "deployment/environments/dev/environment.yaml", "reviewedPlan: deletions", "reviewedPlan: require")
 	a.replace(t, "deployment/environments/production/environment.yaml", "  policy:\n",
 		"  promotion: {allowedSources: [staging]}\n  policy:\n    changesBy: promotion\n")
 	a.gitopsctr(t, "create", "workflow", "--force")
@@ -144,7 +144,7 @@ func (a adopter) gate(t *testing.T) {
 
 	a.latest(t, "main")
 	a.replace(t, "deployment/environments/production/environment.yaml", "changeGate: none", "changeGate: pullRequest")
-	a.replace(t, "deployment/environments/production/environment.yaml", "reviewedPlan: warn", "reviewedPlan: require")
+	a.replace(t, "deployment/environments/production/environment.yaml", "reviewedPlan: deletions", "reviewedPlan: require")
 	a.write(t, "envs/production/app/backup.tf", `resource "terraform_data" "backup" {}`)
 	a.push(t, "main", "Gate production")
 	a.wantJobs(t, routed)

@@ -57,7 +57,7 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 	}
 	acceptUnquotedOff(n)
 	if document.Equal(n.Path("spec", "policy", "reviewedPlan"), document.NewBool(true)) {
-		return nil, errorAt(file, n, `must be "off", "warn" or "require", not true`,
+		return nil, errorAt(file, n, `must be "off", "warn", "deletions" or "require", not true`,
 			"write require to block a plan that does more than was reviewed, or warn to report it", "spec", "policy", "reviewedPlan")
 	}
 	if err := shape.Check(file, "", environmentShape, n); err != nil {

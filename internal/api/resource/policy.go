@@ -16,7 +16,7 @@ type Policy struct {
 	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, PromoteService, GateCovers, EqualInputs, Adoption, Services string
 	// ServiceUnits applies only if the services are Independent.
 	ServiceUnits ServiceUnits
-	// Disposable lists the Kubernetes kinds and Terraform resource types that Destroy does not guard.
+	// Disposable lists the Kubernetes kinds and Terraform resource types that neither Destroy nor ReviewDeletions guards.
 	Disposable []string
 }
 
@@ -39,6 +39,7 @@ func (p Policy) PromotesNamedService() bool { return p.PromoteService == Promote
 // Values of a Policy's fields.
 const (
 	ReviewWarn          = "warn"
+	ReviewDeletions     = "deletions"
 	ReviewRequire       = "require"
 	DestroyData         = "data"
 	DestroyApprove      = "approve"
@@ -67,8 +68,9 @@ type policyRule struct {
 var destroyValues = []string{"allow", DestroyData, DestroyApprove}
 
 var policyRules = []policyRule{
-	{"reviewedPlan", func(p *Policy) *string { return &p.ReviewedPlan }, []string{"off", ReviewWarn, ReviewRequire}, "off",
-		"require blocks a Unit whose plan does more than was reviewed; warn reports the difference.", shape.Omitted},
+	{"reviewedPlan", func(p *Policy) *string { return &p.ReviewedPlan }, []string{"off", ReviewWarn, ReviewDeletions, ReviewRequire}, "off",
+		"require blocks a Unit whose plan does more than was reviewed; warn reports the difference. " +
+			"deletions blocks a merge that destroys or replaces more, and reports other differences.", shape.Omitted},
 	{"destroy", func(p *Policy) *string { return &p.Destroy }, destroyValues, "allow",
 		"Blocks a Unit until an operator approves it, if it would destroy or replace something that holds data (data), or any resource (approve).", shape.Omitted},
 	{"changesBy", func(p *Policy) *string { return &p.ChangesBy }, []string{"commit", ChangesByPromotion}, "commit",
@@ -206,7 +208,7 @@ func policyField() shape.Field {
 		shape.Added("serviceUnits", serviceUnitsShape,
 			"Under services: named or independent, the direct Units of each declared service."),
 		shape.Added("disposable", shape.List(shape.Text(disposableType)),
-			"Kubernetes kinds and Terraform resource types whose deletion or replacement needs no approval under destroy: data or approve."),
+			"Kubernetes kinds and Terraform resource types whose deletion or replacement needs no approval under destroy or reviewedPlan: deletions."),
 		shape.Omitted("planCheck", shape.Text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))
 	return shape.Added("policy", shape.Object(doc, fields...), doc)
 }

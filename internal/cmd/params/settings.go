@@ -50,13 +50,11 @@ func (r *Review) Fields() Fields {
 
 // Policy validates the options and reads the reviewed plans. Relative files start at dir.
 func (r *Review) Policy(dir, environmentName string) (review.Policy, *Error) {
-	policy := review.Policy{ForbidDestroy: r.ForbidDestroy, Approvals: r.Approvals}
+	policy := review.Policy{Mode: review.ModeOf(r.Mode), ForbidDestroy: r.ForbidDestroy, Approvals: r.Approvals}
 	if r.Check != "" {
 		policy.Checks = []environment.PlanCheck{{Command: r.Check}}
 	}
-	if r.Mode == "warn" {
-		policy.Mode = review.Warn
-	} else if r.Mode == "require" || len(r.Files) > 0 || r.Out != "" {
+	if usesFiles := len(r.Files) > 0 || r.Out != ""; usesFiles && policy.Mode == review.Off {
 		policy.Mode = review.Require
 	}
 	err := policy.CheckApprovals()

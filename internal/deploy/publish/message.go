@@ -138,6 +138,15 @@ func ParseRollback(text string) (r Rollback, ok bool) {
 	return r, true
 }
 
+// Mark returns the commit message with which the operation delete marks some resources.
+func Mark(resources string) string { return "Mark " + resources + " for deletion" }
+
+// markText also matches the subject of a squashed candidate, which ends in the number of its pull request.
+var markText = lazyregexp.New(`^Mark .+ for deletion\b`)
+
+// IsMark reports whether a commit has such a message.
+func IsMark(message string) bool { return markText.MatchString(message) }
+
 var requesterLine = lazyregexp.New(`\n` + requesterTrailer + `: (.+)\n*$`)
 
 // messageBy returns the message of a direct commit, with a trailer that names the user who requested it. Applies and Stack

@@ -85,7 +85,7 @@ func (r *Reviewer) approval(ctx context.Context, s Subject, p driver.Proposal, o
 
 // answers reports whether the user's answer overrides the objections.
 func (s Subject) answers(objections []objection) bool {
-	return s.Asked && len(objections) == 1 && objections[0].answerable
+	return s.Asked && !slices.ContainsFunc(objections, func(o objection) bool { return !o.answerable })
 }
 
 // namedIn reports whether one of the codes is for the Unit.

@@ -120,12 +120,28 @@ func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(r
 	if err != nil {
 		return err
 	}
-	if s.Receipt != nil {
-		if deployed, err = r.sourceOf(ctx, deployed, s.Receipt.Controller.Get("revision").Str()); err != nil {
-			return err
-		}
+	if deployed, err = r.deployedSource(ctx, s); err != nil {
+		return err
 	}
 	return r.search(ctx, offers, r.policy.SourceBranch, head, deployed)
+}
+
+// deployedSource returns the source commit of the Unit's last deployment, or "" for a new Unit.
+func (r *Reviewer) deployedSource(ctx context.Context, s Subject) (string, error) {
+	if s.Receipt == nil {
+		return "", nil
+	}
+	return r.sourceOf(ctx, s.Receipt.DesiredRevision, s.Receipt.Controller.Get("revision").Str())
+}
+
+// mergedBy returns the pull request that brought a commit into a branch. The caller holds the lock.
+func (r *Reviewer) mergedBy(ctx context.Context, revision, branch string) lookup {
+	pull, cached := r.merges[revision]
+	if !cached {
+		pull.PullRequest, pull.err = r.policy.PullRequests.Merged(ctx, revision, branch)
+		r.merges[revision] = pull
+	}
+	return pull
 }
 
 // search offers the pull requests of a branch from revision back to the deployed commit, which is "" for a new Unit. It follows
@@ -142,11 +158,7 @@ func (r *Reviewer) search(ctx context.Context, offers *offers, branch, revision,
 		if used || (err != nil && !newestAfterLoss) {
 			return err
 		}
-		pull, cached := r.merges[revision]
-		if !cached {
-			pull.PullRequest, pull.err = r.policy.PullRequests.Merged(ctx, revision, branch)
-			r.merges[revision] = pull
-		}
+		pull := r.mergedBy(ctx, revision, branch)
 		if pull.err != nil {
 			return pull.err
 		}

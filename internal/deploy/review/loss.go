@@ -96,16 +96,20 @@ func (r *Reviewer) destructive(p driver.Proposal) *objection {
 // guarded returns the part of a plan's loss that needs an approval.
 func (r *Reviewer) guarded(s Subject, p driver.Proposal) loss {
 	all := lossOf(p)
-	undisposable := all.only(func(lost changeset.Resource) bool { return !slices.Contains(r.policy.Disposable, lost.Type) })
 	switch {
 	case r.policy.ForbidDestroy, s.withdraws():
 		return all
 	case r.policy.Destroy == resource.DestroyApprove:
-		return undisposable
+		return r.undisposable(all)
 	case r.policy.Destroy == resource.DestroyData:
-		return undisposable.data()
+		return r.undisposable(all).data()
 	}
 	return loss{}
+}
+
+// undisposable returns the part of a loss whose types the policy does not list as disposable.
+func (r *Reviewer) undisposable(l loss) loss {
+	return l.only(func(lost changeset.Resource) bool { return !slices.Contains(r.policy.Disposable, lost.Type) })
 }
 
 // withdraws reports whether the plan is the teardown of a Unit whose resources are still those of another program.

@@ -30,8 +30,17 @@ type Mode int
 const (
 	Off Mode = iota
 	Warn
+	Deletions
 	Require
 )
+
+// modeNames are the values of policy.reviewedPlan, by Mode.
+var modeNames = []string{Off: "off", Warn: resource.ReviewWarn, Deletions: resource.ReviewDeletions, Require: resource.ReviewRequire}
+
+// ModeOf returns the Mode of a value of policy.reviewedPlan, or Off if that is not set.
+func ModeOf(name string) Mode { return max(Off, Mode(slices.Index(modeNames, name))) }
+
+func (m Mode) String() string { return modeNames[m] }
 
 // A Policy holds the conditions for applying a plan. The zero Policy has none.
 type Policy struct {
@@ -62,7 +71,7 @@ type Policy struct {
 
 // Under returns the options of a run combined with the policy of its environment. The stricter setting wins.
 func (p Policy) Under(declared *environment.Policy) Policy {
-	p.Mode = max(p.Mode, map[string]Mode{resource.ReviewWarn: Warn, resource.ReviewRequire: Require}[declared.ReviewedPlan])
+	p.Mode = max(p.Mode, ModeOf(declared.ReviewedPlan))
 	p.Destroy = declared.Destroy
 	p.Disposable = declared.Disposable
 	p.Checks = slices.Concat(declared.Checks, p.Checks)
@@ -84,6 +93,9 @@ func (p Policy) GuardsLosses() bool { return p.ForbidDestroy || p.Destroy == res
 
 // GuardsOnlyData reports whether it needs one only if the resource holds data.
 func (p Policy) GuardsOnlyData() bool { return !p.ForbidDestroy && p.Destroy == resource.DestroyData }
+
+// GuardsSomeLosses reports whether it may need one, depending on the resource or on the reviewed plans.
+func (p Policy) GuardsSomeLosses() bool { return p.GuardsOnlyData() || p.Mode == Deletions }
 
 // PullRequests finds reviewed plans on a forge. It is not called concurrently.
 type PullRequests interface {
@@ -130,7 +142,7 @@ func (p Policy) ApprovedUnits() (units []string) {
 var ErrNothingBlocked = errors.New("this run would apply unapproved changes too; keep the option that blocked the Unit: " +
 	"--reviewed or --fail-on-destroy (in the Action, reviewed, reviewed-plan: require or fail-on: destroy)")
 
-// TakesApprovals reports whether the policy can block any plan until it is approved. The guards of adoptions and of data block only
+// TakesApprovals reports whether the policy can block any plan until it is approved. The guards of adoptions and of some losses block only
 // some plans, so they do not count; see Reviewer.isStray.
 func (p Policy) TakesApprovals() bool {
 	if p.Mode == Require || p.GuardsLosses() || p.Proven {

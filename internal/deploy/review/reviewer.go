@@ -79,6 +79,8 @@ type Subject struct {
 	Rollback bool
 	// Restores marks the plan or the deployment of a Unit that a rollback has restored.
 	Restores bool
+	// Replace lists the addresses that the operator has asked to replace.
+	Replace []string
 	// InPartition is set if the Unit or its Stack belongs to a partition.
 	InPartition bool
 	// Asked is set if the caller applies a plan only after the user has seen its losses on a terminal and answered yes; see Shown.
@@ -143,7 +145,7 @@ func (r *Reviewer) recordOf(name string) changeset.Unit {
 type Verdict struct {
 	// Sources name the reviewed plans that cover it.
 	Sources []string
-	// Warning describes its unreviewed changes in mode Warn.
+	// Warning describes the unreviewed changes that the mode allows.
 	Warning string
 	// RunWarning replaces Warning, and says why there is nothing to compare with. Only the first such Verdict has it.
 	RunWarning string
@@ -163,9 +165,12 @@ type objection struct {
 	remedies []remedy.Remedy
 	// changes are the exact changes that an approval would allow.
 	changes []changeset.Change
-	// runWarning replaces the objection in mode Warn, if its cause is the same for many Units.
+	// differences and compared are set by compare. compared reports that a reviewed plan of the Unit has yet to be deployed.
+	differences []changeset.Difference
+	compared    bool
+	// runWarning replaces the objection if the mode allows the plan, and the cause is the same for many Units.
 	runWarning string
-	// answerable is set if a typed answer overrides the objection, provided that it is the only one.
+	// answerable is set if a typed answer overrides the objection, provided that it overrides all others too.
 	answerable bool
 }
 
@@ -228,21 +233,35 @@ func (r *Reviewer) examine(ctx context.Context, s Subject, p driver.Proposal) (f
 		found.object(changeset.Adoption, o)
 	}
 	if r.needsReview(s, p) {
-		switch sources, o := r.compare(ctx, r.initial(s), p, reviewedPlan.allChanges); {
-		case o == nil:
-			found.sources = sources
-		case r.modeOf(s) == Warn && o.runWarning != "":
-			found.runWarning = o.runWarning
-		case r.modeOf(s) == Warn:
-			found.warning = o.String()
-		default:
-			found.object(changeset.Unreviewed, o)
-		}
+		r.checkReview(ctx, r.initial(s), p, &found)
 	}
 	found.object(changeset.Loss, r.checkLoss(s, p))
 	unproven, err := r.unproven(ctx, s, p)
 	found.object(changeset.Unproven, unproven)
 	return found, cmp.Or(ctx.Err(), err)
+}
+
+// checkReview compares a plan with the reviewed ones. The mode decides which differences are an objection, and which a warning.
+func (r *Reviewer) checkReview(ctx context.Context, s Subject, p driver.Proposal, found *findings) {
+	sources, unreviewed := r.compare(ctx, s, p, reviewedPlan.allChanges)
+	if unreviewed == nil {
+		found.sources = sources
+		return
+	}
+	var blocking *objection
+	if mode := r.modeOf(s); mode == Require {
+		blocking = unreviewed
+	} else if mode == Deletions {
+		blocking = r.checkDeletions(ctx, s, p, unreviewed)
+	}
+	found.object(changeset.Unreviewed, blocking)
+	switch {
+	case blocking != nil && len(blocking.changes) == len(unreviewed.changes):
+	case unreviewed.runWarning != "":
+		found.runWarning = unreviewed.runWarning
+	default:
+		found.warning = unreviewed.String()
+	}
 }
 
 // checkObjections returns the objection of a failed plan check, if there is one.
@@ -316,6 +335,8 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 			}
 		}
 	}
+	o.differences = differences
+	o.compared = len(sources) > 0
 	for _, d := range differences {
 		o.lines = append(o.lines, d.String())
 		o.changes = append(o.changes, d.Change)

@@ -36,10 +36,11 @@ func (r *Reviewer) TakeoverWarnings(p driver.Proposal) (warnings []*report.Expla
 	return warnings
 }
 
-// isStray reports whether a Unit has an approval code although nothing blocks it. The policies "adoption: review" and "destroy: data"
-// accept a code without knowing its cause. If that was an option which this run lacks, the run would apply more than was approved.
+// isStray reports whether a Unit has an approval code although nothing blocks it. The policies "adoption: review", "destroy: data" and
+// "reviewedPlan: deletions" accept a code without knowing its cause. If that was an option which this run lacks, the run would apply more than
+// was approved.
 func (r *Reviewer) isStray(s Subject, p driver.Proposal) bool {
-	acceptsAnyCode := r.policy.Adoption || r.policy.GuardsOnlyData()
+	acceptsAnyCode := r.policy.Adoption || r.policy.GuardsSomeLosses()
 	if !acceptsAnyCode || r.policy.TakesApprovals() || !slices.Contains(r.policy.ApprovedUnits(), s.Unit.Name) {
 		return false
 	}

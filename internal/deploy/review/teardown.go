@@ -1,6 +1,7 @@
 package review
 
 import (
+	"context"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -19,12 +20,25 @@ func effectsOf(teardown driver.Proposal) []changeset.Resource {
 }
 
 // TeardownCode returns the code that approves the teardown of a marked Unit, or "" if the policy cannot block it.
-func (r *Reviewer) TeardownCode(s Subject, p driver.Proposal) (string, error) {
+func (r *Reviewer) TeardownCode(ctx context.Context, s Subject, p driver.Proposal) (string, error) {
 	p.Resources = effectsOf(p)
 	forbidden := !r.guarded(s, p).isEmpty()
-	reviewable := r.policy.Mode == Require && (len(p.Resources) > 0 || p.Incomparable != "")
-	if !forbidden && !reviewable && s.FailedCheck == nil {
+	if !forbidden && s.FailedCheck == nil && !r.reviewCanBlock(ctx, s, p) {
 		return "", nil
 	}
 	return r.code(s, r.changesOf(p))
+}
+
+// reviewCanBlock reports whether the effects of a teardown may need an approval for lack of a review. In mode Deletions it asks the
+// guard, because that mode refuses a code which is not needed.
+func (r *Reviewer) reviewCanBlock(ctx context.Context, s Subject, p driver.Proposal) bool {
+	if r.policy.Mode != Deletions {
+		return r.policy.Mode == Require && (len(p.Resources) > 0 || p.Incomparable != "")
+	}
+	if r.wasRequested(ctx, s) { // this saves the requests to the forge
+		return false
+	}
+	var found findings
+	r.checkReview(ctx, s, p, &found)
+	return len(found.objections) > 0
 }

@@ -20,6 +20,9 @@ type driverCall func(context.Context, driver.Driver, driver.Unit) (callReport, e
 // Record returns the plans of this session for a later converge, or nil if plans are not recorded.
 func (w *Session) Record() *changeset.Record { return w.reviewer.Record() }
 
+// NeedsRecord reports whether the plans of this session can be deployed only if their Record counts as reviewed.
+func (w *Session) NeedsRecord() bool { return w.reviewer.NeedsRecord() }
+
 // RecordPlans makes the session record its plans, also if its policy compares none. Call it before the first task.
 func (w *Session) RecordPlans(rules environment.Rules) {
 	w.policy.Mode = max(w.policy.Mode, review.Warn)
@@ -102,7 +105,7 @@ func (t Task) subject() review.Subject {
 	previewsRollback := t.action == report.Plan && t.preview().RolledBack
 	return review.Subject{Unit: t.Unit, Receipt: t.receipt, DesiredRevision: t.revision(), SourceRevision: t.SourceRevision,
 		Repair: t.repairs(), Preserve: t.Preserve, AwaitsReview: t.awaitsReview, FormerNames: t.view.State.FormerNames(t.Unit.Name),
-		Restores: t.restores() || previewsRollback, InPartition: t.view.State.Roots.PartitionOf(t.Unit) != "", Asked: t.Shown != nil}
+		Replace: t.Replace, Restores: t.restores() || previewsRollback, InPartition: t.view.State.Roots.PartitionOf(t.Unit) != "", Asked: t.Shown != nil}
 }
 
 // A unitReview is the driver.Reviewer of one call. It keeps the plan and the results of its review for the Unit's report.
@@ -144,7 +147,7 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 		if policy.Declared { // otherwise a failed check cannot be approved
 			subject.FailedCheck = r.failedCheck
 		}
-		return errors.Join(r.warnInPreview(subject, p), r.previewApproval(subject, p))
+		return errors.Join(r.warnInPreview(subject, p), r.previewApproval(ctx, subject, p))
 	case r.failedCheck == nil || policy.Declared:
 		subject.FailedCheck = r.failedCheck // under a declared policy, Admit lets an operator approve a failed check
 	case subject.Rollback:
@@ -159,8 +162,10 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	if err == nil { // the user is not asked about a plan that the policy blocks
 		err = r.checkShown(p)
 	}
-	if isUnconfirmed(err) && policy.GuardsOnlyData() { // the next question must name the loss that its answer approves
+	if isUnconfirmed(err) && policy.GuardsSomeLosses() { // the user has not answered yet
 		verdict.Approval = ""
+	}
+	if isUnconfirmed(err) && policy.GuardsOnlyData() { // the next question must name the loss that its answer approves
 		if err := r.warnAboutLoss(subject, p); err != nil {
 			return err
 		}
@@ -170,7 +175,7 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 			Folding(verdict.Warning))
 	}
 	if verdict.RunWarning != "" {
-		e.Emit(report.Explain("some changes are deployed without a reviewed plan, which `reviewedPlan: warn` allows").
+		e.Emit(report.Explain("some changes are deployed without a reviewed plan, which `reviewedPlan: %s` allows", policy.Mode.String()).
 			Folding(verdict.RunWarning).Problem(report.Warning))
 	}
 	if len(verdict.Sources) > 0 {
@@ -212,11 +217,11 @@ func (r *unitReview) warnAboutLoss(subject review.Subject, p driver.Proposal) er
 }
 
 // previewApproval finds the code that will approve a teardown.
-func (r *unitReview) previewApproval(subject review.Subject, p driver.Proposal) (err error) {
+func (r *unitReview) previewApproval(ctx context.Context, subject review.Subject, p driver.Proposal) (err error) {
 	if r.unit.DeletionGeneration == 0 {
 		return nil
 	}
-	r.teardownCode, err = r.session.reviewer.TeardownCode(subject, p)
+	r.teardownCode, err = r.session.reviewer.TeardownCode(ctx, subject, p)
 	return err
 }
 

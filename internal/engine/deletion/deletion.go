@@ -181,7 +181,7 @@ func (op *Operation) markForDeletion(ctx context.Context, view *environment.View
 		}
 		return &publish.Change{
 			Operation: publish.Delete, Context: r.identity(),
-			Message: "Mark " + kind + " " + r.Name + " for deletion", Edits: edits, Units: units,
+			Message: publish.Mark(kind + " " + r.Name), Edits: edits, Units: units,
 		}, nil
 	}
 	if !r.Dry {

@@ -87,7 +87,7 @@ func (op *Operation) removalChange(ctx context.Context, view *environment.View, 
 		identities.Append(r.identity())
 	}
 	return &publish.Change{Operation: publish.Delete, Context: document.NewMap(document.NewField("removed", identities)),
-		Message: "Mark the resources without a document for deletion", Edits: edits, Units: units}, nil
+		Message: publish.Mark("the resources without a document"), Edits: edits, Units: units}, nil
 }
 
 // MarkAllEdits is MarkEdits for several root resources.

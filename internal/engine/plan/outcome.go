@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -77,7 +76,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 		}
 		p.recordAfterLift(record, run.AfterLift)
 	}
-	return operation.Outcome{Run: run, Record: record, RecordRequired: p.session.Policy().Mode == review.Require,
+	return operation.Outcome{Run: run, Record: record, RecordRequired: p.session.NeedsRecord(),
 		Declined: p.declined}, operation.DriversFailed(run.Units)
 }
 

@@ -112,13 +112,13 @@ func TestSecondInitKeepsTheWorkOfTheUser(t *testing.T) {
 			Then:     "cat " + newWorkflow + "; stdout runs-on: big",
 		}, {
 			Name:     "an edited Environment",
-			Given:    initShop + "; replace " + production + " warn require",
+			Given:    initShop + "; replace " + production + " deletions require",
 			Succeeds: second,
 			Says:     "k8s/staging: is named after none of the environments",
 			Then:     "cat " + production + "; stdout reviewedPlan: require",
 		}, {
 			Name:     "an edited promotion target",
-			Given:    second + "; replace " + production + " warn require",
+			Given:    second + "; replace " + production + " deletions require",
 			Succeeds: second + " --promote-from production=staging",
 			Says:     "--promote-from does not change an existing Environment",
 			Then:     "cat " + production + "; stdout reviewedPlan: require",
