@@ -89,6 +89,7 @@ env:
   # The order of deployment. Commas join the environments of one stage. After a change, update the file.
   GITOPSCTR_STAGES: "dev staging production"
 
+# Layout 1. Keep this line, so that no older gitopsctr damages the file in an update.
 jobs:
   # Plans pull requests, and checks for drift on the schedule. It does not wait for deployments or their approvers.
   check:

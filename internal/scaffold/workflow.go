@@ -31,6 +31,8 @@ type Workflow struct {
 	Needs map[string]Needs
 	// Promoted are the targets of promotions.
 	Promoted []string
+	// Sources holds the environments that each target is promoted from.
+	Sources Sources
 	// SelfHosted is true for GitHub Enterprise Server, Gitea and Forgejo.
 	SelfHosted bool
 	// Gitea is true for Gitea and Forgejo.
@@ -54,6 +56,8 @@ type Workflow struct {
 	passesKubeconfig bool
 	// hasCacheStep reports that the existing file has the generated builder for a layer cache.
 	hasCacheStep bool
+	// keepsQueuedRuns reports that the team has set queue: max in the jobs of all stages.
+	keepsQueuedRuns bool
 	// omitted are the environments that the team has left out of the stages. onlyChecked are those of them that the job check still plans.
 	omitted, onlyChecked []string
 	// tests maps the ID of each generated job to the team's own jobs that it waits for.

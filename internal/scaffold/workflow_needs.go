@@ -53,8 +53,8 @@ type WorkflowEnvironment struct {
 	Name string
 	// PlanCheck is the policy's command, or "".
 	PlanCheck string
-	// Promoted reports that the environment allows promotions into it.
-	Promoted bool
+	// Sources are the environments that it may be promoted from.
+	Sources []string
 	// Units are keyed by qualified name.
 	Units map[string]WorkflowUnit
 }
@@ -82,20 +82,22 @@ func NewWorkflow(tree driver.Tree, drivers driver.Registry, environments []Workf
 		}
 	}
 	linkProducers(nodes, environments)
-	w := Workflow{Stages: Stages(slices.Collect(maps.Values(nodes))), Needs: map[string]Needs{}}
+	w := Workflow{Needs: map[string]Needs{}, Sources: Sources{}}
 	for _, name := range slices.Sorted(maps.Keys(nodes)) {
 		node := nodes[name]
 		w.Needs[node.Environment] = w.Needs[node.Environment].with(own[node])
 	}
 	for _, env := range environments {
-		if env.Promoted {
+		if len(env.Sources) > 0 {
 			w.Promoted = append(w.Promoted, env.Name)
+			w.Sources[env.Name] = env.Sources
 		}
 		// fromOutput reads a secret from the producer's state, so the consumer's job needs the producer's tools and access too.
 		for _, producer := range env.externalOutputProducers() {
 			w.Needs[env.Name] = w.Needs[env.Name].with(own[nodes[producer]])
 		}
 	}
+	w.Stages = Stages(slices.Collect(maps.Values(nodes)), w.Sources)
 	return w
 }
 

@@ -14,12 +14,16 @@ import (
 // These functions read and edit yaml.Node trees, which keep the comments of a workflow file. Most accept nil for a missing node. The
 // Content of a mapping alternates keys and values, so entry i has its key at 2*i and its value at 2*i+1.
 
-// parseNode returns the root of a text that is known to be a valid mapping.
+// parseNode returns the root of a text with its aliases expanded, or nil if the text is empty or invalid.
 func parseNode(text string) *yaml.Node {
 	var file yaml.Node
 	if err := yaml.Unmarshal([]byte(text), &file); err != nil || len(file.Content) == 0 {
 		return nil
 	}
+	if hasAlias(&file) && file.Decode(new(any)) != nil { // it finds aliases that would expand without end
+		return nil
+	}
+	expandAliases(&file)
 	return file.Content[0]
 }
 
@@ -33,14 +37,14 @@ func keys(n *yaml.Node) (names []string) {
 	return names
 }
 
-// field returns the value at a path of keys, or nil. It follows aliases.
+// field returns the value at a path of keys, or nil.
 func field(n *yaml.Node, path ...string) *yaml.Node {
 	for _, key := range path {
 		i := slices.Index(keys(n), key)
 		if i < 0 {
 			return nil
 		}
-		n = cmp.Or(n.Content[2*i+1].Alias, n.Content[2*i+1])
+		n = n.Content[2*i+1]
 	}
 	return n
 }
@@ -66,7 +70,7 @@ func rewrite(n *yaml.Node, replace func(string) string) {
 	}
 }
 
-// clone returns a copy of a tree. Its aliases still point to the original anchors.
+// clone returns a copy of a tree.
 func clone(n *yaml.Node) *yaml.Node {
 	copied := *n
 	copied.Content = nil
@@ -76,11 +80,10 @@ func clone(n *yaml.Node) *yaml.Node {
 	return &copied
 }
 
-// sameValue reports whether two trees differ only in their style, their comments and the line breaks of their scalars.
+// sameValue reports whether two trees differ only in their style, their comments, their anchors and the line breaks of their scalars.
 func sameValue(a, b *yaml.Node) bool {
 	sameText := slices.Equal(strings.Fields(a.Value), strings.Fields(b.Value))
-	sameNode := a.Kind == b.Kind && a.Anchor == b.Anchor
-	return sameNode && sameText && slices.EqualFunc(a.Content, b.Content, sameValue)
+	return a.Kind == b.Kind && sameText && slices.EqualFunc(a.Content, b.Content, sameValue)
 }
 
 func hasComment(n *yaml.Node) bool {
@@ -106,9 +109,10 @@ func remove(n *yaml.Node, names ...string) {
 	}
 }
 
-// overlay copies the entries and comments of the mapping from into the mapping to, recursively. New keys are inserted before the key
+// overlay copies the entries, comments and anchors of the mapping from into the mapping to, recursively. New keys are inserted before the key
 // named last, or at the end. An unchanged value keeps its style.
 func overlay(to, from *yaml.Node, last string) {
+	keepAnchor(to, from)
 	for i, name := range keys(from) {
 		key, value := from.Content[2*i], from.Content[2*i+1]
 		at := slices.Index(keys(to), name)
@@ -122,11 +126,19 @@ func overlay(to, from *yaml.Node, last string) {
 		case value.Kind == yaml.MappingNode && field(to, name).Kind == yaml.MappingNode:
 			overlay(field(to, name), value, "")
 		case sameValue(field(to, name), value) && !hasComment(value):
+			keepAnchor(field(to, name), value)
 			to.Content[2*at].HeadComment = cmp.Or(key.HeadComment, to.Content[2*at].HeadComment)
 		default:
 			to.Content[2*at].HeadComment = cmp.Or(key.HeadComment, to.Content[2*at].HeadComment)
 			to.Content[2*at+1] = value
 		}
+	}
+}
+
+// keepAnchor gives a node the anchor of the one that it replaces.
+func keepAnchor(n, replaced *yaml.Node) {
+	if n != nil && replaced != nil {
+		n.Anchor = replaced.Anchor
 	}
 }
 

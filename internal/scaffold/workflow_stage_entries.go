@@ -99,3 +99,22 @@ func (u *update) warnOfStageEntries(jobs *yaml.Node) {
 			added[0], wording.All(readers), matrixName))
 	}
 }
+
+var (
+	// singlePlan matches the artifact with a promotion's plan in a workflow that promotes no stage, and memberPlans those in one that does.
+	singlePlan  = lazyregexp.New(`\bgitopsctr-promotion([^\w.*-]|$)`)
+	memberPlans = lazyregexp.New(`\bgitopsctr-promotion-`)
+)
+
+// warnOfRenamedPlan names the jobs in which the team reads the artifact of a promotion by a name that the update replaces.
+func (u *update) warnOfRenamedPlan(jobs *yaml.Node) {
+	former, name := memberPlans, "gitopsctr-promotion"
+	if u.PromotesStage() {
+		former, name = singlePlan, "gitopsctr-promotion-ENVIRONMENT"
+	}
+	old := field(parseNode(u.existing), "jobs", promotionJob)
+	readers := slices.DeleteFunc(keys(jobs), func(id string) bool { return !mentions(field(jobs, id), former) })
+	if isRenamed := old != nil && len(u.Promoted) > 0 && mentions(old, former); isRenamed && len(readers) > 0 {
+		u.warnings = append(u.warnings, "the plan of a promotion is now the artifact "+name+"; correct its name in "+wording.All(readers))
+	}
+}

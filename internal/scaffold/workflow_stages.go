@@ -58,11 +58,27 @@ type UnitNode struct {
 	Producers   []*UnitNode
 }
 
-// Stages groups the environments in the order of deployment: producers before their consumers, and otherwise by tier.
+// Sources lists the environments that each promotion target may be promoted from.
+type Sources map[string][]string
+
+// before returns the sources that precede a target. They lack those that the target itself promotes to, directly or not, as when staging
+// also takes the hotfixes of prod.
+func (s Sources) before(target string) []string {
+	return slices.DeleteFunc(slices.Clone(s[target]), func(source string) bool {
+		upstream := []string{source}
+		for i := 0; i < len(upstream); i++ {
+			upstream = append(upstream, slices.DeleteFunc(slices.Clone(s[upstream[i]]), func(name string) bool { return slices.Contains(upstream, name) })...)
+		}
+		return slices.Contains(upstream, target)
+	})
+}
+
+// Stages groups the environments in the order of deployment: producers before their consumers, then the sources of promotions before
+// their targets, and otherwise by tier.
 //
 // An environment appears again if some of its Units had to wait for a later one. For example, if prod/app reads shared/network and
 // shared/dns reads prod/app, the stages are shared, prod and shared again. Environments whose Units form a cycle are the last stage.
-func Stages(units []*UnitNode) (groups [][]string) {
+func Stages(units []*UnitNode, sources Sources) (groups [][]string) {
 	pending := map[*UnitNode]bool{}
 	exported := map[*UnitNode]bool{} // Units that another environment reads
 	for _, u := range units {
@@ -71,9 +87,17 @@ func Stages(units []*UnitNode) (groups [][]string) {
 			exported[p] = exported[p] || p.Environment != u.Environment
 		}
 	}
+	awaitsSource := func(environment string) bool {
+		return slices.ContainsFunc(sources.before(environment), func(source string) bool {
+			return stageOf(groups, source) < 0 && slices.ContainsFunc(units, func(u *UnitNode) bool { return u.Environment == source })
+		})
+	}
 	for len(pending) > 0 {
 		ready := deployable(pending)
-		stage := nextStage(ready, exported)
+		stage := nextStage(ready, exported, awaitsSource)
+		if len(stage) == 0 { // a source reads from its target
+			stage = nextStage(ready, exported, func(string) bool { return false })
+		}
 		if len(stage) == 0 {
 			for u := range pending {
 				stage = append(stage, u.Environment)
@@ -107,8 +131,8 @@ func deployable(pending map[*UnitNode]bool) map[*UnitNode]bool {
 
 // nextStage returns the environments to deploy next. ready is the result of deployable, and exported holds the Units that another
 // environment reads. An environment is a candidate if all its pending Units are ready, or if an exported one is, which unblocks another
-// environment. It takes the candidates of the lowest tier, and among them prefers those whose Units are all ready.
-func nextStage(ready, exported map[*UnitNode]bool) []string {
+// environment. It takes the candidates of the lowest tier that are not postponed, and among them prefers those whose Units are all ready.
+func nextStage(ready, exported map[*UnitNode]bool, postponed func(environment string) bool) []string {
 	waits := map[string]bool{}
 	unblocks := map[string]bool{}
 	for u, ok := range ready {
@@ -117,7 +141,8 @@ func nextStage(ready, exported map[*UnitNode]bool) []string {
 	}
 	byTier := map[tier][]string{}
 	for _, name := range slices.Sorted(maps.Keys(waits)) {
-		if t := tierOf(name, unblocks[name]); !waits[name] || unblocks[name] {
+		if isCandidate := !waits[name] || unblocks[name]; isCandidate && !postponed(name) {
+			t := tierOf(name, unblocks[name])
 			byTier[t] = append(byTier[t], name)
 		}
 	}

@@ -176,7 +176,7 @@ func (w Workflow) Warnings() (warnings []string) {
 		warnings = append(warnings, "Units run Terraform without a version, so the container variant has none and the host variant "+
 			"installs the latest; write the version to .terraform-version")
 	}
-	if !w.Leases && !w.Gitea { // Gitea has no queue
+	if !w.Leases && !w.keepsQueuedRuns && !w.Gitea { // Gitea has no queue
 		warnings = append(warnings, "the Project has no leases, so manual runs share the queue of pushes, and a push can cancel a queued rollback; "+
 			`set spec.effectLease to {store: {branch: {ref: "gitopsctr/leases/{environment}"}}} and update the workflow`)
 	}

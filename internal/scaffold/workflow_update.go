@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"reflect"
@@ -19,11 +20,14 @@ import (
 // Update renders a fresh workflow and copies those edits into it. Only the keys that connect the jobs, such as needs and if, are
 // always generated anew. It returns the existing text if that is up to date.
 func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err error) {
+	if err := checkLayout(existing); err != nil {
+		return nil, nil, err
+	}
 	var before, after map[string]any
 	if err := yaml.Unmarshal(existing, &before); err != nil {
 		return nil, nil, err
 	}
-	u := newUpdate(w, string(existing))
+	u := newUpdate(w, strings.ReplaceAll(string(existing), "\r\n", "\n"))
 	if len(u.Stages) == 0 && len(w.Stages) > 0 {
 		return nil, nil, fmt.Errorf("%s names no environment of the Project", stagesVariable)
 	}
@@ -40,10 +44,11 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 	u.carrySettings(fresh)
 	u.warnOfLongForm(formIn(fresh))
 	u.warnOfStageEntries(field(fresh, "jobs"))
+	u.warnOfRenamedPlan(field(fresh, "jobs"))
 	if err := u.checkDefaultTools(fresh); err != nil {
 		return nil, nil, err
 	}
-	if text, err = encodeWorkflow(fresh); err != nil {
+	if text, err = encodeWorkflow(withAliases(fresh, u.Gitea)); err != nil {
 		return nil, nil, err
 	}
 	if err := yaml.Unmarshal(text, &after); err != nil {
@@ -51,6 +56,9 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 	}
 	if reflect.DeepEqual(before, after) {
 		return existing, nil, nil
+	}
+	if bytes.Contains(existing, []byte("\r\n")) {
+		text = bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n"))
 	}
 	return text, slices.Concat(u.warnings, u.stepWarnings(), u.actionWarnings()), nil
 }
@@ -177,7 +185,7 @@ func (u *update) carryJobs(jobs *yaml.Node) error {
 	old := field(parseNode(u.existing), "jobs")
 	for _, id := range keys(jobs) {
 		job := field(jobs, id)
-		u.keepVersions(job)
+		u.keepVersions(job, old)
 		switch {
 		case slices.Contains(idsOf(u.stages()), id): // see below
 		case u.existingAction.stepIn(field(old, id)) != nil:
@@ -216,6 +224,7 @@ func (u *update) copyCheck(job *yaml.Node) {
 	workflow := parseNode(manual.Replace(u.existing))
 	check := field(workflow, "jobs", checkJob)
 	remove(u.existingAction.stepIn(check), "name")
+	remove(check, "concurrency")
 	u.copyJob(job, promotionJob, workflow, checkJob)
 	remove(field(job, "env"), "TRUSTED", "DOCUMENTS_ONLY")
 	if len(keys(field(job, "env"))) == 0 {
@@ -255,10 +264,17 @@ func (u *update) carryJob(job *yaml.Node, id string, workflow *yaml.Node, source
 	remove(field(step, "env"), keys(field(old, "env"))...) // a step's variables would hide the team's values in the job
 	u.recordAdded(id, stepsOf(job), stepsOf(old), step)
 	field(job, "steps").Content = u.mergeSteps(stepsOf(job), stepsOf(old), step, oldStep)
+	keepAnchor(field(job, "steps"), field(old, "steps"))
 	removeGeneratedOutputs(field(old, "outputs"))
-	remove(old, "needs", "if", "strategy", "concurrency", "permissions", "steps")
+	if !setsQueue(old) {
+		remove(old, "concurrency")
+	}
+	remove(old, "needs", "if", "strategy", "permissions", "steps")
 	overlay(job, old, "steps")
 }
+
+// setsQueue reports whether the team has given a job's concurrency group a queue, which no generated group has.
+func setsQueue(job *yaml.Node) bool { return field(job, "concurrency", "queue") != nil }
 
 // generatedOutput matches the job outputs with which any release starts a stage, as "NAME: VALUE".
 var generatedOutput = lazyregexp.New(`^(next|matrix|deploy-\S+|stage-\S+): \$\{\{ steps\.gitopsctr\.outputs\.(next|matrix)\s`)

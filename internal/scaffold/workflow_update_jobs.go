@@ -3,6 +3,7 @@ package scaffold
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -168,6 +169,7 @@ func (u *update) parseFor(old, s stage) *yaml.Node {
 	workflow := parseNode(u.existing)
 	job := field(workflow, "jobs", old.id)
 	u.renameReads(job)
+	fitQueue(job, old, s)
 	if len(s.environments) == 1 {
 		rewrite(job, func(text string) string {
 			text = wholeMatrixValue.ReplaceAllLiteralString(text, s.environments[0])
@@ -175,6 +177,24 @@ func (u *update) parseFor(old, s stage) *yaml.Node {
 		})
 	}
 	return workflow
+}
+
+// selected returns the environment of a stage's job, as its settings name it.
+func (s stage) selected() string {
+	if len(s.environments) == 1 {
+		return s.environments[0]
+	}
+	return matrixValue
+}
+
+// fitQueue adapts the team's concurrency group to another stage, if it is named after the job's only environment.
+func fitQueue(job *yaml.Node, old, s stage) {
+	if group := field(job, "concurrency", "group"); group != nil && len(old.environments) == 1 {
+		name := regexp.MustCompile(`\b` + regexp.QuoteMeta(old.environments[0]) + `\b`)
+		if at := name.FindStringIndex(group.Value); at != nil {
+			group.Value = group.Value[:at[0]] + s.selected() + group.Value[at[0]+len(old.environments[0]):]
+		}
+	}
 }
 
 // fitEnvironment adapts the GitHub environment of a job that deployed one environment to a stage with others. It refuses a name that the
@@ -185,14 +205,10 @@ func (u *update) fitEnvironment(job *yaml.Node, old, s stage) error {
 		return nil
 	}
 	name := textOf(cmp.Or(field(value, "name"), value))
-	selected := matrixValue
-	if len(s.environments) == 1 {
-		selected = s.environments[0]
-	}
 	prefix, isNamed := strings.CutSuffix(textOf(value), old.environments[0])
 	switch {
 	case isNamed && (prefix == u.Prefix || prefix == ""): // the file may be older than the prefix
-		value.Value = prefix + selected
+		value.Value = prefix + s.selected()
 		return nil
 	case mentions(field(parseNode(u.existing), "jobs", old.id, "environment"), readsMatrix):
 		return nil

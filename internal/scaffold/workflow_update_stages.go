@@ -38,13 +38,14 @@ func (w Workflow) WithStagesOf(existing []byte) Workflow {
 	}
 	w.onlyChecked = among(w.omitted, checked)
 	w.Promoted = among(w.Promoted, deployed)
-	w.Stages = mergeStages(limitStages(kept, deployed), limitStages(w.Stages, deployed))
+	w.Stages = mergeStages(limitStages(kept, deployed), limitStages(w.Stages, deployed), w.Sources)
 	return w
 }
 
 // mergeStages adds the environments that only the suggested stages have to the kept ones. A new environment follows all that precede it
-// in the suggestion. If possible, it joins the last of those that it is suggested to run beside.
-func mergeStages(kept, suggested [][]string) [][]string {
+// in the suggestion. If possible, it joins the last of those that it is suggested to run beside, unless that stage has a target of its
+// promotions: such a stage could not be promoted.
+func mergeStages(kept, suggested [][]string, sources Sources) [][]string {
 	if formatStages(kept) == formatStages(limitStages(suggested, slices.Concat(kept...))) {
 		return suggested // the team has not changed the order
 	}
@@ -54,7 +55,8 @@ func mergeStages(kept, suggested [][]string) [][]string {
 				continue
 			}
 			after := stageOf(kept, slices.Concat(suggested[:i]...)...)
-			if beside := stageOf(kept, stage...); beside > after {
+			isTarget := func(other string) bool { return slices.Contains(sources[other], name) }
+			if beside := stageOf(kept, stage...); beside > after && !slices.ContainsFunc(kept[beside], isTarget) {
 				kept[beside] = append(kept[beside], name)
 			} else {
 				kept = slices.Insert(kept, after+1, []string{name})

@@ -40,6 +40,7 @@ func (u *update) mergeSteps(fresh, old []*yaml.Node, action, oldAction *yaml.Nod
 				remove(merged[i], "continue-on-error")
 				remove(field(merged[i], "with"), "if-no-files-found")
 			}
+			keepAnchor(field(step, "uses"), field(merged[i], "uses"))
 			remove(merged[i], "uses", "if")
 			remove(field(merged[i], "with"), keys(field(step, "with"))...)
 			merged[i] = withEdits(step, merged[i])
@@ -115,6 +116,7 @@ func (u *update) mergeAction(step, old *yaml.Node) *yaml.Node {
 	if field(step, "id") != nil { // the job's outputs name it
 		remove(old, "id")
 	}
+	keepAnchor(field(step, "uses"), field(old, "uses"))
 	remove(old, "uses")
 	remove(field(old, "with"), "operation", "environment")
 	return withEdits(step, old)
@@ -131,6 +133,7 @@ func withEdits(step, old *yaml.Node) *yaml.Node {
 // and a missing name, because other inputs might conflict with the team's.
 func mergeSetup(step, old *yaml.Node) *yaml.Node {
 	if uses := field(step, "uses"); uses != nil {
+		keepAnchor(uses, field(old, "uses"))
 		*field(old, "uses") = *uses
 	}
 	if field(old, "name") == nil {
@@ -173,18 +176,18 @@ func (u *update) skipDependabotLogins(check *yaml.Node) {
 }
 
 // keepVersions gives the generated steps of a job the versions of their actions that the team pinned or raised in the existing file.
-func (u *update) keepVersions(job *yaml.Node) {
+func (u *update) keepVersions(job, oldJobs *yaml.Node) {
 	for _, step := range stepsOf(job) {
 		uses := field(step, "uses")
 		name, ref, _ := strings.Cut(textOf(uses), "@")
-		old := regexp.MustCompile(`uses: ["']?` + regexp.QuoteMeta(name) + `@([\w.-]+)["']?(?: +(#.*))?`).FindStringSubmatch(u.existing)
+		old := firstUse(oldJobs, name)
 		if uses == nil || old == nil || copiesState(step) {
 			continue
 		}
-		oldRef, oldComment := old[1], old[2]
+		_, oldRef, _ := strings.Cut(old.Value, "@")
 		if step == generatedStep(job) { // newUpdate has chosen the ref of the gitopsctr Action, so only its comment is kept
 			if oldRef == ref {
-				uses.LineComment = oldComment
+				uses.LineComment = old.LineComment
 			}
 			continue
 		}
@@ -194,9 +197,21 @@ func (u *update) keepVersions(job *yaml.Node) {
 		isPinned := err != nil // the ref is more than a major version, such as v4.1.0 or a commit
 		if isPinned || oldMajor > major {
 			uses.Value = name + "@" + oldRef
-			uses.LineComment = oldComment
+			uses.LineComment = old.LineComment
 		}
 	}
+}
+
+// firstUse returns the value of "uses" in the first step of some jobs that runs a version of an action, or nil.
+func firstUse(jobs *yaml.Node, action string) *yaml.Node {
+	for _, id := range keys(jobs) {
+		for _, step := range stepsOf(field(jobs, id)) {
+			if uses := field(step, "uses"); strings.HasPrefix(textOf(uses), action+"@") {
+				return uses
+			}
+		}
+	}
+	return nil
 }
 
 func stepsOf(job *yaml.Node) []*yaml.Node { return cmp.Or(field(job, "steps"), &yaml.Node{}).Content }

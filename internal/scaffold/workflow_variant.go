@@ -60,6 +60,9 @@ func (w Workflow) WithVariantOf(existing []byte) Workflow {
 		w.runtime = ownRunner
 	}
 	w.passesKubeconfig = w.runtime == container && containerKubeconfig.Match(existing)
+	w.keepsQueuedRuns = jobs != nil && !slices.ContainsFunc(w.stages(), func(s stage) bool {
+		return textOf(field(jobs, s.id, "concurrency", "queue")) != "max"
+	})
 	w.hasCacheStep = w.runtime == hostedRunner && strings.Contains(string(existing), cacheStepName)
 	return w
 }

@@ -28,7 +28,7 @@ func (op *Operation) surveyEnvironments(ctx context.Context, proposal adopt.Prop
 		maps.Copy(env.Units, in.Units)
 		byName[in.Environment.Name] = env
 	}
-	for _, env := range withProposed(nil, files) {
+	for _, env := range withProposed(nil, files, nil) {
 		for name, u := range env.Units {
 			byName[env.Name].Units[name] = u.AuthoredUnit
 		}

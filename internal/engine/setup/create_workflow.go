@@ -82,7 +82,7 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 	if errors.As(err, new(*scaffold.ToolChangeError)) {
 		return file, err
 	}
-	if errors.As(err, new(*scaffold.AmbiguousEditError)) { // a new file would lose the edit
+	if errors.As(err, new(*scaffold.AmbiguousEditError)) || errors.As(err, new(*scaffold.NewerLayoutError)) { // a new file is no remedy
 		return file, fmt.Errorf("cannot update %s: %w", file.Path, err)
 	}
 	if err != nil {
@@ -125,7 +125,7 @@ func (op *Operation) workflowPath(dir string) string {
 func (op *Operation) workflowEnvironments(ctx context.Context) (all []scaffold.WorkflowEnvironment) {
 	for _, in := range op.Validator.Inventories(ctx) {
 		env := scaffold.WorkflowEnvironment{Name: in.Environment.Name, PlanCheck: in.Environment.Policy.PlanCheck,
-			Promoted: len(in.Environment.AllowedSources) > 0, Units: map[string]scaffold.WorkflowUnit{}}
+			Sources: in.Environment.AllowedSources, Units: map[string]scaffold.WorkflowUnit{}}
 		for name, u := range in.Units {
 			env.Units[name] = scaffold.WorkflowUnit{AuthoredUnit: u, Producers: in.Producers(name)}
 		}

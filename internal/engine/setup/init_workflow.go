@@ -35,15 +35,16 @@ func (op *Operation) addWorkflow(ctx context.Context, result *InitResult, r Init
 		result.Files = append(result.Files, file)
 		return nil
 	}
-	w, err := op.newWorkflow(r.Workflow, withProposed(op.workflowEnvironments(ctx), result.Files))
+	w, err := op.newWorkflow(r.Workflow, withProposed(op.workflowEnvironments(ctx), result.Files, sources))
 	if err != nil {
 		return err
 	}
+	maps.Copy(w.Sources, sources)
 	// w.Stages follows only the references between documents. The stages from adoption are better, because they also reflect
 	// dependencies in the Terraform code. They lack environments that were written by hand, so use them only if there are none.
 	writtenByHand := func(name string) bool { return !slices.Contains(result.Environments, name) }
 	if !slices.ContainsFunc(slices.Concat(w.Stages...), writtenByHand) {
-		w.Stages = proposal.Stages
+		w.Stages = scaffold.Stages(proposal.Graph, w.Sources)
 	}
 	w.Promoted = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(w.Promoted, maps.Keys(sources)))))
 	result.Merges = op.mergesOf(ctx, w.WithStagesOf(existing), proposal, sources)
@@ -108,8 +109,8 @@ func changesAction(w scaffold.Workflow, action scaffold.Action, existing []byte)
 	return err != nil || !bytes.Equal(with, without)
 }
 
-// withProposed adds the Units that Init is about to write to the existing environments.
-func withProposed(environments []scaffold.WorkflowEnvironment, files []WrittenFile) []scaffold.WorkflowEnvironment {
+// withProposed adds the Units that Init is about to write to the existing environments. sources are those of the new ones.
+func withProposed(environments []scaffold.WorkflowEnvironment, files []WrittenFile, sources map[string][]string) []scaffold.WorkflowEnvironment {
 	for _, f := range files {
 		u, err := resource.DecodeAuthoredUnit(f.Path, f.Data)
 		if err != nil {
@@ -119,7 +120,7 @@ func withProposed(environments []scaffold.WorkflowEnvironment, files []WrittenFi
 		i := slices.IndexFunc(environments, func(env scaffold.WorkflowEnvironment) bool { return env.Name == name })
 		if i < 0 {
 			i = len(environments)
-			environments = append(environments, scaffold.WorkflowEnvironment{Name: name, Units: map[string]scaffold.WorkflowUnit{}})
+			environments = append(environments, scaffold.WorkflowEnvironment{Name: name, Sources: sources[name], Units: map[string]scaffold.WorkflowUnit{}})
 		}
 		environments[i].Units[u.Name] = scaffold.WorkflowUnit{AuthoredUnit: u, Producers: desired.ExternalProducers(u)}
 	}

@@ -60,6 +60,8 @@ type Proposal struct {
 	AssumedEnvironments []string
 	// Stages group the environments in the order of deployment.
 	Stages [][]string
+	// Graph has the Units from which Stages follows.
+	Graph []*scaffold.UnitNode
 	// Units are sorted by environment and name.
 	Units []scaffold.TerraformUnit
 	// Skipped counts the instances that get no Unit until a question is answered.
@@ -190,7 +192,8 @@ func (a *adoption) proposal() Proposal {
 	empty := a.emptyEnvironments(p.Environments, p.AssumedEnvironments)
 	p.Notes = a.notes.Distinct()
 	p.Environments = slices.Sorted(slices.Values(append(p.Environments, empty...)))
-	p.Stages = stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }), empty)
+	p.Graph = unitGraph(filter(a.instances, func(in *instance) bool { return !in.skipped() }), empty)
+	p.Stages = scaffold.Stages(p.Graph, nil)
 	p.SharedEnvironments = a.sharedEnvironments(slices.Concat(p.Environments, a.Environments))
 	p.SecretAnswers = a.secretAnswers()
 	p.Automated = a.hadAutomation()

@@ -2,8 +2,8 @@ package adopt
 
 import "github.com/gitopsctr/gitopsctr/internal/scaffold"
 
-// stages groups the environments of the instances, and the empty ones, in the order of deployment.
-func stages(instances []*instance, empty []string) [][]string {
+// unitGraph returns the nodes that order the environments of the instances, and the empty ones.
+func unitGraph(instances []*instance, empty []string) []*scaffold.UnitNode {
 	nodes := map[*instance]*scaffold.UnitNode{}
 	var all []*scaffold.UnitNode
 	for _, in := range instances {
@@ -20,5 +20,5 @@ func stages(instances []*instance, empty []string) [][]string {
 	for _, name := range empty {
 		all = append(all, &scaffold.UnitNode{Environment: name})
 	}
-	return scaffold.Stages(all)
+	return all
 }
