@@ -52,6 +52,9 @@ type Analysis struct {
 	Modules func() []string
 	// Loads reports whether the tool reads a file in source.path just because of its name.
 	Loads func(name string) bool
+	// Ignores reports that the tool cannot read a file of the repository unless the spec names it. It returns false when in doubt, or without
+	// a Tree. It is nil if the tool may read any file.
+	Ignores func(file string) bool
 	// DeclaresString reports whether the source declares a string for the value at pointer, below spec.
 	DeclaresString func(pointer string) bool
 	// DeclaresOutput reports whether the source declares an output. It is nil unless all of them are known.

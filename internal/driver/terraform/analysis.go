@@ -29,7 +29,7 @@ type analyzer struct {
 func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	a := &analyzer{driver: d, subject: s, spec: document.As[spec](s.Spec)}
 	out := driver.Analysis{Errors: missingFields(s.Spec), StateFiles: a.spec.Terraform.BackendFiles, StateLocation: config.BackendText, Loads: loads,
-		SettingFiles: a.settingFiles()}
+		SettingFiles: a.settingFiles(), Ignores: a.ignores}
 	if a.spec.Terraform.Terragrunt != nil {
 		return a.analyzeTerragrunt()
 	}

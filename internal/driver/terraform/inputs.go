@@ -86,11 +86,23 @@ func (s settings) inputs(tree fs.FS, dir, own string) []driver.Part {
 // collects the string values of the variables in Terraform's order of precedence: TF_VAR_ variables, then var files, then
 // terraform.variables.
 func (a *analyzer) files() driver.FileUsage {
-	values := map[string]string{}
-	unit := a.spec.Terraform
+	usage := config.FileUsage(a.subject.Tree, a.dir, a.stringVariables())
+	usage.Needs = a.needs
+	return usage
+}
+
+// environ returns the environment of the tool, as far as it is known without secrets.
+func (a *analyzer) environ() []string {
 	env := a.driver.options.Env
 	overrides, _ := driver.ResolveOverrides(a.spec.Settings, env, nil) // the runner reports missing secrets
-	for _, entry := range overrides.Apply(env) {
+	return overrides.Apply(env)
+}
+
+// stringVariables returns the values that the root module's string variables are given.
+func (a *analyzer) stringVariables() map[string]string {
+	values := map[string]string{}
+	unit := a.spec.Terraform
+	for _, entry := range a.environ() {
 		if assignment, ok := strings.CutPrefix(entry, "TF_VAR_"); ok {
 			name, value, _ := strings.Cut(assignment, "=")
 			values[name] = value
@@ -103,9 +115,7 @@ func (a *analyzer) files() driver.FileUsage {
 			values[variable.Name] = *variable.Value
 		}
 	}
-	usage := config.FileUsage(a.subject.Tree, a.dir, values)
-	usage.Needs = a.needs
-	return usage
+	return values
 }
 
 // loads reports whether a file in the root module is read automatically, or selects the tool or its providers.

@@ -20,31 +20,48 @@ const maxCalls = 500
 // FileUsage finds the files that the root module in dir reads, given its string variables. It follows strings through
 // variables, locals and local modules. Modules in JSON syntax and remote modules are not analyzed.
 func FileUsage(tree fs.FS, dir string, variables map[string]string) driver.FileUsage {
-	a := analysis{tree: tree, root: dir, parsed: map[string][]*hclsyntax.Block{}}
-	a.module(".", variables)
-	slices.SortFunc(a.usage.Reads, func(x, y driver.FileRead) int { return strings.Compare(x.Location+x.Pattern, y.Location+y.Pattern) })
-	return driver.FileUsage{Reads: slices.Compact(a.usage.Reads)}
+	var reads []driver.FileRead
+	newAnalysis(tree, dir, func(scope *stringScope, node hclsyntax.Node) {
+		(&visitor{root: dir, scope: scope, reads: &reads}).visit(node)
+	}).module(".", variables)
+	slices.SortFunc(reads, func(x, y driver.FileRead) int { return strings.Compare(x.Location+x.Pattern, y.Location+y.Pattern) })
+	return driver.FileUsage{Reads: slices.Compact(reads)}
 }
 
-// An analysis is the working state of one call of FileUsage.
+// An analysis visits the syntax of a root module and of each instance of its local modules.
 type analysis struct {
 	tree   fs.FS
 	root   string
 	parsed map[string][]*hclsyntax.Block // by directory
 	calls  int
-	usage  driver.FileUsage
+	visit  func(*stringScope, hclsyntax.Node)
+	// incomplete is set if some code was not visited.
+	incomplete bool
+}
+
+func newAnalysis(tree fs.FS, root string, visit func(*stringScope, hclsyntax.Node)) *analysis {
+	return &analysis{tree: tree, root: root, parsed: map[string][]*hclsyntax.Block{}, visit: visit}
+}
+
+// walk visits a node and all below it.
+func (a *analysis) walk(node hclsyntax.Node, s *stringScope) {
+	_ = hclsyntax.VisitAll(node, func(n hclsyntax.Node) hcl.Diagnostics { // the visitor reports no diagnostics
+		a.visit(s, n)
+		return nil
+	})
 }
 
 // module analyzes one instance of a module. dir is relative to the root module, like path.module.
 func (a *analysis) module(dir string, arguments map[string]string) {
 	a.calls++
 	if a.calls > maxCalls {
+		a.incomplete = true
 		return
 	}
 	blocks := a.parse(path.Join(a.root, dir))
 	s := newStringScope(dir, blocks, arguments)
 	for _, block := range blocks {
-		_ = hclsyntax.VisitAll(block, (&visitor{analysis: a, scope: s}).visit) // the visitor reports no diagnostics
+		a.walk(block, s)
 		if block.Type != "module" {
 			continue
 		}
@@ -66,8 +83,12 @@ func (a *analysis) parse(dir string) []*hclsyntax.Block {
 	}
 	entries, _ := fs.ReadDir(a.tree, dir) // Terraform reports a missing module
 	for _, entry := range entries {
-		if IsNativeFile(entry.Name()) && !strings.HasPrefix(entry.Name(), ".") {
-			blocks = append(blocks, nativeBody(a.tree, path.Join(dir, entry.Name())).Blocks...)
+		switch name := entry.Name(); {
+		case strings.HasPrefix(name, "."):
+		case IsNativeFile(name):
+			blocks = append(blocks, nativeBody(a.tree, path.Join(dir, name)).Blocks...)
+		case IsModuleFile(name):
+			a.incomplete = true
 		}
 	}
 	a.parsed[dir] = blocks
@@ -76,11 +97,12 @@ func (a *analysis) parse(dir string) []*hclsyntax.Block {
 
 // A visitor records the file usage of one block.
 type visitor struct {
-	*analysis
+	root  string
 	scope *stringScope
+	reads *[]driver.FileRead
 }
 
-func (v *visitor) visit(node hclsyntax.Node) hcl.Diagnostics {
+func (v *visitor) visit(node hclsyntax.Node) {
 	switch n := node.(type) {
 	case *hclsyntax.FunctionCallExpr:
 		switch {
@@ -97,7 +119,6 @@ func (v *visitor) visit(node hclsyntax.Node) hcl.Diagnostics {
 			v.read(dir.Expr, "**")
 		}
 	}
-	return nil
 }
 
 var globEscaper = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`, "{", `\{`, "}", `\}`)
@@ -114,7 +135,7 @@ func (v *visitor) read(expr hclsyntax.Expression, glob string) {
 	}
 	pattern := strings.ReplaceAll(path.Join(globEscaper.Replace(path.Join(v.root, name)), glob), Unknown, "*")
 	if fs.ValidPath(pattern) {
-		v.usage.Reads = append(v.usage.Reads, driver.FileRead{Pattern: pattern, Location: location(expr), Listing: glob != ""})
+		*v.reads = append(*v.reads, driver.FileRead{Pattern: pattern, Location: location(expr), Listing: glob != ""})
 	}
 }
 

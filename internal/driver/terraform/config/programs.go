@@ -24,6 +24,17 @@ type ProgramUse struct {
 // RemoteModule is the Cause of a module that is not in the repository, and so cannot be inspected.
 const RemoteModule = "a remote module"
 
+// The causes of the programs that only log in.
+const (
+	credentialPlugin = "a credential plugin"
+	kubeconfig       = "a kubeconfig"
+)
+
+// MayReadSource reports whether the use is a program that may read the files beside the module, such as a script.
+func (u ProgramUse) MayReadSource() bool {
+	return !slices.Contains([]string{RemoteModule, credentialPlugin, kubeconfig}, u.Cause)
+}
+
 // programTypes are the types of resources, data sources and actions that run a program.
 var programTypes = []string{"external", "toolbox_external", "shell_script", "local_command", "ansible_playbook", "ko_build", "packer_image"}
 
@@ -146,12 +157,12 @@ func (f *programFinder) inspect(at []string, place hcl.Range, value hcl.Expressi
 	isModuleSource := len(at) == 3 && top == "module" && name == "source"
 	switch {
 	case top == "provider" && name == "command":
-		use.Cause = "a credential plugin"
+		use.Cause = credentialPlugin
 		use.Plugin = constantText(value)
 	case configuresProviders(at) && name == "exec":
-		use.Cause = "a credential plugin"
+		use.Cause = credentialPlugin
 	case top == "provider" && (name == "config_path" || name == "config_paths"):
-		use.Cause = "a kubeconfig"
+		use.Cause = kubeconfig
 	case parent == "provisioner" && name == "local-exec":
 		use.Cause = "a local-exec provisioner"
 	case isType && slices.Contains(programTypes, name):
