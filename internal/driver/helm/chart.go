@@ -66,6 +66,17 @@ type loadedChart struct {
 	// load returns a fresh copy of the chart. Each action needs its own, because Helm removes the dependencies that the values
 	// disable.
 	load func() (*helmchart.Chart, error)
+	// files is the chart at source.path, for comparisons. It is nil for a published chart.
+	files *helmchart.Chart
+}
+
+// hasChart reports whether an intent's loaded chart is the one with an ID, apart from the values files of other environments. earlier has
+// the files of that one.
+func (l *loader) hasChart(in *intent, id chartID, earlier *helmchart.Chart) bool {
+	if in.chart.id == id {
+		return true
+	}
+	return in.chart.files != nil && chart.HasDigest(in.chart.files, id.digest(), earlier, l.spec.ValuesFiles, in.values.tree)
 }
 
 // matches reports whether id has the name and version of p, and its digest if p pins one.
@@ -128,7 +139,7 @@ func (l *loader) readChart(ctx context.Context) (*loadedChart, error) {
 		return nil, &driver.Error{Op: "load the chart " + l.spec.Source.Path, Pointer: "/source/path",
 			Detail: strings.ReplaceAll(err.Error(), source.Root+string(filepath.Separator), ""), Err: err}
 	}
-	return &loadedChart{id: chartID("source@" + chart.Digest(loaded)), load: source.Load}, nil
+	return &loadedChart{id: chartID("source@" + chart.Digest(loaded)), load: source.Load, files: loaded}, nil
 }
 
 // source returns the request that loads the chart at source.path of the checkout.

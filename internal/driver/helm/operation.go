@@ -80,13 +80,13 @@ func (o *operation) chooseStep(in *intent) (step, *release.Release) {
 
 // hasSameInputs reports whether gitopsctr deployed a revision with the chart and the values of an intent.
 func (o *operation) hasSameInputs(revision *release.Release, in *intent) bool {
-	var sameChart bool
-	if in.chart != nil {
-		sameChart = in.chart.id == chartOf(revision)
-	} else {
-		sameChart = o.spec.Chart.matches(chartOf(revision))
+	if len(in.values.unknown) > 0 || !in.values.equal(revision.Config) {
+		return false
 	}
-	return sameChart && len(in.values.unknown) == 0 && in.values.equal(revision.Config)
+	if in.chart == nil {
+		return o.spec.Chart.matches(chartOf(revision))
+	}
+	return o.loader.hasChart(in, chartOf(revision), revision.Chart)
 }
 
 // needsMissingType reports whether the cluster no longer serves the type of one of a revision's objects, as after its CRD was

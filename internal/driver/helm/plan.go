@@ -150,7 +150,7 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 	if err != nil {
 		return err
 	}
-	if previous.chartID == in.chartID && len(in.values.unknown) == 0 && in.values.equal(previous.values.tree) {
+	if o.loader.hasChart(in, previous.chartID, previous.chart.files) && len(in.values.unknown) == 0 && in.values.equal(previous.values.tree) {
 		in.step = restore
 		return nil
 	}

@@ -29,11 +29,21 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	r := &recorded.Release
 	r.Name = o.spec.ReleaseName
 	r.Namespace = o.spec.Namespace
-	r.Chart = in.chartID
+	r.Chart = o.recordedChart(ctx, in)
 	r.Revision = o.recordedRevision(ctx, in)
 	r.AppVersion = in.rendering.revision.Chart.AppVersion()
 	done := diff.Plan(changes)
 	return driver.Result{Result: document.From(recorded), State: string(o.identity), Changes: done.Changes, Text: done.Text, Warnings: o.out.warnings}, nil
+}
+
+// recordedChart returns the chart for the Receipt. The result of a document may have been carried from a chart with other foreign
+// settings. Running that document again must give the same result, so it repeats that chart, unless prepare may have made another one.
+func (o *operation) recordedChart(ctx context.Context, in *intent) chartID {
+	u := o.unit
+	if o.spec.Chart == nil && o.spec.Prepare == nil && u.Previous.Spec != nil && document.Equal(u.Previous.Spec(ctx), u.Spec) {
+		return document.As[result](u.Previous.Result).Release.Chart
+	}
+	return in.chartID
 }
 
 // recordedRevision returns the revision number for the Receipt. If neither the spec nor a secret has changed, it repeats the

@@ -112,6 +112,9 @@ func (d *Driver) Analyze(subject driver.Subject) driver.Analysis {
 			}
 			return chart.ExternalInputs(subject.Tree, s.Source.Path, s.ValuesFiles, chart.LocalDependencies)
 		},
+		Ignores: func(file string) bool { // a published chart has no access to the repository
+			return s.Chart != nil || (s.Source != nil && chart.Ignores(subject.Tree, s.Source.Path, s.ValuesFiles, s.Values.Texts(), file))
+		},
 		Version: func(tree fs.FS) string {
 			switch {
 			case s.Chart != nil:

@@ -22,6 +22,9 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	a.Adopts = !spec.External()
 	if spec.Helm() {
 		a.SettingFiles = chart.SettingFiles(spec.Materialize.ValuesFiles)
+		a.Ignores = func(file string) bool {
+			return chart.Ignores(s.Tree, spec.Source.Path, spec.Materialize.ValuesFiles, spec.Materialize.Values.Texts(), file)
+		}
 		a.Version = func(tree fs.FS) string { return chart.Label(tree, spec.Source.Path) }
 	}
 	if !spec.Helm() && !spec.Kustomize() {
