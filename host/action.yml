@@ -171,9 +171,9 @@ inputs:
     default: "false"
   equal-inputs:
     description: >-
-      How to handle a Unit whose producer ran but whose input values did not change. run runs the driver, plan runs it
-      only if its plan has changes, and carry reuses the last result. Units that publish artifacts always run. The
-      Environment's policy.equalInputs replaces the default and any looser value.
+      How to handle a Unit if only a producer's Receipt or another environment's var or values file has changed. run
+      runs the driver, plan runs it only if its plan has changes, and carry reuses the last result. Units that publish
+      artifacts always run. The Environment's policy.equalInputs replaces the default and any looser value.
     default: run
   max-parallel:
     description: >-

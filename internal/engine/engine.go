@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
@@ -204,6 +205,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Environments: e.environments, Root: e.root, Workspace: c.Workspace, Temp: c.Temp, Drivers: c.Drivers, Env: c.Env,
 		MaxParallel: c.MaxParallel, Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Artifacts: c.Artifacts, Now: c.Now,
+		ForeignEdits: inputs.NewForeignEdits(inputs.NewComparer(store, e.analyzer, c.Drivers), e.work.Home()),
 		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.Unpublished {
 			return release.Unpublished(ctx, e.newPreviewer().apply.Builder, view, commit)
 		},

@@ -68,6 +68,9 @@ func (d *differ) unit(ctx context.Context, decision desired.Decision) []report.U
 	case decision.Disposition == desired.Resolved && d.candidate.Keeps(current):
 		return nil
 	}
+	if d.reader.Runner.CarriesTo(ctx, d.view, decision.Unit, decision.Source) {
+		decision.Source = current.Source() // only the settings of other environments differ
+	}
 	changes := slices.Concat(d.fields(decision, current), d.source(ctx, decision, current))
 	if decision.Disposition == desired.Resolved {
 		d.nameVersions(ctx, changes, current.Unit, d.candidate.Unit(decision.Unit))

@@ -83,7 +83,7 @@ var policyRules = []policyRule{
 	{"gateCovers", func(p *Policy) *string { return &p.GateCovers }, []string{"chain", "step"}, "step",
 		"A merge behind the change gate approves one proposal (step), or also the resulting updates of consumers (chain).", shape.Omitted},
 	{"equalInputs", func(p *Policy) *string { return &p.EqualInputs }, []string{"carry", "plan", "run"}, "run",
-		"If a producer ran but a Unit's inputs are unchanged: run it, run it only if its plan has changes, or carry its last result.", shape.Omitted},
+		"If only a producer's Receipt or another environment's var or values file has changed for a Unit: run it, run it only if its plan has changes, or carry its last result.", shape.Omitted},
 	{"adoption", func(p *Policy) *string { return &p.Adoption }, []string{"allow", AdoptionReview}, "allow",
 		"review blocks the first deployment of a chart or of manifests if it would change objects that another tool wrote, until that is reviewed or approved. " +
 			"If a Terraform Unit has existing, its first deployment also needs an approval to delete a resource.",

@@ -21,3 +21,12 @@ func SpecDefinition(spec *document.Node) *document.Node {
 
 // SpecSettings returns a desired spec without its fingerprints, payload and source.
 func SpecSettings(spec *document.Node) *document.Node { return SpecDefinition(spec).Without("source") }
+
+// SpecUnpinned returns a desired spec without its fingerprints, its source commit and its input hash.
+func SpecUnpinned(spec *document.Node) *document.Node {
+	spec = SpecEffect(spec)
+	if spec.Get("source").IsNull() {
+		return spec
+	}
+	return spec.With("source", spec.Get("source").Without("revision").Without("inputHash"))
+}

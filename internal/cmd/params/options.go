@@ -118,7 +118,7 @@ var Options = slices.Concat(
 			Text: "With \"true\", converge also reapplies drifted Units and updates their consumers. Such a run never destroys or replaces resources. Without operation, it applies to scheduled runs only.",
 			Help: "also reapply drifted Units; never destroy or replace resources"},
 		{Name: "equal-inputs", Default: "run", InPolicy: true, Choices: []string{"run", "plan", "carry"}, For: ops{Converge}, ActionOnly: thenConverging,
-			Text: "How to handle a Unit whose producer ran but whose input values did not change. run runs the driver, plan runs it only if its plan has changes, and carry reuses the last result. Units that publish artifacts always run. The Environment's policy.equalInputs replaces the default and any looser value.",
+			Text: "How to handle a Unit if only a producer's Receipt or another environment's var or values file has changed. run runs the driver, plan runs it only if its plan has changes, and carry reuses the last result. Units that publish artifacts always run. The Environment's policy.equalInputs replaces the default and any looser value.",
 			Help: "if a producer ran but a Unit's inputs are unchanged: run, plan (run only on changes) or carry (reuse the result)"},
 		{Name: "max-parallel", For: ops{Converge, Promote, Plan, Verify}, ActionOnly: thenConverging, CLIOnly: ops{Reconcile},
 			Text: "Maximum number of Units to run in parallel. Defaults to the number of CPUs.",

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -133,6 +134,7 @@ func (r Result) input(ctx context.Context, view *environment.View, from *desired
 		Previous:          r.reusable,
 		Predictions:       values,
 	}
+	input.Source.Stays = func(unit string, next *resource.Source) bool { return b.keepsUnit(ctx, view, unit, next) }
 	if documents.byPromotion || (documents.FromDesiredState && followsHolds(view)) {
 		r.addFollowers(ctx, view, &input)
 	}

@@ -82,6 +82,8 @@ type Request struct {
 	NextPromotion bool
 	// Dry is set for a dry run, which publishes nothing. A reference whose value is not available then takes its dryFallback.
 	Dry bool
+	// KeepCarried leaves a Unit at its source commit if its result would only be carried to the new one. The result is only for predictions.
+	KeepCarried bool
 	// SkipInvalid makes Read leave out invalid documents. The result is only for comparisons: a build would take them as deleted.
 	SkipInvalid bool
 	// Untrusted is nil for trusted code.

@@ -60,11 +60,14 @@ func (e Expansion) project(ctx context.Context, view *environment.View, leftOut 
 		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: docs.Templates, Stacks: docs.Stacks,
 		SourceRevision: docs.Revision, Unborn: b.readsUnborn(ctx), Partition: b.Request.Partition, Context: record,
 		StacksOnly: docs.FromDesiredState, OnlyPartition: docs.stacksOf,
-		Promotion:     func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
-		SourceChanged: func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
-		SourceLost:    func(unit, declared string) (bool, error) { return e.sourceLost(ctx, unit, declared) },
-		Within:        func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
-		MoveUnits:     b.Request.MoveUnits, PromotedSources: e.promotedUnits != nil,
+		Promotion: func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
+		SourceChanged: func(d *desired.Declaration, from, to string) (bool, error) {
+			moved, err := b.sourceMoved(ctx, d, from, to)
+			return moved && !b.keepsTemplate(ctx, view, d, to), err
+		},
+		SourceLost: func(unit, declared string) (bool, error) { return e.sourceLost(ctx, unit, declared) },
+		Within:     func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
+		MoveUnits:  b.Request.MoveUnits, PromotedSources: e.promotedUnits != nil,
 	}
 	// A build without documents projects the frozen Units too. buildFrozen then keeps them from changing.
 	if !docs.FromDesiredState {

@@ -12,16 +12,12 @@ import (
 // EqualInputs decides whether a task's driver has to run although the Unit's values may be unchanged. A desired document has fingerprints
 // of its producers' Receipts, so it changes whenever a producer gets a new Receipt, even one with the same outputs.
 //
-// EqualInputs returns policy if the Unit differs from its deployed document only in those fingerprints, and CarryEqual if it was only
-// renamed. Otherwise it returns RunEqual. Units with Artifacts always run, because an Artifact names the document that it was built for.
+// EqualInputs returns policy if the Unit differs from its deployed document only in those fingerprints and in its foreign settings, and
+// CarryEqual if it was only renamed. Otherwise it returns RunEqual.
 func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, t Task) EqualInputs {
 	u := t.Unit
-	kind, known := resource.UnitKindOf(u.Kind)
-	if t.receipt == nil || !known || len(kind.Artifacts) > 0 {
+	if t.receipt == nil || !mayCarry(t.view.State, u) {
 		return RunEqual
-	}
-	if attempt, err := observed.LastAttempt(t.view.State.Observed.Tree, u.Name, t.predecessors()); err != nil || attempt != nil {
-		return RunEqual // the Receipt no longer describes the live infrastructure
 	}
 	if t.receipt.Subject.QualifiedName != u.Name && w.onlyRenamed(ctx, t) {
 		return CarryEqual
@@ -33,10 +29,21 @@ func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, t Task) E
 	if before == nil || before.Kind != u.Kind || before.Metadata.UID != u.Metadata.UID {
 		return RunEqual
 	}
-	if !document.Equal(resource.SpecEffect(before.Spec), resource.SpecEffect(u.Spec)) {
-		return RunEqual
+	sameEffect := document.Equal(resource.SpecEffect(before.Spec), resource.SpecEffect(u.Spec))
+	if sameEffect || w.executor.onlyForeignSettings(ctx, w.scope.Environment, before, u.Spec) {
+		return policy
 	}
-	return policy
+	return RunEqual
+}
+
+// mayCarry reports whether the last result of a Unit can hold for another document. An Artifact names the document that it was built for,
+// and after an attempt the Receipt no longer describes the live infrastructure.
+func mayCarry(state *observed.State, u *observed.Unit) bool {
+	if kind, known := resource.UnitKindOf(u.Kind); !known || len(kind.Artifacts) > 0 {
+		return false
+	}
+	attempt, err := observed.LastAttempt(state.Observed.Tree, u.Name, state.Predecessors(u.Name))
+	return err == nil && attempt == nil
 }
 
 // onlyRenamed reports whether a Unit has the values and files that were deployed under its earlier name. A driver that proposes

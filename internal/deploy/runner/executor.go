@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	unitinputs "github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
@@ -58,6 +59,8 @@ type Config struct {
 	Artifacts   func(ctx context.Context, run int64) ([]forge.Artifact, error)
 	// Unpublished compares the documents of a source commit with a view. It may be nil.
 	Unpublished func(ctx context.Context, view *environment.View, commit string) Unpublished
+	// ForeignEdits finds the changes of a source that need no run.
+	ForeignEdits *unitinputs.ForeignEdits
 	// Review holds the run's review options. Each session adds the policy of its environment.
 	Review review.Policy
 	// MaxParallel limits the drivers that a Pool runs at once.

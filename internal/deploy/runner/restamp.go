@@ -10,10 +10,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // EqualInputs is the policy for a Unit whose values are unchanged, although its document has new fingerprints of its producers' Receipts
-// in spec.resolvedInputs.
+// in spec.resolvedInputs, or a source commit with other foreign settings.
 type EqualInputs string
 
 // The policies.
@@ -43,10 +44,7 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 		check := t.AsPlan()
 		check.Shown = nil // no question follows this plan
 		planned := w.Run(ctx, check)
-		if planned.Outcome != report.Planned || planned.Plan.Changes.Any() {
-			return result, false
-		}
-		if !outputsUnchanged(planned.Plan.Outputs, t.receipt.Result.Get("outputs")) {
+		if !planned.Confirms(t.receipt) {
 			return result, false
 		}
 		result.Duration = planned.Duration
@@ -69,6 +67,11 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 		result.State = report.Ready
 	}
 	return result, true
+}
+
+// Confirms reports whether a plan has succeeded, and would change neither a resource nor an output of a Receipt.
+func (r Result) Confirms(receipt *observed.Receipt) bool {
+	return r.Outcome == report.Planned && !r.Plan.Changes.Any() && outputsUnchanged(r.Plan.Outputs, receipt.Result.Get("outputs"))
 }
 
 // outputsUnchanged reports whether the planned values of all recorded outputs are unchanged.

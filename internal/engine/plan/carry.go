@@ -15,24 +15,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Under `equalInputs: carry`, a converge does not run a consumer whose input values stay the same. It carries the
+// Under `equalInputs: carry`, a converge does not run a Unit whose input values and files stay the same. It carries the
 // last result over to the new document, so the plan skips that Unit too. When in doubt the Unit is planned, because
 // `reviewedPlan: require` would block a Unit that runs without a plan.
 
-// carries reports whether a converge will record a Unit's last result for its new document.
-func (p *planning) carries(ctx context.Context, t runner.Task) bool {
+// equalInputsOf returns the policy by which a converge may record a Unit's last result for its new document, or RunEqual.
+func (p *planning) equalInputsOf(ctx context.Context, t runner.Task) runner.EqualInputs {
 	name := t.Unit.Name
 	if p.forces(name) || p.known.approximates(name) {
-		return false
+		return runner.RunEqual
 	}
 	if len(t.Preview.Unknown) > 0 || p.known.rereadReason(name) != nil {
-		return false
+		return runner.RunEqual
 	}
 	if slices.ContainsFunc(t.Unit.ResolvedInputs().Receipts().Keys(), p.known.mayChangeUnrecordedOutputs) {
-		return false
+		return runner.RunEqual
 	}
-	t.Equal = p.session.EqualInputs(ctx, p.equalInputs, t)
-	return t.Equal == runner.CarryEqual && t.MayRestamp()
+	if t.Equal = p.session.EqualInputs(ctx, p.equalInputs, t); !t.MayRestamp() {
+		return runner.RunEqual
+	}
+	return t.Equal
 }
 
 // mayChangeUnrecordedOutputs reports whether a producer may change outputs that its Receipt does not record, such as
@@ -69,7 +71,7 @@ func (p *planning) carry(t runner.Task) {
 	p.settle(name, t.Receipt().Result)
 }
 
-// carried reports whether carry has finished a Unit.
+// carried reports whether a converge will record a Unit's last result again.
 func (k *forecast) carried(name string) bool { return k.plans[name] != nil && k.plans[name].carried }
 
 // withAppliedPath adds the field /applied/path to the predicted result of a plan that changes resources but no output. A Unit that

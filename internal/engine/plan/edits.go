@@ -9,7 +9,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // edits are the direct changes that a commit makes to the Units of an environment.
@@ -153,19 +152,10 @@ func (p *planning) onlyRepins(ctx context.Context, files *inputs.Comparer, name 
 	if !document.Equal(before.ResolvedInputs().Node(), proposed.ResolvedInputs().Node()) {
 		return false
 	}
-	if !reflect.DeepEqual(before.Metadata, after.Metadata) || !document.Equal(unpinnedSpec(before), unpinnedSpec(after)) {
+	if !reflect.DeepEqual(before.Metadata, after.Metadata) || !document.Equal(resource.SpecUnpinned(before.Spec), resource.SpecUnpinned(after.Spec)) {
 		return false
 	}
 	return after.Source() == nil || files.Same(ctx, inputs.OfDesired(p.scope.Environment, after.Unit), before.SourceRevision(), after.SourceRevision())
-}
-
-// unpinnedSpec returns a Unit's spec without its source commit, its input hash and the fingerprints of its producers.
-func unpinnedSpec(u *observed.Unit) *document.Node {
-	spec := resource.SpecEffect(u.Spec)
-	if u.Source() == nil {
-		return spec
-	}
-	return spec.With("source", spec.Get("source").Without("revision").Without("inputHash"))
 }
 
 // rewrites reports whether a Unit gets another desired document, now or once the values that it waits for exist.

@@ -43,8 +43,8 @@ type unitPlan struct {
 	unit    *resource.Unit
 	receipt *observed.Receipt
 	running bool
-	// carried is set if a converge will record the last result again, so that no driver has planned the Unit.
-	carried bool
+	// carried is set if a converge will record the last result again. With carriedIfEmpty, it does so only if the Unit's plan has no changes.
+	carried, carriedIfEmpty bool
 	// inexact says why the apply may do more than the plan shows, or is "".
 	inexact string
 	// failsAnyway is set if the plan has failed, and would with any other values.

@@ -128,17 +128,18 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	if p.known.approximates(name) {
 		t.Reason = t.Reason.And(assuming(p.known.leavesUnknown(name)))
 	}
+	equal := p.equalInputsOf(ctx, t)
+	if equal == runner.CarryEqual {
+		p.carry(t)
+		return nil
+	}
 	if p.request.Static {
 		p.known.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned,
 			Reason:   t.Reason.And(reason.DocumentsOnly.List()),
 			Forecast: &report.Forecast{Certainty: report.DocumentOnly}}}
 		return nil
 	}
-	if p.carries(ctx, t) {
-		p.carry(t)
-		return nil
-	}
-	p.known.plans[name] = &unitPlan{running: true, unit: t.Unit.Unit, receipt: t.Receipt()}
+	p.known.plans[name] = &unitPlan{running: true, unit: t.Unit.Unit, receipt: t.Receipt(), carriedIfEmpty: equal == runner.PlanEqual}
 	p.ran = append(p.ran, name)
 	p.workers.Start(ctx, t)
 	return nil
@@ -160,6 +161,10 @@ func (p *planning) collect(results []runner.Result) {
 			if r.Plan.State != nil {
 				p.known.states[r.Unit] = r.Plan.State
 			}
+		}
+		if plan.carriedIfEmpty && r.Plan.Inexact == "" && r.Confirms(plan.receipt) {
+			plan.carried = true
+			predicted = plan.receipt.Result
 		}
 		p.settle(r.Unit, predicted)
 	}

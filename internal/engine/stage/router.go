@@ -119,7 +119,11 @@ func (r Router) workAt(ctx context.Context, index int, name string) Work {
 	if err != nil {
 		return r.unplanned(name, err)
 	}
-	return r.workWithin(ctx, name, l)
+	work := r.workWithin(ctx, name, l)
+	if r.staysBehind(ctx, index, work, l) {
+		return Work{Environment: name}
+	}
+	return work
 }
 
 // workWithin returns the work of a converge that keeps to the limits.

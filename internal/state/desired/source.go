@@ -32,6 +32,8 @@ type Source struct {
 	Usable func(ctx context.Context, revision, other string) (bool, error)
 	// ExternalInputs, if set, returns a Unit's external inputs that differ between a revision and the one it would move to.
 	ExternalInputs func(ctx context.Context, d *Declaration, revision string) ([]string, error)
+	// Stays, if set, reports whether a Unit is to keep its input hash and revision although its next source has another hash.
+	Stays func(unit string, next *resource.Source) bool
 }
 
 // pinRemedy returns the remedy for files that need a commit, in a request that reads the worktree.
@@ -68,7 +70,10 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit,
 		return nil
 	}
 	prior := current.Source()
-	if prior.InputHash != hash {
+	if prior.InputHash != hash && s.Stays != nil && s.Stays(in.name, in.source) {
+		in.source.InputHash = prior.InputHash
+	}
+	if prior.InputHash != in.source.InputHash {
 		in.causes.Add(reason.FilesChanged.List())
 		return nil
 	}

@@ -80,8 +80,8 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 			if err != nil {
 				return nil, err
 			}
-			// An equal Receipt keeps its bytes, so that its consumers do not run again.
-			keepsReceipt := intact && document.Equal(existing.SemanticResult(), receipt.SemanticResult())
+			// An equal Receipt keeps its bytes, so that its consumers do not run again. A carried one may name an earlier source commit.
+			keepsReceipt := intact && document.Equal(effectOf(existing), effectOf(receipt))
 			records, err := j.recordEdits(current, heads[s.Refs.Desired], evidence, existing, receipt, resource.RunStamp{})
 			if err != nil {
 				return nil, err
