@@ -168,7 +168,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		return nil, err
 	}
 	if c.Controller.By == "" && !c.Offline {
-		c.Controller.By = store.Clone.UserName(ctx)
+		c.Controller.By = store.Clone.UserName()
 	}
 	e := &Engine{Config: c, store: store, root: store.Clone.Root()}
 	if e.dir, err = os.OpenRoot(e.root); err != nil {

@@ -26,11 +26,12 @@ type Clone struct {
 	untrusted bool
 	partial   bool // objects may be missing because the clone was made with a filter
 
+	// These are read on their first use.
+	refList   func() (refList, error)
+	gitConfig func() gitConfig
+
 	symbolicMu   sync.Mutex
 	symbolicRefs map[string]string // targets of the symbolic refs that were read
-
-	branchesMu sync.Mutex
-	branches   map[string]plumbing.Hash // nil until they are listed
 
 	headMu sync.Mutex
 	head   plumbing.Hash // zero until HEAD is resolved
@@ -75,6 +76,8 @@ func openClone(dir string) (*Clone, error) {
 // newClone locates the Git directories and object directories of the worktree at root.
 func newClone(root string) (*Clone, error) {
 	c := &Clone{root: root, gitDir: filepath.Join(root, ".git"), symbolicRefs: map[string]string{}}
+	c.refList = sync.OnceValues(c.readRefList)
+	c.gitConfig = sync.OnceValue(c.readGitConfig)
 	info, err := os.Stat(c.gitDir)
 	if err != nil {
 		return nil, fmt.Errorf("repository %s: %w", root, err)
@@ -151,6 +154,9 @@ func absoluteFrom(base, path string) string {
 
 // remoteURL returns a remote's URL with insteadOf rules applied. Without Git, only the clone's own configuration is read.
 func (c *Clone) remoteURL(ctx context.Context, name string) (string, error) {
+	if url := c.gitConfig().literalURL(name); url != "" {
+		return url, nil
+	}
 	if out, err := c.git(ctx, nil, "remote", "get-url", "--", name); err == nil {
 		if url := strings.TrimSpace(string(out)); url != "" {
 			return url, nil

@@ -100,9 +100,9 @@ func (c *Clone) home() string {
 }
 
 // UserName returns Git's user.name, or "". Without Git, only the clone's own configuration is read.
-func (c *Clone) UserName(ctx context.Context) string {
-	if out, err := c.git(ctx, nil, "config", "--get", "user.name"); err == nil {
-		return strings.TrimSpace(string(out))
+func (c *Clone) UserName() string {
+	if name, ok := c.gitConfig().last("user.name"); ok {
+		return name
 	}
 	return c.settings().Section("user").Option("name")
 }

@@ -2,8 +2,6 @@ package gitstate
 
 import (
 	"context"
-	"errors"
-	"os/exec"
 	"slices"
 	"strings"
 
@@ -56,7 +54,7 @@ func (c *Clone) KnownNames(remoteName string) (branches, tags []string) {
 	return slices.Compact(branches), tags
 }
 
-// symbolic returns the target of a symbolic ref of the clone, or "". The result is cached, because reading it starts a process.
+// symbolic returns the target of a symbolic ref of the clone, or "". The result is cached, because reading it may start a process.
 func (c *Clone) symbolic(name string) string {
 	if c == nil {
 		return ""
@@ -71,19 +69,23 @@ func (c *Clone) symbolic(name string) string {
 	return target
 }
 
+// reftableHead is the target in the file HEAD of a clone that keeps its refs in another format than files.
+const reftableHead = "refs/heads/.invalid"
+
 func (c *Clone) readSymbolic(name string) string {
-	// Only Git reads every ref format. It exits with 1 for a ref that is not symbolic.
-	out, err := c.git(context.Background(), nil, "symbolic-ref", "--quiet", name)
-	exit, exited := errors.AsType[*exec.ExitError](err)
-	notSymbolic := exited && exit.ExitCode() == 1
-	if err == nil || notSymbolic {
-		return strings.TrimSpace(string(out))
+	if list, err := c.refList(); err == nil && !list.ids[name].IsZero() {
+		return list.targets[name]
 	}
+	// The target may be a branch without commits.
 	ref, err := c.refs().Reference(plumbing.ReferenceName(name))
 	if err != nil || ref.Type() != plumbing.SymbolicReference {
 		return ""
 	}
-	return ref.Target().String()
+	if ref.Target() != reftableHead {
+		return ref.Target().String()
+	}
+	out, _ := c.git(context.Background(), nil, "symbolic-ref", "--quiet", name) // fails for a detached HEAD
+	return strings.TrimSpace(string(out))
 }
 
 // refs reads the clone's loose and packed refs without Git.

@@ -1,7 +1,6 @@
 package gitstate
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -37,8 +36,8 @@ func NewExporter(s *Store, origin string) *Exporter {
 
 // Export creates gitDir for a worktree that holds a fresh checkout of the commit. HEAD is detached, and core.worktree names the
 // worktree, which therefore needs no .git of its own.
-func (x *Exporter) Export(ctx context.Context, commit *Snapshot, worktree, gitDir string) error {
-	shared, err := x.sharedFiles(ctx, commit)
+func (x *Exporter) Export(commit *Snapshot, worktree, gitDir string) error {
+	shared, err := x.sharedFiles(commit)
 	if err != nil {
 		return err
 	}
@@ -75,7 +74,7 @@ func (x *Exporter) config(worktree string) string {
 
 // sharedFiles returns the files of a commit's Git directory that do not depend on the worktree, by name. On the first call for a
 // commit, it writes the commit's objects to disk so that Git can read them.
-func (x *Exporter) sharedFiles(ctx context.Context, commit *Snapshot) (map[string]string, error) {
+func (x *Exporter) sharedFiles(commit *Snapshot) (map[string]string, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if files := x.shared[commit.revision]; files != nil {
@@ -84,7 +83,7 @@ func (x *Exporter) sharedFiles(ctx context.Context, commit *Snapshot) (map[strin
 	clone := x.store.Clone
 	objects := x.store.objects
 	if x.refs == nil {
-		refs, err := clone.packedRefs(ctx)
+		refs, err := clone.packedRefs()
 		if err != nil {
 			return nil, fmt.Errorf("list the branches and tags of the clone: %w", err)
 		}
@@ -112,25 +111,18 @@ func (x *Exporter) sharedFiles(ctx context.Context, commit *Snapshot) (map[strin
 }
 
 // packedRefs returns the clone's branches and tags in the format of the file packed-refs.
-func (c *Clone) packedRefs(ctx context.Context) (string, error) {
-	prefixes := []string{headsPrefix, "refs/remotes/", "refs/tags/"}
-	// Only Git reads every ref format.
-	if out, err := c.git(ctx, nil, append([]string{"for-each-ref", "--format=%(objectname) %(refname)"}, prefixes...)...); err == nil {
-		return string(out), nil
-	}
-	refs, err := c.refs().IterReferences()
+func (c *Clone) packedRefs() (string, error) {
+	list, err := c.refList()
 	if err != nil {
 		return "", err
 	}
 	var lines strings.Builder
-	err = refs.ForEach(func(ref *plumbing.Reference) error {
-		wanted := slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(ref.Name().String(), prefix) })
-		if wanted && ref.Type() == plumbing.HashReference {
-			fmt.Fprintln(&lines, ref.Hash(), ref.Name())
+	for _, name := range slices.Sorted(maps.Keys(list.ids)) {
+		if name != "HEAD" {
+			fmt.Fprintln(&lines, list.ids[name], name)
 		}
-		return ctx.Err()
-	})
-	return lines.String(), err
+	}
+	return lines.String(), nil
 }
 
 // flushTree calls flush for a tree and everything below it.

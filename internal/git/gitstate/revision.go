@@ -122,13 +122,20 @@ func (c *Clone) resolve(ctx context.Context, o *objects, revision string) (plumb
 	c.headMu.Lock()
 	defer c.headMu.Unlock()
 	if c.head.IsZero() {
-		id, err := c.revParse(ctx, o, revision)
+		id, err := c.readHead(ctx, o)
 		if err != nil {
 			return plumbing.ZeroHash, err
 		}
 		c.head = id
 	}
 	return c.head, nil
+}
+
+func (c *Clone) readHead(ctx context.Context, o *objects) (plumbing.Hash, error) {
+	if list, err := c.refList(); err == nil && !list.ids["HEAD"].IsZero() {
+		return o.peel(list.ids["HEAD"])
+	}
+	return c.revParse(ctx, o, "HEAD")
 }
 
 // revParse returns the commit that a revision names for "git rev-parse", peeling tags.

@@ -2,7 +2,6 @@ package checkout
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"path"
 	"slices"
@@ -19,7 +18,7 @@ import (
 //
 // A file that a filter converted is an error if the tool is known to need it, and a warning if it may. A conversion that is built into
 // Git, such as that of line endings, is a warning, and only for a file that the tool is known to read.
-func (c *Checkout) checkConverted(ctx context.Context, w worktree) error {
+func (c *Checkout) checkConverted(w worktree) error {
 	attributes := c.index.Attributes()
 	certain := c.certainReads()
 	smudges := map[string]bool{} // by filter: whether the user's clone runs it when it checks files out
@@ -28,7 +27,7 @@ func (c *Checkout) checkConverted(ctx context.Context, w worktree) error {
 		for committed := range c.index.Below(name) {
 			conversion := attributes.Of(committed.Path)
 			if _, asked := smudges[conversion.Filter]; !asked && conversion.Filter != "" {
-				smudges[conversion.Filter] = c.sources.Store.Clone.Smudges(ctx, conversion.Filter)
+				smudges[conversion.Filter] = c.sources.Store.Clone.Smudges(conversion.Filter)
 			}
 			filtered := smudges[conversion.Filter]
 			read := certain.Covers(committed.Path)

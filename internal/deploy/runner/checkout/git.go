@@ -18,7 +18,7 @@ func (c *Checkout) attachGit(ctx context.Context, at driver.GitLink) (detach fun
 		if err != nil {
 			return nil, err
 		}
-		if err := c.sources.Pool.git.Export(ctx, commit, c.Dir(), gitDir); err != nil {
+		if err := c.sources.Pool.git.Export(commit, c.Dir(), gitDir); err != nil {
 			return nil, err
 		}
 		c.exported = true

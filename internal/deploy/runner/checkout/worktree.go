@@ -23,7 +23,7 @@ func (c *Checkout) CheckWorktree(ctx context.Context) error {
 		return nil
 	}
 	w := c.worktree(ctx)
-	return errors.Join(c.checkUntracked(w), c.checkConverted(ctx, w))
+	return errors.Join(c.checkUntracked(w), c.checkConverted(w))
 }
 
 // A worktree is the user's working tree, compared with one checkout.
