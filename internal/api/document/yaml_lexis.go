@@ -2,6 +2,7 @@ package document
 
 import (
 	"bytes"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -11,7 +12,7 @@ import (
 // checkLexis refuses text that the parser accepts but the specification does not: tabs as separators or indentation, the escape \',
 // and a comment directly after a block scalar's header.
 func checkLexis(file string, data []byte, roots []*yaml.Node) error {
-	if bytes.IndexByte(data, '\t') < 0 && !bytes.Contains(data, []byte(`\'`)) && !gluedComment.Match(data) {
+	if bytes.IndexByte(data, '\t') < 0 && !bytes.Contains(data, []byte(`\'`)) && !mayHaveGluedComment(data) {
 		return nil
 	}
 	s := &lexisScan{data: data, lines: lineStarts(data), allowed: make([]bool, len(data)), badEscape: -1, badComment: -1}
@@ -50,6 +51,17 @@ type lexisScan struct {
 
 // gluedComment matches a block scalar's header that is directly followed by a comment.
 var gluedComment = lazyregexp.New(`[|>][-+0-9]*#`)
+
+// mayHaveGluedComment reports whether a "#" follows a character that can end a block scalar's header. It is much faster than searching
+// a whole document for gluedComment.
+func mayHaveGluedComment(data []byte) bool {
+	for i := 1; i < len(data); i++ {
+		if data[i] == '#' && strings.IndexByte("|>-+0123456789", data[i-1]) >= 0 {
+			return true
+		}
+	}
+	return false
+}
 
 // visit marks the scalars of a tree in document order.
 func (s *lexisScan) visit(y *yaml.Node) {
