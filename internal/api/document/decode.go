@@ -43,7 +43,7 @@ func decode(file string, data []byte, lenient bool) (n *Node, err error) {
 	}
 	if FormatOf(file) == JSON {
 		n, err = decodeJSON(file, data, lenient)
-	} else if n, err = decodeYAML(file, data, lenient); err != nil {
+	} else if n, err = recentYAML.decode(file, data, lenient); err != nil {
 		if cause := blameNoBreakSpace(file, data); cause != nil {
 			return nil, cause
 		}

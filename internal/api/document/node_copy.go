@@ -92,6 +92,25 @@ func (n *Node) Compact() *Node {
 	return &c
 }
 
+// clone returns a deep copy of n. Unlike Compact, it keeps the source text of scalars.
+func (n *Node) clone() *Node {
+	c := *n
+	if n.parts == nil {
+		return &c
+	}
+	p := *n.parts
+	p.items = slices.Clone(p.items)
+	p.fields = slices.Clone(p.fields)
+	for i := range p.items {
+		p.items[i] = p.items[i].clone()
+	}
+	for i := range p.fields {
+		p.fields[i].Value = p.fields[i].Value.clone()
+	}
+	c.parts = &p
+	return &c
+}
+
 // PlacedAt returns a copy of n in which all values and keys have one position.
 func (n *Node) PlacedAt(line, column int32) *Node {
 	c := *n
