@@ -14,7 +14,8 @@ import (
 func hiddenFailure(pointer, script string) *driver.Error {
 	interpreter := interpreterOf(script)
 	shell, options := shellOf(interpreter)
-	if shell == "" {
+	stopsAtFailure := len(interpreter) == 0 && !strings.Contains(script, "tee") // it runs with sh -e
+	if shell == "" || stopsAtFailure {
 		return nil
 	}
 	all := statementsOf(script)

@@ -46,8 +46,10 @@ func (c commands) shellWarnings() (warnings []*driver.Error) {
 			warnings = append(warnings, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
 				Detail: "runs with sh, which may not have " + strings.TrimSpace(match[1]), Fix: "start it with the line #!/bin/bash -e"})
 		}
-		hasEffects := command.name == "apply" || command.name == "destroy"
-		if hidden := hiddenFailure(pointer, command.script); hidden != nil && hasEffects {
+		if hasEffects := command.name == "apply" || command.name == "destroy"; !hasEffects {
+			continue
+		}
+		if hidden := hiddenFailure(pointer, command.script); hidden != nil {
 			warnings = append(warnings, hidden)
 		}
 	}
