@@ -3,13 +3,14 @@ package reporttest
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // internalTerm matches the terms of gitopsctr that a page must not use. Its reader needs only these: Unit, environment, service, release,
 // promotion, hold, blocked, reviewed plan, stage and drift.
-var internalTerm = regexp.MustCompile(`(?i)\b(?:` + strings.Join([]string{
+var internalTerm = lazyregexp.New(`(?i)\b(?:` + strings.Join([]string{
 	`converg\w+`, `reconcil\w+`, `(?:re)?appl(?:y|ies|ied|ying)`, `teardowns?`, `(?:tears?|tearing|tore|torn)(?: it| them)? down`,
 	`desired`, `observ\w+`, `specifications?`, `receipts?`, `artifacts?`, `(?:un)?publi(?:sh|cat)\w*`, `(?:un)?clean`, `uids?`, `lease[ds]?`,
 	`candidates?`, `partitions?`, `materiali[sz]\w+`, `evidence`, `change gates?`, `gated`, `drivers?`, `producers?`, `consumers?`, `upstream`,
@@ -17,20 +18,20 @@ var internalTerm = regexp.MustCompile(`(?i)\b(?:` + strings.Join([]string{
 }, "|") + `)\b`)
 
 // notProse matches the parts of a page that may have any word. The first group of each pattern stays.
-var notProse = []*regexp.Regexp{
+var notProse = []*lazyregexp.Regexp{
 	// a quotation below a notice
-	regexp.MustCompile(`(?m)^  > .*`),
+	lazyregexp.New(`(?m)^  > .*`),
 	documentFinding,
 	// an error with nothing below it, which may be the text of a tool
-	regexp.MustCompile(`(?m)^(?:- \*\*Error:\*\* .*\n)+(\n|-|\z)`),
-	regexp.MustCompile("<!--.*?-->|<code>.*?</code>|``+ .*? ``+|``.*?``|`[^`\n]*`"),
-	regexp.MustCompile(`\[[^\]\n]*\]\([^)\s]*\)|<https?://\S+>`),
+	lazyregexp.New(`(?m)^(?:- \*\*Error:\*\* .*\n)+(\n|-|\z)`),
+	lazyregexp.New("<!--.*?-->|<code>.*?</code>|``+ .*? ``+|``.*?``|`[^`\n]*`"),
+	lazyregexp.New(`\[[^\]\n]*\]\([^)\s]*\)|<https?://\S+>`),
 	// Terraform's own phrase
-	regexp.MustCompile(`known after apply`),
+	lazyregexp.New(`known after apply`),
 	// the message of a tool or a check, in the row of its Unit
-	regexp.MustCompile(`(?m)(\| \*\*(?:fail|fails|failed|blocked|be blocked)\*\* \|).*`),
+	lazyregexp.New(`(?m)(\| \*\*(?:fail|fails|failed|blocked|be blocked)\*\* \|).*`),
 	// the reason that a user gave for a hold or a rollback
-	regexp.MustCompile(`(?m)(^Reason:| on \d+ [A-Z]\w+:)[^|\n]*`),
+	lazyregexp.New(`(?m)(^Reason:| on \d+ [A-Z]\w+:)[^|\n]*`),
 }
 
 // CheckVocabulary returns an error for each internal term that the reader of a page sees. It ignores code, links, folded parts, and the
