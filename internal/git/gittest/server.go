@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/object"
 	"github.com/go-git/go-git/v5/storage/memory"
 )
 
@@ -90,15 +89,11 @@ func (s *Server) Drop(revision string) {
 func (s *Server) Export(revision, dir string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	commit, err := object.GetCommit(s.objects, plumbing.NewHash(revision))
-	if err != nil {
+	objects := newObjectSet(s.read)
+	if _, err := objects.addCommit(plumbing.NewHash(revision)); err != nil {
 		return err
 	}
-	ids := map[plumbing.Hash]bool{commit.Hash: true}
-	if err := s.addTree(ids, commit.TreeHash); err != nil {
-		return err
-	}
-	for id := range ids {
+	for id := range objects.ids {
 		if _, err := os.Stat(loosePath(dir, id)); err == nil {
 			continue
 		}

@@ -2,8 +2,6 @@ package gittest
 
 import (
 	"bytes"
-	"compress/zlib"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -12,14 +10,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/filemode"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	"github.com/go-git/go-git/v5/plumbing/format/pktline"
-	"github.com/go-git/go-git/v5/plumbing/hash"
-	"github.com/go-git/go-git/v5/plumbing/object"
 )
 
 // ServeHTTP implements the smart HTTP protocol, at any path.
@@ -109,128 +103,46 @@ func (s *Server) receive(out *packets, body io.Reader) error {
 
 // upload sends the wanted commits down to the requested depth. It ignores what the client already has.
 func (s *Server) upload(out *packets, body io.Reader) (err error) {
-	var level []plumbing.Hash
+	var wants []plumbing.Hash
 	depth := 0
 	for lines := pktline.NewScanner(body); lines.Scan(); {
 		switch f := strings.Fields(string(lines.Bytes())); {
 		case len(f) < 2:
 		case f[0] == "want":
-			level = append(level, plumbing.NewHash(f[1]))
+			wants = append(wants, plumbing.NewHash(f[1]))
 		case f[0] == "deepen":
 			if depth, err = strconv.Atoi(f[1]); err != nil {
 				return err
 			}
 		}
 	}
-	send := map[plumbing.Hash]bool{}
-	for n := 1; len(level) > 0; n++ {
-		var parents []plumbing.Hash
-		for _, id := range level {
-			if send[id] {
-				continue
-			}
-			commit, err := object.GetCommit(s.objects, id)
-			if errors.Is(err, plumbing.ErrObjectNotFound) {
-				out.Reset()
-				out.line("ERR upload-pack: not our ref " + id.String())
-				return nil
-			}
-			if err != nil {
-				return err
-			}
-			send[id] = true
-			if err := s.addTree(send, commit.TreeHash); err != nil {
-				return err
-			}
-			if n == depth {
-				out.line("shallow " + id.String())
-			} else {
-				parents = append(parents, commit.ParentHashes...)
-			}
-		}
-		level = parents
+	send := newObjectSet(s.read)
+	boundary, err := send.addHistory(wants, depth)
+	if missing, ok := errors.AsType[missingCommitError](err); ok {
+		out.line("ERR upload-pack: not our ref " + missing.id.String())
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	for _, id := range boundary {
+		out.line("shallow " + id.String())
 	}
 	if depth > 0 {
 		out.flush()
 	}
 	out.line("NAK")
-	return s.writePack(&out.Buffer, send)
+	return writePack(&out.Buffer, send.ids, s.packEntry)
 }
 
-func (s *Server) addTree(send map[plumbing.Hash]bool, id plumbing.Hash) error {
-	if send[id] {
-		return nil
-	}
-	send[id] = true
-	tree, err := object.GetTree(s.objects, id)
-	if err != nil {
-		return err
-	}
-	for _, entry := range tree.Entries {
-		if entry.Mode == filemode.Submodule {
-			continue
-		}
-		if entry.Mode.IsFile() {
-			send[entry.Hash] = true
-		} else if err := s.addTree(send, entry.Hash); err != nil {
-			return err
-		}
-	}
-	return nil
+func (s *Server) read(id plumbing.Hash) (plumbing.EncodedObject, error) {
+	return s.objects.EncodedObject(plumbing.AnyObject, id)
 }
 
-// writePack encodes each object once, however often it is fetched.
-func (s *Server) writePack(out *bytes.Buffer, ids map[plumbing.Hash]bool) error {
-	var entries []byte
-	var count uint32
-	for id := range ids {
-		if s.packed[id] == nil {
-			if err := s.pack(id); err != nil {
-				return err
-			}
-		}
-		entries = append(entries, s.packed[id]...)
-		count++
+// packEntry encodes each object once, however often it is fetched.
+func (s *Server) packEntry(id plumbing.Hash) (entry []byte, err error) {
+	if s.packed[id] == nil {
+		s.packed[id], err = objectReader(s.read).packEntry(id)
 	}
-	pack := append(binary.BigEndian.AppendUint32([]byte("PACK\x00\x00\x00\x02"), count), entries...)
-	sum := hash.New(hash.CryptoType)
-	_, err := sum.Write(pack)
-	out.Write(sum.Sum(pack))
-	return err
-}
-
-func (s *Server) pack(id plumbing.Hash) error {
-	o, err := s.objects.EncodedObject(plumbing.AnyObject, id)
-	if err != nil {
-		return err
-	}
-	var entry bytes.Buffer
-	next := byte(o.Type()&7)<<4 | byte(o.Size()&15)
-	for size := o.Size() >> 4; size > 0; size >>= 7 {
-		entry.WriteByte(next | 0x80)
-		next = byte(size & 0x7f)
-	}
-	entry.WriteByte(next)
-	err = deflate(&entry, "", o)
-	s.packed[id] = entry.Bytes()
-	return err
-}
-
-// deflaters are reused, because each allocates about a megabyte.
-var deflaters = sync.Pool{New: func() any {
-	w, _ := zlib.NewWriterLevel(nil, zlib.NoCompression) // the level is valid
-	return w
-}}
-
-// deflate writes a header and an object's content as one zlib stream.
-func deflate(out io.Writer, header string, o plumbing.EncodedObject) error {
-	content, err := o.Reader()
-	if err != nil {
-		return err
-	}
-	w, _ := deflaters.Get().(*zlib.Writer)
-	defer deflaters.Put(w)
-	w.Reset(out)
-	_, err = io.Copy(w, io.MultiReader(strings.NewReader(header), content))
-	return errors.Join(err, w.Close(), content.Close())
+	return s.packed[id], err
 }

@@ -9,21 +9,22 @@ import (
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/object"
 	"github.com/go-git/go-git/v5/plumbing/protocol/packp"
 	"github.com/go-git/go-git/v5/plumbing/transport"
 	"github.com/go-git/go-git/v5/plumbing/transport/file"
 )
 
-// InstallShortcut makes this process list the branches of a local repository, and push to it, without starting Git. Git needs four
-// processes for a push, and those are the largest cost of a test that deploys. Call it before the first request.
+// InstallShortcut makes this process list the refs of a local repository, download from it and push to it, without starting Git. Git
+// needs two to four processes for each, and those are the largest cost of a test that deploys. Call it before the first request.
 //
-// The shortcut serves only successful requests to a repository that is configured as [InitBare] left it, and has no hooks or tags.
-// Git serves all other requests and all downloads, so every refusal and every pack is Git's own.
+// The shortcut serves only successful requests to a repository that is configured as [InitBare] left it, and has no hooks.
+// Git serves all other requests, so every refusal is Git's own.
 func InstallShortcut() { file.DefaultClient = shortcut{git: file.DefaultClient} }
 
-// The capabilities of Git that the program uses.
+// The capabilities of Git that the program uses. A download has no side band, which would carry nothing but the pack.
 const (
-	fetchCapabilities = "multi_ack multi_ack_detailed side-band-64k ofs-delta shallow no-progress allow-reachable-sha1-in-want"
+	fetchCapabilities = "multi_ack multi_ack_detailed ofs-delta shallow no-progress allow-reachable-sha1-in-want"
 	pushCapabilities  = "report-status delete-refs side-band-64k atomic ofs-delta"
 )
 
@@ -64,6 +65,9 @@ func (s *shortcutSession) AdvertisedReferencesContext(context.Context) (*packp.A
 }
 
 func (s *shortcutSession) UploadPack(ctx context.Context, request *packp.UploadPackRequest) (*packp.UploadPackResponse, error) {
+	if pack, err := downloadFromDirectory(s.at.Path, request); err == nil {
+		return packp.NewUploadPackResponseWithPackfile(request, pack), nil
+	}
 	native, err := s.git.NewUploadPackSession(s.at, nil)
 	if err != nil {
 		return nil, err
@@ -103,12 +107,17 @@ func advertiseDirectory(dir, capabilities string) (*packp.AdvRefs, error) {
 			return err
 		}
 		id := readLine(dir, name)
-		isBranch := strings.HasPrefix(name, "refs/heads/") && !strings.HasSuffix(name, lockSuffix)
-		if !isBranch || !plumbing.IsHash(id) {
+		if strings.HasSuffix(name, lockSuffix) || !plumbing.IsHash(id) {
 			return errNeedsGit
 		}
 		refs.References[name] = plumbing.NewHash(id)
-		return nil
+		switch ref := plumbing.ReferenceName(name); {
+		case ref.IsBranch():
+			return nil
+		case ref.IsTag():
+			return peel(dir, refs, name)
+		}
+		return errNeedsGit
 	})
 	if err != nil {
 		return nil, err
@@ -120,6 +129,22 @@ func advertiseDirectory(dir, capabilities string) (*packp.AdvRefs, error) {
 	}
 	refs.Head = &head
 	return refs, refs.Capabilities.Decode([]byte(capabilities + " symref=HEAD:" + defaultBranch))
+}
+
+// peel adds the commit of an annotated tag to an advertisement.
+func peel(dir string, refs *packp.AdvRefs, name string) error {
+	for id := refs.References[name]; ; {
+		o, err := readLoose(loosePath(dir, id))
+		if err != nil || o.Type() != plumbing.TagObject {
+			return err
+		}
+		var tag object.Tag
+		if err := tag.Decode(o); err != nil {
+			return err
+		}
+		id = tag.Target
+		refs.Peeled[name] = id
+	}
 }
 
 // isPlain reports whether a repository has the settings of [InitBare], no hooks and no packed refs.
