@@ -134,7 +134,7 @@ func advertiseDirectory(dir, capabilities string) (*packp.AdvRefs, error) {
 // peel adds the commit of an annotated tag to an advertisement.
 func peel(dir string, refs *packp.AdvRefs, name string) error {
 	for id := refs.References[name]; ; {
-		o, err := readLoose(loosePath(dir, id))
+		o, err := looseObjects(dir)(id)
 		if err != nil || o.Type() != plumbing.TagObject {
 			return err
 		}

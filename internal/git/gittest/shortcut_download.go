@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/objfile"
@@ -46,14 +47,27 @@ func hasOnlyLooseObjects(dir string) bool {
 	return len(packs) == 0 && readLine(dir, "objects/info/alternates") == "" && readLine(dir, "shallow") == ""
 }
 
-// looseObjects reads the loose objects of a repository, each once.
+// decoded caches loose objects by ID. A command downloads several times, and names the same known trees each time.
+var decoded sync.Map
+
+// looseObjects reads the loose objects of a repository.
 func looseObjects(dir string) objectReader {
-	read := map[plumbing.Hash]plumbing.EncodedObject{}
-	return func(id plumbing.Hash) (_ plumbing.EncodedObject, err error) {
-		if read[id] == nil {
-			read[id], err = readLoose(loosePath(dir, id))
+	return func(id plumbing.Hash) (plumbing.EncodedObject, error) {
+		path := loosePath(dir, id)
+		if _, err := os.Stat(path); err != nil {
+			return nil, err
 		}
-		return read[id], err
+		cached, _ := decoded.Load(id)
+		if o, ok := cached.(plumbing.EncodedObject); ok {
+			return o, nil
+		}
+		o, err := readLoose(path)
+		if err != nil {
+			return nil, err
+		}
+		_ = o.Hash() // computed here, so that concurrent readers do not race on it
+		decoded.Store(id, o)
+		return o, nil
 	}
 }
 
