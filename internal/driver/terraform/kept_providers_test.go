@@ -3,7 +3,6 @@ package terraform_test
 import (
 	"archive/zip"
 	"bytes"
-	"crypto/sha256"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -41,22 +40,13 @@ func newNetworkMirror(t *testing.T) *networkMirror {
 	if runtime.GOOS != "linux" {
 		hosttest.Missing(t, "only on Linux does SSL_CERT_FILE make the tool trust the mirror")
 	}
-	const provider = "registry.terraform.io/hashicorp/null"
-	packages, _ := filepath.Glob(filepath.Join(providerMirror(t), provider, "*", "*"))
-	if len(packages) == 0 {
-		t.Fatal("the mirror has no null provider")
-	}
-	var archive bytes.Buffer
-	w := zip.NewWriter(&archive)
-	hash, err := dirhash.HashDir(packages[0], "", dirhash.Hash1)
-	if err := errors.Join(err, w.AddFS(os.DirFS(packages[0])), w.Close()); err != nil {
+	null := newNullPackage(t)
+	hash, err := dirhash.HashZip(filepath.Join(newFixture(t, map[string]string{"null.zip": string(null.archive)}).Module, "null.zip"), dirhash.Hash1)
+	if err != nil {
 		t.Fatal(err)
 	}
-	version, platform := filepath.Base(filepath.Dir(packages[0])), filepath.Base(packages[0])
-	lock := func(more string) string {
-		return fmt.Sprintf("provider %q {\n  version = %q\n  hashes = [%s\"zh:%x\"]\n}\n", provider, version, more, sha256.Sum256(archive.Bytes()))
-	}
-	m := &networkMirror{size: int64(archive.Len()), lock: lock(`"` + hash + `", `), foreignLock: lock(`"h1:` + strings.Repeat("A", 43) + `=", `)}
+	version, platform := null.version, null.platform
+	m := &networkMirror{size: int64(len(null.archive)), lock: null.lockFile(hash), foreignLock: null.lockFile("h1:" + strings.Repeat("A", 43) + "=")}
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		switch path.Base(r.URL.Path) {
@@ -67,7 +57,7 @@ func newNetworkMirror(t *testing.T) *networkMirror {
 		default:
 			if r.Method == http.MethodGet { // the tool also sends HEAD
 				m.sent.Add(m.size)
-				_, _ = w.Write(archive.Bytes())
+				_, _ = w.Write(null.archive)
 			}
 		}
 	}))

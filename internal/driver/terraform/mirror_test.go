@@ -38,22 +38,57 @@ func requireProvider(name string) string {
 	return fmt.Sprintf("terraform {\n  required_providers {\n    %s = { source = \"registry.terraform.io/hashicorp/%[1]s\" }\n  }\n}\n", name)
 }
 
+const nullProvider = "registry.terraform.io/hashicorp/null"
+
+// A nullPackage is a release of the null provider. Its program is a script that becomes the real provider, because packing, copying and
+// hashing that would be most of a test's time.
+type nullPackage struct {
+	version, platform string
+	archive           []byte
+}
+
+// paddingSize makes a download last long enough for the driver, which polls for the archive.
+const paddingSize = 6 << 20
+
+func newNullPackage(t *testing.T) nullPackage {
+	t.Helper()
+	program := onlyFile(t, providerMirror(t), nullProvider, "*", "*", "terraform-provider-*")
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	add := func(name string, content []byte) error {
+		header := &zip.FileHeader{Name: name, Method: zip.Store}
+		header.SetMode(0o755)
+		file, err := w.CreateHeader(header)
+		if err == nil {
+			_, err = file.Write(content)
+		}
+		return err
+	}
+	script := fmt.Appendf(nil, "#!/bin/sh\nexec %q\n", program)
+	if err := errors.Join(add(filepath.Base(program), script), add("padding", make([]byte, paddingSize)), w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Dir(program)
+	return nullPackage{version: filepath.Base(filepath.Dir(dir)), platform: filepath.Base(dir), archive: archive.Bytes()}
+}
+
+// lockFile returns a lock file with the archive's checksum, and that of some unpacked files unless it is "".
+func (p nullPackage) lockFile(unpacked string) string {
+	hashes := fmt.Sprintf(`"zh:%x"`, sha256.Sum256(p.archive))
+	if unpacked != "" {
+		hashes = `"` + unpacked + `", ` + hashes
+	}
+	return fmt.Sprintf("provider %q {\n  version = %q\n  hashes = [%s]\n}\n", nullProvider, p.version, hashes)
+}
+
 // A lock file from another platform has the archive's checksum, but none for the unpacked package.
 func TestCachedProviderIsNeverRewritten(t *testing.T) {
 	t.Parallel()
-	const provider = "registry.terraform.io/hashicorp/null"
-	packages, _ := filepath.Glob(filepath.Join(providerMirror(t), provider, "*", "*"))
-	if len(packages) == 0 {
-		t.Fatal("the mirror has no null provider")
-	}
-	var archive bytes.Buffer
-	w := zip.NewWriter(&archive)
-	if err := errors.Join(w.AddFS(os.DirFS(packages[0])), w.Close()); err != nil {
-		t.Fatal(err)
-	}
-	version, platform := filepath.Base(filepath.Dir(packages[0])), filepath.Base(packages[0])
-	mirror := newFixture(t, map[string]string{fmt.Sprintf("%s/terraform-provider-null_%s_%s.zip", provider, version, platform): archive.String()})
-	foreign := fmt.Sprintf("provider %q {\n  version = %q\n  hashes = [\"zh:%x\"]\n}\n", provider, version, sha256.Sum256(archive.Bytes()))
+	null := newNullPackage(t)
+	mirror := newFixture(t, map[string]string{
+		fmt.Sprintf("%s/terraform-provider-null_%s_%s.zip", nullProvider, null.version, null.platform): string(null.archive),
+	})
+	foreign := null.lockFile("")
 
 	withEachTool(t, func(t *testing.T, tool string) {
 		cache := t.TempDir()
@@ -66,7 +101,7 @@ func TestCachedProviderIsNeverRewritten(t *testing.T) {
 			if _, err := d.Plan(t.Context(), f.with(plainSpec)); err != nil {
 				t.Fatalf("Unit %d: %v", i, err)
 			}
-			programs, _ := filepath.Glob(filepath.Join(cache, provider, version, platform, "terraform-provider-*"))
+			programs, _ := filepath.Glob(filepath.Join(cache, nullProvider, null.version, null.platform, "terraform-provider-*"))
 			if len(programs) != 1 {
 				t.Fatalf("want one cached program, got %q", programs)
 			}
