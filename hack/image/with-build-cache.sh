@@ -31,7 +31,8 @@ if [ "$(docker image inspect --format '{{.Comment}}' "$BUILD_IMAGE" 2>/dev/null)
     remove_earlier_builds
     container=$(docker create "$go_image" true)
     trap 'docker rm "$container" >/dev/null' EXIT
-    cache_files | tar -C "$cache" -c -T - | docker cp - "$container:/opt"
+    # Go updates the time of an entry that is an hour old, which would copy it into another layer.
+    cache_files | tar -C "$cache" -c --mtime=now -T - | docker cp - "$container:/opt"
     # The directory and the flags of a package are part of its key in the cache.
     docker commit --message "$content" --change "LABEL $label=$content" \
         --change 'ENV GOCACHE=/opt' --change "ENV GOMODCACHE=$(go env GOMODCACHE)" \
