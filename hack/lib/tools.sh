@@ -56,9 +56,9 @@ export GOGC=${GOGC:-400} GOMEMLIMIT=${GOMEMLIMIT:-2GiB}
 
 tools_dir=${XDG_CACHE_HOME:-$HOME/.cache}/gitopsctr/tools
 
-# compile_tests FLAG… PACKAGE…: fills the build cache for go test, without linking.
+# compile_tests FLAG… PACKAGE…: fills the build cache for go test, without linking. The compiler then rarely collects garbage.
 compile_tests() {
-    go list -export -deps -test "$@" >/dev/null
+    GOGC=1600 go list -export -deps -test "$@" >/dev/null
 }
 
 as_root() {
