@@ -32,6 +32,7 @@ lists the create unit command of each.
 Environments come from directories, var files, backend files, workspaces,
 atlantis.yaml and the variable with which Terragrunt selects a state. A root
 that reads another root's state with terraform_remote_state depends on it.
+If the Project has Environments, --environments limits those that are added.
 If nothing names other environments, those of --promote-from are created.
 If nothing names any, a first init with --kube-context takes them from the names
 of overlays and values files, unless they would deploy the same objects.

@@ -16,10 +16,13 @@ func (v *validation) checkCoverage(selected []string, isAdded func(file string) 
 	if v.problems.errors > 0 { // an invalid document may be the one that covers a directory
 		return
 	}
-	c := adopt.Coverage{Project: v.project.Project, IsAdded: isAdded}
 	names, _ := environment.Names(v.tree, v.project) // reported where the environments are listed
+	c := adopt.Coverage{Project: v.project.Project, Environments: names, IsAdded: isAdded}
 	for _, env := range names {
 		g := v.graphOf(env)
+		if slices.ContainsFunc(g.stacks, func(stack string) bool { return g.unexpanded[stack] }) {
+			c.Unexpanded = append(c.Unexpanded, env)
+		}
 		inventory := Inventory{&resource.Environment{Name: env}, g.units, g.dependsOn}
 		value := document.NewMap()
 		if loaded, _, err := environment.Load(v.tree, v.project, env); err == nil { // reported where the environment is checked

@@ -97,34 +97,45 @@ type adoption struct {
 // Propose finds the root modules of a tree and returns their Units. An unusable answer is an *answerflag.Error. A problem with a single
 // root is a note, never an error.
 func Propose(tree config.Tree, o Options) (Proposal, error) {
-	a, err := discover(tree, o)
+	a, err := adopt(tree, o)
 	if err != nil {
 		return Proposal{}, err
+	}
+	return a.proposal(), nil
+}
+
+// adopt finds the instances of a tree, and configures or skips each of them.
+func adopt(tree config.Tree, o Options) (*adoption, error) {
+	allowed := o.allowedEnvironments()
+	a, err := discover(tree, o)
+	if err != nil {
+		return nil, err
 	}
 	if implied, ok := a.impliedOptions(); ok { // the names of environments affect which files and directories belong to one
 		o = implied
 		if a, err = discover(tree, o); err != nil {
-			return Proposal{}, err
+			return nil, err
 		}
 	}
 	tools := newToolChooser(a.repository, a.jobFiles(), a.Workflow)
 	checker := answerChecker{instanceSet: a.instanceSet, answers: o.Answers, environment: o.Environment, applications: o.Applications}
 	if err := checker.checkAnswers(); err != nil {
-		return Proposal{}, err
+		return nil, err
 	}
 	a.nameInstances()
+	a.leaveOutEnvironments(allowed)
 	a.setSelectorValues()
 	a.readTerragrunt()
 
 	// Give each instance its state, variables and tool. Only then can the instances be compared with each other.
 	for _, in := range a.instances {
 		if err := a.configure(in); err != nil {
-			return Proposal{}, err
+			return nil, err
 		}
 		tools.choose(in)
 	}
 	if err := a.markDeployed(); err != nil {
-		return Proposal{}, err
+		return nil, err
 	}
 	a.skipSharedStates()
 	newLinker(a.instanceSet, o.Answers.RemoteStates).linkInstances()
@@ -133,18 +144,25 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	a.reportUnstoredExclusions()
 	a.reportJobVariables()
 	a.reportJobBackends()
-	return a.proposal(), nil
+	a.skipUnusable()
+	return a, nil
 }
 
 // discover finds the roots of a tree, and the instances of each root.
 func discover(tree config.Tree, o Options) (*adoption, error) {
-	a := &adoption{Options: o, rootFinder: newRootFinder(tree, o.Answers.Exclude, o.Unmanaged)}
-	a.applicationPaths = o.Applications.Paths
-	a.assignments = broadestFirst(o.Answers.Environments)
-	a.environmentNames = environmentNames{declared: o.Answers.declaredEnvironments(), fallback: o.Environment}
-	if err := a.findRoots(); err != nil {
+	roots := newRootFinder(tree, o.Answers.Exclude, o.Unmanaged)
+	roots.applicationPaths = o.Applications.Paths
+	roots.assignments = broadestFirst(o.Answers.Environments)
+	if err := roots.findRoots(); err != nil {
 		return nil, err
 	}
+	return newAdoption(roots, o), nil
+}
+
+// newAdoption finds the instances of the roots that a finder has found.
+func newAdoption(roots *rootFinder, o Options) *adoption {
+	a := &adoption{Options: o, rootFinder: roots}
+	a.environmentNames = environmentNames{declared: o.Answers.declaredEnvironments(), fallback: o.Environment}
 	fileAssigner{a.rootFinder, a.environmentNames}.assignFiles()
 	a.readAtlantis()
 	a.findEnvironmentDirs()
@@ -152,21 +170,24 @@ func discover(tree config.Tree, o Options) (*adoption, error) {
 	a.targetUnscopedAnswers()
 	finder := instanceFinder{environmentNames: a.environmentNames, answers: o.Answers, existing: o.Existing}
 	a.instanceSet = finder.instancesOfAll(a.roots)
-	return a, nil
+	return a
 }
 
-// proposal collects the Units and the notes. It first skips the instances whose document would be invalid, and all instances that
-// depend on a skipped one.
-func (a *adoption) proposal() Proposal {
+// skipUnusable skips the instances whose document would be invalid, and all instances that depend on a skipped one.
+func (a *adoption) skipUnusable() {
 	for _, in := range a.instances {
 		if _, err := scaffold.Text(in.unit(), "unit.yaml"); err != nil {
 			in.skip("skipped, because its document would be invalid: "+err.Error(), in.home)
 		}
 	}
 	a.skipDependents()
+}
+
+// proposal collects the Units and the notes.
+func (a *adoption) proposal() Proposal {
 	a.reportUnusedFiles()
 	var p Proposal
-	for _, in := range a.instances {
+	for _, in := range filter(a.instances, func(in *instance) bool { return !in.leftOut }) {
 		if in.skipped() {
 			p.Skipped++
 			a.notes.Merge(in.questions)

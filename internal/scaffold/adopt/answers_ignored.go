@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -18,6 +19,8 @@ const (
 		"To override those of a Terraform root, pass --backend-config ROOT:VALUE"
 	noteNoSuchEnvironment = "no Unit is in this environment, because no directory, file or workspace has its name. " +
 		"Assign roots with --environments ROOT:NAMES"
+	noteUnassignedFile = "has the name of an environment that got no Unit, because its root's directory, backend files or workspaces say otherwise, " +
+		"or no root uses the file. Assign the root with --environments ROOT:NAMES"
 )
 
 func noteKept(flag string) string {
@@ -48,10 +51,22 @@ func (a *adoption) reportIgnoredAnswers() {
 	}
 	for _, name := range append(a.Answers.declaredEnvironments(), a.Answers.Environment) {
 		isForApplications := a.Applications.Found && (a.Applications.Answered || slices.Contains(a.Answers.Promoting, name))
-		if name != "" && !isForApplications && !a.hasInstanceIn(name) {
+		if name == "" || isForApplications || a.hasInstanceIn(name) || slices.Contains(a.Environments, name) {
+			continue
+		}
+		if files := a.filesNamedAfter(name); len(files) > 0 {
+			a.notes.Add(noteUnassignedFile, files...)
+		} else {
 			a.notes.Add(noteNoSuchEnvironment, name)
 		}
 	}
+}
+
+// filesNamedAfter returns the var files and backend files that have the name of an environment in their paths.
+func (a *adoption) filesNamedAfter(environment string) []string {
+	return filter(a.valueFiles, func(file string) bool {
+		return strings.Contains("-"+strings.Join(pathElements(file), "-")+"-", "-"+environment+"-")
+	})
 }
 
 // reportUnstoredExclusions notes the patterns of --exclude that an existing Project lacks. Only a new Project gets them, because init

@@ -31,3 +31,16 @@ func TestExclusionsThatTheProjectLacks(t *testing.T) {
 		}
 	}
 }
+
+func TestEnvironmentThatOnlyFilesName(t *testing.T) {
+	t.Parallel()
+	repository := treeOf(files{"test/app/main.tf": s3("a") + sized, "test/app/production.tfvars": "size = 2\n"})
+	p := propose(t, repository, Answers{Environments: list("production")})
+	if want := "test/app/production.tfvars: " + noteUnassignedFile; !hasNote(p, want) || hasNote(p, "production: "+noteNoSuchEnvironment) {
+		t.Errorf("want the note %q, got %v", want, p.Notes)
+	}
+	p = propose(t, repository, Answers{Environments: list("production", "test/app:production")})
+	if len(p.Units) != 1 || !cmp.Equal(p.Units[0].VarFiles, list("production.tfvars")) {
+		t.Errorf("want a Unit with that file after following the note, got %+v and %v", p.Units, p.Notes)
+	}
+}

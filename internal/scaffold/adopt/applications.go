@@ -41,7 +41,7 @@ func (a *adoption) emptyEnvironments(used, assumed []string) []string {
 	}
 	if a.Applications.Found && a.Applications.Answered { // their Units do not wait for the questions about the roots
 		names = append(names, a.declared...)
-		for _, in := range filter(a.instances, func(in *instance) bool { return len(in.label) > 0 }) {
+		for _, in := range filter(a.instances, func(in *instance) bool { return len(in.label) > 0 && !in.leftOut }) {
 			names = append(names, in.environment)
 		}
 		if len(names)+len(used) == 0 {

@@ -16,6 +16,8 @@ import (
 type Coverage struct {
 	Tree    driver.Tree
 	Project *resource.Project
+	// Environments are the names of all environments. Those in Unexpanded have a Stack whose Units are not known.
+	Environments, Unexpanded []string
 	// Units are the Units of all environments.
 	Units []CoveredUnit
 	// Specs are the specs of further Units, such as those in a StackTemplate that no Stack uses yet.
@@ -51,11 +53,11 @@ func (c Coverage) Adopted() bool {
 // maxRootsShown limits the directories that one warning names.
 const maxRootsShown = 10
 
-// Gaps returns warnings about the roots that have no Unit. It also warns about each Unit of the given environments that lacks a
-// Terragrunt dependency, reads another Unit's state without a reference to it, or is excluded by Terragrunt.
+// Gaps returns warnings about the roots that have no Unit, or none in one of the given environments. It also warns about each Unit of those
+// that lacks a Terragrunt dependency, reads another Unit's state without a reference to it, or is excluded by Terragrunt.
 func (c Coverage) Gaps(environments []string) (gaps []*document.Error) {
 	finder := newRootFinder(c.Tree, nil, c.Project.Unmanaged)
-	gaps = c.rootGaps(c.rootsWithoutUnit(finder))
+	gaps = c.rootGaps("no Unit", c.rootsWithoutUnit(finder))
 	byDir := map[string][]CoveredUnit{}
 	for _, u := range c.Units {
 		dir := c.dirOf(u.Unit.Spec)
@@ -66,23 +68,30 @@ func (c Coverage) Gaps(environments []string) (gaps []*document.Error) {
 			gaps = append(gaps, u.terragruntGaps(finder, c.dirOf(u.Unit.Spec), byDir)...)
 		}
 	}
-	return append(gaps, c.remoteStateGaps(finder.repository, environments)...)
+	return slices.Concat(gaps, c.remoteStateGaps(finder.repository, environments), c.environmentGaps(finder, byDir, environments))
 }
 
-// rootGaps returns the warnings about roots without a Unit. A root that is not merged yet gets one on its own file, which the pull request
-// shows. The others share one on the Project.
-func (c Coverage) rootGaps(dirs []string) (gaps []*document.Error) {
+// An uncovered is a root that lacks a Unit, with the files that call for one.
+type uncovered struct {
+	dir   string
+	files []string
+}
+
+// rootGaps returns the warnings about some roots, which begin with subject. A root with a file that is not merged yet gets one on that
+// file, which the pull request shows. The others share one on the Project.
+func (c Coverage) rootGaps(subject string, roots []uncovered) (gaps []*document.Error) {
 	warn := func(file string, line, column int32, dirs ...string) {
 		gaps = append(gaps, &document.Error{File: file, Line: line, Column: column,
-			Message: "no Unit deploys the Terraform configuration in " + wording.Some(dirs, maxRootsShown),
-			Fix:     "run gitopsctr init to add the Units, or list directories that are left out on purpose in the Project's spec.unmanaged"})
+			Message: subject + " deploys the Terraform configuration in " + wording.Some(dirs, maxRootsShown),
+			Fix:     "run " + c.initCommand() + " to add the Units, or list directories that are left out on purpose in the Project's spec.unmanaged"})
 	}
+	isAdded := func(file string) bool { return c.IsAdded != nil && c.IsAdded(file) }
 	var merged []string
-	for _, dir := range dirs {
-		if file := c.addedFileIn(dir); file != "" {
-			warn(file, 1, 1, dir)
+	for _, r := range roots {
+		if i := slices.IndexFunc(r.files, isAdded); i >= 0 {
+			warn(r.files[i], 1, 1, r.dir)
 		} else {
-			merged = append(merged, dir)
+			merged = append(merged, r.dir)
 		}
 	}
 	if len(merged) > 0 {
@@ -92,19 +101,15 @@ func (c Coverage) rootGaps(dirs []string) (gaps []*document.Error) {
 	return gaps
 }
 
-// addedFileIn returns the first configuration file of a root that is not merged yet, or "".
-func (c Coverage) addedFileIn(dir string) string {
-	if c.IsAdded == nil {
-		return ""
-	}
+// configurationIn returns the configuration files of a root.
+func (c Coverage) configurationIn(dir string) (files []string) {
 	entries, _ := c.Tree.ReadDir(dir) // a Terragrunt stack generates the directories of its units
 	for _, entry := range entries {
-		isConfiguration := slices.Contains([]string{".tf", ".tofu"}, extensionOf(entry.Name())) || terragrunt.IsConfigFile(entry.Name())
-		if file := path.Join(dir, entry.Name()); isConfiguration && c.IsAdded(file) {
-			return file
+		if slices.Contains([]string{".tf", ".tofu"}, extensionOf(entry.Name())) || terragrunt.IsConfigFile(entry.Name()) {
+			files = append(files, path.Join(dir, entry.Name()))
 		}
 	}
-	return ""
+	return files
 }
 
 func usesTerragrunt(spec *document.Node) bool { return !spec.Path("terraform", "terragrunt").IsNull() }
@@ -121,8 +126,8 @@ func (c Coverage) dirOf(spec *document.Node) string {
 	return path.Clean(dir)
 }
 
-// rootsWithoutUnit returns the directories of the roots that should have a Unit in this Project, and have none.
-func (c Coverage) rootsWithoutUnit(finder *rootFinder) (dirs []string) {
+// rootsWithoutUnit returns the roots that should have a Unit in this Project, and have none.
+func (c Coverage) rootsWithoutUnit(finder *rootFinder) (roots []uncovered) {
 	deployed, withoutTerragrunt := c.deployedDirs()
 	if slices.ContainsFunc(c.Units, c.hasMissingSource) {
 		return nil // validation reports the misspelt source.path
@@ -135,10 +140,10 @@ func (c Coverage) rootsWithoutUnit(finder *rootFinder) (dirs []string) {
 		hasUnit := deployed[r.home] || withoutTerragrunt[r.moduleDir()]
 		excluded := r.terragrunt != nil && (r.terragrunt.Excluded || finder.terragruntReader.FilteredBy(r.home) != "")
 		if !hasUnit && !excluded && !c.inOtherProject(finder.repository, r.home) {
-			dirs = append(dirs, r.home)
+			roots = append(roots, uncovered{dir: r.home, files: c.configurationIn(r.home)})
 		}
 	}
-	return dirs
+	return roots
 }
 
 // deployedDirs returns the directories that any Unit deploys, and those that a Terraform Unit deploys without Terragrunt.

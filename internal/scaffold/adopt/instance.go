@@ -45,6 +45,8 @@ type instance struct {
 	existing *ExistingUnit
 	// deployed reports that another program may have deployed the instance, so that its new Unit is marked as existing.
 	deployed bool
+	// leftOut reports that the user has not asked for the instance's environment.
+	leftOut bool
 	// questions are the reasons why the instance gets no Unit. remarks are printed only if it gets a new one.
 	questions, remarks scaffold.Notes
 }
@@ -53,7 +55,9 @@ type instance struct {
 func (in *instance) skip(question, place string) { in.questions.Add(question, place) }
 
 // skipped reports whether the instance gets no Unit. Open questions do not matter if it already has one.
-func (in *instance) skipped() bool { return len(in.questions) > 0 && in.existing == nil }
+func (in *instance) skipped() bool {
+	return in.leftOut || (len(in.questions) > 0 && in.existing == nil)
+}
 
 // place returns the root's directory with details in brackets, as a note shows it.
 func (r *root) place(details ...string) string {
