@@ -66,9 +66,9 @@ The plan goes to standard output, and progress to standard error.`,
 					err = errors.Join(err, review.WriteFile(e.Directory, o.review.Out, e.Workspace, r.Environment, outcome.Record))
 				}
 				different = outcome.Run.Result != report.RunClean && outcome.Run.Result != report.RunUnchanged
-				if markdown != "" && outcome.Run.Operation != "" {
-					redacted, _ := e.Redact(outcome, nil) // also adds the warnings of the log
-					err = errors.Join(err, o.writeMarkdown(markdown, redacted.Run))
+				if markdown != "" {
+					redacted, failure := e.Redact(outcome, err) // also adds the warnings of the log
+					err = errors.Join(err, o.writeMarkdown(markdown, finishedRun(c, redacted.Run, failure)))
 				}
 				return outcome, err
 			})

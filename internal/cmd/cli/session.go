@@ -163,18 +163,25 @@ func withCommandNames(c *cobra.Command, run report.Run) report.Run {
 	return run
 }
 
+// finishedRun returns the run of a command for a report, with err among its problems.
+func finishedRun(c *cobra.Command, run report.Run, err error) report.Run {
+	run = withCommandNames(c, run)
+	if err == nil {
+		return run
+	}
+	if run.Result != report.RunDrifted { // drift exits with 1, but is a result of its own
+		run.Result = report.RunFailed
+	}
+	run.Problems = append(slices.Clone(run.Problems), report.Problems(err)...)
+	return run
+}
+
 // printRun prints the run as JSON or YAML if requested, with err among its problems.
 func (o *globalOptions) printRun(c *cobra.Command, run report.Run, err error) error {
 	if !o.structured() {
 		return nil
 	}
-	run = withCommandNames(c, run)
-	if err != nil {
-		if run.Result != report.RunDrifted { // drift exits with 1, but is a result of its own
-			run.Result = report.RunFailed
-		}
-		run.Problems = append(slices.Clone(run.Problems), report.Problems(err)...)
-	}
+	run = finishedRun(c, run, err)
 	if o.output == "yaml" {
 		err = export.WriteYAML(o.io.Out, run)
 	} else {
