@@ -67,7 +67,7 @@ func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, 
 	rule := func(c *workset.Catalog, names []string) (workset.Selection, []report.Note, error) {
 		selected, notes, err := c.SelectRelease(names)
 		if err != nil {
-			return selected, nil, err
+			return selected, nil, s.explainUnpromotable(ctx, c.Scope(), r.From, err)
 		}
 		fixed, err := s.promote.FixedProducers(ctx, s.withReview(*r), c.HotfixProducers(names))
 		selected.Units = append(selected.Units, fixed...)

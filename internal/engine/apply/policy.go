@@ -37,8 +37,9 @@ func (op *Operation) Read(ctx context.Context, s *environment.Scope, r Request) 
 
 // ReportPolicy logs and returns two effects of the policy that a user may not expect: that a looser policy in the
 // run's own Environment document is not in force yet, and that edited documents wait for a promotion. The Applier may
-// be nil.
-func (op *Operation) ReportPolicy(rep operation.Reporter, view *environment.View, a *Applier) (problems []report.Problem, err error) {
+// be nil. revision is the commit of the request, or "".
+func (op *Operation) ReportPolicy(ctx context.Context, rep operation.Reporter, view *environment.View, a *Applier,
+	revision string) (problems []report.Problem, err error) {
 	s := view.Scope
 	policy, err := view.Rules.Policy()
 	if err != nil {
@@ -52,7 +53,8 @@ func (op *Operation) ReportPolicy(rep operation.Reporter, view *environment.View
 		rep.Emit(problem)
 		problems = append(problems, problem)
 	}
-	if policy.ByPromotion() && a != nil && a.Documents().FromDesiredState {
+	continuesPromotion := policy.ByPromotion() && a != nil && a.Documents().FromDesiredState
+	if continuesPromotion && op.hasUnpromotedEdits(ctx, view, revision) {
 		e := report.Explain("`%s` changes by promotion: edits to its documents and source files take effect with the next promote", s.Environment)
 		problems = append(problems, rep.Problem(report.Notice, e.OmittedFromPages().Note("NOTE")))
 	}

@@ -120,7 +120,7 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 	s.request.GateCovers = options.GateCovers
 	s.request.EqualInputs = runner.EqualInputs(options.EqualInputs)
 	s.request.Authored = s.request.Authored && s.mode == documents
-	s.problems, err = s.apply.ReportPolicy(s.request.background(s.apply.Report), s.view, a)
+	s.problems, err = s.apply.ReportPolicy(ctx, s.request.background(s.apply.Report), s.view, a, s.request.SourceRevision)
 	return err
 }
 

@@ -103,7 +103,7 @@ func (op *Operation) Plan(ctx context.Context, r Request) (operation.Outcome, er
 	p := op.newPlanning(s, r, a, view)
 	run := operation.NewRun(report.OpPlan, view)
 	run.SourceRevision = a.Documents().Revision
-	notices, err := op.Apply.ReportPolicy(op.Report, view, a)
+	notices, err := op.Apply.ReportPolicy(ctx, op.Report, view, a, r.SourceRevision)
 	if err != nil {
 		return operation.Outcome{}, err
 	}

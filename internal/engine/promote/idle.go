@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -32,6 +34,22 @@ func (pl planner) isIdle(ctx context.Context, after *environment.View, c *desire
 		}
 	}
 	return pl.recordsSuffice(ctx, after, units)
+}
+
+// adviseOfDrift returns the notice for a promotion that deploys nothing, if it is one. Its user may have meant to undo a manual change.
+func (p *promotion) adviseOfDrift(view *environment.View, c *desired.Candidate) []report.Problem {
+	hasWork := func(name string) bool {
+		status, err := view.State.Status(name)
+		return err != nil || (status.Condition != observed.Clean && status.Condition != observed.Materialized)
+	}
+	units := slices.Concat(view.State.Names(), view.State.Blocks.Units())
+	if len(units) == 0 || len(c.ChangedUnits())+len(c.Blocks)+len(p.applier.LeftOut()) > 0 || slices.ContainsFunc(units, hasWork) {
+		return nil
+	}
+	reapply := remedy.Remedy{Operation: remedy.Reapply, Environment: view.Environment}
+	e := report.Explain("this promotion has no changes for `%s`, and does not repair drift", view.Environment).
+		Advising("to undo a manual change of a Unit, use the operation `reapply`").Hinting("its command is: %s", reapply.Command())
+	return []report.Problem{p.op.Report.Problem(report.Notice, e.Note("NOTE"))}
 }
 
 // recordsSuffice reports whether the present records of some Units are as good as the new ones. They are not if they name another source,

@@ -59,6 +59,9 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	if !p.order.BeforePublication { // the publication has the notice
+		run.Problems = append(run.Problems, p.adviseOfDrift(view, candidate)...)
+	}
 	next, err := pl.convergeApplier(ctx, after, leftOut)
 	if err != nil {
 		return operation.Outcome{}, err

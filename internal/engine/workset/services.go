@@ -132,7 +132,7 @@ func (c *Catalog) resolve(graph *selection.Graph, names []string) (selected Sele
 		case c.branchesHaveStack(name): // the operation decides whether it can use this Stack
 			selected.Stacks = append(selected.Stacks, name)
 		default:
-			return Selection{}, nil, c.unknown(name)
+			return Selection{}, nil, &UnknownServiceError{Environment: c.view.Environment, Name: name, Known: c.Names()}
 		}
 	}
 	return selected, undeclared, nil
@@ -171,11 +171,16 @@ func (c *Catalog) branchesHaveStack(name string) bool {
 	return err == nil
 }
 
-func (c *Catalog) unknown(name string) error {
-	known := c.Names()
-	if len(known) == 0 {
-		return fmt.Errorf("environment %s has no service %q; add Units to it and deploy them first", c.view.Environment, name)
+// An UnknownServiceError refuses a name that is no service of an environment.
+type UnknownServiceError struct {
+	Environment, Name string
+	Known             []string
+}
+
+func (e *UnknownServiceError) Error() string {
+	if len(e.Known) == 0 {
+		return fmt.Sprintf("environment %s has no service %q; add Units to it and deploy them first", e.Environment, e.Name)
 	}
-	return fmt.Errorf("environment %s has no service %q; %sit has %s", c.view.Environment, name,
-		environment.DidYouMean(name, known), wording.Some(known, 20))
+	return fmt.Sprintf("environment %s has no service %q; %sit has %s", e.Environment, e.Name,
+		environment.DidYouMean(e.Name, e.Known), wording.Some(e.Known, 20))
 }
