@@ -107,6 +107,9 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 // adopt finds the instances of a tree, and configures or skips each of them.
 func adopt(tree config.Tree, o Options) (*adoption, error) {
 	allowed := o.allowedEnvironments()
+	if len(allowed) == 1 { // no other environment could take the roots for which nothing names one
+		o.Environment = allowed[0]
+	}
 	a, err := discover(tree, o)
 	if err != nil {
 		return nil, err

@@ -26,9 +26,6 @@ func (c Coverage) initOptions() Options {
 	}
 	o := Options{Project: c.Project.Name, Environment: defaultEnvironment, Environments: c.Environments, Unmanaged: c.Project.Unmanaged,
 		Answers: Answers{Environments: []string{strings.Join(names, ",")}}}
-	if len(c.Environments) == 1 && c.Environments[0] != defaultEnvironment {
-		o.Environment, o.Answers.Environment = c.Environments[0], c.Environments[0]
-	}
 	for _, u := range c.Units {
 		o.Existing = append(o.Existing, Existing(u.Environment, map[string]*resource.AuthoredUnit{u.Name: u.Unit})...)
 	}
@@ -37,12 +34,7 @@ func (c Coverage) initOptions() Options {
 
 // initCommand returns the command that has the initOptions.
 func (c Coverage) initCommand() string {
-	answers := c.initOptions().Answers
-	command := "gitopsctr init --environments " + answers.Environments[0]
-	if answers.Environment != "" {
-		command += " --environment " + answers.Environment
-	}
-	return command
+	return "gitopsctr init --environments " + c.initOptions().Answers.Environments[0]
 }
 
 // environmentGaps returns the warnings about the deployed roots that one of some environments lacks. finder has found the roots.

@@ -18,11 +18,11 @@ func (o Options) allowedEnvironments() []string {
 	if len(o.Environments) == 0 || len(o.Answers.declaredEnvironments()) == 0 {
 		return nil
 	}
-	allowed := slices.Concat(o.Environments, o.Answers.Promoting, []string{o.Answers.Environment})
+	allowed := slices.Concat(o.Environments, o.Answers.Promoting, strings.Fields(o.Answers.Environment))
 	for _, text := range o.Answers.Environments {
 		allowed = append(allowed, strings.Split(parseAnswer(text).Value, ",")...)
 	}
-	return allowed
+	return slices.Compact(slices.Sorted(slices.Values(allowed)))
 }
 
 // leaveOutEnvironments marks the new instances that are in none of the allowed environments. They stay in the set, so that their files

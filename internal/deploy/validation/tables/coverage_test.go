@@ -104,6 +104,11 @@ func TestRootThatAnEnvironmentLacks(t *testing.T) {
 			Succeeds: "validate",
 			Then:     "follow-advice; prints dns: …--environments ROOT:NAME; omits environments/production",
 			Allows:   "init --no-workflow --environments dev,prod --environments dns:prod; prints prod/units/dns.yaml",
+		}, {
+			Name:     "a new root with one state, in a Project with one Environment",
+			Given:    `write dns/main.tf terraform {\n  backend "local" { path = "/state/dns" }\n}; remove prod/app prod; push`,
+			Succeeds: "validate",
+			Then:     "follow-advice; prints dev/units/dns.yaml; omits environments/prod",
 		}},
 	}.Run(t)
 }
