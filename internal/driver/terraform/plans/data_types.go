@@ -5,13 +5,15 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // dataTypes lists the resource types that hold data, which the policy "destroy: data" guards. A type belongs here if its deletion
 // loses something that applying the configuration again does not restore: stored records, files, messages, users, logs, backups or
 // keys, or a container that takes them with it. A DNS zone counts, because a new one has other name servers. So does a type that can be
-// any Kubernetes object or chart. Types that a provider has removed stay, because states still have them.
+// any Kubernetes object, chart or AWS resource. The instances of an Aurora, DocumentDB or Neptune cluster do not, because the cluster has
+// the volume. Types that a provider has removed stay, because states still have them.
 //
 //nolint:misspell // HDInsight is a product of Azure
 var dataTypes = strings.Fields(`
@@ -20,6 +22,7 @@ var dataTypes = strings.Fields(`
 	aws_backup_logically_air_gapped_vault
 	aws_backup_vault
 	aws_bedrockagent_knowledge_base
+	aws_cloudcontrolapi_resource
 	aws_cloudformation_stack
 	aws_cloudformation_stack_instances
 	aws_cloudformation_stack_set_instance
@@ -43,7 +46,6 @@ var dataTypes = strings.Fields(`
 	aws_db_snapshot
 	aws_directory_service_directory
 	aws_docdb_cluster
-	aws_docdb_cluster_instance
 	aws_docdb_cluster_snapshot
 	aws_docdb_global_cluster
 	aws_docdbelastic_cluster
@@ -98,7 +100,6 @@ var dataTypes = strings.Fields(`
 	aws_msk_topic
 	aws_mwaa_environment
 	aws_neptune_cluster
-	aws_neptune_cluster_instance
 	aws_neptune_cluster_snapshot
 	aws_neptune_global_cluster
 	aws_neptunegraph_graph
@@ -111,7 +112,6 @@ var dataTypes = strings.Fields(`
 	aws_prometheus_workspace
 	aws_qldb_ledger
 	aws_rds_cluster
-	aws_rds_cluster_instance
 	aws_rds_global_cluster
 	aws_redshift_cluster
 	aws_redshift_cluster_snapshot
@@ -142,6 +142,98 @@ var dataTypes = strings.Fields(`
 	aws_timestreamwrite_table
 	aws_verifiedpermissions_policy_store
 	aws_workmail_user
+
+	awscc_acmpca_certificate_authority
+	awscc_aps_workspace
+	awscc_backup_backup_vault
+	awscc_backup_logically_air_gapped_backup_vault
+	awscc_bedrock_knowledge_base
+	awscc_bedrockagentcore_memory
+	awscc_cassandra_keyspace
+	awscc_cassandra_table
+	awscc_cloudformation_stack
+	awscc_cloudformation_stack_set
+	awscc_cloudfront_key_value_store
+	awscc_cloudtrail_event_data_store
+	awscc_codeartifact_domain
+	awscc_codeartifact_repository
+	awscc_cognito_identity_pool
+	awscc_connect_instance
+	awscc_customerprofiles_domain
+	awscc_directoryservice_simple_ad
+	awscc_docdb_global_cluster
+	awscc_docdbelastic_cluster
+	awscc_dsql_cluster
+	awscc_dynamodb_global_table
+	awscc_dynamodb_table
+	awscc_ec2_volume
+	awscc_ecr_public_repository
+	awscc_ecr_repository
+	awscc_efs_file_system
+	awscc_eks_cluster
+	awscc_elasticache_cache_cluster
+	awscc_elasticache_replication_group
+	awscc_elasticache_serverless_cache
+	awscc_events_archive
+	awscc_glue_database
+	awscc_glue_registry
+	awscc_grafana_workspace
+	awscc_healthlake_fhir_datastore
+	awscc_kendra_index
+	awscc_kinesis_stream
+	awscc_kinesisvideo_stream
+	awscc_kms_key
+	awscc_kms_replica_key
+	awscc_lightsail_bucket
+	awscc_lightsail_database
+	awscc_lightsail_database_snapshot
+	awscc_lightsail_disk
+	awscc_lightsail_disk_snapshot
+	awscc_lightsail_domain
+	awscc_logs_log_group
+	awscc_memorydb_cluster
+	awscc_memorydb_multi_region_cluster
+	awscc_msk_cluster
+	awscc_msk_serverless_cluster
+	awscc_msk_topic
+	awscc_mwaa_environment
+	awscc_neptune_db_cluster
+	awscc_neptune_global_cluster
+	awscc_neptunegraph_graph
+	awscc_neptunegraph_graph_snapshot
+	awscc_odb_cloud_autonomous_vm_cluster
+	awscc_odb_cloud_vm_cluster
+	awscc_opensearchserverless_collection
+	awscc_opensearchserverless_collection_index
+	awscc_opensearchservice_domain
+	awscc_organizations_account
+	awscc_paymentcryptography_key
+	awscc_rds_db_cluster
+	awscc_rds_db_instance
+	awscc_rds_global_cluster
+	awscc_redshift_cluster
+	awscc_redshiftserverless_namespace
+	awscc_redshiftserverless_snapshot
+	awscc_rekognition_collection
+	awscc_route53_hosted_zone
+	awscc_s3_bucket
+	awscc_s3express_directory_bucket
+	awscc_s3files_file_system
+	awscc_s3outposts_bucket
+	awscc_s3tables_table
+	awscc_s3tables_table_bucket
+	awscc_s3vectors_index
+	awscc_s3vectors_vector_bucket
+	awscc_sagemaker_domain
+	awscc_sagemaker_feature_group
+	awscc_secretsmanager_secret
+	awscc_sqs_queue
+	awscc_ssm_parameter
+	awscc_timestream_database
+	awscc_timestream_influx_db_cluster
+	awscc_timestream_influx_db_instance
+	awscc_timestream_table
+	awscc_verifiedpermissions_policy_store
 
 	azurerm_aadb2c_directory
 	azurerm_active_directory_domain_service
@@ -370,11 +462,22 @@ var dataTypes = strings.Fields(`
 	postgresql_schema
 `)
 
-// typed returns a resource with its type, and with whether that holds data.
-func typed(r changeset.Resource, resourceType string) changeset.Resource {
+// typed returns a resource with its type, and with whether it holds data. before has its attributes before the change, or is nil if they
+// are unknown.
+func typed(r changeset.Resource, resourceType string, before *document.Node) changeset.Resource {
 	r.Type = resourceType
-	r.HoldsData = slices.Contains(dataTypes, resourceType)
+	r.HoldsData = holdsData(resourceType, before)
 	return r
+}
+
+func holdsData(resourceType string, attributes *document.Node) bool {
+	switch {
+	case resourceType == "azapi_resource", resourceType == "azapi_data_plane_resource":
+		return azureTypeHoldsData(attributes.Get("type").Str())
+	case resourceType == "awscc_rds_db_instance" && attributes.Get("db_cluster_identifier").Str() != "": // an instance of Aurora
+		return false
+	}
+	return slices.Contains(dataTypes, resourceType)
 }
 
 // addressType matches the modules of a resource's address, with their instance keys, and then its type.
@@ -385,7 +488,7 @@ func (p *Plan) ListedResources() (resources []changeset.Resource) {
 	for _, listed := range p.Changes.Resources {
 		r := changeset.Resource{Address: listed.Address, Action: changeset.Action(listed.Action)}
 		if m := addressType.FindStringSubmatch(listed.Address); m != nil {
-			r = typed(r, m[1])
+			r = typed(r, m[1], nil)
 		}
 		resources = append(resources, r)
 	}

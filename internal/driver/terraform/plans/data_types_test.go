@@ -23,6 +23,14 @@ func TestResourcesThatHoldData(t *testing.T) {
 		{"aws_route53_zone.main", "aws_route53_zone", true},
 		{"helm_release.db", "helm_release", true},
 		{"kubernetes_secret.login", "kubernetes_secret", true},
+		{"aws_rds_cluster.main", "aws_rds_cluster", true},
+		{"awscc_s3_bucket.main", "awscc_s3_bucket", true},
+		{"azapi_resource.unreadable", "azapi_resource", true},
+		{"aws_rds_cluster_instance.reader[1]", "aws_rds_cluster_instance", false},
+		{"aws_docdb_cluster_instance.reader", "aws_docdb_cluster_instance", false},
+		{"aws_neptune_cluster_instance.reader", "aws_neptune_cluster_instance", false},
+		{"awscc_s3_bucket_policy.main", "awscc_s3_bucket_policy", false},
+		{"azapi_update_resource.settings", "azapi_update_resource", false},
 		{"aws_route53_record.www", "aws_route53_record", false},
 		{"aws_secretsmanager_secret_version.rotated", "aws_secretsmanager_secret_version", false},
 		{"aws_s3_bucket_policy.main", "aws_s3_bucket_policy", false},
@@ -38,6 +46,37 @@ func TestResourcesThatHoldData(t *testing.T) {
 			if r.Type != row.resourceType || r.HoldsData != row.want {
 				t.Errorf("%s: want %s and %t, got %s and %t", row.address, row.resourceType, row.want, r.Type, r.HoldsData)
 			}
+		}
+	}
+}
+
+func TestAttributesThatDecideAboutData(t *testing.T) {
+	const account, role = `{"type": "Microsoft.Storage/storageAccounts@2025-01-01"}`, `{"type": "Microsoft.Authorization/roleAssignments@2022-04-01"}`
+	for _, row := range []struct {
+		resourceType, before, after string
+		want                        bool
+	}{
+		{"azapi_resource", account, role, true},
+		{"azapi_resource", role, account, false},
+		{"azapi_resource", `{"type": "microsoft.resources/RESOURCEGROUPS@2021-04-01-preview"}`, "null", true},
+		{"azapi_resource", `{"type": "Microsoft.ContainerService/managedClusters"}`, "null", true},
+		{"azapi_resource", `{"type": "Microsoft.ContainerService/managedClusters/agentPools@2025-01-01"}`, "null", false},
+		{"azapi_resource", `{"type": ""}`, role, true},
+		{"azapi_resource", `{"type": 1}`, role, true},
+		{"azapi_resource", `{"type": "storage"}`, role, true},
+		{"azapi_data_plane_resource", `{"type": "Microsoft.KeyVault/vaults/secrets@7.4"}`, "null", true},
+		{"azapi_data_plane_resource", `{"type": "Microsoft.Search/searchServices/indexers@2024-07-01"}`, "null", false},
+		{"awscc_rds_db_instance", `{"db_cluster_identifier": null}`, `{"db_cluster_identifier": "main"}`, true},
+		{"awscc_rds_db_instance", `{"db_cluster_identifier": "main"}`, "null", false},
+		{"terraform_data", account, "null", false},
+	} {
+		entry, err := document.DecodeLenient("plan.json", []byte(`{"change": {"before": `+row.before+`, "after": `+row.after+`}}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		replacement := &tfjson.ResourceChange{Type: row.resourceType, Change: &tfjson.Change{Actions: tfjson.Actions{tfjson.ActionDelete, tfjson.ActionCreate}}}
+		if got := resourcesOf(replacement, entry)[0].HoldsData; got != row.want {
+			t.Errorf("%s %s: want %t, got %t", row.resourceType, row.before, row.want, got)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func resourcesOf(r *tfjson.ResourceChange, entry *document.Node) []changeset.Res
 		}
 		object.Action = changeset.Action(strings.Join(names, "+"))
 	}
-	return append(resources, typed(object, r.Type))
+	return append(resources, typed(object, r.Type, change.Get("before")))
 }
 
 // invocationOf normalizes one entry of action_invocations.
