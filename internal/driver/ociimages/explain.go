@@ -58,10 +58,15 @@ func (b *builder) explainBuild(err error) error {
 	if !errors.As(err, &failure) {
 		return err
 	}
+	const (
+		startEngine = "start the Docker engine, or give the job access to one (DOCKER_HOST, or /var/run/docker.sock mounted into the container)"
+		openSocket  = "give this user access to the socket of the Docker engine"
+	)
 	for _, known := range []struct{ message, fix string }{
-		{"Cannot connect to the Docker daemon",
-			"start the Docker engine, or give the job access to one (DOCKER_HOST, or /var/run/docker.sock mounted into the container)"},
-		{"permission denied while trying to connect to the Docker daemon", "give this user access to the socket of the Docker engine"},
+		{"Cannot connect to the Docker daemon", startEngine},
+		{"failed to connect to the docker API", startEngine}, // since Docker 29
+		{"permission denied while trying to connect to the Docker daemon", openSocket},
+		{"permission denied while trying to connect to the docker API", openSocket}, // since Docker 29
 		{"buildx component is missing or broken", "install docker buildx, or unset DOCKER_BUILDKIT"},
 		{"error writing layer blob", "let the job write the cache of cacheTo; for a registry, add a docker login"},
 		{"is too old. Minimum supported API version", "install a newer docker command: the engine does not talk to this one"},

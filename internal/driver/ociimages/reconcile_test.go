@@ -186,6 +186,12 @@ func TestReconcileErrors(t *testing.T) {
 		"engine down": {prepare: func(f *fixture, _ *server) {
 			f.answer("fail-docker-build", "Cannot connect to the Docker daemon at unix:///x. Is the docker daemon running?")
 		}, want: []string{"docker build: ", "Cannot connect to the Docker daemon", "/var/run/docker.sock mounted"}},
+		"engine down, with Docker 29": {prepare: func(f *fixture, _ *server) {
+			f.answer("fail-docker-build", "failed to connect to the docker API at unix:///x; check if the path is correct and if the daemon is running")
+		}, want: []string{"/var/run/docker.sock mounted"}},
+		"closed socket, with Docker 29": {prepare: func(f *fixture, _ *server) {
+			f.answer("fail-docker-build", "permission denied while trying to connect to the docker API at unix:///x")
+		}, want: []string{"access to the socket"}},
 		"build that fails":       {prepare: func(f *fixture, _ *server) { f.answer("fail-docker-build", "no such instruction") }, want: []string{"docker build: ", "no such instruction"}},
 		"archive that is none":   {prepare: func(f *fixture, _ *server) { f.answer("archive.tar", "x") }, want: []string{"read the built image"}},
 		"Dockerfile that is not": {prepare: func(f *fixture, _ *server) { _ = os.Remove(filepath.Join(f.Source, "app", "Dockerfile")) }, want: []string{"spec/build/dockerfile", `no file "app/Dockerfile"`}},
