@@ -61,7 +61,7 @@ var s3Permissions = map[string]string{
 	"ListObjectsV2": "s3:ListBucket",
 }
 
-// explain adds a remedy to the error of a step that was refused, had an expired login or found the state locked.
+// explain adds a remedy to the error of a step that was refused, had an expired login, found the state locked or forgot resources.
 func (c *cli) explain(err error, st step, output string) error {
 	failure, ok := errors.AsType[*driver.Error](err)
 	output = decoration.ReplaceAllString(output, "")
@@ -100,6 +100,9 @@ func (c *cli) explain(err error, st step, output string) error {
 		explained.Remedies = c.unlocking(id)
 	case unlistedWorkspace.MatchString(text):
 		explained.Err = errors.Join(failure.Err, errUnlistedWorkspace)
+	case strings.Contains(text, "Destroy was successful but left behind forgotten instances"): // OpenTofu 1.12 has stored the empty state
+		explained.Fix = "only the forgotten resources remain: run again to finish the teardown; " +
+			"to accept them at once, set TF_CLI_ARGS_destroy=-suppress-forget-errors"
 	case explained.Remedies == nil:
 		return err
 	}

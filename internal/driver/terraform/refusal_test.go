@@ -50,6 +50,8 @@ func TestExplain(t *testing.T) {
 			fix: "the identity lacks the permission ec2:DescribeVpcs:"},
 		"expired login of a provider": {output: "Error: creating VPC: api error RequestExpired: Request has expired.", fix: "the login has expired:"},
 		"state pull in colour":        {output: "\x1b[31mFailed to load state: " + s3Upload + "\x1b[0m", create: true, fix: "a state does not exist"},
+		"a teardown that forgets": {output: "Error: Destroy was successful but left behind forgotten instances\n\nAs requested", effects: true,
+			fix: "only the forgotten resources remain"},
 		"a plan that quotes an error": {output: "  + pattern = \"ExpiredToken\"\n\nError: Invalid reference"},
 	} {
 		t.Run(name, func(t *testing.T) {
