@@ -38,7 +38,8 @@ var generating = doc("apiVersion: v1\nkind: Secret\nmetadata: {name: db}\ndata:\
 func TestReleaseLifecycleUnderReview(t *testing.T) {
 	r := newRepository(t)
 	r.runNode()
-	r.shopChart(generating + web(tagValue, "", "") + bare("ConfigMap", "name: kept, annotations: {helm.sh/resource-policy: keep}"))
+	hooks := hookMap("backup", "pre-upgrade") + hookMap("schema", "pre-upgrade") + "data: {schema: '" + tagValue + "'}\n"
+	r.shopChart(generating + hooks + web(tagValue, "", "") + bare("ConfigMap", "name: kept, annotations: {helm.sh/resource-policy: keep}"))
 	r.shop("values: {tag: one}")
 	out := r.reviewed()
 	r.contains(out, "# Release NS/shop (helm.sh): create", "# Deployment NS/web: create")
@@ -48,6 +49,8 @@ func TestReleaseLifecycleUnderReview(t *testing.T) {
 	r.shop("values: {tag: two}")
 	out += r.reviewed()
 	r.contains(out, "+  x: two", "random: (known after apply)", "time: (known after apply)", "# ConfigMap NS/upgraded: create (pre-upgrade hook)")
+	r.contains(out, "# ConfigMap NS/backup: create (pre-upgrade hook; unchanged)\n", "# ConfigMap NS/schema: create (pre-upgrade hook; changed)\n", "-  schema: one")
+	r.lacks(out, "name: backup")
 	r.contains(r.value("app", "x")+" "+r.secretValue("db", "kept"), "two "+password)
 	r.get(configMaps, "upgraded")
 	r.contains(r.everythingInGit(), "revision: 2")

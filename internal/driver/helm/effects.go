@@ -22,6 +22,8 @@ type effect struct {
 	diff.Change
 	// next is the new manifest, and stored is the manifest in the deployed revision. Either may be nil.
 	next, stored *object
+	// storedHook is set in place of stored for a hook that the deployed revision has for the same step, possibly under another name.
+	storedHook *object
 	// live is the object in the cluster. It is nil if the object does not exist or was not read.
 	live *unstructured.Unstructured
 	// sensitive lists the fields that depend on a secret in any of these states.
@@ -152,6 +154,9 @@ func (c *comparer) addStoredObjects(all []*effect) ([]*effect, error) {
 		mayExist := slices.Contains(c.history.live(), revision)
 		current := revision == c.history.current()
 		c.intent.writer.remember(stored.objects, current)
+		if current {
+			pairHooks(all, stored.hooksOf(c.intent.step))
+		}
 		for _, obj := range stored.objects {
 			e := byKey[obj.Key()]
 			if e == nil && !mayExist {

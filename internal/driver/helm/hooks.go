@@ -50,6 +50,21 @@ func (e *effect) compareHook() {
 	}
 }
 
+// pairHooks sets storedHook in the effects of hooks.
+func pairHooks(all []*effect, stored []object) {
+	var effects []*effect
+	var hooks []object
+	for _, e := range all {
+		if e.next != nil && e.next.hook != "" {
+			effects = append(effects, e)
+			hooks = append(hooks, *e.next)
+		}
+	}
+	for i, counterpart := range counterparts(hooks, stored) {
+		effects[i].storedHook = counterpart
+	}
+}
+
 // deletionsByHook checks whether the delete policy of a hook removes a live object that holds data. If it does so before the hook
 // runs, the effect becomes a replacement. If it does so afterwards, that deletion is returned.
 func (c *comparer) deletionsByHook(ctx context.Context, e *effect) ([]diff.Change, error) {

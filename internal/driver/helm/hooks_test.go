@@ -47,3 +47,29 @@ func TestFailedAttemptCreatedAHook(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanComparesHooksWithTheDeployedRevision(t *testing.T) {
+	migration := func(name, command string) string {
+		return hookOf("Pod", name, "pre-upgrade", "") + "spec: {command: '" + command + "'}\n"
+	}
+	first := deployed(aOne+migration("migrate", "one"), "")
+	const reviewed = "review: create Pod shop/migrate"
+	changed := []string{"(pre-upgrade hook; changed)\n", "-  command: one\n+  command: two\n", "!+kind: Pod", reviewed}
+	secret := func(password string) string { return manifestOf("Secret", "name: db", "stringData: {x: "+password+"}") }
+	runScenarios(t, planning, map[string]scenario{
+		"an equal hook": {given: given(first), chart: aTwo + migration("migrate", "one"),
+			want: []string{"# Pod shop/migrate: create (pre-upgrade hook; unchanged)\n", "!command:", reviewed, "plan: 1 to create, 2 to update"}},
+		"a changed hook":      {given: given(first), chart: aOne + migration("migrate", "two"), want: changed},
+		"with another name":   {given: given(first), chart: aOne + migration("migrate-2", "two"), want: changed},
+		"without the cluster": {given: given(first, unreachable), chart: aOne + migration("migrate", "two"), want: changed},
+		"a new hook":          {given: given(deployed(aOne, "")), chart: aOne + migration("migrate", "two"), want: []string{"(pre-upgrade hook)\n", "+kind: Pod"}},
+		"a second hook": {given: given(first), chart: aOne + migration("backup", "two") + migration("migrate", "one"),
+			want: []string{"backup: create (pre-upgrade hook)\n", "migrate: create (pre-upgrade hook; unchanged)"}},
+		"another secret": {given: given(deployed(secret("first-canary")+migration("migrate", "first-canary"), "")),
+			chart: secret("second-canary") + migration("migrate", "second-canary"), want: []string{"hook; changed", "!canary"}},
+		"a field that had a secret value": {chart: aOne + migration("migrate", "two"), want: []string{"hook; changed", "!command: one"},
+			given: given(first, lastRevision("", func(r *release.Release) {
+				r.Chart.Metadata.Annotations = map[string]string{secrecyAnnotation: `{"fields": {"Pod shop/migrate": ["/spec/command"]}}`}
+			}))},
+	})
+}

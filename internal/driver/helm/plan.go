@@ -155,6 +155,7 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 		return nil
 	}
 	deployed.Manifest = previous.rendering.revision.Manifest
+	deployed.Hooks = previous.rendering.revision.Hooks
 	deployed.Chart = previous.rendering.revision.Chart
 	in.rendering = next
 	if err := previous.rendering.annotate(deployed.Chart, previous.values); err != nil {

@@ -137,35 +137,38 @@ func (r *rendering) compare(other *rendering, mark func(*object, []string)) (abs
 	return append(absent, compareObjects(r.hooks, other.hooks, mark)...)
 }
 
-// compareObjects does the work of compare for one list. It pairs the objects in two passes: first by ID, and then the rest by kind
-// and template, because a chart may generate their names.
+// compareObjects does the work of compare for one list.
 func compareObjects(ours, theirs []object, mark func(*object, []string)) (absent []*object) {
-	sameID := func(x, y object) bool { return x.ID == y.ID }
-	sameTemplate := func(x, y object) bool { return x.Kind == y.Kind && x.Template == y.Template }
-	unmatched := slices.Clone(theirs)
-	matched := make([]bool, len(ours))
-	for _, same := range []func(x, y object) bool{sameID, sameTemplate} {
-		for i := range ours {
-			if matched[i] {
-				continue
-			}
-			at := slices.IndexFunc(unmatched, func(obj object) bool { return same(ours[i], obj) })
-			if at < 0 {
-				continue
-			}
-			if ours[i].Content != unmatched[at].Content { // the parser returns the same pointer for the same text
-				mark(&ours[i], diff.Differing(ours[i].Body(), unmatched[at].Body()))
-			}
-			matched[i] = true
-			unmatched = slices.Delete(unmatched, at, at+1)
-		}
-	}
-	for i := range ours {
-		if !matched[i] {
+	for i, other := range counterparts(ours, theirs) {
+		switch {
+		case other == nil:
 			absent = append(absent, &ours[i])
+		case ours[i].Content != other.Content: // the parser returns the same pointer for the same text
+			mark(&ours[i], diff.Differing(ours[i].Body(), other.Body()))
 		}
 	}
 	return absent
+}
+
+// counterparts returns, for each of our objects, the same object in another rendering, or nil. It pairs them in two passes: first by ID,
+// and then the rest by kind and template, because a chart may generate their names.
+func counterparts(ours, theirs []object) []*object {
+	sameID := func(x, y object) bool { return x.ID == y.ID }
+	sameTemplate := func(x, y object) bool { return x.Kind == y.Kind && x.Template == y.Template }
+	unmatched := slices.Clone(theirs)
+	found := make([]*object, len(ours))
+	for _, same := range []func(x, y object) bool{sameID, sameTemplate} {
+		for i := range ours {
+			if found[i] != nil {
+				continue
+			}
+			if at := slices.IndexFunc(unmatched, func(obj object) bool { return same(ours[i], obj) }); at >= 0 {
+				found[i] = new(unmatched[at])
+				unmatched = slices.Delete(unmatched, at, at+1)
+			}
+		}
+	}
+	return found
 }
 
 // renderVariant runs Helm's action as a dry run. Only lookup reaches the cluster: the objects are checked later, because their

@@ -20,10 +20,27 @@ func (in *intent) changes(s *liveRelease, r *redactor) (changes []diff.Change) {
 	secrets := r.replacer()
 	for _, e := range in.effects {
 		if change := e.conceal(e.markUnknown(e.Change), secrets); change.Action != diff.None {
-			changes = append(changes, change)
+			changes = append(changes, e.showAgainstStoredHook(change, secrets))
 		}
 	}
 	return changes
+}
+
+// showAgainstStoredHook makes a plan print the creation of a hook as its difference from the deployed revision's. Reviews still compare
+// the whole hook.
+func (e *effect) showAgainstStoredHook(change diff.Change, secrets *strings.Replacer) diff.Change {
+	if e.storedHook == nil || change.Action != diff.Create {
+		return change
+	}
+	both := effect{next: e.next, sensitive: slices.Concat(e.sensitive, e.storedHook.sensitive)}
+	shown := both.conceal(both.markUnknown(diff.Between(e.ID, e.storedHook.Body(), e.next.Body())), secrets)
+	note := "changed"
+	if shown.Action == diff.None {
+		note = "unchanged"
+	}
+	change.Shown = &shown
+	change.Notes = append(slices.Clone(change.Notes), note)
+	return change
 }
 
 // markUnknown returns a change of the effect's object in which the values that differ in each rendering are unknown.

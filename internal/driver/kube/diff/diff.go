@@ -48,6 +48,8 @@ type Change struct {
 	Keeping string
 	// Predicted is the change as credentials that cannot send dry runs plan it, or nil. See changeset.Resource.
 	Predicted *Change
+	// Shown, if set, has the two states whose difference a plan prints in place of this one. Reviews ignore it.
+	Shown *Change
 	// unknown lists the JSON Pointers of the fields in After for which a review accepts any value.
 	unknown []string
 	// heldData is set if Before held data until Hide replaced some of its fields, which may be those that show it.

@@ -1,6 +1,7 @@
 package diff
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"strings"
@@ -56,7 +57,8 @@ func (c Change) text() string {
 	for _, address := range c.Contents {
 		title += "\n#   with " + address
 	}
-	before, after := authored(c.Before), authored(c.After)
+	shown := cmp.Or(c.Shown, &c)
+	before, after := authored(shown.Before), authored(shown.After)
 	if strings.EqualFold(c.Kind, "Secret") {
 		hideValues(before, after)
 	}
