@@ -99,7 +99,7 @@ func forEachLockedDown(t *testing.T, scenario func(*lockedDown)) {
 func (l *lockedDown) wantLive(out string, parts ...string) {
 	l.t.Helper()
 	l.contains(out, parts...)
-	l.lacks(out, "not asked", "forbidden", "cannot read")
+	l.lacks(out, "not asked", "forbidden", "cannot read", "the server warns")
 }
 
 func TestPlanJobsPassWithTheRolesOfTheManual(t *testing.T) {

@@ -94,9 +94,9 @@ func (d *deployer) deploy(ctx context.Context) error {
 		perform = d.install
 	}
 	deployed, err := perform(ctx, loaded)
-	if revision, _ := deployed.(*release.Release); err != nil && revision != nil {
-		// Parsing registers the revision's secrets for redaction: err may quote one that was generated after the preview.
-		_, _ = d.parser.read(revision) // err is the failure to report
+	if revision, _ := deployed.(*release.Release); revision != nil {
+		// Parsing registers the revision's secrets for redaction: err or a warning may quote one that was generated after the preview.
+		_, _ = d.parser.read(revision) // the outcome is that of the action
 	}
 	return err
 }

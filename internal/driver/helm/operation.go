@@ -166,6 +166,16 @@ func (o *operation) execute(ctx context.Context, in *intent, changes []diff.Chan
 	return d.run(ctx)
 }
 
+// passOnWarnings adds the server's new warnings to those of the operation.
+func (o *operation) passOnWarnings() {
+	if o.cluster == nil {
+		return
+	}
+	for _, warning := range o.cluster.NewWarnings() {
+		o.out.warn("%s", o.out.secrets.redactError(warning))
+	}
+}
+
 // redactStoredValues registers the secret values of the stored revisions for redaction, because a plan shows their manifests. These
 // are the values that a revision records as secret, and those at the paths of the Unit's present secrets.
 //

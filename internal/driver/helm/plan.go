@@ -77,6 +77,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	o.warnAboutImages(in)
 	o.warnAboutAdoption(in)
 	o.warnAboutForeignReleases(in)
+	o.passOnWarnings()
 	var alternatives []diff.Change // changes that the reviewed plan permits besides those that it shows
 	if newCluster && in.step != install {
 		o.out.warn("its cluster is known only after an apply; if that is replaced, the release is installed in the new one")

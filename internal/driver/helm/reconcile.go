@@ -13,6 +13,7 @@ import (
 func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	o.renderer.unattended = o.unit.Reviewer == nil
 	in, err := o.prepare(ctx)
+	o.passOnWarnings()
 	if err != nil {
 		return driver.Result{Warnings: o.out.warnings}, err
 	}
@@ -21,8 +22,9 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	o.warnAboutImages(in)
 	o.warnAboutAdoption(in)
 	o.warnAboutForeignReleases(in)
-	changes := in.changes(o.liveRelease, o.out.secrets)
-	if err := o.execute(ctx, in, changes); err != nil {
+	err = o.execute(ctx, in, in.changes(o.liveRelease, o.out.secrets))
+	o.passOnWarnings()
+	if err != nil {
 		return driver.Result{Warnings: o.out.warnings}, err
 	}
 	var recorded result
@@ -32,7 +34,7 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	r.Chart = o.recordedChart(ctx, in)
 	r.Revision = o.recordedRevision(ctx, in)
 	r.AppVersion = in.rendering.revision.Chart.AppVersion()
-	done := diff.Plan(changes)
+	done := diff.Plan(in.changes(o.liveRelease, o.out.secrets)) // the step may have deferred a deletion
 	return driver.Result{Result: document.From(recorded), State: string(o.identity), Changes: done.Changes, Text: done.Text, Warnings: o.out.warnings}, nil
 }
 

@@ -105,7 +105,7 @@ func (c *comparer) tryWrite(ctx context.Context, e *effect) (write, error) {
 
 // tryCreate validates the manifest of an effect as that of a new object. A release with client-side apply may have unknown fields.
 func (c *comparer) tryCreate(ctx context.Context, e *effect) error {
-	validation := metav1.FieldValidationIgnore
+	validation := metav1.FieldValidationWarn
 	if c.intent.writer.serverSide {
 		validation = metav1.FieldValidationStrict
 	}

@@ -33,6 +33,7 @@ type Cluster struct {
 	metadata  metadata.Interface
 	discovery discovery.CachedDiscoveryInterface
 	mapper    *restmapper.DeferredDiscoveryRESTMapper
+	warnings  *warnings
 }
 
 // Discover loads the server's types, replacing the cached ones.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -50,6 +51,8 @@ func open(config *rest.Config, name, namespace string) (*Cluster, error) {
 	config.QPS = -1 // rely on the server's flow control; the default of 5 requests a second is too slow
 	config.Timeout = requestTimeout
 	config.WarningHandler = rest.NoWarnings{} // the default handler bypasses redaction
+	warned := &warnings{objects: map[string][]string{}, returned: map[string]bool{}}
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return warningRecorder{next, warned} })
 	client, err := rest.HTTPClientFor(config)
 	if err != nil {
 		return nil, Error("connect to the cluster "+name, err)
@@ -62,7 +65,7 @@ func open(config *rest.Config, name, namespace string) (*Cluster, error) {
 	}
 	known := memory.NewMemCacheClient(found)
 	return &Cluster{Namespace: namespace, Dynamic: objects, config: config, metadata: metadataOnly, discovery: known,
-		mapper: restmapper.NewDeferredDiscoveryRESTMapper(known)}, nil
+		mapper: restmapper.NewDeferredDiscoveryRESTMapper(known), warnings: warned}, nil
 }
 
 // ToRESTConfig returns a copy of the connection settings, so that other clients, such as Helm's, can use the same credentials.

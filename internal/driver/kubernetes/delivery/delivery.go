@@ -78,10 +78,13 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 // Reconcile runs the hooks, applies the objects, waits and prunes.
 func (d *Delivery) Reconcile(ctx context.Context) (driver.Result, error) {
 	set, err := d.planRelease(ctx, forApply)
+	d.passOnWarnings()
 	if err != nil {
 		return driver.Result{Warnings: d.out.warnings}, err
 	}
-	if err := d.release(ctx, set); err != nil {
+	err = d.release(ctx, set)
+	d.passOnWarnings()
+	if err != nil {
 		return driver.Result{Warnings: d.out.warnings}, err
 	}
 	applied := &config.Applied{ManifestDigest: d.spec.Materialization.Digest, Inventory: d.spec.Materialization.Metadata.Inventory}
@@ -99,6 +102,7 @@ func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
 	if err != nil {
 		return d.planWithoutCluster(ctx, err)
 	}
+	d.passOnWarnings()
 	d.markGenerated(set)
 	d.markUnknown(set)
 	return d.propose(ctx, set.changes())
@@ -199,6 +203,16 @@ func (d *Delivery) place() {
 		d.out.warn("the chart is rendered for namespace %s, but objects without a namespace go to %s (%s); "+
 			"set delivery.namespace to %[2]s to keep them there, or to %[1]s to create them there instead",
 			d.spec.Materialize.Namespace, namespace, abridge(defaulted))
+	}
+}
+
+// passOnWarnings adds the server's new warnings to those of the operation.
+func (d *Delivery) passOnWarnings() {
+	if d.cluster == nil {
+		return
+	}
+	for _, warning := range d.cluster.NewWarnings() {
+		d.out.warn("%s", warning)
 	}
 }
 

@@ -139,7 +139,7 @@ func (v *previewer) peerChangesCRD(ctx context.Context, kind schema.GroupKind) b
 		if err != nil {
 			continue
 		}
-		after, err := v.cluster.Apply(ctx, crd.Body(), metav1.ApplyOptions{FieldManager: p.manager, Force: true, DryRun: dryRun})
+		after, err := v.cluster.Apply(cluster.IgnoreWarnings(ctx), crd.Body(), metav1.ApplyOptions{FieldManager: p.manager, Force: true, DryRun: dryRun})
 		if err != nil {
 			continue
 		}
@@ -171,7 +171,7 @@ func (v *previewer) validateElsewhere(ctx context.Context, o manifest.Object, er
 		return err
 	}
 	o.Namespace = metav1.NamespaceDefault
-	if invalid := v.cluster.ValidateNew(ctx, o); cluster.IsMalformed(invalid) {
+	if invalid := v.cluster.ValidateNew(cluster.IgnoreWarnings(ctx), o); cluster.IsMalformed(invalid) {
 		return invalid
 	}
 	return err
