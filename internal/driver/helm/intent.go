@@ -4,6 +4,7 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -63,6 +64,14 @@ func (in *intent) declared() (keys []manifest.Key) {
 		keys = append(keys, obj.Key())
 	}
 	return keys
+}
+
+// rawChanges returns the change of each effect, with its secrets.
+func (in *intent) rawChanges() (changes []diff.Change) {
+	for _, e := range in.effects {
+		changes = append(changes, e.Change)
+	}
+	return changes
 }
 
 // idle reports whether there is nothing for Helm to do.

@@ -88,6 +88,8 @@ func TestPlanSendsDryRuns(t *testing.T) {
 		"immutable, after a hook":       {given: rejected(kubetest.ErrImmutable), chart: aTwo + hookOf("Pod", "clean", "pre-upgrade", ""), want: []string{"WARN    the dry run"}},
 		"a hook is not validated":       {given: rejected(kubetest.ErrInvalid), chart: aOne + hookOf("ConfigMap", "b", "pre-upgrade", ""), want: []string{"!WARN"}},
 		"a failure of the server":       {given: rejected(kubetest.ErrInternal), chart: aTwo, want: []string{"WARN    the dry run"}},
+		"a quota":                       {given: rejected(kubetest.ErrQuota), chart: aTwo, want: []string{"WARN    the deployment will probably fail: apply ConfigMap shop/a"}},
+		"a quota that it raises":        {given: rejected(kubetest.ErrQuota), chart: aTwo + manifestOf("ResourceQuota", "name: a", ""), want: []string{"!WARN"}},
 		"read-only credentials":         {given: rejected(kubetest.ErrDenied), chart: aTwo, want: []string{"were not validated", "!failed"}},
 		"a missing namespace":           {chart: aOne, fields: "namespace: team", want: []string{"WARN    the dry run"}},
 		"a changed claim template":      {given: given(deployed(withSize("1"), ""), failing("try", kubetest.ErrImmutable)), chart: withSize("2"), want: []string{"error:", "!correct the values"}},

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/forbidden"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -21,7 +22,7 @@ import (
 // which would leave old code with new settings. A deployment repeats the plan's check, because many plans may not send dry runs.
 
 // validate fails a plan if the server rejects an object as invalid. A rejection is only a warning if a new CRD, a hook or a value that
-// is still unknown may remove its cause.
+// is still unknown may remove its cause. So is a forbidden object, because the deployment may have other rights than the plan.
 func (c *comparer) validate(ctx context.Context) error {
 	hasHooks := len(c.intent.rendering.hooksOf(c.intent.step)) > 0
 	return cluster.Each(ctx, c.intent.writes(), func(e *effect) error {
@@ -32,10 +33,13 @@ func (c *comparer) validate(ctx context.Context) error {
 		case err == nil:
 		case cluster.IsNamespaceMissing(err) && c.spec.CreateNamespace, cluster.IsMissingPrerequisite(err) && c.changesCRDs():
 			// The step creates the Namespace or the CRD first.
+		case forbidden.Is(e.ID, err) && !c.staysRefused(e, err): // the step removes the cause first
 		case cluster.IsDenied(err):
 			c.out.warn("the objects were not validated, because these credentials cannot send dry runs")
 		case cluster.IsInvalid(err) && !mayBecomeValid:
 			return c.refusal(ctx, e, w, err)
+		case forbidden.Is(e.ID, err):
+			c.out.warn("the deployment will probably fail: %v", c.refusal(ctx, e, w, err))
 		default:
 			c.out.warn("the dry run of %s failed: %v", e, c.namePortHolder(ctx, err))
 		}
@@ -45,7 +49,7 @@ func (c *comparer) validate(ctx context.Context) error {
 
 // validateDeployment stops a deployment that replaces running objects if the server is certain to refuse one of its writes.
 //
-// An admission denial is only a warning, because it may come from the chart's own webhook, which the step upgrades. So is any refusal in
+// The denial by a webhook or policy is only a warning, because that may be the chart's own, which the step upgrades. So is any refusal in
 // a rollback, which should restore as much as it can.
 func (c *comparer) validateDeployment(ctx context.Context) error {
 	startsFresh := c.intent.step == install && len(c.intent.running) == 0
@@ -56,7 +60,7 @@ func (c *comparer) validateDeployment(ctx context.Context) error {
 	return cluster.Each(ctx, c.intent.writes(), func(e *effect) error {
 		w, err := c.tryWrite(ctx, e)
 		switch refused := c.staysRefused(e, err); {
-		case cluster.IsAdmissionDenial(err), refused && c.rolledBack:
+		case cluster.IsPolicyDenial(err), refused && c.rolledBack:
 			c.out.warn("the dry run of %s failed: %v%s", e, err, blame(w))
 		case refused && c.hookMayCure(ctx, e):
 			mu.Lock()
@@ -115,10 +119,12 @@ func (c *comparer) tryCreate(ctx context.Context, e *effect) error {
 // staysRefused reports whether the error of a dry run is a refusal whose cause the step's other objects cannot remove. err may be nil.
 func (c *comparer) staysRefused(e *effect, err error) bool {
 	switch {
-	case cluster.IsAdmissionDenial(err):
+	case cluster.IsPolicyDenial(err):
 		return false
 	case cluster.IsDenied(err):
 		return true
+	case forbidden.Is(e.ID, err):
+		return forbidden.Stays(e.next.Object, err, c.intent.rawChanges())
 	case cluster.IsNamespaceMissing(err):
 		createsIt := func(other effect) bool { return other.IsNamespace() && other.Name == e.Namespace }
 		return !slices.ContainsFunc(c.intent.effects, createsIt)

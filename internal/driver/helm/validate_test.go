@@ -45,6 +45,7 @@ func TestDeploymentSendsDryRuns(t *testing.T) {
 	service := func(name, port string) string { return manifestOf("Service", "name: "+name, "spec: {port: "+port+"}") }
 	portTaken := given(deployed(aOne+service("old", "1"), ""), failing("try apply Service shop/new", invalidBecause("provided port is already allocated")))
 	secret := manifestOf("Secret", "name: a", "stringData: {x: canary}")
+	quota := manifestOf("ResourceQuota", "name: objects", "spec: {hard: {configmaps: 9}}")
 	inTeam := manifestOf("ConfigMap", "name: c, namespace: team", "")
 	runScenarios(t, deploying, map[string]scenario{
 		"an invalid object":          {given: refusing(kubetest.ErrInvalid), chart: next, want: stops},
@@ -77,11 +78,18 @@ func TestDeploymentSendsDryRuns(t *testing.T) {
 		"the port of an updated one":    {given: portTaken, chart: aTwo + service("new", "1") + service("old", "2"), want: proceeds},
 		"a binding to a new role":       {given: refusing(apierrors.NewNotFound(schema.GroupResource{Resource: "roles"}, "new")), chart: next, want: proceeds},
 
+		"a quota":                {given: refusing(kubetest.ErrQuota), chart: next, want: stops},
+		"a quota that it raises": {given: refusing(kubetest.ErrQuota), chart: next + quota, want: proceeds},
+		"a quota that it keeps":  {given: given(deployed(aOne+bOne+quota, ""), failing(tryB, kubetest.ErrQuota)), chart: next + quota, want: stops},
+		"a quota, in a rollback": {given: refusing(kubetest.ErrQuota), chart: next, unit: with(rolledBack), want: warns},
+		"a quota, after a pre hook": {given: refusing(kubetest.ErrQuota), chart: next + migration,
+			want: []string{"error:", "only the pre-upgrade hooks have run", "!wrote: apply ConfigMap"}},
+
 		"an unreachable webhook":     {given: refusing(apierrors.NewInternalError(errors.New(`failed calling webhook "policy"`))), chart: next, want: proceeds},
 		"a webhook's denial":         {given: refusing(kubetest.ErrPolicy), chart: next, want: warns},
 		"a webhook without dry runs": {given: refusing(apierrors.NewBadRequest(`admission webhook "policy" does not support dry run`)), chart: next, want: warns},
 		"a policy's denial":          {given: refusing(invalidBecause("ValidatingAdmissionPolicy 'a' with binding 'a' denied request: no")), chart: next, want: warns},
-		"a quota":                    {given: refusing(apierrors.NewForbidden(schema.GroupResource{}, "b", errors.New("exceeded quota"))), chart: next, want: warns},
+		"a webhook's 403":            {given: refusing(apierrors.NewForbidden(schema.GroupResource{}, "b", kubetest.ErrPolicy)), chart: next, want: warns},
 		"a rollback":                 {given: given(deployed(next, ""), first, failing(tryB, kubetest.ErrImmutable)), chart: next, unit: with(rolledBack), want: warns},
 		"a rollback by an upgrade":   {given: refusing(kubetest.ErrImmutable), chart: next, unit: with(rolledBack), want: warns},
 	})

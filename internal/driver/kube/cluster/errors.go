@@ -45,6 +45,8 @@ func Error(op string, err error) *driver.Error {
 		e.Fix = "add the Namespace to the manifests, or create it first"
 	case IsInvalid(err):
 		e.Fix = cmp.Or(Remedy(err), "correct the manifest")
+	case apierrors.IsForbidden(err):
+		e.Fix = Remedy(err)
 	case statusOf(err).Code == 0:
 		e.Fix = "check that the cluster is reachable and run again; the next run continues the delivery"
 	}
@@ -101,11 +103,16 @@ func IsAllocated(err error) bool {
 }
 
 // IsAdmissionDenial reports whether an admission webhook, a policy or a built-in controller such as Pod Security has refused a request.
-// A webhook that cannot be reached has refused nothing.
 func IsAdmissionDenial(err error) bool {
-	message := statusOf(err).Message
 	byController := apierrors.IsForbidden(err) && !IsDenied(err)
-	return byController || strings.Contains(message, "admission webhook") || strings.Contains(message, " denied request")
+	return byController || IsPolicyDenial(err)
+}
+
+// IsPolicyDenial reports whether an admission webhook or a ValidatingAdmissionPolicy has refused a request. A webhook that cannot be
+// reached has refused nothing.
+func IsPolicyDenial(err error) bool {
+	message := statusOf(err).Message
+	return strings.Contains(message, "admission webhook") || strings.Contains(message, " denied request")
 }
 
 // Violations returns the number of validation rules that a rejected object breaks. It returns 0 for any other error.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -51,6 +52,8 @@ func Remedy(err error) string {
 		return grantFix(text)
 	case apierrors.IsUnauthorized(err):
 		return expiredFix
+	case strings.Contains(text, "attempting to grant RBAC permissions not currently held"):
+		return "grant those permissions to the identity that deploys, because it can pass on only its own; see docs/guides/cloud-login.md#kubernetes"
 	case digestInLabel.MatchString(text): // the tag of a ContainerImages Artifact is NAME@DIGEST, and many charts copy their tag into a label
 		return `the image tag NAME@DIGEST is not a valid label: add | splitList "@" | first to the tag in the label's template; ` +
 			"if you cannot edit the chart, pass /images/TARGET/digest to its digest value, or use a version from the image's publish.tags as the tag"

@@ -68,6 +68,14 @@ func Between(id manifest.ID, before, after *unstructured.Unstructured) Change {
 	return c
 }
 
+// ChangesContent reports whether Before and After differ in more than their metadata.
+func (c Change) ChangesContent() bool {
+	before, after := authored(c.Before), authored(c.After)
+	delete(before, "metadata")
+	delete(after, "metadata")
+	return !reflect.DeepEqual(before, after)
+}
+
 // SetPrediction sets Predicted for the update of a live object, given its predicted result. A prediction that misses a change is left
 // out, so that its review does not allow that change. unchanged is the action of a plan that predicts no difference.
 func (c *Change) SetPrediction(result *unstructured.Unstructured, unchanged Action) {

@@ -135,6 +135,8 @@ var builtIn = []resourceType{
 	{"apps/v1", "Deployment", "deployments", true},
 	{"apps/v1", "StatefulSet", "statefulsets", true},
 	{"batch/v1", "Job", "jobs", true},
+	{"batch/v1", "CronJob", "cronjobs", true},
+	{"v1", "ResourceQuota", "resourcequotas", true},
 	{"autoscaling/v2", "HorizontalPodAutoscaler", "horizontalpodautoscalers", true},
 	{"rbac.authorization.k8s.io/v1", "ClusterRole", "clusterroles", false},
 	{"admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", "validatingwebhookconfigurations", false},

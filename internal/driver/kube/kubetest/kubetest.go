@@ -196,9 +196,17 @@ var (
 	ErrInvalid   = invalid("the value is malformed")
 	ErrImmutable = invalid("field is immutable")
 	ErrPolicy    = apierrors.NewBadRequest(`admission webhook "policy" denied the request`)
+	ErrQuota     = apierrors.NewForbidden(schema.GroupResource{Resource: "objects"}, "a", errors.New("exceeded quota: objects"))
 	ErrInternal  = apierrors.NewInternalError(errors.New("the database is unavailable"))
 )
 
 func invalid(message string) error {
 	return apierrors.NewInvalid(schema.GroupKind{Kind: "Object"}, "a", field.ErrorList{field.Invalid(field.NewPath("spec"), "x", message)})
+}
+
+// JobReading returns the manifest of a Job whose pods read a ConfigMap. metadata begins with its name. condition is the type of a true
+// condition, such as Complete.
+func JobReading(configMap, metadata, condition string) string {
+	return fmt.Sprintf("---\n{apiVersion: batch/v1, kind: Job, metadata: {name: %s}, status: {conditions: [{type: %s, status: 'True'}]}, "+
+		"spec: {template: {spec: {containers: [{envFrom: [{configMapRef: {name: %s}}]}]}}}}\n", metadata, condition, configMap)
 }

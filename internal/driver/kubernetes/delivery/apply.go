@@ -62,9 +62,10 @@ func stageOf(id manifest.ID) stage {
 // applyAll executes writes stage by stage. The writes of one stage run concurrently. After the CRDs, it waits until their types are
 // served, and then validates the new objects that could not be validated without them.
 func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *previewer) error {
+	pending := (&changeSet{writes: writes}).changes()
 	for current := range stages {
 		if current == roles {
-			if err := cluster.Each(ctx, writes, func(w *write) error { return a.checkLate(ctx, w, previewer.history) }); err != nil {
+			if err := cluster.Each(ctx, writes, func(w *write) error { return a.checkLate(ctx, w, pending, previewer) }); err != nil {
 				return err
 			}
 		}
@@ -91,8 +92,8 @@ func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *prev
 }
 
 // checkLate repeats the failed dry run of a new object, now that its Namespace and CRD exist and the pre hooks have run. An
-// invalid object then stops the release before any role or ordinary object is changed.
-func (a *applier) checkLate(ctx context.Context, w *write, h *history) error {
+// invalid or forbidden object then stops the release before any role or ordinary object is changed. pending are the changes of its batch.
+func (a *applier) checkLate(ctx context.Context, w *write, pending []diff.Change, v *previewer) error {
 	if w.dryRunErr == nil || w.live != nil || stageOf(w.ID) < roles {
 		return nil
 	}
@@ -101,12 +102,12 @@ func (a *applier) checkLate(ctx context.Context, w *write, h *history) error {
 	return schemaReload.Do(ctx, func() error {
 		_, err := a.cluster.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: true, DryRun: dryRun})
 		switch {
-		case !cluster.IsInvalid(err) && !cluster.IsMissingPrerequisite(err):
+		case !cluster.IsInvalid(err) && !cluster.IsMissingPrerequisite(err) && !v.staysForbidden(o, err, pending):
 			return nil // it succeeded, or failed for a reason that the real apply will report if it persists
 		case w.redefined:
 			return retry.Transient(applyError(a.spec, o.ID, err))
 		}
-		return applyError(a.spec, o.ID, a.cluster.NamePortHolder(ctx, err, maps.Keys(h.owned)))
+		return applyError(a.spec, o.ID, a.cluster.NamePortHolder(ctx, err, maps.Keys(v.history.owned)))
 	})
 }
 

@@ -126,6 +126,7 @@ func TestFailedDryRuns(t *testing.T) {
 	plans := func(says string, given func(*fixture)) row {
 		return row{given: given, next: inTeam, run: plan, plan: "create ConfigMap team/a", says: says}
 	}
+	overQuota := failing("try apply ConfigMap shop/app", kubetest.ErrQuota)
 	runRows(t, map[string]row{
 		"an invalid object stops all": {given: failing("try apply ConfigMap", kubetest.ErrInvalid), next: team + a, fails: "correct the manifest"},
 		"an invalid update":           {deployed: a, given: failing("try apply", kubetest.ErrInvalid), next: changed("a"), fails: "malformed"},
@@ -160,6 +161,16 @@ func TestFailedDryRuns(t *testing.T) {
 			}},
 		"a policy that new labels may lift": {deployed: team, given: failing("try apply ConfigMap", kubetest.ErrPolicy), next: namespace("team, labels: {x: one}") + inTeam,
 			run: plan, plan: "update Namespace team; create ConfigMap team/a", says: "an earlier step"},
+		"a quota":           {deployed: a, given: overQuota, next: changed("a") + app, fails: "exceeded quota"},
+		"a quota in a plan": {given: overQuota, next: app, run: plan, plan: "create ConfigMap app", says: "the deployment will probably fail"},
+		"a quota that it raises": {given: overQuota, next: app + object("v1", "ResourceQuota", "q", ""), run: plan,
+			plan: "create ConfigMap app; create ResourceQuota q", omits: "will probably fail"},
+		"a quota in a rollback": {next: app, plan: "create ConfigMap app", writes: "apply ConfigMap app", given: func(f *fixture) {
+			overQuota(f)
+			f.unit.Mode.RolledBack = true
+		}},
+		"a quota after a pre hook": {chart: true, given: overQuota, next: a + app + configMap(hook("h", "pre-install", "")),
+			plan: "create ConfigMap h; create ConfigMap a; create ConfigMap app", writes: "apply ConfigMap h", fails: "exceeded quota"},
 		"a policy that stays": {deployed: team, given: failing("try apply ConfigMap", kubetest.ErrPolicy), next: team + inTeam, run: plan, fails: "denied the request"},
 		"a missing type":      {next: thing("t"), run: plan, fails: "add the CustomResourceDefinition"},
 		"that a peer defines": {given: func(f *fixture) { f.peer("db", things, "") }, next: thing("t"), run: plan, plan: "create Thing t", says: unchecked},

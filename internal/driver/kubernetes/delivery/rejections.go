@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/forbidden"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -87,12 +88,17 @@ func (v *previewer) judgeDryRun(ctx context.Context, set *changeSet, w *write, r
 	}
 
 	typeMissing := missing && meta.IsNoMatchError(w.dryRunErr)
+	staysForbidden := v.staysForbidden(w.object, w.dryRunErr, set.changes())
+	if staysForbidden && mode == forPlan && !cluster.IsInvalid(w.dryRunErr) { // the deployment may have other rights than the plan
+		v.out.warn("the deployment will probably fail: %v", failure)
+		return nil
+	}
 	// Each of these cases is a reason why the apply may succeed although the dry run has failed.
 	switch {
 	case len(set.preHooks) > 0 && (mode == forApply || typeMissing): // a hook may remove the cause
 	case missing && v.peers.unpredictable(): // another Unit may create the prerequisite
 	case w.live == nil && relabelled && cluster.IsAdmissionDenial(w.dryRunErr): // the new labels may select other policies
-	case !missing && !cluster.IsInvalid(w.dryRunErr): // the failure is not about the manifest
+	case !missing && !cluster.IsInvalid(w.dryRunErr) && !staysForbidden: // the failure is not about the manifest
 	default:
 		return failure
 	}
@@ -101,6 +107,12 @@ func (v *previewer) judgeDryRun(ctx context.Context, set *changeSet, w *write, r
 		v.out.warn("the dry run failed, but an earlier step of the change may resolve this: %v", failure)
 	}
 	return nil
+}
+
+// staysForbidden reports whether the server forbids an object, and none of the changes removes the cause. That does not stop a rollback,
+// which should restore as much as it can.
+func (v *previewer) staysForbidden(o manifest.Object, err error, changes []diff.Change) bool {
+	return !v.rolledBack && forbidden.Stays(o, err, changes)
 }
 
 // prerequisiteComes reports whether the cause of a failed dry run will be removed: this or another Unit creates the missing
