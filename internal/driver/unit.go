@@ -109,6 +109,8 @@ type Mode struct {
 	Redeploy bool
 	// Clean is set if an operator reapplies a Unit that has no pending work.
 	Clean bool
+	// Preserve is set for every Unit of a run that repairs drift. Such a run refuses deletions, so a driver leaves the deferred ones to a later run.
+	Preserve bool
 	// RolledBack is set while the hold of a rollback freezes the Unit.
 	RolledBack bool
 	// Approximate is set in a plan whose spec has substitutes for values that are known only after an apply.

@@ -33,6 +33,7 @@ func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 // kinds.
 func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
 	u.Mode.RolledBack = t.preview().RolledBack
+	u.Mode.Preserve = t.Preserve
 	u.Mode.Approximate = len(t.preview().Unknown) > 0
 	if t.receipt != nil {
 		u.Previous.Spec = func(ctx context.Context) *document.Node {

@@ -33,7 +33,7 @@ type deployer struct {
 // run performs the step, and then deletes the obsolete objects that Helm has missed.
 func (d *deployer) run(ctx context.Context) error {
 	d.helm.config.KubeClient = writingClient{Client: d.helm.objects, ctx: ctx, liveRelease: d.liveRelease, writer: d.intent.writer, out: d.out,
-		beforeUpdate: d.afterHooks}
+		beforeUpdate: d.afterHooks, deferDeletions: d.deferDeletions}
 	perform := d.deploy
 	if d.intent.step == uninstall {
 		perform = d.uninstall
@@ -117,13 +117,13 @@ func (d *deployer) adopts() bool {
 
 // deleteLeftovers deletes the objects that the preview planned to delete and that Helm has missed. Helm finds obsolete objects by
 // comparing with a single earlier revision, so it misses those that only a failed revision created. It also misses objects whose
-// stored manifest has an API version that the cluster no longer serves.
+// stored manifest has an API version that the cluster no longer serves, and those whose deletion an earlier step has deferred.
 func (d *deployer) deleteLeftovers(ctx context.Context) error {
 	live := d.history.live()
 	hasFailedRevisions := len(live) > 1 || live.current() == nil
 	for _, e := range d.intent.effects {
 		obsolete := e.Action == diff.Destroy && !e.indirect && !meantToBeKept(e.live)
-		missed := obsolete && (hasFailedRevisions || d.lacksType(e.ID))
+		missed := obsolete && (hasFailedRevisions || d.lacksType(e.ID) || e.deferred)
 		if !missed {
 			continue
 		}

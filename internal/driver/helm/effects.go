@@ -40,6 +40,8 @@ type effect struct {
 	left bool
 	// indirect marks the deletion of an object with data that a hook's policy or a controller carries out.
 	indirect bool
+	// deferred marks an object that an earlier step has removed from the release, but kept for a Job.
+	deferred bool
 	// clash is set if the manifest cannot be merged with some fields of other managers.
 	clash *managed.Clash
 	// unadopted are the GitOps tools that keep fields of the object although its manifest has them.
@@ -56,6 +58,8 @@ type comparer struct {
 	neighbors *neighbors
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool
+	// preserves is set in a run that repairs drift.
+	preserves bool
 	// force is set if the Unit overrides conflicts with other field managers.
 	force bool
 	// existing is set for a deployment that expects a running application.
@@ -66,6 +70,9 @@ type comparer struct {
 func (c *comparer) findEffects(ctx context.Context) error {
 	all, err := c.candidates()
 	if err != nil {
+		return err
+	}
+	if all, err = c.withDeferred(ctx, all); err != nil {
 		return err
 	}
 	if c.cluster != nil {
@@ -110,6 +117,7 @@ func (c *comparer) findEffects(ctx context.Context) error {
 	if !c.intent.idle() {
 		c.intent.conflicts = cluster.Join(conflicts)
 	}
+	c.noteJobs(ctx)
 	return err
 }
 

@@ -14,6 +14,7 @@ import (
 	"k8s.io/cli-runtime/pkg/resource"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/inuse"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -27,6 +28,8 @@ type writingClient struct {
 	out         *transcript
 	// beforeUpdate may refuse an Update.
 	beforeUpdate func(context.Context) error
+	// deferDeletions returns the obsolete objects that an Update must keep.
+	deferDeletions func(context.Context) (map[manifest.Key]inuse.Job, error)
 }
 
 // Build parses manifests as Helm's client does, but skips two kinds of objects. One is a stored object whose type the cluster no
@@ -70,7 +73,24 @@ func (c writingClient) Update(originals, targets kube.ResourceList, options ...k
 			originals = append(kube.ResourceList{original}, originals...)
 		}
 	}
-	return c.Client.Update(originals, targets, append(options, kube.ClientUpdateOptionThreeWayMergeForUnstructured(!c.writer.serverSide))...)
+	return c.updateAndPrune(originals, targets, append(options, kube.ClientUpdateOptionThreeWayMergeForUnstructured(!c.writer.serverSide)))
+}
+
+// updateAndPrune is Helm's Update, except that it deletes obsolete ConfigMaps and Secrets last, and only if no Job needs them. Until the
+// writes are done, a CronJob may start another Job with the old ones.
+func (c writingClient) updateAndPrune(originals, targets kube.ResourceList, options []kube.ClientUpdateOption) (*kube.Result, error) {
+	settings := originals.Difference(targets).Filter(func(info *resource.Info) bool { return inuse.IsSettings(c.idOf(info)) })
+	result, err := c.Client.Update(originals.Difference(settings), targets, options...)
+	if err != nil {
+		return result, err
+	}
+	needed, err := c.deferDeletions(c.ctx)
+	if err != nil {
+		return result, err
+	}
+	unused := settings.Filter(func(info *resource.Info) bool { return needed[c.idOf(info).Key()] == "" })
+	_, err = c.Client.Update(unused, nil, options...)
+	return result, err
 }
 
 // prepareTarget adapts the manifest of an existing object in place, and takes over its fields if needed. For a client-side apply,

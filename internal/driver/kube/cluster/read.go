@@ -89,6 +89,24 @@ func (c *Cluster) tryList(ctx context.Context, wanted []manifest.ID) map[string]
 	return byName
 }
 
+// ListReadable returns the objects that have the type and namespace of collection, and match a label selector. It returns none if the
+// credentials cannot list them.
+func (c *Cluster) ListReadable(ctx context.Context, collection manifest.ID, selector string) ([]unstructured.Unstructured, error) {
+	op := "list the " + collection.Kind + "s in " + collection.Namespace
+	resource, err := c.Resource(collection)
+	if err != nil {
+		return nil, Error(op, err)
+	}
+	list, err := resource.List(ctx, metav1.ListOptions{LabelSelector: selector})
+	switch {
+	case apierrors.IsForbidden(err):
+		return nil, nil
+	case err != nil:
+		return nil, Error(op, err)
+	}
+	return list.Items, nil
+}
+
 // FinalState returns the last state of a deleted object, by watching its changes since the known state. It returns nil if the
 // server does not allow the watch or no longer has those changes.
 func (c *Cluster) FinalState(ctx context.Context, known *unstructured.Unstructured) *unstructured.Unstructured {

@@ -69,7 +69,8 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 	d := &Delivery{unit: u, spec: &spec, options: o, out: &transcript{output: u.Log, changed: u.Changed},
 		payload: &payload{spec: &spec, declared: map[manifest.Key]manifest.ID{}},
 		peers:   &peers{unit: u, spec: &spec, options: o, manager: managed.UnitManager(u.Environment, u.QualifiedName)}}
-	d.pruner = &pruner{spec: &spec, manager: d.peers.manager, rolledBack: u.Mode.RolledBack, payload: d.payload, peers: d.peers, out: d.out}
+	d.pruner = &pruner{spec: &spec, manager: d.peers.manager, rolledBack: u.Mode.RolledBack, preserves: u.Mode.Preserve,
+		payload: d.payload, peers: d.peers, out: d.out}
 	d.payload.objects, d.payload.hooks = split(&spec, all)
 	d.payload.generated = generatedFields(&spec, u.Payload, all)
 	return d, nil

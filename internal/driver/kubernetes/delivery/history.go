@@ -37,6 +37,8 @@ type record struct {
 	excluded bool
 	// deferred is set if an earlier run wanted to delete the object but had to keep it.
 	deferred bool
+	// inUse is set if that run kept it for something in the cluster, such as a Job, and so named no heirs.
+	inUse bool
 	// inherited is set if another Unit deferred the deletion, and named this Unit as an heir that may complete it.
 	inherited bool
 }
@@ -97,7 +99,8 @@ func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, others *p
 	}
 	h.digest = receipt.ManifestDigest
 	for _, entry := range inventory.Entries {
-		err = cmp.Or(err, h.rememberStored(entry.ID, record{uid: entry.UID, delivered: !entry.Deferred, excluded: entry.Excluded, deferred: entry.Deferred}))
+		err = cmp.Or(err, h.rememberStored(entry.ID, record{uid: entry.UID, delivered: !entry.Deferred, excluded: entry.Excluded,
+			deferred: entry.Deferred, inUse: entry.Deferred && len(entry.Heirs) == 0}))
 	}
 	return err
 }

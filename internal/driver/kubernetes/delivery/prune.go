@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/inuse"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
@@ -27,10 +28,12 @@ type pruner struct {
 	manager string
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool
-	payload    *payload
-	peers      *peers
-	waiter     *waiter
-	out        *transcript
+	// preserves is set in a run that repairs drift.
+	preserves bool
+	payload   *payload
+	peers     *peers
+	waiter    *waiter
+	out       *transcript
 }
 
 // A removal is the plan for a live object that the Unit owns and no longer declares. The object may be deleted or kept.
@@ -116,8 +119,34 @@ func (pr *pruner) planRemovals(ctx context.Context, owned map[manifest.Key]recor
 		if postpone && r.record.deferred {
 			r.postpone(pr.peers.unrendered(ctx))
 		}
+		if pr.preserves && pr.isRelease() && r.record.inUse && deletes(r) {
+			r.decide(keep("a run that repairs drift deletes nothing").deferTo(nil))
+		}
+	}
+	needed, _ := pr.neededByJobs(ctx, removals) // removeAll reports the error if it persists
+	for _, r := range removals {
+		if job, found := needed[r.Key()]; found {
+			r.Notes = append(r.Notes, job.Note())
+		}
 	}
 	return removals, nil
+}
+
+// isRelease reports whether the run is no teardown. A teardown cannot leave a deletion to a later run.
+func (pr *pruner) isRelease() bool { return len(pr.payload.declared) > 0 }
+
+// neededByJobs returns the Jobs that need objects which a release is to delete.
+func (pr *pruner) neededByJobs(ctx context.Context, removals []*removal) (map[manifest.Key]inuse.Job, error) {
+	if !pr.isRelease() {
+		return nil, nil
+	}
+	var obsolete []manifest.ID
+	for _, r := range removals {
+		if deletes(r) {
+			obsolete = append(obsolete, r.ID)
+		}
+	}
+	return inuse.ByJobs(ctx, pr.cluster, obsolete)
 }
 
 // removeAll executes removals stage by stage. Hooks and waits may have taken minutes, so it reads the desired state again.
@@ -125,6 +154,15 @@ func (pr *pruner) removeAll(ctx context.Context, removals []*removal) error {
 	if slices.ContainsFunc(removals, deletes) {
 		if err := pr.peers.load(ctx); err != nil {
 			return err
+		}
+	}
+	needed, err := pr.neededByJobs(ctx, removals)
+	if err != nil {
+		return err
+	}
+	for _, r := range removals {
+		if job, found := needed[r.Key()]; found {
+			r.decide(keep("%s", job.Reason()).deferTo(nil))
 		}
 	}
 	for s := stages - 1; s >= 0; s-- {
@@ -152,8 +190,7 @@ func (pr *pruner) remove(ctx context.Context, r *removal, others []*removal) err
 			return err
 		}
 		r.decide(v)
-		// A teardown cannot leave a deletion to a later run. Delivery.Teardown has already checked that no Unit is waiting.
-		if isRelease := len(pr.payload.declared) > 0; isRelease {
+		if pr.isRelease() { // Delivery.Teardown has already checked that no Unit is waiting
 			r.postpone(pr.peers.unrendered(ctx))
 		}
 	}

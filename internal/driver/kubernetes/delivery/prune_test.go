@@ -102,6 +102,46 @@ func TestPruningJudgesAgain(t *testing.T) {
 	})
 }
 
+func TestPruningKeepsTheSettingsOfAnUnfinishedJob(t *testing.T) {
+	jobIs := func(condition string) func(*fixture) {
+		return func(f *fixture) { f.Apply("controller", kubetest.JobReading("a", "report", condition)) }
+	}
+	runs := jobIs("Suspended")
+	later := func(given func(*fixture)) func(*fixture) {
+		return func(f *fixture) {
+			runs(f)
+			f.deploy(app)
+			given(f)
+		}
+	}
+	keeps := func(given func(*fixture)) row {
+		return row{deployed: app + a, given: given, next: changed("app"), plan: "update ConfigMap app; destroy ConfigMap a", writes: "apply ConfigMap app",
+			says: "WARN    ConfigMap a is no longer declared but stays in the cluster, since the unfinished Job report needs it", deferred: "a"}
+	}
+	runRows(t, map[string]row{
+		"a Job that runs":           keeps(runs),
+		"one that starts meanwhile": keeps(func(f *fixture) { f.before("apply ConfigMap shop/app", func() { runs(f) }) }),
+		"later, while it runs":      {deployed: app + a, given: later(runs), next: app, plan: "destroy ConfigMap a", deferred: "a"},
+		"later, after the Job":      pruned(later(jobIs("Complete"))),
+		"later, in a repair": {deployed: app + a, next: app, deferred: "a", given: later(func(f *fixture) {
+			jobIs("Complete")(f)
+			f.unit.Mode.Preserve = true
+		})},
+		"a finished Job": pruned(jobIs("Failed")),
+		"no right to list Jobs": pruned(func(f *fixture) {
+			runs(f)
+			f.Fail("list Job", kubetest.ErrDenied)
+		}),
+		"a failed list": {deployed: app + a, given: failing("list Job", kubetest.ErrInternal), next: app, plan: "destroy ConfigMap a", fails: "list the Jobs"},
+		"a plan":        {deployed: app + a, given: runs, next: app, run: plan, plan: "destroy ConfigMap a", says: "(it stays until Job report has finished)"},
+		"a teardown":    {deployed: a, given: runs, next: a, run: teardown, plan: "destroy ConfigMap a", writes: "delete ConfigMap a", omits: "stays"},
+		"the Namespace around it": {deployed: app + team + inTeam, next: app, plan: "destroy ConfigMap team/a; destroy Namespace team", deferred: "a; team",
+			given: func(f *fixture) {
+				f.Apply("controller", kubetest.JobReading("a", "report, namespace: team", "Suspended"))
+			}},
+	})
+}
+
 func TestPruningBesideOtherUnits(t *testing.T) {
 	const release = "HelmRelease"
 	waits := func(name, settings string) func(*fixture) {
