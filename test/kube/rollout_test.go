@@ -138,3 +138,33 @@ func TestRolloutWithoutPermissionToReadPods(t *testing.T) {
 	r.plain("app", web("one", "", ""), delivery("waitForWorkloads: true"))
 	limited.converge(0)
 }
+
+func TestCustomResourceThatWasNotReadyFailsNoUpgrade(t *testing.T) {
+	const skipped = "Thing NS/cert (NS.example.test) is not ready"
+	s := &subject{repository: newRepository(t), kind: releaseKind}
+	s.kubectlApply(doc("apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: things.NS.example.test}\n" +
+		"spec: {group: NS.example.test, scope: Namespaced, names: {plural: things, kind: Thing}, versions: [{name: v1, served: true, storage: true, " +
+		"subresources: {status: {}}, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}"))
+	s.shell("kubectl wait crd/things.NS.example.test --for condition=Established --timeout 5m && " +
+		"kubectl -n NS create role things --verb '*' --resource things.NS.example.test && kubectl -n NS create rolebinding things --role things --group NS-deploy")
+	deployer := s.asDeployer()
+	release := func(version, size string) string {
+		return configMap("a", "x: "+version) + strings.Replace(thing("cert", "v1", "size: "+size), "{name:", "{labels: {version: "+version+"}, name:", 1)
+	}
+	patient := setting{release: "timeoutSeconds: 60"}
+	s.set(release("one", "1"), patient)
+	s.lacks(deployer.converge(0), skipped)
+	first := s.desiredRevision()
+	s.shell(`kubectl -n NS patch things.NS.example.test cert --subresource status --type merge -p '{"status": {"conditions": [{"type": "Ready", "status": "False"}]}}'`)
+
+	s.set(release("two", "1"), patient)
+	s.contains(deployer.preview(0), skipped)
+	s.contains(deployer.converge(0), skipped)
+	deployer.rollBack(first)
+	s.contains(s.value("a", "x"), "one")
+
+	s.run(0, "lift-hold", "--environment", "dev")
+	s.set(release("three", "2"), shortWait)
+	s.lacks(deployer.converge(1), skipped)
+	s.wantStatuses("superseded superseded deployed failed")
+}

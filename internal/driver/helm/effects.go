@@ -94,6 +94,7 @@ func (c *comparer) findEffects(ctx context.Context) error {
 	}
 	c.intent.effects = nil
 	c.intent.running = nil
+	c.intent.unready = nil
 	c.intent.conflicts = nil
 	c.intent.unadopted = managed.Unadopted{}
 	var conflicts []error
@@ -104,6 +105,9 @@ func (c *comparer) findEffects(ctx context.Context) error {
 		}
 		if e.live != nil && e.next != nil && e.next.hook == "" {
 			c.intent.running = append(c.intent.running, e.live)
+		}
+		if c.spec.Wait && e.staysUnready() {
+			c.intent.unready = append(c.intent.unready, e.ID)
 		}
 		if e.left {
 			c.intent.writer.left[e.Key()] = true

@@ -77,6 +77,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	o.warnAboutImages(in)
 	o.warnAboutAdoption(in)
 	o.warnAboutForeignReleases(in)
+	o.warnAboutUnready(in)
 	o.passOnWarnings()
 	var alternatives []diff.Change // changes that the reviewed plan permits besides those that it shows
 	if newCluster && in.step != install {

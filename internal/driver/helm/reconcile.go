@@ -22,6 +22,7 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	o.warnAboutImages(in)
 	o.warnAboutAdoption(in)
 	o.warnAboutForeignReleases(in)
+	o.warnAboutUnready(in)
 	err = o.execute(ctx, in, in.changes(o.liveRelease, o.out.secrets))
 	o.passOnWarnings()
 	if err != nil {

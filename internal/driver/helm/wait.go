@@ -2,10 +2,15 @@ package helm
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"helm.sh/helm/v4/pkg/kube"
+	"k8s.io/cli-runtime/pkg/resource"
+	"k8s.io/client-go/kubernetes/scheme"
+	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 )
@@ -24,10 +29,12 @@ func (c writingClient) GetWaiterWithOptions(strategy kube.WaitStrategy, options 
 }
 
 func (w observingWaiter) Wait(objects kube.ResourceList, timeout time.Duration) error {
+	objects = w.awaited(objects)
 	return w.observe(objects, func() error { return w.Waiter.Wait(objects, timeout) })
 }
 
 func (w observingWaiter) WaitWithJobs(objects kube.ResourceList, timeout time.Duration) error {
+	objects = w.awaited(objects)
 	return w.observe(objects, func() error { return w.Waiter.WaitWithJobs(objects, timeout) })
 }
 
@@ -47,4 +54,34 @@ func (w observingWaiter) observe(objects kube.ResourceList, wait func() error) e
 		return fmt.Errorf("%w%s", err, causes)
 	}
 	return nil
+}
+
+// awaited returns the objects without those that stay unready.
+func (w observingWaiter) awaited(objects kube.ResourceList) kube.ResourceList {
+	return objects.Filter(func(info *resource.Info) bool { return !slices.Contains(w.client.unready, w.client.idOf(info)) })
+}
+
+// staysUnready reports whether the object is a custom resource that is not ready, and that the step changes at most in its metadata, where
+// charts put their version. Waiting for it would fail every upgrade and every rollback.
+//
+// It must also be as in the deployed revision. Otherwise an upgrade that has broken it would succeed when it is repeated.
+func (e *effect) staysUnready() bool {
+	isCustom := !scheme.Scheme.IsGroupRegistered(e.GVK().Group) && !e.IsCRD()
+	if !isCustom || e.next == nil || e.stored == nil || e.live == nil || e.left {
+		return false
+	}
+	if result, err := kstatus.Compute(e.live); err == nil && result.Status == kstatus.CurrentStatus {
+		return false
+	}
+	return !e.ChangesContent() && !diff.Between(e.ID, e.stored.Content, e.next.Content).ChangesContent()
+}
+
+// warnAboutUnready names the objects that the step does not wait for.
+func (o *operation) warnAboutUnready(in *intent) {
+	if in.idle() {
+		return
+	}
+	for _, id := range in.unready {
+		o.out.warn("%s is not ready; the deployment does not change it, and so does not wait for it", id)
+	}
 }

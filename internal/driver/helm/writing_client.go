@@ -26,6 +26,8 @@ type writingClient struct {
 	liveRelease *liveRelease
 	writer      *writer
 	out         *transcript
+	// unready are the objects that Helm must not wait for.
+	unready []manifest.ID
 	// beforeUpdate may refuse an Update.
 	beforeUpdate func(context.Context) error
 	// deferDeletions returns the obsolete objects that an Update must keep.
