@@ -98,6 +98,8 @@ type Adoption struct {
 	// Differences are the plan's Resources without the changes that every adoption makes, such as those of tracking labels, and
 	// without Images.
 	Differences []changeset.Resource
+	// Generated are the addresses of the Differences that the chart generates anew in each deployment, also with the values of Release.
+	Generated []string
 	// Images are set only if Unit.ReviewsAdoption is.
 	Images []ImageUpdate
 	// Settings names the fields of the Unit with which a user removes a difference.

@@ -77,7 +77,7 @@ func TestExistingUnitNeedsApprovalForSecretData(t *testing.T) {
 		s.contains(s.preview(0, "--out", file), "unless it is approved")
 		blocked := s.converge(1, "--reviewed", file)
 		s.contains(blocked, "update Secret NS/login: data/password")
-		s.lacks(blocked, "first-password", "second-password")
+		s.lacks(blocked, "first-password", "second-password", "generates")
 		s.contains(s.secretValue("login", "password"), "first-password")
 		s.approve(blocked, "--reviewed", file)
 		s.contains(s.secretValue("login", "password"), "second-password")

@@ -58,3 +58,24 @@ func TestPlanWarnsAboutReleaseInAnotherNamespace(t *testing.T) {
 	other.lacks(other.reviewed(), warning)
 	r.lacks(r.preview(0), warning) // it now belongs to another Unit
 }
+
+func TestAdoptionOfAChartThatGeneratesValues(t *testing.T) {
+	const copying, generated = "put the settings of the job", "The chart generates the changed fields of ConfigMap NS/a anew"
+	r := newRepository(t)
+	deployer := r.asDeployer()
+	r.shopChart(configMap("a", "x: '{{ .Values.x | default (randAlphaNum 8) }}', time: '{{ now }}'") + configMap("b", "x: '{{ .Values.b }}'"))
+	r.helm("install", "shop", filepath.Join(r.dir, "chart"), "--set", "b=one")
+	before := r.value("a", "x")
+
+	r.shop("existing: true, values: {b: two}")
+	r.contains(deployer.preview(0), generated, copying)
+
+	r.shop("existing: true, values: {b: one}")
+	plan, blocked := deployer.preview(0), deployer.converge(1)
+	r.contains(plan, generated, "its chart generates some values anew", "approve")
+	r.contains(blocked, generated)
+	r.lacks(plan+blocked, copying)
+	r.contains(r.value("a", "x"), before)
+	deployer.approve(blocked)
+	r.lacks(r.value("a", "x"), before)
+}

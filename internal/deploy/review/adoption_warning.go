@@ -72,6 +72,8 @@ func (r *Reviewer) adoptionProblem(p driver.Proposal) (problem string, reviewabl
 		return hasChanges, true
 	case a == nil || len(a.Differences)+len(a.Images) == 0:
 		return "", false
+	case len(a.Generated) > 0 && !hasOtherDifferences(a):
+		return "its chart generates some values anew. ", false
 	case slices.ContainsFunc(a.Differences, r.needsApproval), slices.ContainsFunc(a.Images, r.imageNeedsApproval):
 		return "its plan replaces or deletes an object, or sets a value that it cannot show. ", false
 	}
@@ -119,8 +121,12 @@ func likelyCauses(s Subject, p driver.Proposal) (advice []string) {
 	if found := findsOf(a); found != "" && !s.Unadopted() {
 		advice = append(advice, "It found "+found+", which another tool has deployed.")
 	}
-	if len(a.Differences) > 0 {
+	if hasOtherDifferences(a) {
 		advice = append(advice, "To keep what runs, put the settings of the job or tool that deployed it before into "+a.Settings+".")
+	}
+	if len(a.Generated) > 0 {
+		advice = append(advice, "The chart generates the changed fields of "+wording.Some(a.Generated, shownObjects)+" anew in each deployment, "+
+			"also with the values of the release. If new values there are harmless, approve the deployment. A password or key would be replaced.")
 	}
 	if len(a.Images) > 0 {
 		advice = append(advice, "If a running image is another program, remove the Unit's reference to the Artifact. If it is the same, "+
@@ -129,10 +135,15 @@ func likelyCauses(s Subject, p driver.Proposal) (advice []string) {
 	return advice
 }
 
+// hasOtherDifferences reports whether an adoption has differences that its chart does not generate.
+func hasOtherDifferences(a *driver.Adoption) bool { return len(a.Differences) > len(a.Generated) }
+
+// shownObjects limits the objects that a sentence of advice names.
+const shownObjects = 5
+
 // findsOf names the release or the objects because of which a plan is an adoption, or returns "".
 func findsOf(a *driver.Adoption) string {
-	const shown = 5
-	return cmp.Or(a.Release, wording.Some(a.Found, shown))
+	return cmp.Or(a.Release, wording.Some(a.Found, shownObjects))
 }
 
 // PromotionAdvice returns the sentence that follows the advice to edit a Unit, if the environment needs one.

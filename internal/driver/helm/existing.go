@@ -89,12 +89,13 @@ func (o *operation) reviewAdoption(ctx context.Context, in *intent, proposal dri
 		}
 		return parts
 	}
-	found := diff.Comparison{Unexpected: conceal(diff.Unexpected(changes, o.unit)), Images: conceal(diff.ImageChanges(changes, o.unit)),
-		Running: in.running, Foreign: foreign}
+	unexpected := diff.Unexpected(changes, o.unit)
 	adoption := driver.Adoption{Settings: "values, valuesFiles or secretValues"}
 	if takesRelease && o.history.current() != nil {
 		adoption.Release = o.spec.String()
+		adoption.Generated = o.generatedDifferences(ctx, in, unexpected)
 	}
+	found := diff.Comparison{Unexpected: conceal(unexpected), Images: conceal(diff.ImageChanges(changes, o.unit)), Running: in.running, Foreign: foreign}
 	if twin, exists := o.releaseOfSameChart(in); exists {
 		adoption.Lead = "No Unit has " + twin.String() + ", which has the same chart. To continue it, " + o.spec.renaming(twin) + "."
 	}

@@ -63,6 +63,26 @@ func TestAdoptionGuard(t *testing.T) {
 	})
 }
 
+func TestAdoptionNamesTheDifferencesThatTheChartGenerates(t *testing.T) {
+	const generated, none = "generated: [ConfigMap shop/a]", "generated: []"
+	random := configMap("a", "{{ .Values.x | default (randAlpha 9) }}")
+	mixed := manifestOf("ConfigMap", "name: a", "data: {x: '{{ randAlpha 9 }}', tag: '{{ .Values.tag }}'}")
+	key := hookOf("Secret", "key", "pre-upgrade", "") + "stringData: {x: '{{ randAlpha 9 }}'}\n"
+	adopting := func(chart, released, fields, want string) scenario {
+		return scenario{given: given(installedByHand(chart, released)), chart: chart, fields: fields, unit: with(marked), want: []string{"differs:", want}}
+	}
+	hook := adopting(aOne+key, "", "", "generated: [Secret shop/key]")
+	hook.given = append(hook.given, applied("helm", manifestOf("Secret", "name: key", "")))
+	runScenarios(t, planning, map[string]scenario{
+		"the same values":               adopting(random, "", "", generated),
+		"another value for another one": adopting(random+configMap("b", "{{ .Values.tag }}"), "values: {tag: one}", "values: {tag: two}", generated),
+		"another value for the same":    adopting(mixed, "values: {tag: one}", "values: {tag: two}", none),
+		"a value that the Unit lacks":   adopting(random, "values: {x: one}", "", none),
+		"a value that the Unit adds":    adopting(random, "", "values: {x: one}", none),
+		"the Secret of a hook":          hook,
+	})
+}
+
 func TestRecordsInAnotherNamespace(t *testing.T) {
 	const elsewhere = "namespace: default"
 	flux := manifestOf("ConfigMap", "name: a, labels: {helm.toolkit.fluxcd.io/namespace: flux, app.kubernetes.io/managed-by: Helm}, "+

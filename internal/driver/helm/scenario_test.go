@@ -129,6 +129,7 @@ func (r *recorder) Review(_ context.Context, p driver.Proposal) error {
 	}
 	if a := p.Adoption; a != nil {
 		line("adoption:", a.Found, a.Release, a.Lead)
+		line("generated:", a.Generated)
 		for _, difference := range a.Differences {
 			line("differs:", difference.Action, difference.Address)
 		}
