@@ -70,7 +70,9 @@ func (e *effect) staysUnready() bool {
 	if !isCustom || e.next == nil || e.stored == nil || e.live == nil || e.left {
 		return false
 	}
-	if result, err := kstatus.Compute(e.live); err == nil && result.Status == kstatus.CurrentStatus {
+	result, err := kstatus.Compute(e.live)
+	isReady := err == nil && result.Status == kstatus.CurrentStatus
+	if isReady || e.live.GetDeletionTimestamp() != nil { // one that is being deleted does not stay
 		return false
 	}
 	return !e.ChangesContent() && !diff.Between(e.ID, e.stored.Content, e.next.Content).ChangesContent()

@@ -26,6 +26,8 @@ func TestWaitSkipsACustomResourceThatWasNotReady(t *testing.T) {
 		"changed":                     {given: broken, chart: resized, fields: briefly, want: fails},
 		"changed by a failed upgrade": {given: then(broken, applied("helm", database+"size: 2")), chart: resized, fields: briefly, want: fails},
 		"broken by the upgrade":       {given: then(running, afterPreview(ready("False"))), chart: same, fields: briefly, want: fails},
-		"a built-in workload":         {given: given(deployed(aOne+workload, "")), chart: aTwo + workload, fields: briefly, want: fails},
+		"being deleted": {given: then(broken, edited("operator", manifestOf("example.test/v1 Database", "name: orders, finalizers: [x]", "")),
+			removed("Database shop/orders (example.test)")), chart: same, fields: briefly, want: fails},
+		"a built-in workload": {given: given(deployed(aOne+workload, "")), chart: aTwo + workload, fields: briefly, want: fails},
 	})
 }
