@@ -126,7 +126,7 @@ func likelyCauses(s Subject, p driver.Proposal) (advice []string) {
 	}
 	if len(a.Generated) > 0 {
 		advice = append(advice, "The chart generates the changed fields of "+wording.Some(a.Generated, shownObjects)+" anew in each deployment, "+
-			"also with the values of the release. If new values there are harmless, approve the deployment. A password or key would be replaced.")
+			"also with the values of the release. If it is harmless to replace them, including any password or key, approve the deployment.")
 	}
 	if len(a.Images) > 0 {
 		advice = append(advice, "If a running image is another program, remove the Unit's reference to the Artifact. If it is the same, "+
