@@ -87,9 +87,10 @@ func (in *intent) neededByJobs(ctx context.Context, c *cluster.Cluster) (map[man
 // noteJobs notes the deletions that the step would defer at present.
 func (c *comparer) noteJobs(ctx context.Context) {
 	needed, _ := c.intent.neededByJobs(ctx, c.cluster) // deferDeletions reports the error if it persists
-	for i, e := range c.intent.effects {
+	for i := range c.intent.effects {
+		e := &c.intent.effects[i]
 		if job, found := needed[e.Key()]; found {
-			c.intent.effects[i].Notes = append(e.Notes, job.Note())
+			e.Notes = append(e.Notes, job.Note())
 		}
 	}
 }
