@@ -14,8 +14,6 @@ func azureTypeHoldsData(attribute string) bool {
 }
 
 // azureDataTypes is dataTypes for the types of Azure's own APIs.
-//
-//nolint:misspell // HDInsight is a product of Azure
 var azureDataTypes = strings.Fields(`
 	Microsoft.AAD/domainServices
 	Microsoft.ApiManagement/service
