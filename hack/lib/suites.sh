@@ -3,6 +3,24 @@
 
 need_actionlint() { need_prebuilt actionlint github.com/rhysd/actionlint/cmd/actionlint "$ACTIONLINT_VERSION"; }
 
+# actions_library NAME VERSION: installs one of GitHub's libraries from npm, and prints its directory.
+actions_library() {
+    local prefix=$tools_dir/actions-$1-$2
+    if [ ! -e "$prefix/complete" ]; then
+        # The date pins its dependencies.
+        npm install --prefix "$prefix" --before 2026-12-01 --ignore-scripts --no-audit --no-fund "@actions/$1@$2" >&2 || return
+        touch "$prefix/complete"
+    fi
+    echo "$prefix/node_modules/@actions/$1"
+}
+
+# need_expressions: GitHub's evaluator of workflow expressions. Its Node.js stays off PATH.
+need_expressions() {
+    GITOPSCTR_TEST_NODE=$(need_node && command -v node) || return
+    GITOPSCTR_TEST_EXPRESSIONS=$(PATH=${GITOPSCTR_TEST_NODE%/*}:$PATH actions_library expressions "$ACTIONS_EXPRESSIONS_VERSION") || return
+    export GITOPSCTR_TEST_NODE GITOPSCTR_TEST_EXPRESSIONS
+}
+
 tools_for_lint() {
     need shellcheck shellcheck
     need_prebuilt golangci-lint github.com/golangci/golangci-lint/v2/cmd/golangci-lint "$GOLANGCI_LINT_VERSION"
@@ -26,6 +44,7 @@ tools_for_test() {
     optional need_sops
     optional need_conftest
     optional need_actionlint
+    optional need_expressions
     optional need curl curl
     optional need openssl openssl
     optional need ssh openssh-client
@@ -73,13 +92,8 @@ tools_for_gitea() {
     need_node
     need_prebuilt act github.com/nektos/act "$ACT_VERSION"
 
-    local library=$tools_dir/actions-artifact-$ACTIONS_ARTIFACT_VERSION
-    if [ ! -e "$library/complete" ]; then
-        # The date pins its dependencies.
-        npm install --prefix "$library" --before 2026-12-01 --ignore-scripts --no-audit --no-fund "@actions/artifact@$ACTIONS_ARTIFACT_VERSION" >&2
-        touch "$library/complete"
-    fi
-    export GITOPSCTR_ARTIFACT_LIBRARY=$library/node_modules/@actions/artifact
+    GITOPSCTR_ARTIFACT_LIBRARY=$(actions_library artifact "$ACTIONS_ARTIFACT_VERSION")
+    export GITOPSCTR_ARTIFACT_LIBRARY
 
     export GITOPSCTR_GITEA GITOPSCTR_TOFU GITOPSCTR_PROVIDERS=
     GITOPSCTR_GITEA=$(need_conda gitea "$GITEA_VERSION" "gitea=$GITEA_VERSION"; command -v gitea) || {

@@ -2,6 +2,7 @@
 # The tools that the checks need, with their versions. Sourced by the scripts of hack/; installs what is missing.
 
 ACTIONS_ARTIFACT_VERSION=2.3.2 # the library of actions/upload-artifact@v4
+ACTIONS_EXPRESSIONS_VERSION=0.3.61
 ACTIONLINT_VERSION=1.7.12
 ACT_VERSION=0.2.87
 BUILDX_VERSION=0.34.1

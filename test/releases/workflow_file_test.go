@@ -15,10 +15,7 @@ const (
 	actionRepository = "example/gitopsctr"
 )
 
-var (
-	usedOutput   = regexp.MustCompile(`steps\.gitopsctr\.outputs\.([\w-]+)`)
-	neededOutput = regexp.MustCompile(`needs\.[\w*-]+\.outputs\.([\w-]+)`)
-)
+var usedOutput = regexp.MustCompile(`steps\.gitopsctr\.outputs\.([\w-]+)`)
 
 // A workflow has the parts of a generated workflow that decide how the Action is called.
 type workflow struct {
@@ -29,6 +26,7 @@ type workflow struct {
 				Options []string
 			}
 		} `yaml:"workflow_dispatch"`
+		Others map[string]yaml.Node `yaml:",inline"`
 	}
 	Env  map[string]string
 	Jobs map[string]workflowJob
@@ -46,6 +44,23 @@ type workflowJob struct {
 	Steps       []workflowStep
 }
 
+// members returns the environments of the job's matrix, or one empty name if it has none.
+func (j workflowJob) members(t *testing.T, values contexts) (environments []string) {
+	t.Helper()
+	switch node := j.Strategy.Matrix.Environment; {
+	case node.IsZero():
+		return []string{""}
+	case node.Kind == yaml.ScalarNode:
+		environments = values.list(t, node.Value)
+	default:
+		check(t, node.Decode(&environments))
+	}
+	if len(environments) == 0 {
+		t.Fatal("GitHub refuses an empty matrix")
+	}
+	return environments
+}
+
 // gitHubEnvironment returns the name of the job's GitHub environment, which may contain expressions, or "".
 func (j workflowJob) gitHubEnvironment(t *testing.T) string {
 	t.Helper()
@@ -58,9 +73,9 @@ func (j workflowJob) gitHubEnvironment(t *testing.T) string {
 }
 
 type workflowStep struct {
-	If   string
-	Uses string
-	With map[string]string
+	ID, If, Uses, Run string
+	With, Env         map[string]string
+	ContinueOnError   bool `yaml:"continue-on-error"`
 }
 
 // An action has the inputs and outputs of an action.yml.

@@ -23,9 +23,12 @@ const (
 // An expectedRun is one run of a workflow, with the jobs and the Units that must run in it.
 type expectedRun struct {
 	script  string // runs first, with the functions of testdata/steps.sh
-	trigger string // see runWorkflow
-	jobs    string
-	ran     []string // in any order
+	trigger string // see newEvent
+	// rerun, if set in place of trigger, is an earlier run whose jobs all run again.
+	rerun *workflowRun
+	jobs  string
+	ran   []string // in any order
+	logs  string   // a part of the jobs' logs
 }
 
 const (
@@ -175,11 +178,15 @@ func hasRun(sequences map[string][]expectedRun, operation string) bool {
 	return false
 }
 
-func (l *lab) wantRun(want expectedRun) {
+func (l *lab) wantRun(want expectedRun) (run *workflowRun) {
 	l.t.Helper()
 	l.play(want.script)
 	writeFile(l.t, l.path("effects"), "")
-	run := l.runWorkflow(want.trigger)
+	if want.rerun != nil {
+		run = want.rerun.nextAttempt()
+	} else {
+		run = l.runWorkflow(want.trigger)
+	}
 	if got := strings.Join(run.jobs, " "); got != want.jobs {
 		l.t.Fatalf("%s: want the jobs %q, got %q\n%s", want.trigger, want.jobs, got, run.log.String())
 	}
@@ -187,6 +194,10 @@ func (l *lab) wantRun(want expectedRun) {
 	if diff := cmp.Diff(want.ran, ran, cmpopts.EquateEmpty(), cmpopts.SortSlices(strings.Compare)); diff != "" {
 		l.t.Fatalf("%s: Units that ran (-want +got):\n%s\n%s", want.trigger, diff, run.log.String())
 	}
+	if !strings.Contains(run.log.String(), want.logs) {
+		l.t.Fatalf("%s: want %q in the logs:\n%s", want.trigger, want.logs, run.log.String())
+	}
+	return run
 }
 
 // wantWorkflowUpdate checks that an update adds a new environment, and keeps the team's step and the ref of the Action.
