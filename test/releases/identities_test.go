@@ -42,7 +42,7 @@ func TestNewUnitReachesProd(t *testing.T) {
 	e.wantJobs(promotion, "route plan-promotion deploy-prod", "uses an empty state")
 	e.drift(orders, "prod", "v1")
 	e.drift(billing, "prod", "v1")
-	e.wantJobs("schedule", "check(dev) check(prod):failed", "RESULT CLEAN: 2/2", "RESULT DRIFT: billing, orders",
+	e.wantJobs("schedule", "check(dev) check(prod):failed route", "RESULT CLEAN: 2/2", "RESULT DRIFT: billing, orders",
 		orders.update("prod", "edited", "v1"), billing.update("prod", "edited", "v1"))
 }
 
@@ -78,7 +78,7 @@ func TestReadingJobsNeedNoRightToWrite(t *testing.T) {
 				e.drift(r, "dev", "v2")
 				want = append(want, r.update("dev", "edited", "v2"))
 			}
-			e.wantJobs("schedule", "check(dev):failed check(prod)", want...) // drift fails its job
+			e.wantJobs("schedule", "check(dev):failed check(prod) route", want...) // drift fails its job
 		})
 	}
 }

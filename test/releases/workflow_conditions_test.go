@@ -49,6 +49,9 @@ func TestWorkflowConditions(t *testing.T) {
 				jobs: "route stage-2(staging-us) deploy-prod", ran: []string{"staging-us app v1 large", "prod app v1 large"}})
 			l.wantRun(expectedRun{script: "version v2 web; push", trigger: "schedule",
 				jobs: checkJobs + " route deploy-dev", ran: []string{"dev web v2"}})
+			// The Action has started the next stage when a later step of the job fails.
+			l.wantRun(expectedRun{script: "edit " + workflowFile + " '# The state contains secrets.*' '- run: exit 1'; version v2 app; push", trigger: "push",
+				jobs: "route deploy-dev:failed", ran: []string{"dev app v2"}})
 		},
 		"re-runs": func(l *lab) {
 			first := l.wantRun(expectedRun{script: `touch "$LAB/broken-staging-eu"; version v2 app; push`, trigger: "push",
