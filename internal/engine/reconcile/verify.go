@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -48,19 +49,17 @@ func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Out
 		return operation.Outcome{}, err
 	}
 	namesRefs := r.DesiredRef != "" || r.ObservedRef != "" // they may be mistyped
-	if !r.limited() && (workset.Empty(view) || (workset.AwaitsFirstPromotion(view) && !namesRefs)) {
-		run := operation.NewRun(report.OpVerify, view)
-		if workset.Empty(view) {
-			op.Report.NothingToDo(view.Scope, "verify")
-		} else if err := view.CheckNeverPublished(ctx); err != nil {
+	switch {
+	case r.limited():
+	case workset.Empty(view):
+		op.Report.NothingToDo(view.Scope, "verify")
+		return op.passUnchecked(view, start), nil
+	case workset.AwaitsFirstPromotion(view) && !namesRefs:
+		if err := view.CheckNeverPublished(ctx); err != nil {
 			return operation.Outcome{}, err
-		} else {
-			notice := report.Explain("nothing is deployed to `%s` yet, because it has had no promotion", view.Environment)
-			run.Problems = append(run.Problems, op.Report.Problem(report.Notice, notice.Note("NONE")))
 		}
-		run.Result = report.RunClean
-		op.Report.Finish(&run, start)
-		return operation.Outcome{Run: run}, nil
+		notice := report.Explain("nothing is deployed to `%s` yet, because it has had no promotion", view.Environment)
+		return op.passUnchecked(view, start, op.Report.Problem(report.Notice, notice.Note("NONE"))), nil
 	}
 	if err := view.RequireDesired(); err != nil {
 		return operation.Outcome{}, err
@@ -91,6 +90,15 @@ func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Out
 	run, err = WithVerdict(run)
 	op.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run}, err
+}
+
+// passUnchecked ends the check of an environment that has nothing deployed.
+func (op *Operation) passUnchecked(view *environment.View, start time.Time, notices ...report.Problem) operation.Outcome {
+	run := operation.NewRun(report.OpVerify, view)
+	run.Problems = append(run.Problems, notices...)
+	run.Result = report.RunClean
+	op.Report.Finish(&run, start)
+	return operation.Outcome{Run: run}
 }
 
 // WithVerdict derives the result and the error of a drift check from its Units.

@@ -41,11 +41,11 @@ func (t Text) keptFrom(notes []note, number int) string {
 	return plan + r.line(number, t.Key, plan)
 }
 
-// renderAbove returns the text above a plan that it keeps. Like the notice of MarkOutdated, it may use half of the reserve. If that leaves
+// renderAbove returns the text above the plan that it keeps, if any. Like the notice of MarkOutdated, it may use half of the reserve. If that leaves
 // too little room, the earlier plan is dropped.
 func (t Text) renderAbove(kept string, number, limit int) string {
 	available := min(limit, limit+reserve/2-len(kept))
-	if available < reserve/4 {
+	if kept == "" || available < reserve/4 {
 		return t.render(number, limit)
 	}
 	return t.render(number, available) + beforeMark + kept

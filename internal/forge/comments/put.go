@@ -37,12 +37,10 @@ func (s *submission) render(notes []note, number int) {
 	case s.text.isOutcome():
 		s.wanted = withOutcome(notes, s.text, number, s.limit)
 	case s.wanted.Body != "": // already rendered
-	case !s.final():
-		s.wanted = noteFor(s.text, s.rewrite(notes[0], s.limit))
-	case s.text.keptFrom(notes, number) != "":
+	case s.final():
 		s.wanted = noteFor(s.text, s.text.renderAbove(s.text.keptFrom(notes, number), number, s.limit))
 	default:
-		s.wanted = noteFor(s.text, s.text.render(number, s.limit))
+		s.wanted = noteFor(s.text, s.rewrite(notes[0], s.limit))
 	}
 }
 
