@@ -6,10 +6,7 @@ on:
     branches: [main]
 
 permissions:
-  contents: write
-  pull-requests: write # reads the reviewed plans and reports the result
-  actions: read # checks whether the run that holds a lease has ended
-  id-token: write # the cloud login
+  contents: read
 
 concurrency:
   group: gitopsctr-prod
@@ -42,6 +39,11 @@ jobs:
     runs-on: ubuntu-latest
     environment: prod
     timeout-minutes: 60
+    permissions:
+      contents: write
+      pull-requests: write # reads the reviewed plans and reports the result
+      actions: read # checks whether the run that holds a lease has ended
+      id-token: write # the cloud login
     strategy:
       # A failed group does not stop the others: they do not depend on it.
       fail-fast: false
