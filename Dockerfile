@@ -3,14 +3,13 @@
 #
 #   docker build --build-arg VERSION=v1.2.3 -t gitopsctr .
 #
-# hack/image/base-images.sh reads the three defaults below to make stand-ins where images cannot be pulled.
-ARG GO_IMAGE=golang:1.26.8-bookworm
-ARG BASE_IMAGE=debian:trixie-20251117-slim
-ARG TOFU_IMAGE=ghcr.io/opentofu/opentofu:1.12.6-minimal
-# The end-to-end tests add compiled packages to this image, with the SOURCE_DIR and the GOFLAGS that they were compiled with.
-ARG BUILD_IMAGE=${GO_IMAGE}
+# The end-to-end tests add compiled packages to the image of the stage go, with the SOURCE_DIR and the GOFLAGS that they were compiled with.
+ARG BUILD_IMAGE=go
 
-FROM ${TOFU_IMAGE} AS tofu
+# Dependabot updates only an image that a FROM line names. Scripts and tests find these three by their stages.
+FROM golang:1.26.8-bookworm AS go
+FROM debian:trixie-20251117-slim AS base
+FROM ghcr.io/opentofu/opentofu:1.12.6-minimal AS tofu
 
 FROM ${BUILD_IMAGE} AS modules
 ENV CGO_ENABLED=0
@@ -40,14 +39,14 @@ RUN go build -buildvcs=false \
     -o /gitopsctr .
 
 # The client of OciImages, which builds with the engine of the job through the socket that the runner mounts.
-FROM ${BASE_IMAGE} AS docker-client
+FROM base AS docker-client
 # hadolint ignore=DL3008
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends docker-buildx docker-cli
 
 # A shell with its usual programs, and git and ssh for Terraform modules from Git. EXTRA_PACKAGES adds more, e.g. "npm" for a provisioner.
 # Without it nothing is installed later, so package management, Perl and the servers of git go; that halves it.
-FROM ${BASE_IMAGE} AS system
+FROM base AS system
 ARG EXTRA_PACKAGES=""
 COPY hack/image/slim.sh /slim.sh
 # hadolint ignore=DL3008,SC2086

@@ -6,8 +6,8 @@ cd "$(dirname "$0")/../.."
 # shellcheck source=hack/lib/tools.sh
 . hack/lib/tools.sh
 
-# The default of a build argument of the Dockerfile.
-default_of() { sed -n "s/^ARG $1=//p" Dockerfile; }
+# The image of a stage of the Dockerfile.
+image_of() { sed -n "s/^FROM \(.*\) AS $1\$/\1/p" Dockerfile; }
 
 have() { docker image inspect "$1" >/dev/null 2>&1; }
 
@@ -29,9 +29,9 @@ debian_root() { # DIRECTORY SUITE [PACKAGES]
 work=
 trap '[ -z "$work" ] || rm -rf "$work"' EXIT
 
-base=$(default_of BASE_IMAGE)
-go=$(default_of GO_IMAGE)
-tofu=$(default_of TOFU_IMAGE)
+base=$(image_of base)
+go=$(image_of go)
+tofu=$(image_of tofu)
 
 for image in "$base" "$go" "$tofu"; do
     have "$image" || timeout 300 docker pull --quiet "$image" || echo "base-images.sh: $image cannot be pulled; making a stand-in" >&2

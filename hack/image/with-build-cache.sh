@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a command with BUILD_IMAGE set: with-build-cache.sh COMMAND [ARGUMENT…]
-# That image is the Dockerfile's GO_IMAGE with this machine's compiled packages, which a test build then does not compile again.
+# That image is the Dockerfile's Go image with this machine's compiled packages, which a test build then does not compile again.
 # Go ignores them if the image has another version of Go or another platform. Releases do not use it.
 # A build on that image takes about 3 GB, so this script removes the untagged images of earlier ones.
 set -euo pipefail
@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../.."
 # shellcheck source=hack/lib/tools.sh
 . hack/lib/tools.sh
 
-go_image=$(sed -n 's/^ARG GO_IMAGE=//p' Dockerfile)
+go_image=$(sed -n 's/^FROM \(.*\) AS go$/\1/p' Dockerfile)
 cache=$(go env GOCACHE)
 archives=$(go list -export -deps -f '{{.Export}}' . | sed "s|^$cache/||" | sort -u)
 

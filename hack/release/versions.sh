@@ -4,5 +4,5 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-sed -nE 's/^ARG GO_IMAGE=golang:([0-9.]+).*/go=\1/p' Dockerfile
+sed -nE 's/^FROM golang:([0-9.]+).*/go=\1/p' Dockerfile
 sed -n -e 's/^COSIGN_VERSION=/cosign=v/p' -e 's/^GORELEASER_VERSION=/goreleaser=v/p' -e 's/^SYFT_VERSION=/syft=v/p' hack/lib/tools.sh

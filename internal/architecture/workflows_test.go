@@ -84,3 +84,12 @@ func TestDependabotGroupsItsUpdates(t *testing.T) {
 		}
 	}
 }
+
+// Dependabot reads only the FROM lines, and expands no ARG.
+func TestDependabotFindsEachImage(t *testing.T) {
+	t.Parallel()
+	dockerfile := contentOf(t, "Dockerfile")
+	if hidden := regexp.MustCompile(`(?m)^ARG \w+=\S+[:@]\S+`).FindAllString(dockerfile, -1); hidden != nil {
+		t.Errorf("want each image in a FROM line, got %q", hidden)
+	}
+}

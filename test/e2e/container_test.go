@@ -138,7 +138,7 @@ func (c container) waitForFile(t *testing.T, path string) {
 // tofuVersion is the version in the tag of the Dockerfile's OpenTofu image, or that of the image's stand-in.
 func tofuVersion(t *testing.T) string {
 	t.Helper()
-	image := dockerfileArg(t, "TOFU_IMAGE")
+	image := imageOfStage(t, "tofu")
 	label := runCommand(t, "", "docker", "image", "inspect", "--format", `{{index .Config.Labels "stand-in-version"}}`, image)
 	if version := strings.TrimSpace(label); version != "" {
 		return version

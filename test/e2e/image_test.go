@@ -24,7 +24,7 @@ const buildLabel = "gitopsctr.test-build"
 // Action: GITOPSCTR_E2E_IMAGE, or else built once from the Dockerfile.
 func images(t *testing.T) (base, action string) {
 	t.Helper()
-	base = dockerfileArg(t, "BASE_IMAGE")
+	base = imageOfStage(t, "base")
 	if name := os.Getenv("GITOPSCTR_E2E_IMAGE"); name != "" {
 		return base, name
 	}
@@ -34,12 +34,12 @@ func images(t *testing.T) (base, action string) {
 	return base, builtImage
 }
 
-// dockerfileArg is the default of a build argument.
-func dockerfileArg(t *testing.T, name string) string {
+// imageOfStage returns the image from which a stage of the Dockerfile starts. It must have the form that Dependabot updates.
+func imageOfStage(t *testing.T, name string) string {
 	t.Helper()
-	match := regexp.MustCompile(`(?m)^ARG ` + name + `=(\S+)$`).FindStringSubmatch(readFile(t, projectRoot+"/Dockerfile"))
+	match := regexp.MustCompile(`(?m)^FROM ([\w./-]+:[\w.-]+) AS ` + name + `$`).FindStringSubmatch(readFile(t, projectRoot+"/Dockerfile"))
 	if match == nil {
-		t.Fatalf("the Dockerfile has no default for %s", name)
+		t.Fatalf("the Dockerfile names no image with a tag for the stage %s", name)
 	}
 	return match[1]
 }

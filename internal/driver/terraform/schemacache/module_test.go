@@ -15,7 +15,7 @@ func TestOpenTofuOfTheImageIsSupported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	match := regexp.MustCompile(`(?m)^ARG TOFU_IMAGE=\S+:(\d+\.\d+\.\d+)`).FindSubmatch(dockerfile)
+	match := regexp.MustCompile(`(?m)^FROM \S+:(\d+\.\d+\.\d+)\S* AS tofu$`).FindSubmatch(dockerfile)
 	if match == nil {
 		t.Fatal("the Dockerfile names no version of OpenTofu")
 	}
