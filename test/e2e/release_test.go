@@ -50,7 +50,7 @@ func newRelease(t *testing.T) release {
 	checksums := filepath.Join(dir, "checksums.txt")
 	gittest.Write(t, checksums, fmt.Sprintf("%x  %s\n", sha256.Sum256(archive.Bytes()), name))
 
-	for _, file := range []string{"action.yml", "host/action.yml", "host/main.mjs", "hack/tag-release.sh"} {
+	for _, file := range []string{"action.yml", "host/action.yml", "host/main.mjs", "hack/tag-release.sh", "hack/release/self-test.sh"} {
 		rel.clone.write(t, file, readFile(t, filepath.Join(projectRoot, file)))
 	}
 	rel.clone.git(t, "init", "--quiet")
