@@ -6,4 +6,5 @@
 //   - resource: the typed documents, such as a Unit and a Receipt, with their digests and UIDs
 //   - expression: the references, such as fromReceipt
 //   - changeset: normalised plans, their stored records and their comparison
+//   - moved: the recorded moves of resources, and their composition for a rollback
 package api

@@ -30,7 +30,7 @@ var layers = []string{
 	"schemas",
 	"base",
 	"remedy",
-	"api/document", "api/shape", "api/resource", "api/expression", "api/changeset",
+	"api/document", "api/shape", "api/resource", "api/expression", "api/changeset", "api/moved",
 	"git",
 	"forge",
 	"project",

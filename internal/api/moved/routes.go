@@ -1,0 +1,124 @@
+package moved
+
+import "slices"
+
+// Routes say where the resources of a run may belong. Only the run's plan shows which of them exist, and which addresses its code has.
+type Routes struct {
+	// Rollback is set for the routes of Undo.
+	Rollback bool
+	// To has the destinations of the resource at each address, newest first. A rollback has one for each.
+	To map[string][]string
+}
+
+// Undo returns the routes of a rollback: they lead each resource to the address that it had at the rollback's target. reached reports whether
+// a step was deployed by then. It is called from the newest step backwards, until it returns true.
+func (l Log) Undo(reached func(Step) bool) Routes {
+	position := len(l)
+	for position > 0 && !reached(l[position-1]) {
+		position--
+	}
+	routes := Routes{Rollback: true, To: map[string][]string{}}
+	for address, r := range l.trace() {
+		if then := r.addressBefore(position); then != address {
+			routes.To[address] = []string{then}
+		}
+	}
+	return routes
+}
+
+// Redo returns the routes of any other run: the moves that rollbacks have undone, each composed with those that followed it.
+func (l Log) Redo() Routes {
+	routes := Routes{To: map[string][]string{}}
+	for address, r := range l.trace() {
+		if to := r.undoneAfter(address); len(to) > 0 {
+			routes.To[address] = to
+		}
+	}
+	return routes
+}
+
+// A resource is one instance, with its moves in order. It has at least one.
+type resource struct{ moves []stepMove }
+
+// A stepMove is a Move with the position and the kind of its Step.
+type stepMove struct {
+	Move
+	position int
+	rollback bool
+}
+
+// resources has the moved resource that was last seen at each address.
+type resources map[string]*resource
+
+// trace follows the resources through the log.
+func (l Log) trace() resources {
+	known := resources{}
+	for position, s := range l {
+		arrived := resources{}
+		for _, m := range s.Moves {
+			if known[m.From] == nil {
+				known[m.From] = &resource{}
+			}
+			r := known[m.From]
+			r.moves = append(r.moves, stepMove{m, position, s.Rollback})
+			arrived[m.To] = r
+		}
+		for address, r := range arrived {
+			known[address] = r
+		}
+		for _, address := range s.Created {
+			if known.isFormer(address) {
+				delete(known, address)
+			}
+		}
+	}
+	return known
+}
+
+// isFormer reports whether a resource has left an address. A creation at its present address only replaces the resource.
+func (known resources) isFormer(address string) bool {
+	r := known[address]
+	return r != nil && r.address() != address
+}
+
+func (r *resource) address() string { return r.moves[len(r.moves)-1].To }
+
+// addressBefore returns the resource's address before the step at a position.
+func (r *resource) addressBefore(position int) string {
+	if i := slices.IndexFunc(r.moves, func(m stepMove) bool { return m.position >= position }); i >= 0 {
+		return r.moves[i].From
+	}
+	return r.address()
+}
+
+// undoneAfter returns the addresses that the resource had after the given one, and that a rollback took from it, newest first.
+func (r *resource) undoneAfter(address string) (later []string) {
+	for i, m := range slices.Backward(r.moves) {
+		if !m.rollback {
+			continue
+		}
+		undone := r.undoneBy(i)
+		for _, to := range undone[:max(0, slices.Index(undone, address))] {
+			if !slices.Contains(later, to) {
+				later = append(later, to)
+			}
+		}
+	}
+	return later
+}
+
+// undoneBy returns the addresses that releases have given the resource since it left the destination of a rollback's move, newest first,
+// and then that destination.
+func (r *resource) undoneBy(rollback int) (addresses []string) {
+	back := r.moves[rollback]
+	for _, m := range slices.Backward(r.moves[:rollback]) {
+		if m.rollback {
+			continue
+		}
+		addresses = append(addresses, m.To)
+		if m.From == back.To {
+			return append(addresses, back.To)
+		}
+	}
+	return []string{back.From, back.To} // no recorded release has left that destination
+}
