@@ -152,6 +152,7 @@ nav:
           - spec/attempts.md
           - spec/deployments.md
           - spec/moves.md
+          - spec/moved-resources.md
           - spec/unit-settings.md
           - spec/policy.md
           - spec/reviewed-plans.md

@@ -3,6 +3,8 @@ package driver
 import (
 	"context"
 	"errors"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 )
 
 // A Journal records a Reconcile or Destroy on the observed branch before it changes anything, so that later runs on any
@@ -26,13 +28,15 @@ type Change struct {
 	// UnrecordedOutputs reports that the step may change outputs that are not part of the result, such as a password.
 	// The Unit's consumers then run again after its next success.
 	UnrecordedOutputs bool
+	// Moves are the changes of addresses, from which later runs get Previous.Routes. The journal adds the commits.
+	Moves moved.Step
 }
 
 // ErrIncomplete marks the error of a call that succeeded for only part of the Unit, such as a targeted Terraform apply.
 var ErrIncomplete = errors.New("only part of the Unit was changed")
 
 // BeginChange returns once the change is recorded. After an error the driver must not start the step, and must return an
-// error that wraps it. The first call costs a push; a later one only if it adds inventory.
+// error that wraps it. The first call costs a push; a later one only if it adds inventory or addresses.
 func (u Unit) BeginChange(ctx context.Context, c Change) error {
 	if u.Journal == nil {
 		return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 )
 
 // Previous holds the results of a Unit's earlier runs. Drivers use it to reuse an image that they have built, or to find the objects
@@ -23,6 +24,8 @@ type Previous struct {
 	// MovedFrom describes the Claim of the last deployed document if it is known to differ from the current one, and otherwise
 	// returns "".
 	MovedFrom func(ctx context.Context) string
+	// Routes returns the moves that a rollback has to undo, or that rollbacks have undone. It may fetch.
+	Routes func(ctx context.Context) (moved.Routes, error)
 	// Recorded holds the intact Artifacts of a Receipt for this same document, which consumers have pinned.
 	Recorded map[string]*document.Node
 	// Earlier returns the Artifacts of an older document with the same build inputs, or nil. It may fetch: call it only before a build.

@@ -68,6 +68,8 @@ type Resource struct {
 	Type string
 	// HoldsData is set if deleting or replacing the resource can lose data that no deployment restores.
 	HoldsData bool
+	// Stranded is set for a loss that only happens because a recorded move cannot be undone or made again. It is a clause that says why.
+	Stranded string
 	// Contents are the addresses of the things with data that are deleted with the resource, such as the claims in a Namespace.
 	// They are only shown: reviews and approval codes cover the resource.
 	Contents []string

@@ -138,6 +138,17 @@ func ParseRollback(text string) (r Rollback, ok bool) {
 	return r, true
 }
 
+// rollbackSubject also matches that of a squashed candidate.
+var rollbackSubject = lazyregexp.New(`^Rollback \S+ to ([0-9a-f]{40})\b`)
+
+// RollbackTarget returns the restored commit that the subject of a rollback names, or "" for any other message.
+func RollbackTarget(message string) string {
+	if m := rollbackSubject.FindStringSubmatch(message); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
 // Mark returns the commit message with which the operation delete marks some resources.
 func Mark(resources string) string { return "Mark " + resources + " for deletion" }
 

@@ -104,25 +104,6 @@ func (r *Reviewer) wasRequested(ctx context.Context, s Subject) bool {
 	if !s.tearsDown() {
 		return false
 	}
-	read := r.store.History.Reader(ctx, s.DesiredRevision)
-	var marking []string // the oldest commit with the mark, and the candidates that it merges
-	for revision := s.DesiredRevision; ; {
-		commit, err := read(revision)
-		if err != nil {
-			return false
-		}
-		if commit.BlobID(s.Unit.Path) != s.Unit.Blob {
-			break
-		}
-		parents := commit.Parents()
-		if len(parents) == 0 {
-			return false
-		}
-		marking = append([]string{revision}, parents[1:]...)
-		revision = parents[0]
-	}
-	return marking == nil || slices.ContainsFunc(marking, func(revision string) bool {
-		commit, err := read(revision)
-		return err == nil && publish.IsMark(commit.Message())
-	})
+	messages, err := publish.MessagesOf(ctx, r.store.History, s.DesiredRevision, s.Unit.Path, s.Unit.Blob)
+	return err == nil && (len(messages) == 0 || slices.ContainsFunc(messages, publish.IsMark))
 }

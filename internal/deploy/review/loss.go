@@ -41,6 +41,24 @@ func (l loss) only(keep func(changeset.Resource) bool) loss {
 // data returns the part of the loss that holds data.
 func (l loss) data() loss { return l.only(func(r changeset.Resource) bool { return r.HoldsData }) }
 
+// irreplaceable returns the part of the loss that "destroy: data" guards: data, and the resources that a move would have kept.
+func (l loss) irreplaceable() loss {
+	return l.only(func(r changeset.Resource) bool { return r.HoldsData || r.Stranded != "" })
+}
+
+// hasStranded reports whether the loss has a resource that a move would have kept.
+func (l loss) hasStranded() bool {
+	return slices.ContainsFunc(l.resources, func(r changeset.Resource) bool { return r.Stranded != "" })
+}
+
+// noun names an irreplaceable loss.
+func (l loss) noun() string {
+	if l.data().isEmpty() {
+		return "moved resources"
+	}
+	return "data"
+}
+
 // withoutData returns the listed resources that hold none.
 func (l loss) withoutData() loss {
 	return l.only(func(r changeset.Resource) bool { return !r.HoldsData })
@@ -77,6 +95,9 @@ func (l loss) objection(redact changeset.Redactor, marksData bool) *objection {
 		if marksData && r.HoldsData {
 			line += " (" + driver.DataMark + ")"
 		}
+		if r.Stranded != "" {
+			line += ": " + redact(r.Stranded)
+		}
 		o.lines = append(o.lines, line)
 		for _, content := range r.Contents {
 			o.lines = append(o.lines, "  with "+redact(content))
@@ -102,7 +123,7 @@ func (r *Reviewer) guarded(s Subject, p driver.Proposal) loss {
 	case r.policy.Destroy == resource.DestroyApprove:
 		return r.undisposable(all)
 	case r.policy.Destroy == resource.DestroyData:
-		return r.undisposable(all).data()
+		return r.undisposable(all).irreplaceable()
 	}
 	return loss{}
 }
@@ -118,12 +139,15 @@ func (s Subject) withdraws() bool { return s.Unadopted() && s.tearsDown() }
 // checkLoss returns the objection to the guarded loss of a plan, or nil.
 func (r *Reviewer) checkLoss(s Subject, p driver.Proposal) *objection {
 	l := r.guarded(s, p)
-	o := l.objection(r.redact, s.withdraws() || !r.policy.GuardsOnlyData())
+	o := l.objection(r.redact, s.withdraws() || !r.policy.GuardsOnlyData() || l.hasStranded())
 	switch {
 	case o == nil:
 		return nil
 	case s.withdraws():
 		return new(o.forWithdrawal(r.scope.Environment, s.Unit))
+	case r.policy.GuardsOnlyData() && l.data().isEmpty():
+		o.summary = "the plan deletes moved resources (destroy: data)"
+		o.answerable = true
 	case r.policy.GuardsOnlyData():
 		o.summary = "the plan deletes data (destroy: data)"
 		o.answerable = true
@@ -131,10 +155,10 @@ func (r *Reviewer) checkLoss(s Subject, p driver.Proposal) *objection {
 		o.summary += " (destroy: approve, or fail-on: destroy)"
 	}
 	o.notes = r.disposableAdvice(s, l)
-	if l.data().isEmpty() {
+	if l.irreplaceable().isEmpty() {
 		return o
 	}
-	o.notes = append(r.keepingAdvice(s, p), o.notes...)
+	o.notes = append(r.keepingAdvice(s, p, l.noun()), o.notes...)
 	if s.tearsDown() {
 		o.remedies = []remedy.Remedy{keepResources(r.scope.Environment, s.Unit)}
 	}
@@ -147,7 +171,7 @@ func (r *Reviewer) disposableAdvice(s Subject, l loss) []string {
 		return nil
 	}
 	types := slices.DeleteFunc(resource.RoutineTypes(), func(routine string) bool {
-		return !slices.ContainsFunc(l.withoutData().resources, func(lost changeset.Resource) bool { return lost.Type == routine })
+		return !slices.ContainsFunc(l.withoutData().resources, func(lost changeset.Resource) bool { return lost.Type == routine && lost.Stranded == "" })
 	})
 	if len(types) == 0 {
 		return nil
@@ -160,8 +184,8 @@ func keepResources(environment string, u *observed.Unit) remedy.Remedy {
 	return remedy.Remedy{Operation: remedy.StopManaging}.About(environment, u.Name, u.Metadata.UID)
 }
 
-// keepingAdvice returns the sentences that say how to keep the data that a plan would delete.
-func (r *Reviewer) keepingAdvice(s Subject, p driver.Proposal) []string {
+// keepingAdvice returns the sentences that say how to keep the data or the moved resources that a plan would delete.
+func (r *Reviewer) keepingAdvice(s Subject, p driver.Proposal, lost string) []string {
 	switch {
 	case s.tearsDown():
 		advice := []string{"To keep the data: " + keepResources(r.scope.Environment, s.Unit).Command(), "Or " + report.KeepInForm + "."}
@@ -170,10 +194,10 @@ func (r *Reviewer) keepingAdvice(s Subject, p driver.Proposal) []string {
 		}
 		return advice
 	case s.Restores:
-		return []string{"To keep the data, do not finish this rollback: lift its hold, and deploy a fix instead."}
+		return []string{"To keep the " + lost + ", do not finish this rollback: lift its hold, and deploy a fix instead."}
 	}
 	keeping := cmp.Or(p.Keeping, "revert the change that deletes it")
-	return append([]string{"To keep the data, " + keeping + "."}, r.policy.PromotionAdvice()...)
+	return append([]string{"To keep the " + lost + ", " + keeping + "."}, r.policy.PromotionAdvice()...)
 }
 
 // GuardedData returns the redacted addresses of the things with data that a plan may delete only with an approval.
@@ -188,13 +212,14 @@ func (r *Reviewer) LossWarning(s Subject, p driver.Proposal) (*report.Explanatio
 	if o == nil {
 		return nil, nil
 	}
+	l := r.guarded(s, p)
 	if o.answerable && s.Asked {
-		return report.Explain("this plan deletes data, and answering yes approves that").Quoting(o.lines...), nil
+		return report.Explain("this plan deletes %s, and answering yes approves that", l.noun()).Quoting(o.lines...), nil
 	}
 	e := report.Explain("this plan destroys or replaces resources, so its deployment will need an approval").Quoting(wording.List(r.GuardedData(s, p))).
-		Quoting(r.disposableAdvice(s, r.guarded(s, p))...)
+		Quoting(r.disposableAdvice(s, l)...)
 	if o.answerable {
-		e = report.Explain("this plan deletes data, so its deployment will need an approval").Quoting(o.lines...).Quoting(o.notes...)
+		e = report.Explain("this plan deletes %s, so its deployment will need an approval", l.noun()).Quoting(o.lines...).Quoting(o.notes...)
 	}
 	if s.Restores && !s.tearsDown() {
 		code, err := r.codeFor(s, p, append(r.checkObjections(s, p), *o))

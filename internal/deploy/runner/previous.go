@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -17,6 +18,7 @@ import (
 func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	u.Mode.Reapply = t.Reapply
 	u.Mode.New = t.isNew
+	u.Previous.Routes = func(ctx context.Context) (moved.Routes, error) { return w.routes(ctx, t) }
 	if t.receipt == nil {
 		return nil
 	}

@@ -82,6 +82,8 @@ type Preview struct {
 	Published *observed.State
 	// RolledBack is set if the Unit would be frozen after a rollback.
 	RolledBack bool
+	// RollbackTarget is the desired commit that the candidate restores the Unit from, or "".
+	RollbackTarget string
 	// Unknown lists the places in the spec that hold placeholders.
 	Unknown []string
 	// Guessed and Upstream are passed to driver.Unit.

@@ -25,7 +25,8 @@ func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 	if p.Settled {
 		return s.checkComplete(p)
 	}
-	change := driver.Change{Step: s.cli.tool.Name + " " + p.Operation(), Planned: p.Changes, UnrecordedOutputs: s.changesUnrecordedOutputs(p)}
+	change := driver.Change{Step: s.cli.tool.Name + " " + p.Operation(), Planned: p.Changes, UnrecordedOutputs: s.changesUnrecordedOutputs(p),
+		Moves: s.planner.moves.Step}
 	if err := s.unit.BeginChange(ctx, change); err != nil {
 		return err
 	}
@@ -44,7 +45,11 @@ func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 		extra, _ := driver.Lookup(s.cli.env, "TF_CLI_ARGS_destroy")
 		st.env = []string{"TF_CLI_ARGS_apply=" + extra}
 	}
-	if _, err := s.cli.run(ctx, st); err != nil {
+	err := s.planner.withBlocks(func() error { // a remote run without a saved plan needs them
+		_, err := s.cli.run(ctx, st)
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	if progress.incomplete {

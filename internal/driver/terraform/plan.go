@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/moves"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 )
@@ -35,15 +36,26 @@ type planner struct {
 	detailed bool
 	// held is the output of the last plan, withheld until its secrets are known.
 	held *heldText
+	// blocks are the moved blocks that the last plan has added to the module, and moves describes its changes of addresses.
+	blocks []byte
+	moves  moves.Outcome
+}
+
+// An attempt is one run of the plan command. Nothing of it has been reported.
+type attempt struct {
+	output *plans.Output
+	// plan is nil after an error. failed reports that the command itself has failed.
+	plan   *plans.Plan
+	failed bool
 }
 
 // plan creates and inspects a plan.
 func (pl *planner) plan(ctx context.Context, mode planMode) (*plans.Plan, error) {
-	output, err := pl.runPlan(ctx, mode)
+	a, err := pl.planWithMoves(ctx, mode)
 	if err != nil {
 		return nil, err
 	}
-	return pl.inspect(ctx, mode, output)
+	return a.plan, pl.report(a)
 }
 
 // preview plans without locking. Pull request jobs often may read the state but not the resources, so a plan that fails
@@ -51,24 +63,36 @@ func (pl *planner) plan(ctx context.Context, mode planMode) (*plans.Plan, error)
 func (pl *planner) preview(ctx context.Context, mode planMode) (*plans.Plan, error) {
 	mode.speculative = true
 	mode.skipRefresh = pl.cli.options.SkipRefresh
-	output, err := pl.runPlan(ctx, mode)
-	failedWithRefresh := err != nil && output.Refreshed > 0 && !mode.skipRefresh
+	a, err := pl.planWithMoves(ctx, mode)
+	failedWithRefresh := a.failed && a.output.Refreshed > 0 && !mode.skipRefresh
 	if failedWithRefresh && ctx.Err() == nil {
 		pl.held.release()
 		pl.cli.note("The plan failed. Trying again without refresh.")
 		pl.warned.add("The plan is not refreshed, so the apply may do more than it shows:\n" + err.Error())
 		mode.skipRefresh = true
-		output, err = pl.runPlan(ctx, mode)
+		a, err = pl.planWithMoves(ctx, mode)
 	}
 	if err != nil {
 		return nil, err
+	}
+	if err := pl.report(a); err != nil {
+		return nil, err
+	}
+	a.plan.Changes.Unrefreshed = mode.skipRefresh || slices.Contains(cliArgs(pl.cli.env, "plan"), "-refresh=false")
+	return a.plan, nil
+}
+
+// planAndRead creates and inspects a plan of the module as it is.
+func (pl *planner) planAndRead(ctx context.Context, mode planMode) (attempt, error) {
+	output, err := pl.runPlan(ctx, mode)
+	if err != nil {
+		return attempt{output: output, failed: true}, err
 	}
 	p, err := pl.inspect(ctx, mode, output)
-	if err != nil {
-		return nil, err
+	if errors.Is(err, schemacache.ErrRepeat) { // the plan may have lacked the same schema as show
+		return pl.planAndRead(ctx, mode)
 	}
-	p.Changes.Unrefreshed = mode.skipRefresh || slices.Contains(cliArgs(pl.cli.env, "plan"), "-refresh=false")
-	return p, nil
+	return attempt{output: output, plan: p}, err
 }
 
 // runPlan runs plan and saves the plan to a file, unless the backend cannot save plans or the plan is a speculative remote run. The
@@ -139,7 +163,7 @@ func (pl *planner) planFlags(mode planMode) []string {
 	return append(flags, pl.cli.lockFlags()...)
 }
 
-// inspect reads a finished plan from the cheapest reliable source, learns its secrets and reports it.
+// inspect reads a finished plan from the cheapest reliable source, and learns its secrets.
 func (pl *planner) inspect(ctx context.Context, mode planMode, output *plans.Output) (p *plans.Plan, err error) {
 	saved := output.Parsed.Saved
 	var states *plans.States
@@ -157,9 +181,6 @@ func (pl *planner) inspect(ctx context.Context, mode planMode, output *plans.Out
 		show.planFile = pl.planFile
 		p, err = pl.readPlan(ctx, show)
 	}
-	if errors.Is(err, schemacache.ErrRepeat) { // the plan may have lacked the same schema as show
-		return pl.plan(ctx, mode)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -175,11 +196,17 @@ func (pl *planner) inspect(ctx context.Context, mode planMode, output *plans.Out
 	for _, action := range driver.Actions() {
 		p.Changes.Resources = append(p.Changes.Resources, p.Listed[action]...)
 	}
-	pl.warned.add(output.Warnings()...)
-	if p.Version != "" && pl.unit.Tool != nil {
-		pl.unit.Tool(pl.cli.tool.Name + " " + p.Version)
+	return p, nil
+}
+
+// report passes on the text, the warnings and the tool of a successful attempt.
+func (pl *planner) report(a attempt) error {
+	pl.warned.add(a.output.Warnings()...)
+	pl.warned.add(pl.moves.Warnings...)
+	if a.plan.Version != "" && pl.unit.Tool != nil {
+		pl.unit.Tool(pl.cli.tool.Name + " " + a.plan.Version)
 	}
-	return p, pl.reportPlan(p)
+	return pl.reportPlan(a.plan)
 }
 
 func (pl *planner) showStep() step { return pl.cli.jsonStep("show", pl.planFile) }

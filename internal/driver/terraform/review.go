@@ -29,6 +29,11 @@ func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
 		proposal.Incomparable = "the remote run has no saved plan"
 		proposal.Resources = append(proposal.Resources, p.ListedResources()...)
 	}
+	for i, r := range proposal.Resources {
+		if r.Action.Destructive() {
+			proposal.Resources[i].Stranded = pl.moves.Stranded[r.Address]
+		}
+	}
 	return pl.unit.Reviewer.Review(ctx, proposal)
 }
 

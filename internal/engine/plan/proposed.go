@@ -31,8 +31,8 @@ type proposal struct {
 	// unverified is set if the candidate claims to approve later levels, but they cannot be planned.
 	unverified bool
 	problems   []report.Problem
-	// restored are the Units that the candidate rolls back.
-	restored []string
+	// rollback describes a candidate that is one, and is otherwise zero.
+	rollback publish.Rollback
 }
 
 // Candidate returns the commit that a value of Request.Candidate names.
@@ -87,15 +87,21 @@ func (p *planning) startFrom(ctx context.Context, commit *gitstate.Snapshot) err
 	p.known.next = next
 	p.known.candidate = desired.Proposed(p.view.State, next, inspect.Causes)
 	p.proposed = &proposal{candidate: p.known.candidate, state: next}
-	if rollback, ok := publish.ParseRollback(commit.Message()); ok {
-		p.proposed.restored = rollback.Materialized
-	}
+	p.proposed.rollback, _ = publish.ParseRollback(commit.Message())
 	return nil
 }
 
 // restores reports whether the plan previews a rollback of a Unit, before it is published or in its pull request.
 func (p *planning) restores(name string) bool {
-	return slices.Contains(p.request.RolledBack, name) || (p.proposed != nil && slices.Contains(p.proposed.restored, name))
+	return slices.Contains(p.request.RolledBack, name) || p.rollbackTarget(name) != ""
+}
+
+// rollbackTarget returns the desired commit from which the candidate restores a Unit, or "".
+func (p *planning) rollbackTarget(name string) string {
+	if p.proposed == nil || !slices.Contains(p.proposed.rollback.Materialized, name) {
+		return ""
+	}
+	return p.proposed.rollback.Target
 }
 
 // followChain switches to the documents that the candidate approves, as the converge after its merge will. The approval is

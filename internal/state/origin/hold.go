@@ -22,6 +22,14 @@ func (h Hold) Frozen() bool { return h.RolledBack || len(h.Manual) > 0 }
 // Restored reports whether a rollback covered the Unit, with or without a change.
 func (h Hold) Restored() bool { return len(h.Rollbacks) > 0 }
 
+// Target returns the desired commit that the newest rollback has restored, or "" if no rollback covered the Unit.
+func (h Hold) Target() string {
+	if !h.Restored() {
+		return ""
+	}
+	return h.lastRollback().Target
+}
+
 // lastRollback returns the newest rollback of a restored Unit.
 func (h Hold) lastRollback() holds.Hold { return h.Rollbacks[len(h.Rollbacks)-1] }
 

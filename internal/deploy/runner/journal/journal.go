@@ -47,6 +47,8 @@ type Journal struct {
 	Checkout resource.CheckoutVersion
 	// Predecessors are the earlier names under which the Unit's last runs are recorded.
 	Predecessors []string
+	// FormerNames are its earlier names that no other Unit has.
+	FormerNames []string
 	// ObservedAtStart detects that another run wrote a Receipt or an attempt record while this task ran without a lease. It is the
 	// head of the observed branch from which the task started, or nil under a lease.
 	ObservedAtStart *gitstate.Snapshot
@@ -94,7 +96,7 @@ func (j *Journal) BeginUnannounced(ctx context.Context, d driver.Driver) error {
 }
 
 // BeginChange implements driver.Journal. The first call checks that the work is still needed and pushes the attempt record.
-// Later calls push only if they add inventory or are the first to report unrecorded outputs.
+// Later calls push only if they add inventory or addresses, or are the first to report unrecorded outputs.
 func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
 	if j.Operation == "" {
 		return errors.New("the driver tried to make a change during a read-only call")
@@ -111,7 +113,7 @@ func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
 	inventory := sortedUnion(j.inventory, c.Inventory)
 	addsInventory := len(inventory) != len(j.inventory)
 	addsUnrecordedOutputs := c.UnrecordedOutputs && !j.unrecordedOutputs
-	if j.begun && !addsInventory && !addsUnrecordedOutputs {
+	if j.begun && !addsInventory && !addsUnrecordedOutputs && c.Moves.IsEmpty() {
 		return nil
 	}
 	j.unrecordedOutputs = j.unrecordedOutputs || c.UnrecordedOutputs
@@ -129,7 +131,7 @@ func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
 				j.priorAttempt = previous
 				j.series = j.seriesAfter(previous)
 			}
-			return j.startChange(current, previous, inventory)
+			return j.startChange(current, previous, inventory, c.Moves)
 		})
 	if err != nil {
 		return fmt.Errorf("record the attempt on %s before making changes: %w", refs.Observed, err)

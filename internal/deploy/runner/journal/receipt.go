@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -131,7 +132,7 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 	return out, nil
 }
 
-// recordEdits returns the edits that go with the Receipt next: they update the Unit's inventory and deployment record, and remove the
+// recordEdits returns the edits that go with the Receipt next: they update the Unit's inventory and deployment record, and take over the
 // records under its former names. existing is the Unit's Receipt in current, or nil. rerun is as for deploymentEdits.
 func (j *Journal) recordEdits(current, desired *gitstate.Snapshot, evidence driver.Result,
 	existing, next *resource.Receipt, rerun resource.RunStamp) ([]gitstate.Edit, error) {
@@ -147,7 +148,11 @@ func (j *Journal) recordEdits(current, desired *gitstate.Snapshot, evidence driv
 	if err != nil {
 		return nil, err
 	}
-	return slices.Concat(predecessorRemovals, inventory, deployment), nil
+	moves, err := j.movesEdits(current, moved.Step{})
+	if err != nil {
+		return nil, err
+	}
+	return slices.Concat(predecessorRemovals, inventory, deployment, moves), nil
 }
 
 // isIntact reports whether a Receipt, which may be nil, is for the task's document and matches its Artifact files. Any other Receipt
@@ -182,7 +187,7 @@ func (j *Journal) checkReplacement(current *gitstate.Snapshot, existing *resourc
 }
 
 // revisionHolding returns the desired commit to record: the head if it still has the document, else the task's revision.
-func (j *Journal) revisionHolding(head *gitstate.Snapshot) (revision string, moved bool) {
+func (j *Journal) revisionHolding(head *gitstate.Snapshot) (revision string, superseded bool) {
 	if head != nil && head.BlobID(j.Unit.Path) == j.Unit.Blob {
 		return head.Revision(), false
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -75,7 +76,8 @@ func (j *Journal) seriesAfter(previous *resource.Attempt) string {
 }
 
 // startChange returns the commit that precedes the driver's changes. There is none if the early record covers them.
-func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Attempt, inventory []string) ([]gitstate.Change, error) {
+func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Attempt, inventory []string,
+	moves moved.Step) ([]gitstate.Change, error) {
 	a := j.record(previous, resource.AttemptStarted)
 	a.Dirty = true
 	a.Inventory = sortedUnion(a.Inventory, inventory)
@@ -87,15 +89,19 @@ func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Att
 		return nil, fmt.Errorf("the inventory of %d objects exceeds %d MiB; split the Unit, or deploy a version that adds no objects first",
 			len(a.Inventory), maxInventory>>20)
 	}
-	var stale []gitstate.Edit
+	var more []gitstate.Edit
 	if j.Operation == resource.AttemptApply {
-		stale = j.dropTeardownEvidence(current)
+		record, err := j.movesEdits(current, moves)
+		if err != nil {
+			return nil, err
+		}
+		more = append(record, j.dropTeardownEvidence(current)...)
 	}
-	addsNothing := len(stale) == 0 && len(inventory) == 0 && !j.unrecordedOutputs
+	addsNothing := len(more) == 0 && len(inventory) == 0 && !j.unrecordedOutputs
 	if j.startedEarly(current) && addsNothing {
 		return nil, nil
 	}
-	return j.writeAttempt(current, a, "Start", stale...)
+	return j.writeAttempt(current, a, "Start", more...)
 }
 
 // dropTeardownEvidence removes the evidence of a teardown that finished while its deletion was being cancelled. The next

@@ -3,16 +3,17 @@ package journal
 import (
 	"path"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// RemovalEdits removes the Receipts, Artifacts, inventories, deployment records and attempt records of the named Units.
+// RemovalEdits removes the Receipts, Artifacts, inventories, deployment records, attempt records and moves of the named Units.
 func RemovalEdits(tree *gitstate.Snapshot, names ...string) (edits []gitstate.Edit) {
 	for _, name := range names {
 		files := append(resource.Representations(resource.UnitsPath+"/"+name),
-			InventoryPath(name), resource.DeploymentPath(name), resource.AttemptPath(name))
+			InventoryPath(name), resource.DeploymentPath(name), resource.AttemptPath(name), moved.RecordPath(name))
 		dir := resource.ArtifactsPath + "/" + name
 		for _, f := range tree.Files(dir) {
 			if path.Dir(f.Path) == dir { // the others belong to a Stack of the same name

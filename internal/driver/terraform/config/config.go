@@ -41,6 +41,8 @@ type Module struct {
 	RequiredTofuVersions []string
 	// Calls maps the names of local modules to their sources, such as "../../modules/m".
 	Calls map[string]string
+	// MovedFrom are the resources and modules that its moved blocks start from, without instance keys.
+	MovedFrom []string
 	// Paths are the relative paths with ".." in the module's strings. They name files that it may read outside its directory.
 	Paths []Path
 	// ProgramUses are the places that may start a program, in the order of the files.

@@ -38,6 +38,7 @@ func (m *Module) addFile(f moduleFile, data []byte) {
 		m.RequiredTofuVersions = append(m.RequiredTofuVersions, declared.RequiredCore...)
 	}
 	m.readBlocks(file.Body)
+	m.MovedFrom = append(m.MovedFrom, movedFrom(file.Body)...)
 	m.ProgramUses = append(m.ProgramUses, programUses(f.path, file.Body)...)
 	if native, ok := file.Body.(*hclsyntax.Body); ok {
 		m.Providers = m.Providers || slices.ContainsFunc(native.Blocks, func(b *hclsyntax.Block) bool { return b.Type == "provider" })

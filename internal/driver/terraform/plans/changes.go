@@ -21,6 +21,7 @@ func (p *Plan) add(r *tfjson.ResourceChange) {
 		p.Found = p.Found || inState
 		p.LeavesResources = p.LeavesResources || r.Change.After != nil
 	}
+	p.addInstance(r)
 	action := actionOf(r.Change)
 	c := &p.Changes
 	switch action {

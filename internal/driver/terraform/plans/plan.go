@@ -47,6 +47,8 @@ type Plan struct {
 	Unreviewable error
 	// principals are regular expressions for the identity that made the plan, if the module reads it.
 	principals []string
+	// Instances are all resource instances of a JSON plan, and the changed ones of a remote run.
+	Instances []Instance
 	// Listed holds the changed resources by action.
 	Listed map[string][]driver.ResourceChange
 	// outputs holds the output changes without their values, and Values the planned values with exact numbers.

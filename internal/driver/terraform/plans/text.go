@@ -17,6 +17,7 @@ var (
 	planFooter     = lazyregexp.New(`^(Warning: |Saved the plan to|Note: You didn't use|Releasing state lock)`)
 	actionsHeading = lazyregexp.New(`(?m)^((Terraform|OpenTofu) will perform the following actions|Changes to Outputs):`)
 	resourceLine   = lazyregexp.New(`^ {1,2}# ((?:[^\s"(]|"(?:[^"\\]|\\.)*")+)(?: \(deposed object (\w+)\))? (.*)`)
+	movedFromLine  = lazyregexp.New(`^ {1,2}# \(moved from (.+)\)$`)
 	outputLine     = lazyregexp.New(`^  [-+~] (\S+) += `)
 	totalsLine     = lazyregexp.New(`^Plan: .*?(\d+) to add, (\d+) to change, (\d+) to destroy`)
 	importsTotal   = lazyregexp.New(`^Plan: (\d+) to import`)
@@ -58,6 +59,7 @@ func (p *Plan) Actions() string {
 // An Output collects facts from the output of one plan command. It takes whole lines.
 type Output struct {
 	warnings warningReader
+	errors   errorReader
 	ExitCode int
 	// Refreshed counts the resources that the tool began to refresh.
 	Refreshed int
@@ -87,6 +89,7 @@ func (o *Output) FoundResources() bool {
 func (o *Output) Write(p []byte) (int, error) {
 	line := strings.TrimRight(colorCode.ReplaceAllString(string(p), ""), "\r\n")
 	o.warnings.line(line)
+	o.errors.line(line)
 	switch {
 	case strings.HasPrefix(line, "Running plan in "):
 		o.Remote = true
@@ -117,6 +120,8 @@ func (o *Output) parse(line string) {
 		o.Parsed.addOutput(m[1])
 	} else if m := resourceLine.FindStringSubmatch(line); m != nil {
 		o.parseResource(&tfjson.ResourceChange{Address: m[1], DeposedKey: m[2], Change: &tfjson.Change{}}, m[3])
+	} else if m := movedFromLine.FindStringSubmatch(line); m != nil && len(o.Parsed.Instances) > 0 {
+		o.Parsed.Instances[len(o.Parsed.Instances)-1].Stored = m[1]
 	} else if m := totalsLine.FindStringSubmatch(line); m != nil {
 		// The totals also count resources whose wording is not recognized.
 		add, _ := strconv.Atoi(m[1])
@@ -138,8 +143,10 @@ func (o *Output) parseResource(r *tfjson.ResourceChange, phrase string) {
 		r.Address = target
 	case phrase == "has changed":
 		o.Parsed.addExternal(r.Address, "update")
+		return
 	case phrase == "has been deleted":
 		o.Parsed.addExternal(r.Address, "destroy")
+		return
 	case phrase == "will be created":
 		r.Change.Actions = tfjson.Actions{tfjson.ActionCreate}
 	case phrase == "will be updated in-place":

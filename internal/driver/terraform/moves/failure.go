@@ -1,0 +1,99 @@
+package moves
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/moved"
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
+)
+
+// maxFailures is the number of unexplained failures after which a Search gives up its blocks. It is not 1, because a passing failure, such
+// as a timeout, must not lead to the plan that deletes the resources.
+const maxFailures = 2
+
+var (
+	// blockPlace matches a place in our file, in the snippet or in the text of an error.
+	blockPlace = lazyregexp.New(regexp.QuoteMeta(FileName) + `(?: line |:)(\d+)`)
+	// sharedDestination matches the error for two blocks with one destination. Its groups are their sources.
+	sharedDestination = lazyregexp.New(`declared that (.+?) moved to .+, but this statement instead declares that (.+?) moved there`)
+)
+
+// Failed takes the errors of a plan with the present blocks. It reports whether another plan may succeed.
+func (s *Search) Failed(errors []plans.Diagnostic) (again bool) {
+	if s.correctRefused(errors) || s.tryNamed(errors) {
+		return true
+	}
+	if len(s.blocks) == 0 {
+		return false
+	}
+	if s.failures++; s.failures < maxFailures {
+		return true
+	}
+	for _, b := range s.blocks {
+		s.refusals[b.stored] = "the plan failed"
+		if len(errors) > 0 {
+			s.refusals[b.stored] = errors[0].Summary
+		}
+	}
+	s.blocks = nil
+	return true
+}
+
+// correctRefused changes or removes the blocks that the errors point to, and reports whether there are any.
+func (s *Search) correctRefused(errors []plans.Diagnostic) bool {
+	refused := map[int]plans.Diagnostic{} // by the index of the block
+	for _, e := range errors {
+		for _, m := range blockPlace.FindAllStringSubmatch(e.Detail, -1) {
+			if line, _ := strconv.Atoi(m[1]); line > 0 && line <= len(s.blocks)*linesPerBlock {
+				refused[(line-1)/linesPerBlock] = e
+			}
+		}
+	}
+	var kept []block
+	for i, b := range s.blocks {
+		e, isRefused := refused[i]
+		if !isRefused {
+			kept = append(kept, b)
+			continue
+		}
+		// If the code's own block has the destination, move the resource to the source of that block.
+		b.To = otherSource(e, b.From)
+		if !sameType(b.From, b.To) || !s.isUntried(b.stored, b.To) {
+			s.refusals[b.stored] = e.Summary
+			continue
+		}
+		s.tried[moved.Move{From: b.stored, To: b.To}] = true
+		kept = append(kept, b)
+	}
+	s.blocks = kept
+	return len(refused) > 0
+}
+
+// otherSource returns the source of the block that has the same destination as the one with the given source, or "" for another error.
+func otherSource(e plans.Diagnostic, source string) string {
+	m := sharedDestination.FindStringSubmatch(e.Detail)
+	switch {
+	case m == nil:
+		return ""
+	case m[1] == source:
+		return m[2]
+	}
+	return m[1]
+}
+
+// tryNamed adds blocks for the resources that the errors name, and reports whether there are any. The tool refuses to plan some deletions:
+// that of an instance with prevent_destroy, and that of a resource whose provider is configured in a module that the code lacks.
+func (s *Search) tryNamed(errors []plans.Diagnostic) (added bool) {
+	for _, stored := range slices.Sorted(maps.Keys(s.routes.To)) {
+		isNamed := slices.ContainsFunc(errors, func(e plans.Diagnostic) bool { return strings.Contains(e.Detail, " "+stored+" ") })
+		if isNamed && s.blockOf(stored) < 0 {
+			added = s.tryOne(stored, stored, s.routes.To[stored]) || added
+		}
+	}
+	return added
+}

@@ -1,0 +1,34 @@
+package plans
+
+import "strings"
+
+// A Diagnostic is an error that the tool has printed. Detail is its snippet and its explanation, as words that each follow one space and
+// end with one.
+type Diagnostic struct{ Summary, Detail string }
+
+// maxErrorText limits the errors that an errorReader keeps, in bytes.
+const maxErrorText = 4 << 20
+
+// An errorReader extracts the errors from the tool's output.
+type errorReader struct {
+	found []Diagnostic
+	open  bool
+	size  int
+}
+
+func (r *errorReader) line(line string) {
+	summary, starts := strings.CutPrefix(line, "Error: ")
+	r.open = (r.open || starts) && !strings.HasPrefix(line, "Warning: ") && r.size < maxErrorText
+	if !r.open {
+		return
+	}
+	r.size += len(line)
+	if starts {
+		r.found = append(r.found, Diagnostic{Summary: summary, Detail: " "})
+	} else if words := strings.Fields(line); len(words) > 0 {
+		r.found[len(r.found)-1].Detail += strings.Join(words, " ") + " "
+	}
+}
+
+// Errors returns the tool's errors.
+func (o *Output) Errors() []Diagnostic { return o.errors.found }
