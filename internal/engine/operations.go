@@ -21,6 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -82,7 +83,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Inputs: func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error) {
 			return source.NewIndex(builder.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
 		}}
-	e.Stages = &stage.Operation{Environments: e.environments, Apply: e.newPreviewer().apply, Previewer: e.Inspect.Previewer}
+	e.Stages = &stage.Operation{Environments: e.environments, Apply: e.newPreviewer().apply, Inspect: e.Inspect}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
 	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer}
@@ -97,17 +98,17 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.plan = &plan.Operation{Environments: e.environments, Apply: applier, Drafts: e.silent(applier), Gate: e.gate, Drivers: drivers, Inspect: e.Inspect,
 		Report: e.report, HeldUpstream: e.Stages.HeldUpstream, Settings: e.newPreviewer().promote}
 	promoter.Plan = e.plan.PlanPromotion
-	e.converge = &converge.Operation{Environments: e.environments, Apply: applier, Gate: e.gate, Plan: e.plan, Drivers: drivers,
-		Inspect: e.Inspect, Confirm: confirm, Report: e.report, Settings: e.plan.Settings}
+	e.converge = &converge.Operation{Environments: e.environments, Apply: applier, Trials: promoter.Trials, Gate: e.gate, Plan: e.plan,
+		Drivers: drivers, Inspect: e.Inspect, Confirm: confirm, Report: e.report, Settings: e.plan.Settings}
 	e.reconcile = &reconcile.Operation{Environments: e.environments, Apply: applier, Drivers: drivers, Inspect: e.Inspect,
 		Confirm: confirm, Report: e.report}
 	e.repair = &repair.Operation{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
 	e.deletions = &deletion.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
 	e.rollback = &rollback.Operation{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
-		Inspect: e.Inspect, Report: e.report, Converge: e.converge, Silent: e.newPreviewer().apply.Builder,
-		Plan: func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error) {
-			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: candidate, RolledBack: restored})
+		Inspect: e.Inspect, Report: e.report, Converge: e.converge, Trials: e.newPreviewer().apply,
+		Plan: func(ctx context.Context, t environment.Target, candidate string, restored []string, skip workset.Skip) (operation.Outcome, error) {
+			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: candidate, RolledBack: restored, Skip: skip})
 		}}
 	e.Stages.Rollback = e.rollback
 	e.holding = &hold.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Inspect: e.Inspect, Report: e.report}

@@ -111,8 +111,8 @@ func (e *Engine) promoteReviewed(ctx context.Context, r promote.Request, shown *
 	}
 	e.runner.Review.Files = r.Reviewed // the drivers may do only what that plan shows
 	d := published.Deployment
-	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true, Shown: shown,
-		Promoted: d.Promoted})
+	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true, Mandate: d.Mandate,
+		Shown: shown, Promoted: d.Promoted})
 }
 
 // RollbackAndConverge publishes a rollback and deploys it, after one question for both. It applies no documents, which would undo it.
@@ -123,7 +123,7 @@ func (e *Engine) RollbackAndConverge(ctx context.Context, r rollback.Request) (o
 		return published, err
 	}
 	d := published.Deployment
-	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true,
+	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true, Mandate: d.Mandate,
 		Restored: d.Restored, Confirmed: d.Confirmed, Shown: d.Shown})
 }
 

@@ -38,6 +38,9 @@ type PromotionSelection struct {
 // Limited reports whether Units or Stacks are named.
 func (s PromotionSelection) Limited() bool { return len(s.Units)+len(s.Stacks) > 0 }
 
+// PatchesAll reports whether the promotion is a hotfix or a setting that names no Units or Stacks.
+func (s PromotionSelection) PatchesAll() bool { return (s.Hotfix || s.Setting) && !s.Limited() }
+
 // DecodePromotion reads a Promotion. It returns all problems as document.Errors.
 func DecodePromotion(file string, data []byte) (*Promotion, error) {
 	n, err := document.DecodeLenient(file, data)

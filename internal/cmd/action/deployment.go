@@ -8,12 +8,13 @@ import (
 )
 
 // limitTo limits a converge to the Units that the preceding promotion or rollback affects, and to those that the operator has approved.
-// It also passes on the restored Units and the promoted commit. It does nothing after any other operation.
+// It also passes on the mandate, the restored Units and the promoted commit. It does nothing after any other operation.
 func (r Request) limitTo(previous operation.Outcome) {
 	c, isConverge := r.Call.(*engineCall[converge.Request])
 	if !isConverge || previous.Deployment == nil {
 		return
 	}
+	c.Request.Mandate = previous.Deployment.Mandate.Approving(r.Review.ApprovedUnits())
 	c.Request.Restored = previous.Deployment.Restored
 	c.Request.Promoted = previous.Deployment.Promoted
 	if previous.Deployment.Units == nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -197,6 +198,7 @@ func (in inputs) followUp(first Call) Call {
 			return nil
 		}
 		next.WithoutDependencies = true
+		next.Mandate = workset.Finishing() // a converge skips no teardown
 		if d.OfUnit() {
 			next.Units = []string{d.Name}
 		}

@@ -155,6 +155,9 @@ func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) i
 		if req.Operation != params.Converge && s.tally.result == report.RunProposed { // a proposed change is deployed only after its merge
 			break
 		}
+		if req.Operation == params.Promote && s.previous.Deployment == nil { // it was declined, so a converge would run only the work of others
+			break
+		}
 	}
 	return code
 }

@@ -167,9 +167,6 @@ func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Ro
 
 // deploy runs the form's operation in an environment.
 func (s *step) deploy(ctx context.Context, ops Operations, name string, limits stage.Limits) int {
-	if limits.LeavesOutAll() {
-		return s.end(report.RunUnchanged, nil)
-	}
 	job, err := s.parsePresets(s.event.Form.deployment(name))
 	for i := range job.Requests {
 		req := &job.Requests[i]

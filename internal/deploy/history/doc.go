@@ -13,6 +13,7 @@
 //   - Is it the same version? [Comparer.Same].
 //   - Did it pass? [History.Passed] for a version, [History.Prove] for a desired commit, and [Walk.Undeployed] during a walk.
 //   - Did it fail? [History.Failed].
+//   - Has its promotion ended before it ran? [History.Unfinished].
 //   - Was it withdrawn? [History.Standing] for a version, [Pinned.WithdrawnSince] for a plan, and [Walk.RolledBack] and [Walk.Reverted]
 //     during a walk.
 //   - What did it change, and what became of it? [Walk.ChangeOf] and [Walk.Outcomes].

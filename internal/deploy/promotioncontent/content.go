@@ -97,6 +97,8 @@ type Release struct {
 	Fork string
 	// Replaces are the commits of the blocked hotfixes that a hotfix replaces.
 	Replaces []string
+	// Patched are the Units to which a hotfix or a setting gives other documents or files. It releases the others as they are.
+	Patched []string
 	// Keeps is set if a Unit keeps documents, files or values that differ from those of the hotfix.
 	Keeps bool
 	// Notes describe the commits that the promotion brings and holds back. Warnings describe its risks.

@@ -199,6 +199,9 @@ func (p *patch) complete(ctx context.Context, u *unit) error {
 		p.result.Keeps = true
 		return nil
 	}
+	if d == nil || d.edited || u.newFiles {
+		p.result.Patched = append(p.result.Patched, u.Name())
+	}
 	kept := p.adopted[rootOf(u.Name())]
 	u.keepsValues = p.keepsValues(u)
 	if u.keepsValues {

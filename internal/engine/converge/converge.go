@@ -27,13 +27,15 @@ import (
 type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
-	Gate         *gate.Operation
-	Plan         *plan.Operation
-	Drivers      operation.Drivers
-	Inspect      *inspect.Reader
-	Confirm      operation.Confirmer
-	Report       operation.Reporter
-	Settings     operation.SettingsAdviser
+	// Trials builds candidates that are only compared. It logs and renders nothing.
+	Trials   *apply.Operation
+	Gate     *gate.Operation
+	Plan     *plan.Operation
+	Drivers  operation.Drivers
+	Inspect  *inspect.Reader
+	Confirm  operation.Confirmer
+	Report   operation.Reporter
+	Settings operation.SettingsAdviser
 }
 
 // ApplyRequest selects the documents.
@@ -45,6 +47,8 @@ type Request struct {
 	// Units and Stacks are the targets, both nil for all. Their producers run too, unless WithoutDependencies is set.
 	Units, Stacks       []string
 	WithoutDependencies bool
+	// Mandate says which unfinished promotions the run finishes. It skips the others.
+	Mandate workset.Mandate
 	// Restored are the Units of the rollback that the run deploys. It fails if one of them is left waiting for a failed producer.
 	Restored []string
 	// Promoted is the desired commit after the promotion that the run deploys, or "". If that fails, the result names a rollback.
@@ -79,8 +83,10 @@ func (r Request) background(rep operation.Reporter) operation.Reporter {
 
 func (r Request) hasDocuments() bool { return len(r.Files) > 0 || r.Authored }
 
-func (r Request) selection() workset.Selection {
-	return workset.Selection{Units: r.Units, Stacks: r.Stacks, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies}
+// Selection returns the Units that a request covers if it starts on a view.
+func (op *Operation) Selection(ctx context.Context, r Request, view *environment.View) (workset.Selection, error) {
+	skip, err := op.Trials.Skip(ctx, view, r.Mandate)
+	return workset.Selection{Units: r.Units, Stacks: r.Stacks, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies, Skip: skip}, err
 }
 
 // checkRules refuses a request that the rules of its environment do not allow.
@@ -106,7 +112,7 @@ func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome
 	op.Report.Emit(report.RunStarted{Operation: report.OpConverge, Environment: r.Environment, Commit: op.commitOf(ctx, scope, r)})
 	confirm := &confirmation{Confirmation: op.Confirm.Begin(report.OpConverge, scope.Environment, r.Confirmed...), known: map[string]string{}}
 	src := &source{apply: op.Apply, gate: op.Gate, request: r, confirm: confirm}
-	if err := src.open(ctx, scope); err != nil {
+	if err := src.open(ctx, op, scope); err != nil {
 		return operation.Outcome{}, err
 	}
 	r.background(op.Report).Refs(src.view)

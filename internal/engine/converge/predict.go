@@ -27,7 +27,7 @@ func (op *Operation) Predict(ctx context.Context, r Request, after *environment.
 		return operation.Outcome{}, err
 	}
 	src := &source{apply: op.Plan.Drafts, gate: op.Gate, request: r, view: after}
-	if err := src.open(ctx, scope); err != nil {
+	if err := src.open(ctx, op, scope); err != nil {
 		return operation.Outcome{}, err
 	}
 	p := prediction{op: op, source: src, run: operation.NewRun(report.OpConverge, src.view), effects: map[string]report.Effect{}}

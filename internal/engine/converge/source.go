@@ -90,7 +90,7 @@ func (s *source) use(a *apply.Applier) {
 }
 
 // open reads the documents and, unless the source has a view already, the branches. It adjusts the request to the environment's policy.
-func (s *source) open(ctx context.Context, scope *environment.Scope) (err error) {
+func (s *source) open(ctx context.Context, op *Operation, scope *environment.Scope) (err error) {
 	var a *apply.Applier
 	s.request.Deploys = true
 	if s.request.hasDocuments() {
@@ -113,7 +113,10 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 		return err
 	}
 	s.use(a)
-	if s.selection = s.request.selection(); s.selection.ByName() {
+	if s.selection, err = op.Selection(ctx, s.request, s.view); err != nil {
+		return err
+	}
+	if s.selection.ByName() {
 		s.selection = s.selection.In(s.view)
 	}
 	options := s.policy.WithOptions(resource.Policy{GateCovers: s.request.GateCovers, EqualInputs: string(s.request.EqualInputs)})
@@ -321,6 +324,9 @@ func (s *source) report(run *report.Run) {
 		s.note(report.Notice, unread)
 	default:
 		s.request.background(s.apply.Report).Emit(unread)
+	}
+	if skipped := s.units(s.view.State).ExplainSkipped(); skipped != nil {
+		s.note(report.Warning, skipped.Note("SKIP"))
 	}
 	run.Problems = append(run.Problems, s.problems...)
 	if s.mode == documents && run.Result == report.RunClean {

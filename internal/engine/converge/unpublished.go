@@ -18,9 +18,9 @@ import (
 // A rollback asks one question for its publication and the converge that follows. This file previews that converge.
 
 // PossibleActions returns everything that a converge without documents may do once next, a successor of the view's state, is published.
-// units are the Units that it covers, or nil for all. No candidate is built, so every consumer counts as one that may get new values.
-func (op *Operation) PossibleActions(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error) {
-	set := workset.Set{Selection: workset.Selection{Units: units, WithoutDependencies: true}, State: next, Documents: &builder.Documents{}}
+// No candidate is built, so every consumer counts as one that may get new values.
+func (op *Operation) PossibleActions(view *environment.View, next *observed.State, selection workset.Selection) ([]report.PlannedAction, error) {
+	set := workset.Set{Selection: selection, State: next, Documents: &builder.Documents{}}
 	acts, err := preview{view: view, next: set}.actions(nil, op.Drivers.Runner.Drivers)
 	if err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -84,6 +85,8 @@ type Deployment struct {
 	Request builder.Request
 	// Units are those that it affects, or nil for all.
 	Units []string
+	// Mandate has the Units that it releases or restores.
+	Mandate workset.Mandate
 	// Promoted is the desired commit after a promotion.
 	Promoted string
 	// Restored are the Units that a rollback covers.

@@ -56,6 +56,8 @@ type Request struct {
 	Units, Stacks []string
 	// WithoutDependencies leaves out the producers of the selected Units.
 	WithoutDependencies bool
+	// Skip is that of the converge after a promotion or a rollback.
+	Skip workset.Skip
 	// Replace lists the addresses of resources to replace in the Unit that Units names. It is planned even if it is clean.
 	Replace []string
 	// Static forbids every driver: only documents are resolved and compared.

@@ -7,18 +7,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // PlanPromotion plans a promotion and the converge that follows it. The view after contains the unpublished commit of
-// the promotion, and the Applier builds the later dependency levels on it. units limits the plan; nil plans all. shown receives the
+// the promotion, and the Applier builds the later dependency levels on it. The selection is that of the converge. shown receives the
 // plans, and may be nil. The run has the approval codes that the converge will need, unless a change gate comes first.
 func (op *Operation) PlanPromotion(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier,
-	units []string, shown *review.Shown, promotion review.Promotion) (operation.Outcome, error) {
+	selection workset.Selection, shown *review.Shown, promotion review.Promotion) (operation.Outcome, error) {
 	start := op.Report.Now()
-	p := op.newPlanning(view.Scope, Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: units,
-		WithoutDependencies: true}, a, view)
+	p := op.newPlanning(view.Scope, Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: selection.Units,
+		WithoutDependencies: true, Skip: selection.Skip}, a, view)
 	p.shown = shown
 	if !view.Gated() {
 		p.promotion = &promotion
@@ -30,7 +31,7 @@ func (op *Operation) PlanPromotion(ctx context.Context, run report.Run, view, af
 	if err := p.run(ctx); err != nil {
 		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
-	if units == nil {
+	if !selection.Limited() {
 		p.isAuthored = p.authoredAtHead(ctx)
 	}
 	return p.outcome(ctx, run, start)

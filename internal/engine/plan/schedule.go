@@ -204,7 +204,7 @@ func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docume
 // units returns the selection in the planned state.
 func (p *planning) units() workset.Set {
 	selection := workset.Selection{Units: p.request.Units, Stacks: p.request.Stacks, Partition: p.request.Partition,
-		WithoutDependencies: p.request.WithoutDependencies}
+		WithoutDependencies: p.request.WithoutDependencies, Skip: p.request.Skip}
 	if p.applier.SelectsByName() { // a nested plan has no such selection, and needs all producers
 		selection = selection.In(p.view)
 	}

@@ -1,6 +1,7 @@
 package promote
 
 import (
+	"context"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
@@ -13,9 +14,13 @@ import (
 )
 
 // deployment describes the converge that deploys a published promotion. It is the converge that a plan previews.
-func (p *promotion) deployment(published *environment.View, c *desired.Candidate, leftOut selection.Exclusions) *operation.Deployment {
+func (p *promotion) deployment(ctx context.Context, before, published *environment.View, c *desired.Candidate) (*operation.Deployment, error) {
 	o := p.order
-	request := apply.Request{Target: environment.Target{Environment: o.To}, LeaveOut: leftOut}
+	mandate, err := p.mandate(ctx, before, published)
+	if err != nil {
+		return nil, err
+	}
+	request := apply.Request{Target: environment.Target{Environment: o.To}, LeaveOut: p.applier.LeftOut()}
 	if !p.policy.ByPromotion() { // it applies the same documents
 		request.AfterPromotion = true
 		request.Files = o.Files
@@ -26,7 +31,7 @@ func (p *promotion) deployment(published *environment.View, c *desired.Candidate
 		request.AllowEmpty = o.AllowEmpty
 		request.AllowUnpushed = o.AllowUnpushed
 	}
-	return &operation.Deployment{Request: request, Units: p.affected(published, c), Promoted: published.Desired.Revision()}
+	return &operation.Deployment{Request: request, Units: p.affected(published, c), Mandate: mandate, Promoted: published.Desired.Revision()}, nil
 }
 
 // affected returns the Units to plan and deploy after a promotion with a selection: the named and the changed Units, and their

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -12,18 +14,14 @@ import (
 )
 
 // isIdle reports whether publishing and deploying a candidate would only record newer commits, which no later run needs. after is the
-// target with the candidate.
-func (pl planner) isIdle(ctx context.Context, after *environment.View, c *desired.Candidate) (bool, error) {
+// target with the candidate, and deployed is the selection of the converge.
+func (pl planner) isIdle(ctx context.Context, after *environment.View, c *desired.Candidate, deployed workset.Selection) (bool, error) {
 	a, view := pl.promotion.applier, pl.view
 	liftsHolds := len(view.Holds.ChangedBy(a.HoldLift(view))) > 0
 	if liftsHolds || len(c.ChangedUnits()) > 0 {
 		return false, nil
 	}
-	units := pl.promotion.affected(after, c)
-	if units == nil {
-		units = slices.Concat(after.State.Names(), after.State.Blocks.Units())
-	}
-	units = slices.DeleteFunc(slices.Clone(units), a.LeavesOut)
+	units := slices.DeleteFunc(workset.Set{Selection: deployed, State: after.State, Documents: &builder.Documents{}}.Covered(), a.LeavesOut)
 	for _, name := range units {
 		if after.State.Blocks[name] != "" || view.State.Blocks[name] != "" {
 			return false, nil

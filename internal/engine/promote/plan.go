@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -55,7 +56,11 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	idle, err := pl.isIdle(ctx, after, candidate)
+	deployed, err := pl.deployed(ctx, after, candidate)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	idle, err := pl.isIdle(ctx, after, candidate, deployed)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -67,7 +72,7 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 		return operation.Outcome{}, err
 	}
 	codes := slices.Concat(p.order.Approvals, p.order.LaterApprovals)
-	outcome, err := op.Plan(ctx, run, view, after, next, p.affected(after, candidate), p.order.Shown,
+	outcome, err := op.Plan(ctx, run, view, after, next, deployed, p.order.Shown,
 		review.Promotion{Revision: after.Desired.Revision(), Immediate: p.order.BeforePublication, Approvals: codes})
 	outcome.Promotion = pl.description.unpublished()
 	outcome.Idle = idle
@@ -85,6 +90,17 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 	outcome.Record.Promotion = pl.planned(lift, leftOut)
 	outcome.LeftOut = leftOut.With(next.LeftOut()) // planned values may have reached further held services
 	return outcome, nil
+}
+
+// deployed returns the selection of the converge after the promotion.
+func (pl planner) deployed(ctx context.Context, after *environment.View, c *desired.Candidate) (workset.Selection, error) {
+	p := pl.promotion
+	mandate, err := p.mandate(ctx, pl.view, after)
+	if err != nil {
+		return workset.Selection{}, err
+	}
+	skip, err := p.op.Trials.Skip(ctx, pl.view, mandate)
+	return workset.Selection{Units: p.affected(after, c), WithoutDependencies: true, Skip: skip}, err
 }
 
 // convergeApplier returns the Applier that the converge after the promotion will use.

@@ -20,6 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -35,7 +36,7 @@ type Operation struct {
 	Trials *apply.Operation
 	// Plan previews a promotion. The view after contains its unpublished desired commit, and the Applier builds the
 	// later dependency levels on that commit.
-	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, units []string,
+	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, selection workset.Selection,
 		shown *review.Shown, promotion review.Promotion) (operation.Outcome, error)
 }
 

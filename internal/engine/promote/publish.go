@@ -44,7 +44,9 @@ func (pub publisher) publish(ctx context.Context, run report.Run, start time.Tim
 	}
 	if !p.order.Dry {
 		p.op.Apply.ReportLineage(ctx, &run, view.Desired)
-		outcome.Deployment = p.deployment(view, done.Candidate, a.LeftOut())
+		if outcome.Deployment, err = p.deployment(ctx, pub.view, view, done.Candidate); err != nil {
+			return operation.Outcome{}, err
+		}
 	}
 	refused := cmp.Or(apply.FailUnrenderable(&run, done.Candidate), a.InvalidInPreview(&run))
 	p.op.Report.Finish(&run, start)

@@ -64,8 +64,11 @@ func (op *Operation) selected(ctx context.Context, r converge.Request) ([]string
 	if err != nil {
 		return nil, err
 	}
-	set := workset.Set{State: view.State, Documents: &builder.Documents{},
-		Selection: workset.Selection{Units: r.Units, Stacks: r.Stacks, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies}}
+	selection, err := op.Converge.Selection(ctx, r, view)
+	if err != nil {
+		return nil, err
+	}
+	set := workset.Set{Selection: selection, State: view.State, Documents: &builder.Documents{}}
 	return slices.DeleteFunc(set.Covered(), func(name string) bool {
 		u := view.State.Unit(name)
 		if u == nil || u.Metadata.Deletion != nil {

@@ -88,7 +88,7 @@ func (op *Operation) explainDownstream(ctx context.Context, d draft, promoted *e
 func (op *Operation) rolledBack(d draft) (r promotionsource.RolledBack, err error) {
 	r = promotionsource.RolledBack{Target: d.builder.Target.Revision(), Units: d.change.Units,
 		Tracer: promotionsource.Reader{Store: op.Environments.Store, Emit: func(report.Event) {}}.NewTracer()}
-	if r.Files, err = op.Silent.NewComparer().WithoutDocuments(d.after.Project, d.after.Tree); err != nil {
+	if r.Files, err = op.Trials.Builder.NewComparer().WithoutDocuments(d.after.Project, d.after.Tree); err != nil {
 		return r, err
 	}
 	r.After, err = r.Tracer.At(d.after.Environment, d.after.Desired)
@@ -98,7 +98,7 @@ func (op *Operation) rolledBack(d draft) (r promotionsource.RolledBack, err erro
 // earlierRelease returns the desired commit with the previous release of some promoted Units. It returns "" if that has withdrawn
 // changes too, or if a rollback to it would be refused.
 func (op *Operation) earlierRelease(ctx context.Context, rolledBack promotionsource.RolledBack, promoted *environment.View, units []string) string {
-	previous, err := release.Search{Reader: op.Silent, View: promoted, Names: units}.Previous(ctx)
+	previous, err := release.Search{Reader: op.Trials.Builder, View: promoted, Names: units}.Previous(ctx)
 	if err != nil {
 		return ""
 	}

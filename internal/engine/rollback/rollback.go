@@ -9,7 +9,6 @@ package rollback
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -33,16 +32,16 @@ type Operation struct {
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
 	Converge     Previewer
-	// Silent reads documents and logs nothing. It is for the checks of other environments.
-	Silent *builder.Reader
+	// Trials reads documents and builds candidates that are only compared. It logs and renders nothing.
+	Trials *apply.Operation
 	// Plan plans the unpublished commit of a rollback.
-	Plan func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error)
+	Plan func(ctx context.Context, t environment.Target, candidate string, restored []string, skip workset.Skip) (operation.Outcome, error)
 }
 
 // A Previewer previews the converge that deploys an unpublished state.
 type Previewer interface {
 	// PossibleActions lists its actions for some Units.
-	PossibleActions(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error)
+	PossibleActions(view *environment.View, next *observed.State, selection workset.Selection) ([]report.PlannedAction, error)
 	// PlanActions plans them. A Unit whose plan fails is listed as such.
 	PlanActions(ctx context.Context, view, after *environment.View, acts []report.PlannedAction) ([]report.UnitResult, *review.Shown, error)
 }
@@ -108,7 +107,7 @@ func (op *Operation) Rollback(ctx context.Context, r Request) (operation.Outcome
 
 // deployment describes the converge that deploys the rollback. With a selection, it runs only the restored Units and their consumers.
 func (b *Builder) deployment(t environment.Target, restored *observed.State) *operation.Deployment {
-	d := &operation.Deployment{Request: apply.Request{Target: t}, Restored: b.materialized}
+	d := &operation.Deployment{Request: apply.Request{Target: t}, Restored: b.materialized, Mandate: workset.Finishing(b.materialized...)}
 	if b.request.limited() {
 		d.Units = selection.OfState(restored).Deployment(b.materialized)
 	}

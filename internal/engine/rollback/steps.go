@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -73,9 +74,20 @@ func (s *steps) build(ctx context.Context, view *environment.View) (draft, error
 	if !s.asksToDeploy {
 		return d, nil
 	}
-	actions, err := s.op.Converge.PossibleActions(view, restored, d.builder.deployment(s.request.Target, restored).Units)
+	selection, err := s.selection(ctx, view, d)
+	if err != nil {
+		return draft{}, err
+	}
+	actions, err := s.op.Converge.PossibleActions(view, restored, selection)
 	d.change.Actions = append(d.change.Actions, actions...)
 	return d, err
+}
+
+// selection returns the Units of the converge that would deploy a draft.
+func (s *steps) selection(ctx context.Context, view *environment.View, d draft) (workset.Selection, error) {
+	deployment := d.builder.deployment(s.request.Target, d.after.State)
+	skip, err := s.op.Trials.Skip(ctx, view, deployment.Mandate)
+	return workset.Selection{Units: deployment.Units, WithoutDependencies: true, Skip: skip}, err
 }
 
 // checkedDraft returns the draft for a view, unless one of the checks refuses it.
@@ -141,8 +153,12 @@ func (s *steps) publish(ctx context.Context, view *environment.View) (publicatio
 
 // plan asks the drivers for the changes of a draft.
 func (s *steps) plan(ctx context.Context, view *environment.View, d draft) (operation.Outcome, error) {
+	selection, err := s.selection(ctx, view, d)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
 	preview := s.preview(ctx, view, d)
-	planned, err := s.op.Plan(ctx, s.request.Target, d.after.State.Desired.Revision, d.change.Units)
+	planned, err := s.op.Plan(ctx, s.request.Target, d.after.State.Desired.Revision, d.change.Units, selection.Skip)
 	s.addFindings(d, &planned.Run)
 	return operation.Outcome{Run: planned.Run, Rollback: preview}, err
 }

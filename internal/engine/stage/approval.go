@@ -17,7 +17,8 @@ type Approval struct {
 	// Commit is the source commit of the blocked run. It is "" if that run applied no documents directly, as behind a change gate or
 	// after a promotion, a rollback or a deletion. The desired branch then has all that is needed.
 	Commit string
-	Units  []string
+	// Approved are the Units of the codes. Units has their consumers too.
+	Approved, Units []string
 	// Skipped are the consumers that are not among the Units, because their own change must not be deployed.
 	Skipped []Finding
 	// Verdict leaves out no service, and is stale only because of an approved Unit.
@@ -39,7 +40,7 @@ func (op *Operation) Approve(ctx context.Context, job Job, codes []string) (Appr
 	}
 	if !slices.ContainsFunc(c.own.history.Graph().Deployment(approved), func(name string) bool { return !isClean(state, name) }) {
 		if slices.ContainsFunc(codes, func(code string) bool { return wasApplied(state, code) }) {
-			return Approval{Units: approved}, nil // the job runs again after its success, and has nothing to do
+			return Approval{Approved: approved, Units: approved}, nil // the job runs again after its success, and has nothing to do
 		}
 		return Approval{}, fmt.Errorf("the approval codes name no Unit that is blocked in %s; use the codes that its last run printed", c.own.name)
 	}
@@ -48,7 +49,7 @@ func (op *Operation) Approve(ctx context.Context, job Job, codes []string) (Appr
 		return Approval{}, err
 	}
 	if commit == "" {
-		return Approval{Units: sorted(slices.Concat(c.own.history.Graph().Deployment(approved), followers(state, approved)))}, nil
+		return Approval{Approved: approved, Units: sorted(slices.Concat(c.own.history.Graph().Deployment(approved), followers(state, approved)))}, nil
 	}
 	graph := c.own.releases[commit].graph
 	if commit != c.commit {
@@ -129,7 +130,7 @@ func (c *check) blockedCommit(ctx context.Context, approved []string) (commit st
 
 // approvalOf applies the verdict to the approved Units and their consumers.
 func (c *check) approvalOf(approved, withConsumers []string) Approval {
-	a := Approval{Commit: c.commit, Verdict: Verdict{Producers: c.verdict.Producers, Untested: c.verdict.Untested}}
+	a := Approval{Commit: c.commit, Approved: approved, Verdict: Verdict{Producers: c.verdict.Producers, Untested: c.verdict.Untested}}
 	for _, f := range c.verdict.Withdrawn {
 		if slices.Contains(approved, f.Unit) {
 			a.Stale = append(a.Stale, f)

@@ -1,10 +1,15 @@
 package stage
 
-import "github.com/gitopsctr/gitopsctr/internal/engine/converge"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+)
 
 // Limits restrict the converge of one environment. The zero value limits nothing.
 type Limits struct {
 	Verdict
+	// Unattended is set for a push or the schedule, which finish no promotion.
+	Unattended bool
 	// Approval is set for a converge with approval codes.
 	Approval *Approval
 }
@@ -12,8 +17,8 @@ type Limits struct {
 // Restrict applies the limits to a converge. Its engine must also read the Receipts of Producers.
 func (l Limits) Restrict(r *converge.Request) {
 	r.LeaveOut = l.LeaveOut
-	if len(l.Unfinished) > 0 {
-		r.Units, r.WithoutDependencies = l.Remaining, true
+	if l.Unattended {
+		r.Mandate = workset.Finishing()
 	}
 	if l.Approval == nil {
 		return
@@ -26,12 +31,10 @@ func (l Limits) Restrict(r *converge.Request) {
 	}
 	if len(r.Units)+len(r.Stacks) == 0 { // the operator's selection takes precedence
 		r.Units = l.Approval.Units
+		r.Mandate = workset.Finishing().Approving(l.Approval.Approved)
 	}
 	r.WithoutDependencies = true
 }
-
-// LeavesOutAll reports whether no Unit may run. Restrict cannot say that, because a converge without a selection runs all.
-func (l Limits) LeavesOutAll() bool { return len(l.Unfinished) > 0 && len(l.Remaining) == 0 }
 
 // objections returns the findings that forbid a converge whose work has a state.
 func (l Limits) objections(state State) []Finding {

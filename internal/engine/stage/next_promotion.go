@@ -100,7 +100,7 @@ func (w *upstream) notPromoted(ctx context.Context, index int, units []string) (
 		return stopped, err
 	}
 	// A refused promotion may have a candidate too. Without one, no change is known to arrive.
-	preview, _ := w.op.Previewer.PreviewPromotion(ctx, t.view.WithHolds(nil), source.view, w.Commit)
+	preview, _ := w.op.Inspect.Previewer.PreviewPromotion(ctx, t.view.WithHolds(nil), source.view, w.Commit)
 	holdsOn := func(units ...releasedUnit) holds.List {
 		return source.view.Origins().Freezing(theirs.graph.Line(counterpartNames(own, theirs, units...)))
 	}

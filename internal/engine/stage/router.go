@@ -19,13 +19,13 @@ type Router struct {
 	Stages Sequence
 	// Commit is the run's commit.
 	Commit string
-	// Branch is the source branch. It is "" for a run without limits, such as a rollback.
+	// Branch is the source branch. It is "" for a run that is not compared with it, such as a rollback.
 	Branch string
 	// Open calls use with a Session for an environment. Each Session reads the branches anew, because a job changes them.
 	Open func(ctx context.Context, environment string, use func(Session) error) error
 	// Log receives one line for each environment that is compared.
 	Log func(text string)
-	// Unattended is set for a push or the schedule. Found then receives the promotions that Limits leaves out.
+	// Unattended is set for a push or the schedule. Found then receives the unfinished promotions that Limits finds.
 	Unattended bool
 	Found      func(UnfinishedPromotion)
 	// expected are the holds of Job.Expected.
@@ -46,9 +46,10 @@ type Session struct {
 
 // Limits checks the converge of an environment against the source branch and the environments of earlier stages.
 func (r Router) Limits(ctx context.Context, name string, earlier []string) (l Limits, err error) {
-	if r.Branch == "" {
+	if r.Branch == "" && !r.Unattended {
 		return l, nil
 	}
+	l.Unattended = r.Unattended
 	err = r.Open(ctx, name, func(s Session) (err error) {
 		job := Job{Documents: s.Converge.ApplyRequest, Branch: r.Branch, Earlier: earlier, Expected: r.expected, Unattended: r.Unattended}
 		if len(s.Codes) == 0 {
@@ -56,7 +57,7 @@ func (r Router) Limits(ctx context.Context, name string, earlier []string) (l Li
 			return err
 		}
 		approval, err := s.Approve(ctx, job, s.Codes)
-		l = Limits{approval.Verdict, &approval}
+		l = Limits{Verdict: approval.Verdict, Approval: &approval}
 		return err
 	})
 	for _, p := range l.Unfinished {
@@ -100,7 +101,7 @@ func (r Router) Next(ctx context.Context, first int) (Next, error) {
 // promotions change has none after a push.
 func (r Router) LaterStageWaits(ctx context.Context, index int) bool {
 	later := slices.Concat(r.Stages[index+1:]...)
-	return slices.ContainsFunc(later, func(name string) bool { return r.Preview(ctx, name, Limits{}).State == Pending })
+	return slices.ContainsFunc(later, func(name string) bool { return r.Preview(ctx, name, Limits{Unattended: r.Unattended}).State == Pending })
 }
 
 // Unlisted returns the environments of the checkout that are neither in a stage nor omitted on purpose.
@@ -136,9 +137,6 @@ func (r Router) workWithin(ctx context.Context, name string, l Limits) Work {
 
 // Preview returns the work of an environment's job, whose converge keeps to the limits. No driver runs.
 func (r Router) Preview(ctx context.Context, name string, l Limits) Work {
-	if l.LeavesOutAll() {
-		return Work{Environment: name}
-	}
 	var work Work
 	err := r.Open(ctx, name, func(s Session) error {
 		s.Environments.FixedProducers = l.Producers

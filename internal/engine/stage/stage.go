@@ -30,8 +30,8 @@ import (
 type Operation struct {
 	Environments *environment.Repository
 	// Apply builds candidates that are only inspected.
-	Apply     *apply.Operation
-	Previewer inspect.Previewer
+	Apply   *apply.Operation
+	Inspect *inspect.Reader
 	// Rollback checks the rollbacks that a failed job offers.
 	Rollback *rollback.Operation
 }
@@ -40,7 +40,7 @@ type Operation struct {
 type Job struct {
 	// Documents is the request of the converge. Its SourceRevision is the job's commit.
 	Documents apply.Request
-	// Branch is the source branch.
+	// Branch is the source branch. If it is "", the job is compared neither with that nor with the earlier stages.
 	Branch string
 	// Earlier are the other environments that the earlier stages deploy.
 	Earlier []string
@@ -64,9 +64,8 @@ type Verdict struct {
 	Held []Finding
 	// Stale are the findings that forbid the whole job, because leaving out services does not settle them.
 	Stale []Finding
-	// Unfinished are the promotions that the job must leave alone. If there are any, it may run only the Remaining Units.
+	// Unfinished are the promotions that an unattended job reports. Its converge skips them.
 	Unfinished []UnfinishedPromotion
-	Remaining  []string
 }
 
 // A Finding is an objection to the change of one Unit.
@@ -92,7 +91,7 @@ func (op *Operation) Check(ctx context.Context, job Job) (Verdict, error) {
 		return Verdict{}, err
 	}
 	if err = c.run(ctx); err == nil && job.Unattended {
-		err = c.leaveOutUnfinished(ctx)
+		err = c.findUnfinished(ctx)
 	}
 	return c.verdict, err
 }
@@ -120,11 +119,14 @@ func (op *Operation) open(ctx context.Context, job Job) (_ *check, err error) {
 	if c.own, err = op.newTarget(view, job.Documents); err != nil {
 		return nil, err
 	}
-	c.verdict.Independent = c.own.policy.Independent()
 	store := op.Environments.Store
 	if c.commit, err = store.Resolve(ctx, cmp.Or(job.Documents.SourceRevision, "HEAD")); err != nil {
 		return nil, err
 	}
+	if job.Branch == "" {
+		return c, nil
+	}
+	c.verdict.Independent = c.own.policy.Independent()
 	head, _, err := store.Remote.Head(ctx, job.Branch)
 	if err != nil {
 		return nil, err

@@ -6,8 +6,11 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -20,7 +23,7 @@ type UnfinishedPromotion struct {
 	Units, Services []string
 	// Active is set if its run is known to be still going on.
 	Active bool
-	// Remedies finish it, or roll it back.
+	// Remedies delete its removed services, finish it, or roll it back.
 	Remedies []remedy.Remedy
 }
 
@@ -33,46 +36,34 @@ func (p UnfinishedPromotion) Explain() *report.Explanation {
 		Offering(p.Remedies...)
 }
 
-// leaveOutUnfinished adds the unfinished promotions of the job's environment to the verdict.
-func (c *check) leaveOutUnfinished(ctx context.Context) error {
-	if !c.own.policy.ByPromotion() {
-		return nil
-	}
-	pending, err := c.undeployed(ctx)
+// findUnfinished adds the unfinished promotions of the job's environment to the verdict.
+func (c *check) findUnfinished(ctx context.Context) error {
+	units, err := c.op.Apply.Unfinished(ctx, c.own.view)
 	if err != nil {
 		return err
 	}
-	byCommit := map[string][]undeployedUnit{}
-	for _, u := range pending {
-		newest, err := c.promotionsOf(ctx, u.promoted, 1)
-		if err != nil {
-			return err
-		}
-		if len(newest) > 0 && (u.attempted || newest[0].deployer() != "") {
-			commit := newest[0].commit.Revision()
-			byCommit[commit] = append(byCommit[commit], u)
-		}
+	byCommit := map[string][]history.Unfinished{}
+	for _, u := range units {
+		commit := u.Promotion.Commit.Revision()
+		byCommit[commit] = append(byCommit[commit], u)
 	}
-	var all []string
 	for _, commit := range slices.Sorted(maps.Keys(byCommit)) {
 		p, err := c.describeUnfinished(ctx, byCommit[commit])
 		if err != nil {
 			return err
 		}
 		c.verdict.Unfinished = append(c.verdict.Unfinished, p)
-		all = append(all, p.Units...)
 	}
-	c.verdict.Remaining = c.remaining(all)
 	return nil
 }
 
 // describeUnfinished returns the report of some Units that have the same newest promotion.
-func (c *check) describeUnfinished(ctx context.Context, pending []undeployedUnit) (UnfinishedPromotion, error) {
+func (c *check) describeUnfinished(ctx context.Context, pending []history.Unfinished) (UnfinishedPromotion, error) {
 	view := c.own.view
 	p := UnfinishedPromotion{Environment: c.own.name}
 	var promoted []string
 	for _, u := range pending {
-		p.Units, promoted = append(p.Units, u.name), append(promoted, u.promoted)
+		p.Units, promoted = append(p.Units, u.Unit), append(promoted, u.Promoted)
 	}
 	graph, err := workset.ServiceGraph(ctx, view)
 	if err != nil {
@@ -84,20 +75,21 @@ func (c *check) describeUnfinished(ctx context.Context, pending []undeployedUnit
 		finished = append(finished, reader.Unit)
 	}
 	finished = graph.WholeServices(finished)
-	p.Remedies = []remedy.Remedy{{Operation: remedy.Converge, Environment: c.own.name, Units: finished, Covered: finished, Resumes: true}}
+	p.Remedies = append(c.deletionsOf(ctx, graph.WholeServices(p.Units)),
+		remedy.Remedy{Operation: remedy.Converge, Environment: c.own.name, Units: finished, Covered: finished, Resumes: true})
 
 	const tried = 3 // an earlier promotion may have failed too
-	promotions, err := c.promotionsOf(ctx, promoted[0], tried)
+	promotions, err := c.own.history.Promotions(ctx, view, promoted[0], tried)
 	if err != nil {
 		return p, err
 	}
 	for _, promotion := range promotions {
-		if rollback := c.op.Rollback.OfPromotion(ctx, view, graph.Services(promoted), promotion.parent.Revision(), p.Units); rollback != nil {
+		if rollback := c.op.Rollback.OfPromotion(ctx, view, graph.Services(promoted), promotion.Parent.Revision(), p.Units); rollback != nil {
 			p.Remedies = append(p.Remedies, *rollback)
 			break
 		}
 	}
-	p.Active, err = c.isActive(ctx, p.Units, promotions[0].deployer())
+	p.Active, err = c.isActive(ctx, p.Units, pending[0].Promotion.Deployer())
 	return p, err
 }
 
@@ -117,12 +109,23 @@ func (c *check) isActive(ctx context.Context, units []string, deployer string) (
 	}), err
 }
 
-// remaining returns the Units that a converge may run beside some unfinished ones. It leaves out their services, and their consumers, which
-// would otherwise run before them. A rollback still deploys.
-func (c *check) remaining(unfinished []string) []string {
-	view, graph := c.own.view, c.own.history.Graph()
-	leftOut := graph.Deployment(graph.WholeServices(unfinished))
-	return slices.DeleteFunc(sorted(slices.Concat(view.State.Names(), view.State.Blocks.Units())), func(unit string) bool {
-		return slices.Contains(leftOut, unit) && !view.Origins().Hold(unit).RolledBack
-	})
+// deletionsOf returns the deletions of those of some Units whose documents the job's commit has removed. A first promotion has no earlier
+// state, so nothing else takes it back.
+func (c *check) deletionsOf(ctx context.Context, units []string) (deletions []remedy.Remedy) {
+	view := c.own.view
+	documents, err := c.op.Apply.Builder.Read(ctx, view.Scope, apply.Request{Target: view.Target, Authored: true, SourceRevision: c.commit})
+	if err != nil {
+		return nil // it only costs the offer
+	}
+	results := make([]report.UnitResult, len(units))
+	for i, name := range units {
+		results[i].Unit = name
+	}
+	inspect.MarkUnauthored(results, view.State, view.Environment, c.op.Inspect.NotRemovedIn(ctx, documents, view, view.State))
+	for _, r := range results {
+		if r.DeleteWith != nil && !slices.ContainsFunc(deletions, func(known remedy.Remedy) bool { return known.UID == r.DeleteWith.UID }) {
+			deletions = append(deletions, *r.DeleteWith)
+		}
+	}
+	return deletions
 }

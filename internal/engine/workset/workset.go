@@ -23,6 +23,8 @@ type Selection struct {
 	Partition string
 	// WithoutDependencies leaves out the producers of the selected Units.
 	WithoutDependencies bool
+	// Skip takes Units out of any selection. It makes none Limited.
+	Skip Skip
 
 	// independent and initial are set by In.
 	independent bool
@@ -37,7 +39,7 @@ func (s Selection) In(view *environment.View) Selection {
 	return s
 }
 
-// Limited reports whether the selection may leave Units out.
+// Limited reports whether the selection names Units, Stacks or a partition.
 func (s Selection) Limited() bool { return s.ByName() || s.Partition != "" }
 
 // ByName reports whether the selection names Units or Stacks.
@@ -107,7 +109,10 @@ func (s Set) inPartition(name string) bool {
 func (s Set) Covered() []string { return s.Selected().Units }
 
 // Selected returns the covered Units, with the reason for each that the selection does not name.
-func (s Set) Selected() selection.Result {
+func (s Set) Selected() selection.Result { return s.withoutSkipped(s.requested()) }
+
+// requested is Selected with the skipped Units.
+func (s Set) requested() selection.Result {
 	if !s.Limited() {
 		return selection.Result{Units: s.Known()}
 	}

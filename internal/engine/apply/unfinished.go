@@ -1,0 +1,44 @@
+package apply
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// The methods of this file build a candidate that is only compared. Call them on an Operation that logs and renders nothing.
+
+// Skip returns what a run with a Mandate must leave alone, if it starts on a view.
+func (op *Operation) Skip(ctx context.Context, view *environment.View, m workset.Mandate) (workset.Skip, error) {
+	if !m.Limited {
+		return workset.Skip{}, nil
+	}
+	unfinished, err := op.Unfinished(ctx, view)
+	return m.Skip(view, unfinished), err
+}
+
+// Unfinished returns the Units of a view's unfinished promotions. Only an environment that changes by promotion has any.
+func (op *Operation) Unfinished(ctx context.Context, view *environment.View) ([]history.Unfinished, error) {
+	policy, err := view.Rules.Policy()
+	if err != nil || !policy.ByPromotion() {
+		return nil, err
+	}
+	past := history.New(op.Environments.Store, view.State, observed.NewCache())
+	return past.Unfinished(ctx, view, op.Waiting(ctx, view), op.Builder.NewComparer())
+}
+
+// Waiting returns a candidate with the next documents of the Units that wait for a producer, whose desired documents are still the old
+// ones. It returns nil if none waits, or if the candidate cannot be built. A converge reports that error, and it must not prevent a rollback.
+func (op *Operation) Waiting(ctx context.Context, view *environment.View) (trial *desired.Candidate) {
+	if len(view.State.Blocks) == 0 {
+		return nil
+	}
+	if a, _ := op.WithoutDocuments(ctx, view.Scope, view, Request{Target: view.Target}); a != nil {
+		trial, _ = a.WithLastValues(ctx, view)
+	}
+	return trial
+}
