@@ -2,9 +2,11 @@ package action
 
 import (
 	"errors"
+	"maps"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -34,6 +36,9 @@ func (f form) problemsOf(err error, definition remedy.Form) []report.Problem {
 	if refusal, ok := errors.AsType[*operation.UnpreviewedError](err); ok {
 		return []report.Problem{refusal.Explain().Advising("to preview it again, %s", f.instruction()).Problem(report.Error)}
 	}
+	if errors.As(err, new(*promote.OutdatedError)) {
+		return []report.Problem{f.explainOutdatedPlan().Quoting(err.Error()).Problem(report.Error)}
+	}
 	fieldFor := func(option string) report.Text {
 		if field, inForm := fieldsByOption[option]; inForm {
 			return report.Textf("the field %q", definition.Field(field))
@@ -53,6 +58,13 @@ func (f form) problemsOf(err error, definition remedy.Form) []report.Problem {
 		}
 	}
 	return problems
+}
+
+// explainOutdatedPlan gives the entries of the run that replaces a refused promotion. They lack its codes, which were those of its plan.
+func (f form) explainOutdatedPlan() *report.Explanation {
+	f = maps.Clone(f)
+	delete(f, "approve")
+	return report.Explain("this job changed nothing, because its plan is outdated").Advising("to plan it again, %s", f.instruction())
 }
 
 // instruction says how to start another run with the entries of this one.

@@ -3,6 +3,7 @@ package action
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
@@ -46,6 +47,16 @@ func (s *step) runPromotionPlan(ctx context.Context, ops Operations, mayBeHeld b
 	inputs := &parser{get: s.gh.GetInput}
 	requiresCodes = inputs.boolean("require-approval-codes") // the workflows of earlier releases lack it
 	return s.runJob(ctx, ops, job, cmp.Or(err, inputs.err)), requiresCodes
+}
+
+// adviseNewPlan adds the entries of a new run to the page of the form's promotion, if its reviewed plan was stale.
+func (s *step) adviseNewPlan(req Request) {
+	if !s.usesForm() || len(req.Review.Files) == 0 || s.previous.Run.Result != report.RunStale {
+		return
+	}
+	problem := s.event.Form.explainOutdatedPlan().Problem(report.Error)
+	s.raise(report.Serial(newSink(s.log)), problem)
+	s.result.Run.Problems = slices.Insert(s.result.Run.Problems, 0, problem)
 }
 
 // refuseUnapproved fails the job of a plan that needs further approval codes.

@@ -156,6 +156,7 @@ func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) i
 			break
 		}
 		if req.Operation == params.Promote && s.previous.Deployment == nil { // it was declined, so a converge would run only the work of others
+			s.adviseNewPlan(req)
 			break
 		}
 	}

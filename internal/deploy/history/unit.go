@@ -23,6 +23,18 @@ func (h *History) Current(unit string) Version {
 	return Version{}
 }
 
+// WithDocument returns the version of a Unit whose desired document had a blob ID, or the zero value if none is found.
+func (h *History) WithDocument(ctx context.Context, unit, blob string) (Version, error) {
+	if blob == "" {
+		return Version{}, nil
+	}
+	versions, err := h.versionsOf(ctx, unit)
+	if i := slices.IndexFunc(versions, func(v Version) bool { return v.blob == blob }); i >= 0 {
+		return versions[i], nil
+	}
+	return Version{}, err
+}
+
 // versionsOf returns the desired versions of a Unit, newest first.
 func (h *History) versionsOf(ctx context.Context, unit string) (versions []Version, err error) {
 	if known, ok := h.versions[unit]; ok {

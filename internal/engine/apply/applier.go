@@ -176,7 +176,7 @@ func (a *Applier) Predict(ctx context.Context, view *environment.View, values bu
 		return nil, err
 	}
 	candidate := built.Candidate
-	if err := a.purpose.record(view, candidate); err != nil {
+	if err := a.purpose.record(ctx, view, candidate); err != nil {
 		return nil, err
 	}
 	if err := a.recordApproval(view, candidate); err != nil {

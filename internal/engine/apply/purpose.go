@@ -34,7 +34,7 @@ type Purpose struct {
 	// Deploys is set if the same run deploys the promotion, in an environment that changes only that way.
 	Deploys bool
 	// Plan returns the plan record that reviews a candidate of the promotion. It is nil if there is none.
-	Plan func(view *environment.View, c *desired.Candidate) ([]byte, error)
+	Plan func(ctx context.Context, view *environment.View, c *desired.Candidate) ([]byte, error)
 
 	proposal        ProposalWriter // nil writes that of apply
 	onlyUnitChanges bool           // see OnlyForUnitChanges
@@ -61,7 +61,7 @@ func (a *Applier) OnlyForUnitChanges() *Applier {
 // record writes the Promotion document and the reviewed plan, if there are any, into a candidate. If there is no
 // desired commit yet and the candidate has no resources, the candidate is emptied, so that no branch is
 // created for the record alone.
-func (u Purpose) record(view *environment.View, c *desired.Candidate) error {
+func (u Purpose) record(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 	if u.Promotion == nil {
 		return nil
 	}
@@ -76,7 +76,7 @@ func (u Purpose) record(view *environment.View, c *desired.Candidate) error {
 	if u.Plan == nil {
 		return nil
 	}
-	plan, err := u.Plan(view, c)
+	plan, err := u.Plan(ctx, view, c)
 	if err != nil {
 		return err
 	}

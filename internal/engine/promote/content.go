@@ -29,6 +29,8 @@ type content struct {
 	documents *builder.Documents
 	// leftOut are the services that are not released.
 	leftOut selection.Exclusions
+	// keepRecords are the released Units whose entries in the record of promoted Units stay as they are.
+	keepRecords []string
 	// sourceWarnings are those of the pickedSource.
 	sourceWarnings []report.Note
 }
@@ -53,6 +55,9 @@ func (op *Operation) choose(ctx context.Context, o order, envs environments, vie
 		return nil, err
 	}
 	p, err := chooser{op: op, order: o, envs: envs, policy: policy, view: view, documents: documents, source: source}.chooseReady(ctx)
+	if err == nil && o.variant.KeepsNewerRecords {
+		p, err = p.keepingNewerRecords(ctx, view)
+	}
 	if err != nil || o.allowsUnclean {
 		return p, err
 	}
@@ -144,8 +149,8 @@ func (c chooser) chooseRelease(ctx context.Context, leftOut selection.Exclusions
 	// which some Units keep other content.
 	plannedAsWhole := o.basis == reviewed && o.kind() == hotfix && o.plan.Promotion.Fork == ""
 	if plannedAsWhole && release.Keeps {
-		return nil, errors.New("the reviewed plan takes all documents, files and values from the hotfix, but a hotfix now brings only its own changes; " +
-			"plan and promote again")
+		return nil, &OutdatedError{errors.New("the reviewed plan takes all documents, files and values from the hotfix, " +
+			"but a hotfix now brings only its own changes; plan and promote again")}
 	}
 	return release, nil
 }

@@ -25,11 +25,21 @@ type planCheck struct {
 }
 
 func (k planCheck) run(ctx context.Context) error {
-	if err := k.checkHistory(ctx); err != nil {
+	err := k.checkHistory(ctx)
+	if err == nil {
+		err = k.checkShown(ctx)
+	}
+	if err == nil || ctx.Err() != nil {
 		return err
 	}
-	return k.checkShown(ctx)
+	return &OutdatedError{err}
 }
+
+// An OutdatedError refuses a reviewed plan before anything has changed. The remedy is a new plan.
+type OutdatedError struct{ cause error }
+
+func (e *OutdatedError) Error() string { return e.cause.Error() }
+func (e *OutdatedError) Unwrap() error { return e.cause }
 
 // checkHistory refuses the plan if either environment has since rolled back the planned release, or if the target has since received a
 // commit, such as a hotfix, that the promotion would drop.

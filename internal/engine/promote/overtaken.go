@@ -6,16 +6,13 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A plan shows each Unit's changes relative to the version that it ran then. If another deployment overtakes the plan, it no longer
@@ -54,7 +51,7 @@ func (k planCheck) checkOvertaken(ctx context.Context, in *incoming) error {
 	if len(units) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the reviewed plan is outdated: since it was made, %s has got another version of %s; plan and promote again",
+	return fmt.Errorf("the reviewed plan is outdated: since it was made, %s has got another version of %s, or other values for it; plan and promote again",
 		in.view.Environment, wording.Some(units, 5))
 }
 
@@ -65,11 +62,16 @@ func (k planCheck) overtaken(ctx context.Context, in *incoming) (units []string,
 	if err != nil {
 		return nil, err
 	}
+	start := planStart{op: in.op, plan: k.plan, envs: in.envs}
 	for _, name := range slices.Sorted(maps.Keys(in.units)) {
 		exists := in.view.State.Unit(name) != nil
 		moved := exists
-		if plan, planned := k.plan.Units[name]; planned && exists {
-			moved = plan.Deployed != deployedBlob(in.view, name)
+		if _, planned := k.plan.Units[name]; planned && exists {
+			holds, err := start.holds(ctx, in.view, name)
+			if err != nil {
+				return nil, err
+			}
+			moved = !holds
 		} else if then := observed.UnitIn(base, name); then != nil {
 			moved = !in.isDesired(ctx, name, then.Spec)
 		}
@@ -105,30 +107,4 @@ func (in *incoming) needsCode(name string) bool {
 	has, err := in.view.Origins().Of(name)
 	unproven := in.release.Units[name].Unproven
 	return err == nil && unproven != "" && unproven != has.Unproven
-}
-
-// publishedPlan returns the reviewed plan as it is stored with a candidate. The consumers of the changed Units may have run since it was
-// made, for the release of another producer. They have yet to take the values of this one, so their planned changes stay valid.
-func publishedPlan(plan *changeset.Record, view *environment.View, c *desired.Candidate) ([]byte, error) {
-	record := *plan
-	record.Units = maps.Clone(record.Units)
-	record.Promotion = new(*record.Promotion)
-	record.Promotion.LeftOutReasons = nil // they are only for the reports of this run
-	changed := c.ChangedUnits()
-	for _, name := range selection.OfState(view.State).Deployment(changed) {
-		if unit, planned := record.Units[name]; planned && !slices.Contains(changed, name) {
-			unit.Deployed = deployedBlob(view, name)
-			record.Units[name] = unit
-		}
-	}
-	return record.Encode()
-}
-
-// deployedBlob returns the blob ID of the document that a Unit last deployed, or "".
-func deployedBlob(view *environment.View, name string) string {
-	receipt, err := view.State.LastReceipt(name)
-	if receipt == nil || err != nil { // the deployment reports an invalid Receipt
-		return ""
-	}
-	return receipt.UnitBlob
 }

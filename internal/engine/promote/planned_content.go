@@ -25,7 +25,7 @@ func plannedVariant(plan *changeset.Record) Variant {
 	case plan.Promotion.Content == nil:
 		return Variant{Settings: promotioncontent.PairedSettings}
 	}
-	return Variant{}
+	return Variant{KeepsNewerRecords: true}
 }
 
 // chosenCommits returns the commits that a proven promotion has chosen for each released Unit. It is empty under another policy.

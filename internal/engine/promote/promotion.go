@@ -2,6 +2,7 @@ package promote
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -33,6 +34,9 @@ func (op *Operation) newPromotion(o order, envs environments, policy *environmen
 	purpose, err := newPurpose(o, envs, c)
 	if err != nil {
 		return nil, err
+	}
+	if o.basis == reviewed && !envs.rules.Gated() { // behind a gate, the plan of the pull request is the review
+		purpose.Plan = planStart{op: op, plan: o.plan, envs: envs}.publishedPlan
 	}
 	request := o.applyRequest(envs)
 	request.LeaveOut = c.leftOut
@@ -79,11 +83,6 @@ func newPurpose(o order, envs environments, c content) (apply.Purpose, error) {
 		Promotion:     &desired.File{Blob: document.BlobID(data), Content: data},
 		PromotionPath: resource.PromotionStem + format.Suffix(),
 	}
-	if o.basis == reviewed && !envs.rules.Gated() { // behind a gate, the plan of the pull request is the review
-		purpose.Plan = func(view *environment.View, c *desired.Candidate) ([]byte, error) {
-			return publishedPlan(o.plan, view, c)
-		}
-	}
 	return purpose, nil
 }
 
@@ -99,6 +98,7 @@ func promoting(o order, envs environments, c content) *builder.Promoting {
 	}
 	if c.release != nil {
 		p.Proven = &promotionrecord.Record{Selection: o.selection, Units: c.release.Promoted(*record)}
+		maps.DeleteFunc(p.Proven.Units, func(name string, _ promotionrecord.Unit) bool { return slices.Contains(c.keepRecords, name) })
 		p.Replaces = c.release.Replaces
 	}
 	return p

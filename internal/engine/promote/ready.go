@@ -70,8 +70,11 @@ func (c chooser) nextLeftOut(ctx context.Context, p *promotion) (selection.Exclu
 		if obstacle.Cause == selection.NoCause {
 			continue
 		}
-		if c.order.selection.Limited() || c.order.basis == reviewed {
-			return nil, notReadyError{lead: service.Name + " cannot be promoted: ", obstacle: obstacle, leftOut: leftOut}
+		switch refusal := (notReadyError{lead: service.Name + " cannot be promoted: ", obstacle: obstacle, leftOut: leftOut}); {
+		case c.order.basis == reviewed:
+			return nil, &OutdatedError{refusal}
+		case c.order.selection.Limited():
+			return nil, refusal
 		}
 		if check != nil {
 			obstacle.Separation = check.separation(ctx, service)

@@ -71,6 +71,8 @@ func (op *Operation) openRecorded(ctx context.Context, o order, recorded *resour
 type Variant struct {
 	// LateHotfix is set for a hotfix whose Units were promoted again between its plan and its publication.
 	LateHotfix bool
+	// KeepsNewerRecords is set for a promotion that was published from a reviewed plan; see keepingNewerRecords.
+	KeepsNewerRecords bool
 	// Settings is the rule of the release that made the promotion.
 	Settings promotioncontent.SettingsRule
 }
@@ -86,6 +88,10 @@ func VariantsOf(selection resource.PromotionSelection) []Variant {
 		if selection.Hotfix {
 			variants = append(variants, Variant{Settings: rule, LateHotfix: true})
 		}
+	}
+	variants = append(variants, Variant{KeepsNewerRecords: true})
+	if selection.Hotfix {
+		variants = append(variants, Variant{KeepsNewerRecords: true, LateHotfix: true})
 	}
 	return variants
 }
