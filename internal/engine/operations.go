@@ -53,6 +53,7 @@ type (
 	rollbacks interface {
 		Rollback(context.Context, rollback.Request) (operation.Outcome, error)
 		Releases(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
+		SourceCommit(context.Context, rollback.Request) (string, error)
 		RollbackTargets(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
 	}
 	holding interface {

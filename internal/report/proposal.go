@@ -1,6 +1,10 @@
 package report
 
-import "github.com/gitopsctr/gitopsctr/internal/report/reason"
+import (
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+)
 
 // A Proposal describes a candidate for its reviewers.
 type Proposal struct {
@@ -52,6 +56,20 @@ type RollbackPreview struct {
 	// Target is the desired commit to restore.
 	Target, Reason string
 	Units          []RestoredUnit
+	// Publishes is set unless the environment has the target already. A rollback may change only records, as of a promotion that waits.
+	Publishes bool
+	// Releases has the unchanged Units too. Only the preview for a stage sets it.
+	Releases []ReleaseStep
+}
+
+// A ReleaseStep is the way of one Unit in a rollback. From and To are equal if it keeps its release.
+type ReleaseStep struct {
+	Unit     string
+	From, To ReleaseName
+	// Released orders the values of From among environments.
+	Released time.Time
+	// Begun is set if an earlier run has published the rollback.
+	Begun bool
 }
 
 // A RestoredUnit is a Unit whose desired document a rollback changes. Its Effect has the restored release.
@@ -71,6 +89,10 @@ func (p RollbackPreview) Masked(hide func(string) string) RollbackPreview {
 		u.Release = u.Release.Masked(hide)
 		u.From = u.From.Masked(hide)
 		return u
+	})
+	p.Releases = masked(p.Releases, hide, func(s ReleaseStep, hide func(string) string) ReleaseStep {
+		s.From, s.To = s.From.Masked(hide), s.To.Masked(hide)
+		return s
 	})
 	return p
 }

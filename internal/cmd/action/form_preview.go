@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -67,6 +68,9 @@ func (s *step) runDry(ctx context.Context, ops Operations) int {
 	job, err := s.parsePresets(s.event.Form.preview())
 	for i := range job.Requests {
 		job.Requests[i].Review.Approvals = nil
+		if call, rollsBack := job.Requests[i].Call.(*engineCall[rollback.Request]); rollsBack {
+			call.Request.ForStage = s.isMember
+		}
 	}
 	return s.runJob(ctx, ops, job, err)
 }

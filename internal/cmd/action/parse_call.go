@@ -64,7 +64,9 @@ func (in inputs) call() Call {
 	case params.Reconcile:
 		return in.callReconcile()
 	case params.Rollback:
-		return callOf((*engine.Engine).Rollback, bound(in, params.RollbackFields))
+		r := bound(in, params.RollbackFields)
+		r.Repeated = in.event.Attempt > 1
+		return callOf((*engine.Engine).Rollback, r)
 	case params.Delete:
 		return in.callDelete()
 	case params.Verify:

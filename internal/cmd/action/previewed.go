@@ -37,7 +37,7 @@ var errWouldFail = errors.New("the operation would fail")
 type preview struct {
 	ids []operation.EffectID
 	err error
-	// idle is set for a converge or a lift that would change nothing.
+	// idle is set for a converge, a lift or a rollback that would change nothing.
 	idle bool
 }
 

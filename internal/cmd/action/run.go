@@ -104,6 +104,8 @@ type step struct {
 	// unfinished are the promotions that the step has left alone. startedStage is set once it has started another job.
 	unfinished   []stage.UnfinishedPromotion
 	startedStage bool
+	// isMember is set for the step that previews one member of a stage.
+	isMember bool
 }
 
 func (s *step) run(ctx context.Context, ops Operations) int {

@@ -10,7 +10,6 @@ import (
 	"github.com/sethvargo/go-githubactions"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -48,8 +47,8 @@ func (f form) checkStage() error {
 	case !f.namesStage():
 	case !slices.Contains(stageOperations, op):
 		return &InputError{"environment", "is a stage, which takes only " + wording.All(stageOperations), chooseOne}
-	case op == "rollback" && f["revision"] != release.Previous:
-		return &InputError{"revision", "must be previous for a stage", "for another state, " + chooseOne}
+	case op == "rollback" && f["revision"] == "":
+		return &InputError{"revision", "must be previous, a tag or a source commit for a stage", "to list the releases, " + chooseOne}
 	case op != "promote" && f["approve"] != "":
 		return &InputError{"approve", "is for one environment, unless the operation is promote", chooseOne}
 	}
@@ -111,7 +110,7 @@ func (s *step) deliverMember(ctx context.Context, ops Operations) int {
 
 // memberStep returns a step that runs the form for one member. It logs as usual, and writes no outputs.
 func (s *step) memberStep(name string) *step {
-	member := &step{process: s.process, event: s.event, log: s.log, gh: s.withVariables(map[string]string{"GITHUB_OUTPUT": ""})}
+	member := &step{process: s.process, event: s.event, log: s.log, isMember: true, gh: s.withVariables(map[string]string{"GITHUB_OUTPUT": ""})}
 	member.event.Form = s.event.Form.narrowedTo(name)
 	return member
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -23,12 +23,19 @@ func (s *step) previewStage(ctx context.Context, ops Operations, selected select
 	run := s.newStageRun()
 	effects, commits := memberValues{}, memberValues{}
 	var failed []string
-	var restored []report.RestoredUnit
+	var rollbacks stageRollback
 	for _, name := range selected.members {
 		member := s.memberStep(name)
 		shown, code := member.previewForm(ctx, ops, member.newRouter(ops))
+		rollback := member.previous.Rollback
+		if rollback != nil {
+			rollbacks = append(rollbacks, memberRollback{name, *rollback})
+		}
 		if shown.idle {
 			run.Idle = append(run.Idle, name)
+			if rollback != nil && s.event.Attempt > 1 { // its notice says why
+				run.Problems = report.MergeProblems(run.Problems, member.previous.Run.Problems)
+			}
 			continue
 		}
 		run.Pending = append(run.Pending, name)
@@ -39,14 +46,15 @@ func (s *step) previewStage(ctx context.Context, ops Operations, selected select
 			continue
 		}
 		s.all.Problems = report.MergeProblems(s.all.Problems, member.all.Problems)
-		if rollback := member.previous.Rollback; rollback != nil {
+		if rollback != nil {
 			commits[name] = rollback.Target
-			restored = append(restored, rollback.Units...)
 		}
 	}
-	switch {
+	switch uneven := rollbacks.uneven(); {
 	case ctx.Err() != nil:
 		return s.end(report.RunFailed, ctx.Err())
+	case form["revision"] == release.Previous && len(uneven) > 0 && len(run.Pending) > 0:
+		return s.refuseStage(s.newStageRun(), selected, form.explainUnevenRollback(rollbacks, uneven))
 	case len(run.Pending) == 0:
 		s.showStage(run, selected)
 		return s.runJob(ctx, ops, Job{Idle: "no environment of the stage has work"}, nil)
@@ -58,12 +66,8 @@ func (s *step) previewStage(ctx context.Context, ops Operations, selected select
 		warning := report.Explain("the preview failed in %s, so the run will change only the other environments", report.Names(failed))
 		run.Problems = append(run.Problems, warning.Problem(report.Warning))
 	}
-	if units := unevenUnits(restored); len(units) > 0 {
-		warning := report.Explain("the environments run different releases of %s, and each returns to the one before its own", report.Names(units))
-		run.Problems = append(run.Problems, warning.Problem(report.Warning))
-	}
 	s.raise(report.Serial(newSink(s.log)), run.Problems...)
-	if len(commits) > 0 {
+	if len(commits) > 0 && form["revision"] == release.Previous {
 		run.Problems = append(run.Problems, form.explainPartialRollback(commits, selected.members...).Problem(report.Notice))
 	}
 	s.showStage(run, selected)
@@ -72,18 +76,6 @@ func (s *step) previewStage(ctx context.Context, ops Operations, selected select
 		return s.end(report.RunFailed, err)
 	}
 	return s.start(selected.index, run.Pending)
-}
-
-// unevenUnits returns the Units whose rollbacks withdraw different releases, as after a promotion or a rollback that missed some members.
-func unevenUnits(restored []report.RestoredUnit) (units []string) {
-	withdrawn := map[string]report.ReleaseName{}
-	for _, u := range restored {
-		if other, seen := withdrawn[u.Unit]; seen && other != u.From {
-			units = union(units, []string{u.Unit})
-		}
-		withdrawn[u.Unit] = u.From
-	}
-	return units
 }
 
 // deliverPreviewed runs the form's operation in one member, bound to that member's part of the outputs of route.
@@ -103,23 +95,11 @@ func (s *step) deliverPreviewed(ctx context.Context, ops Operations, name string
 	}
 	s.gh = s.withVariables(map[string]string{"INPUT_PREVIEWED-EFFECTS": effects[name], "INPUT_ROLLBACK-REVISION": commits[name]})
 	code := s.deliver(ctx, ops)
-	if began := s.result != nil; rollsBack && began && code != exitOK {
+	if began := s.result != nil; form["revision"] == release.Previous && began && code != exitOK {
 		problem := form.explainPartialRollback(commits, name).Problem(report.Notice)
 		s.topics = append(s.topics, markdown.UnfinishedRollback(name, problem, s.optionsFor(name)))
 	}
 	return code
-}
-
-// explainPartialRollback offers to finish the rollback of a stage in each of some members, at the commit that its preview showed.
-func (f form) explainPartialRollback(commits memberValues, members ...string) *report.Explanation {
-	e := report.Explain("finish an incomplete rollback in each remaining environment, because repeating it for the stage would take the others further back")
-	for _, name := range members {
-		if commit := commits[name]; commit != "" {
-			e = e.Offering(remedy.Remedy{Operation: remedy.Rollback, Environment: name, Services: words(f.service()), Units: words(f["unit"]),
-				Revision: commit, Reason: f["reason"], Converges: true})
-		}
-	}
-	return e
 }
 
 // reportStageStatus shows the members side by side.

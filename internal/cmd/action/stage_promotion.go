@@ -55,6 +55,7 @@ func (s *step) promoteMember(ctx context.Context, ops Operations, selected selec
 	if !slices.Contains(promoted, name) {
 		return s.runJob(ctx, ops, Job{Idle: name + " takes no promotions"}, nil)
 	}
+	choice := s.event.Form["environment"]
 	s.event.Form = s.event.Form.narrowedTo(name)
 	if s.gh.GetInput("plan") == "true" {
 		return s.planMember(ctx, ops)
@@ -68,7 +69,11 @@ func (s *step) promoteMember(ctx context.Context, ops Operations, selected selec
 		return s.runJob(ctx, ops, Job{Idle: "the promotion changes nothing in " + name}, nil)
 	}
 	s.event.Form["approve"] = strings.Join(codesOf(plan.given(s.event.Form)), ",")
-	return s.deliver(ctx, ops)
+	code := s.deliver(ctx, ops)
+	if code != exitOK && slices.ContainsFunc(s.previous.Run.Units, report.UnitResult.FailedToApply) {
+		s.offerStageRollback(ctx, ops, choice, slices.DeleteFunc(promoted, func(other string) bool { return other == name }))
+	}
+	return code
 }
 
 // planMember plans the promotion of the form's environment. It writes a memberPlan only if that succeeds. A member on

@@ -73,7 +73,8 @@ func (s *step) previewForm(ctx context.Context, ops Operations, router stage.Rou
 	}
 	if !form.deploysCommit() {
 		shown = shown.with(s.previous, nil)
-		shown.idle = form["operation"] == string(params.LiftHold) && shown.err == nil && len(shown.ids) == 0
+		mayBeIdle := form["operation"] == string(params.LiftHold) || (s.previous.Rollback != nil && !s.previous.Rollback.Publishes)
+		shown.idle = mayBeIdle && shown.err == nil && len(shown.ids) == 0
 		return shown, exitOK
 	}
 	work, err := s.previewConverge(ctx, router)

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -49,6 +50,8 @@ the resource changes.`,
 			if err := o.checkApprovals(c, converge); err != nil {
 				return err
 			}
+			attempt, _ := strconv.Atoi(o.io.Getenv("GITHUB_RUN_ATTEMPT")) // 0 outside a workflow
+			r.Repeated = attempt > 1
 			if converge {
 				return o.publish(c, o.prompt(yes, errNoTerminal), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 					if err := e.Services.ForRollback(ctx, &r, o.services); err != nil {

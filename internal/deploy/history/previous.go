@@ -5,15 +5,25 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Previous returns the newest desired commit at which the selection was deployed in another version than the present one, and that was
-// not rolled back. It returns "" if there is none.
+// A Previous is the state that the word "previous" names.
+type Previous struct {
+	// Revision is its desired commit, or "" if there is none.
+	Revision string
+	// Repeats is the rollback that has restored it already, or nil.
+	Repeats *holds.Rollback
+}
+
+// Previous returns the newest state in which the selection was deployed in another version than the present one, and that was not rolled
+// back.
 //
-// While a rollback of the selection is not deployed, it returns that rollback's target. Repeating the command, for example with an
-// approval code, then finishes the rollback instead of going back further.
-func (w *Walk) Previous(ctx context.Context) (revision string, err error) {
+// If a rollback has given the selection its present version, Previous returns that rollback's target while it is not deployed. Repeating
+// the command, for example with an approval code, then finishes the rollback instead of going back further. For a request that is known to
+// be repeated, it does so even after the deployment.
+func (w *Walk) Previous(ctx context.Context, repeated bool) (previous Previous, err error) {
 	now := w.present
 	selected := w.scope.Named(now.State)
 	var pending []string // the Units that are not deployed in the present version
@@ -41,8 +51,8 @@ func (w *Walk) Previous(ctx context.Context) (revision string, err error) {
 		if !left {
 			left = true
 			undo = w.rollbackThatProduced(oldest)
-			if undo != nil && slices.ContainsFunc(undo.Units, func(name string) bool { return slices.Contains(pending, name) }) {
-				revision = undo.Target
+			if undo != nil && (repeated || w.isUndeployed(ctx, *undo, selected, pending)) {
+				previous = Previous{Revision: undo.Target, Repeats: &undo.Rollback}
 				return false, nil
 			}
 		}
@@ -51,11 +61,30 @@ func (w *Walk) Previous(ctx context.Context) (revision string, err error) {
 		}
 		undeployed, err := w.Undeployed(ctx, at, named)
 		if len(undeployed) == 0 {
-			revision = at.Commit.Revision()
+			previous.Revision = at.Commit.Revision()
 		}
-		return revision == "", err
+		return previous.Revision == "", err
 	})
-	return revision, err
+	return previous, err
+}
+
+// isUndeployed reports whether the rollback of a selection has work left. Receipts alone do not show that: if the release has failed too,
+// the restored document still has the Receipt of its first deployment. Units that the selection does not reach do not count.
+func (w *Walk) isUndeployed(ctx context.Context, r rollback, selected, pending []string) bool {
+	now := w.present
+	reached := union(now.Graph.WithProducers(selected), now.Graph.Deployment(selected))
+	return slices.ContainsFunc(r.Units, func(name string) bool {
+		if slices.Contains(pending, name) {
+			return true
+		}
+		name = w.renames.Of(name)
+		u := w.unitIn(now, name)
+		if u == nil || !slices.Contains(reached, name) || len(w.changed(ctx, r.result, now, []string{name})) > 0 {
+			return false
+		}
+		attempt, _ := now.Attempt(name) // the Unit's status reports an invalid record
+		return attempt.Invalidates() || !w.comparer(u, now, reached).Same(ctx, w.history.Running(ctx, name), VersionOf(u.Unit))
+	})
 }
 
 // stillPending returns the pending Units of the present version, or nil if the visited state has deployed that version. A later value from

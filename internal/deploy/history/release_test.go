@@ -75,7 +75,8 @@ func TestPrevious(t *testing.T) {
 		{"it takes a release that was reverted", "a1 a2 a1", 1},
 	} {
 		f := play(t, tt.steps)
-		revision, err := f.walk("").Previous(t.Context())
+		previous, err := f.walk("").Previous(t.Context(), false)
+		revision := previous.Revision
 		f.check(err)
 		if got := f.stepOf(revision); got != tt.want {
 			t.Errorf("%s: want step %d, got %d", tt.name, tt.want, got)

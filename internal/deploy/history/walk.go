@@ -168,8 +168,12 @@ func (w *Walk) same(ctx context.Context, was, is *observed.Unit, at *State, comp
 	if was.Blob == is.Blob {
 		return true
 	}
-	c := Comparer{Files: w.files, Environment: at.Environment, References: at.outputsRead(is, compared), Identity: ByDefinition, Renames: w.renames}
-	return c.Same(ctx, VersionOf(was.Unit), VersionOf(is.Unit))
+	return w.comparer(is, at, compared).Same(ctx, VersionOf(was.Unit), VersionOf(is.Unit))
+}
+
+// comparer returns the Comparer of changed for a Unit of a state.
+func (w *Walk) comparer(u *observed.Unit, at *State, compared []string) Comparer {
+	return Comparer{Files: w.files, Environment: at.Environment, References: at.outputsRead(u, compared), Identity: ByDefinition, Renames: w.renames}
 }
 
 // unitIn returns the Unit of a state that now has the given name, or nil if it is missing or being deleted.

@@ -4,10 +4,12 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -17,7 +19,7 @@ import (
 
 // preview describes a draft for the approver of its job: the services, their releases, and the files and fields that return.
 func (s *steps) preview(ctx context.Context, view *environment.View, d draft) *report.RollbackPreview {
-	p := &report.RollbackPreview{Target: d.builder.Target.Revision(), Reason: s.request.Reason}
+	p := &report.RollbackPreview{Target: d.builder.Target.Revision(), Reason: s.request.Reason, Publishes: len(d.change.Edits) > 0}
 	action := report.EffectDeploy
 	if view.Gated() {
 		action = report.EffectPropose
@@ -40,14 +42,59 @@ func (s *steps) preview(ctx context.Context, view *environment.View, d draft) *r
 		}
 		p.Units = append(p.Units, u)
 	}
+	if s.request.ForStage {
+		p.Releases = s.releaseSteps(ctx, namer, view, d)
+	}
 	return p
 }
 
+// releaseSteps names the releases of all Units that a draft covers. If it repeats a rollback, they are those of that rollback.
+func (s *steps) releaseSteps(ctx context.Context, namer *inspect.Namer, view *environment.View, d draft) (steps []report.ReleaseStep) {
+	before := view
+	if s.repeats != nil {
+		if then, err := view.WithDesired(s.repeats.Before); err == nil { // Walk has read that state
+			before = then
+		}
+	}
+	for _, name := range d.builder.materialized {
+		from, to := before.State.Unit(name), d.after.State.Unit(name)
+		if from == nil || to == nil {
+			continue
+		}
+		step := report.ReleaseStep{Unit: name, From: namer.Name(ctx, history.VersionOf(from.Unit)), To: namer.Name(ctx, history.VersionOf(to.Unit)),
+			Released: s.releaseTime(ctx, before, name), Begun: s.repeats != nil}
+		// Each environment that builds an image has its own digest. The step of the image's Unit stands for it.
+		if slices.ContainsFunc(selection.Desired(d.after.State, name).Artifacts, d.builder.restores) {
+			step.From, step.To = step.From.Commit(), step.To.Commit()
+		}
+		steps = append(steps, step)
+	}
+	return steps
+}
+
+// releaseTime returns the time of a Unit's files, or of the state that it was promoted from if that is later.
+func (s *steps) releaseTime(ctx context.Context, view *environment.View, name string) (latest time.Time) {
+	from, _ := view.Origins().Of(name) // an invalid record has no commits
+	for _, revision := range []string{from.Files, from.Promotion.DesiredRevision} {
+		if revision == "" {
+			continue
+		}
+		if commit, err := s.op.Environments.Store.SourceSnapshot(ctx, revision); err == nil && commit.Time().After(latest) {
+			latest = commit.Time()
+		}
+	}
+	return latest
+}
+
 // effectIDs identifies the changes of a draft. An Artifact counts as a setting, because a new image may be the fix that the rollback would
-// remove.
-func (d draft) effectIDs(ctx context.Context, view *environment.View) (ids []operation.EffectID) {
+// remove. So may the version that a Unit still waits for.
+func (s *steps) effectIDs(ctx context.Context, view *environment.View, d draft) (ids []operation.EffectID) {
+	waiting := s.op.Trials.Waiting(ctx, view)
 	for _, name := range d.change.Units {
-		now, read := history.Next(view, nil, name)
+		now, read := history.Next(view, waiting, name)
+		if now.Waits() {
+			now, read = history.Next(view, nil, name)
+		}
 		then, _ := history.Next(d.after, nil, name)
 		if u := d.after.State.Unit(name); u != nil {
 			read = slices.Concat(read, d.after.Origins().References(ctx, u))

@@ -8,6 +8,7 @@ package rollback
 
 import (
 	"context"
+	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
@@ -60,6 +61,10 @@ type Request struct {
 	ConfirmsDeployment bool
 	// Previewed are the changes that the rollback may publish. They are checked again whenever another run pushes first.
 	Previewed operation.Previewed
+	// Repeated is set if a workflow run is started again. "previous" then repeats the last rollback instead of going back further.
+	Repeated bool
+	// ForStage marks the preview for one member of a stage. It has the Releases, and accepts a release that the member runs already.
+	ForStage bool
 }
 
 // previews reports whether the request publishes nothing.
@@ -83,11 +88,18 @@ func (op *Operation) Rollback(ctx context.Context, r Request) (operation.Outcome
 	}
 	op.Report.Refs(view)
 	run := operation.NewRun(report.OpRollback, view)
-	if r.ToDesiredRevision, err = op.resolveTarget(ctx, view, r); err != nil {
+	target, err := op.resolveTarget(ctx, view, r)
+	if r.ForStage && errors.As(err, new(*alreadyRunsError)) {
+		run.Result = report.RunUnchanged
+		op.Report.Finish(&run, start)
+		return operation.Outcome{Run: run, Rollback: &report.RollbackPreview{Target: view.Desired.Revision(), Reason: r.Reason}}, nil
+	}
+	if err != nil {
 		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
+	r.ToDesiredRevision = target.Revision
 
-	s := op.newSteps(r, view, start)
+	s := op.newSteps(r, view, target.Repeats, start)
 	if !r.previews() {
 		published, err := s.publish(ctx, view)
 		if err != nil {

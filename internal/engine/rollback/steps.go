@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -27,6 +28,8 @@ type steps struct {
 	start   time.Time
 	// base is the desired commit at the start.
 	base *gitstate.Snapshot
+	// repeats is the earlier rollback whose target "previous" has named, or nil.
+	repeats *holds.Rollback
 	// asksToDeploy is set if the question also covers the converge that follows.
 	asksToDeploy bool
 	warn         warner
@@ -54,9 +57,9 @@ type publication struct {
 	shown *review.Shown
 }
 
-func (op *Operation) newSteps(r Request, view *environment.View, start time.Time) *steps {
+func (op *Operation) newSteps(r Request, view *environment.View, repeats *holds.Rollback, start time.Time) *steps {
 	return &steps{
-		op: op, request: r, start: start, base: view.Desired, asksToDeploy: r.ConfirmsDeployment && !view.Gated(),
+		op: op, request: r, start: start, base: view.Desired, repeats: repeats, asksToDeploy: r.ConfirmsDeployment && !view.Gated(),
 		warn:   warner{report: op.Report, logged: map[string]bool{}},
 		images: imageCheck{op: op, preview: r.previews(), rehearsals: map[string]rehearsal{}},
 	}
@@ -105,8 +108,10 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 	if d.after, err = d.builder.preview(ctx, view, d.change); err != nil {
 		return d, err
 	}
-	if err := s.request.Previewed.Check(d.effectIDs(ctx, view)); err != nil {
-		return d, err
+	if s.request.Previewed != nil {
+		if err := s.request.Previewed.Check(s.effectIDs(ctx, view, d)); err != nil {
+			return d, err
+		}
 	}
 	restored := d.after.State
 	d.changes = op.Inspect.RestoredChanges(ctx, view, restored, d.change.Units)
@@ -120,8 +125,18 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 		return d, err
 	}
 	d.notices = slices.Concat(d.builder.omissionNotices(), s.images.warnings, d.builder.bypassWarnings(view, restored),
-		d.builder.separationWarnings(view))
+		d.builder.separationWarnings(view), s.repetitionNotices())
 	return d, nil
+}
+
+// repetitionNotices says why a repeated run does not go back further.
+func (s *steps) repetitionNotices() []report.Problem {
+	if !s.request.Repeated || s.repeats == nil {
+		return nil
+	}
+	e := report.Explain("this run was started again, so `previous` still means the target of the last rollback").
+		Advising("once that is deployed, a new run goes back further")
+	return []report.Problem{e.Problem(report.Notice)}
 }
 
 // publish builds the change, asks the user, places the hold and pushes. If that fails, it withdraws the hold.
@@ -170,7 +185,7 @@ func (s *steps) concludeDry(ctx context.Context, run report.Run, view *environme
 	s.op.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
 		view.Refs.Desired, report.Abbreviate(d.builder.Target.Revision()), describeUnits(units)))
 	run.Result = report.RunPlanned
-	outcome := operation.Outcome{Run: run, Rollback: s.preview(ctx, view, d), EffectIDs: d.effectIDs(ctx, view)}
+	outcome := operation.Outcome{Run: run, Rollback: s.preview(ctx, view, d), EffectIDs: s.effectIDs(ctx, view, d)}
 	if !view.Gated() || len(d.change.Edits) == 0 {
 		outcome.Draft = &operation.Draft{View: d.after, Deployment: d.builder.deployment(s.request.Target, d.after.State)}
 	}

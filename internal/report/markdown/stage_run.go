@@ -117,3 +117,8 @@ func EqualEffects(environments []string, e PlannedEffects) Topic {
 func UnfinishedRollback(environment string, cause report.Problem, o Options) Topic {
 	return o.problemTopic(phrase.Waiting, "The rollback of "+codeSpan(environment)+" is unfinished", cause)
 }
+
+// ReleasedToStage is the topic about the other environments of a stage, on the page of one whose promotion has failed.
+func ReleasedToStage(cause report.Problem, o Options) Topic {
+	return o.problemTopic(phrase.Risky, "The other environments of the stage", cause)
+}

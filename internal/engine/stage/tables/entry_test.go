@@ -32,8 +32,8 @@ type stageRun struct {
 	pages string
 }
 
-// newStageRun reads the fields of the form, in which "+" is a space. Two further fields are for the test: static, and meanwhile, which has
-// the steps before the jobs of the stage.
+// newStageRun reads the fields of the form, in which "+" is a space. Three further fields are for the test: static, attempt, and
+// meanwhile, which has the steps before the jobs of the stage.
 func newStageRun(w *enginetest.World, fields string) *stageRun {
 	return &stageRun{World: w, form: formOf("environment=stage+of+eu " + fields), static: strings.Contains(fields, "static=")}
 }
@@ -42,12 +42,12 @@ func newStageRun(w *enginetest.World, fields string) *stageRun {
 func (r *stageRun) job(name string, inputs ...string) bool {
 	form := map[string]string{}
 	for field, value := range r.form {
-		if field != "static" && field != "meanwhile" {
+		if !slices.Contains([]string{"static", "meanwhile", "attempt"}, field) {
 			form[field] = strings.ReplaceAll(value, "+", " ")
 		}
 	}
 	variables := map[string]string{"GITHUB_EVENT_NAME": "workflow_dispatch", "GITOPSCTR_STAGES": "dev ap,eu,ops,us", "GITHUB_WORKSPACE": r.Dir,
-		"GITHUB_SHA": r.Revision("started")}
+		"GITHUB_SHA": r.Revision("started"), "GITHUB_RUN_ATTEMPT": r.form["attempt"]}
 	passed := r.EventJob(map[string]any{"inputs": form}, variables, inputs...) == 0
 	if !passed {
 		name += ":failed"
@@ -256,12 +256,6 @@ func TestOperationsOfAStage(t *testing.T) {
 		Steps: stageEntrySteps,
 		Given: threeRegions + "; " + released,
 		Rows: []enginetest.Row{{
-			Name:     "each member returns to its own previous release",
-			Given:    "release app v3; deploy dev; promote -e us --converge --yes",
-			Succeeds: "run " + rollback,
-			Prints:   "¶jobs: route ap eu ops us¶",
-			Then:     "prints run different releases of `app`; regions v1 v1 v2; live ops/app v1",
-		}, {
 			Name:     "the advice after a partial rollback names the member",
 			Given:    "break eu/app; run " + rollback + "; prints ap eu:failed ops us; omits workflow for `stage of; omits different releases; regions v1 v2 v1; mend eu/app",
 			Succeeds: "follow-last eu",
@@ -309,7 +303,7 @@ func TestOperationsOfAStage(t *testing.T) {
 			Allows: "unbound operation=hold reason=freeze; prints ¶jobs: eu¶",
 		},
 			refusedRun("another operation", "", "operation=reapply", refused+"is a stage, which takes only", "regions v2 v2 v2"),
-			refusedRun("another revision", "", "operation=rollback revision=v1 reason=errors", refused+"must be previous", "regions v2 v2 v2"),
+			refusedRun("no revision", "", "operation=rollback reason=errors", refused+"must be previous", "regions v2 v2 v2"),
 			refusedRun("a rollback without a reason", "", "operation=rollback revision=previous", refused+"is required", "regions v2 v2 v2"),
 			refusedRun("a rollback that no member can make", "", rollback+" unit=missing", refused+"nothing was changed", "regions v2 v2 v2"),
 			refusedRun("approval codes", "", "approve=app:0123456789abcdef", refused+"is for one environment", "regions v2 v2 v2"),
