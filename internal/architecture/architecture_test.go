@@ -82,6 +82,9 @@ var onlyFor = map[string][]string{
 // fixture runs the command line for the tables of lower layers. Like a test file, it may import any layer.
 const fixture = module + "/internal/enginetest"
 
+// ledger is the oracle of the generated histories.
+const ledger = module + "/test/stages/ledger"
+
 // environmentReaders are the layers that may read the process's environment; all others are given what they need.
 var environmentReaders = []string{"cmd/app", "cmd/action", "cmd/cli", "git/gittest", "base/hosttest"} // tests find Git by PATH
 
@@ -129,6 +132,12 @@ func TestThePageShowsTheLayers(t *testing.T) {
 func faults(p goPackage) []string {
 	onlyDescribes := slices.Equal(p.GoFiles, []string{"doc.go"}) && len(p.Imports) == 0
 	if p.ImportPath == fixture || onlyDescribes {
+		return nil
+	}
+	if p.ImportPath == ledger {
+		if slices.ContainsFunc(p.Imports, func(imported string) bool { return below(imported, module) }) {
+			return []string{ledger + " judges the product, and so must import nothing of it"}
+		}
 		return nil
 	}
 	layer, ok := layerOf(p.ImportPath)

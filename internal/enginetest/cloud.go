@@ -20,6 +20,22 @@ type cloud struct {
 	cancelJob func()
 	// runs are the keys whose driver deployed or destroyed during the last command, in order.
 	runs []string
+	// starts are the deployments and teardowns of Terraform Units that the last command started, also those that a review blocked.
+	starts []Start
+}
+
+// A Start is one call of the driver that deploys or destroys a Terraform Unit.
+type Start struct {
+	// Unit is ENV/UNIT. Release is "" for a teardown.
+	Unit, Release string
+	Succeeded     bool
+}
+
+// Starts returns the Starts of the last command or job, in order.
+func (w *World) Starts() []Start {
+	w.cloud.mu.Lock()
+	defer w.cloud.mu.Unlock()
+	return slices.Clone(w.cloud.starts)
 }
 
 // A fault is the way in which the runs of a Unit end before they change anything.
@@ -125,10 +141,16 @@ func (c *cloud) recordRun(key string) {
 	c.runs = append(c.runs, key)
 }
 
+func (c *cloud) recordStart(s Start) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.starts = append(c.starts, s)
+}
+
 func (c *cloud) forgetRuns() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.runs = nil
+	c.runs, c.starts = nil, nil
 }
 
 // describeRuns returns the runs in the form of the step ran.

@@ -84,9 +84,9 @@ func (s simulator) propose(ctx context.Context, u driver.Unit, want resources) (
 	return p.Changes, u.Reviewer.Review(ctx, p)
 }
 
-func (s simulator) change(ctx context.Context, u driver.Unit, want resources) (driver.Changes, error) {
-	changes, err := s.propose(ctx, u, want)
-	if err != nil {
+func (s simulator) change(ctx context.Context, u driver.Unit, want resources) (changes driver.Changes, err error) {
+	defer func() { s.cloud.recordStart(Start{Unit: stateOf(u), Release: want[release], Succeeded: err == nil}) }()
+	if changes, err = s.propose(ctx, u, want); err != nil {
 		return changes, err
 	}
 	s.cloud.recordRun(stateOf(u))

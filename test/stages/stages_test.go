@@ -7,6 +7,7 @@
 //	GITOPSCTR_TESTS=long go test ./test/stages -run TestPredictionsComeTrue -stories 'removed Stack,unmerged hotfix' -pages -v
 //	GITOPSCTR_TESTS=long go test ./test/stages -run TestOperationsKeepToTheirService -sequences 100 -rounds 3 -timeout 0
 //	GITOPSCTR_TESTS=long go test ./test/stages -run TestFirstAdviceHelps -sequences 100 -pages -v
+//	GITOPSCTR_TESTS=long go test ./test/stages -run TestJobsDeployOnlyTheirRequest -sequences 100 -timeout 0
 package stages
 
 import (

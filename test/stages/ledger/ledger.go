@@ -1,0 +1,191 @@
+// Package ledger records what people have asked of each environment, and judges the jobs of a test by that (docs/spec/invariants.md,
+// rule 26). It imports nothing of the product, and never learns what the product would do: only what a job has done.
+//
+// The ledger has one version for each service of each environment. The rules are few:
+//
+//   - Only a request that covers a service changes its version.
+//   - A promotion that fails or is cancelled is suspended. Only a request that covers its service may deploy it.
+//   - Every start of a driver has the version of the ledger.
+//   - A request is carried out in full, unless an obstacle that the ledger knows explains why not.
+//
+// A test makes a [Request] when a person starts a run, and passes each job of that run to [Ledger.Judge]. A job that runs again, and a
+// run that a page has advised, are judged by the same Request. To add an operation, add its constructor to requests.go.
+package ledger
+
+import (
+	"maps"
+	"slices"
+)
+
+// A Project describes the services, which all environments have.
+type Project struct {
+	// Source is the environment that merges deploy. Targets are promoted from it.
+	Source  string
+	Targets []string
+	// Units lists the Units of each service.
+	Units map[string][]string
+	// Producer has the service that a service reads, if any. With IncludesProducer, a request for a service covers that one too.
+	Producer         map[string]string
+	IncludesProducer bool
+}
+
+// A Version numbers the releases of all services in the order of their merges.
+type Version int
+
+// Deleted is the version of a service that does not exist.
+const Deleted Version = 0
+
+// A Ledger has the intent of all environments.
+type Ledger struct {
+	Project
+	entries map[place]*entry
+	// withdrawals are the versions that rollbacks have taken away, oldest first.
+	withdrawals []withdrawal
+}
+
+// A place is one service of one environment.
+type place struct{ environment, service string }
+
+type withdrawal struct {
+	place
+	version Version
+}
+
+// An entry has the version that people want in one place, and what its drivers have done.
+type entry struct {
+	version Version
+	// changes counts the changes of the version.
+	changes int
+	// withdrawn is the version that a rollback has replaced with this one, or Deleted if no rollback has.
+	withdrawn Version
+	// standing are the versions that have run and were not rolled back, oldest first.
+	standing []Version
+	// tried is set once a driver has started with the version.
+	tried bool
+	// deployed has the last successful version of each Unit, and failed the Units whose last start did not succeed.
+	deployed map[string]Version
+	failed   map[string]bool
+	held     bool
+}
+
+// New returns a ledger in which every service has run some versions everywhere.
+func New(p Project, releases map[string][]Version) *Ledger {
+	l := &Ledger{Project: p, entries: map[place]*entry{}}
+	for _, environment := range append([]string{p.Source}, p.Targets...) {
+		for service, units := range p.Units {
+			versions := releases[service]
+			e := &entry{version: versions[len(versions)-1], standing: slices.Clone(versions), deployed: map[string]Version{}, failed: map[string]bool{}}
+			for _, unit := range units {
+				e.deployed[unit] = e.version
+			}
+			l.entries[place{environment, service}] = e
+		}
+	}
+	return l
+}
+
+// Services returns the names of all services, sorted.
+func (l *Ledger) Services() []string { return slices.Sorted(maps.Keys(l.Units)) }
+
+func (l *Ledger) at(environment, service string) *entry {
+	return l.entries[place{environment, service}]
+}
+
+// Version returns the version that people want.
+func (l *Ledger) Version(environment, service string) Version {
+	return l.at(environment, service).version
+}
+
+// Standing returns the versions that have run and were not rolled back, oldest first.
+func (l *Ledger) Standing(environment, service string) []Version {
+	return slices.Clone(l.at(environment, service).standing)
+}
+
+// IsUntried reports whether the promotion of a service has ended before any of its drivers started.
+func (l *Ledger) IsUntried(environment, service string) bool {
+	return l.IsSuspended(environment, service) && !l.at(environment, service).tried
+}
+
+// IsSuspended reports whether the promotion of a service has ended before its version ran.
+func (l *Ledger) IsSuspended(environment, service string) bool {
+	e := l.at(environment, service)
+	return environment != l.Source && !e.isRestored() && !e.hasRun()
+}
+
+// IsHeld reports whether a hold or a rollback has frozen a service.
+func (l *Ledger) IsHeld(environment, service string) bool { return l.at(environment, service).held }
+
+// Hold freezes some services, and Lift frees them. No names mean all.
+func (l *Ledger) Hold(environment string, services ...string) { l.setHeld(environment, services, true) }
+
+// Lift is the opposite of Hold.
+func (l *Ledger) Lift(environment string, services ...string) {
+	l.setHeld(environment, services, false)
+}
+
+func (l *Ledger) setHeld(environment string, services []string, held bool) {
+	for _, service := range l.orAll(services) {
+		l.at(environment, service).held = held
+	}
+}
+
+func (l *Ledger) orAll(services []string) []string {
+	if len(services) == 0 {
+		return l.Services()
+	}
+	return services
+}
+
+// release gives a place another version.
+func (l *Ledger) release(at place, v Version) {
+	e := l.entries[at]
+	e.version, e.withdrawn, e.tried = v, Deleted, false
+	e.changes++
+}
+
+// restore returns a place to an earlier version, and holds it there.
+func (l *Ledger) restore(at place, v Version) {
+	e := l.entries[at]
+	withdrawn := e.version
+	l.withdrawals = append(l.withdrawals, withdrawal{at, withdrawn})
+	for len(e.standing) > 0 && e.standing[len(e.standing)-1] != v {
+		l.withdrawals = append(l.withdrawals, withdrawal{at, e.standing[len(e.standing)-1]})
+		e.standing = e.standing[:len(e.standing)-1]
+	}
+	l.release(at, v)
+	e.withdrawn, e.held = withdrawn, true
+}
+
+func (e *entry) isRestored() bool { return e.withdrawn != Deleted }
+
+// hasRun reports whether the last successful start of each Unit had the wanted version.
+func (e *entry) hasRun() bool {
+	return !slices.ContainsFunc(slices.Collect(maps.Values(e.deployed)), func(v Version) bool { return v != e.version })
+}
+
+// isFinished reports whether the wanted version has run, and no start has failed since.
+func (e *entry) isFinished() bool { return e.hasRun() && len(e.failed) == 0 }
+
+// previous returns the newest standing version besides the wanted one, or false.
+func (e *entry) previous() (Version, bool) {
+	for _, v := range slices.Backward(e.standing) {
+		if v != e.version {
+			return v, true
+		}
+	}
+	return Deleted, false
+}
+
+// record notes a start of one of the Units.
+func (e *entry) record(s Start) {
+	e.tried = true
+	if !s.Succeeded {
+		e.failed[s.Unit] = true
+		return
+	}
+	delete(e.failed, s.Unit)
+	e.deployed[s.Unit] = s.Version
+	if isNew := len(e.standing) == 0 || e.standing[len(e.standing)-1] != e.version; isNew && e.isFinished() {
+		e.standing = append(e.standing, e.version)
+	}
+}

@@ -1,0 +1,250 @@
+package ledger
+
+import (
+	"maps"
+	"slices"
+)
+
+// A Request is what one person has asked of one environment. Its versions are fixed when the run starts. The zero value asks for nothing,
+// as a push or the schedule does in an environment that changes by promotion.
+type Request struct {
+	// versions has the services that it covers.
+	versions map[string]Version
+	// restores is set for a rollback.
+	restores bool
+	// obstacles returns those that stand in the way now. It may be nil.
+	obstacles func() []obstacle
+	// initial are those from the start of the run. They still count later, because a job does no more than its preview.
+	initial []obstacle
+}
+
+// An obstacle explains why a Request is not carried out, or only in part.
+type obstacle struct {
+	reason string
+	// forbids names a service whose version must not change, or is "".
+	forbids string
+}
+
+// Covers returns the services of the request, sorted.
+func (r Request) Covers() []string { return slices.Sorted(maps.Keys(r.versions)) }
+
+// Pending returns the services of a request that do not run its version in an environment, sorted.
+func (l *Ledger) Pending(environment string, r Request) []string {
+	return slices.DeleteFunc(r.Covers(), func(service string) bool {
+		e := l.at(environment, service)
+		return e.version == r.versions[service] && e.isFinished()
+	})
+}
+
+// Excused returns a copy that may be refused.
+func (r Request) Excused(reason string) Request {
+	r.initial = append(slices.Clip(r.initial), obstacle{reason: reason})
+	return r
+}
+
+// HasObstacle reports whether the request may be refused now.
+func (r Request) HasObstacle() bool { return len(r.allObstacles()) > 0 }
+
+func (r Request) allObstacles() []obstacle {
+	if r.obstacles == nil {
+		return r.initial
+	}
+	return slices.Concat(r.initial, r.obstacles())
+}
+
+// Merge asks the source for new versions.
+func (l *Ledger) Merge(versions map[string]Version) Request { return Request{versions: versions} }
+
+// Deletion asks to destroy a service.
+func (l *Ledger) Deletion(environment, service string) Request {
+	r := Request{versions: map[string]Version{service: Deleted}}
+	if l.IsHeld(environment, service) {
+		return r.Excused(service + " is on hold")
+	}
+	return r
+}
+
+// Converge asks to finish some services, or all.
+func (l *Ledger) Converge(environment string, services ...string) Request {
+	versions := map[string]Version{}
+	for _, service := range l.withProducers(l.orAll(services)) {
+		versions[service] = l.Version(environment, service)
+	}
+	return l.previewed(environment, Request{versions: versions})
+}
+
+// Promotion asks for the versions that the source runs now. Without names it takes those of the documented services that are ready.
+func (l *Ledger) Promotion(environment string, names, documented []string) Request {
+	r := Request{versions: map[string]Version{}}
+	for _, service := range l.withProducers(names) {
+		r.versions[service] = l.Version(l.Source, service)
+	}
+	if len(names) == 0 {
+		r = l.whatIsReady(environment, documented)
+	}
+	plan := plan{Ledger: l, environment: environment, versions: r.versions, basis: l.snapshot(environment), withdrawals: len(l.withdrawals)}
+	r.obstacles = plan.obstacles
+	r.initial = append(r.initial, plan.obstacles()...)
+	return r
+}
+
+func (l *Ledger) whatIsReady(environment string, services []string) Request {
+	r := Request{versions: map[string]Version{}}
+	for _, service := range services {
+		v := l.Version(l.Source, service)
+		returns := v != l.Version(environment, service) && l.wasWithdrawn(0, place{environment, service}, v)
+		switch {
+		case !returns && !l.IsHeld(l.Source, service):
+			r.versions[service] = v
+		case l.IncludesProducer:
+			r = r.Excused(service + " was rolled back, and its producer may wait with it")
+		}
+	}
+	return r
+}
+
+// Previous asks the members of a stage, or one environment, for the release before the present one. It returns a Request for each. A
+// rollback that is unfinished, or whose run is repeated, does not go back again. If the members would neither withdraw nor restore the same
+// release, it is meant only for those with the newest one.
+func (l *Ledger) Previous(environments []string, service string, repeated bool) map[string]Request {
+	requests := map[string]Request{}
+	var results []Version
+	withdrawn := map[string]Version{}
+	for _, environment := range environments {
+		e := l.at(environment, service)
+		from := e.version
+		to, found := e.previous()
+		if e.isRestored() && (repeated || !e.isFinished()) {
+			from, to, found = e.withdrawn, e.version, true
+		}
+		if found {
+			requests[environment] = l.Rollback(environment, service, to)
+			results, withdrawn[environment] = append(results, to), from
+		}
+	}
+	withdrawals := slices.Collect(maps.Values(withdrawn))
+	if len(slices.Compact(results)) < 2 || slices.Min(withdrawals) == slices.Max(withdrawals) {
+		return requests
+	}
+	for environment, from := range withdrawn {
+		requests[environment] = requests[environment].Excused("the members run different releases")
+		if from != slices.Max(withdrawals) {
+			delete(requests, environment)
+		}
+	}
+	return requests
+}
+
+// Rollback asks for a version that has run before.
+func (l *Ledger) Rollback(environment, service string, to Version) Request {
+	return l.previewed(environment, Request{versions: map[string]Version{service: to}, restores: true})
+}
+
+// previewed binds a request to the present versions, which its approver sees.
+func (l *Ledger) previewed(environment string, r Request) Request {
+	previewed := l.snapshot(environment)
+	r.obstacles = func() (obstacles []obstacle) {
+		for service, v := range r.versions {
+			switch now, then := l.at(environment, service), previewed[service]; {
+			case now.version != v && now.version != then.version:
+				obstacles = append(obstacles, obstacle{service + " has got another version", service})
+			case now.version != v && now.changes != then.changes:
+				obstacles = append(obstacles, obstacle{reason: service + " has been released again"})
+			case !r.restores && l.awaitsProducer(environment, service, r.versions):
+				obstacles = append(obstacles, obstacle{reason: service + " waits for its producer"})
+			}
+		}
+		return obstacles
+	}
+	return r
+}
+
+// A plan is a promotion with the state that it was planned on.
+type plan struct {
+	*Ledger
+	environment string
+	versions    map[string]Version
+	basis       map[string]basis
+	// withdrawals counts those before the plan.
+	withdrawals int
+}
+
+func (p plan) obstacles() (obstacles []obstacle) {
+	for service := range p.versions {
+		if o := p.obstacleOf(service); o.reason != "" {
+			obstacles = append(obstacles, obstacle{service + " " + o.reason, o.forbids})
+		}
+	}
+	return obstacles
+}
+
+func (p plan) obstacleOf(service string) obstacle {
+	v, now, then := p.versions[service], p.at(p.environment, service), p.basis[service]
+	overtaken := now.version != v && now.version != then.version
+	switch producer := p.Producer[service]; {
+	case now.held:
+		return obstacle{"is on hold", service}
+	case p.wasWithdrawn(p.withdrawals, place{p.Source, service}, v), p.wasWithdrawn(p.withdrawals, place{p.environment, service}, v):
+		return obstacle{"was rolled back since the plan", service}
+	case overtaken && (v < now.version || now.version == Deleted):
+		return obstacle{"has got a newer version", service}
+	case overtaken:
+		return obstacle{reason: "has got another version"}
+	case v < now.version, now.version == Deleted:
+		return obstacle{reason: "would go back"}
+	case p.awaitsProducer(p.environment, service, p.versions):
+		return obstacle{reason: "waits for its producer"}
+	case producer != "" && p.versions[producer] == Deleted && p.at(p.environment, producer).changes != p.basis[producer].changes:
+		return obstacle{reason: "has other input values"}
+	case now.version != v && slices.ContainsFunc(p.Services(), func(other string) bool { return p.Producer[other] == service && p.isUnshown(other) }):
+		return obstacle{reason: "has a consumer that the plan could not show"}
+	}
+	return obstacle{}
+}
+
+// isUnshown reports whether a service was held or suspended when the plan was made, and no longer is.
+func (p plan) isUnshown(service string) bool {
+	return p.basis[service].stopped && !p.isStopped(p.environment, service)
+}
+
+func (l *Ledger) isStopped(environment, service string) bool {
+	return l.IsHeld(environment, service) || l.IsSuspended(environment, service)
+}
+
+// awaitsProducer reports whether the producer of a service is unfinished, and not among the covered services.
+func (l *Ledger) awaitsProducer(environment, service string, covered map[string]Version) bool {
+	producer := l.Producer[service]
+	_, isCovered := covered[producer]
+	return producer != "" && !isCovered && !l.at(environment, producer).isFinished()
+}
+
+// wasWithdrawn reports whether one of the withdrawals from an index on has taken a version from a place.
+func (l *Ledger) wasWithdrawn(from int, at place, v Version) bool {
+	return slices.Contains(l.withdrawals[from:], withdrawal{at, v})
+}
+
+func (l *Ledger) withProducers(services []string) []string {
+	for _, service := range services {
+		if producer := l.Producer[service]; producer != "" && l.IncludesProducer {
+			services = append(slices.Clip(services), producer)
+		}
+	}
+	return services
+}
+
+// A basis is the state of a service at the start of a run.
+type basis struct {
+	version Version
+	changes int
+	stopped bool
+}
+
+// snapshot returns the basis of each service of an environment.
+func (l *Ledger) snapshot(environment string) map[string]basis {
+	services := map[string]basis{}
+	for service := range l.Units {
+		e := l.at(environment, service)
+		services[service] = basis{version: e.version, changes: e.changes, stopped: l.isStopped(environment, service)}
+	}
+	return services
+}

@@ -1,0 +1,131 @@
+package stages
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
+	"github.com/gitopsctr/gitopsctr/test/stages/ledger"
+)
+
+// TestJobsDeployOnlyTheirRequest checks invariant 26 of docs/spec/invariants.md. Teams share a stage of two regions and make random moves,
+// and a ledger of their requests judges every job. The services are direct Units for odd seeds, and Stacks for even ones.
+func TestJobsDeployOnlyTheirRequest(t *testing.T) {
+	hosttest.Long(t)
+	t.Parallel()
+	starts := []*company{newCompany(t, stackServices), newCompany(t, directServices)}
+	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, hosttest.Sized[uint64](t, 2, 2, 16)); seed++ {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			t.Parallel()
+			c := starts[seed%2].fork(t, seed)
+			for range cmp.Or(*rounds, 12) {
+				c.move()
+			}
+			for len(c.waiting) > 0 {
+				c.approveAny()
+			}
+		})
+	}
+}
+
+// The environments of a company, and the form's name for the stage of its regions.
+const source, regionStage = "dev", "stage of eu"
+
+var (
+	regions = []string{"eu", "us"}
+	// shops are the services that read the database. The service legacy is there to be deleted.
+	shops = []string{"orders", "billing"}
+)
+
+// A serviceLayout is one way to write the services.
+type serviceLayout struct {
+	// documents are the steps that add them to the environment ENV.
+	documents string
+	units     map[string][]string
+	// includesDatabase is set if a request for a shop covers the database.
+	includesDatabase bool
+}
+
+var (
+	directServices = serviceLayout{
+		documents:        "unit ENV/db; unit ENV/orders db; unit ENV/billing db; unit ENV/legacy",
+		units:            map[string][]string{"db": {"db"}, "orders": {"orders"}, "billing": {"billing"}, "legacy": {"legacy"}},
+		includesDatabase: true,
+	}
+	stackServices = serviceLayout{
+		documents: `unit ENV/db; stack ENV/orders; stack ENV/billing; unit ENV/legacy
+			set template spec.unitTemplates.api.spec.terraform.variables.input {fromReceipt: {unit: db, pointer: /outputs/release}}`,
+		units: map[string][]string{"db": {"db"}, "orders": {"orders/api", "orders/web"}, "billing": {"billing/api", "billing/web"}, "legacy": {"legacy"}},
+	}
+)
+
+// A company is one random history of those services.
+type company struct {
+	*enginetest.World
+	layout serviceLayout
+	ledger *ledger.Ledger
+	random *rand.Rand
+	// newest is the last version that was merged. Its commit has a mark of the same name, such as "v3".
+	newest ledger.Version
+	// removed are the regions that no longer have the document of legacy.
+	removed []string
+	// started counts the manual runs, and runs has those that no page has advised. waiting are the jobs that await an approver, and ended
+	// those that have run.
+	started        int
+	runs           []*manualRun
+	waiting, ended []*deployJob
+}
+
+// newCompany returns a company whose shops have run v1 and v2 everywhere. Its forks make the moves.
+func newCompany(t *testing.T, layout serviceLayout) *company {
+	t.Helper()
+	c := &company{World: enginetest.New(t), layout: layout}
+	c.Do(`write .github/workflows/gitopsctr.yml # reapply, delete-removed\n` +
+		`on: {workflow_dispatch: {inputs: {environment: {options: [dev, eu, us, stage of eu]}}}}`)
+	for _, region := range regions {
+		c.Do(strings.ReplaceAll(`copy prod deployment/environments/ENV/environment.yaml; set ENV metadata.name ENV
+			set ENV spec.policy {promote: proven, services: named}; `+layout.documents, "ENV", region))
+	}
+	const ship = "; deploy dev; promote -e eu --converge --yes; promote -e us --converge --yes"
+	c.Do("remove prod; set dev spec.policy {services: named}; " + strings.ReplaceAll(layout.documents, "ENV", source) + ship + "; mark v1 HEAD")
+	c.Do("release orders v2; release billing v2" + ship + "; mark v2 HEAD")
+	return c
+}
+
+func (c *company) fork(t *testing.T, seed uint64) *company {
+	t.Helper()
+	project := ledger.Project{Source: source, Targets: regions, Units: c.layout.units, IncludesProducer: c.layout.includesDatabase,
+		Producer: map[string]string{"orders": "db", "billing": "db"}}
+	releases := map[string][]ledger.Version{"db": {1}, "orders": {1, 2}, "billing": {1, 2}, "legacy": {1}}
+	return &company{World: c.Fork(t), layout: c.layout, ledger: ledger.New(project, releases), random: rand.New(rand.NewPCG(seed, 0)), newest: 2}
+}
+
+func anyOf[T any](c *company, choices ...T) T { return choices[c.random.IntN(len(choices))] }
+
+func (c *company) chance(outOf int) bool { return c.random.IntN(outOf) == 0 }
+
+// anyTarget returns a choice of the form. It prefers one region, so that the moves meet.
+func (c *company) anyTarget() string { return anyOf(c, "eu", "eu", "eu", regionStage, regionStage) }
+
+// troubledShop returns a shop whose promotion to eu is suspended, or else any.
+func (c *company) troubledShop() string {
+	if i := slices.IndexFunc(shops, func(shop string) bool { return c.ledger.IsSuspended("eu", shop) }); i >= 0 {
+		return shops[i]
+	}
+	return anyOf(c, shops...)
+}
+
+func versionName(v ledger.Version) string { return fmt.Sprint("v", v) }
+
+// membersOf returns the environments of a choice of the form.
+func membersOf(target string) []string {
+	if target == regionStage {
+		return regions
+	}
+	return []string{target}
+}
