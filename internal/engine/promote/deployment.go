@@ -43,7 +43,7 @@ func (p *promotion) affected(after *environment.View, c *desired.Candidate) []st
 		return nil
 	}
 	known := slices.Concat(after.State.Names(), after.State.Blocks.Units())
-	units := slices.Concat(selection.Named(known, named.Units, named.Stacks), c.ChangedUnits())
+	units := slices.Concat(selection.Named(known, named.Units, named.Stacks), p.withoutUnplanned(after, c.ChangedUnits()))
 	// A repeated promotion changes nothing, but must finish the work of the first one.
 	units = append(units, review.Policy{Approvals: p.order.Approvals}.ApprovedUnits()...)
 	for _, name := range p.content.release.Names() {
@@ -58,4 +58,17 @@ func (p *promotion) affected(after *environment.View, c *desired.Candidate) []st
 		return slices.Concat(named.Units, named.Stacks)
 	}
 	return selection.OfState(after.State).Deployment(units)
+}
+
+// withoutUnplanned returns the changed Units without those that a reviewed plan neither releases nor shows. The build has only given them
+// values that became due while the plan waited, as after a lift. The plan would block them, and the next converge deploys them.
+func (p *promotion) withoutUnplanned(after *environment.View, changed []string) []string {
+	if p.order.basis != reviewed {
+		return changed
+	}
+	return slices.DeleteFunc(changed, func(name string) bool {
+		_, planned := p.order.plan.Units[name]
+		u := after.State.Unit(name)
+		return !planned && !p.content.release.Has(name) && u != nil && u.Metadata.Deletion == nil
+	})
 }

@@ -46,6 +46,13 @@ func TestSiblingsWaitTogether(t *testing.T) {
 				release shop v2; deploy dev; promote -e prod --service shop --converge --yes`,
 			Succeeds: "deploy-job", Prints: "exit 0.", Then: "live prod/cart/api v2 input=v2; live prod/cart/web v2 input=v2",
 		}, {
+			Name: "a lift has made new values due for another Stack",
+			Given: `stack dev/shop; stack prod/shop; set template spec.unitTemplates.api.spec.terraform.variables.input {fromReceipt: {unit: db, pointer: /outputs/release}}
+				stack dev/cart; stack prod/cart; deploy dev; promote -e prod; deploy prod; release shop v2; deploy dev; promote -e prod; deploy prod
+				release db v2; deploy dev; promote -e prod; deploy prod; rollback -e prod --service shop --to previous --reason bad --converge --yes
+				release db v3; deploy dev; promote -e prod --service db; deploy prod; release cart v2; deploy dev; plan-job service=cart; lift-hold -e prod`,
+			Succeeds: "deploy-job", Prints: "exit 0.", Then: "ran prod/cart/api prod/cart/web; pushed; live prod/shop/api v1 input=v3",
+		}, {
 			Name:     "a setting",
 			Given:    "var prod/billing size 2; push; plan-job from=dev@last" + laterOrders + shipOrders,
 			Succeeds: "deploy-job", Prints: "exit 0.", Then: "live prod/billing v1 input=v1 size=2; live prod/orders v2 input=v1",
