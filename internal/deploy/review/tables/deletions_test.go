@@ -19,8 +19,9 @@ var forges sync.Map
 
 // forgeOf returns the forge that the commands of a World ask, and starts it on first use.
 func forgeOf(w *enginetest.World) *forgetest.Server {
-	if server, started := forges.Load(w); started {
-		return server.(*forgetest.Server)
+	stored, _ := forges.Load(w)
+	if server, started := stored.(*forgetest.Server); started {
+		return server
 	}
 	server := forgetest.New(w.T)
 	forges.Store(w, server)

@@ -26,13 +26,13 @@ const RemoteModule = "a remote module"
 
 // The causes of the programs that only log in.
 const (
-	credentialPlugin = "a credential plugin"
-	kubeconfig       = "a kubeconfig"
+	loginPlugin = "a credential plugin"
+	kubeconfig  = "a kubeconfig"
 )
 
 // MayReadSource reports whether the use is a program that may read the files beside the module, such as a script.
 func (u ProgramUse) MayReadSource() bool {
-	return !slices.Contains([]string{RemoteModule, credentialPlugin, kubeconfig}, u.Cause)
+	return !slices.Contains([]string{RemoteModule, loginPlugin, kubeconfig}, u.Cause)
 }
 
 // programTypes are the types of resources, data sources and actions that run a program.
@@ -157,10 +157,10 @@ func (f *programFinder) inspect(at []string, place hcl.Range, value hcl.Expressi
 	isModuleSource := len(at) == 3 && top == "module" && name == "source"
 	switch {
 	case top == "provider" && name == "command":
-		use.Cause = credentialPlugin
+		use.Cause = loginPlugin
 		use.Plugin = constantText(value)
 	case configuresProviders(at) && name == "exec":
-		use.Cause = credentialPlugin
+		use.Cause = loginPlugin
 	case top == "provider" && (name == "config_path" || name == "config_paths"):
 		use.Cause = kubeconfig
 	case parent == "provisioner" && name == "local-exec":
