@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 )
 
 // checkSteps run the Action's plan of the checked-out commit, and print its log, its page and its exit code.
@@ -13,6 +14,16 @@ var checkSteps = map[string]enginetest.Step{
 	// check BASE [INPUT...] plans a pull request of this repository, and check-fork one of a fork.
 	"check":      checkFrom("acme/shop"),
 	"check-fork": checkFrom("stranger/shop"),
+	// check-comment plans the pull request that a comment is on.
+	"check-comment": func(w *enginetest.World, _ string) {
+		forge := forgetest.New(w.T)
+		forge.Answer("pulls/1", fmt.Sprintf(`{"state": "open", "head": {"ref": "topic", "sha": %q, "repo": {"full_name": %[2]q}},
+			"base": {"ref": "main", "repo": {"full_name": %[2]q}}}`, w.Revision("HEAD"), forgetest.Repository))
+		variables := map[string]string{"GITHUB_EVENT_NAME": "issue_comment", "GITHUB_REPOSITORY": forgetest.Repository, "GITHUB_API_URL": forge.URL}
+		payload := map[string]any{"issue": map[string]any{"number": 1, "pull_request": map[string]any{}}}
+		exit := w.EventJob(payload, variables, "operation=plan", "environment=dev", "comment-mode=off", "github-token=token")
+		w.Stdout += w.Summary() + fmt.Sprintf("\nexit %d", exit)
+	},
 	"check-queue": func(w *enginetest.World, inputs string) {
 		group := map[string]any{"head_sha": w.Revision("HEAD"), "base_ref": "refs/heads/main"}
 		runCheck(w, "merge_group", map[string]any{"merge_group": group}, inputs)
@@ -52,6 +63,11 @@ func TestPlanOfAStaleTestMerge(t *testing.T) {
 			Refuses: "plan -e dev",
 			Says:    "is no longer in the history",
 			Allows:  "unchanged check main; stdout 1 Unit changes…behind `main`…leaves out `app`…exit 0",
+		}, {
+			Name:     "a comment starts the plan",
+			Given:    proposed + newModule,
+			Succeeds: "checkout topic",
+			Then:     "check-comment; stdout behind `main`…leaves out `app`…exit 0",
 		}, {
 			Name:     "the base has changed since the test merge",
 			Given:    "checkout stacked main; write notes text; push; checkout topic stacked; release web v2; push; checkout main; " + newModule,
