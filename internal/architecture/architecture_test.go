@@ -29,7 +29,7 @@ const module = "github.com/gitopsctr/gitopsctr"
 var layers = []string{
 	"schemas",
 	"base",
-	"remedy",
+	"form", "remedy",
 	"api/document", "api/shape", "api/resource", "api/expression", "api/changeset", "api/moved",
 	"git",
 	"forge",

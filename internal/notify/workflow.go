@@ -13,7 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
@@ -62,13 +62,13 @@ func (n Notifier) FindWorkflow(workspace string, inStages bool) (found markdown.
 	return found
 }
 
-// formIn returns the form of a generated workflow. A file that cannot be parsed gives the zero Form.
-func formIn(workflow []byte) remedy.Form {
+// formIn returns the form of a generated workflow. A file that cannot be parsed gives the zero Definition.
+func formIn(workflow []byte) form.Definition {
 	var file struct {
 		RunName string `yaml:"run-name"`
 		On      struct {
 			Dispatch struct {
-				Inputs map[string]struct {
+				Inputs map[form.Field]struct {
 					Description string
 					Options     []string
 				}
@@ -76,14 +76,18 @@ func formIn(workflow []byte) remedy.Form {
 		}
 	}
 	if err := yaml.Unmarshal(workflow, &file); err != nil {
-		return remedy.Form{}
+		return form.Definition{}
 	}
 	fields := file.On.Dispatch.Inputs
-	service, hasService := fields[remedy.ServiceField]
-	_, hasStack := fields[remedy.EarlierServiceField]
+	service, hasService := fields[form.Service]
+	_, hasStack := fields[form.EarlierService]
 	// An update by an earlier release adds the field stack beside a generated service.
 	isGenerated := strings.Contains(service.Description, serviceDescription) || readsService.MatchString(file.RunName)
-	return remedy.Form{Operations: fields["operation"].Options, Environments: fields["environment"].Options,
+	var operations []form.Operation
+	for _, name := range fields["operation"].Options {
+		operations = append(operations, form.Operation(name))
+	}
+	return form.Definition{Operations: operations, Environments: fields["environment"].Options,
 		Fields: slices.Sorted(maps.Keys(fields)), OwnServiceField: hasService && hasStack && !isGenerated,
 		Unbound: !bytes.Contains(workflow, []byte("needs.route.outputs.previewed-effects"))}
 }

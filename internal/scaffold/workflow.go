@@ -9,7 +9,7 @@ import (
 	"strings"
 	"text/template"
 
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 )
 
 // A Workflow is the CI workflow of a Project, for GitHub Actions or the compatible runners of Gitea and Forgejo. It has these jobs:
@@ -75,7 +75,7 @@ var workflowTemplate string
 
 // YAML renders the workflow.
 func (w Workflow) YAML() ([]byte, error) {
-	functions := template.FuncMap{"join": strings.Join, "stages": formatStages, "item": flowItem, "value": blockValue, "list": listEntry,
+	functions := template.FuncMap{"join": strings.Join, "stages": form.FormatStages, "item": flowItem, "value": blockValue, "list": listEntry,
 		"expression": expressionEntry, "condition": conditionEntry}
 	t, err := template.New("workflow").Delims("<%", "%>").Funcs(functions).Parse(workflowTemplate)
 	if err != nil {
@@ -119,12 +119,17 @@ func (w Workflow) data() workflowData { return workflowData{w, w.environments(),
 func (w workflowData) Uses() string { return cmp.Or(w.Action, defaultAction()).uses(w.Host()) }
 
 // ServiceField returns the name of the form's field that selects a service.
-func (w workflowData) ServiceField() string {
+func (w workflowData) ServiceField() form.Field {
 	if w.keepsStackField {
-		return remedy.EarlierServiceField
+		return form.EarlierService
 	}
-	return remedy.ServiceField
+	return form.Service
 }
 
 // In returns the path of a file in the Project's directory.
 func (w workflowData) In(name string) string { return path.Join(w.Directory, name) }
+
+// Operations returns the choices of the form's field operation.
+func (w workflowData) Operations() []string {
+	return form.Names(func(op form.Operation) bool { return len(w.Promoted) > 0 || !op.Has(form.Promotes) })
+}

@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 )
 
 // mostFields is the number of fields that every version of GitHub accepts in a form.
@@ -18,18 +18,18 @@ func formIn(workflow *yaml.Node) *yaml.Node {
 }
 
 // adoptForm keeps the existing form's names for the field service and for the stages, and warns if the team has its own field id.
-func (u *update) adoptForm(form *yaml.Node) {
-	u.keepsStackField = field(form, remedy.EarlierServiceField) != nil
-	u.choices = scalars(field(form, "environment", "options"))
-	isGenerated := slices.Contains(scalars(field(form, "operation", "options")), "release-lease")
-	if field(form, "id") != nil && !isGenerated {
+func (u *update) adoptForm(inputs *yaml.Node) {
+	u.keepsStackField = field(inputs, string(form.EarlierService)) != nil
+	u.choices = scalars(field(inputs, "environment", "options"))
+	isGenerated := slices.Contains(scalars(field(inputs, "operation", "options")), string(form.ReleaseLease))
+	if field(inputs, "id") != nil && !isGenerated {
 		u.warnings = append(u.warnings, "the form now uses its field id, and other operations fail if it is set; give your own field another name")
 	}
 }
 
 // warnOfLongForm warns if the update takes a form with fields of the team beyond the limit.
-func (u *update) warnOfLongForm(form *yaml.Node) {
-	before, now := len(keys(formIn(parseNode(u.existing)))), len(keys(form))
+func (u *update) warnOfLongForm(inputs *yaml.Node) {
+	before, now := len(keys(formIn(parseNode(u.existing)))), len(keys(inputs))
 	if now > mostFields && before <= mostFields && !u.Gitea {
 		u.warnings = append(u.warnings, fmt.Sprintf("the form now has %d fields; if your version of GitHub allows only %d, remove one of yours",
 			now, mostFields))

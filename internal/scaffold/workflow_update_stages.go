@@ -2,13 +2,10 @@ package scaffold
 
 import (
 	"slices"
-	"strings"
-)
 
-// These variables of the workflow list the environments that it deploys, and those that the team has left out.
-const (
-	stagesVariable  = "GITOPSCTR_STAGES"
-	omittedVariable = "GITOPSCTR_OMITTED"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/gitopsctr/gitopsctr/internal/form"
 )
 
 // WithStagesOf returns the workflow with the order and the omissions of an existing file. It adds only the environments that are new
@@ -18,15 +15,12 @@ const (
 // latter is the state right after the team has removed it from the stages.
 func (w Workflow) WithStagesOf(existing []byte) Workflow {
 	file := parseNode(string(existing))
-	var kept [][]string
-	for stage := range strings.FieldsSeq(textOf(field(file, "env", stagesVariable))) {
-		kept = append(kept, strings.Split(stage, ","))
-	}
+	kept := stagesIn(file)
 	if kept == nil {
 		return w
 	}
 	checked := scalars(field(file, "jobs", checkJob, "strategy", "matrix", "environment"))
-	recorded := strings.Fields(strings.ReplaceAll(textOf(field(file, "env", omittedVariable)), ",", " "))
+	recorded := slices.Concat(form.ParseStages(textOf(field(file, "env", form.OmittedVariable)))...)
 	var deployed []string
 	for _, name := range w.environments() {
 		isNew := !slices.Contains(checked, name) && !slices.Contains(recorded, name)
@@ -46,7 +40,7 @@ func (w Workflow) WithStagesOf(existing []byte) Workflow {
 // in the suggestion. If possible, it joins the last of those that it is suggested to run beside, unless that stage has a target of its
 // promotions: such a stage could not be promoted.
 func mergeStages(kept, suggested [][]string, sources Sources) [][]string {
-	if formatStages(kept) == formatStages(limitStages(suggested, slices.Concat(kept...))) {
+	if form.FormatStages(kept) == form.FormatStages(limitStages(suggested, slices.Concat(kept...))) {
 		return suggested // the team has not changed the order
 	}
 	for i, stage := range suggested {
@@ -90,11 +84,7 @@ func among(names, allowed []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !slices.Contains(allowed, name) })
 }
 
-// formatStages returns the value of stagesVariable.
-func formatStages(stages [][]string) string {
-	texts := make([]string, len(stages))
-	for i, stage := range stages {
-		texts[i] = strings.Join(stage, ",")
-	}
-	return strings.Join(texts, " ")
+// stagesIn returns the stages that a workflow lists.
+func stagesIn(workflow *yaml.Node) [][]string {
+	return form.ParseStages(textOf(field(workflow, "env", form.StagesVariable)))
 }

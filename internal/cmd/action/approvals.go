@@ -14,7 +14,7 @@ import (
 
 // announceApprovals shows the approvers of an environment's job what the approval codes of the form allow, whatever its operation is.
 func (s *step) announceApprovals(ctx context.Context, ops Operations, name string) {
-	presets := s.event.Form.deployment(name)
+	presets := deploymentPresets(s.own, name)
 	codes := words(presets[len(presets)-1]["approve"])
 	if len(codes) == 0 {
 		return

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 )
 
 // An Event describes the trigger of the workflow.
@@ -47,8 +48,8 @@ type Event struct {
 	DefaultBranch string
 	// Public is set if the payload says that the repository is not private.
 	Public bool
-	// Form holds the inputs of a manual run.
-	Form form
+	// Form is the submitted form of a manual run.
+	Form form.Run
 
 	lookupErr error
 }

@@ -8,8 +8,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
@@ -40,7 +40,7 @@ func (s *step) notifier(req Request) notify.Notifier {
 		Recreate: req.CommentMode == "recreate", OnlyChanges: req.CommentMode == "changes", Pause: s.process.Pause, Log: s.note,
 		Checkout: s.event.SHA, Selective: isSelective(req.Call), WorkflowFile: path.Base(workflowPath),
 	}
-	inStages := stage.ParseSequence(s.gh.Getenv(stagesVariable)).Index(req.Environment) >= 0
+	inStages := stage.ParseSequence(s.gh.Getenv(form.StagesVariable)).Index(req.Environment) >= 0
 	forAllStages := req.Environment == "" && s.inWorkflow()
 	n.Workflow = n.FindWorkflow(s.gh.Getenv("GITHUB_WORKSPACE"), inStages || forAllStages)
 	n.Workflow.DiscardsState = n.Workflow.Generated && s.event.Public
@@ -52,13 +52,13 @@ func (s *step) notifier(req Request) notify.Notifier {
 func (s *step) workflowOfSummary(req Request) markdown.Workflow {
 	workflow := s.notifier(req).Workflow
 	if s.usesForm() {
-		workflow.Run = s.event.Form.manualRun()
+		workflow.Run = s.own
 	}
 	return workflow
 }
 
 // formDefinition returns the operations and the fields of the form that has started the run.
-func (s *step) formDefinition() remedy.Form {
+func (s *step) formDefinition() form.Definition {
 	return s.notifier(Request{}).Workflow.Form
 }
 

@@ -2,12 +2,11 @@ package action
 
 import (
 	"errors"
-	"maps"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -18,30 +17,30 @@ func (s *step) inWorkflow() bool {
 }
 
 // usesForm reports whether the user has started the step with the form, and so can set neither inputs nor flags.
-func (s *step) usesForm() bool { return s.inWorkflow() && len(s.event.Form) > 0 }
+func (s *step) usesForm() bool { return s.inWorkflow() && !s.event.Form.IsZero() }
 
 // problemsOf describes an error in the words of the form, if the step has one.
 func (s *step) problemsOf(err error) []report.Problem {
 	if !s.usesForm() {
 		return problemsOf(err)
 	}
-	return s.event.Form.problemsOf(err, s.formDefinition())
+	return problemsInForm(err, s.own, s.formDefinition())
 }
 
-// problemsOf describes an error with the fields of the form in place of the inputs and flags that they set.
-func (f form) problemsOf(err error, definition remedy.Form) []report.Problem {
-	if f[remedy.EarlierServiceField] != "" { // the workflow's file may be missing from the workspace
-		definition = remedy.Form{Fields: []string{remedy.EarlierServiceField}}
+// problemsInForm describes an error with the fields of the form in place of the inputs and flags that they set.
+func problemsInForm(err error, f form.Run, definition form.Definition) []report.Problem {
+	if f.Get(form.EarlierService) != "" { // the workflow's file may be missing from the workspace
+		definition = form.Definition{Fields: []form.Field{form.EarlierService}}
 	}
 	if refusal, ok := errors.AsType[*operation.UnpreviewedError](err); ok {
-		return []report.Problem{refusal.Explain().Advising("to preview it again, %s", f.instruction()).Problem(report.Error)}
+		return []report.Problem{refusal.Explain().Advising("to preview it again, %s", instruction(f)).Problem(report.Error)}
 	}
 	if errors.As(err, new(*promote.OutdatedError)) {
-		return []report.Problem{f.explainOutdatedPlan().Quoting(err.Error()).Problem(report.Error)}
+		return []report.Problem{explainOutdatedPlan(f).Quoting(err.Error()).Problem(report.Error)}
 	}
 	fieldFor := func(option string) report.Text {
 		if field, inForm := fieldsByOption[option]; inForm {
-			return report.Textf("the field %q", definition.Field(field))
+			return report.Textf("the field %q", string(definition.Field(field)))
 		}
 		return nil
 	}
@@ -61,27 +60,25 @@ func (f form) problemsOf(err error, definition remedy.Form) []report.Problem {
 }
 
 // explainOutdatedPlan gives the entries of the run that replaces a refused promotion. They lack its codes, which were those of its plan.
-func (f form) explainOutdatedPlan() *report.Explanation {
-	f = maps.Clone(f)
-	delete(f, "approve")
-	return report.Explain("this job changed nothing, because its plan is outdated").Advising("to plan it again, %s", f.instruction())
+func explainOutdatedPlan(f form.Run) *report.Explanation {
+	return report.Explain("this job changed nothing, because its plan is outdated").Advising("to plan it again, %s", instruction(f.With(form.Approve, "")))
 }
 
 // instruction says how to start another run with the entries of this one.
-func (f form) instruction() report.Text {
-	text := report.Textf("run the workflow for `%s` with the operation `%s`", f["environment"], f["operation"])
-	for _, e := range f.manualRun().Entries[1:] {
-		text = report.Textf("%s, `%s` set to `%s`", text, e.Field, e.Value)
+func instruction(f form.Run) report.Text {
+	text := report.Textf("run the workflow for `%s` with the operation `%s`", f.Environment(), string(f.Operation()))
+	for _, e := range f.Entries() {
+		text = report.Textf("%s, `%s` set to `%s`", text, string(e.Field), e.Value)
 	}
 	return text
 }
 
 // fieldsByOption maps the inputs and flags that the form sets to its fields.
-var fieldsByOption = map[string]string{
+var fieldsByOption = map[string]form.Field{
 	"operation": "operation", "environment": "environment", "to-environment": "environment",
-	"unit": "unit", "units": "unit", "name": "unit",
-	"stack": remedy.ServiceField, "stacks": remedy.ServiceField, "service": remedy.ServiceField, "services": remedy.ServiceField,
-	"from": "from", "from-environment": "from", "source-desired-revision": "from", "release": "from",
-	"revision": "revision", "rollback-revision": "revision", "specification-revision": "revision", "hold": "revision", "to": "revision",
-	"reason": "reason", "approve": "approve", "replace": "id", "lease-token": "id", "id": "id",
+	"unit": form.Unit, "units": form.Unit, "name": form.Unit,
+	"stack": form.Service, "stacks": form.Service, "service": form.Service, "services": form.Service,
+	"from": form.From, "from-environment": form.From, "source-desired-revision": form.From, "release": form.From,
+	"revision": form.Revision, "rollback-revision": form.Revision, "specification-revision": form.Revision, "hold": form.Revision, "to": form.Revision,
+	"reason": form.Reason, "approve": form.Approve, "replace": form.ID, "lease-token": form.ID, "id": form.ID,
 }

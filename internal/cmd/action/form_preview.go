@@ -17,7 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-// previewEffects shows the approvers an operation that has no input for a dry run; form.preview has the others. A failure is only a
+// previewEffects shows the approvers an operation that has no input for a dry run; previewPresets has the others. A failure is only a
 // warning, because the environment's job has more access, and these operations are needed during incidents.
 func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) (Result, error) {
 	if !makeDry(req.Call) {
@@ -34,7 +34,7 @@ func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) 
 		done.Run.Problems = append(done.Run.Problems, s.problemsOf(err)...)
 	}
 	options := markdown.Options{Workflow: s.workflowOfSummary(req)}
-	if liftsAll := req.Operation == params.LiftHold && s.event.Form.holds() == ""; liftsAll && options.Workflow.Form.Unbound {
+	if liftsAll := req.Operation == params.LiftHold && len(holdsToLift(s.own)) == 0; liftsAll && options.Workflow.Form.Unbound {
 		done.Effects.Notes = append(done.Effects.Notes,
 			"The run names no hold, so it also lifts any that is placed on the selected Units before its job starts.")
 	}
@@ -62,10 +62,10 @@ func makeDry(c Call) bool {
 	return true
 }
 
-// runDry runs the dry run that form.preview names, if any. It uses the approval codes only to select the Units of the predicted converge,
+// runDry runs the dry run that previewPresets names, if any. It uses the approval codes only to select the Units of the predicted converge,
 // because this job may lack the inputs that ask for an approval.
 func (s *step) runDry(ctx context.Context, ops Operations) int {
-	job, err := s.parsePresets(s.event.Form.preview())
+	job, err := s.parsePresets(previewPresets(s.own))
 	for i := range job.Requests {
 		job.Requests[i].Review.Approvals = nil
 		if call, rollsBack := job.Requests[i].Call.(*engineCall[rollback.Request]); rollsBack {

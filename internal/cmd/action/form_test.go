@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -19,15 +20,15 @@ func TestFormPassesTheSelectionOfAHold(t *testing.T) {
 		"hold":      {"reason", "reason", "revision"},
 		"lift-hold": {"revision", "hold", "approve"},
 	} {
-		f := form{"operation": operation, "environment": "prod", "unit": "dns", "stack": "orders", c.field: "value"}
-		if err := f.check(remedy.Form{}); err != nil {
+		f := submit("operation=" + operation + " environment=prod unit=dns stack=orders " + c.field + "=value")
+		if err := checkForm(f, form.Definition{}); err != nil {
 			t.Errorf("%s: %v", operation, err)
 		}
 		want := []preset{{"operation": operation, "environment": "prod", "units": "dns", "stacks": "orders", c.input: "value", "approve": ""}}
-		if diff := cmp.Diff(want, f.deployment("prod")); diff != "" {
+		if diff := cmp.Diff(want, deploymentPresets(f, "prod")); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", operation, diff)
 		}
-		if f[c.unused] = "abc"; f.check(remedy.Form{}) == nil {
+		if checkForm(f.With(form.Field(c.unused), "abc"), form.Definition{}) == nil {
 			t.Errorf("%s accepts a %s", operation, c.unused)
 		}
 	}
@@ -35,23 +36,23 @@ func TestFormPassesTheSelectionOfAHold(t *testing.T) {
 
 func TestFormRenamesOnlyItsOwnOptions(t *testing.T) {
 	t.Parallel()
-	earlier := remedy.Form{Fields: []string{"stack"}}
+	earlier := form.Definition{Fields: []form.Field{"stack"}}
 	advising := func(option string) error {
 		return report.Explain("`%s` fails", "--unit").Advising("use %s", report.Option(option)).Err()
 	}
 	for _, c := range []struct {
 		err  error
-		form remedy.Form
+		form form.Definition
 		want string
 	}{
-		{&InputError{"stacks", `is "--unit"`, "correct it"}, remedy.Form{}, `the field "service" is "--unit"; correct it`},
+		{&InputError{"stacks", `is "--unit"`, "correct it"}, form.Definition{}, `the field "service" is "--unit"; correct it`},
 		{&InputError{"stacks", "is empty", ""}, earlier, `the field "stack" is empty`},
-		{&InputError{"max-parallel", `is "x"`, ""}, remedy.Form{}, `input "max-parallel" is "x"`},
-		{advising("from-environment"), remedy.Form{}, `--unit fails; use the field "from"`},
+		{&InputError{"max-parallel", `is "x"`, ""}, form.Definition{}, `input "max-parallel" is "x"`},
+		{advising("from-environment"), form.Definition{}, `--unit fails; use the field "from"`},
 		{advising("service"), earlier, `--unit fails; use the field "stack"`},
-		{advising("lift-hold"), remedy.Form{}, `--unit fails; use --lift-hold`},
+		{advising("lift-hold"), form.Definition{}, `--unit fails; use --lift-hold`},
 	} {
-		if got := (form{}).problemsOf(c.err, c.form)[0].String(); got != c.want {
+		if got := problemsInForm(c.err, form.Run{}, c.form)[0].String(); got != c.want {
 			t.Errorf("want %s, got %s", c.want, got)
 		}
 	}
@@ -72,30 +73,38 @@ func TestEveryRemedyIsAnEntryOfTheForm(t *testing.T) {
 	for op := remedy.Opaque; (remedy.Remedy{Operation: op}).Purpose() != ""; op++ {
 		r := remedy.Remedy{Operation: op, Holds: []string{"1a"}, Units: []string{"a"}, Services: []string{"b"}, Covered: []string{"a"},
 			Revision: "v1", Reason: "errors", Kind: "stack", Name: "a", Token: "lease-1", ID: "7"}
-		entries := r.Form()
-		if (entries == nil) != (commandsOnly[op] != "") {
-			t.Errorf("%s: got the entries %v, and the exception %q", r.Command(), entries, commandsOnly[op])
+		run := r.Form()
+		if run.IsZero() != (commandsOnly[op] != "") {
+			t.Errorf("%s: got the run %v, and the exception %q", r.Command(), run, commandsOnly[op])
 		}
-		if entries == nil {
+		if run.IsZero() {
 			continue
 		}
-		f := form{"environment": "dev"}
-		for _, entry := range entries {
-			f[entry.Field] = entry.Value
+		for _, entry := range run.Entries() {
 			if !slices.Contains(generated.Fields, entry.Field) {
 				t.Errorf("%s: the form has no field %s", r.Command(), entry.Field)
 			}
 		}
-		if err := f.check(generated); err != nil || generated.Lacks(f["operation"]) {
-			t.Errorf("%s: the form does not take %v: %v", r.Command(), entries, err)
+		if err := checkForm(run.In("dev"), generated); err != nil || generated.Lacks(run.Operation()) {
+			t.Errorf("%s: the form does not take %v: %v", r.Command(), run, err)
 		}
 	}
-	if len(generated.Fields) > 10 || len(generated.Operations) != len(formFields) {
-		t.Errorf("want at most ten fields, and the operations of formFields; got %+v", generated)
+	if len(generated.Fields) > 10 || len(generated.Operations) != len(form.All()) {
+		t.Errorf("want at most ten fields, and all operations; got %+v", generated)
 	}
 }
 
-func generatedForm(t *testing.T) (generated remedy.Form) {
+// submit returns the form of an event with some entries, each as NAME=VALUE. An underscore stands for a space.
+func submit(entries string) form.Run {
+	inputs := map[string]any{"environment": "dev"}
+	for entry := range strings.FieldsSeq(entries) {
+		name, value, _ := strings.Cut(entry, "=")
+		inputs[name] = strings.ReplaceAll(value, "_", " ")
+	}
+	return formOf(map[string]any{"inputs": inputs})
+}
+
+func generatedForm(t *testing.T) (generated form.Definition) {
 	t.Helper()
 	text, err := os.ReadFile("../../../examples/workflows/gitopsctr.yml")
 	if err != nil {
@@ -104,7 +113,7 @@ func generatedForm(t *testing.T) (generated remedy.Form) {
 	var workflow struct {
 		On struct {
 			Dispatch struct {
-				Inputs map[string]struct{ Options []string }
+				Inputs map[form.Field]struct{ Options []form.Operation }
 			} `yaml:"workflow_dispatch"`
 		}
 	}
@@ -120,42 +129,37 @@ func generatedForm(t *testing.T) (generated remedy.Form) {
 
 func TestFormChecksItsFields(t *testing.T) {
 	t.Parallel()
-	earlier := remedy.Form{Operations: []string{"converge"}, Fields: []string{"stack"}}
-	extended := remedy.Form{Operations: []string{"converge"}, Fields: []string{"stack", "service", "id"}, OwnServiceField: true}
-	both := remedy.Form{Fields: []string{"stack", "service"}}
+	earlier := form.Definition{Operations: []form.Operation{"converge"}, Fields: []form.Field{"stack"}}
+	extended := form.Definition{Operations: []form.Operation{"converge"}, Fields: []form.Field{"stack", "service", "id"}, OwnServiceField: true}
+	both := form.Definition{Fields: []form.Field{"stack", "service"}}
 	for _, c := range []struct {
-		definition   remedy.Form
+		definition   form.Definition
 		fields, want string
 	}{
-		{remedy.Form{}, "operation=hold service=a", ""},
+		{form.Definition{}, "operation=hold service=a", ""},
 		{earlier, "operation=hold stack=a", ""},
-		{remedy.Form{}, "operation=converge service=a reason=routine", ""},
-		{remedy.Form{}, "operation=recover service=a", `"service" is not used`},
-		{remedy.Form{}, "operation=lift-hold id=1a", ""},
-		{remedy.Form{}, "operation=reapply", `"unit" or service must name`},
-		{remedy.Form{}, "operation=reapply unit=a service=b", "set exactly one"},
-		{remedy.Form{}, "operation=status environment=all_stages reason=routine", ""},
-		{remedy.Form{}, "operation=converge environment=all_stages service=a", "choose an environment"},
-		{remedy.Form{}, "operation=converge environment=all_stages approve=a:1", "choose an environment"},
-		{remedy.Form{}, "operation=rollback environment=all_stages", "choose an environment"},
-		{remedy.Form{}, "operation=cancel-delete", `"unit" or service must name`},
+		{form.Definition{}, "operation=converge service=a reason=routine", ""},
+		{form.Definition{}, "operation=recover service=a", `"service" is not used`},
+		{form.Definition{}, "operation=lift-hold id=1a", ""},
+		{form.Definition{}, "operation=reapply", `"unit" or service must name`},
+		{form.Definition{}, "operation=reapply unit=a service=b", "set exactly one"},
+		{form.Definition{}, "operation=status environment=all_stages reason=routine", ""},
+		{form.Definition{}, "operation=converge environment=all_stages service=a", "choose an environment"},
+		{form.Definition{}, "operation=converge environment=all_stages approve=a:1", "choose an environment"},
+		{form.Definition{}, "operation=rollback environment=all_stages", "choose an environment"},
+		{form.Definition{}, "operation=cancel-delete", `"unit" or service must name`},
 		{earlier, "operation=delete", `"unit" or stack must name`},
-		{remedy.Form{}, "operation=delete unit=a id=aws_instance.a", `"id" is not used`},
-		{remedy.Form{}, "operation=replace-resource unit=a", `"id" is required`},
-		{remedy.Form{}, "operation=release-lease unit=a", `"id" is required`},
-		{remedy.Form{}, "operation=confirm-state-stored", `"unit" is required`},
+		{form.Definition{}, "operation=delete unit=a id=aws_instance.a", `"id" is not used`},
+		{form.Definition{}, "operation=replace-resource unit=a", `"id" is required`},
+		{form.Definition{}, "operation=release-lease unit=a", `"id" is required`},
+		{form.Definition{}, "operation=confirm-state-stored", `"unit" is required`},
 		{extended, "operation=converge service=own id=own", ""},
 		{extended, "operation=hold service=own stack=a", ""},
 		{both, "operation=recover service=a", `"service" is not used`},
 		{both, "operation=hold service=a stack=a", ""},
 		{both, "operation=hold service=a stack=b", `"stack" is "b", but the field service is "a"`},
 	} {
-		f := form{"environment": "dev"}
-		for field := range strings.FieldsSeq(c.fields) {
-			name, value, _ := strings.Cut(field, "=")
-			f[name] = strings.ReplaceAll(value, "_", " ")
-		}
-		err := f.within(c.definition).check(c.definition)
+		err := checkForm(c.definition.Generated(submit(c.fields)), c.definition)
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: want %q, got %v", c.fields, c.want, err)
 		}

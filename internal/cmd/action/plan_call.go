@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -29,7 +30,7 @@ type planCall struct {
 // addEarlierStages gives the plan of a pull request the stages that its merge must pass first.
 func (s *step) addEarlierStages(req Request) {
 	if c, isPlan := req.Call.(*planCall); isPlan && c.Unmerged {
-		c.Stages = stage.ParseSequence(s.gh.Getenv(stagesVariable))
+		c.Stages = stage.ParseSequence(s.gh.Getenv(form.StagesVariable))
 	}
 }
 

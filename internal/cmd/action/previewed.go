@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
-	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -51,7 +51,7 @@ func (p preview) with(done Result, err error) preview {
 
 // binding returns the value that binds the environment's job, or "". A preview that failed binds nothing, and a hold must never be refused.
 func (s *step) binding(p preview) string {
-	if p.err != nil || s.event.Form["operation"] == string(params.Hold) {
+	if p.err != nil || s.own.Operation() == form.Hold {
 		return ""
 	}
 	return operation.NewPreviewed(p.ids).String()
@@ -79,14 +79,14 @@ func (s *step) checkPreviewed(ctx context.Context, ops Operations, router stage.
 	if s.previewed() == nil {
 		return nil
 	}
-	if s.event.Form.deploysCommit() {
+	if s.own.DeploysCommit() {
 		work := router.Preview(ctx, name, limits)
 		return cmp.Or(work.Err, s.previewed().Check(work.EffectIDs))
 	}
-	presets := s.event.Form.preview()
+	presets := previewPresets(s.own)
 	hasDryInput := presets != nil
 	if !hasDryInput {
-		presets = s.event.Form.deployment(name)
+		presets = deploymentPresets(s.own, name)
 	}
 	job, err := s.parsePresets(presets)
 	if err != nil || len(job.Requests) == 0 {

@@ -33,7 +33,7 @@ func TestRouteRefusesAPreviewThatNoJobCouldReceive(t *testing.T) {
 				t.Fatal(err)
 			}
 			j := newJob(t, map[string]string{"GITHUB_EVENT_NAME": "workflow_dispatch", "GITHUB_EVENT_PATH": event, "GITHUB_SHA": "abc",
-				"GITHUB_REF": "refs/heads/main", stagesVariable: "eu,us", "INPUT_OPERATION": "route", "INPUT_SOURCE-BRANCH": "main"})
+				"GITHUB_REF": "refs/heads/main", "GITOPSCTR_STAGES": "eu,us", "INPUT_OPERATION": "route", "INPUT_SOURCE-BRANCH": "main"})
 			var preview answer
 			preview.published.Effects = &report.Effects{}
 			for i := range test.effects {

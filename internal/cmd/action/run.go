@@ -23,6 +23,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
@@ -85,9 +86,11 @@ func Run(ctx context.Context, p Process, ops Operations) int {
 type step struct {
 	process Process
 	event   Event
-	gh      *githubactions.Action
-	log     *jobLog
-	forge   *forge.Repository // see openForge
+	// own is the part of the event's form that the step carries out: for one member of a stage, and at the commit that its preview showed.
+	own   form.Run
+	gh    *githubactions.Action
+	log   *jobLog
+	forge *forge.Repository // see openForge
 	// all collects the problems and Units of all operations. They become annotations at the end, because the runner limits their number
 	// per step.
 	all report.Run
@@ -118,8 +121,9 @@ func (s *step) run(ctx context.Context, ops Operations) int {
 	}
 	s.event = event
 	if s.usesForm() {
-		s.event.Form = event.Form.within(s.formDefinition())
+		s.event.Form = s.formDefinition().Generated(event.Form)
 	}
+	s.own = s.event.Form
 	s.event.lookupErr = s.lookUpPullRequest(ctx)
 	switch params.Operation(s.gh.GetInput("operation")) {
 	case params.Route:

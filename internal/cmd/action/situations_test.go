@@ -70,7 +70,7 @@ func (s situation) shown(t *testing.T) string {
 		t.Fatal(err)
 	}
 	server := forgetest.New(t)
-	env := map[string]string{"GITHUB_WORKSPACE": workspace, "GITHUB_SHA": reporttest.RevA, stagesVariable: "dev prod"}
+	env := map[string]string{"GITHUB_WORKSPACE": workspace, "GITHUB_SHA": reporttest.RevA, "GITOPSCTR_STAGES": "dev prod"}
 	if s.plan != nil {
 		server.AddIssue(forgetest.Issue{Number: 7, State: "closed", Head: "topic", Base: "main", HeadFullName: forgetest.Repository, Merged: reporttest.RevA})
 		newPullRequestJob(t, server, "dev", 1, env).run(*s.plan, nil)

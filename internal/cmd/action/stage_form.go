@@ -9,51 +9,14 @@ import (
 
 	"github.com/sethvargo/go-githubactions"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // The form's environment can name a stage, whose environments are its members (docs/spec/stages.md, "A run for a stage"). Each job
 // narrows the form to one member, and then works as in a run for that environment alone. So its checks, its pages and its advice are
 // about that member.
-
-// stageOperations are the operations of the form that take a stage.
-var stageOperations = []string{"converge", "plan-promotion", "promote", "rollback", "hold", "lift-hold", "status"}
-
-// namesStage reports whether the form selects all environments of one stage.
-func (f form) namesStage() bool {
-	_, isStage := remedy.StageMember(f["environment"])
-	return isStage
-}
-
-// promotes reports whether the run plans a promotion.
-func (f form) promotes() bool {
-	return f["operation"] == "plan-promotion" || f["operation"] == "promote"
-}
-
-// narrowedTo returns the form of a run for one member.
-func (f form) narrowedTo(member string) form {
-	f = maps.Clone(f)
-	f["environment"] = member
-	return f
-}
-
-// checkStage refuses the entries that a stage does not take. It accepts the form of any other run.
-func (f form) checkStage() error {
-	const chooseOne = "choose one environment"
-	switch op := f["operation"]; {
-	case !f.namesStage():
-	case !slices.Contains(stageOperations, op):
-		return &InputError{"environment", "is a stage, which takes only " + wording.All(stageOperations), chooseOne}
-	case op == "rollback" && f["revision"] == "":
-		return &InputError{"revision", "must be previous, a tag or a source commit for a stage", "to list the releases, " + chooseOne}
-	case op != "promote" && f["approve"] != "":
-		return &InputError{"approve", "is for one environment, unless the operation is promote", chooseOne}
-	}
-	return nil
-}
 
 // A selectedStage is the stage that a form names.
 type selectedStage struct {
@@ -63,9 +26,9 @@ type selectedStage struct {
 
 // selectStage resolves the form's environment.
 func (s *step) selectStage() (selectedStage, error) {
-	choice := s.event.Form["environment"]
-	member, _ := remedy.StageMember(choice)
-	stages := stage.ParseSequence(s.gh.Getenv(stagesVariable))
+	choice := s.own.Environment()
+	member, _ := form.StageMember(choice)
+	stages := stage.ParseSequence(s.gh.Getenv(form.StagesVariable))
 	index := stages.IndexOfParallel(member)
 	if index < 0 {
 		return selectedStage{}, errNoStage(choice)
@@ -75,14 +38,14 @@ func (s *step) selectStage() (selectedStage, error) {
 
 // routeStage implements the jobs without credentials. The job start-promotion has the input plan.
 func (s *step) routeStage(ctx context.Context, ops Operations) int {
-	form := s.event.Form
+	f := s.own
 	selected, err := s.selectStage()
 	switch {
 	case err != nil:
 		return s.end(report.RunFailed, err)
-	case form["operation"] == "status":
+	case f.Operation() == form.Status:
 		return s.reportStageStatus(ctx, ops, selected)
-	case !form.promotes():
+	case !f.Operation().Has(form.Promotes):
 		return s.previewStage(ctx, ops, selected)
 	case s.gh.GetInput("plan") == "true":
 		return s.startPromotion(ctx, ops, selected)
@@ -92,7 +55,7 @@ func (s *step) routeStage(ctx context.Context, ops Operations) int {
 
 // deliverMember implements the jobs with credentials. A forge that cannot compute a matrix also starts those that have no work.
 func (s *step) deliverMember(ctx context.Context, ops Operations) int {
-	form, name := s.event.Form, s.gh.GetInput("environment")
+	f, name := s.own, s.gh.GetInput("environment")
 	selected, err := s.selectStage()
 	switch {
 	case err != nil:
@@ -101,8 +64,8 @@ func (s *step) deliverMember(ctx context.Context, ops Operations) int {
 		return s.end(report.RunFailed, report.Explain("this workflow cannot plan the promotion of a stage").
 			Advising("merge the result of `gitopsctr create workflow --force`").Err())
 	case !slices.Contains(selected.members, name):
-		return s.runJob(ctx, ops, Job{Idle: "the run is for the " + form["environment"]}, nil)
-	case form.promotes():
+		return s.runJob(ctx, ops, Job{Idle: "the run is for the " + f.Environment()}, nil)
+	case f.Operation().Has(form.Promotes):
 		return s.promoteMember(ctx, ops, selected, name)
 	}
 	return s.deliverPreviewed(ctx, ops, name)
@@ -111,7 +74,7 @@ func (s *step) deliverMember(ctx context.Context, ops Operations) int {
 // memberStep returns a step that runs the form for one member. It logs as usual, and writes no outputs.
 func (s *step) memberStep(name string) *step {
 	member := &step{process: s.process, event: s.event, log: s.log, isMember: true, gh: s.withVariables(map[string]string{"GITHUB_OUTPUT": ""})}
-	member.event.Form = s.event.Form.narrowedTo(name)
+	member.own = s.own.In(name)
 	return member
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -34,45 +35,45 @@ type memberPlan struct {
 	// Approvals are the codes that the deployment needs. With RequiresCodes, the stage does not start without them.
 	Approvals     []report.ApprovalCode
 	RequiresCodes bool
-	// Form has the entries that repeat the promotion, apart from the environment and the codes.
-	Form form
+	// Entries repeat the promotion, apart from the codes.
+	Entries []form.Entry
 }
 
 // newMemberPlan sums up the step's plan.
 func (s *step) newMemberPlan(requiresCodes bool) memberPlan {
-	name, done := s.event.Form["environment"], s.result.Result
+	name, done := s.own.Environment(), s.result.Result
 	summary := ""
 	if done.Promotion != nil {
 		summary = done.Promotion.Summary
 	}
 	return memberPlan{Environment: name, Idle: done.Idle, Held: done.Run.Result == report.RunHeld,
 		Effects: markdown.EffectsOfPlan(done.Run, summary, s.optionsFor(name)), Approvals: done.Run.Approvals,
-		RequiresCodes: requiresCodes, Form: s.event.Form.pinnedTo(done)}
+		RequiresCodes: requiresCodes, Entries: pinnedTo(s.own, done).Entries()}
 }
 
 // pinnedTo returns the selection of a promotion with the commit that its plan has read, so that its codes stay valid while the source or
 // the branch of a hotfix moves on. A named release leaves out no service, so the source of a plan that does stays unpinned.
-func (f form) pinnedTo(plan Result) form {
-	pinned := form{"unit": f["unit"], "service": f.service(), "from": f["from"], "revision": f["revision"]}
+func pinnedTo(f form.Run, plan Result) form.Run {
+	pinned := f.With(form.Approve, "")
 	if plan.Record == nil || plan.Record.Promotion == nil {
 		return pinned
 	}
 	switch read := plan.Record.Promotion; {
-	case f["revision"] != "":
-		pinned["revision"] = read.SpecificationRevision
-	case !strings.Contains(f["from"], "@") && len(read.LeftOut) == 0:
-		pinned["from"] = read.Source + "@" + read.DesiredRevision
+	case f.Get(form.Revision) != "":
+		return pinned.With(form.Revision, read.SpecificationRevision)
+	case !strings.Contains(f.Get(form.From), "@") && len(read.LeftOut) == 0:
+		return pinned.With(form.From, read.Source+"@"+read.DesiredRevision)
 	}
 	return pinned
 }
 
 // given returns the plan's approvals whose codes a form has.
-func (p memberPlan) given(f form) []report.ApprovalCode {
-	codes := words(f["approve"])
+func (p memberPlan) given(f form.Run) []report.ApprovalCode {
+	codes := f.Words(form.Approve)
 	return slices.DeleteFunc(slices.Clone(p.Approvals), func(a report.ApprovalCode) bool { return !slices.Contains(codes, a.Code) })
 }
 
-func (p memberPlan) lacksCodes(f form) bool { return len(p.given(f)) < len(p.Approvals) }
+func (p memberPlan) lacksCodes(f form.Run) bool { return len(p.given(f)) < len(p.Approvals) }
 
 func codesOf(approvals []report.ApprovalCode) (codes []string) {
 	for _, a := range approvals {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -16,8 +17,8 @@ const rollbackRevision = "rollback-revision"
 // previewStage previews the form's operation for each member, and starts the jobs of those that have work. A member whose rollback
 // cannot be previewed stops no other. Its job starts without a commit and refuses, so that the run does not look complete.
 func (s *step) previewStage(ctx context.Context, ops Operations, selected selectedStage) int {
-	form := s.event.Form
-	if _, err := s.parsePresets(form.deployment(selected.members[0])); err != nil { // a wrong input is reported once
+	f := s.own
+	if _, err := s.parsePresets(deploymentPresets(f, selected.members[0])); err != nil { // a wrong input is reported once
 		return s.end(report.RunFailed, err)
 	}
 	run := s.newStageRun()
@@ -53,8 +54,8 @@ func (s *step) previewStage(ctx context.Context, ops Operations, selected select
 	switch uneven := rollbacks.uneven(); {
 	case ctx.Err() != nil:
 		return s.end(report.RunFailed, ctx.Err())
-	case form["revision"] == release.Previous && len(uneven) > 0 && len(run.Pending) > 0:
-		return s.refuseStage(s.newStageRun(), selected, form.explainUnevenRollback(rollbacks, uneven))
+	case f.Get(form.Revision) == release.Previous && len(uneven) > 0 && len(run.Pending) > 0:
+		return s.refuseStage(s.newStageRun(), selected, explainUnevenRollback(f, rollbacks, uneven))
 	case len(run.Pending) == 0:
 		s.showStage(run, selected)
 		return s.runJob(ctx, ops, Job{Idle: "no environment of the stage has work"}, nil)
@@ -67,8 +68,8 @@ func (s *step) previewStage(ctx context.Context, ops Operations, selected select
 		run.Problems = append(run.Problems, warning.Problem(report.Warning))
 	}
 	s.raise(report.Serial(newSink(s.log)), run.Problems...)
-	if len(commits) > 0 && form["revision"] == release.Previous {
-		run.Problems = append(run.Problems, form.explainPartialRollback(commits, selected.members...).Problem(report.Notice))
+	if len(commits) > 0 && f.Get(form.Revision) == release.Previous {
+		run.Problems = append(run.Problems, explainPartialRollback(f, commits, selected.members...).Problem(report.Notice))
 	}
 	s.showStage(run, selected)
 	outputs := []stepfile.Output{{Name: previewedEffects, Value: effects.String()}, {Name: rollbackRevision, Value: commits.String()}}
@@ -80,23 +81,23 @@ func (s *step) previewStage(ctx context.Context, ops Operations, selected select
 
 // deliverPreviewed runs the form's operation in one member, bound to that member's part of the outputs of route.
 func (s *step) deliverPreviewed(ctx context.Context, ops Operations, name string) int {
-	form := s.event.Form
+	f := s.own
 	effects, commits := parseMemberValues(s.gh.GetInput(previewedEffects)), parseMemberValues(s.gh.GetInput(rollbackRevision))
 	_, hasWork := effects[name]
-	rollsBack, holds := form["operation"] == "rollback", form["operation"] == "hold"
-	s.event.Form = form.narrowedTo(name)
+	rollsBack, holds := f.Operation() == form.Rollback, f.Operation() == form.Hold
+	s.own = f.In(name)
 	switch {
 	case holds: // it is never refused
 	case len(effects) == 0, rollsBack && commits[name] == "":
 		return s.end(report.RunFailed, report.Explain("this job changed nothing, because the first job passed on no preview for `%s`", name).
-			Advising("to preview it alone, %s", s.event.Form.instruction()).Err())
+			Advising("to preview it alone, %s", instruction(s.own)).Err())
 	case !hasWork:
 		return s.runJob(ctx, ops, Job{Idle: "the preview showed no work for " + name}, nil)
 	}
 	s.gh = s.withVariables(map[string]string{"INPUT_PREVIEWED-EFFECTS": effects[name], "INPUT_ROLLBACK-REVISION": commits[name]})
 	code := s.deliver(ctx, ops)
-	if began := s.result != nil; form["revision"] == release.Previous && began && code != exitOK {
-		problem := form.explainPartialRollback(commits, name).Problem(report.Notice)
+	if began := s.result != nil; f.Get(form.Revision) == release.Previous && began && code != exitOK {
+		problem := explainPartialRollback(f, commits, name).Problem(report.Notice)
 		s.topics = append(s.topics, markdown.UnfinishedRollback(name, problem, s.optionsFor(name)))
 	}
 	return code
@@ -126,7 +127,7 @@ func (s *step) reportStageStatus(ctx context.Context, ops Operations, selected s
 }
 
 func (s *step) newStageRun() markdown.StageRun {
-	return markdown.StageRun{Operation: report.Operation(s.operation()), Name: s.event.Form["environment"]}
+	return markdown.StageRun{Operation: report.Operation(s.operation()), Name: s.own.Environment()}
 }
 
 // showStage makes a StageRun the page of the step.

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"io/fs"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
@@ -25,7 +25,7 @@ func (s *step) promotedMembers(ctx context.Context, ops Operations, selected sel
 	if err != nil {
 		return nil, err
 	}
-	from, _, _ := strings.Cut(s.event.Form["from"], "@")
+	from, _, _ := strings.Cut(s.own.Get(form.From), "@")
 	err = askAfter(ctx, ops, job.Requests[0], func(e *engine.Engine) (err error) {
 		promoted, err = e.Stages.Promoted(selected.members, from)
 		return err
@@ -55,20 +55,20 @@ func (s *step) promoteMember(ctx context.Context, ops Operations, selected selec
 	if !slices.Contains(promoted, name) {
 		return s.runJob(ctx, ops, Job{Idle: name + " takes no promotions"}, nil)
 	}
-	choice := s.event.Form["environment"]
-	s.event.Form = s.event.Form.narrowedTo(name)
+	choice := s.own.Environment()
+	s.own = s.own.In(name)
 	if s.gh.GetInput("plan") == "true" {
 		return s.planMember(ctx, ops)
 	}
 	plan, err := readMemberPlan(s.directory(), name)
 	if err != nil {
 		return s.end(report.RunFailed, report.Explain("this job changed nothing, because it lacks the plan for `%s`", name).Quoting(err.Error()).
-			Advising("to plan it again, %s", s.event.Form.instruction()).Err())
+			Advising("to plan it again, %s", instruction(s.own)).Err())
 	}
 	if plan.Idle || plan.Held {
 		return s.runJob(ctx, ops, Job{Idle: "the promotion changes nothing in " + name}, nil)
 	}
-	s.event.Form["approve"] = strings.Join(codesOf(plan.given(s.event.Form)), ",")
+	s.own = s.own.With(form.Approve, strings.Join(codesOf(plan.given(s.own)), ","))
 	code := s.deliver(ctx, ops)
 	if code != exitOK && slices.ContainsFunc(s.previous.Run.Units, report.UnitResult.FailedToApply) {
 		s.offerStageRollback(ctx, ops, choice, slices.DeleteFunc(promoted, func(other string) bool { return other == name }))
@@ -137,8 +137,8 @@ func (s *step) startPromotion(ctx context.Context, ops Operations, selected sele
 
 // startPlanned shows a StageRun whose plans have succeeded, and starts its jobs if it deploys and has all approval codes.
 func (s *step) startPlanned(ctx context.Context, ops Operations, run markdown.StageRun, selected selectedStage, plans []memberPlan) int {
-	deploys := s.event.Form["operation"] == "promote"
-	unapproved := slices.DeleteFunc(slices.Clone(plans), func(p memberPlan) bool { return !p.lacksCodes(s.event.Form) })
+	deploys := s.own.Operation() == form.Promote
+	unapproved := slices.DeleteFunc(slices.Clone(plans), func(p memberPlan) bool { return !p.lacksCodes(s.own) })
 	switch {
 	case len(unapproved) == 0:
 	case deploys && unapproved[0].RequiresCodes:
@@ -163,7 +163,7 @@ func (s *step) planTopics(plans []memberPlan) (topics []markdown.Topic) {
 	var distinct []markdown.PlannedEffects
 	members := map[markdown.PlannedEffects][]string{}
 	for _, plan := range plans {
-		if given := plan.given(s.event.Form); len(given) > 0 {
+		if given := plan.given(s.own); len(given) > 0 {
 			topics = append(topics, markdown.Approvals(plan.Environment, given, s.summaryOptions()))
 		}
 		if members[plan.Effects] == nil {
@@ -185,25 +185,25 @@ func (s *step) askForCodes(plans, unapproved []memberPlan, severity report.Sever
 		names = append(names, plan.Environment)
 	}
 	fact := report.Explain("the promotion needs an approval in %s", report.Names(names))
-	separately, pinned := fact, plans[0].Form
+	separately, pinned := fact, plans[0].Entries
 	for _, plan := range plans {
 		own := codesOf(plan.Approvals)
-		separately = separately.Offering(plan.Form.promotion(plan.Environment, own))
+		separately = separately.Offering(promotionOf(form.New(form.Promote, plan.Environment, plan.Entries...), own))
 		codes = append(codes, own...)
-		if !maps.Equal(plan.Form, plans[0].Form) {
-			pinned = s.event.Form
+		if !slices.Equal(plan.Entries, plans[0].Entries) {
+			pinned = s.own.Entries()
 		}
 	}
 	s.raise(report.Serial(newSink(s.log)), separately.Problem(severity))
 	if !s.optionsFor(names[0]).Workflow.Generated {
 		return separately.Problem(severity)
 	}
-	return fact.Offering(pinned.promotion(s.event.Form["environment"], codes)).Problem(severity)
+	return fact.Offering(promotionOf(form.New(form.Promote, s.own.Environment(), pinned...), codes)).Problem(severity)
 }
 
-// promotion returns the operation that promotes the form's selection to an environment or a stage, with approval codes.
-func (f form) promotion(target string, codes []string) remedy.Remedy {
-	source, release, _ := strings.Cut(f["from"], "@")
-	return remedy.Remedy{Operation: remedy.Promote, Environment: target, Services: words(f.service()), Units: words(f["unit"]),
-		Source: source, Release: release, Hotfix: f["revision"], Converges: true, Approval: strings.Join(codes, ",")}
+// promotionOf returns the operation that promotes the selection of a form, with approval codes.
+func promotionOf(f form.Run, codes []string) remedy.Remedy {
+	source, release, _ := strings.Cut(f.Get(form.From), "@")
+	return remedy.Remedy{Operation: remedy.Promote, Environment: f.Environment(), Services: words(f.Service()), Units: f.Words(form.Unit),
+		Source: source, Release: release, Hotfix: f.Get(form.Revision), Converges: true, Approval: strings.Join(codes, ",")}
 }

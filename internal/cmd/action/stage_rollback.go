@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
@@ -90,7 +91,7 @@ func (r stageRollback) newest(units []string) stageRollback {
 
 // explainUnevenRollback refuses the rollback of a stage. It says what each member runs, and offers the rollback of those with the newest
 // release.
-func (f form) explainUnevenRollback(r stageRollback, uneven []string) *report.Explanation {
+func explainUnevenRollback(f form.Run, r stageRollback, uneven []string) *report.Explanation {
 	const described = 3
 	e := report.Explain("nothing was changed, because the environments would return to different releases of %s", report.Names(uneven))
 	for _, unit := range uneven[:min(len(uneven), described)] {
@@ -101,7 +102,7 @@ func (f form) explainUnevenRollback(r stageRollback, uneven []string) *report.Ex
 		}
 	}
 	for _, m := range r.newest(uneven) {
-		e = e.Offering(f.rollbackOf(m.name, m.Target))
+		e = e.Offering(rollbackOf(f, m.name, m.Target))
 	}
 	return e.Advising("to give all of them one release, enter its tag or commit in `revision`")
 }
@@ -118,20 +119,20 @@ func describeStep(member string, s report.ReleaseStep) string {
 }
 
 // explainPartialRollback offers to finish the rollback of a stage in each of some members, at the commit that its preview showed.
-func (f form) explainPartialRollback(commits memberValues, members ...string) *report.Explanation {
+func explainPartialRollback(f form.Run, commits memberValues, members ...string) *report.Explanation {
 	e := report.Explain("finish an incomplete rollback in each remaining environment, because `previous` then means another release in the others")
 	for _, name := range members {
 		if commit := commits[name]; commit != "" {
-			e = e.Offering(f.rollbackOf(name, commit))
+			e = e.Offering(rollbackOf(f, name, commit))
 		}
 	}
 	return e
 }
 
 // rollbackOf returns the form's rollback for one member and one of its desired commits.
-func (f form) rollbackOf(member, commit string) remedy.Remedy {
-	return remedy.Remedy{Operation: remedy.Rollback, Environment: member, Services: words(f.service()), Units: words(f["unit"]),
-		Revision: commit, Reason: f["reason"], Converges: true}
+func rollbackOf(f form.Run, member, commit string) remedy.Remedy {
+	return remedy.Remedy{Operation: remedy.Rollback, Environment: member, Services: words(f.Service()), Units: f.Words(form.Unit),
+		Revision: commit, Reason: f.Get(form.Reason), Converges: true}
 }
 
 // offerStageRollback adds to the page of a member whose promotion has failed that the others get the same release. If the page offers the
@@ -140,7 +141,7 @@ func (s *step) offerStageRollback(ctx context.Context, ops Operations, choice st
 	if len(others) == 0 {
 		return
 	}
-	name, own := s.event.Form["environment"], s.previous.Run.Next
+	name, own := s.own.Environment(), s.previous.Run.Next
 	options := s.optionsFor(name)
 	e := report.Explain("the same release was promoted to the whole stage, so %s may run it now", report.Names(others))
 	if own != nil && own.Operation == remedy.Rollback && options.Workflow.Generated { // no command takes a stage

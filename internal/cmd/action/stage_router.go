@@ -10,20 +10,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // newRouter returns the router of the step's run. Operations other than converge, and a step that chooses its commit, have no limits.
 func (s *step) newRouter(ops Operations) stage.Router {
-	router := stage.Router{Stages: stage.ParseSequence(s.gh.Getenv(stagesVariable)), Commit: s.event.SHA, Log: s.note,
-		Unattended: len(s.event.Form) == 0, Found: s.keepUnfinished,
+	router := stage.Router{Stages: stage.ParseSequence(s.gh.Getenv(form.StagesVariable)), Commit: s.event.SHA, Log: s.note,
+		Unattended: s.own.IsZero(), Found: s.keepUnfinished,
 		Open: func(ctx context.Context, environment string, use func(stage.Session) error) error {
 			return s.openSession(ctx, ops, environment, use)
 		}}
 	branch, onBranch := strings.CutPrefix(s.event.Ref, "refs/heads/")
 	choosesCommit := s.gh.GetInput("source-revision") != "" || s.gh.GetInput("allow-older-source") == "true"
-	if onBranch && !choosesCommit && s.event.Form.deploysCommit() {
+	if onBranch && !choosesCommit && s.own.DeploysCommit() {
 		router.Branch = branch
 	}
 	return router
@@ -31,7 +32,7 @@ func (s *step) newRouter(ops Operations) stage.Router {
 
 // openSession opens the engine for the run's converge of an environment, and calls use in place of that converge. It reports nothing.
 func (s *step) openSession(ctx context.Context, ops Operations, environment string, use func(stage.Session) error) error {
-	job, err := s.parsePresets(s.event.Form.deployment(environment))
+	job, err := s.parsePresets(deploymentPresets(s.own, environment))
 	if err != nil {
 		return err
 	}
@@ -40,7 +41,7 @@ func (s *step) openSession(ctx context.Context, ops Operations, environment stri
 		if !converges {
 			continue
 		}
-		call.Request.IdentifiesEffects = !s.event.Form.followsStages()
+		call.Request.IdentifiesEffects = !s.own.FollowsStages()
 		req.Queued = QueuedRun{}
 		deployment := req
 		req.Call = readCall(func(e *engine.Engine) error {
@@ -138,10 +139,10 @@ func (s *step) stopStages(environment string, e *report.Explanation) {
 
 // previewConverge shows the approvers of a manual converge its Units, and marks those that bypass an earlier stage.
 func (s *step) previewConverge(ctx context.Context, router stage.Router) (stage.Work, error) {
-	name := s.event.Form["environment"]
+	name := s.own.Environment()
 	own := router.Stages.Index(name)
 	limits, err := router.Limits(ctx, name, s.bindingStages(router, own, name))
-	if err != nil && s.event.Form["approve"] != "" {
+	if err != nil && s.own.Get(form.Approve) != "" {
 		return stage.Work{}, err
 	}
 	s.warnOf(err, "the summary does not compare "+name+" with the source branch")
@@ -164,7 +165,7 @@ func (s *step) previewConverge(ctx context.Context, router stage.Router) (stage.
 
 // bindingStages returns the environments that limit the job of an environment in the stage with the index own.
 func (s *step) bindingStages(router stage.Router, own int, environment string) []string {
-	if form := s.event.Form; !form.followsStages() && form["approve"] == "" { // it bypasses the earlier stages on purpose
+	if f := s.own; !f.FollowsStages() && f.Get(form.Approve) == "" { // it bypasses the earlier stages on purpose
 		return nil
 	}
 	return router.Stages.Before(own, environment)
@@ -215,7 +216,7 @@ func (s *step) optionsFor(environment string) markdown.Options {
 
 // startSelected starts the job of the form's environment.
 func (s *step) startSelected(ctx context.Context, ops Operations, stages stage.Sequence) int {
-	environment := s.event.Form["environment"]
+	environment := s.own.Environment()
 	if index := stages.Index(environment); index >= 0 {
 		s.announceApprovals(ctx, ops, environment)
 		return s.start(index, []string{environment})

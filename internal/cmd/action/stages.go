@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -20,29 +21,23 @@ import (
 // number, which starts that stage's job. A job that fails, is replaced in its queue or leaves work undone does not set the output, so no
 // later stage starts. A stage.Router makes these decisions, and this package reports them.
 
-// stagesVariable lists the stages, separated by spaces, and the environments of each, separated by commas.
-const stagesVariable = "GITOPSCTR_STAGES"
-
-// omittedVariable lists the environments that the team has left out of the stages.
-const omittedVariable = "GITOPSCTR_OMITTED"
-
 // route implements the first job of the generated workflow. It checks a manual run before anyone is asked to approve it, and
 // starts the first stage.
 func (s *step) route(ctx context.Context, ops Operations) int {
-	form := s.event.Form
+	f := s.own
 	router := s.newRouter(ops)
 	if err := s.checkRoute(router.Stages); err != nil {
 		return s.end(report.RunFailed, err)
 	}
-	if form.followsStages() {
+	if f.FollowsStages() {
 		s.warnOfNewEnvironments(ctx, router)
 		return s.startNextStage(ctx, ops, router, 0)
 	}
-	if form.namesStage() {
+	if f.NamesStage() {
 		return s.routeStage(ctx, ops)
 	}
 	// A status ends in this job, and a promotion continues in the job plan-promotion. All other operations start the environment's job.
-	if form["operation"] == "status" || form.promotes() {
+	if f.Operation() == form.Status || f.Operation().Has(form.Promotes) {
 		return s.runDry(ctx, ops)
 	}
 	shown, code := s.previewForm(ctx, ops, router)
@@ -57,8 +52,8 @@ func (s *step) route(ctx context.Context, ops Operations) int {
 
 // previewForm shows the approvers of the form's environment what its job would do. It returns that preview and an exit code.
 func (s *step) previewForm(ctx context.Context, ops Operations, router stage.Router) (shown preview, code int) {
-	form := s.event.Form
-	job, err := s.parsePresets(form.deployment(form["environment"])) // report wrong inputs now, before the approval
+	f := s.own
+	job, err := s.parsePresets(deploymentPresets(f, f.Environment())) // report wrong inputs now, before the approval
 	if err != nil {
 		return preview{}, s.end(report.RunFailed, err)
 	}
@@ -71,9 +66,9 @@ func (s *step) previewForm(ctx context.Context, ops Operations, router stage.Rou
 	if code := s.runDry(ctx, ops); code != exitOK {
 		return preview{}, code
 	}
-	if !form.deploysCommit() {
+	if !f.DeploysCommit() {
 		shown = shown.with(s.previous, nil)
-		mayBeIdle := form["operation"] == string(params.LiftHold) || (s.previous.Rollback != nil && !s.previous.Rollback.Publishes)
+		mayBeIdle := f.Operation() == form.LiftHold || (s.previous.Rollback != nil && !s.previous.Rollback.Publishes)
 		shown.idle = mayBeIdle && shown.err == nil && len(shown.ids) == 0
 		return shown, exitOK
 	}
@@ -86,11 +81,11 @@ func (s *step) previewForm(ctx context.Context, ops Operations, router stage.Rou
 
 // warnOfNewEnvironments warns about each environment that the workflow neither deploys nor omits.
 func (s *step) warnOfNewEnvironments(ctx context.Context, router stage.Router) {
-	names, err := router.Unlisted(ctx, stage.ParseSequence(s.gh.Getenv(omittedVariable)))
+	names, err := router.Unlisted(ctx, stage.ParseSequence(s.gh.Getenv(form.OmittedVariable)))
 	s.warnOf(err, "cannot look for new environments")
 	for _, name := range names {
 		s.warn("this workflow does not deploy the environment "+name,
-			"run gitopsctr create workflow --force, or list it in the workflow's variable "+omittedVariable)
+			"run gitopsctr create workflow --force, or list it in the workflow's variable "+form.OmittedVariable)
 	}
 }
 
@@ -101,20 +96,21 @@ func (s *step) checkRoute(stages stage.Sequence) error {
 		return fmt.Errorf("the run is for %s, but only %s is deployed; start it on that branch", s.event.Ref, branch)
 	}
 	if len(stages) == 0 {
-		return errors.New(stagesVariable + " is not set; run gitopsctr create workflow --force")
+		return errors.New(form.StagesVariable + " is not set; run gitopsctr create workflow --force")
 	}
-	return cmp.Or(s.event.Form.checkStage(), s.event.Form.check(s.formDefinition()))
+	return checkForm(s.own, s.formDefinition())
 }
 
 // deliver implements the jobs that have credentials. It plans a promotion, or deploys one environment of a stage.
 func (s *step) deliver(ctx context.Context, ops Operations) int {
-	form := s.event.Form
-	if form.namesStage() {
+	f := s.own
+	if f.NamesStage() {
 		return s.deliverMember(ctx, ops)
 	}
 	router := s.newRouter(ops)
 	environment := s.gh.GetInput("environment")
-	if err := form.pinRollback(s.gh.GetInput(rollbackRevision)); err != nil {
+	var err error
+	if s.own, err = pinRollback(f, s.gh.GetInput(rollbackRevision)); err != nil {
 		return s.end(report.RunFailed, err)
 	}
 	if s.gh.GetInput("plan") == "true" {
@@ -124,15 +120,15 @@ func (s *step) deliver(ctx context.Context, ops Operations) int {
 	switch {
 	case own < 0:
 		return s.end(report.RunFailed, errNoStage(environment))
-	case !form.followsStages() && form["environment"] != environment: // Gitea starts all jobs of a matrix
-		return s.runJob(ctx, ops, Job{Idle: "the run is for " + form["environment"]}, nil)
+	case !f.FollowsStages() && f.Environment() != environment: // Gitea starts all jobs of a matrix
+		return s.runJob(ctx, ops, Job{Idle: "the run is for " + f.Environment()}, nil)
 	}
 	return s.deliverStage(ctx, ops, router, own, environment)
 }
 
 // deliverStage deploys one environment of the stage with the index own, and starts the next stage if its own has no work left.
 func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Router, own int, environment string) int {
-	form := s.event.Form
+	f := s.own
 	limits, err := router.Limits(ctx, environment, s.bindingStages(router, own, environment))
 	if err != nil {
 		return s.end(report.RunFailed, err)
@@ -144,7 +140,7 @@ func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Ro
 		return s.end(report.RunFailed, err)
 	}
 	code := s.deploy(ctx, ops, environment, limits)
-	if !form.followsStages() || own == len(router.Stages)-1 {
+	if !f.FollowsStages() || own == len(router.Stages)-1 {
 		return code
 	}
 	if code != exitOK {
@@ -168,11 +164,11 @@ func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Ro
 
 // deploy runs the form's operation in an environment.
 func (s *step) deploy(ctx context.Context, ops Operations, name string, limits stage.Limits) int {
-	job, err := s.parsePresets(s.event.Form.deployment(name))
+	job, err := s.parsePresets(deploymentPresets(s.own, name))
 	for i := range job.Requests {
 		req := &job.Requests[i]
 		req.FixedProducers = limits.Producers
-		req.FailOn.ExceptHeld = limits.Independent && s.event.Form.followsStages()
+		req.FailOn.ExceptHeld = limits.Independent && s.own.FollowsStages()
 		if call, converges := req.Call.(*engineCall[converge.Request]); converges {
 			limits.Restrict(call.Request)
 		}
@@ -188,7 +184,7 @@ func (s *step) deploy(ctx context.Context, ops Operations, name string, limits s
 // decline ends the job with the result stale.
 func (s *step) decline(name string, findings []stage.Finding) int {
 	problem := report.Explain("commit `%s` was not deployed", report.Abbreviate(s.event.SHA)).Quoting(stage.Describe(findings)).
-		Advising("the run of a newer commit deploys the changes that remain; to start one, run the workflow with `converge` for `%s`", allStages).
+		Advising("the run of a newer commit deploys the changes that remain; to start one, run the workflow with `converge` for `%s`", form.AllStages).
 		Problem(report.Error)
 	s.raise(report.Serial(newSink(s.log)), problem)
 	s.topics = append(s.topics, markdown.Declined(name, problem, s.optionsFor(name)))
@@ -196,7 +192,7 @@ func (s *step) decline(name string, findings []stage.Finding) int {
 }
 
 func errNoStage(environment string) error {
-	return &InputError{"environment", fmt.Sprintf("is %q, which is not in %s", environment, stagesVariable), "run gitopsctr create workflow --force"}
+	return &InputError{"environment", fmt.Sprintf("is %q, which is not in %s", environment, form.StagesVariable), "run gitopsctr create workflow --force"}
 }
 
 // parsePresets parses the presets into one Job, and makes two more outcomes fail its requests. One is a stale commit, which means that a
@@ -211,7 +207,7 @@ func (s *step) parsePresets(presets []preset) (all Job, err error) {
 			req.SourceBranchNamed = true // the job route names it, and stops a run on any other branch
 			req.FailOn.Stale = true
 			req.FailOn.ExceptLeftOut = true
-			req.FailOn.Idle = !s.event.Form.followsStages() && req.Operation != params.Status
+			req.FailOn.Idle = !s.own.FollowsStages() && req.Operation != params.Status
 			all.Requests = append(all.Requests, req)
 		}
 		all.Idle = job.Idle

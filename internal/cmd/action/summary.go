@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
@@ -125,7 +126,7 @@ func (s *step) failureTopic(err error) markdown.Topic {
 	}
 	environment := s.gh.GetInput("environment")
 	if s.usesForm() {
-		environment = s.event.Form["environment"]
+		environment = s.own.Environment()
 	}
 	return markdown.Failure(report.Operation(s.operation()), environment, s.problemsOf(err), s.optionsFor(environment))
 }
@@ -133,7 +134,7 @@ func (s *step) failureTopic(err error) markdown.Topic {
 // operation returns the name by which the user knows the step's operation.
 func (s *step) operation() string {
 	if s.inWorkflow() {
-		return cmp.Or(s.event.Form["operation"], string(params.Converge))
+		return string(cmp.Or(s.own.Operation(), form.Converge))
 	}
 	return cmp.Or(s.gh.GetInput("operation"), "the step")
 }

@@ -3,19 +3,15 @@ package stage
 import (
 	"fmt"
 	"slices"
-	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/form"
 )
 
 // A Sequence holds the environments of each stage, in the order of deployment.
 type Sequence [][]string
 
-// ParseSequence parses stages that are separated by spaces, with their environments separated by commas.
-func ParseSequence(text string) (s Sequence) {
-	for stage := range strings.FieldsSeq(text) {
-		s = append(s, strings.Split(stage, ","))
-	}
-	return s
-}
+// ParseSequence parses the value of form.StagesVariable.
+func ParseSequence(text string) Sequence { return form.ParseStages(text) }
 
 // Index returns the first stage of an environment, or -1.
 func (s Sequence) Index(environment string) int {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -21,11 +22,11 @@ const (
 func (o Options) advising(s phrase.Style) phrase.Style {
 	s.Usable = o.usable
 	s.Run = func(r remedy.Remedy) string {
-		form, command := r.Form(), "run "+s.Code(shorten(r.Command(), limitFor(r)))
+		run, command := r.Form(), "run "+s.Code(shorten(r.Command(), limitFor(r)))
 		switch {
-		case form == nil || !o.Workflow.Generated || !o.Workflow.Form.Serves(r.Environment):
+		case run.IsZero() || !o.Workflow.Generated || !o.Workflow.Form.Serves(r.Environment):
 			return command
-		case o.Workflow.Form.Lacks(form[0].Value):
+		case o.Workflow.Form.Lacks(run.Operation()):
 			return command + ", or merge the result of " + s.Code("gitopsctr create workflow --force") + ", which adds the missing entry, and " + o.inForm(s, r)
 		}
 		return o.inForm(s, r)
@@ -35,19 +36,19 @@ func (o Options) advising(s phrase.Style) phrase.Style {
 
 // inForm words a remedy that has entries of the form.
 func (o Options) inForm(s phrase.Style, r remedy.Remedy) string {
-	return o.starting(s, &ManualRun{r.Environment, r.Form()}, limitFor(r))
+	return o.starting(s, r.Form(), limitFor(r))
 }
 
 // starting words the start of a manual run. limit is the size of a value in bytes.
-func (o Options) starting(s phrase.Style, run *ManualRun, limit int) string {
-	return link("run the workflow", o.Workflow.URL) + " for " + s.Code(shorten(run.Environment, 100)) + " with " +
-		wording.All(o.formEntries(s, run.Entries, limit))
+func (o Options) starting(s phrase.Style, run form.Run, limit int) string {
+	return link("run the workflow", o.Workflow.URL) + " for " + s.Code(shorten(run.Environment(), 100)) + " with " +
+		wording.All(o.formEntries(s, run, limit))
 }
 
 // repetition words the step that follows the removal of a hold or a lock. A manual run keeps all its entries, because the same operation
 // without them would release something else.
 func (o Options) repetition() string {
-	if o.Workflow.Run == nil {
+	if o.Workflow.Run.IsZero() {
 		return "run the job again"
 	}
 	return "repeat this run: " + o.starting(prose, o.Workflow.Run, longestApproval)
@@ -60,19 +61,19 @@ func limitFor(r remedy.Remedy) int {
 	return longestArgument
 }
 
-// formEntries words some entries with the names that the workflow's form has. limit is the size of a value in bytes.
-func (o Options) formEntries(s phrase.Style, form []remedy.Entry, limit int) (entries []string) {
-	for _, e := range form {
+// formEntries words the operation and the entries of a run, with the names that the workflow's form has. limit is the size of a value in bytes.
+func (o Options) formEntries(s phrase.Style, run form.Run, limit int) []string {
+	entries := []string{operationEntry(s.Code(shorten(string(run.Operation()), limit)))}
+	for _, e := range run.Entries() {
 		entries = append(entries, formEntry(o.Workflow.Form.Field(e.Field), s.Code(shorten(e.Value, limit))))
 	}
 	return entries
 }
 
-func formEntry(field, value string) string {
-	if field == "operation" {
-		return "the operation " + value
-	}
-	return codeSpan(field) + " set to " + value
+func operationEntry(name string) string { return "the operation " + name }
+
+func formEntry(field form.Field, value string) string {
+	return codeSpan(string(field)) + " set to " + value
 }
 
 // remedyStep renders a remedy as a sentence.
@@ -105,7 +106,7 @@ func (o Options) belowFact(p report.Problem) (text string) {
 		text += "\n  - " + wording.Capitalize(o.advising(prose).Remedy(r))
 	}
 	hasStoppedRun := p.Severity != report.Notice && slices.ContainsFunc(e.Remedies, remedy.Remedy.Unblocks)
-	if hasStoppedRun && o.Workflow.Run.deploys() {
+	if hasStoppedRun && o.Workflow.Run.Operation().Has(form.Deploys) {
 		text += "\n  - Then " + o.repetition()
 	}
 	for _, advice := range e.Advice {

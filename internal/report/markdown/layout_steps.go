@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -332,18 +333,18 @@ func (l layout) approvingRun() string {
 func (l layout) approvingEntries() []string {
 	operation := func(inForm, inAction report.Operation) string {
 		if l.Workflow.Generated {
-			return formEntry("operation", codeSpan(string(inForm)))
+			return operationEntry(codeSpan(string(inForm)))
 		}
-		return formEntry("operation", codeSpan(string(inAction)))
+		return operationEntry(codeSpan(string(inAction)))
 	}
 	awaitsDeletion := func(u report.UnitResult) bool { return u.NeededApproval != "" && u.DeleteWith != nil }
 	switch {
-	case l.Workflow.Run.is("replace-resource", "rebuild-without-state"): // no other operation would make the same plan
-		return l.formEntries(prose, l.Workflow.Run.without("approve").Entries, longestArgument)
+	case slices.Contains([]form.Operation{form.ReplaceResource, form.RebuildWithoutState}, l.Workflow.Run.Operation()): // no other operation would make the same plan
+		return l.formEntries(prose, l.Workflow.Run.With(form.Approve, ""), longestArgument)
 	case l.run.Operation == report.OpReconcile:
 		entries := []string{operation(report.OpReapply, report.OpReconcile)}
 		if blocked := report.Named(l.run, report.Blocked); len(blocked) == 1 {
-			entries = append(entries, formEntry("unit", codeSpan(blocked[0])))
+			entries = append(entries, formEntry(form.Unit, codeSpan(blocked[0])))
 		}
 		return entries
 	case l.groups.Subject != phrase.Plan:

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -50,11 +50,11 @@ type Workflow struct {
 	Name, URL string
 	// Generated reports that it is the generated workflow and deploys the environment. Form is then its form.
 	Generated bool
-	Form      remedy.Form
+	Form      form.Definition
 	// DiscardsState reports that it does not upload an unsaved state, because the repository is public.
 	DiscardsState bool
-	// Run is the manual run that the page belongs to, or nil.
-	Run *ManualRun
+	// Run is the manual run that the page belongs to. It is zero for other events.
+	Run form.Run
 }
 
 // Comment renders a run for a pull request. External text is escaped and cannot mention users. The result fits the limit, lists the

@@ -1,9 +1,11 @@
 package markdown
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -71,19 +73,15 @@ func rollbackEffects(p report.RollbackPreview, converge *report.Effects) (effect
 }
 
 // rollbackToPrevious completes the entries of a rollback without a revision.
-func rollbackToPrevious(run *ManualRun) *ManualRun {
-	run = run.with("revision", "previous")
-	if run.has("reason") {
-		return run
-	}
-	return run.with("reason", "faulty release")
+func rollbackToPrevious(run form.Run) form.Run {
+	return run.With(form.Revision, "previous").With(form.Reason, cmp.Or(run.Get(form.Reason), "faulty release"))
 }
 
 // RollbackTargets renders the choices of a rollback without a revision. input is the input that takes one of them.
 func RollbackTargets(environment, input string, targets []report.ReleaseRow, o Options) Topic {
 	title := "Rollback of " + codeSpan(environment) + " needs a revision"
 	head := "\nNothing was changed. Run the rollback again with one of these revisions as " + codeSpan(input) + ".\n"
-	if o.Workflow.Run != nil {
+	if !o.Workflow.Run.IsZero() {
 		head = "\nNothing was changed. To restore the previous release, " + o.starting(prose, rollbackToPrevious(o.Workflow.Run), longestArgument) +
 			".\nFor another release, enter one of these revisions instead.\n"
 	}

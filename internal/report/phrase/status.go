@@ -48,7 +48,7 @@ const longestStep = 2000
 func (s Style) NextStep(e report.EnvironmentStatus) string {
 	next := e.NextWith(stepRemarks)
 	command, remark := s.Code(clip(next.Command, longestStep)), s.Marked(clip(next.Remark, longestStep))
-	if r := next.Remedy; s.Run != nil && r != nil && r.Form() != nil {
+	if r := next.Remedy; s.Run != nil && r != nil && !r.Form().IsZero() {
 		command = s.RunDespiteRisk(*r)
 	}
 	if command == "" || remark == "" {

@@ -1,0 +1,82 @@
+package action
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/form"
+)
+
+// checkForm refuses a form that lacks a field, or has one that its operation would ignore.
+func checkForm(f form.Run, definition form.Definition) error {
+	if f.IsZero() {
+		return nil
+	}
+	return cmp.Or(checkStageEntries(f), checkChoices(f), checkNeededFields(f, definition), checkUnusedFields(f))
+}
+
+// checkStageEntries refuses the entries that a stage does not take. It accepts the form of any other run.
+func checkStageEntries(f form.Run) error {
+	const chooseOne = "choose one environment"
+	switch op := f.Operation(); {
+	case !f.NamesStage():
+	case !op.Has(form.TakesStage):
+		return &InputError{"environment", "is a stage, which takes only " + wording.All(form.Having(form.TakesStage)), chooseOne}
+	case op == form.Rollback && f.Get(form.Revision) == "":
+		return fieldError(form.Revision, "must be previous, a tag or a source commit for a stage", "to list the releases, "+chooseOne)
+	case op != form.Promote && f.Get(form.Approve) != "":
+		return fieldError(form.Approve, "is for one environment, unless the operation is promote", chooseOne)
+	}
+	return nil
+}
+
+// checkChoices checks the operation and the environment.
+func checkChoices(f form.Run) error {
+	op := f.Operation()
+	if _, known := op.Row(); !known {
+		return &InputError{"operation", fmt.Sprintf("is %q", op), "use " + wording.Either(slices.Sorted(slices.Values(form.All())))}
+	}
+	if f.Environment() == "" || (f.Environment() == form.AllStages && !op.Has(form.TakesAllStages)) {
+		return &InputError{"environment", "must name one environment for the operation " + string(op), "choose an environment"}
+	}
+	return nil
+}
+
+func checkNeededFields(f form.Run, definition form.Definition) error {
+	row, _ := f.Operation().Row()
+	if service := f.Get(form.Service); service != "" && service != f.Service() {
+		return fieldError(form.EarlierService, fmt.Sprintf("is %q, but the field service is %q", f.Service(), service), "enter the service in only one of them")
+	}
+	if namesOne := (f.Get(form.Unit) == "") != (f.Service() == ""); row.Subject != "" && !namesOne {
+		return fieldError(form.Unit, fmt.Sprintf("or %s must name %s", definition.Field(form.Service), row.Subject), "set exactly one of them")
+	}
+	for _, field := range row.Required {
+		if f.Get(field) == "" {
+			return fieldError(field, "is required by the operation "+string(row.Operation), "set it")
+		}
+	}
+	if row.Operation.Has(form.RunsOneUnit) && len(f.Words(form.Unit)) > 1 {
+		return fieldError(form.Unit, fmt.Sprintf("names more than one Unit, and %s runs one", row.Operation), "start a run for each")
+	}
+	return nil
+}
+
+func checkUnusedFields(f form.Run) error {
+	unused := fmt.Sprintf("is not used by the operation %s on %s", f.Operation(), f.Environment())
+	for _, e := range f.Entries() {
+		switch {
+		case e.Field == form.Reason:
+		case !f.Operation().Uses(e.Field):
+			return fieldError(e.Field, unused, "leave it empty")
+		case f.Environment() == form.AllStages:
+			return fieldError(e.Field, unused, "choose an environment, or leave it empty")
+		}
+	}
+	return nil
+}
+
+func fieldError(field form.Field, problem, fix string) error {
+	return &InputError{string(field), problem, fix}
+}

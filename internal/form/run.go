@@ -1,0 +1,109 @@
+package form
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// A Field is a text field of the form. The operation and the environment are none.
+type Field string
+
+// The fields. EarlierService is the name that Service has in the workflows of earlier releases. An update keeps it.
+const (
+	Unit           Field = "unit"
+	EarlierService Field = "stack"
+	Service        Field = "service"
+	From           Field = "from"
+	Revision       Field = "revision"
+	Reason         Field = "reason"
+	Approve        Field = "approve"
+	ID             Field = "id"
+)
+
+// Fields returns all fields, in the order of the form.
+func Fields() []Field {
+	return []Field{Unit, EarlierService, Service, From, Revision, Reason, Approve, ID}
+}
+
+// An Entry is a field and its value.
+type Entry struct {
+	Field Field
+	Value string
+}
+
+// List returns the entry with some names.
+func List(f Field, names []string) Entry { return Entry{f, strings.Join(names, ",")} }
+
+// A Run has the entries of one manual run. It is immutable: its methods return changed copies. The zero value stands for an event without
+// a form, such as a push.
+type Run struct {
+	operation   Operation
+	environment string
+	// entries have a value each. They are nil only in the zero Run.
+	entries []Entry
+}
+
+// New returns a Run with those of the entries that have a value. The environment may also be a stage or AllStages.
+func New(op Operation, environment string, entries ...Entry) Run {
+	filled := slices.DeleteFunc(append([]Entry{}, entries...), func(e Entry) bool { return e.Value == "" })
+	return Run{op, environment, filled}
+}
+
+// IsZero reports whether there is no form.
+func (r Run) IsZero() bool { return r.entries == nil }
+
+// Operation returns the chosen operation, which may be unknown.
+func (r Run) Operation() Operation { return r.operation }
+
+// Environment returns the chosen environment, a stage or AllStages.
+func (r Run) Environment() string { return r.environment }
+
+// Entries returns the fields that have a value.
+func (r Run) Entries() []Entry { return slices.Clone(r.entries) }
+
+// Get returns the value of a field, or "".
+func (r Run) Get(f Field) string {
+	if i := r.index(f); i >= 0 {
+		return r.entries[i].Value
+	}
+	return ""
+}
+
+// Words returns the values in a field that takes a list. Commas and spaces separate them.
+func (r Run) Words(f Field) []string { return strings.Fields(strings.ReplaceAll(r.Get(f), ",", " ")) }
+
+// Service returns the value of the field that selects services, under either of its names.
+func (r Run) Service() string { return cmp.Or(r.Get(EarlierService), r.Get(Service)) }
+
+// With returns the run with another value of a field. An empty value removes the entry.
+func (r Run) With(f Field, value string) Run {
+	entries := r.Entries()
+	if i := r.index(f); i >= 0 {
+		entries[i].Value = value
+	} else {
+		entries = append(entries, Entry{f, value})
+	}
+	return New(r.operation, r.environment, entries...)
+}
+
+// In returns the run for another environment or stage.
+func (r Run) In(environment string) Run { return New(r.operation, environment, r.entries...) }
+
+func (r Run) index(f Field) int {
+	return slices.IndexFunc(r.entries, func(e Entry) bool { return e.Field == f })
+}
+
+// FollowsStages reports whether the run deploys all stages in order, as a push does.
+func (r Run) FollowsStages() bool {
+	return r.IsZero() || (r.operation == Converge && r.environment == AllStages)
+}
+
+// DeploysCommit reports whether the run applies the documents of its commit.
+func (r Run) DeploysCommit() bool { return r.IsZero() || r.operation == Converge }
+
+// NamesStage reports whether the run selects all environments of one stage.
+func (r Run) NamesStage() bool {
+	_, isStage := StageMember(r.environment)
+	return isStage
+}
