@@ -39,10 +39,10 @@ func (s *step) explainCodes(ctx context.Context, ops Operations, name string, co
 	}
 	req := job.Requests[0]
 	req.Queued = QueuedRun{}
-	req.Call = readCall(func(e *engine.Engine) (err error) {
+	req.Call = readCall{ask: func(e *engine.Engine) (err error) {
 		approvals, err = e.Stages.ExplainCodes(ctx, environment.Target{Environment: name}, codes)
 		return err
-	})
+	}}
 	_, err = ops.Run(ctx, req, report.Serial())
 	return approvals, err
 }

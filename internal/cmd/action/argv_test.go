@@ -11,10 +11,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
-	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
-	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 )
 
 // argv renders a Request in the format of the vectors in f-promotion/action-argv.txt.
@@ -49,18 +45,18 @@ func argv(r Request) string {
 		}
 		args[2] = "resolve-desired"
 		add("--desired-ref", ref)
-	case *engineCall[apply.Request]:
+	case *applyCall:
 		documents(*c.Request)
-	case *engineCall[converge.Request]:
+	case *convergeCall:
 		documents(c.Request.ApplyRequest, c.Request.Units...)
-	case *engineCall[reconcile.Request]:
+	case *reconcileCall:
 		add("--environment", c.Request.Environment)
 		add("--unit", c.Request.Unit)
 		add("--desired-revision", c.Request.DesiredRevision)
 		add("--report", c.Request.ReportDir)
 		on("--plan", c.Request.Plan)
 		on("--reapply", c.Request.Reapply)
-	case *engineCall[promote.Request]:
+	case *promoteCall:
 		add("--from-environment", c.Request.From)
 		add("--to-environment", c.Request.To)
 		add("--specification-revision", c.Request.SpecificationRevision)
@@ -69,7 +65,7 @@ func argv(r Request) string {
 		add("--source-desired-revision", c.Request.SourceDesiredRevision)
 		add("--candidate-ref", c.Request.CandidateRef)
 		on("--dry", c.Request.Dry)
-	case *engineCall[rollback.Request]:
+	case *rollbackCall:
 		add("--environment", c.Request.Environment)
 		add("--to-desired-revision", c.Request.ToDesiredRevision)
 		add("--reason", c.Request.Reason)

@@ -3,14 +3,13 @@ package action
 import (
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 )
 
 // limitTo limits a converge to the Units that the preceding promotion or rollback affects, and to those that the operator has approved.
 // It also passes on the mandate, the restored Units and the promoted commit. It does nothing after any other operation.
 func (r Request) limitTo(previous operation.Outcome) {
-	c, isConverge := r.Call.(*engineCall[converge.Request])
+	c, isConverge := r.Call.(*convergeCall)
 	if !isConverge || previous.Deployment == nil {
 		return
 	}

@@ -7,12 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
-	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
-	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -20,7 +15,7 @@ import (
 // previewEffects shows the approvers an operation that has no input for a dry run; previewPresets has the others. A failure is only a
 // warning, because the environment's job has more access, and these operations are needed during incidents.
 func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) (Result, error) {
-	if !makeDry(req.Call) {
+	if !req.Call.makeDry() {
 		return Result{}, nil
 	}
 	req.Review.Approvals = nil
@@ -45,30 +40,13 @@ func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) 
 // isMisentered reports whether an error is about an entry of the form, which more access would not cure.
 func isMisentered(err error) bool { return errors.As(err, new(*InputError)) }
 
-// makeDry turns the call of such an operation into its dry run. It returns false for any other call.
-func makeDry(c Call) bool {
-	switch call := c.(type) {
-	case *engineCall[hold.Request]:
-		call.Request.Dry = true
-	case *engineCall[reconcile.Request]:
-		call.Request.Dry = true
-	case *engineCall[recovery.RecoverLeasesRequest]:
-		call.Request.Dry = true
-	case *engineCall[recovery.StateRequest]:
-		call.Request.Dry = true
-	default:
-		return false
-	}
-	return true
-}
-
 // runDry runs the dry run that previewPresets names, if any. It uses the approval codes only to select the Units of the predicted converge,
 // because this job may lack the inputs that ask for an approval.
 func (s *step) runDry(ctx context.Context, ops Operations) int {
 	job, err := s.parsePresets(previewPresets(s.own))
 	for i := range job.Requests {
 		job.Requests[i].Review.Approvals = nil
-		if call, rollsBack := job.Requests[i].Call.(*engineCall[rollback.Request]); rollsBack {
+		if call, rollsBack := job.Requests[i].Call.(*rollbackCall); rollsBack {
 			call.Request.ForStage = s.isMember
 		}
 	}
@@ -80,7 +58,7 @@ func (r *Result) predict(ctx context.Context, e *engine.Engine, next *Request) {
 	if next == nil || r.Draft == nil {
 		return
 	}
-	call, converges := next.Call.(*engineCall[converge.Request])
+	call, converges := next.Call.(*convergeCall)
 	if !converges {
 		return
 	}

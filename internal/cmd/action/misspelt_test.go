@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 )
 
 // A selecting input that is misspelt would otherwise select everything.
@@ -40,7 +38,7 @@ func TestServicesAndStacksSelectTogether(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	call, ok := job.Requests[0].Call.(*engineCall[promote.Request])
+	call, ok := job.Requests[0].Call.(*promoteCall)
 	if !ok {
 		t.Fatalf("want a promotion, got %T", job.Requests[0].Call)
 	}

@@ -47,12 +47,12 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	} else if err != nil {
 		return Result{}, err
 	}
-	if err := expandServices(ctx, e, req); err != nil {
+	if err := req.Call.expandServices(ctx, e); err != nil {
 		return Result{}, err
 	}
 	result, err = req.Call.run(ctx, e, sink)
 	if result.Run.Focus == nil && len(result.Run.Units) == 0 {
-		result.Run.Focus = selectionOf(req.Call)
+		result.Run.Focus = req.Call.selection()
 	}
 	if err == nil {
 		result.predict(ctx, e, req.Predicted)
@@ -88,40 +88,30 @@ type resolver interface {
 	resolve(ctx context.Context, e *engine.Engine) error
 }
 
-// A Call runs one operation on the engine.
-type Call interface {
-	run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error)
-}
-
-// An engineCall is a request and the engine method that takes it.
-type engineCall[R any] struct {
-	Request *R
-	method  func(*engine.Engine, context.Context, R) (operation.Outcome, error)
-}
-
-func callOf[R any](method func(*engine.Engine, context.Context, R) (operation.Outcome, error), request *R) Call {
-	return &engineCall[R]{request, method}
-}
-
-func (c *engineCall[R]) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(c.method(e, ctx, *c.Request))
-}
-
 // These calls build their own Result.
 type (
-	checkCandidateCall gate.CandidateCheck
-	validateCall       validation.Request
-	getCall            inspect.Query
+	checkCandidateCall struct {
+		readsOnly
+		Request gate.CandidateCheck
+	}
+	validateCall struct {
+		readsOnly
+		Request validation.Request
+	}
+	getCall struct {
+		readsOnly
+		Request inspect.Query
+	}
 )
 
 func (c *checkCandidateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
 	run := report.Run{Operation: report.Operation(params.CheckCandidate), Result: report.RunClean}
-	return resultOf(operation.Outcome{Run: run}, e.CheckCandidate(ctx, gate.CandidateCheck(*c)))
+	return resultOf(operation.Outcome{Run: run}, e.CheckCandidate(ctx, c.Request))
 }
 
 func (c *validateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	outcome, err := e.Validate(ctx, validation.Request(*c))
-	outcome.Run.Environment = cmp.Or(c.Environments...)
+	outcome, err := e.Validate(ctx, c.Request)
+	outcome.Run.Environment = cmp.Or(c.Request.Environments...)
 	return resultOf(outcome, err)
 }
 
@@ -132,7 +122,7 @@ func resultOf(outcome operation.Outcome, err error) (Result, error) {
 // run lists resources as a table and as JSON. Unreadable documents become problems of a failed run, and the rest are still
 // listed.
 func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error) {
-	table := inspect.Query(*c) // the query for the table; data is the one for JSON
+	table := c.Request // the query for the table; data is the one for JSON
 	result := Result{Outcome: operation.Outcome{Run: report.Run{Operation: report.Operation(params.Get), Environment: table.Environment,
 		Result: report.RunUnchanged}}}
 	table.AllEnvironments = table.Environment == "" && !table.OfEnvironments()

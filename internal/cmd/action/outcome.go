@@ -9,8 +9,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/changelog"
-	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
-	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -61,7 +59,7 @@ func (s *step) deploymentOf(done Result) notify.Deployment {
 
 // updateDriftIssue writes the result of a drift check, and of the repair before it, to the environment's drift issue.
 func (s *step) updateDriftIssue(ctx context.Context, req Request, done Result) {
-	call, _ := req.Call.(*engineCall[reconcile.VerifyRequest])
+	call, _ := req.Call.(*verifyCall)
 	selectsUnits := call != nil && len(call.Request.Units) > 0
 	repairedPartition := s.repair.Drift != nil && s.gh.GetInput("partition") != ""
 	check := notify.DriftCheck{Run: done.Run, Partial: selectsUnits || repairedPartition}
@@ -134,7 +132,7 @@ func revertsIn(ctx context.Context, ops Operations, req Request, recent notify.R
 // editsOfPush returns the function for Result.Edited. Few runs need it, so it opens the engine again.
 func (s *step) editsOfPush(ctx context.Context, ops Operations, req Request) func() []string {
 	return func() (edited []string) {
-		call, converges := req.Call.(*engineCall[converge.Request])
+		call, converges := req.Call.(*convergeCall)
 		if !converges || s.event.Before == "" || s.event.Forced {
 			return nil
 		}
@@ -154,10 +152,10 @@ func (s *step) editsOfPush(ctx context.Context, ops Operations, req Request) fun
 }
 
 // askAfter opens the engine of a finished request for a question.
-func askAfter(ctx context.Context, ops Operations, req Request, question readCall) error {
+func askAfter(ctx context.Context, ops Operations, req Request, question func(*engine.Engine) error) error {
 	req.Queued = QueuedRun{}
 	req.Review.Approvals = nil // the deployment has used them
-	req.Call = question
+	req.Call = readCall{ask: question}
 	_, err := ops.Run(ctx, req, report.Serial())
 	return err
 }
@@ -167,7 +165,7 @@ func isSelective(call Call) bool {
 	switch c := call.(type) {
 	case *planCall:
 		return len(c.Units)+len(c.Stacks) > 0
-	case *engineCall[converge.Request]:
+	case *convergeCall:
 		return len(c.Request.Units)+len(c.Request.Stacks) > 0
 	}
 	return false

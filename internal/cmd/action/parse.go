@@ -7,8 +7,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
-	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 )
 
 // Parse turns a step's inputs and event into a Job. get returns an input's trimmed value, and working-directory is relative to
@@ -128,10 +126,10 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 			c.UnderReview = p.review(op, &c.Request)
 			c.Dry = p.event.hasOpenPullRequest() || p.event.Name == "merge_group" // these shards only plan
 		}
-	case *engineCall[converge.Request]:
+	case *convergeCall:
 		c.Request.RepairDrift = p.repairsDrift()
 		req.ListEndpoints = p.event.hasOpenPullRequest()
-	case *engineCall[reconcile.VerifyRequest]:
+	case *verifyCall:
 		req.FailOn.Drift = req.FailOn.Drift || !byEvent // by default, drift fails only a step that names its operation
 	case *getCall:
 		req.Operation = params.Get // also for the status of all environments

@@ -10,9 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -31,9 +29,6 @@ func (in inputs) request(dir string) Request {
 		"comment-mode": &r.CommentMode, "report": &r.ReportDir, "plan-out": &r.PlanOut, "plan-json": &r.PlanJSON,
 		"drift-issue": &r.DriftIssue, "reviewed-plan-author": &r.PlanAuthor,
 	}))
-	if in.op == params.Reconcile {
-		in.bind(params.Fields{"services": &r.Services})
-	}
 	if err := driver.CheckAllowed(r.DriverEnv); err != nil {
 		in.fail("driver-env", "cannot be used: "+err.Error(), "")
 	}
@@ -54,7 +49,7 @@ func (in inputs) call() Call {
 	case params.Apply:
 		r := bound(in, params.ApplyFields)
 		in.selectRevision(r, r.Authored)
-		return callOf((*engine.Engine).Apply, r)
+		return &applyCall{Request: r}
 	case params.Converge:
 		return in.callConverge()
 	case params.Plan:
@@ -66,38 +61,38 @@ func (in inputs) call() Call {
 	case params.Rollback:
 		r := bound(in, params.RollbackFields)
 		r.Repeated = in.event.Attempt > 1
-		return callOf((*engine.Engine).Rollback, r)
+		return &rollbackCall{Request: r}
 	case params.Delete:
 		return in.callDelete()
 	case params.Verify:
 		r := bound(in, params.VerifyFields)
 		r.SkipUnverifiable = len(r.Units) == 0 // the CLI refuses Units that cannot be verified
-		return callOf((*engine.Engine).Verify, r)
+		return &verifyCall{Request: r}
 	case params.Recover:
-		return callOf((*engine.Engine).RecoverLeases, bound(in, params.RecoverFields))
+		return &recoverCall{Request: bound(in, params.RecoverFields)}
 	case params.UnlockState:
-		return callOf((*engine.Engine).UnlockState, in.stateRequest())
+		return &unlockStateCall{Request: in.stateRequest()}
 	case params.PushUnsavedState:
-		return callOf((*engine.Engine).PushUnsavedState, in.stateRequest())
+		return &pushStateCall{Request: in.stateRequest()}
 	case params.Hold:
-		return callOf((*engine.Engine).Hold, bound(in, params.HoldFields))
+		return &holdCall{Request: bound(in, params.HoldFields)}
 	case params.LiftHold:
-		return callOf((*engine.Engine).LiftHold, bound(in, params.HoldFields))
+		return &liftCall{Request: bound(in, params.HoldFields)}
 	case params.CheckCandidate:
 		if in.event.Candidate.Head == "" || in.event.Candidate.Base == "" {
 			in.fail("operation", "is check-candidate, and the event "+in.event.Name+" is about neither a pull request nor a merge group",
 				"start it on pull_request and merge_group")
 		}
-		return new(checkCandidateCall(in.event.Candidate))
+		return &checkCandidateCall{Request: in.event.Candidate}
 	case params.Validate:
 		r := &validateCall{}
-		in.bind(params.Fields{"environment": &r.Environments})
+		in.bind(params.Fields{"environment": &r.Request.Environments})
 		return r
 	case params.Status:
 		if target.Environment == "" {
 			return in.query(string(inspect.EnvironmentFamily))
 		}
-		return callOf((*engine.Engine).Status, bound(in, params.StatusFields))
+		return &statusCall{Request: bound(in, params.StatusFields)}
 	case params.Get:
 		return in.query(cmp.Or(in.text("kind"), string(observed.UnitFamily)))
 	}
@@ -122,7 +117,7 @@ func (in inputs) callConverge() Call {
 		r.Authored = true
 	}
 	in.selectRevision(&r.ApplyRequest, r.Authored || len(r.Files) > 0)
-	return callOf((*engine.Engine).Converge, r)
+	return &convergeCall{Request: r}
 }
 
 func (in inputs) callPlan() Call {
@@ -144,7 +139,7 @@ func (in inputs) callPromote() Call {
 	r.Hotfix = r.SpecificationRevision != ""
 	r.SpecificationRevision = cmp.Or(r.SpecificationRevision, in.event.SHA)
 	r.ForcedBranch = in.forcedBranch(r.SpecificationRevision)
-	return callOf((*engine.Engine).Promote, r)
+	return &promoteCall{Request: r}
 }
 
 func (in inputs) callReconcile() Call {
@@ -154,7 +149,9 @@ func (in inputs) callReconcile() Call {
 	if len(units) > 1 {
 		in.fail("units", "names more than one Unit, and reconcile runs one", "use converge for several")
 	}
-	return callOf((*engine.Engine).Reconcile, r)
+	c := &reconcileCall{Request: r}
+	in.bind(params.Fields{"services": &c.Services})
+	return c
 }
 
 func (in inputs) stateRequest() *recovery.StateRequest {
@@ -178,7 +175,7 @@ func (in inputs) callDelete() Call {
 	if r.UID == "" && !r.Removed && in.event.Name != "workflow_dispatch" { // starting a manual run is the confirmation
 		in.reject(&params.Error{Kind: params.Missing, Option: "uid"})
 	}
-	return callOf((*engine.Engine).Delete, r)
+	return &deleteCall{Request: r}
 }
 
 // followUp returns the converge that deploys a rollback or deletion, or nil if none should follow. That converge deploys the desired
@@ -194,7 +191,7 @@ func (in inputs) followUp(first Call) Call {
 	// Drop the selection. The result of a rollback says which Units to deploy; see limitTo.
 	next.Units = nil
 	next.Stacks = nil
-	if c, ok := first.(*engineCall[deletion.Request]); ok {
+	if c, ok := first.(*deleteCall); ok {
 		d := c.Request
 		if d.KeepResources || d.TornDownByHand || d.Cancel {
 			return nil
@@ -205,7 +202,7 @@ func (in inputs) followUp(first Call) Call {
 			next.Units = []string{d.Name}
 		}
 	}
-	return callOf((*engine.Engine).Converge, next)
+	return &convergeCall{Request: next}
 }
 
 // query builds the Call that lists the resources of a selector.
@@ -217,7 +214,7 @@ func (in inputs) query(selector string) Call {
 	q.Selector = selector
 	q.Output = inspect.Table
 	q.Overview = in.op == params.Status
-	return (*getCall)(q)
+	return &getCall{Request: *q}
 }
 
 // selectRevision sets the request's source revision and force-pushed branch. With atEvent, the revision defaults to the event's

@@ -24,7 +24,7 @@ func TestSharedOptionsReachTheRequest(t *testing.T) {
 				return inputs{&parser{get: func(name string) string { return given[name] }}, op}.request("/repo")
 			}
 			// The default of authored depends on the operation; TestParse covers it.
-			if o.Name != "authored" && gocmp.Equal(request(""), request(value), ignoreMethod) {
+			if o.Name != "authored" && gocmp.Equal(request(""), request(value), wholeCalls) {
 				t.Errorf("%s ignores the input %s", op, o.Name)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -90,21 +91,21 @@ func TestParse(t *testing.T) {
 			"push converges what the commit says",
 			map[string]string{"environment": "dev", "working-directory": "app", "fail-on": "waiting, drift", "dry": "false"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &converge.Request{ApplyRequest: commit}), Trust: abc, Settings: params.Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: params.FailOn{Waiting: true, Drift: true}}}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{ApplyRequest: commit}}, Trust: abc, Settings: params.Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: params.FailOn{Waiting: true, Drift: true}}}}},
 		},
 		{
 			"files of a push",
 			map[string]string{"environment": "dev", "files": "a.yaml\n\n b c.yaml \r\n", "source-revision": "def"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &converge.Request{ApplyRequest: apply.Request{Target: dev, Files: []string{"a.yaml", "b c.yaml"}, SourceRevision: "def"}}), Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{ApplyRequest: apply.Request{Target: dev, Files: []string{"a.yaml", "b c.yaml"}, SourceRevision: "def"}}}, Trust: abc, Settings: repo}}},
 		},
 		{
 			"schedule converges and verifies",
 			map[string]string{"environment": "dev", "working-directory": "/elsewhere", "max-parallel": "4", "lock-timeout": "5m"},
 			Event{Name: "schedule", SHA: "abc"},
 			Job{Requests: []Request{
-				{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &converge.Request{ApplyRequest: commit}), Trust: abc, Settings: elsewhere},
-				{Operation: params.Verify, Environment: "dev", Call: callOf(nil, &reconcile.VerifyRequest{Target: dev, SkipUnverifiable: true}), Trust: abc, Settings: elsewhere},
+				{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{ApplyRequest: commit}}, Trust: abc, Settings: elsewhere},
+				{Operation: params.Verify, Environment: "dev", Call: &verifyCall{Request: &reconcile.VerifyRequest{Target: dev, SkipUnverifiable: true}}, Trust: abc, Settings: elsewhere},
 			}},
 		},
 		{
@@ -135,35 +136,35 @@ func TestParse(t *testing.T) {
 			"a named converge does what an event's does",
 			map[string]string{"operation": "converge", "environment": "dev", "unit": "a"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &converge.Request{ApplyRequest: commit, Units: []string{"a"}}), Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{ApplyRequest: commit, Units: []string{"a"}}}, Trust: abc, Settings: repo}}},
 		},
 		{
 			"converge applies nothing with authored false",
 			map[string]string{"operation": "converge", "authored": "false", "environment": "dev", "unit": "a", "units": "b, a,"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &converge.Request{ApplyRequest: apply.Request{Target: dev, Default: true}, Units: []string{"b", "a"}}), Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{ApplyRequest: apply.Request{Target: dev, Default: true}, Units: []string{"b", "a"}}}, Trust: abc, Settings: repo}}},
 		},
 		{
 			"a rollback is deployed",
 			map[string]string{"operation": "rollback", "environment": "dev", "unit": "a", "rollback-revision": "r", "reason": "why"},
 			Event{Name: "workflow_dispatch", SHA: "abc"},
 			Job{Requests: []Request{
-				{Operation: params.Rollback, Environment: "dev", Call: callOf(nil, &rollback.Request{Target: dev, Selection: rollback.Selection{Units: []string{"a"}, ToDesiredRevision: "r", Reason: "why"}}), Trust: abc, Settings: repo},
-				{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &converge.Request{ApplyRequest: apply.Request{Target: dev}}), Trust: abc, Settings: repo},
+				{Operation: params.Rollback, Environment: "dev", Call: &rollbackCall{Request: &rollback.Request{Target: dev, Selection: rollback.Selection{Units: []string{"a"}, ToDesiredRevision: "r", Reason: "why"}}}, Trust: abc, Settings: repo},
+				{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{ApplyRequest: apply.Request{Target: dev}}}, Trust: abc, Settings: repo},
 			}},
 		},
 		{
 			"named verify fails on drift",
 			map[string]string{"operation": "verify", "environment": "dev", "unit": "a"},
 			Event{Name: "schedule", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Verify, Environment: "dev", Call: callOf(nil, &reconcile.VerifyRequest{Target: dev, Units: []string{"a"}}), Trust: abc, Settings: repo, Reporting: Reporting{FailOn: params.FailOn{Drift: true}}}}},
+			Job{Requests: []Request{{Operation: params.Verify, Environment: "dev", Call: &verifyCall{Request: &reconcile.VerifyRequest{Target: dev, Units: []string{"a"}}}, Trust: abc, Settings: repo, Reporting: Reporting{FailOn: params.FailOn{Drift: true}}}}},
 		},
 		{
 			"unused inputs cause warnings",
 			map[string]string{"operation": "promote", "from-environment": "a", "to-environment": "b", "files": "f", "refresh": "false", "comment-mode": "off", "package-source": "git", "git-author-name": "N"},
 			Event{Name: "push", SHA: "abc"},
 			Job{
-				Requests: []Request{{Operation: params.Promote, Environment: "b", Call: callOf(nil, &promote.Request{From: "a", To: "b", Files: []string{"f"}, SpecificationRevision: "abc"}), Trust: abc, Settings: params.Settings{Directory: "/repo", Author: gitstate.Identity{Name: "N"}}}},
+				Requests: []Request{{Operation: params.Promote, Environment: "b", Call: &promoteCall{Request: &promote.Request{From: "a", To: "b", Files: []string{"f"}, SpecificationRevision: "abc"}}, Trust: abc, Settings: params.Settings{Directory: "/repo", Author: gitstate.Identity{Name: "N"}}}},
 				Warnings: []string{
 					`input "refresh" is ignored: the operation promote does not use it`,
 					`input "comment-mode" is ignored: the operation promote does not use it`,
@@ -184,7 +185,7 @@ func TestParse(t *testing.T) {
 					tt.want.Requests[i].FailOn.Unpublished, tt.want.Requests[i].FailOn.Stuck = true, true
 				}
 			}
-			if diff := cmp.Diff(tt.want, got, ignoreMethod); diff != "" {
+			if diff := cmp.Diff(tt.want, got, wholeCalls); diff != "" {
 				t.Errorf("job (-want +got):\n%s", diff)
 			}
 		})
@@ -243,8 +244,5 @@ func TestSecretsDoNotShow(t *testing.T) {
 	}
 }
 
-// ignoreMethod skips the function in an engineCall, which cannot be compared, and compares the rest of its request.
-var ignoreMethod = cmp.Options{
-	cmp.FilterPath(func(p cmp.Path) bool { return p.Last().String() == ".method" }, cmp.Ignore()),
-	cmp.AllowUnexported(promote.Request{}),
-}
+// wholeCalls compares the unexported parts of a Call too.
+var wholeCalls = cmp.Exporter(func(reflect.Type) bool { return true })

@@ -19,6 +19,7 @@ import (
 // A planCall plans the documents of a commit, or a candidate. A candidate is a change of the desired state that gitopsctr has proposed
 // as a pull request into an environment's desired branch.
 type planCall struct {
+	readsOnly
 	plan.Request
 	UnderReview underReview
 	// PullRequest is set if the event's pull request may be a candidate. It is one if its base is a desired branch.
@@ -99,6 +100,7 @@ func (c *planCall) plan(ctx context.Context, e *engine.Engine) (operation.Outcom
 
 // A prepareCall resolves the desired revision, and may split the Units into groups for a job matrix.
 type prepareCall struct {
+	readsOnly
 	apply.Request
 	UnderReview     underReview
 	DesiredRevision string

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -12,7 +11,7 @@ import (
 // listEndpoints sets r.Endpoints to the URLs that a converge deployed, if the request asks for them. A failure is only a warning,
 // because the deployment is done.
 func (r *Result) listEndpoints(ctx context.Context, e *engine.Engine, req Request) {
-	call, converged := req.Call.(*engineCall[converge.Request])
+	call, converged := req.Call.(*convergeCall)
 	requested := converged && req.ListEndpoints
 	if !requested || len(r.Run.Units) == 0 || ctx.Err() != nil {
 		return
@@ -25,7 +24,7 @@ func (r *Result) listEndpoints(ctx context.Context, e *engine.Engine, req Reques
 
 // postPreview reports a converge on the pull request that started it.
 func (s *step) postPreview(ctx context.Context, req Request, done Result) {
-	call, converged := req.Call.(*engineCall[converge.Request])
+	call, converged := req.Call.(*convergeCall)
 	canComment := s.event.PullRequest != 0 && s.commentsEnabled(req) && req.Token != ""
 	if !converged || !canComment || ctx.Err() != nil {
 		return

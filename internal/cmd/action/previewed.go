@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -93,8 +92,8 @@ func (s *step) checkPreviewed(ctx context.Context, ops Operations, router stage.
 		return err
 	}
 	req := job.Requests[0]
-	if !hasDryInput && !makeDry(req.Call) {
-		return nil
+	if !hasDryInput && !req.Call.makeDry() {
+		return fmt.Errorf("the operation %s has no preview to compare with the one that was approved", req.Operation)
 	}
 	req.Review.Approvals = nil
 	done, err := ops.Run(ctx, req, report.Serial())
@@ -104,9 +103,9 @@ func (s *step) checkPreviewed(ctx context.Context, ops Operations, router stage.
 // bind passes the previewed effects to the operations that would otherwise take in the work of a run which pushes after checkPreviewed.
 func (s *step) bind(req Request) {
 	switch call := req.Call.(type) {
-	case *engineCall[rollback.Request]:
+	case *rollbackCall:
 		call.Request.Previewed = s.previewed()
-	case *engineCall[hold.Request]:
+	case *liftCall:
 		call.Request.Previewed = s.previewed()
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -41,7 +40,7 @@ func (s *step) runPromotionPlan(ctx context.Context, ops Operations, mayBeHeld b
 	job, err := s.parsePresets(promotionPlanPresets(s.own))
 	for i, req := range job.Requests {
 		job.Requests[i].FailOn.ExceptHeld = mayBeHeld
-		if call, promotes := req.Call.(*engineCall[promote.Request]); promotes {
+		if call, promotes := req.Call.(*promoteCall); promotes {
 			call.Request.LaterApprovals = s.own.Words(form.Approve)
 		}
 	}

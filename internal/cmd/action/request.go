@@ -16,8 +16,6 @@ type Request struct {
 	Environment string
 	// Call is nil for comment, which needs no engine.
 	Call Call
-	// Services name the Unit of a reconcile, if its Call has none.
-	Services []string
 	// Predicted is the converge that would follow the dry run of a rollback or deletion, or nil. Its effects are added to the Result.
 	Predicted *Request
 	params.Settings

@@ -8,7 +8,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -37,30 +36,22 @@ func (s *step) openSession(ctx context.Context, ops Operations, environment stri
 		return err
 	}
 	for _, req := range job.Requests {
-		call, converges := req.Call.(*engineCall[converge.Request])
+		call, converges := req.Call.(*convergeCall)
 		if !converges {
 			continue
 		}
 		call.Request.IdentifiesEffects = !s.own.FollowsStages()
 		req.Queued = QueuedRun{}
-		deployment := req
-		req.Call = readCall(func(e *engine.Engine) error {
-			if err := expandServices(ctx, e, deployment); err != nil {
+		req.Call = readCall{ask: func(e *engine.Engine) error {
+			if err := call.expandServices(ctx, e); err != nil {
 				return err
 			}
 			return use(e.StageSession(*call.Request, req.Review.Approvals))
-		})
+		}}
 		_, err = ops.Run(ctx, req, report.Serial())
 		return err
 	}
 	return nil
-}
-
-// A readCall asks the engine a question, and has no Result.
-type readCall func(*engine.Engine) error
-
-func (c readCall) run(_ context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return Result{}, c(e)
 }
 
 // startNextStage starts the first stage with work, from the index first on. That is 0 in the job route.

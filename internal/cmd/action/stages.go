@@ -8,8 +8,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
-	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -169,10 +167,10 @@ func (s *step) deploy(ctx context.Context, ops Operations, name string, limits s
 		req := &job.Requests[i]
 		req.FixedProducers = limits.Producers
 		req.FailOn.ExceptHeld = limits.Independent && s.own.FollowsStages()
-		if call, converges := req.Call.(*engineCall[converge.Request]); converges {
+		if call, converges := req.Call.(*convergeCall); converges {
 			limits.Restrict(call.Request)
 		}
-		if call, promotes := req.Call.(*engineCall[promote.Request]); promotes {
+		if call, promotes := req.Call.(*promoteCall); promotes {
 			call.Request.Deploys = true
 		}
 		s.bind(*req)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -88,7 +87,7 @@ func (s *step) topicsOf(r stepResult) []markdown.Topic {
 // asRequested returns the run for its page. The engine reports a cancellation as a deletion, and a deletion by hand as unchanged.
 func (r stepResult) asRequested() report.Run {
 	run := r.Run
-	call, deletes := r.request.Call.(*engineCall[deletion.Request])
+	call, deletes := r.request.Call.(*deleteCall)
 	switch {
 	case !deletes:
 	case call.Request.Cancel:

@@ -9,8 +9,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
-	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 )
 
 // Trust says whether the code of a request may run drivers and publish. It is decided in two steps. parser.trust judges the event, and
@@ -55,14 +53,14 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 	case *prepareCall:
 		revision = c.SourceRevision
 		readOnly = &c.Request
-	case *engineCall[apply.Request]:
+	case *applyCall:
 		revision = c.Request.SourceRevision
 		if c.Request.Dry {
 			readOnly = c.Request
 		}
-	case *engineCall[converge.Request]:
+	case *convergeCall:
 		revision = c.Request.SourceRevision
-	case *engineCall[promote.Request]:
+	case *promoteCall:
 		revision = c.Request.SpecificationRevision
 	}
 	if req.Untrusted == nil && len(req.TrustedCommits) > 0 {

@@ -18,12 +18,12 @@ func TestUntrustedCodeIsRestrictedOrRefused(t *testing.T) {
 		return enforceTrust(t.Context(), nil, Request{Call: c, Trust: Trust{Untrusted: &driver.Distrust{Reason: "a fork"}}})
 	}
 	plan, prepare, dry := &planCall{}, &prepareCall{}, &apply.Request{Dry: true}
-	for c, r := range map[Call]*apply.Request{plan: &plan.ApplyRequest, prepare: &prepare.Request, callOf(nil, dry): dry} {
+	for c, r := range map[Call]*apply.Request{plan: &plan.ApplyRequest, prepare: &prepare.Request, &applyCall{Request: dry}: dry} {
 		if err := enforce(c); err != nil || r.Untrusted == nil {
 			t.Errorf("%T: want it restricted, got %+v, %v", c, r, err)
 		}
 	}
-	for _, c := range []Call{callOf(nil, &apply.Request{}), callOf(nil, &converge.Request{}), callOf(nil, &promote.Request{Dry: true}), callOf(nil, &reconcile.Request{Plan: true}), callOf(nil, &reconcile.VerifyRequest{})} {
+	for _, c := range []Call{&applyCall{Request: &apply.Request{}}, &convergeCall{Request: &converge.Request{}}, &promoteCall{Request: &promote.Request{Dry: true}}, &reconcileCall{Request: &reconcile.Request{Plan: true}}, &verifyCall{Request: &reconcile.VerifyRequest{}}} {
 		if err := enforce(c); !errors.As(err, new(*InputError)) {
 			t.Errorf("%T: want it refused, got %v", c, err)
 		}

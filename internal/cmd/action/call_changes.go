@@ -1,0 +1,205 @@
+package action
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
+	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// The calls that can change an environment. Each has all methods of Call itself, so that none can lack its preview unnoticed.
+
+type applyCall struct{ Request *apply.Request }
+
+func (c *applyCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.Apply(ctx, *c.Request))
+}
+
+func (c *applyCall) makeDry() bool { return false }
+
+func (c *applyCall) selection() []string { return nil }
+
+func (c *applyCall) expandServices(context.Context, *engine.Engine) error { return nil }
+
+type convergeCall struct{ Request *converge.Request }
+
+func (c *convergeCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.Converge(ctx, *c.Request))
+}
+
+func (c *convergeCall) makeDry() bool { return false }
+
+func (c *convergeCall) selection() []string { return slices.Concat(c.Request.Units, c.Request.Stacks) }
+
+func (c *convergeCall) expandServices(ctx context.Context, e *engine.Engine) error {
+	return e.Services.ForConverge(ctx, c.Request, takeNames(&c.Request.Stacks))
+}
+
+type promoteCall struct{ Request *promote.Request }
+
+func (c *promoteCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.Promote(ctx, *c.Request))
+}
+
+func (c *promoteCall) makeDry() bool { return false }
+
+func (c *promoteCall) selection() []string { return slices.Concat(c.Request.Units, c.Request.Stacks) }
+
+func (c *promoteCall) expandServices(ctx context.Context, e *engine.Engine) error {
+	return e.Services.ForPromotion(ctx, c.Request, takeNames(&c.Request.Stacks))
+}
+
+type rollbackCall struct{ Request *rollback.Request }
+
+func (c *rollbackCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.Rollback(ctx, *c.Request))
+}
+
+func (c *rollbackCall) makeDry() bool { return false }
+
+func (c *rollbackCall) selection() []string { return slices.Concat(c.Request.Units, c.Request.Stacks) }
+
+func (c *rollbackCall) expandServices(ctx context.Context, e *engine.Engine) error {
+	return e.Services.ForRollback(ctx, c.Request, takeNames(&c.Request.Stacks))
+}
+
+type deleteCall struct{ Request *deletion.Request }
+
+func (c *deleteCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.Delete(ctx, *c.Request))
+}
+
+func (c *deleteCall) makeDry() bool { return false }
+
+func (c *deleteCall) selection() []string {
+	if c.Request.Removed {
+		return nil
+	}
+	return []string{c.Request.Name}
+}
+
+func (c *deleteCall) expandServices(context.Context, *engine.Engine) error { return nil }
+
+type holdCall struct{ Request *hold.Request }
+
+func (c *holdCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.Hold(ctx, *c.Request))
+}
+
+func (c *holdCall) makeDry() bool {
+	c.Request.Dry = true
+	return true
+}
+
+func (c *holdCall) selection() []string { return nil }
+
+func (c *holdCall) expandServices(ctx context.Context, e *engine.Engine) error {
+	return e.Services.ForHold(ctx, c.Request, takeNames(&c.Request.Stacks))
+}
+
+type liftCall struct{ Request *hold.Request }
+
+func (c *liftCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.LiftHold(ctx, *c.Request))
+}
+
+func (c *liftCall) makeDry() bool {
+	c.Request.Dry = true
+	return true
+}
+
+func (c *liftCall) selection() []string { return nil }
+
+func (c *liftCall) expandServices(ctx context.Context, e *engine.Engine) error {
+	return e.Services.ForHold(ctx, c.Request, takeNames(&c.Request.Stacks))
+}
+
+type recoverCall struct {
+	Request *recovery.RecoverLeasesRequest
+}
+
+func (c *recoverCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.RecoverLeases(ctx, *c.Request))
+}
+
+func (c *recoverCall) makeDry() bool {
+	c.Request.Dry = true
+	return true
+}
+
+func (c *recoverCall) selection() []string { return nil }
+
+func (c *recoverCall) expandServices(context.Context, *engine.Engine) error { return nil }
+
+type unlockStateCall struct{ Request *recovery.StateRequest }
+
+func (c *unlockStateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.UnlockState(ctx, *c.Request))
+}
+
+func (c *unlockStateCall) makeDry() bool {
+	c.Request.Dry = true
+	return true
+}
+
+func (c *unlockStateCall) selection() []string { return nil }
+
+func (c *unlockStateCall) expandServices(context.Context, *engine.Engine) error { return nil }
+
+type pushStateCall struct{ Request *recovery.StateRequest }
+
+func (c *pushStateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.PushUnsavedState(ctx, *c.Request))
+}
+
+func (c *pushStateCall) makeDry() bool {
+	c.Request.Dry = true
+	return true
+}
+
+func (c *pushStateCall) selection() []string { return nil }
+
+func (c *pushStateCall) expandServices(context.Context, *engine.Engine) error { return nil }
+
+type reconcileCall struct {
+	Request *reconcile.Request
+	// Services name its Unit, if the Request has none. They must have exactly one.
+	Services []string
+}
+
+func (c *reconcileCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return resultOf(e.Reconcile(ctx, *c.Request))
+}
+
+func (c *reconcileCall) makeDry() bool {
+	c.Request.Dry = true
+	return true
+}
+
+func (c *reconcileCall) selection() []string { return []string{c.Request.Unit} }
+
+func (c *reconcileCall) expandServices(ctx context.Context, e *engine.Engine) error {
+	if len(c.Services) == 0 {
+		return nil
+	}
+	units, err := e.Services.UnitsOf(ctx, c.Request.Target, c.Services)
+	if err != nil {
+		return err
+	}
+	if len(units) != 1 {
+		return &InputError{"services", "selects " + wording.Count(len(units), "Unit") + ", and this operation runs one",
+			"leave it empty, and set unit to " + wording.Either(units)}
+	}
+	c.Request.Unit = units[0]
+	return nil
+}
