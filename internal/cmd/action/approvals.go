@@ -13,27 +13,27 @@ import (
 )
 
 // announceApprovals shows the approvers of an environment's job what the approval codes of the form allow, whatever its operation is.
-func (s *step) announceApprovals(ctx context.Context, ops Operations, name string) {
-	presets := deploymentPresets(s.own, name)
+func (j *workflowJob) announceApprovals(ctx context.Context, name string) {
+	presets := deploymentPresets(j.step.own, name)
 	codes := words(presets[len(presets)-1]["approve"])
 	if len(codes) == 0 {
 		return
 	}
-	approvals, err := s.explainCodes(ctx, ops, name, codes)
+	approvals, err := j.explainCodes(ctx, name, codes)
 	if err != nil {
-		s.warnOf(err, "the summary does not say what the approval codes approve")
+		j.step.warnOf(err, "the summary does not say what the approval codes approve")
 		approvals = stage.UnrecordedCodes(codes)
 	}
-	for _, planned := range s.previous.Run.Approvals { // this run's plan is newer than any record
+	for _, planned := range j.step.previous.Run.Approvals { // this run's plan is newer than any record
 		if i := slices.IndexFunc(approvals, func(a report.ApprovalCode) bool { return a.Code == planned.Code }); i >= 0 {
 			approvals[i] = planned
 		}
 	}
-	s.leading = append(s.leading, markdown.Approvals(name, approvals, s.summaryOptions()))
+	j.step.leading = append(j.step.leading, markdown.Approvals(name, approvals, j.step.summaryOptions()))
 }
 
-func (s *step) explainCodes(ctx context.Context, ops Operations, name string, codes []string) (approvals []report.ApprovalCode, _ error) {
-	job, err := s.parsePresets([]preset{{"operation": string(params.Status), "environment": name}})
+func (j *workflowJob) explainCodes(ctx context.Context, name string, codes []string) (approvals []report.ApprovalCode, _ error) {
+	job, err := j.parsePresets([]preset{{"operation": string(params.Status), "environment": name}})
 	if err != nil {
 		return nil, err
 	}
@@ -43,6 +43,6 @@ func (s *step) explainCodes(ctx context.Context, ops Operations, name string, co
 		approvals, err = e.Stages.ExplainCodes(ctx, environment.Target{Environment: name}, codes)
 		return err
 	}}
-	_, err = ops.Run(ctx, req, report.Serial())
+	_, err = j.ops.Run(ctx, req, report.Serial())
 	return approvals, err
 }

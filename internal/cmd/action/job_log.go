@@ -90,6 +90,14 @@ func (w *jobLog) quote(line string) {
 	}
 }
 
+// quoteAll writes the lines of an untrusted text.
+func (w *jobLog) quoteAll(text string) {
+	for line := range strings.Lines(text) {
+		w.quote(strings.TrimRight(line, "\n"))
+	}
+	w.resume()
+}
+
 func (w *jobLog) print(line string) { _, _ = fmt.Fprintln(w.out, line) }
 
 // stop suspends workflow commands until resume is called.

@@ -49,45 +49,40 @@ func (p preview) with(done Result, err error) preview {
 }
 
 // binding returns the value that binds the environment's job, or "". A preview that failed binds nothing, and a hold must never be refused.
-func (s *step) binding(p preview) string {
-	if p.err != nil || s.own.Operation() == form.Hold {
+func (r routing) binding(p preview) string {
+	if p.err != nil || r.step.own.Operation() == form.Hold {
 		return ""
 	}
 	return operation.NewPreviewed(p.ids).String()
 }
 
 // passOn sets the output that binds the environment's job.
-func (s *step) passOn(p preview) error {
-	value := s.binding(p)
+func (r routing) passOn(p preview) error {
+	value := r.binding(p)
 	if value == "" {
 		return nil
 	}
 	if len(value) > maxPreviewed {
 		return explainLargePreview().Advising("run it for one service at a time").Err()
 	}
-	return s.files().Outputs([]stepfile.Output{{Name: previewedEffects, Value: value}})
-}
-
-// previewed returns the effects that the job may have, or nil for all.
-func (s *step) previewed() operation.Previewed {
-	return operation.ParsePreviewed(s.gh.GetInput(previewedEffects))
+	return r.step.setOutputs(stepfile.Output{Name: previewedEffects, Value: value})
 }
 
 // checkPreviewed refuses a job that would now have an effect which its preview did not show.
-func (s *step) checkPreviewed(ctx context.Context, ops Operations, router stage.Router, name string, limits stage.Limits) error {
-	if s.previewed() == nil {
+func (d *delivery) checkPreviewed(ctx context.Context, router stage.Router, name string, limits stage.Limits) error {
+	if d.previewed == nil {
 		return nil
 	}
-	if s.own.DeploysCommit() {
+	if d.step.own.DeploysCommit() {
 		work := router.Preview(ctx, name, limits)
-		return cmp.Or(work.Err, s.previewed().Check(work.EffectIDs))
+		return cmp.Or(work.Err, d.previewed.Check(work.EffectIDs))
 	}
-	presets := previewPresets(s.own)
+	presets := previewPresets(d.step.own)
 	hasDryInput := presets != nil
 	if !hasDryInput {
-		presets = deploymentPresets(s.own, name)
+		presets = deploymentPresets(d.step.own, name)
 	}
-	job, err := s.parsePresets(presets)
+	job, err := d.parsePresets(presets)
 	if err != nil || len(job.Requests) == 0 {
 		return err
 	}
@@ -96,16 +91,16 @@ func (s *step) checkPreviewed(ctx context.Context, ops Operations, router stage.
 		return fmt.Errorf("the operation %s has no preview to compare with the one that was approved", req.Operation)
 	}
 	req.Review.Approvals = nil
-	done, err := ops.Run(ctx, req, report.Serial())
-	return cmp.Or(err, done.Unpredicted, s.previewed().Check(done.EffectIDs))
+	done, err := d.ops.Run(ctx, req, report.Serial())
+	return cmp.Or(err, done.Unpredicted, d.previewed.Check(done.EffectIDs))
 }
 
 // bind passes the previewed effects to the operations that would otherwise take in the work of a run which pushes after checkPreviewed.
-func (s *step) bind(req Request) {
+func (d *delivery) bind(req Request) {
 	switch call := req.Call.(type) {
 	case *rollbackCall:
-		call.Request.Previewed = s.previewed()
+		call.Request.Previewed = d.previewed
 	case *liftCall:
-		call.Request.Previewed = s.previewed()
+		call.Request.Previewed = d.previewed
 	}
 }

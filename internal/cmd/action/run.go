@@ -3,7 +3,7 @@
 //
 // A step is one run of the Action. Parse turns its inputs into a Job, which is a list of Requests: a scheduled run, for example, has a
 // converge and then a verify. Each Request holds a Call, which runs one operation on the engine. The operations route and deliver
-// serve the generated workflow and choose their own Requests; see stages.go.
+// serve the generated workflow and choose their own Requests; see workflow_job.go.
 //
 // The runner executes workflow commands, such as ::error::, that it finds in a step's output. Only this package writes such commands,
 // and it escapes all other text.
@@ -13,7 +13,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/sethvargo/go-githubactions"
@@ -21,7 +20,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -104,11 +102,8 @@ type step struct {
 	previous Result
 	// repair is the result of the step's drift repair, if it made one.
 	repair Result
-	// unfinished are the promotions that the step has left alone. startedStage is set once it has started another job.
-	unfinished   []stage.UnfinishedPromotion
-	startedStage bool
-	// isMember is set for the step that previews one member of a stage.
-	isMember bool
+	// previewsMember is set for the step that previews one member of a stage for the job route. It writes no outputs.
+	previewsMember bool
 }
 
 func (s *step) run(ctx context.Context, ops Operations) int {
@@ -125,11 +120,8 @@ func (s *step) run(ctx context.Context, ops Operations) int {
 	}
 	s.own = s.event.Form
 	s.event.lookupErr = s.lookUpPullRequest(ctx)
-	switch params.Operation(s.gh.GetInput("operation")) {
-	case params.Route:
-		return s.reportUnfinished(s.route(ctx, ops))
-	case params.Deliver:
-		return s.reportUnfinished(s.deliver(ctx, ops))
+	if s.inWorkflow() {
+		return newWorkflowJob(s, ops).run(ctx)
 	}
 	job, err := Parse(s.gh.GetInput, s.event, s.process.Dir)
 	return s.runJob(ctx, ops, job, err)
@@ -162,7 +154,6 @@ func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) i
 			break
 		}
 		if req.Operation == params.Promote && s.previous.Deployment == nil { // it was declined, so a converge would run only the work of others
-			s.adviseNewPlan(req)
 			break
 		}
 	}
@@ -182,7 +173,7 @@ func (s *step) end(result report.Result, err error, outputs ...stepfile.Output) 
 		outputs = nil
 		code = s.fail(bus, err)
 	}
-	if err := s.files().Outputs(append(outputsOf(Result{}, tally{result: result}), outputs...)); err != nil {
+	if err := s.setOutputs(append(outputsOf(Result{}, tally{result: result}), outputs...)...); err != nil {
 		code = max(code, s.fail(bus, err))
 	}
 	return code
@@ -213,15 +204,12 @@ func (s *step) raise(bus *report.Bus, problems ...report.Problem) {
 	s.all.Problems = append(s.all.Problems, problems...)
 }
 
-// printText writes untrusted lines to the log.
-func (s *step) printText(text string) {
-	for line := range strings.Lines(text) {
-		s.log.quote(strings.TrimRight(line, "\n"))
+func (s *step) setOutputs(outputs ...stepfile.Output) error {
+	if s.previewsMember {
+		return nil
 	}
-	s.log.resume()
+	return stepfile.Step{Getenv: s.gh.Getenv}.Outputs(outputs)
 }
-
-func (s *step) files() stepfile.Step { return stepfile.Step{Getenv: s.gh.Getenv} }
 
 // errorlessWriter hides the errors of a writer: a lost log must not end a deployment, and go-githubactions panics on them.
 type errorlessWriter struct{ w io.Writer }
@@ -249,4 +237,13 @@ func (s *step) note(text string) {
 	for _, line := range (&console.Transcript{}).Lines(report.Note{Word: "NOTE", Text: text}) {
 		s.log.status(line)
 	}
+}
+
+// failResult sets the output result to failed, and keeps the other outputs. It returns an exit code.
+func (s *step) failResult() int {
+	s.tally.result = report.RunFailed
+	if err := s.setOutputs(outputsOf(Result{}, s.tally)...); err != nil {
+		return s.fail(report.Serial(newSink(s.log)), err)
+	}
+	return exitOK
 }

@@ -89,7 +89,7 @@ func (s *step) planWarnings(req Request, done Result) []report.Problem {
 // code if the outputs or a required review record could not be stored.
 func (s *step) reportResult(ctx context.Context, req Request, done Result, comment *notify.PlanComment, bus *report.Bus) int {
 	code := exitOK
-	s.printText(done.Text)
+	s.log.quoteAll(done.Text)
 	if err := s.postPlan(ctx, req, comment, done); err != nil {
 		done.Run.Result = report.RunFailed
 		done.Run.Problems = append(done.Run.Problems, problemsOf(err)...)
@@ -99,7 +99,7 @@ func (s *step) reportResult(ctx context.Context, req Request, done Result, comme
 	s.tally.idle = done.Idle
 	s.tally.planJSON = s.savePlanFiles(req, done.Run)
 	s.postOutcomeOrDrift(ctx, req, done)
-	if err := s.files().Outputs(outputsOf(done, s.tally)); err != nil {
+	if err := s.setOutputs(outputsOf(done, s.tally)...); err != nil {
 		code = max(code, s.fail(bus, err))
 	}
 	s.postPreview(ctx, req, done)

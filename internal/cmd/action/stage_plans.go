@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
-	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
@@ -40,15 +39,15 @@ type memberPlan struct {
 }
 
 // newMemberPlan sums up the step's plan.
-func (s *step) newMemberPlan(requiresCodes bool) memberPlan {
-	name, done := s.own.Environment(), s.result.Result
+func (d *delivery) newMemberPlan(requiresCodes bool) memberPlan {
+	name, done := d.step.own.Environment(), d.step.result.Result
 	summary := ""
 	if done.Promotion != nil {
 		summary = done.Promotion.Summary
 	}
 	return memberPlan{Environment: name, Idle: done.Idle, Held: done.Run.Result == report.RunHeld,
-		Effects: markdown.EffectsOfPlan(done.Run, summary, s.optionsFor(name)), Approvals: done.Run.Approvals,
-		RequiresCodes: requiresCodes, Entries: pinnedTo(s.own, done).Entries()}
+		Effects: markdown.EffectsOfPlan(done.Run, summary, d.step.optionsFor(name)), Approvals: done.Run.Approvals,
+		RequiresCodes: requiresCodes, Entries: pinnedTo(d.step.own, done).Entries()}
 }
 
 // pinnedTo returns the selection of a promotion with the commit that its plan has read, so that its codes stay valid while the source or
@@ -82,22 +81,17 @@ func codesOf(approvals []report.ApprovalCode) (codes []string) {
 	return codes
 }
 
-// directory returns the step's working directory.
-func (s *step) directory() string {
-	return platform.Absolute(s.process.Dir, s.gh.GetInput("working-directory"))
-}
-
-func (s *step) writeMemberPlan(plan memberPlan) error {
+func (d *delivery) writeMemberPlan(plan memberPlan) error {
 	data, err := json.Marshal(plan)
 	if err != nil {
 		return err
 	}
-	return outfile.Write(filepath.Join(s.directory(), memberPlanFile), data, 0o644, s.process.Dir)
+	return outfile.Write(filepath.Join(d.directory(), memberPlanFile), data, 0o644, d.step.process.Dir)
 }
 
 // findMemberPlan reads a member's plan from the downloaded artifacts. download-artifact gives a single artifact no directory of its own.
-func (s *step) findMemberPlan(name string) (memberPlan, error) {
-	artifacts := filepath.Join(s.directory(), artifactsDirectory)
+func (r routing) findMemberPlan(name string) (memberPlan, error) {
+	artifacts := filepath.Join(r.directory(), artifactsDirectory)
 	plan, err := readMemberPlan(filepath.Join(artifacts, promotionArtifact+name), name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return readMemberPlan(artifacts, name)

@@ -20,13 +20,13 @@ import (
 // and its memberPlan. The job start-promotion reads all memberPlans, and starts the stage. Each job of the stage deploys its own record.
 
 // promotedMembers returns the members that a promotion of the stage covers, or an error if it cannot be promoted.
-func (s *step) promotedMembers(ctx context.Context, ops Operations, selected selectedStage) (promoted []string, _ error) {
-	job, err := s.parsePresets([]preset{{"operation": string(params.Status), "environment": selected.members[0]}})
+func (j *workflowJob) promotedMembers(ctx context.Context, selected selectedStage) (promoted []string, _ error) {
+	job, err := j.parsePresets([]preset{{"operation": string(params.Status), "environment": selected.members[0]}})
 	if err != nil {
 		return nil, err
 	}
-	from, _, _ := strings.Cut(s.own.Get(form.From), "@")
-	err = askAfter(ctx, ops, job.Requests[0], func(e *engine.Engine) (err error) {
+	from, _, _ := strings.Cut(j.step.own.Get(form.From), "@")
+	err = askAfter(ctx, j.ops, job.Requests[0], func(e *engine.Engine) (err error) {
 		promoted, err = e.Stages.Promoted(selected.members, from)
 		return err
 	})
@@ -37,79 +37,33 @@ func (s *step) promotedMembers(ctx context.Context, ops Operations, selected sel
 }
 
 // startPlans lists the members for the matrix of the job plan-promotion. It starts no stage.
-func (s *step) startPlans(ctx context.Context, ops Operations, selected selectedStage) int {
-	promoted, err := s.promotedMembers(ctx, ops, selected)
+func (r routing) startPlans(ctx context.Context, selected selectedStage) int {
+	promoted, err := r.promotedMembers(ctx, selected)
 	if err != nil {
-		return s.end(report.RunFailed, err)
+		return r.fail(err)
 	}
-	s.note("next: the plans for " + strings.Join(promoted, ", "))
-	return s.end(report.RunUnchanged, nil, stepfile.Output{Name: "next-environments", Value: strings.Trim(jsonList(promoted), "[]")})
-}
-
-// promoteMember plans or deploys the promotion of one member. The deployment gets only the approval codes of its own plan.
-func (s *step) promoteMember(ctx context.Context, ops Operations, selected selectedStage, name string) int {
-	promoted, err := s.promotedMembers(ctx, ops, selected)
-	if err != nil {
-		return s.end(report.RunFailed, err)
-	}
-	if !slices.Contains(promoted, name) {
-		return s.runJob(ctx, ops, Job{Idle: name + " takes no promotions"}, nil)
-	}
-	choice := s.own.Environment()
-	s.own = s.own.In(name)
-	if s.gh.GetInput("plan") == "true" {
-		return s.planMember(ctx, ops)
-	}
-	plan, err := readMemberPlan(s.directory(), name)
-	if err != nil {
-		return s.end(report.RunFailed, report.Explain("this job changed nothing, because it lacks the plan for `%s`", name).Quoting(err.Error()).
-			Advising("to plan it again, %s", instruction(s.own)).Err())
-	}
-	if plan.Idle || plan.Held {
-		return s.runJob(ctx, ops, Job{Idle: "the promotion changes nothing in " + name}, nil)
-	}
-	s.own = s.own.With(form.Approve, strings.Join(codesOf(plan.given(s.own)), ","))
-	code := s.deliver(ctx, ops)
-	if code != exitOK && slices.ContainsFunc(s.previous.Run.Units, report.UnitResult.FailedToApply) {
-		s.offerStageRollback(ctx, ops, choice, slices.DeleteFunc(promoted, func(other string) bool { return other == name }))
-	}
-	return code
-}
-
-// planMember plans the promotion of the form's environment. It writes a memberPlan only if that succeeds. A member on
-// hold succeeds, so that it does not stop the release to the others.
-func (s *step) planMember(ctx context.Context, ops Operations) int {
-	code, requiresCodes := s.runPromotionPlan(ctx, ops, true)
-	if code != exitOK {
-		return code
-	}
-	if len(s.result.Run.Approvals) > 0 {
-		s.result.Run.Next = nil // the page of the stage offers one run with the codes of all members
-	}
-	if err := s.writeMemberPlan(s.newMemberPlan(requiresCodes)); err != nil {
-		return s.end(report.RunFailed, err)
-	}
-	return exitOK
+	r.step.note("next: the plans for " + strings.Join(promoted, ", "))
+	return r.step.end(report.RunUnchanged, nil, stepfile.Output{Name: "next-environments", Value: strings.Trim(jsonList(promoted), "[]")})
 }
 
 // startPromotion implements the job start-promotion. It shows the plans of all members on one page. For the operation promote it then starts
 // the jobs of those with work, unless a plan has failed or lacks an approval code.
-func (s *step) startPromotion(ctx context.Context, ops Operations, selected selectedStage) int {
-	promoted, err := s.promotedMembers(ctx, ops, selected)
+func (r routing) startPromotion(ctx context.Context, selected selectedStage) int {
+	promoted, err := r.promotedMembers(ctx, selected)
 	if err != nil {
-		return s.end(report.RunFailed, err)
+		return r.fail(err)
 	}
-	run := s.newStageRun()
+	run := r.newStageRun()
 	var plans []memberPlan // those with work
 	var failed, held []string
 	for _, name := range selected.members {
-		switch plan, err := s.findMemberPlan(name); {
+		switch plan, err := r.findMemberPlan(name); {
 		case !slices.Contains(promoted, name):
 			run.Unpromoted = append(run.Unpromoted, name)
 		case errors.Is(err, fs.ErrNotExist):
 			failed = append(failed, name)
 		case err != nil:
-			return s.end(report.RunFailed, err)
+			return r.fail(err)
 		case plan.Held:
 			held = append(held, name)
 		case plan.Idle:
@@ -119,52 +73,52 @@ func (s *step) startPromotion(ctx context.Context, ops Operations, selected sele
 			plans = append(plans, plan)
 		}
 	}
-	run.Topics = s.planTopics(plans)
+	run.Topics = r.planTopics(plans)
 	onHold := report.Explain("nothing is promoted to %s, because the changes are on hold", report.Names(held)).
 		Advising("the page of each such plan says how to release them")
 	switch {
 	case len(failed) > 0:
-		return s.refuseStage(run, selected, report.Explain("nothing was promoted, because the plan failed for %s", report.Names(failed)).
+		return r.refuseStage(run, selected, report.Explain("nothing was promoted, because the plan failed for %s", report.Names(failed)).
 			Advising("fix the error that each failed job shows, and run the failed jobs again"))
 	case len(held) > 0 && len(plans) == 0:
-		return s.refuseStage(run, selected, onHold)
+		return r.refuseStage(run, selected, onHold)
 	case len(held) > 0:
 		run.Problems = append(run.Problems, onHold.Problem(report.Warning))
-		s.raise(report.Serial(newSink(s.log)), run.Problems...)
+		r.raise(run.Problems...)
 	}
-	return s.startPlanned(ctx, ops, run, selected, plans)
+	return r.startPlanned(ctx, run, selected, plans)
 }
 
 // startPlanned shows a StageRun whose plans have succeeded, and starts its jobs if it deploys and has all approval codes.
-func (s *step) startPlanned(ctx context.Context, ops Operations, run markdown.StageRun, selected selectedStage, plans []memberPlan) int {
-	deploys := s.own.Operation() == form.Promote
-	unapproved := slices.DeleteFunc(slices.Clone(plans), func(p memberPlan) bool { return !p.lacksCodes(s.own) })
+func (r routing) startPlanned(ctx context.Context, run markdown.StageRun, selected selectedStage, plans []memberPlan) int {
+	deploys := r.step.own.Operation() == form.Promote
+	unapproved := slices.DeleteFunc(slices.Clone(plans), func(p memberPlan) bool { return !p.lacksCodes(r.step.own) })
 	switch {
 	case len(unapproved) == 0:
 	case deploys && unapproved[0].RequiresCodes:
-		run.Problems = append(run.Problems, s.askForCodes(plans, unapproved, report.Error))
-		s.showStage(run, selected)
-		return max(exitFailed, s.failResult())
+		run.Problems = append(run.Problems, r.askForCodes(plans, unapproved, report.Error))
+		r.showStage(run, selected)
+		return max(exitFailed, r.step.failResult())
 	default:
-		run.Problems = append(run.Problems, s.askForCodes(plans, unapproved, report.Warning))
+		run.Problems = append(run.Problems, r.askForCodes(plans, unapproved, report.Warning))
 	}
-	s.showStage(run, selected)
+	r.showStage(run, selected)
 	switch {
 	case len(plans) == 0:
-		return s.runJob(ctx, ops, Job{Idle: "the promotion changes no environment of the stage"}, nil)
+		return r.idle(ctx, "the promotion changes no environment of the stage")
 	case !deploys:
-		return s.end(report.RunPlanned, nil)
+		return r.step.end(report.RunPlanned, nil)
 	}
-	return s.start(selected.index, run.Pending)
+	return r.start(selected.index, run.Pending)
 }
 
 // planTopics returns the changes that the form's approval codes allow, and then the effects of the plans, with equal ones listed once.
-func (s *step) planTopics(plans []memberPlan) (topics []markdown.Topic) {
+func (r routing) planTopics(plans []memberPlan) (topics []markdown.Topic) {
 	var distinct []markdown.PlannedEffects
 	members := map[markdown.PlannedEffects][]string{}
 	for _, plan := range plans {
-		if given := plan.given(s.own); len(given) > 0 {
-			topics = append(topics, markdown.Approvals(plan.Environment, given, s.summaryOptions()))
+		if given := plan.given(r.step.own); len(given) > 0 {
+			topics = append(topics, markdown.Approvals(plan.Environment, given, r.step.summaryOptions()))
 		}
 		if members[plan.Effects] == nil {
 			distinct = append(distinct, plan.Effects)
@@ -179,7 +133,7 @@ func (s *step) planTopics(plans []memberPlan) (topics []markdown.Topic) {
 
 // askForCodes logs that some plans are unapproved, and returns that problem for the page. The page offers one run for the stage, with the
 // codes of all plans. A command takes no stage, so the log has one for each plan.
-func (s *step) askForCodes(plans, unapproved []memberPlan, severity report.Severity) report.Problem {
+func (r routing) askForCodes(plans, unapproved []memberPlan, severity report.Severity) report.Problem {
 	var names, codes []string
 	for _, plan := range unapproved {
 		names = append(names, plan.Environment)
@@ -191,14 +145,14 @@ func (s *step) askForCodes(plans, unapproved []memberPlan, severity report.Sever
 		separately = separately.Offering(promotionOf(form.New(form.Promote, plan.Environment, plan.Entries...), own))
 		codes = append(codes, own...)
 		if !slices.Equal(plan.Entries, plans[0].Entries) {
-			pinned = s.own.Entries()
+			pinned = r.step.own.Entries()
 		}
 	}
-	s.raise(report.Serial(newSink(s.log)), separately.Problem(severity))
-	if !s.optionsFor(names[0]).Workflow.Generated {
+	r.raise(separately.Problem(severity))
+	if !r.step.optionsFor(names[0]).Workflow.Generated {
 		return separately.Problem(severity)
 	}
-	return fact.Offering(promotionOf(form.New(form.Promote, s.own.Environment(), pinned...), codes)).Problem(severity)
+	return fact.Offering(promotionOf(form.New(form.Promote, r.step.own.Environment(), pinned...), codes)).Problem(severity)
 }
 
 // promotionOf returns the operation that promotes the selection of a form, with approval codes.

@@ -1,18 +1,12 @@
 package action
 
 import (
-	"context"
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/pause"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // Each member of a stage has its own previous release. If one of them never got the bad release, or has been rolled back already, "previous"
@@ -133,41 +127,4 @@ func explainPartialRollback(f form.Run, commits memberValues, members ...string)
 func rollbackOf(f form.Run, member, commit string) remedy.Remedy {
 	return remedy.Remedy{Operation: remedy.Rollback, Environment: member, Services: words(f.Service()), Units: f.Words(form.Unit),
 		Revision: commit, Reason: f.Get(form.Reason), Converges: true}
-}
-
-// offerStageRollback adds to the page of a member whose promotion has failed that the others get the same release. If the page offers the
-// member's rollback, it offers that for the stage too. choice is the stage's name in the form.
-func (s *step) offerStageRollback(ctx context.Context, ops Operations, choice string, others []string) {
-	if len(others) == 0 {
-		return
-	}
-	name, own := s.own.Environment(), s.previous.Run.Next
-	options := s.optionsFor(name)
-	e := report.Explain("the same release was promoted to the whole stage, so %s may run it now", report.Names(others))
-	if own != nil && own.Operation == remedy.Rollback && options.Workflow.Generated { // no command takes a stage
-		commit, err := s.sourceCommit(ctx, ops, *own)
-		s.warnOf(err, "the summary offers no rollback of the stage")
-		if commit != "" && err == nil {
-			all := *own
-			all.Environment, all.Revision = choice, report.Abbreviate(commit)
-			e = e.Offering(all)
-		}
-	}
-	s.topics = append(s.topics, markdown.ReleasedToStage(e.Problem(report.Warning), options))
-}
-
-// sourceCommit returns the source commit that names the target of a rollback, or "".
-func (s *step) sourceCommit(ctx context.Context, ops Operations, r remedy.Remedy) (commit string, err error) {
-	ctx, cancel := pause.WithGracePeriod(ctx) // a cancelled promotion needs the offer too
-	defer cancel()
-	request := rollback.Request{Target: environment.Target{Environment: r.Environment},
-		Selection: rollback.Selection{Units: r.Units, ToDesiredRevision: r.Revision}}
-	err = askAfter(ctx, ops, s.result.request, func(e *engine.Engine) (err error) {
-		if err := e.Services.ForRollback(ctx, &request, r.Services); err != nil {
-			return err
-		}
-		commit, err = e.SourceCommit(ctx, request)
-		return err
-	})
-	return commit, err
 }

@@ -2,7 +2,6 @@ package action
 
 import (
 	"context"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -15,23 +14,23 @@ import (
 )
 
 // newRouter returns the router of the step's run. Operations other than converge, and a step that chooses its commit, have no limits.
-func (s *step) newRouter(ops Operations) stage.Router {
-	router := stage.Router{Stages: stage.ParseSequence(s.gh.Getenv(form.StagesVariable)), Commit: s.event.SHA, Log: s.note,
-		Unattended: s.own.IsZero(), Found: s.keepUnfinished,
+func (j *workflowJob) newRouter() stage.Router {
+	router := stage.Router{Stages: j.stages, Commit: j.step.event.SHA, Log: j.step.note,
+		Unattended: j.step.own.IsZero(), Found: j.keepUnfinished,
 		Open: func(ctx context.Context, environment string, use func(stage.Session) error) error {
-			return s.openSession(ctx, ops, environment, use)
+			return j.openSession(ctx, environment, use)
 		}}
-	branch, onBranch := strings.CutPrefix(s.event.Ref, "refs/heads/")
-	choosesCommit := s.gh.GetInput("source-revision") != "" || s.gh.GetInput("allow-older-source") == "true"
-	if onBranch && !choosesCommit && s.own.DeploysCommit() {
+	branch, onBranch := strings.CutPrefix(j.step.event.Ref, "refs/heads/")
+	choosesCommit := j.step.gh.GetInput("source-revision") != "" || j.step.gh.GetInput("allow-older-source") == "true"
+	if onBranch && !choosesCommit && j.step.own.DeploysCommit() {
 		router.Branch = branch
 	}
 	return router
 }
 
 // openSession opens the engine for the run's converge of an environment, and calls use in place of that converge. It reports nothing.
-func (s *step) openSession(ctx context.Context, ops Operations, environment string, use func(stage.Session) error) error {
-	job, err := s.parsePresets(deploymentPresets(s.own, environment))
+func (j *workflowJob) openSession(ctx context.Context, environment string, use func(stage.Session) error) error {
+	job, err := j.parsePresets(deploymentPresets(j.step.own, environment))
 	if err != nil {
 		return err
 	}
@@ -40,7 +39,7 @@ func (s *step) openSession(ctx context.Context, ops Operations, environment stri
 		if !converges {
 			continue
 		}
-		call.Request.IdentifiesEffects = !s.own.FollowsStages()
+		call.Request.IdentifiesEffects = !j.step.own.FollowsStages()
 		req.Queued = QueuedRun{}
 		req.Call = readCall{ask: func(e *engine.Engine) error {
 			if err := call.expandServices(ctx, e); err != nil {
@@ -48,7 +47,7 @@ func (s *step) openSession(ctx context.Context, ops Operations, environment stri
 			}
 			return use(e.StageSession(*call.Request, req.Review.Approvals))
 		}}
-		_, err = ops.Run(ctx, req, report.Serial())
+		_, err = j.ops.Run(ctx, req, report.Serial())
 		return err
 	}
 	return nil
@@ -58,11 +57,11 @@ func (s *step) openSession(ctx context.Context, ops Operations, environment stri
 //
 // If only held work is found, route fails, so that the run does not look like a deployment. It only warns after a push that has no part in
 // that work. So does a stage's job: it has deployed its own environment, whose tests must run.
-func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.Router, first int) int {
+func (j *workflowJob) startNextStage(ctx context.Context, router stage.Router, first int) int {
 	next, err := router.Next(ctx, first)
 	switch {
 	case err != nil:
-		return s.end(report.RunFailed, err)
+		return j.fail(err)
 	case len(next.Pending) > 0:
 		var names []string
 		var plans []markdown.StagePlan
@@ -70,27 +69,27 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 			names = append(names, work.Environment)
 			plans = append(plans, stagePlan(work))
 		}
-		s.announce(plans...)
-		return s.start(next.Index, names)
+		j.announce(plans...)
+		return j.start(next.Index, names)
 	case next.Declined != nil:
-		diffUnknown := s.event.Before == "" || s.event.Forced
-		fails := first == 0 && (diffUnknown || router.StopsPush(ctx, next, s.event.Before))
-		code := s.reportDeclined(ctx, router, *next.Declined, fails)
+		diffUnknown := j.step.event.Before == "" || j.step.event.Forced
+		fails := first == 0 && (diffUnknown || router.StopsPush(ctx, next, j.step.event.Before))
+		code := j.reportDeclined(ctx, router, *next.Declined, fails)
 		if first == 0 && code == exitOK {
-			return s.end(report.RunHeld, nil)
+			return j.step.end(report.RunHeld, nil)
 		}
 		return code
-	case first == 0 && len(s.unfinished) > 0:
-		return s.end(report.RunUnchanged, nil)
+	case first == 0 && len(j.unfinished) > 0:
+		return j.step.end(report.RunUnchanged, nil)
 	case first == 0:
-		s.topics = append(s.topics, markdown.UpToDate())
-		return s.runJob(ctx, ops, Job{Idle: "every environment of the workflow is up to date"}, nil)
+		j.step.topics = append(j.step.topics, markdown.UpToDate())
+		return j.idle(ctx, "every environment of the workflow is up to date")
 	}
 	return exitOK
 }
 
 // reportDeclined says why an environment is not deployed, and returns the exit code. A hold is only a warning, unless fails is set.
-func (s *step) reportDeclined(ctx context.Context, router stage.Router, work stage.Work, fails bool) int {
+func (j *workflowJob) reportDeclined(ctx context.Context, router stage.Router, work stage.Work, fails bool) int {
 	consequence := ""
 	if work.State.Stops() && router.LaterStageWaits(ctx, router.Stages.Index(work.Environment)) {
 		consequence = ", so no later stage starts"
@@ -99,12 +98,12 @@ func (s *step) reportDeclined(ctx context.Context, router stage.Router, work sta
 	problem := why.Problem(report.Error)
 	code := exitOK
 	if fails || work.State == stage.Refused {
-		code = max(s.fail(report.Serial(newSink(s.log)), why.Err()), s.end(report.RunFailed, nil))
+		code = max(j.step.fail(report.Serial(newSink(j.step.log)), why.Err()), j.step.end(report.RunFailed, nil))
 	} else {
 		problem.Severity = report.Warning
-		s.raise(report.Serial(newSink(s.log)), problem)
+		j.raise(problem)
 	}
-	s.topics = append(s.topics, markdown.Declined(work.Environment, problem, s.optionsFor(work.Environment)))
+	j.step.topics = append(j.step.topics, markdown.Declined(work.Environment, problem, j.step.optionsFor(work.Environment)))
 	return code
 }
 
@@ -121,42 +120,9 @@ func explainDeclined(work stage.Work, consequence string) *report.Explanation {
 	return cause.Advising("until then, %s", effect.Fact)
 }
 
-// stopStages warns that a job starts no later stage, although it has succeeded.
-func (s *step) stopStages(environment string, e *report.Explanation) {
-	cause := e.Problem(report.Warning)
-	s.raise(report.Serial(newSink(s.log)), cause)
-	s.topics = append(s.topics, markdown.StagesStopped(cause, s.optionsFor(environment)))
-}
-
-// previewConverge shows the approvers of a manual converge its Units, and marks those that bypass an earlier stage.
-func (s *step) previewConverge(ctx context.Context, router stage.Router) (stage.Work, error) {
-	name := s.own.Environment()
-	own := router.Stages.Index(name)
-	limits, err := router.Limits(ctx, name, s.bindingStages(router, own, name))
-	if err != nil && s.own.Get(form.Approve) != "" {
-		return stage.Work{}, err
-	}
-	s.warnOf(err, "the summary does not compare "+name+" with the source branch")
-	work := router.Preview(ctx, name, limits)
-	plan := stagePlan(work)
-	for _, text := range limits.Warnings() {
-		plan.Problems = append(plan.Problems, report.Explain("the approved deployment leaves a Unit as it is").Quoting(text).Problem(report.Warning))
-	}
-	if limits.Approval == nil {
-		limits, err = router.Limits(ctx, name, router.Stages.Before(own, name))
-		s.warnOf(err, "the summary does not compare "+name+" with the earlier stages")
-	}
-	plan.Warnings = map[string]string{}
-	for _, f := range slices.Concat(limits.Untested, limits.Withdrawn, limits.Stale) {
-		plan.Warnings[f.Unit] = f.Reason
-	}
-	s.announce(plan)
-	return work, nil
-}
-
 // bindingStages returns the environments that limit the job of an environment in the stage with the index own.
-func (s *step) bindingStages(router stage.Router, own int, environment string) []string {
-	if f := s.own; !f.FollowsStages() && f.Get(form.Approve) == "" { // it bypasses the earlier stages on purpose
+func (j *workflowJob) bindingStages(router stage.Router, own int, environment string) []string {
+	if f := j.step.own; !f.FollowsStages() && f.Get(form.Approve) == "" { // it bypasses the earlier stages on purpose
 		return nil
 	}
 	return router.Stages.Before(own, environment)
@@ -171,60 +137,31 @@ func stagePlan(work stage.Work) markdown.StagePlan {
 	return markdown.StagePlan{Run: report.Run{Environment: work.Environment, Result: report.RunStale, Problems: []report.Problem{warning}}}
 }
 
-// offerRollbacks adds to the summary of a failed job the rollbacks that let the other services reach the later stages.
-func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index int, environment string) {
-	if ctx.Err() != nil || s.all.LeftUnsavedState() {
-		return
-	}
-	rollbacks, err := router.Rollbacks(ctx, index, environment, report.Matching(s.all, mayBeBroken))
-	s.warnOf(err, "the summary offers no rollback")
-	if len(rollbacks) == 0 {
-		return
-	}
-	othersWait, err := router.OthersWait(ctx, environment, rollbacks, report.Named(s.all, report.Failed))
-	s.warnOf(err, "the summary does not say whether other services wait")
-	s.topics = append(s.topics, markdown.ServiceRollbacks(rollbacks, othersWait, s.optionsFor(environment)))
-}
-
-// mayBeBroken reports whether a Unit has failed, unless it was blocked before any change, or its state is locked.
-func mayBeBroken(u report.UnitResult) bool {
-	_, changed := u.EarlierApply()
-	blockedBeforeAnyChange := u.Rejected() && !changed
-	return u.Is(report.Failed) && !blockedBeforeAnyChange && !u.HasLockedState()
-}
-
 // announce writes the work of the next job to the summary. It needs at least one plan.
-func (s *step) announce(plans ...markdown.StagePlan) {
-	s.topics = append(s.topics, markdown.NextStage(plans, s.optionsFor(plans[0].Environment))...)
-}
-
-// optionsFor returns the options of a topic whose remedies are for an environment.
-func (s *step) optionsFor(environment string) markdown.Options {
-	options := s.summaryOptions()
-	options.Workflow = s.workflowOfSummary(Request{Environment: environment})
-	return options
+func (j *workflowJob) announce(plans ...markdown.StagePlan) {
+	j.step.topics = append(j.step.topics, markdown.NextStage(plans, j.step.optionsFor(plans[0].Environment))...)
 }
 
 // startSelected starts the job of the form's environment.
-func (s *step) startSelected(ctx context.Context, ops Operations, stages stage.Sequence) int {
-	environment := s.own.Environment()
-	if index := stages.Index(environment); index >= 0 {
-		s.announceApprovals(ctx, ops, environment)
-		return s.start(index, []string{environment})
+func (j *workflowJob) startSelected(ctx context.Context) int {
+	environment := j.step.own.Environment()
+	if index := j.stages.Index(environment); index >= 0 {
+		j.announceApprovals(ctx, environment)
+		return j.start(index, []string{environment})
 	}
-	return s.end(report.RunFailed, errNoStage(environment))
+	return j.fail(errNoStage(environment))
 }
 
 // start sets the outputs that start a stage. The runner drops a job output that contains any line of a secret, and a JSON secret
 // may have lines that are a single bracket. So next is a number, and next-environments is a list without brackets.
-func (s *step) start(index int, environments []string) int {
-	s.startedStage = true
-	s.note("next: " + strings.Join(environments, ", "))
-	err := s.files().Outputs([]stepfile.Output{{Name: "next", Value: strconv.Itoa(index + 1)},
-		{Name: "next-environments", Value: strings.Trim(jsonList(environments), "[]")},
-		{Name: "matrix", Value: `{"environment":` + jsonList(environments) + `}`}})
+func (j *workflowJob) start(index int, environments []string) int {
+	j.startedStage = true
+	j.step.note("next: " + strings.Join(environments, ", "))
+	err := j.step.setOutputs(stepfile.Output{Name: "next", Value: strconv.Itoa(index + 1)},
+		stepfile.Output{Name: "next-environments", Value: strings.Trim(jsonList(environments), "[]")},
+		stepfile.Output{Name: "matrix", Value: `{"environment":` + jsonList(environments) + `}`})
 	if err != nil {
-		return s.end(report.RunFailed, err)
+		return j.fail(err)
 	}
 	return exitOK
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -49,7 +50,8 @@ func (s *step) page() []markdown.Topic {
 // writeSummary writes the step's page. A failure is only a warning.
 func (s *step) writeSummary() {
 	if topics := s.page(); len(topics) > 0 {
-		s.warnOf(s.files().Summary(markdown.JobSummary(s.summaryOptions(), topics...)+"\n"), "the job has no summary")
+		files := stepfile.Step{Getenv: s.gh.Getenv}
+		s.warnOf(files.Summary(markdown.JobSummary(s.summaryOptions(), topics...)+"\n"), "the job has no summary")
 	}
 }
 
@@ -142,14 +144,6 @@ func (s *step) summaryOptions() markdown.Options {
 	return markdown.Options{ServerURL: s.event.ServerURL, Repository: s.event.Repository, Checkout: s.event.SHA}
 }
 
-// describeRevisionInput names the revisionInput in a message.
-func (s *step) describeRevisionInput() string {
-	if s.usesForm() {
-		return fmt.Sprintf("the field %q", s.revisionInput())
-	}
-	return "the input " + s.revisionInput()
-}
-
 // revisionInput returns the name of the input that holds a rollback's target. The form of the generated workflow has its own name
 // for it.
 func (s *step) revisionInput() string {
@@ -157,4 +151,19 @@ func (s *step) revisionInput() string {
 		return "revision"
 	}
 	return "rollback-revision"
+}
+
+// optionsFor returns the options of a topic whose remedies are for an environment.
+func (s *step) optionsFor(environment string) markdown.Options {
+	options := s.summaryOptions()
+	options.Workflow = s.workflowOfSummary(Request{Environment: environment})
+	return options
+}
+
+// describeRevisionInput names the revisionInput in a message.
+func (s *step) describeRevisionInput() string {
+	if s.usesForm() {
+		return fmt.Sprintf("the field %q", s.revisionInput())
+	}
+	return "the input " + s.revisionInput()
 }

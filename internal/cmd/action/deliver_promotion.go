@@ -1,0 +1,68 @@
+package action
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/form"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+)
+
+// planPromotion implements the job plan-promotion. For the operation promote it starts the environment's job, unless that would have no
+// work, or would block a Unit for the lack of an approval code.
+func (d *delivery) planPromotion(ctx context.Context) int {
+	f := d.step.own
+	// Gitea starts all jobs of a matrix. A workflow of an earlier release has no matrix here, and its input environment is ignored.
+	own := d.step.gh.GetInput("environment")
+	if isForAnother := own != "" && own != f.Environment(); isForAnother && d.step.formDefinition().OffersStage() {
+		return d.idle(ctx, "the run is for "+f.Environment())
+	}
+	code, requiresCodes := d.runPromotionPlan(ctx, false)
+	if code != exitOK || f.Operation() != form.Promote {
+		return code
+	}
+	if d.step.tally.idle {
+		d.step.note("the promotion changes nothing in " + f.Environment() + ", so its job is not started")
+		return exitOK
+	}
+	if unapproved := report.ExplainUnapproved(d.step.previous.Run, f.Words(form.Approve)); unapproved != nil && requiresCodes {
+		return d.refuseUnapproved(unapproved.Problem(report.Error))
+	}
+	return d.startSelected(ctx)
+}
+
+// runPromotionPlan plans and records the form's promotion. It returns an exit code, and the input require-approval-codes.
+// With mayBeHeld, it also succeeds if holds leave nothing to promote.
+func (d *delivery) runPromotionPlan(ctx context.Context, mayBeHeld bool) (code int, requiresCodes bool) {
+	job, err := d.parsePresets(promotionPlanPresets(d.step.own))
+	for i, req := range job.Requests {
+		job.Requests[i].FailOn.ExceptHeld = mayBeHeld
+		if call, promotes := req.Call.(*promoteCall); promotes {
+			call.Request.LaterApprovals = d.step.own.Words(form.Approve)
+		}
+	}
+	inputs := &parser{get: d.step.gh.GetInput}
+	requiresCodes = inputs.boolean("require-approval-codes") // the workflows of earlier releases lack it
+	return d.runJob(ctx, job, cmp.Or(err, inputs.err)), requiresCodes
+}
+
+// adviseNewPlan adds the entries of a new run to the page of the form's promotion, if its reviewed plan was stale.
+func (d *delivery) adviseNewPlan() {
+	if last := d.step.previous.Run; last.Operation != report.OpPromote || last.Result != report.RunStale {
+		return
+	}
+	problem := explainOutdatedPlan(d.step.own).Problem(report.Error)
+	d.raise(problem)
+	d.step.result.Run.Problems = slices.Insert(d.step.result.Run.Problems, 0, problem)
+}
+
+// refuseUnapproved fails the job of a plan that needs further approval codes.
+func (d *delivery) refuseUnapproved(problem report.Problem) int {
+	environment := d.step.own.Environment()
+	d.raise(problem)
+	d.step.result.Run.Next = nil // the problem offers it
+	d.step.topics = append(d.step.topics, markdown.Unapproved(environment, problem, d.step.optionsFor(environment)))
+	return max(exitFailed, d.step.end(report.RunFailed, nil))
+}
