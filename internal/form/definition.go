@@ -2,6 +2,7 @@ package form
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -15,6 +16,8 @@ type Definition struct {
 	OwnServiceField bool
 	// Unbound is set if the workflow does not pass the effects of a preview on to its job.
 	Unbound bool
+	// StageJobs has the ID of each stage's job, by the number that starts it. It is empty if the jobs are unknown.
+	StageJobs map[string]string
 }
 
 // Field returns the form's own name for a field of a new workflow.
@@ -50,4 +53,19 @@ func (d Definition) Generated(r Run) Run {
 		r = r.With(ID, "")
 	}
 	return r
+}
+
+// Unserved returns those environments of the stage with an index for which the workflow would start no job. That happens if the team has
+// edited StagesVariable, and has not updated the workflow.
+func (d Definition) Unserved(stages [][]string, index int, environments []string) []string {
+	job, exists := d.StageJobs[strconv.Itoa(index+1)]
+	if len(d.StageJobs) > 0 && !exists {
+		return environments
+	}
+	for _, served := range slices.Concat(stages...) {
+		if job == JobOf(served) {
+			return slices.DeleteFunc(slices.Clone(environments), func(name string) bool { return JobOf(name) == job })
+		}
+	}
+	return nil
 }

@@ -22,13 +22,23 @@ const (
 	OmittedVariable = "GITOPSCTR_OMITTED"
 )
 
-// ParseStages reads the value of one of these variables. Spaces separate the stages, and commas the environments of each.
+// ParseStages reads the value of one of these variables. Spaces separate the stages, and commas the environments of each. Spaces around
+// a comma separate nothing.
 func ParseStages(text string) (stages [][]string) {
-	for stage := range strings.FieldsSeq(text) {
-		stages = append(stages, strings.Split(stage, ","))
+	parts := strings.Split(text, ",")
+	for i, part := range parts {
+		parts[i] = strings.TrimSpace(part)
+	}
+	for stage := range strings.FieldsSeq(strings.Join(parts, ",")) {
+		if names := strings.Fields(strings.ReplaceAll(stage, ",", " ")); len(names) > 0 {
+			stages = append(stages, names)
+		}
 	}
 	return stages
 }
+
+// JobOf returns the ID of the job of an environment that has a stage of its own.
+func JobOf(environment string) string { return "deploy-" + strings.ReplaceAll(environment, ".", "-") }
 
 // FormatStages is the opposite of ParseStages.
 func FormatStages(stages [][]string) string {

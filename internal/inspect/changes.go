@@ -172,7 +172,7 @@ func (d *differ) source(ctx context.Context, decision desired.Decision, current 
 	if err == nil {
 		from := d.namer.Name(ctx, history.VersionOf(current.Unit))
 		to := d.namer.Name(ctx, history.Version{Kind: current.Kind, Source: next, Spec: current.Spec})
-		change.Releases = move(from.Commit(), to.Commit())
+		change.Releases = move(from.Commit(), d.namer.lastEdit(ctx, to.Commit(), before.Revision, files))
 	}
 	return []report.UnitChange{change}
 }

@@ -88,6 +88,9 @@ func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) 
 // nextPromotion returns an outlook with only the next promotion.
 func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.View, revision string) outlook {
 	p := &report.PendingPromotion{Source: source.Environment, Unclean: []string{}, Changes: []report.UnitChange{}}
+	if policy, err := view.Rules.Policy(); err == nil { // the preview reports the error
+		p.Selects = policy.Proven()
+	}
 	if len(source.State.Names()) == 0 {
 		return outlook{promotion: p} // the source has nothing to promote yet
 	}

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -48,6 +49,23 @@ func (n *Namer) Name(ctx context.Context, v history.Version) (name report.Releas
 		name.Version = strings.TrimSpace(chart(files) + " " + name.Version)
 	}
 	return name.Masked(n.reader.redact)
+}
+
+// lastEdit returns the name of the newest commit that changed any of some files, from that of a release back to the commit since. A later
+// edit that was undone is the last change of a release, but no reason to deploy it.
+func (n *Namer) lastEdit(ctx context.Context, release report.ReleaseName, since string, files []string) report.ReleaseName {
+	if release.Subject == "" { // the history is out of reach
+		return release
+	}
+	for commit := range n.reader.Environments.Store.History.BestEffortLog(ctx, release.Revision) {
+		if commit.Revision == since {
+			break
+		}
+		if slices.ContainsFunc(commit.Paths, func(path string) bool { return slices.Contains(files, path) }) {
+			return report.ReleaseName{Revision: commit.Revision, Subject: commit.Title}.Masked(n.reader.redact)
+		}
+	}
+	return release
 }
 
 // NameDeployed sets the release of each Unit that a run has applied or tried to apply, unless the Unit ran that release before. A change of

@@ -34,12 +34,14 @@ func (r *Reader) AfterLiftOf(ctx context.Context, view *environment.View, freed 
 	graph := selection.OfState(view.State)
 	services := graph.WholeServices(freed)
 	own := slices.DeleteFunc(slices.Clone(resumption.Changes), func(name string) bool { return !slices.Contains(services, name) })
+	isSelective := len(resumption.Next.Covered) > 0
 	switch {
 	case len(own) == 0:
 		resumption.Next = nil
-	case len(own) < len(resumption.Changes):
+	case len(own) < len(resumption.Changes) || !isSelective:
 		named := selection.NamedServices(view.State).Select(graph.WholeServices(own))
 		resumption.Next.Services, resumption.Next.Units, resumption.Next.Covered = named.Services, named.Units, nil
+		resumption.Next.Entire = len(own) == len(resumption.Changes)
 	}
 	return resumption
 }

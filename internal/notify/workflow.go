@@ -49,10 +49,11 @@ func (n Notifier) FindWorkflow(workspace string, inStages bool) (found markdown.
 			}
 			w.Generated = inStages && bytes.Contains(data, []byte("delete-removed"))
 			if w.Generated {
-				w.Form = formIn(data)
+				w.Form, w.Dispatch = formIn(data), n.dispatchOf(f.Name(), data)
 			}
 			switch {
 			case w.Generated && f.Name() == n.WorkflowFile:
+				w.Form.StageJobs = stageJobsIn(data)
 				return w
 			case found.Name == "", w.Generated && !found.Generated:
 				found = w
@@ -98,8 +99,52 @@ func (n Notifier) workflowURL(file string) string {
 		return ""
 	}
 	actions := n.ServerURL + "/" + n.Repository + "/actions"
-	if strings.HasSuffix(n.APIURL, "/api/v1") { // Gitea and Forgejo
+	if n.isGitea() {
 		return actions + "?workflow=" + url.QueryEscape(file)
 	}
 	return actions + "/workflows/" + url.PathEscape(file)
+}
+
+// isGitea reports whether the forge is Gitea or Forgejo.
+func (n Notifier) isGitea() bool { return strings.HasSuffix(n.APIURL, "/api/v1") }
+
+// jobsIn returns the jobs of a workflow, or nil if it cannot be parsed.
+func jobsIn(workflow []byte) map[string]workflowJob {
+	var file struct{ Jobs map[string]workflowJob }
+	if err := yaml.Unmarshal(workflow, &file); err != nil {
+		return nil
+	}
+	return file.Jobs
+}
+
+type workflowJob struct {
+	Outputs map[string]string
+	Steps   []struct{ With map[string]string }
+}
+
+// dispatchOf returns the arguments with which the GitHub CLI starts a generated workflow, or the zero value.
+func (n Notifier) dispatchOf(file string, workflow []byte) markdown.Dispatch {
+	server, err := url.Parse(n.ServerURL)
+	if err != nil || server.Host == "" || n.Repository == "" || n.isGitea() {
+		return markdown.Dispatch{}
+	}
+	for _, step := range jobsIn(workflow)["route"].Steps {
+		if branch := step.With["source-branch"]; branch != "" && !strings.Contains(branch, "${{") {
+			return markdown.Dispatch{File: file, Repository: strings.TrimPrefix(server.Host+"/"+n.Repository, "github.com/"), Branch: branch}
+		}
+	}
+	return markdown.Dispatch{}
+}
+
+var startsStage = lazyregexp.New(`outputs\.next == '(\d+)'\s+&& 'start'`)
+
+// stageJobsIn returns form.Definition.StageJobs.
+func stageJobsIn(workflow []byte) map[string]string {
+	jobs := map[string]string{}
+	for name, value := range jobsIn(workflow)["route"].Outputs {
+		if match := startsStage.FindStringSubmatch(value); match != nil {
+			jobs[match[1]] = name
+		}
+	}
+	return jobs
 }

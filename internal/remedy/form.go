@@ -4,6 +4,7 @@ import "github.com/gitopsctr/gitopsctr/internal/form"
 
 // Form returns the run that starts the operation in a new workflow, or the zero Run if the form cannot start it.
 func (r Remedy) Form() form.Run {
+	r = r.printed()
 	run := func(op form.Operation, entries ...form.Entry) form.Run {
 		return form.New(op, r.Environment, entries...)
 	}
@@ -11,12 +12,12 @@ func (r Remedy) Form() form.Run {
 	//exhaustive:enforce
 	switch r.Operation {
 	case LiftHold:
-		return run(form.LiftHold, form.List(form.Revision, r.Holds), units)
+		return run(form.LiftHold, form.List(form.Revision, r.Holds), services, units)
 	case KeepRestored:
 		return run(form.Hold, units, entry(form.Reason, r.Reason))
 	case Converge:
 		if !r.WithoutProducers && r.Branch == "" {
-			return run(form.Converge, form.List(form.Unit, r.Covered), entry(form.Approve, r.Approval))
+			return run(form.Converge, append(r.selectingEntries(), entry(form.Approve, r.Approval))...)
 		}
 	case Promote:
 		return run(form.Promote, r.promotionEntries()...)
@@ -56,19 +57,23 @@ func (r Remedy) CommandOrForm() string {
 	return r.Command() + ", or the workflow's operation " + string(r.Form().Operation())
 }
 
-// promotionEntries returns the entries of a Promote. It selects by Covered if that is set.
-func (r Remedy) promotionEntries() []form.Entry {
+// selectingEntries returns the selection of a Converge or a Promote. It is Covered if that is set.
+func (r Remedy) selectingEntries() []form.Entry {
 	if len(r.Covered) > 0 {
 		r.Services, r.Units = nil, r.Covered
 	}
+	return []form.Entry{form.List(form.Service, r.Services), form.List(form.Unit, r.Units)}
+}
+
+// promotionEntries returns the entries of a Promote.
+func (r Remedy) promotionEntries() []form.Entry {
 	if r.Settings {
 		r.Release = "last"
 	}
 	if r.Release != "" {
 		r.Source += "@" + r.Release
 	}
-	return []form.Entry{form.List(form.Service, r.Services), form.List(form.Unit, r.Units), entry(form.From, r.Source),
-		entry(form.Revision, r.Hotfix), entry(form.Approve, r.Approval)}
+	return append(r.selectingEntries(), entry(form.From, r.Source), entry(form.Revision, r.Hotfix), entry(form.Approve, r.Approval))
 }
 
 // deleted returns the entry that names the Unit or the Stack of a deletion.

@@ -9,10 +9,14 @@ func (r Remedy) Purpose() string {
 		return "to approve this plan and deploy it"
 	case r.Updates:
 		return "to bring it up to date"
+	case r.Levels:
+		return "to give all of them one release"
 	case r.Anyway:
 		return "to release it anyway"
 	case r.Resumes:
 		return "to finish the interrupted work"
+	case r.GoesFurther:
+		return "if that release cannot be deployed, to restore the one before it"
 	case r.Settings:
 		return "to deploy only the settings"
 	}

@@ -19,6 +19,8 @@ type Remedy struct {
 	// Services are selected besides the Units, and Covered are the Units of both. WithoutProducers adds no producer to them.
 	Services, Covered []string
 	WithoutProducers  bool
+	// Entire is set if the Environment needs no selection for the same effect. Only the run for its stage then has one.
+	Entire bool
 	// Approval has the approval codes of a Converge or a Promote, separated by commas, or is "".
 	Approval string
 	// Source is the environment to promote from, or "" for the only one. Converges makes the command deploy a promotion or rollback too.
@@ -31,6 +33,8 @@ type Remedy struct {
 	// Updates marks a Converge or a Promote that brings something up to date, such as the user of a removed output. Settings limits a
 	// Promote to the target's own settings; only the form then needs the Source.
 	Updates, Settings bool
+	// Levels marks an operation that gives the environments of a stage one release.
+	Levels bool
 	// Anyway marks a Converge or a Promote of a service that waits for another one.
 	Anyway bool
 	// Returns marks a lift that ends the hold of a rollback, or the deployment that follows such a lift.
@@ -41,6 +45,8 @@ type Remedy struct {
 	Remote, Branch string
 	// Revision is the target of a rollback, and Reason the reason of a rollback or a hold.
 	Revision, Reason string
+	// GoesFurther marks a Rollback to the release before the target of a failed one.
+	GoesFurther bool
 	// Kind is "unit" or "stack". Name and UID identify the resource to delete, or the Unit of the other operations on one Unit.
 	// A deletion without a UID is for the resource that has the name when it runs.
 	Kind, Name, UID string
@@ -106,6 +112,7 @@ const KeepResourcesFlag = "--keep-resources"
 // Command returns the command line, with placeholders for an unknown environment and Unit. JSON has the commands of deletions, holds,
 // converges and promotions, so their spelling must not change.
 func (r Remedy) Command() string {
+	r = r.printed()
 	r.Environment, r.Name = cmp.Or(r.Environment, "ENVIRONMENT"), cmp.Or(r.Name, "UNIT")
 	target := " --environment " + r.Environment
 	deletion := strings.TrimSuffix(fmt.Sprintf(deleteCommand, r.Kind, r.Environment, r.Name, r.UID), " --uid ")
@@ -114,7 +121,7 @@ func (r Remedy) Command() string {
 	switch r.Operation {
 	case Opaque:
 	case LiftHold:
-		return "gitopsctr lift-hold" + target + listFlag("hold", r.Holds) + listFlag("unit", r.Units)
+		return "gitopsctr lift-hold" + target + listFlag("hold", r.Holds) + r.selection()
 	case KeepRestored:
 		return "gitopsctr hold -e " + r.Environment + listFlag("unit", r.Units) + " --reason " + wording.ShellWord(r.Reason)
 	case Converge:
@@ -155,6 +162,14 @@ func (r Remedy) Command() string {
 		return "gitopsctr status" + target + " --verbose"
 	}
 	return r.Text
+}
+
+// printed returns the remedy without a selection that it does not need.
+func (r Remedy) printed() Remedy {
+	if r.Entire {
+		r.Services, r.Units, r.Covered = nil, nil, nil
+	}
+	return r
 }
 
 // Short returns the command line with the short flag for the environment, for the next step of a status or a terminal.
@@ -226,12 +241,22 @@ func Parse(command string) Remedy {
 			return r
 		}
 	}
-	var environment, holds string
-	_, _ = fmt.Sscanf(command, "gitopsctr lift-hold --environment %s --hold %s", &environment, &holds) // checked in the same way
-	if lift := (Remedy{Operation: LiftHold, Environment: environment, Holds: strings.Split(holds, ",")}); lift.Command() == command {
+	lift := Remedy{Operation: LiftHold, Environment: strings.Join(listIn(command, "environment"), ","), Holds: listIn(command, "hold"),
+		Services: listIn(command, "service"), Units: listIn(command, "unit")}
+	if len(lift.Holds) > 0 && lift.Command() == command {
 		return lift
 	}
 	return Remedy{Text: command}
+}
+
+// listIn returns the values of a listFlag in a command, or nil.
+func listIn(command, flag string) []string {
+	_, rest, found := strings.Cut(command, " --"+flag+" ")
+	if !found {
+		return nil
+	}
+	list, _, _ := strings.Cut(rest, " ")
+	return strings.Split(list, ",")
 }
 
 // MarshalText returns the command, which is the JSON value of a Remedy.

@@ -50,6 +50,18 @@ func Unapproved(run Run, given []string) (units []string) {
 	return units
 }
 
+// UnmatchedCodes returns a warning if some of the given approval codes are not among those that the plans need.
+func UnmatchedCodes(needed []ApprovalCode, given []string) []Problem {
+	unmatched := slices.DeleteFunc(slices.Clone(given), func(code string) bool {
+		return slices.ContainsFunc(needed, func(a ApprovalCode) bool { return a.Code == code })
+	})
+	if len(unmatched) == 0 {
+		return nil
+	}
+	e := Explain("no plan of this run has the approval code %s", Names(unmatched)).Advising("a code is valid only for the plan that showed it")
+	return []Problem{e.Problem(Warning)}
+}
+
 // ExplainUnapproved words the refusal of a planned promotion that lacks some of its approval codes. It returns nil if it has them all.
 func ExplainUnapproved(run Run, given []string) *Explanation {
 	units := Unapproved(run, given)

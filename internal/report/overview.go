@@ -57,6 +57,8 @@ type UnitStatus struct {
 	Tests []string `json:"-"`
 	// LeftOut is set if the next promotion would leave out the Unit's service.
 	LeftOut bool `json:"-"`
+	// Restored is set if the Unit runs the release of a rollback whose hold is in force.
+	Restored bool `json:"-"`
 	// Failure is the last driver run if it did not succeed.
 	Failure *Failure `json:"-"`
 }
@@ -138,6 +140,8 @@ type PendingPromotion struct {
 	Warnings []string `json:"warnings,omitzero"`
 	// Error is the reason why the promotion would be refused, or cannot be previewed.
 	Error string `json:"error,omitzero"`
+	// Selects is set if the target's policy lets a promotion select Units.
+	Selects bool `json:"-"`
 }
 
 // SourceSubject is the subject of a change to a Unit's files.

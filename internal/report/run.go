@@ -153,4 +153,6 @@ type Run struct {
 	NextDestroys []string
 	// WouldPublish is set if a dry run found changes to the desired branch.
 	WouldPublish bool
+	// AwaitsPromotion is set if a predicted converge leaves edits to the next promotion.
+	AwaitsPromotion bool
 }

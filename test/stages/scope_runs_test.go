@@ -55,6 +55,7 @@ func (c *company) start(form map[string]string, ask asker) []*deployJob {
 
 func (c *company) newRun(form map[string]string, ask asker) *manualRun {
 	c.started++
+	c.pages = nil
 	run := &manualRun{form: form, ask: ask, commit: fmt.Sprint("run", c.started), removed: slices.Clone(c.removed), attempt: 1}
 	c.Do("mark " + run.commit + " HEAD")
 	return run
@@ -181,8 +182,9 @@ func (c *company) runJob(run *manualRun, inputs ...string) bool {
 
 func (c *company) runEventJob(name string, event map[string]any, attempt int, inputs ...string) bool {
 	variables := map[string]string{"GITHUB_EVENT_NAME": name, "GITOPSCTR_STAGES": "dev eu,us", "GITHUB_WORKSPACE": c.Dir,
-		"GITHUB_RUN_ATTEMPT": fmt.Sprint(attempt)}
+		"GITHUB_RUN_ATTEMPT": fmt.Sprint(attempt), "GITHUB_SERVER_URL": "https://github.com", "GITHUB_REPOSITORY": "acme/shop"}
 	exit := c.EventJob(event, variables, inputs...)
+	c.pages = append(c.pages, c.Summary())
 	headline, _, _ := strings.Cut(c.Summary(), "\n")
 	c.T.Logf("    exit %d %v %s", exit, c.Starts(), headline)
 	if *logPages {

@@ -79,6 +79,8 @@ type company struct {
 	started        int
 	runs           []*manualRun
 	waiting, ended []*deployJob
+	// pages are those of the jobs since the last run has started.
+	pages []string
 }
 
 // newCompany returns a company whose shops have run v1 and v2 everywhere. Its forks make the moves.
@@ -86,7 +88,8 @@ func newCompany(t *testing.T, layout serviceLayout) *company {
 	t.Helper()
 	c := &company{World: enginetest.New(t), layout: layout}
 	c.Do(`write .github/workflows/gitopsctr.yml # reapply, delete-removed\n` +
-		`on: {workflow_dispatch: {inputs: {environment: {options: [dev, eu, us, stage of eu]}}}}`)
+		`on: {workflow_dispatch: {inputs: {environment: {options: [dev, eu, us, stage of eu]}}}}\n` +
+		`jobs: {route: {steps: [{with: {source-branch: main}}]}}`)
 	for _, region := range regions {
 		c.Do(strings.ReplaceAll(`copy prod deployment/environments/ENV/environment.yaml; set ENV metadata.name ENV
 			set ENV spec.policy {promote: proven, services: named}; `+layout.documents, "ENV", region))

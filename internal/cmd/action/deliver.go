@@ -110,7 +110,7 @@ func (d *delivery) decline(name string, findings []stage.Finding) int {
 		Advising("the run of a newer commit deploys the changes that remain; to start one, run the workflow with `converge` for `%s`", form.AllStages).
 		Problem(report.Error)
 	d.raise(problem)
-	d.step.topics = append(d.step.topics, markdown.Declined(name, problem, d.step.optionsFor(name)))
+	d.step.topics = append(d.step.topics, markdown.Declined(name, d.step.optionsFor(name), problem))
 	return max(exitFailed, d.step.end(report.RunStale, nil))
 }
 

@@ -76,7 +76,7 @@ func (d *delivery) promoteMember(ctx context.Context, selected selectedStage, na
 	plan, err := readMemberPlan(d.directory(), name)
 	if err != nil {
 		return d.fail(report.Explain("this job changed nothing, because it lacks the plan for `%s`", name).Quoting(err.Error()).
-			Advising("to plan it again, %s", instruction(d.step.own)).Err())
+			Advising("to plan it again, %s", instruction(d.step.request())).Err())
 	}
 	if plan.Idle || plan.Held {
 		return d.idle(ctx, "the promotion changes nothing in "+name)

@@ -23,6 +23,9 @@ func (d *delivery) planPromotion(ctx context.Context) int {
 	if code != exitOK || f.Operation() != form.Promote {
 		return code
 	}
+	unmatched := report.UnmatchedCodes(d.step.previous.Run.Approvals, f.Words(form.Approve))
+	d.raise(unmatched...)
+	d.step.result.Run.Problems = append(d.step.result.Run.Problems, unmatched...)
 	if d.step.tally.idle {
 		d.step.note("the promotion changes nothing in " + f.Environment() + ", so its job is not started")
 		return exitOK
@@ -53,7 +56,7 @@ func (d *delivery) adviseNewPlan() {
 	if last := d.step.previous.Run; last.Operation != report.OpPromote || last.Result != report.RunStale {
 		return
 	}
-	problem := explainOutdatedPlan(d.step.own).Problem(report.Error)
+	problem := explainOutdatedPlan(d.step.request()).Problem(report.Error)
 	d.raise(problem)
 	d.step.result.Run.Problems = slices.Insert(d.step.result.Run.Problems, 0, problem)
 }

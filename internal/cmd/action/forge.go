@@ -52,7 +52,10 @@ func (s *step) notifier(req Request) notify.Notifier {
 func (s *step) workflowOfSummary(req Request) markdown.Workflow {
 	workflow := s.notifier(req).Workflow
 	if s.usesForm() {
-		workflow.Run = s.own
+		workflow.Run = s.request()
+	}
+	if s.event.Form.NamesStage() && !s.own.NamesStage() && workflow.Form.OffersStage() {
+		workflow.Member = markdown.Member{Environment: s.own.Environment(), Stage: s.event.Form.Environment(), HoldsOn: s.holdsOn}
 	}
 	return workflow
 }

@@ -19,12 +19,21 @@ func (s *step) inWorkflow() bool {
 // usesForm reports whether the user has started the step with the form, and so can set neither inputs nor flags.
 func (s *step) usesForm() bool { return s.inWorkflow() && !s.event.Form.IsZero() }
 
+// request returns the run that repeats the step. For the member of a stage that is the whole run, except in a rollback: its previous
+// release is another one in the members that have finished.
+func (s *step) request() form.Run {
+	if s.event.Form.NamesStage() && s.own.Operation() != form.Rollback {
+		return s.event.Form
+	}
+	return s.own
+}
+
 // problemsOf describes an error in the words of the form, if the step has one.
 func (s *step) problemsOf(err error) []report.Problem {
 	if !s.usesForm() {
 		return problemsOf(err)
 	}
-	return problemsInForm(err, s.own, s.formDefinition())
+	return problemsInForm(err, s.request(), s.formDefinition())
 }
 
 // problemsInForm describes an error with the fields of the form in place of the inputs and flags that they set.

@@ -85,6 +85,7 @@ func (r routing) routeStage(ctx context.Context) int {
 // forMember returns the routing that previews the form for one member. It logs as usual, and collects a page of its own.
 func (r routing) forMember(name string) routing {
 	s := r.step
-	member := &step{process: s.process, event: s.event, gh: s.gh, log: s.log, own: s.own.In(name), previewsMember: true}
+	member := &step{process: s.process, event: s.event, gh: s.gh, log: s.log, own: s.own.In(name), holdsOn: s.holdsOn,
+		previewsMember: true}
 	return routing{newWorkflowJob(member, r.ops)}
 }

@@ -86,6 +86,11 @@ func (r routing) previewEffects(ctx context.Context, req Request) (Result, error
 		done.Effects = &report.Effects{Notes: []string{"The operation cannot be previewed, and will probably fail."}}
 		done.Run.Problems = append(done.Run.Problems, r.step.problemsOf(err)...)
 	}
+	if !r.step.previewsMember {
+		unknown := r.unknownHolds(ctx, req.Environment)
+		r.raise(unknown...)
+		done.Run.Problems = append(done.Run.Problems, unknown...)
+	}
 	options := markdown.Options{Workflow: r.step.workflowOfSummary(req)}
 	if liftsAll := req.Operation == params.LiftHold && len(holdsToLift(r.step.own)) == 0; liftsAll && options.Workflow.Form.Unbound {
 		done.Effects.Notes = append(done.Effects.Notes,

@@ -102,6 +102,8 @@ type step struct {
 	previous Result
 	// repair is the result of the step's drift repair, if it made one.
 	repair Result
+	// holdsOn is that of markdown.Member. The workflowJob of a run for a stage sets it.
+	holdsOn func(units []string) []string
 	// previewsMember is set for the step that previews one member of a stage for the job route. It writes no outputs.
 	previewsMember bool
 }

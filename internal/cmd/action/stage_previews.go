@@ -22,6 +22,7 @@ func (r routing) previewStage(ctx context.Context, selected selectedStage) int {
 		return r.fail(err)
 	}
 	run := r.newStageRun()
+	run.Problems = r.unknownHolds(ctx, selected.members...)
 	effects, commits := memberValues{}, memberValues{}
 	var failed []string
 	var rollbacks stageRollback
@@ -93,8 +94,12 @@ func (r routing) reportStageStatus(ctx context.Context, selected selectedStage) 
 			r.step.topics = append(r.step.topics, member.step.page()...)
 		}
 	}
+	options := r.step.optionsFor(selected.members[0])
 	if len(columns) > 0 {
-		r.step.leading = append(r.step.leading, markdown.Overview(columns, time.Now(), r.step.optionsFor(selected.members[0])))
+		r.step.leading = append(r.step.leading, markdown.Overview(columns, time.Now(), options))
+	}
+	if differences := columns.Differences(r.step.own.Environment()); len(differences) > 0 {
+		r.step.leading = append(r.step.leading, markdown.StageDifferences(differences, options))
 	}
 	if code != exitOK {
 		return max(code, r.step.failResult())

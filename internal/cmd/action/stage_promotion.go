@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
-	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -21,12 +20,8 @@ import (
 
 // promotedMembers returns the members that a promotion of the stage covers, or an error if it cannot be promoted.
 func (j *workflowJob) promotedMembers(ctx context.Context, selected selectedStage) (promoted []string, _ error) {
-	job, err := j.parsePresets([]preset{{"operation": string(params.Status), "environment": selected.members[0]}})
-	if err != nil {
-		return nil, err
-	}
 	from, _, _ := strings.Cut(j.step.own.Get(form.From), "@")
-	err = askAfter(ctx, j.ops, job.Requests[0], func(e *engine.Engine) (err error) {
+	err := j.ask(ctx, selected.members[0], func(e *engine.Engine) (err error) {
 		promoted, err = e.Stages.Promoted(selected.members, from)
 		return err
 	})
@@ -92,6 +87,13 @@ func (r routing) startPromotion(ctx context.Context, selected selectedStage) int
 // startPlanned shows a StageRun whose plans have succeeded, and starts its jobs if it deploys and has all approval codes.
 func (r routing) startPlanned(ctx context.Context, run markdown.StageRun, selected selectedStage, plans []memberPlan) int {
 	deploys := r.step.own.Operation() == form.Promote
+	var needed []report.ApprovalCode
+	for _, plan := range plans {
+		needed = append(needed, plan.Approvals...)
+	}
+	unmatched := report.UnmatchedCodes(needed, r.step.own.Words(form.Approve))
+	r.raise(unmatched...)
+	run.Problems = append(run.Problems, unmatched...)
 	unapproved := slices.DeleteFunc(slices.Clone(plans), func(p memberPlan) bool { return !p.lacksCodes(r.step.own) })
 	switch {
 	case len(unapproved) == 0:

@@ -2,6 +2,7 @@ package action
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/form"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -69,6 +71,10 @@ func (j *workflowJob) startNextStage(ctx context.Context, router stage.Router, f
 			names = append(names, work.Environment)
 			plans = append(plans, stagePlan(work))
 		}
+		if err := j.checkServed(next.Index, names); err != nil && first > 0 { // this job has deployed its own environment
+			j.step.warn(err.Error(), "")
+			return exitOK
+		}
 		j.announce(plans...)
 		return j.start(next.Index, names)
 	case next.Declined != nil:
@@ -82,8 +88,8 @@ func (j *workflowJob) startNextStage(ctx context.Context, router stage.Router, f
 	case first == 0 && len(j.unfinished) > 0:
 		return j.step.end(report.RunUnchanged, nil)
 	case first == 0:
-		j.step.topics = append(j.step.topics, markdown.UpToDate())
-		return j.idle(ctx, "every environment of the workflow is up to date")
+		j.step.topics = append(j.step.topics, markdown.NothingToDeploy(next.AwaitPromotion))
+		return j.idle(ctx, "no stage has work that this run would deploy")
 	}
 	return exitOK
 }
@@ -94,30 +100,44 @@ func (j *workflowJob) reportDeclined(ctx context.Context, router stage.Router, w
 	if work.State.Stops() && router.LaterStageWaits(ctx, router.Stages.Index(work.Environment)) {
 		consequence = ", so no later stage starts"
 	}
-	why := explainDeclined(work, consequence)
-	problem := why.Problem(report.Error)
-	code := exitOK
+	severity := report.Warning
 	if fails || work.State == stage.Refused {
-		code = max(j.step.fail(report.Serial(newSink(j.step.log)), why.Err()), j.step.end(report.RunFailed, nil))
-	} else {
-		problem.Severity = report.Warning
-		j.raise(problem)
+		severity = report.Error
 	}
-	j.step.topics = append(j.step.topics, markdown.Declined(work.Environment, problem, j.step.optionsFor(work.Environment)))
-	return code
+	var problems []report.Problem
+	for _, why := range explainDeclined(work, consequence) {
+		problems = append(problems, why.Problem(severity))
+	}
+	j.raise(problems...)
+	j.step.topics = append(j.step.topics, markdown.Declined(work.Environment, j.step.optionsFor(work.Environment), problems...))
+	if severity == report.Warning {
+		return exitOK
+	}
+	return max(exitFailed, j.step.end(report.RunFailed, nil))
 }
 
-// explainDeclined words the reason why an environment is not deployed. consequence continues that statement.
-func explainDeclined(work stage.Work, consequence string) *report.Explanation {
+// explainDeclined words the reasons why an environment is not deployed. consequence continues that statement. The services that a converge
+// can deploy by name come first, because a lift would also bring back what another team has rolled back.
+func explainDeclined(work stage.Work, consequence string) []*report.Explanation {
 	effect := report.Explain("`%s` cannot be deployed%s", work.Environment, consequence)
-	cause := report.ExplanationOf(work.Reason)
-	if cause == nil && work.State != stage.Refused && len(work.Run.LeftOut) > 0 {
-		cause = work.Run.LeftOut[0].Problem().Explanation
+	if cause := report.ExplanationOf(work.Reason); cause != nil {
+		return []*report.Explanation{cause.Advising("until then, %s", effect.Fact)}
 	}
-	if cause == nil {
-		return effect.Quoting(work.Reason.Error())
+	if work.State == stage.Refused || len(work.Run.LeftOut) == 0 {
+		return []*report.Explanation{effect.Quoting(work.Reason.Error())}
 	}
-	return cause.Advising("until then, %s", effect.Fact)
+	var byName, others []*report.Explanation
+	for _, service := range work.Run.LeftOut {
+		why := service.Problem().Explanation
+		if slices.ContainsFunc(why.Remedies, func(r remedy.Remedy) bool { return r.Operation == remedy.Converge }) {
+			byName = append(byName, why)
+		} else {
+			others = append(others, why)
+		}
+	}
+	all := append(byName, others...)
+	all[len(all)-1] = all[len(all)-1].Advising("until then, %s", effect.Fact)
+	return all
 }
 
 // bindingStages returns the environments that limit the job of an environment in the stage with the index own.
@@ -155,6 +175,9 @@ func (j *workflowJob) startSelected(ctx context.Context) int {
 // start sets the outputs that start a stage. The runner drops a job output that contains any line of a secret, and a JSON secret
 // may have lines that are a single bracket. So next is a number, and next-environments is a list without brackets.
 func (j *workflowJob) start(index int, environments []string) int {
+	if err := j.checkServed(index, environments); err != nil {
+		return j.fail(err)
+	}
 	j.startedStage = true
 	j.step.note("next: " + strings.Join(environments, ", "))
 	err := j.step.setOutputs(stepfile.Output{Name: "next", Value: strconv.Itoa(index + 1)},
@@ -164,4 +187,14 @@ func (j *workflowJob) start(index int, environments []string) int {
 		return j.fail(err)
 	}
 	return exitOK
+}
+
+// checkServed returns an error if the workflow's file has no job for some environments of the stage with an index.
+func (j *workflowJob) checkServed(index int, environments []string) error {
+	unserved := j.step.formDefinition().Unserved(j.stages, index, environments)
+	if len(unserved) == 0 {
+		return nil
+	}
+	return report.Explain("this workflow has no job for %s in stage %d of `%s`", report.Names(unserved), index+1, form.StagesVariable).
+		Advising("merge the result of `gitopsctr create workflow --force`").Err()
 }

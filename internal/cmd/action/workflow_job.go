@@ -32,6 +32,9 @@ func newWorkflowJob(s *step, ops Operations) *workflowJob {
 
 // run executes the step's operation, and returns its exit code.
 func (j *workflowJob) run(ctx context.Context) int {
+	if selected, err := j.selectStage(); err == nil && j.step.own.NamesStage() {
+		j.step.holdsOn = j.holdsOn(ctx, selected.members)
+	}
 	if j.step.gh.GetInput("operation") == string(params.Route) {
 		return j.reportUnfinished(routing{j}.route(ctx))
 	}

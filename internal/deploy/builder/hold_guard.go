@@ -20,6 +20,8 @@ type HeldError struct {
 	// Units are the frozen Units that would change. Holds are the holds that freeze them.
 	Units []string
 	Holds holds.List
+	// Lift frees the Units.
+	Lift remedy.Remedy
 	// Others deploys the other Units that would change and can be deployed on their own. It is nil if there are none.
 	Others *remedy.Remedy
 	// Lifting is set if the run has --lift-hold, but that did not cover the Holds.
@@ -37,7 +39,7 @@ func (e *HeldError) Explain() *report.Explanation {
 
 // ExplainAs returns the holds and their remedies after a subject, which it formats.
 func (e *HeldError) ExplainAs(format string, arguments ...any) *report.Explanation {
-	x := e.Holds.Explain(format, arguments...).Offering(e.Holds.Remedy())
+	x := e.Holds.Explain(format, arguments...).Offering(e.Lift)
 	if e.Others != nil {
 		x = x.Offering(*e.Others)
 	}
@@ -53,9 +55,9 @@ func (e *HeldError) ExplainAs(format string, arguments ...any) *report.Explanati
 	return x.Hinting("to lift it and deploy in the same run, pass %s", report.Option("lift-hold"))
 }
 
-// heldBy returns the obstacle of a service that some holds freeze.
-func heldBy(freezing holds.List) selection.Obstacle {
-	return selection.Obstacle{Cause: selection.Held, Remedy: new(freezing.Remedy()), Because: freezing.Explain("it is on hold")}
+// heldBy returns the obstacle of a service that some holds freeze. lift ends them.
+func heldBy(freezing holds.List, lift remedy.Remedy) selection.Obstacle {
+	return selection.Obstacle{Cause: selection.Held, Remedy: &lift, Because: freezing.Explain("it is on hold")}
 }
 
 // NotHeld returns a *HeldError if the documents would change frozen Units, unless the run lifts their holds. It accepts every build
@@ -71,9 +73,9 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, built Resu
 		return nil
 	}
 	freezing := view.Origins().Freezing(units)
-	refusal := &HeldError{Units: units, Holds: freezing, Lifting: built.builder.Request.LiftHold}
+	refusal := &HeldError{Units: units, Holds: freezing, Lift: built.liftFor(view, freezing, units), Lifting: built.builder.Request.LiftHold}
 	if view.Independent() {
-		held := heldBy(freezing).Exclude(built.servicesOf(view, units)...)
+		held := heldBy(freezing, refusal.Lift).Exclude(built.servicesOf(view, units)...)
 		waiting, _ := built.waitingWith(ctx, view, held, units)
 		refusal.Services = append(built.withSeparations(view, c, held, units), waiting...)
 		refusal.Others = deployingAnyway(waiting)

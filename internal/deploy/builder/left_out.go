@@ -87,7 +87,7 @@ func (r Result) withRequestedExclusions(ctx context.Context, view *environment.V
 		for _, service := range r.servicesOf(view, present) {
 			obstacle := requested.Obstacle
 			if freezing := view.Origins().Freezing(service.Units); len(freezing) > 0 && obstacle.Remedy == nil {
-				obstacle.Remedy = new(freezing.Remedy())
+				obstacle.Remedy = new(r.liftFor(view, freezing, service.Units))
 				obstacle.Because = alsoHeld(requested.Obstacle, freezing)
 			}
 			r.Excluded = r.Excluded.With(obstacle.Exclude(service))
@@ -109,7 +109,8 @@ func (r Result) heldServices(ctx context.Context, view *environment.View) (held 
 				names = append(names, to)
 			}
 		}
-		held = append(held, heldBy(freezing).Exclude(r.servicesOf(view, names)...)...)
+		own := slices.DeleteFunc(slices.Clone(frozen), func(name string) bool { return !slices.Contains(service.Units, name) })
+		held = append(held, heldBy(freezing, r.liftFor(view, freezing, own)).Exclude(r.servicesOf(view, names)...)...)
 	}
 	if len(held) == 0 {
 		return nil
@@ -187,7 +188,7 @@ func keepsWaiting(view *environment.View, u *observed.Unit) bool {
 // alsoHeld words the obstacle of a service that some holds freeze too. It keeps its first cause, which a lift does not remove.
 func alsoHeld(first selection.Obstacle, freezing holds.List) *report.Explanation {
 	if len(first.Because.Fact) == 0 {
-		return heldBy(freezing).Because.Folding(first.Reason())
+		return freezing.Explain("it is on hold").Folding(first.Reason())
 	}
 	held := freezing.Explain("it is also on hold")
 	return first.Because.Advising("%s", held.Fact).Quoting(held.Quotes...)

@@ -23,7 +23,19 @@ type Previous struct {
 // If a rollback has given the selection its present version, Previous returns that rollback's target while it is not deployed. Repeating
 // the command, for example with an approval code, then finishes the rollback instead of going back further. For a request that is known to
 // be repeated, it does so even after the deployment.
-func (w *Walk) Previous(ctx context.Context, repeated bool) (previous Previous, err error) {
+func (w *Walk) Previous(ctx context.Context, repeated bool) (Previous, error) {
+	return w.previous(ctx, func(undo rollback, selected, pending []string) bool {
+		return repeated || w.isUndeployed(ctx, undo, selected, pending)
+	})
+}
+
+// BeforeRestored is Previous for a selection whose rollback cannot be deployed. It goes back further than that rollback.
+func (w *Walk) BeforeRestored(ctx context.Context) (Previous, error) {
+	return w.previous(ctx, func(rollback, []string, []string) bool { return false })
+}
+
+// previous implements both. repeats reports whether the result is the target of the rollback that has produced the present version.
+func (w *Walk) previous(ctx context.Context, repeats func(undo rollback, selected, pending []string) bool) (previous Previous, err error) {
 	now := w.present
 	selected := w.scope.Named(now.State)
 	var pending []string // the Units that are not deployed in the present version
@@ -51,7 +63,7 @@ func (w *Walk) Previous(ctx context.Context, repeated bool) (previous Previous, 
 		if !left {
 			left = true
 			undo = w.rollbackThatProduced(oldest)
-			if undo != nil && (repeated || w.isUndeployed(ctx, *undo, selected, pending)) {
+			if undo != nil && repeats(*undo, selected, pending) {
 				previous = Previous{Revision: undo.Target, Repeats: &undo.Rollback}
 				return false, nil
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -107,7 +108,7 @@ func (r Reader) Pin(ctx context.Context, from *environment.Scope, revision strin
 		return nil, err
 	}
 	if s.Desired = heads[refs.Desired]; s.Desired == nil {
-		return nil, fmt.Errorf("environment %s has no desired state to promote: the branch %s does not exist; apply and converge %s first", from.Environment, refs.Desired, from.Environment)
+		return nil, noDesiredState(from)
 	}
 	if o := heads[refs.Observed]; o != nil {
 		s.Observed = o
@@ -263,4 +264,17 @@ func (s *Source) Images() ([]string, error) {
 	}
 	slices.Sort(out)
 	return slices.Compact(out), nil
+}
+
+// noDesiredState returns the error for a source without a release. It offers the operation that gives it one.
+func noDesiredState(from *environment.Scope) error {
+	first := remedy.Remedy{Operation: remedy.Converge, Environment: from.Environment, Updates: true}
+	if sources := from.Configuration.AllowedSources; len(sources) > 0 {
+		first.Operation, first.Converges = remedy.Promote, true
+		if len(sources) > 1 {
+			first.Source = sources[0]
+		}
+	}
+	return report.Explain("environment `%s` has no desired state to promote: the branch `%s` does not exist", from.Environment, from.Refs.Desired).
+		Offering(first).Err()
 }

@@ -35,15 +35,22 @@ func (op *Operation) Read(ctx context.Context, s *environment.Scope, r Request) 
 	return op.forDocuments(s, r, in, nil), view, nil
 }
 
+// PolicyEffects are the result of ReportPolicy.
+type PolicyEffects struct {
+	Problems []report.Problem
+	// AwaitsPromotion is set if one of them is that edits wait for a promotion.
+	AwaitsPromotion bool
+}
+
 // ReportPolicy logs and returns two effects of the policy that a user may not expect: that a looser policy in the
 // run's own Environment document is not in force yet, and that edited documents wait for a promotion. The Applier may
 // be nil. revision is the commit of the request, or "".
 func (op *Operation) ReportPolicy(ctx context.Context, rep operation.Reporter, view *environment.View, a *Applier,
-	revision string) (problems []report.Problem, err error) {
+	revision string) (effects PolicyEffects, err error) {
 	s := view.Scope
 	policy, err := view.Rules.Policy()
 	if err != nil {
-		return nil, err
+		return effects, err
 	}
 	if len(policy.Loosened) > 0 {
 		line, column := s.Configuration.Document.Locate("/spec/policy")
@@ -51,12 +58,12 @@ func (op *Operation) ReportPolicy(ctx context.Context, rep operation.Reporter, v
 			Quoting(strings.Join(policy.Loosened, ", ")).Problem(report.Warning)
 		problem.Position = report.Position{File: s.Configuration.File, Line: int(line), Column: int(column)}
 		rep.Emit(problem)
-		problems = append(problems, problem)
+		effects.Problems = append(effects.Problems, problem)
 	}
 	continuesPromotion := policy.ByPromotion() && a != nil && a.Documents().FromDesiredState
-	if continuesPromotion && op.hasUnpromotedEdits(ctx, view, revision) {
+	if effects.AwaitsPromotion = continuesPromotion && op.hasUnpromotedEdits(ctx, view, revision); effects.AwaitsPromotion {
 		e := report.Explain("`%s` changes by promotion: edits to its documents and source files take effect with the next promote", s.Environment)
-		problems = append(problems, rep.Problem(report.Notice, e.OmittedFromPages().Note("NOTE")))
+		effects.Problems = append(effects.Problems, rep.Problem(report.Notice, e.OmittedFromPages().Note("NOTE")))
 	}
-	return problems, nil
+	return effects, nil
 }

@@ -32,6 +32,7 @@ func (op *Operation) Predict(ctx context.Context, r Request, after *environment.
 	}
 	p := prediction{op: op, source: src, run: operation.NewRun(report.OpConverge, src.view), effects: map[string]report.Effect{}}
 	err = p.fill(ctx)
+	p.run.AwaitsPromotion = src.awaitsPromotion
 	outcome := operation.Outcome{Run: p.run, Effects: &report.Effects{}}
 	switch {
 	case isRefusal(err):

@@ -42,13 +42,15 @@ const (
 // Its mode says where the documents come from, and can change during the run. For example, if a hold refuses the documents
 // of the request, the run continues with the state that is already on the desired branch.
 type source struct {
-	apply     *apply.Operation
-	gate      *gate.Operation
-	request   Request
-	confirm   *confirmation
-	view      *environment.View // the run's own, which only the source replaces
-	policy    *environment.Policy
-	selection workset.Selection
+	apply   *apply.Operation
+	gate    *gate.Operation
+	request Request
+	confirm *confirmation
+	view    *environment.View // the run's own, which only the source replaces
+	policy  *environment.Policy
+	// awaitsPromotion is that of apply.PolicyEffects.
+	awaitsPromotion bool
+	selection       workset.Selection
 
 	mode mode
 	// applier builds the candidates. It is nil in desiredOnly.
@@ -123,7 +125,8 @@ func (s *source) open(ctx context.Context, op *Operation, scope *environment.Sco
 	s.request.GateCovers = options.GateCovers
 	s.request.EqualInputs = runner.EqualInputs(options.EqualInputs)
 	s.request.Authored = s.request.Authored && s.mode == documents
-	s.problems, err = s.apply.ReportPolicy(ctx, s.request.background(s.apply.Report), s.view, a, s.request.SourceRevision)
+	effects, err := s.apply.ReportPolicy(ctx, s.request.background(s.apply.Report), s.view, a, s.request.SourceRevision)
+	s.problems, s.awaitsPromotion = effects.Problems, effects.AwaitsPromotion
 	return err
 }
 

@@ -104,7 +104,7 @@ func (op *Operation) LiftHold(ctx context.Context, r Request) (operation.Outcome
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	units, err := workset.Named(view, r.Units, r.Stacks)
+	units, err := r.unitsToFree(view)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -153,6 +153,15 @@ func (op *Operation) LiftHold(ctx context.Context, r Request) (operation.Outcome
 	}
 	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: &lifted}, nil
+}
+
+// unitsToFree returns the Units that a lift names. The lift of a named freeze also takes new Units of the checkout, which that keeps out.
+func (r Request) unitsToFree(view *environment.View) ([]string, error) {
+	liftsFreeze := slices.ContainsFunc(view.Holds, func(h holds.Hold) bool { return h.All && slices.Contains(r.IDs, h.ID()) })
+	if !liftsFreeze {
+		return workset.Named(view, r.Units, r.Stacks)
+	}
+	return workset.NamedOrNew(view, r.Units, r.Stacks)
 }
 
 // freedBy returns the Units that a lift of some holds is about, or nil for the whole environment. selected are those that it names.

@@ -105,11 +105,11 @@ func (op *Operation) Plan(ctx context.Context, r Request) (operation.Outcome, er
 	p := op.newPlanning(s, r, a, view)
 	run := operation.NewRun(report.OpPlan, view)
 	run.SourceRevision = a.Documents().Revision
-	notices, err := op.Apply.ReportPolicy(ctx, op.Report, view, a, r.SourceRevision)
+	effects, err := op.Apply.ReportPolicy(ctx, op.Report, view, a, r.SourceRevision)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	run.Problems = append(run.Problems, notices...)
+	run.Problems = append(run.Problems, effects.Problems...)
 	if err := op.Apply.Publisher.CheckMerged(ctx, view); err != nil {
 		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}

@@ -63,7 +63,11 @@ func (d description) logUntested(found untested) (warnings []report.Problem) {
 	p := d.promotion
 	from := p.envs.source.Environment
 	fact := report.Explain("this promotion has files that `%s` has not run", from)
-	if p.content.release != nil {
+	switch {
+	case p.content.release == nil:
+	case p.order.Deploys: // the converge of the same run has the code, or asks for it
+		fact = report.Explain("this promotion has untested files")
+	default:
 		fact = report.Explain("the deployment will need an approval")
 	}
 	for _, text := range found.files {

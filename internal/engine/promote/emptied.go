@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -21,13 +22,13 @@ func emptiedBy(leftOut selection.Exclusions, view *environment.View, c *desired.
 	if changes || len(leftOut) == 0 {
 		return nil
 	}
-	var held []selection.Service
+	e := &report.EmptiedPromotion{}
 	for _, service := range leftOut {
-		if service.Cause == selection.Held {
-			held = append(held, service.Service)
+		if service.Cause == selection.Held && service.Remedy != nil {
+			e.Held = append(e.Held, heldServices(view, *service.Remedy, service.Service)...)
 		}
 	}
-	return emptied(view, held)
+	return e
 }
 
 // abort finishes a promotion that an error or a guard has stopped.
@@ -39,24 +40,25 @@ func (op *Operation) abort(run report.Run, start time.Time, view *environment.Vi
 				services[i].Units = slices.DeleteFunc(slices.Clone(refusal.Units), func(unit string) bool { return resource.StackOf(unit) != service.Name })
 			}
 		}
-		run.Emptied = emptied(view, services)
+		run.Emptied = &report.EmptiedPromotion{Held: heldServices(view, refusal.Lift, services...)}
 	}
 	return op.Apply.Abort(run, start, cause)
 }
 
-// emptied describes those of the services that a hold of the view freezes.
-func emptied(view *environment.View, services []selection.Service) *report.EmptiedPromotion {
-	e := &report.EmptiedPromotion{}
+// heldServices describes those of the services that a hold of the view freezes. Each gets its part of a lift for all of them.
+func heldServices(view *environment.View, lift remedy.Remedy, services ...selection.Service) (all []report.HeldService) {
 	for _, service := range services {
 		freezing := view.Origins().Freezing(service.Units)
 		if len(freezing) == 0 {
 			continue
 		}
-		held := report.HeldService{Service: service.Name, Lift: freezing.Remedy()}
+		own := slices.DeleteFunc(slices.Clone(lift.Covered), func(unit string) bool { return !slices.Contains(service.Units, unit) })
+		held := report.HeldService{Service: service.Name, Lift: selection.NamedServices(view.State).Selecting(freezing.Remedy(), own)}
+		held.Lift.Entire = lift.Entire
 		for _, h := range freezing {
 			held.Holds = append(held.Holds, report.HoldEvent{By: h.By, Reason: h.Reason, At: h.At, Rollback: h.IsRollback()})
 		}
-		e.Held = append(e.Held, held)
+		all = append(all, held)
 	}
-	return e
+	return all
 }

@@ -166,7 +166,7 @@ func (o opener) openSource(ctx context.Context, spec specification, name string)
 	}
 	from, err := o.op.Environments.OpenAtOrDeclared(ctx, spec.tree, target.Project, name)
 	if err != nil {
-		return sourceEnvironment{}, err
+		return sourceEnvironment{}, o.explainMissingSource(ctx, target, name, err)
 	}
 	lease, err := from.Project.LeaseRef(name)
 	if err != nil {
@@ -181,6 +181,20 @@ func (o opener) openSource(ctx context.Context, spec specification, name string)
 	}
 	return source, resource.CheckDistinct(resource.RefRole{Role: "desired", Ref: target.Refs.Desired},
 		resource.RefRole{Role: "observed", Ref: target.Refs.Observed}, desiredRef, observedRef)
+}
+
+// explainMissingSource replaces the error about a source without a document, if its name is that of a tag or a commit.
+func (o opener) explainMissingSource(ctx context.Context, target *environment.Scope, name string, err error) error {
+	sources := target.Configuration.AllowedSources
+	if !environment.IsMissing(err) || len(sources) == 0 || slices.Contains(sources, name) {
+		return err
+	}
+	if _, unknown := o.op.Environments.Store.Resolve(ctx, name); unknown != nil {
+		return err
+	}
+	return report.Explain("`%s` is a tag or a commit, and not an environment", name).
+		Advising("to promote that release, put the source before it: `%s@%s`", sources[0], name).
+		Hinting("on the command line, pass it with %s", report.Option("release")).Err()
 }
 
 // findSource is openSource for the source that the order names, or else for the default one.

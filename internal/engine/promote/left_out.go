@@ -37,7 +37,8 @@ func plannedExclusions(planned *changeset.Promotion, view *environment.View) (ex
 			obstacle.Cause = selection.Held
 		}
 		if inForce := view.Holds.Where(func(h holds.Hold) bool { return slices.Contains(recorded.Holds, h.ID()) }); len(inForce) > 0 {
-			obstacle.Remedy = new(inForce.Remedy())
+			obstacle.Remedy = new(selection.NamedServices(view.State).Selecting(inForce.Remedy(), units))
+			obstacle.Remedy.Entire = !planned.Selection.Limited() || len(inForce.After(holds.Lift{IDs: inForce.IDs(), Units: units})) == 0
 			obstacle.Because = inForce.Explain("it is on hold").Folding(recorded.Reason)
 		}
 		excluded = excluded.With(obstacle.Exclude(selection.Service{Name: recorded.Service, Units: units}))

@@ -60,6 +60,35 @@ func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deplo
 	return rollback
 }
 
+// SuggestEarlier logs and returns the rollback to the release before the one that a converge has failed to restore, or nil if there is
+// none. restored are the Units of the failed rollback.
+func (op *Operation) SuggestEarlier(ctx context.Context, restored []string, deployed report.Run) *remedy.Remedy {
+	failed := slices.DeleteFunc(report.Matching(deployed, report.UnitResult.FailedToApply), func(name string) bool { return !slices.Contains(restored, name) })
+	if len(failed) == 0 || deployed.LeftUnsavedState() {
+		return nil
+	}
+	view, err := op.Environments.View(ctx, environment.Target{Environment: deployed.Environment})
+	if err != nil {
+		return nil // the failed deployment is the command's error
+	}
+	graph, err := workset.ServiceGraph(ctx, view)
+	if err != nil {
+		return nil
+	}
+	services := servicesToRestore(view, graph, restored, failed)
+	s, _ := selectionOf(services)
+	earlier, err := op.newWalk(view, s).BeforeRestored(ctx)
+	if err != nil || earlier.Revision == "" {
+		return nil
+	}
+	rollback := op.OfPromotion(ctx, view, services, earlier.Revision, failed)
+	if rollback != nil {
+		rollback.Reason, rollback.GoesFurther = "failed rollback", true
+		op.Report.Emit(report.Notef("NEXT", "%s", rollback))
+	}
+	return rollback
+}
+
 // OfPromotion returns the rollback of some promoted services to a desired commit, or nil unless it Undoes the failure of some Units.
 func (op *Operation) OfPromotion(ctx context.Context, view *environment.View, services []selection.Service, revision string,
 	failed []string) *remedy.Remedy {

@@ -1,11 +1,13 @@
 package stage
 
 import (
+	"context"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
 // Promoted returns those environments of a stage that take promotions. from is the source that the user named, or "". Their jobs run
@@ -38,4 +40,16 @@ func (op *Operation) Promoted(members []string, from string) (promoted []string,
 		}
 	}
 	return promoted, nil
+}
+
+// HoldsIn returns the holds of some environments.
+func (op *Operation) HoldsIn(ctx context.Context, environments []string) (all holds.List, _ error) {
+	for _, name := range environments {
+		view, err := op.Environments.View(ctx, environment.Target{Environment: name})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, view.Holds...)
+	}
+	return all, nil
 }

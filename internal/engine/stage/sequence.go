@@ -43,7 +43,7 @@ func (s Sequence) Before(index int, except string) (names []string) {
 	return names
 }
 
-// Next is the result of the search for a stage to start. The zero value means that all of them are up to date.
+// Next is the result of the search for a stage to start. The zero value means that none of them has work.
 type Next struct {
 	// Index is the stage to start, and Pending the work of those of its environments that have any. Without work, no stage starts.
 	Index   int
@@ -52,18 +52,24 @@ type Next struct {
 	Declined *Work
 	// Held has the work of all environments that are in the state ServicesHeld.
 	Held []Work
+	// AwaitPromotion are the environments without work whose edits wait for a promotion. It is set only if no stage starts.
+	AwaitPromotion []string
 }
 
 // next returns the first stage with pending work, from the index first on. It asks for the work of no stage after the one that decides.
 func (s Sequence) next(first int, workOf func(index int, environment string) Work) Next {
 	var declined *Work
 	var held []Work
+	var waiting []string
 	for i := first; i < len(s); i++ {
 		var pending []Work
 		for _, name := range s[i] {
 			work := workOf(i, name)
 			if work.State == ServicesHeld {
 				held = append(held, work)
+			}
+			if work.Run.AwaitsPromotion {
+				waiting = append(waiting, name)
 			}
 			switch {
 			case work.State == Pending:
@@ -79,5 +85,5 @@ func (s Sequence) next(first int, workOf func(index int, environment string) Wor
 			break
 		}
 	}
-	return Next{Declined: declined, Held: held}
+	return Next{Declined: declined, Held: held, AwaitPromotion: waiting}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -27,4 +28,20 @@ func Named(view *environment.View, units, stacks []string) ([]string, error) {
 		}
 	}
 	return selection.Named(known, units, stacks), nil
+}
+
+// NamedOrNew is Named, but also accepts the Units that are not desired yet, if the checkout has their document or that of their Stack.
+func NamedOrNew(view *environment.View, units, stacks []string) ([]string, error) {
+	checkout := CheckoutCatalog(view)
+	var desired, added []string
+	for _, name := range units {
+		_, isDirect := checkout.direct[name]
+		if view.State.Unit(name) == nil && (isDirect || checkout.stacks[resource.StackOf(name)]) {
+			added = append(added, name)
+		} else {
+			desired = append(desired, name)
+		}
+	}
+	named, err := Named(view, desired, stacks)
+	return append(named, added...), err
 }

@@ -59,11 +59,16 @@ func (l layout) after(deployment report.Run, repair bool) (phrase.Headline, page
 	all := layout{Options: l.Options, run: report.Run{Units: slices.Concat(arrange(deployment.Units), checked),
 		Problems: report.MergeProblems(deployment.Problems, l.run.Problems)}}
 	risks, remarks := all.problems()
+	steps := func(deployment layout) []string {
+		check := l
+		check.advised = deployment.advised
+		return slices.Concat(deployment.nextSteps(), check.driftSteps())
+	}
 	sections := slices.Concat(
 		[]section{risks, first.errors(deployed, false), l.errors(checked, false), first.table(deployed), l.table(checked), l.approvals(deployed),
 			remarks, first.plans(deployed, openLines), l.plans(checked, openLines), first.checks(deployed), l.repairedResources()},
 		first.lists(deployed), l.lists(checked),
-		[]section{first.graph(), stepSection(slices.Concat(first.nextSteps(), l.driftSteps())), first.teardownApproval()},
+		[]section{first.graph(), first.stepSection(steps), first.teardownApproval()},
 	)
 	return prose.CheckedHeadline(both), page{head: all.losses(all.run.Units), where: l.where(), sections: sections}
 }

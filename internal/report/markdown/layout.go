@@ -58,7 +58,7 @@ func (l layout) page() page {
 		l.later(l.run.AfterLift, "On hold", "These changes are deployed only after the hold is lifted."),
 		l.later(held, "On hold", heldText),
 		l.later(promoted, "Next promotion", promotedText),
-		[]section{l.graph(), stepSection(l.nextSteps()), l.teardownApproval(), offers},
+		[]section{l.graph(), l.stepSection(layout.nextSteps), l.teardownApproval(), offers},
 	)
 	return page{head: l.untrustedNote() + l.losses(units), where: l.where(), sections: sections}
 }

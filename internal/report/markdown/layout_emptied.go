@@ -38,21 +38,25 @@ func isLift(r remedy.Remedy) bool { return r.Operation == remedy.LiftHold }
 
 // releaseSteps says how to release the held services. It ends with the other remedies of the warnings that the table replaces.
 func (l layout) releaseSteps() (steps []string) {
-	var distinct []report.HeldService
-	services := map[string][]string{} // by the command of their lift
+	var distinct []report.HeldService // one for the services that have the same holds
+	var services [][]string
 	for _, s := range l.run.Emptied.Held {
-		command := s.Lift.Command()
-		if services[command] == nil {
-			distinct = append(distinct, s)
+		i := slices.IndexFunc(distinct, func(other report.HeldService) bool { return slices.Equal(other.Lift.Holds, s.Lift.Holds) })
+		if i < 0 {
+			distinct, services = append(distinct, s), append(services, []string{s.Service})
+			continue
 		}
-		services[command] = append(services[command], s.Service)
+		lift := &distinct[i].Lift
+		lift.Services, lift.Units = slices.Concat(lift.Services, s.Lift.Services), slices.Concat(lift.Units, s.Lift.Units)
+		lift.Covered = slices.Concat(lift.Covered, s.Lift.Covered)
+		services[i] = append(services[i], s.Service)
 	}
-	for _, s := range distinct {
+	for i, s := range distinct {
 		purpose := "To release "
 		if slices.ContainsFunc(s.Holds, func(h report.HoldEvent) bool { return h.Rollback }) { // a lift does not bring back a withdrawn release
 			purpose = "To release a fix of "
 		}
-		steps = append(steps, purpose+prose.Names(services[s.Lift.Command()], 5)+", "+l.advising(prose).RunDespiteRisk(s.Lift)+
+		steps = append(steps, purpose+prose.Names(services[i], 5)+", "+l.advising(prose).RunDespiteRisk(s.Lift)+
 			", and then "+l.repetition()+".")
 	}
 	for _, p := range l.run.Problems {

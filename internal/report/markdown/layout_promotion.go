@@ -29,6 +29,6 @@ func (l layout) whole() (phrase.Headline, page) {
 		head += "\n" + promotedText + "\n" + losses
 	}
 	sections := slices.Concat([]section{risks}, changes, []section{remarks}, l.later(held, "On hold", heldText),
-		[]section{l.graph(), stepSection(l.nextSteps())})
+		[]section{l.graph(), l.stepSection(layout.nextSteps)})
 	return prose.NextPromotion(l.run), page{head: head, where: l.where(), sections: sections}
 }

@@ -22,7 +22,7 @@ const (
 func (o Options) advising(s phrase.Style) phrase.Style {
 	s.Usable = o.usable
 	s.Run = func(r remedy.Remedy) string {
-		run, command := r.Form(), "run "+s.Code(shorten(r.Command(), limitFor(r)))
+		run, command := r.Form(), "run "+whole(s, r.Command(), limitFor(r), "a command that does not fit on this page; the log has it")
 		switch {
 		case run.IsZero() || !o.Workflow.Generated || !o.Workflow.Form.Serves(r.Environment):
 			return command
@@ -36,13 +36,29 @@ func (o Options) advising(s phrase.Style) phrase.Style {
 
 // inForm words a remedy that has entries of the form.
 func (o Options) inForm(s phrase.Style, r remedy.Remedy) string {
-	return o.starting(s, r.Form(), limitFor(r))
+	return o.starting(s, o.Workflow.runOf(fitting(r)), limitFor(r))
 }
 
 // starting words the start of a manual run. limit is the size of a value in bytes.
 func (o Options) starting(s phrase.Style, run form.Run, limit int) string {
-	return link("run the workflow", o.Workflow.URL) + " for " + s.Code(shorten(run.Environment(), 100)) + " with " +
-		wording.All(o.formEntries(s, run, limit))
+	return o.recorded(link("run the workflow", o.Workflow.URL)+" for "+s.Code(shorten(run.Environment(), 100))+" with "+
+		wording.All(o.formEntries(s, run, limit)), run)
+}
+
+// whole returns a value as code, or the substitute if it is too long. A value without its middle could be copied, and mean something else.
+func whole(s phrase.Style, value string, limit int, substitute string) string {
+	if len(value) > limit {
+		return substitute
+	}
+	return s.Code(value)
+}
+
+// fitting returns a remedy that names its services, if the list of its Units is too long.
+func fitting(r remedy.Remedy) remedy.Remedy {
+	if len(r.Services) > 0 && len(strings.Join(r.Covered, ",")) > limitFor(r) && r.Operation != remedy.LiftHold {
+		r.Covered = nil
+	}
+	return r
 }
 
 // repetition words the step that follows the removal of a hold or a lock. A manual run keeps all its entries, because the same operation
@@ -65,7 +81,7 @@ func limitFor(r remedy.Remedy) int {
 func (o Options) formEntries(s phrase.Style, run form.Run, limit int) []string {
 	entries := []string{operationEntry(s.Code(shorten(string(run.Operation()), limit)))}
 	for _, e := range run.Entries() {
-		entries = append(entries, formEntry(o.Workflow.Form.Field(e.Field), s.Code(shorten(e.Value, limit))))
+		entries = append(entries, formEntry(o.Workflow.Form.Field(e.Field), whole(s, e.Value, limit, "a value that does not fit on this page (the log has it)")))
 	}
 	return entries
 }
@@ -94,17 +110,23 @@ func (l layout) remedySteps(units ...report.UnitResult) (steps []string) {
 // longestText limits the bytes of each part of a problem.
 const longestText = 2000
 
-// belowFact renders the rest of a problem's Explanation, inside the list item of its fact.
-func (o Options) belowFact(p report.Problem) (text string) {
+// belowFact renders the rest of a problem's Explanation, inside the list item of its fact. With leads, its first run is also a command.
+func (o Options) belowFact(p report.Problem, leads bool) (text string) {
 	e := p.Explanation
 	var quotes []string
 	for _, q := range e.Quotes {
 		quotes = append(quotes, "\n  > "+paragraph(logText(q)))
 	}
 	text = strings.Join(quotes, "\n  >")
+	o = o.recordingRuns()
+	var steps []string
 	for _, r := range o.usable(e.Remedies) {
-		text += "\n  - " + wording.Capitalize(o.advising(prose).Remedy(r))
+		steps = append(steps, "\n  - "+wording.Capitalize(o.advising(prose).Remedy(r)))
 	}
+	if leads {
+		steps = o.withFirstCommand(steps, "    ")
+	}
+	text += strings.Join(steps, "")
 	hasStoppedRun := p.Severity != report.Notice && slices.ContainsFunc(e.Remedies, remedy.Remedy.Unblocks)
 	if hasStoppedRun && o.Workflow.Run.Operation().Has(form.Deploys) {
 		text += "\n  - Then " + o.repetition()

@@ -65,12 +65,17 @@ func (l layout) nextSteps() (steps []string) {
 }
 
 // stepSection has one step on each line. A list would look like the content of the folded section above it.
-func stepSection(steps []string) section {
-	s := section{name: "next step", open: "\n" + stepsMark + "\n\n"}
-	for i, step := range steps {
-		if !slices.Contains(steps[:i], step) {
-			s.parts = append(s.parts, part{step + "\n", rankProblem})
+func (l layout) stepSection(stepsOf func(layout) []string) section {
+	l.Options = l.recordingRuns()
+	var distinct []string
+	for _, step := range stepsOf(l) {
+		if !slices.Contains(distinct, step) {
+			distinct = append(distinct, step)
 		}
+	}
+	s := section{name: "next step", open: "\n" + stepsMark + "\n\n"}
+	for _, step := range l.withFirstCommand(distinct, "") {
+		s.parts = append(s.parts, part{step + "\n", rankProblem})
 	}
 	return s
 }
@@ -176,7 +181,8 @@ func (l layout) deploymentSteps() (steps []string) {
 // blockedSteps says how to approve a blocked Unit. If that destroys the Unit or its data, they ask for a decision, and first say how to
 // keep it.
 func (l layout) blockedSteps(u report.UnitResult) []string {
-	name, approve := codeSpan(u.Unit), ", "+l.approvingRun()+" "+codeSpan(u.NeededApproval)+"."
+	words, run := l.approvingRun()
+	name, approve := codeSpan(u.Unit), ", "+l.recorded(words+" "+codeSpan(u.NeededApproval), run.With(form.Approve, u.NeededApproval))+"."
 	switch {
 	case u.Action == report.Destroy:
 		return slices.Concat([]string{"Decide whether " + name + " may be destroyed."}, l.remedySteps(u), []string{"To destroy " + name + approve})
@@ -207,8 +213,7 @@ func (l layout) resumeStep() string {
 	case !l.Workflow.Generated:
 		return step + " The next push or `converge` starts a deployment."
 	}
-	return step + " To start the next deployment, also in the later stages, " + link("run the workflow", l.Workflow.URL) +
-		" for `all stages` with the operation `converge`."
+	return step + " To start the next deployment, also in the later stages, " + l.starting(prose, form.New(form.Converge, form.AllStages), longestArgument) + "."
 }
 
 // fixStep returns the remedy for a failed deployment. unfinished are the Units that may have changed something before they failed.
@@ -284,7 +289,7 @@ func (l layout) deletionSteps() (steps []string) {
 		all = append(all, u.Unit)
 	}
 	if l.Workflow.Generated && !slices.ContainsFunc(removed, report.UnitResult.Withdrawn) {
-		return append([]string{when + prose.Names(all, 10) + ", " + l.operation("delete-removed") +
+		return append([]string{when + prose.Names(all, 10) + ", " + l.starting(prose, form.New(form.DeleteRemoved, l.run.Environment), longestArgument) +
 			". That destroys every Unit of the environment whose document is removed by then."}, l.keepingStep(distinct)...)
 	}
 	for _, u := range distinct {
@@ -312,51 +317,45 @@ func (l layout) keepingStep(removed []report.UnitResult) []string {
 func (l layout) teardownApproval() section {
 	s := section{name: "list of approval codes"}
 	if codes := report.TeardownApproval(l.run); codes != "" {
-		s.parts = []part{{"\nTo approve destroying all these Units, " + l.approvingRun() + ":\n\n" + fenced(codes, ""), rankProblem}}
+		words, _ := l.approvingRun()
+		s.parts = []part{{"\nTo approve destroying all these Units, " + words + ":\n\n" + fenced(codes, ""), rankProblem}}
 	}
 	return s
 }
 
-// approvingRun returns the words for starting the run that takes the page's approval codes, up to the codes. They name the environment,
-// because the form refuses an approval for all stages, which is its default.
-func (l layout) approvingRun() string {
-	text := "start a manual run"
+// approvingRun returns the run that takes the page's approval codes, and the words for starting it, up to the codes. They name the
+// environment, because the form refuses an approval for all stages, which is its default.
+func (l layout) approvingRun() (words string, run form.Run) {
+	words, run = "start a manual run", l.approvingEntries()
 	if l.Workflow.Generated {
-		text = link(text, l.Workflow.URL)
+		words = link(words, l.Workflow.URL)
 	}
-	entries := append(l.approvingEntries(), "`approve` set to")
-	return text + " for " + codeSpan(shorten(l.run.Environment, 100)) + " with " + wording.All(entries)
+	entries := append(l.formEntries(prose, run, longestArgument), "`approve` set to")
+	return words + " for " + codeSpan(shorten(l.run.Environment, 100)) + " with " + wording.All(entries), run
 }
 
-// approvingEntries names the operation of that run. A converge continues any blocked deployment, but it neither runs an unchanged Unit
+// approvingEntries returns that run without its codes. A converge continues any blocked deployment, but it neither runs an unchanged Unit
 // again, nor starts a promotion or a deletion that is only planned.
-func (l layout) approvingEntries() []string {
-	operation := func(inForm, inAction report.Operation) string {
+func (l layout) approvingEntries() form.Run {
+	run := func(inForm form.Operation, inAction report.Operation) form.Run {
 		if l.Workflow.Generated {
-			return operationEntry(codeSpan(string(inForm)))
+			return form.New(inForm, l.run.Environment)
 		}
-		return operationEntry(codeSpan(string(inAction)))
+		return form.New(form.Operation(inAction), l.run.Environment)
 	}
 	awaitsDeletion := func(u report.UnitResult) bool { return u.NeededApproval != "" && u.DeleteWith != nil }
-	switch {
+	switch blocked := report.Named(l.run, report.Blocked); {
 	case slices.Contains([]form.Operation{form.ReplaceResource, form.RebuildWithoutState}, l.Workflow.Run.Operation()): // no other operation would make the same plan
-		return l.formEntries(prose, l.Workflow.Run.With(form.Approve, ""), longestArgument)
+		return l.Workflow.Run.With(form.Approve, "")
+	case l.run.Operation == report.OpReconcile && len(blocked) == 1:
+		return run(form.Reapply, report.OpReconcile).With(form.Unit, blocked[0])
 	case l.run.Operation == report.OpReconcile:
-		entries := []string{operation(report.OpReapply, report.OpReconcile)}
-		if blocked := report.Named(l.run, report.Blocked); len(blocked) == 1 {
-			entries = append(entries, formEntry(form.Unit, codeSpan(blocked[0])))
-		}
-		return entries
+		return run(form.Reapply, report.OpReconcile)
 	case l.groups.Subject != phrase.Plan:
 	case slices.ContainsFunc(l.run.Units, awaitsDeletion):
-		return []string{operation(report.OpDeleteRemoved, report.OpDelete)}
+		return run(form.DeleteRemoved, report.OpDelete)
 	case l.run.Operation == report.OpPromote:
-		return []string{operation(report.OpPromote, report.OpPromote)}
+		return run(form.Promote, report.OpPromote)
 	}
-	return []string{operation(report.OpConverge, report.OpConverge)}
-}
-
-// operation returns the words for starting an operation in the form of the generated workflow.
-func (l layout) operation(name string) string {
-	return link("run the workflow", l.Workflow.URL) + " for " + codeSpan(shorten(l.run.Environment, 100)) + " with the operation " + codeSpan(name)
+	return run(form.Converge, report.OpConverge)
 }

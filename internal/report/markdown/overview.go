@@ -30,14 +30,14 @@ func Overview(overview report.Overview, now time.Time, o Options) Topic {
 
 // advice lists the next step of each environment, with the reasons of the Units that need an operator.
 func advice(overview report.Overview, o Options) section {
-	style := prose
+	style, o := prose, o.recordingRuns()
 	if o.Workflow.Generated {
 		style = o.advising(prose)
 	}
 	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	for _, e := range overview {
 		if step := style.NextStep(e); step != "" {
-			s.parts = append(s.parts, part{"- " + inline(e.Name) + ": " + step + "\n", rankAttention})
+			s.parts = append(s.parts, part{"- " + inline(e.Name) + ": " + step + o.commandFor(step, "  ") + "\n", rankAttention})
 		}
 		for _, u := range e.Units {
 			if u.NeedsOperator() {

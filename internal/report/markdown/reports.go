@@ -43,6 +43,8 @@ type Options struct {
 	Endpoints []report.Endpoint
 	// Limit is the maximum size in bytes; 0 means CommentLimit or SummaryLimit.
 	Limit int
+	// advised is set by recordingRuns.
+	advised map[string]form.Run
 }
 
 // A Workflow is a workflow that users start manually. It is zero if the repository has none.
@@ -55,6 +57,10 @@ type Workflow struct {
 	DiscardsState bool
 	// Run is the manual run that the page belongs to. It is zero for other events.
 	Run form.Run
+	// Member is set on the page about one environment of the stage that the run selects.
+	Member Member
+	// Dispatch is zero unless the GitHub CLI can start the workflow.
+	Dispatch Dispatch
 }
 
 // Comment renders a run for a pull request. External text is escaped and cannot mention users. The result fits the limit, lists the

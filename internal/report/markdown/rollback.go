@@ -82,8 +82,9 @@ func RollbackTargets(environment, input string, targets []report.ReleaseRow, o O
 	title := "Rollback of " + codeSpan(environment) + " needs a revision"
 	head := "\nNothing was changed. Run the rollback again with one of these revisions as " + codeSpan(input) + ".\n"
 	if !o.Workflow.Run.IsZero() {
-		head = "\nNothing was changed. To restore the previous release, " + o.starting(prose, rollbackToPrevious(o.Workflow.Run), longestArgument) +
-			".\nFor another release, enter one of these revisions instead.\n"
+		o = o.recordingRuns()
+		step := o.starting(prose, rollbackToPrevious(o.Workflow.Run), longestArgument)
+		head = "\nNothing was changed. To restore the previous release, " + step + "." + o.commandFor(step, "") + "\nFor another release, enter one of these revisions instead.\n"
 	}
 	rows := newTable("Revision", "Time (UTC)", "By", "State", "Services", "Release")
 	for _, t := range targets {

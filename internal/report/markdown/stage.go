@@ -85,8 +85,8 @@ func resultsOf(effects []report.Effect) (units []report.UnitResult) {
 }
 
 // Declined is the topic of a deployment that did not start.
-func Declined(environment string, cause report.Problem, o Options) Topic {
-	return o.problemTopic(markOf(cause), "Deployment to "+codeSpan(environment)+" was declined", cause)
+func Declined(environment string, o Options, causes ...report.Problem) Topic {
+	return o.problemTopic(markOf(causes[0]), "Deployment to "+codeSpan(environment)+" was declined", causes...)
 }
 
 // UnfinishedPromotion is the topic of a promotion that a push or the schedule leaves alone.
@@ -106,9 +106,18 @@ func NoNextJob(cause report.Problem, o Options) Topic {
 	return o.problemTopic(markOf(cause), "No further job is started", cause)
 }
 
-// UpToDate is the topic of a run that has no stage to start.
-func UpToDate() Topic {
-	return Options{}.problemTopic(phrase.Settled, "There is nothing to do: every environment of the workflow is up to date")
+// NothingToDeploy is the topic of a run that has no stage to start. waiting are the environments with edits that wait for a promotion.
+func NothingToDeploy(waiting []string) Topic {
+	t := Options{}.problemTopic(phrase.Settled, "This run has nothing to deploy")
+	if len(waiting) > 0 {
+		t.body = "\nChanges wait for a promotion to " + prose.Names(waiting, 10) + ". The operation `status` lists them.\n"
+	}
+	return t
+}
+
+// StageDifferences is the topic of a stage whose environments run different releases.
+func StageDifferences(problems []report.Problem, o Options) Topic {
+	return o.problemTopic(phrase.Waiting, "The environments of the stage differ", problems...)
 }
 
 func markOf(cause report.Problem) phrase.Mark {

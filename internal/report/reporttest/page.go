@@ -23,7 +23,7 @@ type Page struct {
 }
 
 var (
-	codeBlock   = lazyregexp.New("(?ms)^```.*?^```+$")
+	codeBlock   = lazyregexp.New("(?ms)^ *```.*?^ *```+$")
 	topHeading  = lazyregexp.New(`(?m)^#{1,3} (.*)`)
 	unitRow     = lazyregexp.New("(?m)^\\| \\[?`([^`]+)`[^|]*\\| ([^|]*) \\|")
 	unitList    = lazyregexp.New(`(?s)<summary>(\d+) Units? ([^<]+)</summary>(.*?)</details>`)

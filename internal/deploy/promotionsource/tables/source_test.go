@@ -21,7 +21,7 @@ func TestSourceMustBeClean(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:    "it has no desired state",
 			Refuses: "promote -e prod",
-			Says:    "environment dev has no desired state to promote: the branch gitopsctr/desired/dev does not exist apply and converge dev first",
+			Says:    "environment dev has no desired state to promote: the branch gitopsctr/desired/dev does not exist…gitopsctr converge --environment dev",
 			Allows:  "deploy dev; ship; live prod/app v1 size=1",
 		}, {
 			Name:    "it has no Units",

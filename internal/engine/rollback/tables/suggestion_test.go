@@ -78,3 +78,28 @@ func TestRollbackOfFailedPromotion(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+// A rollback that fails prints the rollback to the release before its target.
+func TestRollbackOfFailedRollback(t *testing.T) {
+	const rollBack = "rollback -e dev --unit app --to previous --reason errors --converge --yes"
+	enginetest.Table{
+		Steps: map[string]enginetest.Step{
+			"follow": func(w *enginetest.World, _ string) {
+				w.Do("mend dev/app; " + printedRollback.FindStringSubmatch(w.Output())[1] + " --reason failed --converge --yes")
+			},
+		},
+		Given: "unit dev/app; unit dev/cron; deploy dev; release app v2; release cron v2; deploy dev",
+		Rows: []enginetest.Row{{
+			Name:     "the release before the target",
+			Given:    "release app v3; deploy dev; break dev/app",
+			Succeeds: "! " + rollBack,
+			Says:     "NEXT if that release cannot be deployed, to restore the one before it: gitopsctr rollback -e dev --unit app --to",
+			Then:     "follow; live dev/app v1; live dev/cron v2",
+		}, {
+			Name:     "the first release has none before it",
+			Given:    "break dev/app",
+			Succeeds: "! " + rollBack,
+			Then:     "omits to restore the one before it",
+		}},
+	}.Run(t)
+}
