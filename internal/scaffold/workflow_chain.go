@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/form"
 )
 
 // Stages start each other through job outputs. The gitopsctr step sets its output next to the position of the stage that may start,
@@ -27,7 +29,7 @@ type stage struct {
 // environments or repeats one.
 func (w Workflow) stages() (stages []stage) {
 	for i, environments := range w.Stages {
-		s := stage{id: "deploy-" + strings.ReplaceAll(environments[0], ".", "-"), position: i + 1, environments: environments}
+		s := stage{id: form.JobOf(environments[0]), position: i + 1, environments: environments}
 		taken := slices.ContainsFunc(stages, func(earlier stage) bool {
 			return earlier.id == s.id || slices.Contains(earlier.environments, environments[0])
 		})
@@ -78,10 +80,17 @@ func (j job) StartedEnvironments() expression {
 	return append(expression{"fromJSON(format('[{0}]',"}, joined("||", lists)...)
 }
 
+// isUrgent is the condition that is true for the manual operations that do not need the team's tests.
+var isUrgent = func() string {
+	const perLine = 5
+	var lines []string
+	for names := range slices.Chunk(form.Having(form.Urgent), perLine) {
+		lines = append(lines, `"`+strings.Join(names, `", "`)+`"`)
+	}
+	return "contains(fromJSON('[" + strings.Join(lines, ",\n    ") + "]'), inputs.operation)"
+}()
+
 const (
-	// isUrgent is the condition that is true for the manual operations that do not need the team's tests.
-	isUrgent = `contains(fromJSON('["rollback", "hold", "recover", "status", "cancel-delete",` + "\n" +
-		`    "release-lease", "unlock-state", "push-unsaved-state", "confirm-state-stored"]'), inputs.operation)`
 	urgentRemark = "The operations in this list deploy nothing from the branch, so they run even if a test failed."
 	// nothingFailed replaces the default condition success(). That would skip a job whenever a direct or indirect need was skipped, as
 	// every stage without work is.

@@ -18,7 +18,7 @@ func TestUpdateRunsATestWheneverALaterStageHasWork(t *testing.T) {
 	wantInJob(t, text, "smoke", "needs: [deploy-dev, route, plan-promotion]", "!failure() && !cancelled()", "needs.deploy-dev.result == 'success'",
 		"outputs.deploy-staging, 'start'", "outputs.deploy-production, 'start'")
 	for _, id := range []string{"deploy-staging", "deploy-production"} {
-		wantInJob(t, text, id, "smoke]", `"rollback", "hold", "recover"`, "needs.smoke.result != 'success'")
+		wantInJob(t, text, id, "smoke]", `"rollback", "hold", "cancel-delete"`, "needs.smoke.result != 'success'")
 	}
 
 	w := exampleWorkflow()
