@@ -60,15 +60,19 @@ on:
         description: Only this Unit
         type: string
       service:
-        description: "promote, rollback, hold, lift-hold: only this service; delete, cancel-delete: the Stack"
+        description: |-
+          converge, status, reapply, plan-promotion, promote,
+          rollback, hold, lift-hold: only this service; delete, cancel-delete: the Stack
         type: string
       from:
-        description: "promote: the source, if there are several; NAME@TAG for a release"
+        description: |-
+          promote: the source, if there are several; NAME@TAG or NAME@COMMIT for a release;
+          NAME@last for only the settings
         type: string
       revision:
         description: |-
           rollback: previous, a tag or a commit, or empty to list the states;
-          lift-hold: the ID of one hold; promote: a hotfix branch
+          lift-hold: the IDs of holds; promote: a hotfix branch
         type: string
       reason:
         description: "rollback, hold: the reason"
@@ -78,7 +82,7 @@ on:
         type: string
       id:
         description: |-
-          replace-resource: the resource's address;
+          promote: the ID of a plan; replace-resource: the resource's address;
           the recovery operations: the value that the Unit's report gives
         type: string
 

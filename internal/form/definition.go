@@ -33,6 +33,9 @@ func (d Definition) Lacks(op Operation) bool {
 	return len(d.Operations) > 0 && !slices.Contains(d.Operations, op)
 }
 
+// HasID reports whether the form has the generated field ID, which came with the operation ReleaseLease.
+func (d Definition) HasID() bool { return !d.Lacks(ReleaseLease) }
+
 // Serves reports whether the form can select an environment.
 func (d Definition) Serves(environment string) bool {
 	return len(d.Environments) == 0 || slices.Contains(d.Environments, environment)
@@ -49,7 +52,7 @@ func (d Definition) Generated(r Run) Run {
 	if d.OwnServiceField {
 		r = r.With(Service, "")
 	}
-	if d.Lacks(ReleaseLease) { // the field came with that operation
+	if !d.HasID() {
 		r = r.With(ID, "")
 	}
 	return r

@@ -64,7 +64,7 @@ const (
 var rows = []Row{
 	{Operation: Converge, Fields: []Field{Unit, Service, Approve}, Traits: TakesStage | TakesAllStages | Deploys},
 	{Operation: PlanPromotion, Fields: []Field{Unit, Service, From, Revision}, Traits: TakesStage | Deploys | Promotes},
-	{Operation: Promote, Fields: []Field{Unit, Service, From, Revision, Approve}, Traits: TakesStage | Deploys | Promotes},
+	{Operation: Promote, Fields: []Field{Unit, Service, From, Revision, Approve, ID}, Traits: TakesStage | Deploys | Promotes},
 	{Operation: Rollback, Fields: []Field{Unit, Service, Revision, Approve}, Traits: TakesStage | Deploys | Urgent},
 	{Operation: Hold, Fields: []Field{Unit, Service}, Traits: TakesStage | Urgent},
 	{Operation: LiftHold, Fields: []Field{Unit, Service, Revision, ID}, Traits: TakesStage},

@@ -73,7 +73,8 @@ func (r Remedy) promotionEntries() []form.Entry {
 	if r.Release != "" {
 		r.Source += "@" + r.Release
 	}
-	return append(r.selectingEntries(), entry(form.From, r.Source), entry(form.Revision, r.Hotfix), entry(form.Approve, r.Approval))
+	return append(r.selectingEntries(), entry(form.From, r.Source), entry(form.Revision, r.Hotfix), entry(form.Approve, r.Approval),
+		entry(form.ID, r.PlanID))
 }
 
 // deleted returns the entry that names the Unit or the Stack of a deletion.

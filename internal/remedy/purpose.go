@@ -7,6 +7,10 @@ func (r Remedy) Purpose() string {
 	switch {
 	case r.Operation == Promote && r.Approval != "":
 		return "to approve this plan and deploy it"
+	case r.PlanID != "":
+		return "to release exactly this plan"
+	case r.Tested:
+		return "to promote it as a release, which needs no approval for untested files"
 	case r.Updates:
 		return "to bring it up to date"
 	case r.Levels:

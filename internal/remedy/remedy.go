@@ -28,11 +28,15 @@ type Remedy struct {
 	Converges bool
 	// Release is the state of the Source to promote, or "" for the default. Hotfix is the commit of a hotfix, or "".
 	Release, Hotfix string
+	// PlanID makes a Promote release only that plan. Only the form takes it.
+	PlanID string
 	// Flags are further arguments of the promotion that the remedy repeats. The form has no fields for them: its job keeps its inputs.
 	Flags []string
 	// Updates marks a Converge or a Promote that brings something up to date, such as the user of a removed output. Settings limits a
 	// Promote to the target's own settings; only the form then needs the Source.
 	Updates, Settings bool
+	// Tested marks the Promote of a release in place of a hotfix with the same commit.
+	Tested bool
 	// Levels marks an operation that gives the environments of a stage one release.
 	Levels bool
 	// Anyway marks a Converge or a Promote of a service that waits for another one.

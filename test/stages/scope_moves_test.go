@@ -18,6 +18,7 @@ var moves = []struct {
 	{"release of the database", 2, (*company).releaseDatabase},
 	{"waiting siblings", 3, (*company).planSiblings},
 	{"promotion of all that is ready", 2, func(c *company) { c.waitOrApprove(c.promote(c.anyTarget())) }},
+	{"release of a plan that was read", 3, (*company).releaseReadPlan},
 	{"withdrawal in the source", 1, (*company).withdraw},
 	{"rollback", 3, (*company).rollBackShop},
 	{"rollback of a stage to a commit", 1, (*company).rollBackToCommit},
@@ -93,6 +94,21 @@ func (c *company) planSiblings() {
 		c.merge("orders")
 	}
 	c.waitOrApprove(c.promote(target, "orders"))
+}
+
+// releaseReadPlan plans the promotion of a shop, lets others make a move or two, and then starts the run that the plan's page gives.
+func (c *company) releaseReadPlan() {
+	shop := anyOf(c, shops...)
+	c.merge(c.sometimesWithDatabase(shop)...)
+	plan := c.readPlan(c.anyTarget(), shop)
+	other := without(shops, []string{shop})[0]
+	for range 1 + c.random.IntN(2) {
+		anyOf(c, func() { c.merge(shop) }, func() { c.merge(other); c.approveAll(c.promote(c.anyTarget(), other), noFault) },
+			func() { c.releaseShop(c.anyFault()) }, c.withdraw, c.rollBackShop, c.freeze)()
+	}
+	if plan.form != nil {
+		c.approveAll(c.release(plan), noFault)
+	}
 }
 
 // withdraw rolls a shop back in the source, and promotes what is left.

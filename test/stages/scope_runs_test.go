@@ -67,7 +67,7 @@ func (c *company) preview(run *manualRun) (started []*deployJob) {
 	jobs := c.jobsOf(run)
 	passed := c.runJob(run, "operation=route", "source-branch=main")
 	inputs := []string{"rollback-revision=" + c.JobOutput("rollback-revision"), "previewed-effects=" + c.JobOutput("previewed-effects")}
-	if passed && run.form["operation"] == "promote" {
+	if passed && strings.Contains(run.form["operation"], "promot") {
 		passed = c.planPromotion(run, jobs)
 	}
 	for _, job := range jobs {

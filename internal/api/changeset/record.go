@@ -64,6 +64,8 @@ type Promotion struct {
 	// recorded neither.
 	Proven  bool               `json:"proven,omitempty"`
 	Content map[string]Content `json:"content,omitzero"`
+	// Digest is that of the plan's ID. Only the plans of the generated workflow have it.
+	Digest string `json:"digest,omitempty"`
 }
 
 // A LeftOutReason says why a plan left out a service.

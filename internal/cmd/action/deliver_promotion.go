@@ -20,18 +20,24 @@ func (d *delivery) planPromotion(ctx context.Context) int {
 		return d.idle(ctx, "the run is for "+f.Environment())
 	}
 	code, requiresCodes := d.runPromotionPlan(ctx, false)
-	if code != exitOK || f.Operation() != form.Promote {
+	if code != exitOK || d.step.result == nil {
 		return code
 	}
-	unmatched := report.UnmatchedCodes(d.step.previous.Run.Approvals, f.Words(form.Approve))
+	plan := d.newMemberPlan(requiresCodes)
+	unmatched := report.UnmatchedCodes(plan.Approvals, f.Words(form.Approve))
 	d.raise(unmatched...)
 	d.step.result.Run.Problems = append(d.step.result.Run.Problems, unmatched...)
-	if d.step.tally.idle {
+	switch read := f.PlanID(); {
+	case d.step.tally.idle:
 		d.step.note("the promotion changes nothing in " + f.Environment() + ", so its job is not started")
 		return exitOK
-	}
-	if unapproved := report.ExplainUnapproved(d.step.previous.Run, f.Words(form.Approve)); unapproved != nil && requiresCodes {
-		return d.refuseUnapproved(unapproved.Problem(report.Error))
+	case f.Operation() != form.Promote:
+		d.offerRelease(plan)
+		return exitOK
+	case !read.IsZero() && read.Digest != plan.ID.Digest:
+		return d.refusePlan(plan, explainOtherPlan(), markdown.OtherPlan)
+	case requiresCodes && plan.lacksCodes(f):
+		return d.refusePlan(plan, report.ExplainUnapproved(d.step.previous.Run, f.Words(form.Approve)), markdown.Unapproved)
 	}
 	return d.startSelected(ctx)
 }
@@ -44,6 +50,7 @@ func (d *delivery) runPromotionPlan(ctx context.Context, mayBeHeld bool) (code i
 		job.Requests[i].FailOn.ExceptHeld = mayBeHeld
 		if call, promotes := req.Call.(*promoteCall); promotes {
 			call.Request.LaterApprovals = d.step.own.Words(form.Approve)
+			call.Request.Identifies, call.Request.Read = true, d.step.own.PlanID()
 		}
 	}
 	inputs := &parser{get: d.step.gh.GetInput}
@@ -61,11 +68,32 @@ func (d *delivery) adviseNewPlan() {
 	d.step.result.Run.Problems = slices.Insert(d.step.result.Run.Problems, 0, problem)
 }
 
-// refuseUnapproved fails the job of a plan that needs further approval codes.
-func (d *delivery) refuseUnapproved(problem report.Problem) int {
-	environment := d.step.own.Environment()
-	d.raise(problem)
-	d.step.result.Run.Next = nil // the problem offers it
-	d.step.topics = append(d.step.topics, markdown.Unapproved(environment, problem, d.step.optionsFor(environment)))
+// offerRelease ends the page of a plan with the run that releases it.
+func (d *delivery) offerRelease(plan memberPlan) {
+	options := d.step.optionsFor(plan.Environment)
+	if !options.Workflow.Generated || plan.ID.Digest == "" {
+		return
+	}
+	e := explainUpdateForIDs()
+	if options.Workflow.Form.HasID() {
+		d.step.result.Run.Next = nil // the release has its codes
+		e = withReleases(explainRelease(), d.step.own, []memberPlan{plan}, plan.ID)
+	}
+	d.step.topics = append(d.step.topics, markdown.Release(e, options))
+}
+
+// refusePlan fails the job of a plan that may not be published. On its page, the run that releases the plan replaces the remedies of the cause.
+func (d *delivery) refusePlan(plan memberPlan, cause *report.Explanation, topic func(string, report.Problem, markdown.Options) markdown.Topic) int {
+	d.raise(cause.Problem(report.Error))
+	d.step.result.Run.Next = nil // the topic has it
+	options := d.step.optionsFor(plan.Environment)
+	switch {
+	case !options.Workflow.Generated:
+	case options.Workflow.Form.HasID():
+		cause = withReleases(&report.Explanation{Fact: cause.Fact}, d.step.own, []memberPlan{plan}, plan.ID)
+	default:
+		cause = cause.Advising("%s", explainUpdateForIDs().Fact)
+	}
+	d.step.topics = append(d.step.topics, topic(plan.Environment, cause.Problem(report.Error), options))
 	return max(exitFailed, d.step.end(report.RunFailed, nil))
 }

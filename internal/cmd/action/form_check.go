@@ -57,6 +57,9 @@ func checkNeededFields(f form.Run, definition form.Definition) error {
 			return fieldError(field, "is required by the operation "+string(row.Operation), "set it")
 		}
 	}
+	if namesPlan := row.Operation == form.Promote && f.Get(form.ID) != ""; namesPlan && f.PlanID().IsZero() {
+		return fieldError(form.ID, "is not the ID of a plan", "copy it from the summary of plan-promotion, or leave it empty")
+	}
 	if row.Operation.Has(form.RunsOneUnit) && len(f.Words(form.Unit)) > 1 {
 		return fieldError(form.Unit, fmt.Sprintf("names more than one Unit, and %s runs one", row.Operation), "start a run for each")
 	}

@@ -68,9 +68,9 @@ func problemsInForm(err error, f form.Run, definition form.Definition) []report.
 	return problems
 }
 
-// explainOutdatedPlan gives the entries of the run that replaces a refused promotion. They lack its codes, which were those of its plan.
+// explainOutdatedPlan gives the entries of the run that replaces a refused promotion. They lack the codes and the ID of its plan.
 func explainOutdatedPlan(f form.Run) *report.Explanation {
-	return report.Explain("this job changed nothing, because its plan is outdated").Advising("to plan it again, %s", instruction(f.With(form.Approve, "")))
+	return report.Explain("this job changed nothing, because its plan is outdated").Advising("to plan it again, %s", instruction(f.With(form.Approve, "").With(form.ID, "")))
 }
 
 // instruction says how to start another run with the entries of this one.

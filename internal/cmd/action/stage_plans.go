@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/form"
@@ -34,36 +33,24 @@ type memberPlan struct {
 	// Approvals are the codes that the deployment needs. With RequiresCodes, the stage does not start without them.
 	Approvals     []report.ApprovalCode
 	RequiresCodes bool
-	// Entries repeat the promotion, apart from the codes.
-	Entries []form.Entry
+	// ID names the plan. TestedAs is SOURCE@COMMIT if it is of a hotfix whose commit the source has run.
+	ID       form.PlanID
+	TestedAs string
 }
 
 // newMemberPlan sums up the step's plan.
 func (d *delivery) newMemberPlan(requiresCodes bool) memberPlan {
 	name, done := d.step.own.Environment(), d.step.result.Result
-	summary := ""
+	summary, testedAs := "", ""
+	if done.Tested != nil {
+		testedAs = done.Tested.Source + "@" + done.Tested.Release
+	}
 	if done.Promotion != nil {
 		summary = done.Promotion.Summary
 	}
 	return memberPlan{Environment: name, Idle: done.Idle, Held: done.Run.Result == report.RunHeld,
 		Effects: markdown.EffectsOfPlan(done.Run, summary, d.step.optionsFor(name)), Approvals: done.Run.Approvals,
-		RequiresCodes: requiresCodes, Entries: pinnedTo(d.step.own, done).Entries()}
-}
-
-// pinnedTo returns the selection of a promotion with the commit that its plan has read, so that its codes stay valid while the source or
-// the branch of a hotfix moves on. A named release leaves out no service, so the source of a plan that does stays unpinned.
-func pinnedTo(f form.Run, plan Result) form.Run {
-	pinned := f.With(form.Approve, "")
-	if plan.Record == nil || plan.Record.Promotion == nil {
-		return pinned
-	}
-	switch read := plan.Record.Promotion; {
-	case f.Get(form.Revision) != "":
-		return pinned.With(form.Revision, read.SpecificationRevision)
-	case !strings.Contains(f.Get(form.From), "@") && len(read.LeftOut) == 0:
-		return pinned.With(form.From, read.Source+"@"+read.DesiredRevision)
-	}
-	return pinned
+		RequiresCodes: requiresCodes, ID: done.PlanID, TestedAs: testedAs}
 }
 
 // given returns the plan's approvals whose codes a form has.

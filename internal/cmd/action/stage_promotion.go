@@ -10,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/form"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -51,8 +50,11 @@ func (r routing) startPromotion(ctx context.Context, selected selectedStage) int
 	run := r.newStageRun()
 	var plans []memberPlan // those with work
 	var failed, held []string
+	digests := map[string]string{}
 	for _, name := range selected.members {
-		switch plan, err := r.findMemberPlan(name); {
+		plan, err := r.findMemberPlan(name)
+		digests[name] = plan.ID.Digest
+		switch {
 		case !slices.Contains(promoted, name):
 			run.Unpromoted = append(run.Unpromoted, name)
 		case errors.Is(err, fs.ErrNotExist):
@@ -81,37 +83,53 @@ func (r routing) startPromotion(ctx context.Context, selected selectedStage) int
 		run.Problems = append(run.Problems, onHold.Problem(report.Warning))
 		r.raise(run.Problems...)
 	}
-	return r.startPlanned(ctx, run, selected, plans)
+	if len(plans) == 0 {
+		r.showStage(run, selected)
+		return r.idle(ctx, "the promotion changes no environment of the stage")
+	}
+	return r.startPlanned(run, selected, plans, digests)
 }
 
-// startPlanned shows a StageRun whose plans have succeeded, and starts its jobs if it deploys and has all approval codes.
-func (r routing) startPlanned(ctx context.Context, run markdown.StageRun, selected selectedStage, plans []memberPlan) int {
-	deploys := r.step.own.Operation() == form.Promote
+// startPlanned shows a StageRun whose plans have work. It starts their jobs if it deploys, has all approval codes, and is the plan that the
+// form names. digests are those of all members.
+func (r routing) startPlanned(run markdown.StageRun, selected selectedStage, plans []memberPlan, digests map[string]string) int {
+	f, id := r.step.own, stagePlanID(plans, digests)
 	var needed []report.ApprovalCode
+	var unapproved []string
 	for _, plan := range plans {
 		needed = append(needed, plan.Approvals...)
+		if plan.lacksCodes(f) {
+			unapproved = append(unapproved, plan.Environment)
+		}
 	}
-	unmatched := report.UnmatchedCodes(needed, r.step.own.Words(form.Approve))
+	unmatched := report.UnmatchedCodes(needed, f.Words(form.Approve))
 	r.raise(unmatched...)
 	run.Problems = append(run.Problems, unmatched...)
-	unapproved := slices.DeleteFunc(slices.Clone(plans), func(p memberPlan) bool { return !p.lacksCodes(r.step.own) })
-	switch {
-	case len(unapproved) == 0:
-	case deploys && unapproved[0].RequiresCodes:
-		run.Problems = append(run.Problems, r.askForCodes(plans, unapproved, report.Error))
-		r.showStage(run, selected)
-		return max(exitFailed, r.step.failResult())
-	default:
-		run.Problems = append(run.Problems, r.askForCodes(plans, unapproved, report.Warning))
+	needsCodes := report.Explain("the promotion needs an approval in %s", report.Names(unapproved))
+	deploys, severity := f.Operation() == form.Promote, report.Error
+	var cause *report.Explanation
+	switch read := f.PlanID(); {
+	case !read.IsZero() && read.Digest != form.StageDigest(digests):
+		cause = explainOtherPlan()
+	case len(unapproved) > 0 && deploys && plans[0].RequiresCodes:
+		cause = needsCodes
+	case len(unapproved) > 0:
+		cause, severity = needsCodes, report.Warning
+	}
+	options := r.step.optionsFor(selected.members[0])
+	if cause != nil {
+		run.Problems = append(run.Problems, r.offerReleases(cause, severity, plans, id))
 	}
 	r.showStage(run, selected)
 	switch {
-	case len(plans) == 0:
-		return r.idle(ctx, "the promotion changes no environment of the stage")
-	case !deploys:
-		return r.step.end(report.RunPlanned, nil)
+	case cause != nil && severity == report.Error:
+		return max(exitFailed, r.step.failResult())
+	case deploys:
+		return r.start(selected.index, run.Pending)
+	case cause == nil && options.Workflow.Generated:
+		r.step.topics = append(r.step.topics, markdown.Release(withReleases(explainRelease(), f, plans, id), options))
 	}
-	return r.start(selected.index, run.Pending)
+	return r.step.end(report.RunPlanned, nil)
 }
 
 // planTopics returns the changes that the form's approval codes allow, and then the effects of the plans, with equal ones listed once.
@@ -133,33 +151,16 @@ func (r routing) planTopics(plans []memberPlan) (topics []markdown.Topic) {
 	return topics
 }
 
-// askForCodes logs that some plans are unapproved, and returns that problem for the page. The page offers one run for the stage, with the
-// codes of all plans. A command takes no stage, so the log has one for each plan.
-func (r routing) askForCodes(plans, unapproved []memberPlan, severity report.Severity) report.Problem {
-	var names, codes []string
-	for _, plan := range unapproved {
-		names = append(names, plan.Environment)
-	}
-	fact := report.Explain("the promotion needs an approval in %s", report.Names(names))
-	separately, pinned := fact, plans[0].Entries
+// offerReleases logs why the plans are not deployed as they are, and returns that problem for the page. The page offers the run that
+// releases them. A command takes neither a stage nor an ID, so the log has one for each plan.
+func (r routing) offerReleases(cause *report.Explanation, severity report.Severity, plans []memberPlan, id form.PlanID) report.Problem {
+	separately := cause
 	for _, plan := range plans {
-		own := codesOf(plan.Approvals)
-		separately = separately.Offering(promotionOf(form.New(form.Promote, plan.Environment, plan.Entries...), own))
-		codes = append(codes, own...)
-		if !slices.Equal(plan.Entries, plans[0].Entries) {
-			pinned = r.step.own.Entries()
-		}
+		separately = separately.Offering(promotionOf(r.step.own.In(plan.Environment), codesOf(plan.Approvals)))
 	}
 	r.raise(separately.Problem(severity))
-	if !r.step.optionsFor(names[0]).Workflow.Generated {
+	if !r.step.optionsFor(plans[0].Environment).Workflow.Generated {
 		return separately.Problem(severity)
 	}
-	return fact.Offering(promotionOf(form.New(form.Promote, r.step.own.Environment(), pinned...), codes)).Problem(severity)
-}
-
-// promotionOf returns the operation that promotes the selection of a form, with approval codes.
-func promotionOf(f form.Run, codes []string) remedy.Remedy {
-	source, release, _ := strings.Cut(f.Get(form.From), "@")
-	return remedy.Remedy{Operation: remedy.Promote, Environment: f.Environment(), Services: words(f.Service()), Units: f.Words(form.Unit),
-		Source: source, Release: release, Hotfix: f.Get(form.Revision), Converges: true, Approval: strings.Join(codes, ",")}
+	return withReleases(cause, r.step.own, plans, id).Problem(severity)
 }

@@ -52,6 +52,15 @@ func (v Version) Digest(ignored references.Record) string {
 	return document.Digest(document.NewList(document.NewString(v.Kind), settings.With("source", document.TextOrNull(v.files()))))
 }
 
+// ContentDigest is Digest with the input hash in place of the commit, so that it is equal at all commits with the same files.
+func (v Version) ContentDigest(ignored references.Record) string {
+	if v.Source != nil && v.Source.InputHash != "" {
+		v.Source = new(*v.Source)
+		v.Source.Revision = v.Source.InputHash
+	}
+	return v.Digest(ignored)
+}
+
 // files returns the commit and the directory of the version's files, or "".
 func (v Version) files() string {
 	if v.Source == nil {

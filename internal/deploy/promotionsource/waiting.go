@@ -14,6 +14,8 @@ type PlannedPromotion struct {
 	Files  *inputs.Comparer
 	// Planned, Now and After are the target when the plan was made, at present, and with the promotion.
 	Planned, Now, After *EnvironmentState
+	// AcceptsReverts is set if the user has named the source's state. Only a rollback then withdraws it.
+	AcceptsReverts bool
 }
 
 // Drops describes the commits that were deployed to a Unit since the plan and that the promotion would undo. It returns "" if there

@@ -37,6 +37,9 @@ func (w PlannedPromotion) Withdrawn(ctx context.Context, source *Source, since s
 	}
 	var unreleased []history.Withdrawal
 	for _, withdrawal := range withdrawals {
+		if w.AcceptsReverts && withdrawal.Rollback == nil {
+			continue
+		}
 		released, err := w.released(ctx, withdrawal)
 		if err != nil {
 			return "", err

@@ -19,21 +19,24 @@ type description struct {
 	promotion *promotion
 	// notes describe the content, and warnings its risks.
 	notes, warnings []report.Note
+	// reversals are those of the warnings that are about dropped commits and returning releases.
+	reversals []report.Note
 }
 
 // describe finds the risks of a promotion, and returns its description.
 func (p *promotion) describe(ctx context.Context, view *environment.View) (description, error) {
-	risks, err := p.findRisks(ctx, view)
-	release := p.content.release
+	unmerged, returning, err := p.findRisks(ctx, view)
+	release, risks := p.content.release, slices.Concat(unmerged, returning)
 	if err != nil || release == nil {
-		return description{promotion: p, warnings: risks}, err
+		return description{promotion: p, warnings: risks, reversals: returning}, err
 	}
 	included, err := p.findIncluded(ctx, view)
 	if err != nil {
 		return description{}, err
 	}
 	digests := release.DigestNotes(p.applier.Builder.Promoting.From)
-	return description{promotion: p, notes: slices.Concat(included, release.Notes, digests), warnings: slices.Concat(release.Warnings, risks)}, nil
+	return description{promotion: p, notes: slices.Concat(included, release.Notes, digests), warnings: slices.Concat(release.Warnings, risks),
+		reversals: slices.Concat(release.Warnings, returning)}, nil
 }
 
 // log logs the notes and the warnings, and returns the warnings.

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -26,6 +27,8 @@ type order struct {
 	plan *changeset.Record
 	// givenRelease is the SourceDesiredRevision that the user gave beside that plan.
 	givenRelease string
+	// later are the commits of the branch after the documents of Request.Read, newest first.
+	later []gitstate.LogEntry
 	// liftOnly, if not nil, limits LiftHold to the holds that the plan has shown.
 	liftOnly []string
 	// variant has the rules of the release of gitopsctr that made the plan or the record.
@@ -72,7 +75,8 @@ func (op *Operation) newOrder(ctx context.Context, r Request) (order, error) {
 	r.Authored = r.Authored || len(r.Files) == 0
 	r.Dry = r.Dry && !r.Plan
 	if len(r.Reviewed) == 0 {
-		return order{Request: r, selection: op.selection(r), basis: live}, nil
+		r, later, err := op.atReadDocuments(ctx, r)
+		return order{Request: r, selection: op.selection(r), basis: live, later: later, variant: Variant{KeepsNewerRecords: !r.Read.IsZero()}}, err
 	}
 	plan := r.Reviewed[0]
 	planned := plan.Promotion

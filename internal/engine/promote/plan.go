@@ -67,6 +67,8 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 	if !p.order.BeforePublication { // the publication has the notice
 		run.Problems = append(run.Problems, p.adviseOfDrift(view, candidate)...)
 	}
+	notices, tested := p.explainHotfix(ctx, view)
+	run.Problems = append(run.Problems, notices...)
 	next, err := pl.convergeApplier(ctx, after, leftOut)
 	if err != nil {
 		return operation.Outcome{}, err
@@ -75,7 +77,7 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 	outcome, err := op.Plan(ctx, run, view, after, next, deployed, p.order.Shown,
 		review.Promotion{Revision: after.Desired.Revision(), Immediate: p.order.BeforePublication, Approvals: codes})
 	outcome.Promotion = pl.description.unpublished()
-	outcome.Idle = idle
+	outcome.Idle, outcome.Tested = idle, tested
 	if err != nil || outcome.Record == nil {
 		return outcome, err
 	}
@@ -89,7 +91,11 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 	outcome.Record.Immediate = p.order.BeforePublication
 	outcome.Record.Promotion = pl.planned(lift, leftOut)
 	outcome.LeftOut = leftOut.With(next.LeftOut()) // planned values may have reached further held services
-	return outcome, nil
+	if p.order.Identifies {
+		outcome.PlanID, err = pl.identify(ctx, candidate, outcome.Record)
+		outcome.Record.Promotion.Digest = outcome.PlanID.Digest
+	}
+	return outcome, err
 }
 
 // deployed returns the selection of the converge after the promotion.

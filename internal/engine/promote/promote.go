@@ -21,6 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -88,6 +89,10 @@ type Request struct {
 	Dry bool
 	// Plan asks the drivers for the resource changes. Like Dry, it publishes nothing.
 	Plan bool
+	// Identifies makes a Plan return its ID.
+	Identifies bool
+	// Read is the ID of an earlier plan. Its commits replace the heads of the source and of SpecificationRevision. The caller compares the digests.
+	Read form.PlanID
 	// BeforePublication marks a Plan that the same command publishes. It is refused whenever that publication would be.
 	BeforePublication bool
 	// Shown, if set, receives the plans of such a Plan, for a user who is asked about them.
@@ -108,6 +113,9 @@ func (op *Operation) Promote(ctx context.Context, r Request) (operation.Outcome,
 	}
 	p, err := op.choose(ctx, o, envs, view)
 	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := p.checkNotWithdrawn(ctx, view); err != nil {
 		return operation.Outcome{}, err
 	}
 	op.Report.Refs(view)

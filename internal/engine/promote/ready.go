@@ -176,6 +176,12 @@ func (c chooser) newReadiness(ctx context.Context, p *promotion) (_ *readiness, 
 	}
 	_, err = p.prove(ctx)
 	r.failing, err = uncleanIn(err)
+	if source := p.content.source; !c.order.Read.IsZero() && source.Desired.Revision() != source.Head {
+		// The source has moved on since the plan was read, so its present Receipts do not say which Units had passed.
+		r.failing = slices.DeleteFunc(r.failing, func(status observed.Status) bool {
+			return c.op.Sources.Prove(ctx, c.op.Environments, c.envs.source, source.Needing([]string{status.Unit})) == nil
+		})
+	}
 	return r, err
 }
 

@@ -11,17 +11,16 @@ import (
 )
 
 // findRisks returns the warnings about unmerged commits and about releases that the target has rolled back.
-func (p *promotion) findRisks(ctx context.Context, view *environment.View) ([]report.Note, error) {
+func (p *promotion) findRisks(ctx context.Context, view *environment.View) (unmerged, returning []report.Note, _ error) {
 	in, err := p.newIncoming(ctx, view)
 	if err != nil {
-		return nil, unlessLost(ctx, err) // the build reports or replaces an invalid record
+		return nil, nil, unlessLost(ctx, err) // the build reports or replaces an invalid record
 	}
-	unmerged, err := in.warnOfUnmerged(ctx)
-	if err != nil {
-		return nil, err
+	if unmerged, err = in.warnOfUnmerged(ctx); err != nil {
+		return nil, nil, err
 	}
-	returning, err := in.warnOfReturning(ctx)
-	return append(unmerged, returning...), err
+	returning, err = in.warnOfReturning(ctx)
+	return unmerged, returning, err
 }
 
 func (in *incoming) warnOfUnmerged(ctx context.Context) (notes []report.Note, err error) {

@@ -67,6 +67,9 @@ func (s sourcePicker) fetch(ctx context.Context) (*promotionsource.Source, error
 	if err != nil {
 		return nil, err
 	}
+	if s.order.readsSource(s.policy) {
+		desiredRevision = s.order.Read.Source
+	}
 	source, err := s.op.Sources.Pin(ctx, s.envs.source, desiredRevision)
 	if err != nil {
 		return nil, err

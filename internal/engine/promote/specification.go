@@ -12,6 +12,10 @@ import (
 // Specification returns the view of a promotion's target and the request for its documents, without starting the promotion. If the
 // request has a reviewed plan, that plan supplies the commit, the files and the declared services.
 func (op *Operation) Specification(ctx context.Context, r Request) (*environment.View, apply.Request, error) {
+	r, _, err := op.atReadDocuments(ctx, r)
+	if err != nil {
+		return nil, apply.Request{}, err
+	}
 	plan := r.reviewedPromotion()
 	if plan != nil {
 		r = op.withSelection(r, plan.Promotion.Selection)

@@ -2,6 +2,7 @@ package markdown
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -40,6 +41,21 @@ func Approvals(environment string, codes []report.ApprovalCode, o Options) Topic
 // Unapproved is the topic of a promotion that ends after its plan, because it lacks an approval code.
 func Unapproved(environment string, cause report.Problem, o Options) Topic {
 	return o.problemTopic(phrase.Failed, "Promotion to "+codeSpan(environment)+" needs an approval", cause)
+}
+
+// OtherPlan is the topic of a promotion whose plan is not the one that its ID names.
+func OtherPlan(environment string, cause report.Problem, o Options) Topic {
+	return o.problemTopic(phrase.Failed, "The plan for "+codeSpan(environment)+" has changed", cause)
+}
+
+// Release is the topic with the runs that release a plan.
+func Release(e *report.Explanation, o Options) Topic {
+	o = o.recordingRuns()
+	steps := []string{wording.Capitalize(prose.Clause(e.Fact)) + "."}
+	for _, r := range e.Remedies {
+		steps = append(steps, o.remedyStep(r))
+	}
+	return Topic{headline: phrase.Headline{Text: "Release"}, body: "\n" + strings.Join(o.withFirstCommand(steps, ""), "\n\n") + "\n"}
 }
 
 // approvedPlan converts the losses that a code approves into the result of a plan, about which a layout can warn.

@@ -67,7 +67,11 @@ func (o Options) repetition() string {
 	if o.Workflow.Run.IsZero() {
 		return "run the job again"
 	}
-	return "repeat this run: " + o.starting(prose, o.Workflow.Run, longestApproval)
+	run := o.Workflow.Run
+	if run.Operation() == form.Promote { // the plan after a lift is another one
+		run = run.With(form.ID, "")
+	}
+	return "repeat this run: " + o.starting(prose, run, longestApproval)
 }
 
 func limitFor(r remedy.Remedy) int {

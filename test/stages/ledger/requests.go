@@ -16,6 +16,8 @@ type Request struct {
 	obstacles func() []obstacle
 	// initial are those from the start of the run. They still count later, because a job does no more than its preview.
 	initial []obstacle
+	// basis is set for a promotion.
+	basis map[string]basis
 }
 
 // An obstacle explains why a Request is not carried out, or only in part.
@@ -83,9 +85,25 @@ func (l *Ledger) Promotion(environment string, names, documented []string) Reque
 		r = l.whatIsReady(environment, documented)
 	}
 	plan := plan{Ledger: l, environment: environment, versions: r.versions, basis: l.snapshot(environment), withdrawals: len(l.withdrawals)}
-	r.obstacles = plan.obstacles
+	r.obstacles, r.basis = plan.obstacles, plan.basis
 	r.initial = append(r.initial, plan.obstacles()...)
 	return r
+}
+
+// AsRead returns the request of a run that names the plan of a promotion by its ID. That run plans again, so it may also be refused if one of
+// its services, or a consumer of a changing one, has changed since. Other releases are no excuse.
+func (l *Ledger) AsRead(environment string, promotion Request) Request {
+	now := l.snapshot(environment)
+	for _, service := range l.Services() {
+		_, isCovered := promotion.versions[service]
+		producer := l.Producer[service]
+		version, coversProducer := promotion.versions[producer]
+		getsNewValues := coversProducer && version != promotion.basis[producer].version
+		if (isCovered || getsNewValues) && now[service] != promotion.basis[service] {
+			return promotion.Excused(service + " has changed since the plan")
+		}
+	}
+	return promotion
 }
 
 func (l *Ledger) whatIsReady(environment string, services []string) Request {

@@ -76,3 +76,30 @@ func TestAdviceAboutTheSource(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+// A desired commit of the source names a release as a tag does.
+func TestNamedStateThatWasWithdrawn(t *testing.T) {
+	const rollBack = "rollback -e dev --unit app --to previous --reason errors --converge --yes"
+	const promote = "promote -e prod --release ${bad} --converge --yes"
+	enginetest.Table{
+		Given: `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy {promote: proven, services: named}
+			deploy dev; promote -e prod --converge --yes; release app v2; release cron v2; deploy dev; mark bad desired/dev`,
+		Rows: []enginetest.Row{{
+			Name:    "a rollback",
+			Given:   rollBack,
+			Refuses: promote,
+			Says:    "dev has rolled back app (errors)",
+			Allows:  promote + " --unit cron; live prod/cron v2; live prod/app v1",
+		}, {
+			Name:     "the target has it already",
+			Given:    promote + " --unit app; " + rollBack,
+			Succeeds: promote,
+			Then:     "live prod/cron v2",
+		}, {
+			Name:     "a later release",
+			Given:    "release app v1; deploy dev",
+			Succeeds: promote,
+			Then:     "live prod/app v2",
+		}},
+	}.Run(t)
+}

@@ -1,0 +1,69 @@
+package action
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/form"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// The page of a planned promotion ends with the run that releases exactly that plan (docs/spec/stages.md, "Plan IDs").
+
+func explainRelease() *report.Explanation {
+	return report.Explain("this run has changed nothing, and a promotion without the plan's ID would also release later changes")
+}
+
+func explainOtherPlan() *report.Explanation {
+	return report.Explain("nothing was promoted, because the plan is no longer the one that was read; this page has the new plan")
+}
+
+func explainUpdateForIDs() *report.Explanation {
+	return report.Explain("to release exactly the plan that you have read, merge the result of `gitopsctr create workflow --force`, which adds the field `id`")
+}
+
+// withReleases offers the run that releases the plans of a form under an ID, with their approval codes. Without an ID, it offers one run
+// for each plan. If the plans are of a hotfix that the source has run, the promotion of that release comes first.
+func withReleases(e *report.Explanation, f form.Run, plans []memberPlan, id form.PlanID) *report.Explanation {
+	if !slices.ContainsFunc(plans, func(p memberPlan) bool { return p.TestedAs == "" || p.TestedAs != plans[0].TestedAs }) {
+		tested := promotionOf(f.With(form.Revision, "").With(form.From, plans[0].TestedAs), nil)
+		tested.Tested = true
+		e = e.Offering(tested)
+	}
+	if !id.IsZero() {
+		return e.Offering(releaseOf(f, id, plans...))
+	}
+	for _, plan := range plans {
+		e = e.Offering(releaseOf(f.In(plan.Environment), plan.ID, plan))
+	}
+	return e
+}
+
+func releaseOf(f form.Run, id form.PlanID, plans ...memberPlan) remedy.Remedy {
+	var codes []string
+	for _, plan := range plans {
+		codes = append(codes, codesOf(plan.Approvals)...)
+	}
+	release := promotionOf(f, codes)
+	release.PlanID = id.String()
+	return release
+}
+
+// promotionOf returns the operation that promotes the selection of a form, with approval codes.
+func promotionOf(f form.Run, codes []string) remedy.Remedy {
+	source, release, _ := strings.Cut(f.Get(form.From), "@")
+	return remedy.Remedy{Operation: remedy.Promote, Environment: f.Environment(), Services: words(f.Service()), Units: f.Words(form.Unit),
+		Source: source, Release: release, Hotfix: f.Get(form.Revision), Converges: true, Approval: strings.Join(codes, ",")}
+}
+
+// stagePlanID returns the ID of a stage's plan, or the zero value if its members with work have read different commits. digests has those
+// of all members, because one that has finished this promotion counts too.
+func stagePlanID(plans []memberPlan, digests map[string]string) form.PlanID {
+	id := plans[0].ID
+	if slices.ContainsFunc(plans, func(p memberPlan) bool { return p.ID.Source != id.Source || p.ID.Documents != id.Documents }) {
+		return form.PlanID{}
+	}
+	id.Digest = form.StageDigest(digests)
+	return id
+}
