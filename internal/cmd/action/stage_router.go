@@ -135,7 +135,7 @@ func explainDeclined(work stage.Work, consequence string) []*report.Explanation 
 			others = append(others, why)
 		}
 	}
-	all := append(byName, others...)
+	all := slices.Concat(byName, others)
 	all[len(all)-1] = all[len(all)-1].Advising("until then, %s", effect.Fact)
 	return all
 }

@@ -95,7 +95,7 @@ func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Att
 		if err != nil {
 			return nil, err
 		}
-		more = append(record, j.dropTeardownEvidence(current)...)
+		more = slices.Concat(record, j.dropTeardownEvidence(current))
 	}
 	addsNothing := len(more) == 0 && len(inventory) == 0 && !j.unrecordedOutputs
 	if j.startedEarly(current) && addsNothing {
