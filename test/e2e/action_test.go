@@ -72,9 +72,9 @@ func TestPushDelivers(t *testing.T) {
 		t.Errorf("the second run wrote %d Terraform states, want 0", got-writes)
 	}
 	wantOutputs(t, second, map[string]string{"reconciled": "false"})
-	for where, text := range map[string]string{"log": second.log, "summary": second.summary} {
-		if !strings.Contains(text, "nothing to do") {
-			t.Errorf("the second run's %s does not say that there was nothing to do:\n%s", where, text)
+	for want, text := range map[string]string{"nothing to do": second.log, "nothing to deploy": second.summary} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the second run does not say %q:\n%s", want, text)
 		}
 	}
 

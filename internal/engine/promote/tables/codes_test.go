@@ -300,7 +300,7 @@ func TestFormAsksForCodesBeforeTheDeployment(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:   "without the code",
 			Skips:  "run-form",
-			Prints: "### ❌…`db`…the operation `promote`, `from` set to `dev@${desired/dev}` and `approve` set to `db:…the plan failed.",
+			Prints: "### ❌…`db`…the operation `promote`, `approve` set to `db:…and `id` set to…the plan failed.",
 			Allows: "follow-page; prints " + approved + "…the deployment succeeded.; omits `approve` set to; " + dbLostDisk,
 		}, {
 			Name:   "with the code of another plan",

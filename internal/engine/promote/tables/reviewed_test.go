@@ -174,7 +174,8 @@ func TestOutdatedPlanOfStack(t *testing.T) {
 				rollback -e dev --stack blog --to ${one} --reason bad --converge --yes; lift-hold -e dev`,
 			Refuses: "promote -e prod --reviewed plan.json",
 			Says:    "since it was made, dev has rolled back blog/api…(bad) plan and promote again",
-			Allows: `plan-promotion --stack blog --release ${two}; promote -e prod --stack shop; publish-plan
+			Allows: `! promote -e prod --stack blog --release ${two}; prints this release was withdrawn; release blog v2; deploy dev
+				plan-promotion --stack blog; promote -e prod --stack shop; publish-plan
 				live prod/blog/web v2 input=v2; live prod/shop/web v2 input=v2`,
 		}, {
 			Name:    "a revert of a release that the target lacks",
