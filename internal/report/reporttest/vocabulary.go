@@ -54,12 +54,13 @@ func withoutCodeBlocks(page string) string {
 	var b strings.Builder
 	fence := ""
 	for line := range strings.Lines(page) {
+		unindented := strings.TrimLeft(line, " ") // a block may be inside a list
 		switch {
 		case fence != "" && strings.TrimSpace(line) == fence:
 			fence = ""
 		case fence != "":
-		case strings.HasPrefix(line, "```"):
-			fence = line[:len(line)-len(strings.TrimLeft(line, "`"))]
+		case strings.HasPrefix(unindented, "```"):
+			fence = unindented[:len(unindented)-len(strings.TrimLeft(unindented, "`"))]
 		default:
 			b.WriteString(line)
 		}
