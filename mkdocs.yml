@@ -80,6 +80,7 @@ nav:
       - guides/pull-requests.md
       - guides/previews.md
       - guides/review.md
+      - guides/change-gates.md
       - guides/promotion.md
       - guides/rollback.md
       - guides/regions-and-tenants.md
