@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -41,7 +42,8 @@ func (r *Reader) AfterLiftOf(ctx context.Context, view *environment.View, freed 
 	case len(own) < len(resumption.Changes) || !isSelective:
 		named := selection.NamedServices(view.State).Select(graph.WholeServices(own))
 		resumption.Next.Services, resumption.Next.Units, resumption.Next.Covered = named.Services, named.Units, nil
-		resumption.Next.Entire = len(own) == len(resumption.Changes)
+		isFrozen := slices.ContainsFunc(view.Holds, func(h holds.Hold) bool { return h.All }) // it may end before the promotion starts
+		resumption.Next.Entire = len(own) == len(resumption.Changes) && !isFrozen
 	}
 	return resumption
 }

@@ -101,6 +101,11 @@ func (c *company) liftAsAdvised(target string) (afterwards map[string]string) {
 	for _, region := range membersOf(target) {
 		c.ledger.Lift(region, "orders")
 	}
+	read, err = reporttest.ReadPage(c.Summary())
+	c.Check(err)
+	if next := read.FirstAdvice(); next.Operation != "promote" || next.Environment != target || !strings.Contains(strings.Join(next.Fields, " "), "orders") {
+		c.T.Fatalf("want the page of the lift to advise the promotion of orders first:\n%s", c.Summary())
+	}
 	return formOf(advice.Afterwards.Operation, append(advice.Afterwards.Fields, "environment="+advice.Afterwards.Environment)...)
 }
 

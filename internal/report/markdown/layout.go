@@ -63,10 +63,12 @@ func (l layout) page() page {
 	return page{head: l.untrustedNote() + l.losses(units), where: l.where(), sections: sections}
 }
 
-// withOffersApart takes the notices that offer an operation out of a deployment that has failed, and renders them for the end of its page.
-// There they do not precede the steps that finish the deployment. The lift of a rollback's own hold, for example, would undo it.
+// withOffersApart takes the notices that offer an operation out of a failed deployment or a lift, and renders them for the end of its page.
+// There they do not precede the steps that finish the user's work. The lift of a rollback's own hold, for example, would undo it, and that of
+// the remaining holds would end a freeze.
 func (l layout) withOffersApart() (layout, section) {
-	if l.groups.Subject != phrase.Deployment || l.run.Result != report.RunFailed {
+	hasFailed := l.groups.Subject == phrase.Deployment && l.run.Result == report.RunFailed
+	if !hasFailed && l.run.Operation != report.OpLiftHold {
 		return l, section{}
 	}
 	isOffer := func(p report.Problem) bool {
