@@ -50,6 +50,8 @@ type planRow struct {
 	// refusal is a text of the page if the release must be refused. billing is the version that it has in the end, if not 2.
 	refusal string
 	billing ledger.Version
+	// withDatabase makes the planned commit change the database too.
+	withDatabase bool
 }
 
 var planRows = []planRow{
@@ -64,6 +66,9 @@ var planRows = []planRow{
 	{name: "a failed neighbour in the source", before: "release legacy v2; break dev/legacy; push; ! converge -e dev --yes",
 		between: func(c *company, _ string) { c.Do("release orders v9; push; ! converge -e dev --yes") }},
 	{name: "a manual hold in the source", service: "orders", between: func(c *company, _ string) { c.Do("hold -e dev --reason freeze") }},
+	{name: "the rollback of another service in the source", service: "orders", between: func(c *company, _ string) {
+		c.approveAll(c.rollBack(source, "billing"), noFault)
+	}, withDatabase: true},
 	{name: "a rollback in the source", service: "orders", refusal: "has rolled back", between: func(c *company, _ string) {
 		c.approveAll(c.rollBack(source, "orders"), noFault)
 	}},
@@ -91,7 +96,11 @@ func TestPlanIsReleasedAsItWasRead(t *testing.T) {
 }
 
 func (row planRow) check(c *company, target string) {
-	c.merge("orders")
+	if row.withDatabase {
+		c.merge("orders", "db")
+	} else {
+		c.merge("orders")
+	}
 	c.Do(row.before)
 	plan := c.readPlan(target, row.service)
 	if plan.form["id"] == "" {

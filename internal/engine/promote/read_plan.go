@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotionsource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -66,7 +67,7 @@ func (p *promotion) checkNotWithdrawn(ctx context.Context, view *environment.Vie
 	if namesState {
 		w := promotionsource.PlannedPromotion{Tracer: in.tracer, Files: in.files, Planned: in.ours, Now: in.ours, After: in.ours,
 			AcceptsReverts: o.SourceDesiredRevision != ""}
-		withdrawn, err = w.Withdrawn(ctx, p.content.source, p.content.source.Desired.Revision())
+		withdrawn, err = w.Withdrawn(ctx, p.withoutMereConsumers(), p.content.source.Desired.Revision())
 	}
 	if withdrawn == "" && err == nil {
 		withdrawn, err = in.revertedSetting(ctx, o.later, p.applier.LeavesOut)
@@ -76,6 +77,20 @@ func (p *promotion) checkNotWithdrawn(ctx context.Context, view *environment.Vie
 	}
 	return report.Explain("nothing was promoted, because this release was withdrawn").Quoting(withdrawn).
 		Advising("to release what `%s` runs now, plan a promotion that names neither a release nor a plan", p.envs.source.Environment).Err()
+}
+
+// withoutMereConsumers returns the source without the needed Units that only prove the new values of a released one. Their rollback does
+// not withdraw that release.
+func (p *promotion) withoutMereConsumers() *promotionsource.Source {
+	source, release := p.content.source, p.content.release
+	if release == nil || source.Needed == nil {
+		return source
+	}
+	return source.Needing(slices.DeleteFunc(slices.Clone(source.Needed), func(name string) bool {
+		_, proves := release.Values[name]
+		supplies := slices.ContainsFunc(release.Services, func(s promotioncontent.Service) bool { return slices.Contains(s.Counterparts, name) })
+		return proves && !supplies && !release.Has(name)
+	}))
 }
 
 // revertedSetting describes an edit that the promotion brings and that one of some later commits has reverted, or returns "".
