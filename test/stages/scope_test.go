@@ -132,3 +132,19 @@ func membersOf(target string) []string {
 	}
 	return []string{target}
 }
+
+// TestRollbackBesideAWaitingUnit rolls back a Stack whose cancelled promotion has left a Unit waiting, to a release before the one that it runs.
+func TestRollbackBesideAWaitingUnit(t *testing.T) {
+	hosttest.Long(t)
+	t.Parallel()
+	c := newCompany(t, stackServices).fork(t, 1)
+	c.merge("orders")
+	c.Do("interrupt eu/orders/api; ! promote -e eu --service orders --converge --yes; mend eu/orders/api")
+	run := c.newRun(formOf("rollback", "environment=eu", "service=orders", "reason=errors", "revision="+c.Revision("v1")), nil)
+	c.runJob(run, "operation=route", "source-branch=main")
+	c.runJob(run, "operation=deliver", "environment=eu", "rollback-revision="+c.JobOutput("rollback-revision"),
+		"previewed-effects="+c.JobOutput("previewed-effects"))
+	if live := c.Live("eu/orders/web"); !strings.HasPrefix(live, "v1 ") {
+		t.Errorf("eu/orders/web runs %s:\n%s", live, c.Summary())
+	}
+}

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -87,20 +88,24 @@ func (s *steps) releaseTime(ctx context.Context, view *environment.View, name st
 }
 
 // effectIDs identifies the changes of a draft. An Artifact counts as a setting, because a new image may be the fix that the rollback would
-// remove. So may the version that a Unit still waits for.
+// remove. So may the version that a Unit still waits for. Such a Unit also has the ID of its desired version, which is all that remains
+// once the rollback has placed its hold.
 func (s *steps) effectIDs(ctx context.Context, view *environment.View, d draft) (ids []operation.EffectID) {
 	waiting := s.op.Trials.Waiting(ctx, view)
 	for _, name := range d.change.Units {
-		now, read := history.Next(view, waiting, name)
-		if now.Waits() {
-			now, read = history.Next(view, nil, name)
-		}
 		then, _ := history.Next(d.after, nil, name)
+		var restored references.Record
 		if u := d.after.State.Unit(name); u != nil {
-			read = slices.Concat(read, d.after.Origins().References(ctx, u))
+			restored = d.after.Origins().References(ctx, u)
 		}
-		outputs := slices.DeleteFunc(slices.Clone(read), func(ref *expression.Reference) bool { return ref.Kind != expression.FromReceipt })
-		ids = append(ids, operation.ChangeID(name, now, then, outputs))
+		from := func(now history.Version, read references.Record) operation.EffectID {
+			outputs := slices.DeleteFunc(slices.Concat(read, restored), func(ref *expression.Reference) bool { return ref.Kind != expression.FromReceipt })
+			return operation.ChangeID(name, now, then, outputs)
+		}
+		ids = append(ids, from(history.Next(view, nil, name)))
+		if next, read := history.Next(view, waiting, name); waiting != nil && !next.Waits() {
+			ids = append(ids, from(next, read))
+		}
 	}
 	return ids
 }
