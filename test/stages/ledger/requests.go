@@ -116,6 +116,8 @@ func (l *Ledger) whatIsReady(environment string, services []string) Request {
 			r.versions[service] = v
 		case l.IncludesProducer:
 			r = r.Excused(service + " was rolled back, and its producer may wait with it")
+		case l.IsHeld(l.Source, service) && l.Producer[service] != "":
+			r = r.Excused(service + " is on hold in the source, and so may not have tested the new values of its producer")
 		}
 	}
 	return r
