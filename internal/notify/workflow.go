@@ -25,38 +25,47 @@ const serviceDescription = "rollback, hold, lift-hold: only this service"
 var readsService = lazyregexp.New(`\binputs\.service([^\w-]|$)`)
 
 // FindWorkflow returns the manual workflow that reports link to, or the zero value. inStages reports that the generated workflow runs this
-// job and deploys the environment; its file is then preferred. Otherwise the result is the first file of the workspace that contains the
-// words workflow_dispatch and reapply.
+// job and deploys the environment; its file is then preferred. Otherwise the result is the first of the manualWorkflows.
 func (n Notifier) FindWorkflow(workspace string, inStages bool) (found markdown.Workflow) {
-	root, err := os.OpenRoot(workspace)
+	for _, f := range manualWorkflows(workspace) {
+		w := markdown.Workflow{Name: f.name, URL: n.workflowURL(f.name), Generated: inStages && f.isGenerated()}
+		if m := workflowName.FindSubmatch(f.data); m != nil {
+			w.Name = strings.TrimSpace(string(m[1]))
+		}
+		if w.Generated {
+			w.Form, w.Dispatch = formIn(f.data), n.dispatchOf(f.name, f.data)
+		}
+		switch {
+		case w.Generated && f.name == n.WorkflowFile:
+			w.Form.StageJobs = stageJobsIn(f.data)
+			return w
+		case found.Name == "", w.Generated && !found.Generated:
+			found = w
+		}
+	}
+	return found
+}
+
+type workflowFile struct {
+	name string
+	data []byte
+}
+
+func (f workflowFile) isGenerated() bool { return bytes.Contains(f.data, []byte("delete-removed")) }
+
+// manualWorkflows returns the readable workflows of a worktree that contain the words workflow_dispatch and reapply.
+func manualWorkflows(worktree string) (found []workflowFile) {
+	root, err := os.OpenRoot(worktree)
 	if err != nil {
-		return found
+		return nil
 	}
 	defer func() { _ = root.Close() }() // it was only read from
 	for _, dir := range []string{".github/workflows", ".gitea/workflows", ".forgejo/workflows"} {
-		files, err := fs.ReadDir(root.FS(), dir)
-		if err != nil {
-			continue
-		}
+		files, _ := fs.ReadDir(root.FS(), dir) // it may be missing
 		for _, f := range files {
 			data, err := fs.ReadFile(root.FS(), path.Join(dir, f.Name()))
-			if err != nil || !bytes.Contains(data, []byte("workflow_dispatch")) || !bytes.Contains(data, []byte("reapply")) {
-				continue
-			}
-			w := markdown.Workflow{Name: f.Name(), URL: n.workflowURL(f.Name())}
-			if m := workflowName.FindSubmatch(data); m != nil {
-				w.Name = strings.TrimSpace(string(m[1]))
-			}
-			w.Generated = inStages && bytes.Contains(data, []byte("delete-removed"))
-			if w.Generated {
-				w.Form, w.Dispatch = formIn(data), n.dispatchOf(f.Name(), data)
-			}
-			switch {
-			case w.Generated && f.Name() == n.WorkflowFile:
-				w.Form.StageJobs = stageJobsIn(data)
-				return w
-			case found.Name == "", w.Generated && !found.Generated:
-				found = w
+			if err == nil && bytes.Contains(data, []byte("workflow_dispatch")) && bytes.Contains(data, []byte("reapply")) {
+				found = append(found, workflowFile{f.Name(), data})
 			}
 		}
 	}
