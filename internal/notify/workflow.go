@@ -46,6 +46,11 @@ func (n Notifier) FindWorkflow(workspace string, inStages bool) (found markdown.
 	return found
 }
 
+// HasGeneratedWorkflow reports whether a worktree has a workflow that init or create workflow wrote.
+func HasGeneratedWorkflow(worktree string) bool {
+	return slices.ContainsFunc(manualWorkflows(worktree), workflowFile.isGenerated)
+}
+
 type workflowFile struct {
 	name string
 	data []byte

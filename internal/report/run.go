@@ -135,6 +135,8 @@ type Run struct {
 	Proposed bool
 	// Gated is set for a plan of documents whose deployment needs a second review. Recorded is set for a plan that counts as a review.
 	Gated, Recorded bool
+	// Trial is set for the plan of an environment that gitopsctr has never deployed, if no known job will deploy it.
+	Trial bool
 	// Next is the operation that should follow the run, as its own preview has found, or nil.
 	Next *remedy.Remedy
 	// Approvals are the codes that the deployment of a planned promotion needs. If it lacks one, Next is the promotion with all of them.

@@ -114,6 +114,7 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 	case *planCall:
 		c.UnderReview = p.review(op, &c.ApplyRequest)
 		c.ForcedBranch = p.forcedBranch(c.SourceRevision)
+		c.Trial = !byEvent // a step without an operation also deploys
 		c.Fork = p.event.Origin().Fork
 		// A Unit that could not be planned might destroy anything, so fail-on: destroy also fails for such Units. An untrusted merge
 		// group is exempt: it runs no drivers and so could never pass, and its pull requests were planned already.

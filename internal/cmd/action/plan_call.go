@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/form"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -85,6 +86,7 @@ func (c *planCall) explainDistrust() *report.Explanation {
 
 // plan makes the plan, and marks the changes that the holds of earlier stages stop.
 func (c *planCall) plan(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+	c.Trial = c.Trial && len(c.Stages) == 0 && !notify.HasGeneratedWorkflow(e.Checkout.Root())
 	outcome, err := e.Plan(ctx, c.Request)
 	if err != nil || c.Candidate != "" {
 		return outcome, err

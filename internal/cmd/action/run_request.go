@@ -78,7 +78,7 @@ func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int 
 
 // planWarnings warns if a plan cannot count as the review of its pull request, because no driver ran.
 func (s *step) planWarnings(req Request, done Result) []report.Problem {
-	needsReview := done.RecordRequired && s.event.PullRequest != 0
+	needsReview := done.RecordRequired && s.event.PullRequest != 0 && !done.Run.Trial
 	if req.onlyComparesDocuments() && needsReview && report.CountPlan(report.OwnChanges(done.Run)).Unplanned > 0 {
 		return []report.Problem{report.Unreviewed()}
 	}

@@ -50,6 +50,10 @@ func (r *Reviewer) AdoptionWarning(s Subject, p driver.Proposal) *report.Adoptio
 		}
 		return report.Explain("%s of this Unit differs from what runs already, and %s", plan, consequence).Quoting(lead, strings.Join(advice, " "))
 	}
+	if s.Trial && !p.EmptyState {
+		e := explain("the cause may be drift or a wrong setting", likelyCauses(s, p))
+		return &report.AdoptionWarning{Warning: e, OnMerge: e}
+	}
 	if !reviewable {
 		e := explain("its deployment will be blocked unless it is approved", r.adoptionAdvice(s, p))
 		return &report.AdoptionWarning{Warning: e, OnMerge: e, EmptyState: p.EmptyState}

@@ -79,6 +79,8 @@ type Subject struct {
 	Rollback bool
 	// Restores marks the plan or the deployment of a Unit that a rollback has restored.
 	Restores bool
+	// Trial marks a plan that gitopsctr is not known to deploy.
+	Trial bool
 	// Replace lists the addresses that the operator has asked to replace.
 	Replace []string
 	// InPartition is set if the Unit or its Stack belongs to a partition.

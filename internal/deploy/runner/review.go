@@ -136,6 +136,7 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	e := r.session.executor
 	policy := r.session.policy
 	subject := r.session.subjectWithContent(r.task)
+	subject.Trial = r.task.preview().Trial
 	r.proposal = p
 	r.checkOutput, r.failedCheck = r.session.checkPlan(ctx, r.unit, p)
 	// The run that deploys a rollback needs no review. If the Environment declares no policy, neither do later runs while the
@@ -193,6 +194,10 @@ func (r *unitReview) warn(e *report.Explanation) { r.warnings = append(r.warning
 // warnInPreview adds warnings about the reasons for which the deployment of a plan could be blocked.
 func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) error {
 	policy := r.session.policy
+	if subject.Trial {
+		r.warnAboutAdoption(subject, p)
+		return nil
+	}
 	if p.Incomparable != "" && policy.Mode != review.Off {
 		r.warn(report.Explain("this plan will not count as a reviewed plan").Quoting(p.Incomparable))
 	}
@@ -200,10 +205,15 @@ func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) er
 		return err
 	}
 	r.warnings = append(r.warnings, r.session.reviewer.TakeoverWarnings(p)...)
+	r.warnAboutAdoption(subject, p)
+	return nil
+}
+
+// warnAboutAdoption adds a warning if a first plan differs from the resources that it adopts.
+func (r *unitReview) warnAboutAdoption(subject review.Subject, p driver.Proposal) {
 	if r.adoption = r.session.reviewer.AdoptionWarning(subject, p); r.adoption != nil {
 		r.warn(r.adoption.Warning)
 	}
-	return nil
 }
 
 // warnAboutLoss adds a warning if a plan destroys or replaces something that the policy guards.

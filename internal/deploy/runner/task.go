@@ -93,6 +93,8 @@ type Preview struct {
 	ChangingOutputs []resource.OutputSource
 	// Promotion is set if the candidate is a promotion whose plan has approval codes.
 	Promotion *review.Promotion
+	// Trial is set if another program deploys the Unit, so that the policy blocks nothing.
+	Trial bool
 }
 
 // inputs are the facts about a task that depend on other Units. They are read before the task starts, because the state

@@ -106,14 +106,13 @@ func (p *planning) compareWith(ctx context.Context, head *apply.Applier, base st
 	return edits{units: head.Expansion().Edited(ctx, before.Expansion()), base: before}, true
 }
 
-// editedUnits returns the Units that have edits of their own in the commit of head.
-func (p *planning) editedUnits(ctx context.Context, head *apply.Applier) (map[string]bool, error) {
-	edited, err := p.commitEdits(ctx, head)
+// own returns the Units that have edits of their own.
+func (e edits) own() map[string]bool {
 	own := map[string]bool{}
-	for name, edit := range edited.units {
+	for name, edit := range e.units {
 		own[name] = edit == inputs.OwnEdit
 	}
-	return own, err
+	return own
 }
 
 func (p *planning) allEdited() edits {

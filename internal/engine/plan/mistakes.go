@@ -33,7 +33,8 @@ func (p *planning) undefinedProducers(ctx context.Context, c *desired.Candidate,
 	if unmerged, err := p.isUnmerged(ctx); err != nil || !unmerged {
 		return nil, err
 	}
-	edited, err := p.editedUnits(ctx, p.applier)
+	commit, err := p.commitEdits(ctx, p.applier)
+	edited := commit.own()
 	for name := range undefined {
 		if !edited[name] {
 			delete(undefined, name)

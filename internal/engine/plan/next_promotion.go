@@ -42,7 +42,7 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 		a.ReportClone(ctx)
 		run.NextPromotion, err = p.planNextPromotion(ctx, a)
 	}
-	if err == nil {
+	if err == nil && !p.request.Trial {
 		p.adviseSettings(ctx, a.Documents().Revision, run)
 		err = p.markHeld(ctx, a, run)
 	}
@@ -53,7 +53,7 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 		return nil, err
 	}
 	if err != nil {
-		note := report.Explain("the next promotion to `%s` cannot be planned", p.scope.Environment).Quoting(err.Error()).Note("NEXT")
+		note := report.Explain("%s to `%s` cannot be planned", report.NextChanges(p.request.Trial), p.scope.Environment).Quoting(err.Error()).Note("NEXT")
 		run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, note))
 	}
 	return documents, nil
@@ -119,10 +119,11 @@ func (p *planning) heldUpstream(ctx context.Context, a *apply.Applier, run *repo
 // that change something.
 func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]report.UnitResult, error) {
 	r := Request{ApplyRequest: p.request.ApplyRequest, Units: p.request.Units, WithoutDependencies: p.request.WithoutDependencies,
-		Stacks: p.request.Stacks, Static: p.request.Static, Unmerged: p.request.Unmerged}
+		Stacks: p.request.Stacks, Static: p.request.Static, Unmerged: p.request.Unmerged, Trial: p.request.Trial}
 	next := p.op.nested("next-promotion").newPlanning(p.scope, r, a, p.view.WithHolds(nil))
 	next.known.next = next.view.State
-	edited, err := next.editedUnits(ctx, a)
+	commit, err := next.commitEdits(ctx, a)
+	edited := commit.own()
 	if err != nil || !next.narrow(edited) {
 		return nil, err
 	}
@@ -137,13 +138,18 @@ func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]r
 	if !next.narrow(edited) {
 		return nil, nil
 	}
-	p.op.Report.Emit(report.Notef("NEXT", "planning the next promotion to %s", p.scope.Environment))
+	p.op.Report.Emit(report.Notef("NEXT", "planning %s to %s", report.NextChanges(p.request.Trial), p.scope.Environment))
 	defer next.redactChanged(ctx)
 	if err := next.planUnits(ctx); err != nil {
 		return nil, err
 	}
 	next.planTeardowns(ctx)
 	results, err := next.results(ctx, next.newSummary())
+	if r.Trial {
+		for i := range results {
+			commit.omitExpectedDifference(&results[i])
+		}
+	}
 	// Producers, and consumers whose values stay the same, may have older unpromoted changes. This commit did not
 	// cause those, so they are not listed.
 	listed := next.withConsumers(edited, next.known.passesOn)

@@ -55,7 +55,9 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	run.Problems = append(run.Problems, s.blockedTeardowns(run.Units)...)
 	// Behind a gate, later levels have their own pull requests unless the merge approves the chain.
 	reviewedLater := p.view.Gated() && (p.proposed == nil || p.proposed.chainView == nil)
-	run.Problems = append(run.Problems, s.approvalWarnings(run.Units, p.units().Schedule().Order(), reviewedLater)...)
+	if !run.Trial {
+		run.Problems = append(run.Problems, s.approvalWarnings(run.Units, p.units().Schedule().Order(), reviewedLater)...)
+	}
 	if skipped := p.units().ExplainSkipped(); skipped != nil {
 		run.Problems = append(run.Problems, op.Report.Problem(report.Warning, skipped.Note("SKIP")))
 	}

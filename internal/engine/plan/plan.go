@@ -76,6 +76,8 @@ type Request struct {
 	Base string
 	// Stages has the environments of each stage of the workflow that deploys the merge, if that is known.
 	Stages [][]string
+	// Trial is set if no known job deploys the documents. It has no effect once the environment has a desired branch.
+	Trial bool
 }
 
 // Plan previews a converge of the documents. It changes neither branches nor live infrastructure.
@@ -102,14 +104,16 @@ func (op *Operation) Plan(ctx context.Context, r Request) (operation.Outcome, er
 	unpromoted := r.Authored && a.Documents().FromDesiredState
 	whole := r.WholeEnvironment()
 	r.Authored = r.Authored && !unpromoted
+	r.Trial = r.Trial && view.Desired.Revision() == ""
 	p := op.newPlanning(s, r, a, view)
 	run := operation.NewRun(report.OpPlan, view)
 	run.SourceRevision = a.Documents().Revision
-	effects, err := op.Apply.ReportPolicy(ctx, op.Report, view, a, r.SourceRevision)
+	run.Trial = r.Trial
+	notices, err := p.reportPolicy(ctx)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	run.Problems = append(run.Problems, effects.Problems...)
+	run.Problems = append(run.Problems, notices...)
 	if err := op.Apply.Publisher.CheckMerged(ctx, view); err != nil {
 		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}

@@ -41,7 +41,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 		r.Forecast.Unrelated = hasWork(*r) && (!reached.includes(r.Unit) || abandoned)
 		switch {
 		case !r.Forecast.Unrelated:
-			p.judgeAdoption(r)
+			p.judgeAdoption(r, edited)
 		case r.Is(report.Failed) && p.view.Independent():
 			affected := slices.DeleteFunc(graph.Line([]string{r.Unit}), func(name string) bool { return !reached.includes(name) })
 			p.judgeFailure(r, graph, affected)
@@ -65,8 +65,8 @@ func hasWork(r report.UnitResult) bool {
 }
 
 // judgeAdoption replaces the warning about an existing Unit by its consequence for the pull request: an empty state fails the check, and
-// the merge applies any other change that this plan reviews.
-func (p *planning) judgeAdoption(r *report.UnitResult) {
+// outside a trial, the merge applies any other change that this plan reviews.
+func (p *planning) judgeAdoption(r *report.UnitResult, edited edits) {
 	if r.Adoption == nil {
 		return
 	}
@@ -77,6 +77,8 @@ func (p *planning) judgeAdoption(r *report.UnitResult) {
 	case r.Adoption.EmptyState && r.Outcome == report.Planned:
 		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
 		r.Fail(r.Adoption.Warning.String())
+	case p.request.Trial:
+		edited.omitExpectedDifference(r)
 	case p.known.recorded && mergeDeploys:
 		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
 		r.AddWarning(r.Adoption.OnMerge)

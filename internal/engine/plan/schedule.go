@@ -89,7 +89,8 @@ func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error
 	t, err := p.op.Drivers.Runner.NewTask(ctx, p.view.WithState(p.known.next), report.Plan, name)
 	t.Shown = p.shown
 	t.DocumentsRevision = p.applier.Documents().Revision
-	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: p.restores(name), RollbackTarget: p.rollbackTarget(name)}
+	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: p.restores(name), RollbackTarget: p.rollbackTarget(name),
+		Trial: p.request.Trial}
 	if p.known.recorded {
 		t.Preview.Promotion = p.promotion
 	}

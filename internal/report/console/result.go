@@ -28,7 +28,7 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 	held, promoted := report.SplitHeld(run.NextPromotion)
 	if len(promoted) > 0 {
 		next := report.Run{Units: promoted}
-		sentence := fmt.Sprintf("the next promotion (%s): %s",
+		sentence := fmt.Sprintf("%s (%s): %s", report.NextChanges(run.Trial),
 			many(report.Named(next, report.Planned, report.Waiting, report.Failed, report.Unchanged)), report.CountPlan(next))
 		lines = append(lines, Line{Word: report.LabelNext, spans: []span{{text, sentence}}})
 	}

@@ -29,6 +29,7 @@ func WriteJSON(w io.Writer, run report.Run) error {
 		DriversRan:     append([]string{}, run.DriversRan...),
 		LeftOut:        run.LeftOut,
 		Stopped:        run.Stopped,
+		Trial:          run.Trial,
 		Lineage:        run.Lineage,
 		Units:          make([]jsonUnit, len(run.Units)),
 		Leases:         []jsonLease{},
@@ -97,6 +98,7 @@ type jsonRun struct {
 	LeftOut        []report.LeftOut         `json:"leftOut,omitempty"`
 	AfterLift      []jsonUnit               `json:"afterLift,omitempty"`
 	Stopped        bool                     `json:"stopped,omitempty"`
+	Trial          bool                     `json:"trial,omitempty"`
 	Hold           string                   `json:"hold,omitempty"`
 	Holds          []report.HoldStatus      `json:"holds,omitempty"`
 	Undeployed     *report.Undeployed       `json:"undeployed,omitempty"`

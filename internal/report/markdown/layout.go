@@ -29,6 +29,7 @@ var (
 
 func newLayout(run report.Run, o Options, defaultLimit int) layout {
 	o.Limit = o.limit(defaultLimit)
+	run = report.Shown(run)
 	return layout{Options: o, run: run, groups: phrase.GroupingOf(run)}
 }
 
@@ -53,8 +54,7 @@ func (l layout) page() page {
 		[]section{risks, l.errors(units, l.namesOnlyTheFailure()), table, l.heldServices(), earlierApplies(units), endpoints(l.Endpoints),
 			l.approvals(units), remarks, l.plans(units, openLines), l.checks(units), l.teardowns()},
 		l.lists(units),
-		l.later(phrase.Pending(l.run), "Already pending",
-			"This pull request does not cause these changes, and is not their review. The next deployment makes those that are not blocked."),
+		l.pending(),
 		l.later(l.run.AfterLift, "On hold", "These changes are deployed only after the hold is lifted."),
 		l.later(held, "On hold", heldText),
 		l.later(promoted, "Next promotion", promotedText),
@@ -101,6 +101,15 @@ func (l layout) hasOnlyOneError(units []report.UnitResult) bool {
 		return !u.Is(report.Failed) || u.Err == "" || u.Err != rows[0].Err
 	}
 	return len(rows) <= namedWithError && !slices.ContainsFunc(rows, saysMore)
+}
+
+// pending renders the plans of the Units that the pull request does not reach.
+func (l layout) pending() []section {
+	if l.run.Trial {
+		return l.later(phrase.Pending(l.run), "Other Units", "This pull request does not edit these Units, so their plans should have no changes.")
+	}
+	return l.later(phrase.Pending(l.run), "Already pending",
+		"This pull request does not cause these changes, and is not their review. The next deployment makes those that are not blocked.")
 }
 
 // later renders the changes that a later run deploys, below a title and an explanation.

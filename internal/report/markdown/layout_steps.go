@@ -100,6 +100,9 @@ func (l layout) planSteps() (steps []string) {
 	if warning := prose.OldValues(run); warning != "" {
 		steps = append(steps, warning)
 	}
+	if run.Trial {
+		return append(steps, "gitopsctr has not deployed to "+codeSpan(shorten(run.Environment, 100))+" yet. If another job deploys it, compare the two plans.")
+	}
 	if count.Teardown > count.Retaining && !l.WithoutMerge {
 		steps = append(steps, "A Unit that is already marked for deletion is destroyed by the next deployment, even without this merge.")
 	}

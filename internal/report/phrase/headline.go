@@ -52,7 +52,7 @@ func (s Style) Headline(run report.Run) Headline {
 	case PromotesNothing(run):
 		return s.emptiedHeadline(run)
 	case SubjectOf(run) == Plan:
-		return s.planHeadline(run)
+		return s.planHeadline(report.Shown(run))
 	}
 	return s.deploymentHeadline(run)
 }
@@ -256,6 +256,7 @@ func (s Style) planHeadline(run report.Run) Headline {
 
 // PlanOutcome returns the headline of a plan for a place whose title names the plan. It repeats that title only to qualify it.
 func (s Style) PlanOutcome(run report.Run) string {
+	run = report.Shown(run)
 	if run.Stopped || hasFailed(run) || PromotesNothing(run) {
 		return s.Headline(run).Text
 	}
@@ -269,6 +270,9 @@ func plannedChangesOf(units []report.UnitResult) string {
 
 // laterChanges summarizes all changes of a plan that the merge does not cause.
 func laterChanges(run report.Run) string {
+	if run.Trial {
+		return later("other Units", Pending(run))
+	}
 	held, promoted := report.SplitHeld(run.NextPromotion)
 	return later("already pending", Pending(run)) + later("on hold", slices.Concat(run.AfterLift, held)) + later("next promotion", promoted)
 }

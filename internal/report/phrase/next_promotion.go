@@ -4,7 +4,7 @@ import "github.com/gitopsctr/gitopsctr/internal/report"
 
 // OnlyPromotes reports whether a run is a plan that has changes for the next promotion, and nothing else to show.
 func OnlyPromotes(run report.Run) bool {
-	if len(run.NextPromotion) == 0 || len(run.AfterLift) > 0 || run.Stopped || hasFailed(run) {
+	if len(report.Shown(run).NextPromotion) == 0 || len(run.AfterLift) > 0 || run.Stopped || hasFailed(run) {
 		return false
 	}
 	return len(GroupingOf(run).In(run.Units, Unchanged, Postponed)) == len(run.Units)
