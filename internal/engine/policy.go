@@ -22,6 +22,10 @@ func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy
 		options.PullRequests = notify.Notifier{Open: e.remoteForge, Environment: name, Directory: e.work.Home(), Pause: pause.For,
 			Log: func(text string) { e.emit(report.Problem{Severity: report.Notice, Message: text}) }}.ReviewedPlans("")
 	}
+	// Without that workflow, a job of the team's own may deploy the merge of a plan that looks like a trial.
+	if notify.HasGeneratedWorkflow(e.Checkout.Root()) {
+		options.PullRequests = review.WithoutTrials(options.PullRequests)
+	}
 	e.runner.Review = options
 	e.environments.SourceBranch = options.SourceBranch
 	if len(options.Approvals) == 0 || options.TakesApprovals() {

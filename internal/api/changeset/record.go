@@ -35,6 +35,8 @@ type Record struct {
 	Promotion *Promotion `json:"promotion,omitempty"`
 	// Immediate is set if one command made the plan and went on to deploy it, so that nobody may have read it.
 	Immediate bool `json:"immediate,omitempty"`
+	// Trial is set if the plan was shown while gitopsctr was not known to deploy the environment.
+	Trial bool `json:"trial,omitempty"`
 }
 
 // A Promotion pins the commits and the selection of a planned promotion.

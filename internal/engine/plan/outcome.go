@@ -75,6 +75,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	op.Report.Finish(&run, start)
 	record := p.session.Record()
 	if record != nil {
+		record.Trial = run.Trial
 		record.Holds = p.view.Holds.IDs()
 		for _, name := range omitted {
 			delete(record.Units, name)

@@ -43,6 +43,11 @@ func TestTrial(t *testing.T) {
 		"a step that deploys":   edit + "open; shows 1 Merge to deploy; shows 1 merging deploys the differences",
 		"a generated workflow":  workflow + edit + plan + "shows 1 Merge to deploy; hides 1 has not deployed",
 		"an earlier deployment": "deploy dev; " + edit + plan + "shows 1 Merge to deploy; hides 1 has not deployed",
+
+		"the switch does not apply a trial's plan": edit + trial + "accept; " + workflow + plan +
+			"accept; job; live dev/db v1 disk=1; stdout #1 does not count",
+		"the switch applies its own plan":   workflow + edit + plan + "accept; job; live dev/db v1 disk=1 size=2",
+		"another job of the team's deploys": edit + trial + "accept; job; live dev/db v1 disk=1 size=2",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
