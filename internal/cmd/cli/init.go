@@ -96,7 +96,7 @@ root.`,
 	f.StringArrayVar(&r.Answers.Exclude, "exclude", nil, "`directory` or pattern to leave out")
 	f.StringArrayVar(&r.Promotions, "promote-from", nil, "`TARGET=SOURCE` environments, if TARGET deploys only what SOURCE has run")
 	applicationFlags(c, &r.Applications)
-	f.BoolVar(&noWorkflow, "no-workflow", false, "write no workflow")
+	f.BoolVar(&noWorkflow, "no-workflow", false, "write no workflow, as for a trial beside your old one")
 	f.StringVar(&r.Action, "action", "", "`OWNER/REPO@REF` of the Action in the workflow (default: this binary's release)")
 	f.BoolVar(&r.Dry, "dry-run", false, "print what would be written, and write nothing")
 	return c

@@ -85,7 +85,7 @@ func (op *Operation) create(r CreateRequest) (file string, data []byte, err erro
 			return "", nil, err
 		}
 	case scaffold.Environment:
-		d.Reviewed = op.WorkflowsOf() != "" // as in Init: without a forge there are no pull requests
+		d.Reviewed = op.hasPullRequests()
 		r.Document = d
 	case scaffold.Unit:
 		r.Document = op.withDefaults(d, path.Dir(stem))

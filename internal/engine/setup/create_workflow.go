@@ -91,6 +91,9 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 	fileNotes := append(w.ProgramNotes(file.Data), w.MissingParts(file.Path, file.Data)...)
 	w = w.WithStagesOf(file.Data).WithVariantOf(file.Data)
 	file.Notes = slices.Concat(tools.Notes(w.DefaultToolsIn(file.Data), existing == nil), fileNotes, op.ignoredNotes(ctx, file.WrittenFile))
+	if existing == nil {
+		file.Notes = append(file.Notes, op.oldJobNotes()...)
+	}
 	file.Warnings = append(file.Warnings, w.Warnings()...)
 	file.Setup = w.Setup()
 	switch {
@@ -101,6 +104,15 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 			"diff %[1]s -; update it with --force, which keeps your steps and jobs", file.Path)
 	}
 	return file, op.writeDocument(file.Path, file.Data, r.Replace)
+}
+
+// oldJobNotes names the jobs that would deploy beside a new workflow.
+func (op *Operation) oldJobNotes() []scaffold.Note {
+	jobs, err := adopt.DeployingJobs(ownership.Worktree{FS: op.Work, Dir: op.Root})
+	if err != nil || len(jobs) == 0 { // the workflow does not depend on an unreadable directory
+		return nil
+	}
+	return []scaffold.Note{{Places: jobs, Text: adopt.NoteJobAtSwitch}}
 }
 
 // chooseTools chooses the tools of those Units of a workflow that name none. file is the workflow's path.

@@ -128,7 +128,7 @@ func (op *Operation) propose(ctx context.Context, r InitRequest) (InitResult, er
 	if err != nil {
 		return result, err
 	}
-	if result.Files, err = op.proposedFiles(proposedDocuments(r, proposal, sources), layout); err != nil {
+	if result.Files, err = op.proposedFiles(op.proposedDocuments(r, proposal, sources), layout); err != nil {
 		return result, err
 	}
 	survey := application.Survey{Repository: applications, Project: r.Project, Answers: r.Applications, Assignments: r.Answers.Environments,
@@ -138,7 +138,11 @@ func (op *Operation) propose(ctx context.Context, r InitRequest) (InitResult, er
 		return result, err
 	}
 	if slices.ContainsFunc(result.Files, WrittenFile.isNewUnit) && len(proposal.DeployingJobs) > 0 {
-		result.Notes = append(result.Notes, scaffold.Note{Places: proposal.DeployingJobs, Text: adopt.NoteDeployingJob})
+		note := scaffold.Note{Places: proposal.DeployingJobs, Text: adopt.NoteDeployingJob}
+		if r.Workflow == "" {
+			note.Text = adopt.NoteJobInTrial
+		}
+		result.Notes = append(result.Notes, note)
 	}
 	if r.Workflow != "" && len(survey.Environments) > 0 {
 		if err := op.addWorkflow(ctx, &result, r, proposal, sources); err != nil {
@@ -266,10 +270,10 @@ func (op *Operation) isPromotedFrom(target, source string) bool {
 }
 
 // proposedDocuments returns the Project, the Environments and the Units of a proposal.
-func proposedDocuments(r InitRequest, proposal adopt.Proposal, sources map[string][]string) []scaffold.Document {
+func (op *Operation) proposedDocuments(r InitRequest, proposal adopt.Proposal, sources map[string][]string) []scaffold.Document {
 	documents := []scaffold.Document{scaffold.Project{Name: r.Project, Unmanaged: r.Answers.Exclude}}
 	for _, name := range proposal.Environments {
-		documents = append(documents, scaffold.Environment{Name: name, ChangeGate: string(resource.NoGate), Reviewed: r.Workflow != "",
+		documents = append(documents, scaffold.Environment{Name: name, ChangeGate: string(resource.NoGate), Reviewed: op.hasPullRequests(),
 			PromoteFrom: sources[name]})
 	}
 	for _, u := range proposal.Units {

@@ -178,3 +178,6 @@ func (op *Operation) WorkflowsOf() string {
 	}
 	return ""
 }
+
+// hasPullRequests reports whether the repository is on a forge whose pull requests can hold reviewed plans.
+func (op *Operation) hasPullRequests() bool { return op.WorkflowsOf() != "" }

@@ -6,10 +6,16 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// NoteDeployingJob is the note for Proposal.DeployingJobs.
-const NoteDeployingJob = "seems to deploy too. Remove the steps that the new Units replace in the commit that adds them, or both will deploy"
+// The notes on jobs that deploy without gitopsctr: for new Units that a workflow deploys, for new Units without one, and for a new workflow.
+const (
+	NoteDeployingJob = "seems to deploy too. Remove the steps that the new Units replace in the commit that adds them, or both will deploy"
+	NoteJobInTrial   = "seems to deploy. Keep it while gitopsctr only plans. Remove the steps that the new Units replace at the switch, " +
+		"when a job starts to deploy them"
+	NoteJobAtSwitch = "seems to deploy too. Remove the steps that the Units replace in the commit that adds this workflow, or both will deploy"
+)
 
 var (
 	// deployCommand matches a command line that changes infrastructure or a cluster.
@@ -28,6 +34,15 @@ var (
 	testCluster  = lazyregexp.New(`kind-action|setup-kind|\bkind create cluster|minikube|\bk3d\b`)
 	continuation = lazyregexp.New(` *\\\r?\n\s*`)
 )
+
+// DeployingJobs returns Proposal.DeployingJobs without making a proposal.
+func DeployingJobs(tree config.Tree) ([]string, error) {
+	finder := newRootFinder(tree, nil, nil)
+	if err := finder.findRoots(); err != nil { // it also finds the scripts
+		return nil, err
+	}
+	return finder.deployingJobs(finder.deploys), nil
+}
 
 // deployingJobs returns the CI configurations that deploy without gitopsctr, themselves or through a script of the repository. deploys
 // judges one such file.
