@@ -78,7 +78,7 @@ root.`,
 					return err
 				}
 				if !noWorkflow && r.Workflow == "" {
-					o.printProse("SKIP", "workflow: the forge is unknown; create .github, .gitea or .forgejo and run init again")
+					o.printProse("SKIP", "workflow: "+e.Setup.ExplainMissingWorkflow())
 				}
 				return o.printInit(c, result, r.Dry)
 			})

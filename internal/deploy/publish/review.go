@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -53,7 +54,8 @@ func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change,
 			return statusExisting, address
 		}
 	}
-	p.Emit(report.Notef("REVIEW", "%s", reviewHint(p.Environments.Store.Remote.URL(), pr)))
+	remote := p.Environments.Store.Remote
+	p.Emit(report.Notef("REVIEW", "%s", reviewHint(remote.URL(), remote.OnGitLab(), pr)))
 	return statusManual, ""
 }
 
@@ -85,7 +87,7 @@ func (p *Publisher) RequireForge() (Forge, error) {
 		return remote, err
 	}
 	if remote == nil {
-		return nil, noForge(p.Environments.Store.Remote.URL())
+		return nil, noForge(p.Environments.Store.Remote)
 	}
 	return remote, nil
 }
@@ -115,19 +117,21 @@ func (p *Publisher) Reviews(ctx context.Context, desired string, candidates []st
 }
 
 // noForge explains why a remote's forge is unavailable.
-func noForge(remote string) error {
-	server, _, ok := ForgeOf(remote)
+func noForge(remote *gitstate.Remote) error {
+	server, _, ok := ForgeOf(remote.URL())
 	switch {
+	case ok && server.IsGitHub():
+		return fmt.Errorf("there is no token for %s: set GH_TOKEN", server.Host)
+	case remote.OnGitLab():
+		return errors.New("gitopsctr does not use GitLab's API; see docs/guides/other-ci.md")
 	case !ok:
 		return errors.New("the remote is on no forge")
-	case server.IsGitHub():
-		return fmt.Errorf("there is no token for %s: set GH_TOKEN", server.Host)
 	}
 	return fmt.Errorf("there is no token for %s, or its API is not known: set GH_TOKEN, GITHUB_SERVER_URL and GITHUB_API_URL", server.Host)
 }
 
 // reviewHint returns instructions for opening a pull request manually. They never bypass the review.
-func reviewHint(remote string, pr forge.PullRequest) string {
+func reviewHint(remote string, onGitLab bool, pr forge.PullRequest) string {
 	server, repository, ok := ForgeOf(remote)
 	switch {
 	case ok && server.IsGitHub():
@@ -138,7 +142,7 @@ func reviewHint(remote string, pr forge.PullRequest) string {
 		return fmt.Sprintf("open a pull request from %s into %s: %s/%s/compare/%s...%s?expand=1 or gh pr create --repo %s --head %s --base %s --title %s --body ''",
 			pr.Head, pr.Base, server.Origin, repository, escapeRef(pr.Base), escapeRef(pr.Head), shellQuote(repo),
 			shellQuote(pr.Head), shellQuote(pr.Base), shellQuote(pr.Title))
-	case ok && strings.Contains(server.Host, "gitlab"):
+	case ok && onGitLab:
 		return fmt.Sprintf("open a merge request from %s into %s: glab mr create --repo %s --source-branch %s --target-branch %s --title %s --description ''",
 			pr.Head, pr.Base, shellQuote(repository), shellQuote(pr.Head), shellQuote(pr.Base), shellQuote(pr.Title))
 	}

@@ -63,7 +63,7 @@ func TestReviewHintIsACommand(t *testing.T) {
 			"and merge it there once it is reviewed; to look at it: git fetch origin refs/heads/gitopsctr/candidates/prod/c14473b99fe3 && git show FETCH_HEAD"},
 	}
 	for _, tt := range tests {
-		if got := reviewHint(tt.remote, pr); got != tt.want {
+		if got := reviewHint(tt.remote, strings.Contains(tt.remote, "gitlab"), pr); got != tt.want {
 			t.Errorf("reviewHint(%q)\n got %s\nwant %s", tt.remote, got, tt.want)
 		}
 	}

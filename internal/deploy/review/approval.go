@@ -155,5 +155,5 @@ func (e *ApprovalError) Data() (addresses []string) {
 }
 
 func (e *ApprovalError) Error() string {
-	return "To apply exactly these changes, repeat the command with --approve, or start the manual run in the job summary with the input approve, set to " + e.Code
+	return "To apply exactly these changes, repeat the command with --approve, or start a manual run with the input approve, set to " + e.Code
 }

@@ -47,7 +47,7 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 	}
 	dir := op.WorkflowsOf()
 	if dir == "" {
-		return file, &operation.UsageError{Message: "the forge is unknown; create the directory .github, .gitea or .forgejo"}
+		return file, &operation.UsageError{Message: op.ExplainMissingWorkflow()}
 	}
 	// Refuse invalid documents, because the workflow would lack the steps that an invalid Unit needs.
 	var invalid document.Errors

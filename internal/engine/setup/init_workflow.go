@@ -181,3 +181,13 @@ func (op *Operation) WorkflowsOf() string {
 
 // hasPullRequests reports whether the repository is on a forge whose pull requests can hold reviewed plans.
 func (op *Operation) hasPullRequests() bool { return op.WorkflowsOf() != "" }
+
+// ExplainMissingWorkflow says why WorkflowsOf finds no directory, and what to do.
+func (op *Operation) ExplainMissingWorkflow() string {
+	_, err := fs.Stat(op.Work, ".gitlab-ci.yml")
+	if err == nil || op.Store.Remote.OnGitLab() {
+		return "no pipeline is generated for GitLab; copy the one in docs/guides/other-ci.md"
+	}
+	return "the forge is unknown; create the directory .github, .gitea or .forgejo and run the command again, " +
+		"or see docs/guides/other-ci.md for other CI systems"
+}

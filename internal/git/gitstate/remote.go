@@ -28,6 +28,9 @@ type Remote struct {
 // URL returns the address without credentials, with insteadOf rules applied.
 func (r *Remote) URL() string { return r.conn.String() }
 
+// OnGitLab is [transport.Remote.OnGitLab].
+func (r *Remote) OnGitLab() bool { return r.conn.OnGitLab() }
+
 // DefaultBranch returns the branch of the remote's HEAD. It is "" before the first fetch, and if HEAD is detached or
 // unborn.
 func (r *Remote) DefaultBranch() string {

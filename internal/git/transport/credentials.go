@@ -18,7 +18,7 @@ type Credentials struct {
 	Token string
 	// WarnUnusedToken makes a refusal say that Token was not sent. It is for GITOPSCTR_TOKEN; other variables may be meant for other tools.
 	WarnUnusedToken bool
-	// GitLabJob is set in a job of GitLab CI. Refusals then advise an access token, as they do for a host with "gitlab" in its name.
+	// GitLabJob is set in a job of GitLab CI. See Remote.OnGitLab.
 	GitLabJob bool
 	// TokenUser is the user name that goes with Token; default "x-access-token".
 	TokenUser string

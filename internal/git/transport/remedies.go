@@ -32,13 +32,20 @@ var readRemedies = map[Kind]string{
 	NotGit:        pushRemedies[NotGit],
 }
 
+// OnGitLab reports whether the remote seems to be on GitLab, by its host or by the job. It is a guess, for choosing advice.
+func (r *Remote) OnGitLab() bool { return r.auth.onGitLab() }
+
+func (a *authenticator) onGitLab() bool {
+	return a != nil && (a.credentials.GitLabJob || strings.Contains(strings.ToLower(a.endpoint.Host), "gitlab"))
+}
+
 // gitLabRemedy returns the remedy for a refusal by GitLab over HTTP, where the default one would describe GitHub. It returns "" in other
 // cases. scope is the scope of an access token that allows the request.
 func (a *authenticator) gitLabRemedy(kind Kind, scope string) string {
 	if a == nil || a.url == nil {
 		return ""
 	}
-	switch onGitLab := a.credentials.GitLabJob || strings.Contains(a.url.Hostname(), "gitlab"); {
+	switch onGitLab := a.onGitLab(); {
 	case onGitLab && (kind == Auth || kind == Denied):
 		return "set GITOPSCTR_TOKEN to a GitLab access token with the scope " + scope + ", and GITOPSCTR_TOKEN_URL=" + a.url.Scheme + "://" + a.url.Host + "/"
 	case onGitLab && kind == Protected:

@@ -198,6 +198,8 @@ func TestRequireForge(t *testing.T) {
 	for remote, want := range map[string]string{
 		t.TempDir():                        "the remote is on no forge",
 		"https://github.invalid/acme/shop": "there is no token for github.invalid: set GH_TOKEN",
+		"https://gitlab.invalid/acme/shop": "gitopsctr does not use GitLab's API",
+		"git@gitlab.invalid:acme/shop.git": "gitopsctr does not use GitLab's API",
 		"https://forge.invalid/acme/shop":  "there is no token for forge.invalid, or its API is not known",
 	} {
 		store, err := gitstate.Open(t.Context(), gitstate.Options{RemoteURL: remote, Dir: t.TempDir()}) // it makes no request
