@@ -3,21 +3,29 @@
 
 need_actionlint() { need_prebuilt actionlint github.com/rhysd/actionlint/cmd/actionlint "$ACTIONLINT_VERSION"; }
 
-# actions_library NAME VERSION: installs one of GitHub's libraries from npm, and prints its directory.
-actions_library() {
-    local prefix=$tools_dir/actions-$1-$2
+# npm_package NAME VERSION: installs a package from npm, and prints its directory.
+npm_package() {
+    local name=${1#@}
+    local prefix=$tools_dir/${name//\//-}-$2
     if [ ! -e "$prefix/complete" ]; then
         # The date pins its dependencies.
-        npm install --prefix "$prefix" --before 2026-12-01 --ignore-scripts --no-audit --no-fund "@actions/$1@$2" >&2 || return
+        npm install --prefix "$prefix" --before 2026-12-01 --ignore-scripts --no-audit --no-fund "$1@$2" >&2 || return
         touch "$prefix/complete"
     fi
-    echo "$prefix/node_modules/@actions/$1"
+    echo "$prefix/node_modules/$1"
+}
+
+# need_gitlab_runner: gitlab-ci-local, with the Node.js and the rsync that it needs.
+need_gitlab_runner() {
+    local package
+    need rsync rsync && need_node && package=$(npm_package gitlab-ci-local "$GITLAB_CI_LOCAL_VERSION") || return
+    export PATH=${package%/*}/.bin:$PATH
 }
 
 # need_expressions: GitHub's evaluator of workflow expressions. Its Node.js stays off PATH.
 need_expressions() {
     GITOPSCTR_TEST_NODE=$(need_node && command -v node) || return
-    GITOPSCTR_TEST_EXPRESSIONS=$(PATH=${GITOPSCTR_TEST_NODE%/*}:$PATH actions_library expressions "$ACTIONS_EXPRESSIONS_VERSION") || return
+    GITOPSCTR_TEST_EXPRESSIONS=$(PATH=${GITOPSCTR_TEST_NODE%/*}:$PATH npm_package @actions/expressions "$ACTIONS_EXPRESSIONS_VERSION") || return
     export GITOPSCTR_TEST_NODE GITOPSCTR_TEST_EXPRESSIONS
 }
 
@@ -45,6 +53,7 @@ tools_for_test() {
     optional need_conftest
     optional need_actionlint
     optional need_expressions
+    [ "${GITOPSCTR_TESTS:-}" != full ] || optional need_gitlab_runner
     optional need curl curl
     optional need openssl openssl
     optional need ssh openssh-client
@@ -92,7 +101,7 @@ tools_for_gitea() {
     need_node
     need_prebuilt act github.com/nektos/act "$ACT_VERSION"
 
-    GITOPSCTR_ARTIFACT_LIBRARY=$(actions_library artifact "$ACTIONS_ARTIFACT_VERSION")
+    GITOPSCTR_ARTIFACT_LIBRARY=$(npm_package @actions/artifact "$ACTIONS_ARTIFACT_VERSION")
     export GITOPSCTR_ARTIFACT_LIBRARY
 
     export GITOPSCTR_GITEA GITOPSCTR_TOFU GITOPSCTR_PROVIDERS=

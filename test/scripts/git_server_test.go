@@ -19,7 +19,7 @@ func cmdGitServer(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: git-server")
 	}
 	remote, log := ts.Getenv("REMOTE"), filepath.Join(ts.Getenv("STATE"), "requests")
-	tokenFile := filepath.Join(ts.Getenv("STATE"), "push-token")
+	tokenFile, privateFile := filepath.Join(ts.Getenv("STATE"), "push-token"), filepath.Join(ts.Getenv("STATE"), "private")
 	git(ts, remote, "config", "uploadpack.allowFilter", "true")
 	program, err := exec.LookPath("git")
 	ts.Check(err)
@@ -30,6 +30,11 @@ func cmdGitServer(ts *testscript.TestScript, neg bool, args []string) {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
+		if lacksLogin(r, privateFile) {
+			w.Header().Set("WWW-Authenticate", `Basic realm="Git"`)
+			http.Error(w, "Access denied.", http.StatusUnauthorized)
+			return
+		}
 		if !mayAccess(r, tokenFile) {
 			http.Error(w, "You are not allowed to upload code.", http.StatusForbidden)
 			return
@@ -38,6 +43,13 @@ func cmdGitServer(ts *testscript.TestScript, neg bool, args []string) {
 	}))
 	ts.Defer(server.Close)
 	ts.Setenv("GIT_URL", server.URL+"/"+filepath.Base(remote))
+}
+
+// lacksLogin reports whether a request has no password, although privateFile exists.
+func lacksLogin(r *http.Request, privateFile string) bool {
+	_, err := os.Stat(privateFile)
+	_, password, _ := r.BasicAuth()
+	return err == nil && password == ""
 }
 
 // mayAccess reports whether a request only reads, or has the password in tokenFile. Without that file, anybody may push.
