@@ -147,7 +147,7 @@ func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]r
 	results, err := next.results(ctx, next.newSummary())
 	if r.Trial {
 		for i := range results {
-			commit.omitExpectedDifference(&results[i])
+			commit.explainInTrial(&results[i])
 		}
 	}
 	// Producers, and consumers whose values stay the same, may have older unpromoted changes. This commit did not

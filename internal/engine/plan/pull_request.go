@@ -41,7 +41,10 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 		r.Forecast.Unrelated = hasWork(*r) && (!reached.includes(r.Unit) || abandoned)
 		switch {
 		case !r.Forecast.Unrelated:
-			p.judgeAdoption(r, edited)
+			if p.request.Trial {
+				edited.explainInTrial(r)
+			}
+			p.judgeAdoption(r)
 		case r.Is(report.Failed) && p.view.Independent():
 			affected := slices.DeleteFunc(graph.Line([]string{r.Unit}), func(name string) bool { return !reached.includes(name) })
 			p.judgeFailure(r, graph, affected)
@@ -65,20 +68,18 @@ func hasWork(r report.UnitResult) bool {
 }
 
 // judgeAdoption replaces the warning about an existing Unit by its consequence for the pull request: an empty state fails the check, and
-// outside a trial, the merge applies any other change that this plan reviews.
-func (p *planning) judgeAdoption(r *report.UnitResult, edited edits) {
+// the merge applies any other change that this plan reviews.
+func (p *planning) judgeAdoption(r *report.UnitResult) {
 	if r.Adoption == nil {
 		return
 	}
 	i := slices.IndexFunc(r.Warnings, r.Adoption.Warning.Equal)
 	mergeDeploys := !p.view.Gated() || p.proposed != nil
 	switch {
-	case i < 0: // the Unit has lost its plan
+	case i < 0: // the Unit has lost its plan, or a trial expects the difference
 	case r.Adoption.EmptyState && r.Outcome == report.Planned:
 		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
 		r.Fail(r.Adoption.Warning.String())
-	case p.request.Trial:
-		edited.omitExpectedDifference(r)
 	case p.known.recorded && mergeDeploys:
 		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
 		r.AddWarning(r.Adoption.OnMerge)

@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // reportPolicy logs and returns the notices about the way in which the planned commit gets deployed. A trial knows of none.
@@ -17,12 +19,21 @@ func (p *planning) reportPolicy(ctx context.Context) ([]report.Problem, error) {
 	return effects.Problems, err
 }
 
-// omitExpectedDifference removes the warning that a Unit differs from its resources, if the planned commit explains that. The commit must
-// reach the Unit. It explains neither an empty state, nor the plan of a Unit that it adds, whose settings may be wrong.
-func (e edits) omitExpectedDifference(r *report.UnitResult) {
-	isAdded := e.base == nil || !e.base.Documents().Defines(r.Unit)
-	if r.Adoption == nil || r.Adoption.EmptyState || isAdded {
+// explainInTrial gives the edits as the cause of the plan of a Unit that they reach. To gitopsctr, every Unit of a trial is new, and every
+// change is a difference from its resources. That stays true of an empty state, and of an added Unit, whose settings may be wrong.
+func (e edits) explainInTrial(r *report.UnitResult) {
+	if isAdded := e.base == nil || !e.base.Documents().Defines(r.Unit); isAdded {
 		return
 	}
-	r.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), r.Adoption.Warning.Equal)
+	if r.Adoption != nil && !r.Adoption.EmptyState {
+		r.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), r.Adoption.Warning.Equal)
+	}
+	if !r.Reason.StartsWith(reason.NewUnit) {
+		return
+	}
+	cause := reason.EditedInTrial
+	if e.units[r.Unit] == inputs.Unedited {
+		cause = reason.ReachedInTrial
+	}
+	r.Reason = cause.List().And(r.Reason[1:])
 }

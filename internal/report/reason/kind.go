@@ -38,6 +38,8 @@ const (
 	NewPromotionInputs
 	ContentChanged
 	Edited
+	EditedInTrial
+	ReachedInTrial
 	WouldBe
 	WouldBeBecause
 	WouldChange

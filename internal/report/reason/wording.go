@@ -47,6 +47,8 @@ var wordings = map[Kind]wording{
 		page: "new build outputs from $names"},
 	NewPromotionInputs: {text: "reviewed promotion inputs changed: $names", page: "promoted values changed: $names"},
 	ContentChanged:     {text: "desired unit content changed", forge: "its settings changed"},
+	EditedInTrial:      {text: "its files or settings changed"},
+	ReachedInTrial:     {text: "one of its producers changed"},
 	Edited:             {text: "$names changed"},
 	WouldBe:            {text: "its desired document would be $detail", forge: "its document would be $detail"},
 	WouldBeBecause:     {text: "its desired document would be $detail: $causes", forge: "its document would be $detail: $causes"},
