@@ -240,6 +240,22 @@ func TestUpdateKeepsThePinOfEachJob(t *testing.T) {
 	}
 }
 
+func TestUpdateKeepsThePinsOfOtherActions(t *testing.T) {
+	t.Parallel()
+	fresh, _ := updated(t, exampleWorkflow(), "")
+	tagged := regexp.MustCompile(`(uses: actions/\S+@)(v\d+)`)
+	pinned := tagged.ReplaceAllString(fresh, "${1}"+strings.Repeat("a", 40)+" # $2")
+	w := exampleWorkflow()
+	w.Stages = append(w.Stages, []string{"dr"})
+
+	text, _ := updated(t, w, pinned)
+
+	wantInJob(t, text, "deploy-dr", "actions/checkout@aaaa")
+	if tags := tagged.FindAllString(text, -1); tags != nil {
+		t.Errorf("want only commits, got %q", tags)
+	}
+}
+
 func TestParseAction(t *testing.T) {
 	t.Parallel()
 	for text, valid := range map[string]bool{
