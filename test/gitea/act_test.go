@@ -153,7 +153,7 @@ func (w *runner) act(t *testing.T, job task) (result, log string, outputs map[st
 		"gitopsctr/gitopsctr@v1": "host", "actions/checkout@v7": "checkout", "actions/cache@v6": "cache",
 		"actions/upload-artifact@v3.2.2": "upload", "actions/upload-artifact@v4": "library-upload", "actions/upload-artifact@v7": "upload",
 		"actions/download-artifact@v3.1.0-node20": "download", "actions/download-artifact@v8": "download",
-		"aws-actions/configure-aws-credentials@v6": "login", "opentofu/setup-opentofu@v2": "cache",
+		"aws-actions/configure-aws-credentials@v6": "login", "opentofu/setup-opentofu@v2": "cache", "hashicorp/setup-terraform@v4": "cache",
 	} {
 		cmd.Args = append(cmd.Args, "--local-repository", action+"="+filepath.Join(dir, standIn))
 	}

@@ -144,10 +144,11 @@ func cmdExamples(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// cmdStep runs the step of a page's workflow that uses the Action, as the runner starts it: its inputs are variables.
+// cmdStep runs the step of a page's workflow that uses the Action, as the runner starts it: its inputs are variables. A second
+// argument selects an environment of the job's matrix.
 func cmdStep(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 1 {
-		ts.Fatalf("usage: step PAGE")
+	if neg || len(args) == 0 || len(args) > 2 {
+		ts.Fatalf("usage: step PAGE [ENVIRONMENT]")
 	}
 	data, err := os.ReadFile(filepath.Join(ts.Getenv("PROJECT"), filepath.FromSlash(args[0])))
 	ts.Check(err)
@@ -165,10 +166,13 @@ func cmdStep(ts *testscript.TestScript, neg bool, args []string) {
 		}
 		for _, job := range workflow.Jobs {
 			for _, step := range job.Steps {
-				if !strings.HasPrefix(step.Uses, "gitopsctr/gitopsctr@") {
+				if !strings.HasPrefix(step.Uses, "gitopsctr/gitopsctr") {
 					continue
 				}
 				for name, value := range step.With {
+					if value == "${{ matrix.environment }}" && len(args) == 2 {
+						value = args[1]
+					}
 					ts.Setenv("INPUT_"+strings.ToUpper(name), value)
 				}
 				ts.Check(ts.Exec("gitopsctr", "action"))
