@@ -125,8 +125,10 @@ var Inputs = slices.DeleteFunc(slices.Clone(Options), func(o Option) bool { retu
 
 // Named returns the option with a name, or the zero Option.
 func Named(name string) Option {
-	if i := slices.IndexFunc(Options, func(o Option) bool { return o.Name == name }); i >= 0 {
-		return Options[i]
+	for i := range Options { // by index, because an Option is large, and each start looks up hundreds
+		if Options[i].Name == name {
+			return Options[i]
+		}
 	}
 	return Option{}
 }
