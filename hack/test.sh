@@ -84,6 +84,8 @@ case ${1:-} in
     tools_for_test
     # Otherwise every program with the race detector sleeps for a second before it exits.
     export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
+    # Otherwise the programs that tests start get one processor, and start fewer goroutines.
+    GOMAXPROCS=$(getconf _NPROCESSORS_ONLN) && export GOMAXPROCS
     GITOPSCTR_TESTS=${GITOPSCTR_TESTS-long} CGO_ENABLED=1 go test "${race[@]}" -timeout 80m "${@:-./...}"
     ;;
 *) test_with_tofu "$@" ;;

@@ -32,7 +32,11 @@ step_drivers() {
         bash hack/test.sh --all "${packages[@]}"
 }
 
-step_kube() { bash hack/suites/kube.sh; }
+step_kube() {
+    use_memory_for_temporary_files
+    bash hack/suites/kube.sh
+}
+
 step_e2e() { bash hack/suites/e2e.sh -v; }
 step_forge() { bash hack/suites/gitea.sh -v; }
 

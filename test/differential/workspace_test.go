@@ -50,7 +50,7 @@ func (w workspace) run(dir, name string, args ...string) (string, error) {
 	cmd.Dir = filepath.Join(w.dir, dir)
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + os.TempDir(), "GITOPSCTR_TERRAFORM=" + w.tool, asProgram + "=1",
 		"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "CHECKPOINT_DISABLE=1",
-		hosttest.LazyGC, "GOMAXPROCS=1", "GORACE=atexit_sleep_ms=0"} // a seed consists of short processes
+		hosttest.LazyGC, hosttest.OneProcessor(), "GORACE=atexit_sleep_ms=0"} // a seed consists of short processes
 	output, err := cmd.CombinedOutput()
 	return string(output), err
 }

@@ -120,7 +120,7 @@ func (r *repository) execute(variables []string, args ...string) (output string,
 	command := exec.CommandContext(r.t.Context(), program, args...)
 	command.Dir = r.dir
 	command.Env = append(os.Environ(), asProgram+"=1", "KUBECONFIG="+r.kubeconfig, "HOME="+r.t.TempDir(), "GITHUB_ACTIONS=", "NO_COLOR=1",
-		"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test", hosttest.LazyGC)
+		"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test", hosttest.LazyGC, hosttest.OneProcessor())
 	command.Env = append(command.Env, variables...)
 	out, err := command.CombinedOutput()
 	if code = command.ProcessState.ExitCode(); code < 0 {

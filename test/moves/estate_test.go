@@ -43,7 +43,7 @@ func newEstate(t *testing.T, number uint64) *estate {
 		tool = path
 	}
 	e := &estate{World: enginetest.New(t), states: t.TempDir()}
-	env := []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "CHECKPOINT_DISABLE=1", hosttest.LazyGC, "GOMAXPROCS=1"}
+	env := []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "CHECKPOINT_DISABLE=1", hosttest.LazyGC, hosttest.OneProcessor()}
 	e.Configure = func(c *engine.Config) {
 		c.Drivers["Terraform"] = terraform.New(terraform.Options{Env: env, Tool: tool, Mask: c.Masker})
 	}

@@ -64,7 +64,7 @@ func labWithoutFiles(t *testing.T) *lab {
 	return &lab{t: t, dir: dir, env: []string{
 		"PATH=" + filepath.Join(dir, "bin") + string(os.PathListSeparator) + os.Getenv("PATH"),
 		"LAB=" + dir, "HOME=" + dir, "TMPDIR=" + filepath.Join(dir, "tmp"), "TESTDATA=" + testdata,
-		"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "GORACE=atexit_sleep_ms=0", hosttest.LazyGC,
+		"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "GORACE=atexit_sleep_ms=0", hosttest.LazyGC, hosttest.OneProcessor(),
 	}}
 }
 

@@ -123,7 +123,7 @@ func (w *world) command(name string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(w.t.Context(), name, args...)
 	c.Dir = w.clone
 	c.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + w.dir, "WORK=" + w.dir, "REMOTE=" + w.remote,
-		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR"), "CHECKPOINT_DISABLE=1", hosttest.LazyGC}
+		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR"), "CHECKPOINT_DISABLE=1", hosttest.LazyGC, hosttest.OneProcessor()}
 	return c
 }
 

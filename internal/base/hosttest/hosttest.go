@@ -4,6 +4,7 @@ package hosttest
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -14,6 +15,10 @@ import (
 // LazyGC is an environment entry for short Go processes, such as gitopsctr and terraform. With it, most of them exit before their
 // first garbage collection.
 const LazyGC = "GOGC=1600"
+
+// OneProcessor returns another entry for those processes. Parallel tests keep all processors busy already, and waking a second thread
+// costs a tenth of a script's CPU time. Units still run concurrently. The caller's own GOMAXPROCS takes precedence.
+func OneProcessor() string { return "GOMAXPROCS=" + cmp.Or(os.Getenv("GOMAXPROCS"), "1") }
 
 // Timeout bounds a wait for an event that must happen. It is long enough for a busy machine, so only a hang reaches it.
 const Timeout = 5 * time.Minute

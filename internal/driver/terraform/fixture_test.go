@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
@@ -34,7 +35,7 @@ func baseEnv() []string {
 // realEnv is baseEnv for tests that run the real tool. They must not pass without one.
 func realEnv(t *testing.T) []string {
 	t.Helper()
-	env := baseEnv()
+	env := append(baseEnv(), hosttest.OneProcessor())
 	if _, err := driver.LookPath(env, "terraform"); err != nil {
 		if _, err := driver.LookPath(env, "tofu"); err != nil {
 			t.Fatal("these tests run the real tool: put terraform or tofu into PATH")
