@@ -46,8 +46,9 @@ func TestTrial(t *testing.T) {
 
 		"the switch does not apply a trial's plan": edit + trial + "accept; " + workflow + plan +
 			"accept; job; live dev/db v1 disk=1; stdout #1 does not count",
-		"the switch applies its own plan":   workflow + edit + plan + "accept; job; live dev/db v1 disk=1 size=2",
-		"another job of the team's deploys": edit + trial + "accept; job; live dev/db v1 disk=1 size=2",
+		"the switch applies its own plan":     workflow + edit + plan + "accept; job; live dev/db v1 disk=1 size=2",
+		"a merge deploys no promotion target": "in prod; release db v2; " + trial + "accept; job; live prod/db v1; hides 1 Deployment to",
+		"another job of the team's deploys":   edit + trial + "accept; job; live dev/db v1 disk=1 size=2",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
