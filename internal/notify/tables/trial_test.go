@@ -28,7 +28,7 @@ func TestTrial(t *testing.T) {
 		drift dev/db v1 disk=1; drift dev/app v1 input=v1; drift dev/shop/api v1; drift dev/shop/web v1 input=v1; drift prod/db v1`)
 	for name, story := range map[string]string{
 		"an edit":                edit + trial + "says 1 1 Unit changes; shows 1 its files or settings changed; omits " + differs,
-		"a consumer of the edit": "release db v2; " + trial + "says 1 2 Units change; shows 1 one of its producers changed; omits " + differs,
+		"a consumer of the edit": "release db v2; " + trial + "says 1 2 Units change; shows 1 a Unit that it depends on changed; omits " + differs,
 		"a Stack":                "release shop v2; " + trial + "says 1 2 Units change; omits " + differs,
 		"a loss of data":         "unset dev/db spec.terraform.variables.disk; " + trial + "shows 1 CAUTION",
 		"a change gate":          "set dev spec.changeGate pullRequest; push; " + edit + trial + "says 1 1 Unit changes",

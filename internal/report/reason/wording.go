@@ -48,7 +48,7 @@ var wordings = map[Kind]wording{
 	NewPromotionInputs: {text: "reviewed promotion inputs changed: $names", page: "promoted values changed: $names"},
 	ContentChanged:     {text: "desired unit content changed", forge: "its settings changed"},
 	EditedInTrial:      {text: "its files or settings changed"},
-	ReachedInTrial:     {text: "one of its producers changed"},
+	ReachedInTrial:     {text: "a Unit that it depends on changed"},
 	Edited:             {text: "$names changed"},
 	WouldBe:            {text: "its desired document would be $detail", forge: "its document would be $detail"},
 	WouldBeBecause:     {text: "its desired document would be $detail: $causes", forge: "its document would be $detail: $causes"},
