@@ -172,7 +172,10 @@ func (d *differ) source(ctx context.Context, decision desired.Decision, current 
 	if err == nil {
 		from := d.namer.Name(ctx, history.VersionOf(current.Unit))
 		to := d.namer.Name(ctx, history.Version{Kind: current.Kind, Source: next, Spec: current.Spec})
-		change.Releases = move(from.Commit(), d.namer.lastEdit(ctx, to.Commit(), before.Revision, files))
+		if isRollback := d.candidate == nil; !isRollback { // a rollback names its target as history does
+			to = d.namer.lastEdit(ctx, to, before.Revision, files)
+		}
+		change.Releases = move(from.Commit(), to.Commit())
 	}
 	return []report.UnitChange{change}
 }

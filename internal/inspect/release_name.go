@@ -2,7 +2,6 @@ package inspect
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -57,15 +56,11 @@ func (n *Namer) lastEdit(ctx context.Context, release report.ReleaseName, since 
 	if release.Subject == "" { // the history is out of reach
 		return release
 	}
-	for commit := range n.reader.Environments.Store.History.BestEffortLog(ctx, release.Revision) {
-		if commit.Revision == since {
-			break
-		}
-		if slices.ContainsFunc(commit.Paths, func(path string) bool { return slices.Contains(files, path) }) {
-			return report.ReleaseName{Revision: commit.Revision, Subject: commit.Title}.Masked(n.reader.redact)
-		}
+	edit, found := n.files.LastEdit(ctx, since, release.Revision, files)
+	if !found {
+		return release
 	}
-	return release
+	return edit.Masked(n.reader.redact)
 }
 
 // NameDeployed sets the release of each Unit that a run has applied or tried to apply, unless the Unit ran that release before. A change of

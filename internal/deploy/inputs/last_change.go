@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// These limits keep the cost of LastChange independent of the age of the repository.
+// These limits keep the cost of a search independent of the age of the repository.
 const (
 	commitsPerSearch     = 500
 	commitsPerComparer   = 2000
@@ -25,6 +25,25 @@ func (c *Comparer) LastChange(ctx context.Context, u Unit) report.ReleaseName {
 		return report.ReleaseName{Revision: commit.Revision, Subject: commit.Title}
 	}
 	return report.ReleaseName{Revision: u.Source.Revision}
+}
+
+// LastEdit names the last first-parent commit up to revision that changed one of some files. An earlier commit than revision counts only
+// if it is known to follow since; otherwise it would name an older release. The subject is not redacted.
+func (c *Comparer) LastEdit(ctx context.Context, since, revision string, files []string) (edit report.ReleaseName, found bool) {
+	isListed := func(file string) bool { return slices.Contains(files, file) }
+	visited := 0
+	for commit := range c.store.History.BestEffortLog(ctx, revision) {
+		if !found && slices.ContainsFunc(commit.Paths, isListed) {
+			edit, found = report.ReleaseName{Revision: commit.Revision, Subject: commit.Title}, true
+		}
+		if edit.Revision == revision || commit.Parent == since {
+			return edit, found
+		}
+		if visited++; visited == commitsPerSearch {
+			break
+		}
+	}
+	return report.ReleaseName{}, false
 }
 
 // findLastChange implements LastChange. Comparing two commits is expensive, so it first filters them by their paths. The filter may
