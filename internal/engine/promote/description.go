@@ -68,7 +68,7 @@ func (d description) logUntested(found untested) (warnings []report.Problem) {
 	fact := report.Explain("this promotion has files that `%s` has not run", from)
 	switch {
 	case p.content.release == nil:
-	case p.order.Deploys: // the converge of the same run has the code, or asks for it
+	case p.order.Deploys, p.order.BeforePublication: // the converge of the same run has the code, or asks for it
 		fact = report.Explain("this promotion has untested files")
 	default:
 		fact = report.Explain("the deployment will need an approval")

@@ -135,7 +135,7 @@ func TestPlanPrintsApprovalCodes(t *testing.T) {
 			Name:     "a hotfix of two Units, whose branch moves on",
 			Given:    hotfix + "plan-codes --hotfix fix; prints --approve db:…,net:; push; checkout fix; release db later; push; checkout main",
 			Succeeds: "follow",
-			Then:     "live prod/net fixed; live prod/db fixed disk=big input=fixed",
+			Then:     "prints has untested files; omits will need an approval; live prod/net fixed; live prod/db fixed disk=big input=fixed",
 		}, {
 			Name:     "a setting",
 			Given:    "release cache v2; unset prod/cache spec.terraform.variables.disk; deploy dev; plan-codes --settings",
