@@ -64,6 +64,8 @@ type Unit struct {
 	Log io.Writer
 	// Tool, if set, receives the name and version of the tool: "terraform 1.11.4".
 	Tool func(name string)
+	// OnWaiting, if set, receives the calls of Waiting.
+	OnWaiting func()
 
 	// Checks and records that precede a change.
 
@@ -98,6 +100,14 @@ type Unit struct {
 	Guessed []string
 	// Upstream holds the planned states of the Unit's producers.
 	Upstream Upstream
+}
+
+// Waiting reports that the rest of the call mostly waits, as for a cloud or a cluster, so another Unit may use its processor. It may be
+// called repeatedly and concurrently.
+func (u Unit) Waiting() {
+	if u.OnWaiting != nil {
+		u.OnWaiting()
+	}
 }
 
 // A Mode says how a run differs from an ordinary deployment, because of the user's options or a rollback. The zero value is an

@@ -134,6 +134,11 @@ func (e Environment) YAML() string {
     adoption: review
     # carry skips a Unit if its producers ran but its values did not change; run deploys it again.
     equalInputs: carry
+    # This many Units run at once while they wait for a cloud or a cluster. The number of CPUs limits those that compute.
+    maxRunning: 10
+    # A new container without a readiness probe must stay up for stableSeconds, and a crash loop fails after this many restarts.
+    # logLines prints the end of a failing container's log. The pod's Secrets are redacted, but a log can have other secrets.
+    rollout: {stableSeconds: 10, restarts: 4, logLines: 20}
     # named releases, holds and rolls back each service by itself: a Stack, or a Unit with its own images and tests.
     services: named
     # Declare a shared producer to release it, and roll it back, without the Units that read from it.

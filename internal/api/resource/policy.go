@@ -18,6 +18,7 @@ type Policy struct {
 	ServiceUnits ServiceUnits
 	// Disposable lists the Kubernetes kinds and Terraform resource types that neither Destroy nor ReviewDeletions guards.
 	Disposable []string
+	Execution
 }
 
 // IsZero reports whether no field is set.
@@ -94,7 +95,7 @@ func (r policyRule) value(p Policy) string   { return cmp.Or(*r.of(&p), r.fallba
 func (r policyRule) strictness(p Policy) int { return slices.Index(r.values, r.value(p)) }
 
 // Tighten returns p with each value that other sets and that is at least as strict, and with the Disposable types that both list.
-// PlanCheck, Services and ServiceUnits have no order, so p keeps its own.
+// PlanCheck, Services, ServiceUnits and the Execution have no order, so p keeps its own.
 func (p Policy) Tighten(other Policy) Policy {
 	p.Disposable, _ = other.splitByDisposable(p.Disposable)
 	return p.withStricterValues(other)
@@ -156,6 +157,7 @@ func (p Policy) LoosenedBy(next Policy) (changes []string) {
 
 func policyOf(n *document.Node) Policy {
 	p := Policy{PlanCheck: n.Get("planCheck").Str(), Services: n.Get("services").Str(), ServiceUnits: serviceUnitsOf(n.Get("serviceUnits"))}
+	p.Execution = executionOf(n)
 	if types := n.Get("disposable").Strs(); len(types) > 0 {
 		p.Disposable = types
 	}
@@ -210,5 +212,6 @@ func policyField() shape.Field {
 		shape.Added("disposable", shape.List(shape.Text(disposableType)),
 			"Kubernetes kinds and Terraform resource types whose deletion or replacement needs no approval under destroy or reviewedPlan: deletions."),
 		shape.Omitted("planCheck", shape.Text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))
+	fields = append(fields, executionFields()...)
 	return shape.Added("policy", shape.Object(doc, fields...), doc)
 }

@@ -136,6 +136,9 @@ func OneOf(allowed ...string) *Shape { return &Shape{Kind: TextKind, Allowed: al
 // OrReference returns the shape of a value that may be replaced by a reference.
 func OrReference(elem, ref *Shape) *Shape { return &Shape{Kind: TypedKind, Elem: elem, Reference: ref} }
 
+// Count returns the shape of an integer that is not negative.
+func Count() *Shape { return &Shape{Kind: IntegerKind, AtLeast: new(int64)} }
+
 // Integer returns the shape of an integer that must equal exactly, or be at least atLeast. An argument of 0 sets no restriction.
 func Integer(exactly, atLeast int64) *Shape {
 	s := &Shape{Kind: IntegerKind}

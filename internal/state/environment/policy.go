@@ -9,8 +9,8 @@ import (
 )
 
 // A Policy is the strictest combination of a run's own Environment document and those at the heads of the default branch and the
-// source branch. An uncommitted edit, an old commit or an unmerged pull request therefore cannot loosen it. Services and ServiceUnits
-// have no stricter value, so the document on Branch decides them.
+// source branch. An uncommitted edit, an old commit or an unmerged pull request therefore cannot loosen it. Services, ServiceUnits
+// and the Execution have no stricter value, so the document on Branch decides them.
 type Policy struct {
 	resource.Policy
 	// Checks are the plan checks of all these documents.
@@ -35,8 +35,12 @@ type PlanCheck struct {
 	Revision string
 }
 
-// Declared reports whether any of the documents sets a rule.
-func (p *Policy) Declared() bool { return !p.IsZero() || len(p.Checks) > 0 }
+// Declared reports whether any of the documents sets a rule. The Execution does not count, so that tuning it changes no review.
+func (p *Policy) Declared() bool {
+	rules := p.Policy
+	rules.Execution = resource.Execution{}
+	return !rules.IsZero() || len(p.Checks) > 0
+}
 
 // ByPromotion reports whether only promotions may release new documents.
 func (p *Policy) ByPromotion() bool { return p.ChangesBy == resource.ChangesByPromotion }
@@ -72,6 +76,7 @@ func (r *Repository) combinedPolicy(ctx context.Context, s *Scope, declared []de
 		policy.tree = authored.Follow(d.head).Of(r.Work.Home())
 		policy.Services = theirs.Services
 		policy.ServiceUnits = theirs.ServiceUnits
+		policy.Execution = theirs.Execution
 		policy.Loosened = theirs.LoosenedBy(own)
 	}
 	if s.Revision == "" { // the run's own document is that of the worktree

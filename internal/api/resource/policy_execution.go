@@ -1,0 +1,50 @@
+package resource
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+)
+
+// Execution has the fields of a Policy that say how drivers run, and not what they may change. They have no stricter value, and enter no
+// Unit or hash.
+type Execution struct {
+	// MaxRunning limits the Units that run at once, including those that only wait.
+	MaxRunning int
+	// Rollout is nil if the policy lacks the field.
+	Rollout *Rollout
+}
+
+// Rollout says how the drivers for Kubernetes judge the pods of a deployment. A field of 0 turns its rule off.
+type Rollout struct {
+	StableSeconds, Restarts, LogLines int
+}
+
+func executionOf(policy *document.Node) Execution {
+	count := func(path ...string) int {
+		n, _ := policy.Path(path...).Int64()
+		return int(n)
+	}
+	e := Execution{MaxRunning: count("maxRunning")}
+	if policy.Has("rollout") {
+		e.Rollout = &Rollout{
+			StableSeconds: count("rollout", "stableSeconds"),
+			Restarts:      count("rollout", "restarts"),
+			LogLines:      count("rollout", "logLines"),
+		}
+	}
+	return e
+}
+
+func executionFields() []shape.Field {
+	const rollout = "When the pods of a chart or of manifests count as deployed. A key that is missing or 0 turns its rule off."
+	return []shape.Field{
+		shape.Added("maxRunning", shape.Integer(0, 1),
+			"Maximum number of Units that run at once, including those that only wait for a cloud or a cluster. "+
+				"The default and the lowest effective value is the number of CPUs."),
+		shape.Added("rollout", shape.Object(rollout,
+			shape.Omitted("stableSeconds", shape.Count(), "How long a new container without a readiness probe must run without a restart."),
+			shape.Omitted("restarts", shape.Count(), "Number of restarts after which a new container that exits again fails the deployment."),
+			shape.Omitted("logLines", shape.Count(), "Number of last lines of a failing container that the job's log shows."),
+		), rollout),
+	}
+}
