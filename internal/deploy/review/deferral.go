@@ -16,17 +16,17 @@ const maxObservedCommits = 2000
 // search for them has to start before it.
 //
 // It also returns the versions of the Unit, as blob IDs of its document, that were deployed then and since.
-func (r *Reviewer) beforeDeferral(ctx context.Context, s Subject) (Subject, []string, error) {
+func (f *planFinder) beforeDeferral(ctx context.Context, s Subject) (Subject, []string, error) {
 	versions := []string{s.deployed()}
 	if s.Receipt == nil || s.Receipt.Deployment.Deferred == "" {
 		return s, versions, nil
 	}
-	heads, err := r.store.Remote.Fetch(ctx, r.scope.Refs.Observed)
-	head := heads[r.scope.Refs.Observed]
+	heads, err := f.store.Remote.Fetch(ctx, f.scope.Refs.Observed)
+	head := heads[f.scope.Refs.Observed]
 	if err != nil || head == nil {
 		return s, versions, err
 	}
-	err = r.store.History.Walk(ctx, head.Revision(), func(commit *gitstate.Snapshot) (bool, error) {
+	err = f.store.History.Walk(ctx, head.Revision(), func(commit *gitstate.Snapshot) (bool, error) {
 		receipt, err := environment.ReceiptIn(commit, s.Unit.Name)
 		if err != nil {
 			return false, err

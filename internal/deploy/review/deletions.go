@@ -2,7 +2,6 @@ package review
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -22,7 +21,7 @@ func (r *Reviewer) checkDeletions(ctx context.Context, s Subject, p driver.Propo
 	if o == nil || r.wasRequested(ctx, s) {
 		return nil
 	}
-	if !unreviewed.compared && !r.deploysMerge(ctx, s) {
+	if !unreviewed.compared && !r.finder.deploysMerge(ctx, s) {
 		return nil
 	}
 	o.summary = "the plan destroys or replaces resources that no reviewed plan did (reviewedPlan: deletions)"
@@ -54,48 +53,6 @@ func (r *Reviewer) NeedsRecord() bool {
 		}
 	}
 	return false
-}
-
-// deploysMerge reports whether a run deploys a merged pull request, or has plan files in its place. Behind a change gate, every run with a
-// forge does. If the forge or the history cannot be read, it reports true.
-func (r *Reviewer) deploysMerge(ctx context.Context, s Subject) bool {
-	if len(r.policy.Files) > 0 || r.policy.PullRequests == nil {
-		return len(r.policy.Files) > 0
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	commits, err := r.deployedCommits(ctx, s)
-	for _, commit := range commits {
-		pull := r.mergedBy(ctx, commit, r.policy.SourceBranch)
-		if errors.Is(pull.err, ErrNoForge) {
-			return false
-		}
-		if pull.err != nil || pull.Number != 0 || r.rules.Gated() {
-			return true
-		}
-	}
-	return err != nil
-}
-
-// deployedCommits returns the source commit of a run, and that of the Unit's files if those have yet to be deployed. The second keeps a
-// merge blocked if a direct push follows it. After an error it returns the commits that it has found.
-func (r *Reviewer) deployedCommits(ctx context.Context, s Subject) ([]string, error) {
-	head, err := r.reviewedHead(ctx, s)
-	if err != nil {
-		return nil, err
-	}
-	files := s.Unit.Source()
-	if files == nil || files.Revision == head {
-		return []string{head}, nil
-	}
-	deployed, err := r.deployedSource(ctx, s)
-	if err != nil {
-		return []string{head}, err
-	}
-	if delivered, err := r.delivered(ctx, s, files.Revision, deployed); delivered || err != nil {
-		return []string{head}, err
-	}
-	return []string{head, files.Revision}, nil
 }
 
 // wasRequested reports whether a plan is the teardown of a Unit that an operator has marked with the operation delete, or will mark. Other

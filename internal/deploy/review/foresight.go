@@ -68,7 +68,7 @@ func (r *Reviewer) newForesight(ctx context.Context, s Subject, p driver.Proposa
 	if f.approval.Code, err = r.accepted(ctx, s, p, objections, given); err != nil {
 		return f, err
 	}
-	f.identity, err = r.plannedIdentity(ctx, r.initial(s))
+	f.identity, err = r.plannedIdentity(ctx, r.finder.initial(s))
 	return f, err
 }
 

@@ -46,25 +46,25 @@ type lookup struct {
 // reviewedPlans yields the plans of a Unit that were reviewed since its last complete deployment. It first yields those that were
 // published with promotions, and then those of the plan files or, without files, of merged pull requests. For a plan that does not count,
 // it yields an error that says why.
-func (r *Reviewer) reviewedPlans(ctx context.Context, s Subject) iter.Seq2[reviewedPlan, error] {
+func (f *planFinder) reviewedPlans(ctx context.Context, s Subject) iter.Seq2[reviewedPlan, error] {
 	return func(yield func(reviewedPlan, error) bool) {
 		if s.ownReview != nil {
 			yield(*s.ownReview, nil)
 			return
 		}
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		start, versions, err := r.beforeDeferral(ctx, s)
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		start, versions, err := f.beforeDeferral(ctx, s)
 		more := true
 		if err == nil {
-			more, err = r.fromPromotions(ctx, start, versions, yield)
+			more, err = f.fromPromotions(ctx, start, versions, yield)
 		}
 		switch {
 		case err != nil || !more:
-		case len(r.policy.Files) > 0 || r.policy.PullRequests == nil:
-			r.fromFiles(s, versions, yield)
+		case len(f.files) > 0 || f.pullRequests == nil:
+			f.fromFiles(s, versions, yield)
 		default:
-			err = r.fromPullRequests(ctx, start, yield)
+			err = f.fromPullRequests(ctx, start, yield)
 		}
 		if err != nil {
 			yield(reviewedPlan{}, fmt.Errorf("the search for reviewed plans stopped: %w", err))
@@ -74,20 +74,20 @@ func (r *Reviewer) reviewedPlans(ctx context.Context, s Subject) iter.Seq2[revie
 
 // initial returns the subject with the Receipt that it had when this operation started. A Unit may run twice in one
 // operation, and both runs may use the same reviewed plans.
-func (r *Reviewer) initial(s Subject) Subject {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if first, seen := r.receipts[s.Unit.Name]; seen {
+func (f *planFinder) initial(s Subject) Subject {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if first, seen := f.receipts[s.Unit.Name]; seen {
 		s.Receipt = first
 	}
-	r.receipts[s.Unit.Name] = s.Receipt
+	f.receipts[s.Unit.Name] = s.Receipt
 	return s
 }
 
 // fromFiles yields the Unit's plans in the plan files. A plan counts only if it was made while one of the given versions of
 // the Unit was deployed.
-func (r *Reviewer) fromFiles(s Subject, versions []string, yield func(reviewedPlan, error) bool) {
-	for _, record := range r.policy.Files {
+func (f *planFinder) fromFiles(s Subject, versions []string, yield func(reviewedPlan, error) bool) {
+	for _, record := range f.files {
 		unit, planned := s.planIn(record)
 		var problem error
 		if !slices.Contains(versions, unit.Deployed) {
@@ -104,61 +104,61 @@ func (r *Reviewer) fromFiles(s Subject, versions []string, yield func(reviewedPl
 //
 // If the Unit's document is already deployed, the source branch is searched behind a gate too. The Unit may then run because a secret of
 // another environment changed, and there is no candidate for that.
-func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(reviewedPlan, error) bool) error {
+func (f *planFinder) fromPullRequests(ctx context.Context, s Subject, yield func(reviewedPlan, error) bool) error {
 	offers := &offers{subject: s, yield: yield, seen: map[int]bool{0: true}} // number 0 is a commit without a pull request
 	deployed := ""
 	if s.Receipt != nil {
 		deployed = s.Receipt.DesiredRevision
 	}
-	if r.rules.Gated() {
-		err := r.search(ctx, offers, r.scope.Refs.Desired, s.DesiredRevision, deployed)
+	if f.rules.Gated() {
+		err := f.search(ctx, offers, f.scope.Refs.Desired, s.DesiredRevision, deployed)
 		if err != nil || offers.enough || s.deployed() != s.Unit.Blob {
 			return err
 		}
 	}
-	head, err := r.reviewedHead(ctx, s)
+	head, err := f.reviewedHead(ctx, s)
 	if err != nil {
 		return err
 	}
-	if deployed, err = r.deployedSource(ctx, s); err != nil {
+	if deployed, err = f.deployedSource(ctx, s); err != nil {
 		return err
 	}
-	return r.search(ctx, offers, r.policy.SourceBranch, head, deployed)
+	return f.search(ctx, offers, f.sourceBranch, head, deployed)
 }
 
 // deployedSource returns the source commit of the Unit's last deployment, or "" for a new Unit.
-func (r *Reviewer) deployedSource(ctx context.Context, s Subject) (string, error) {
+func (f *planFinder) deployedSource(ctx context.Context, s Subject) (string, error) {
 	if s.Receipt == nil {
 		return "", nil
 	}
-	return r.sourceOf(ctx, s.Receipt.DesiredRevision, s.Receipt.Controller.Get("revision").Str())
+	return f.sourceOf(ctx, s.Receipt.DesiredRevision, s.Receipt.Controller.Get("revision").Str())
 }
 
 // mergedBy returns the pull request that brought a commit into a branch. The caller holds the lock.
-func (r *Reviewer) mergedBy(ctx context.Context, revision, branch string) lookup {
-	pull, cached := r.merges[revision]
+func (f *planFinder) mergedBy(ctx context.Context, revision, branch string) lookup {
+	pull, cached := f.merges[revision]
 	if !cached {
-		pull.PullRequest, pull.err = r.policy.PullRequests.Merged(ctx, revision, branch)
-		r.merges[revision] = pull
+		pull.PullRequest, pull.err = f.pullRequests.Merged(ctx, revision, branch)
+		f.merges[revision] = pull
 	}
 	return pull
 }
 
 // search offers the pull requests of a branch from revision back to the deployed commit, which is "" for a new Unit. It follows
 // first parents, which covers merge commits, squashes, rebases and merge queues alike.
-func (r *Reviewer) search(ctx context.Context, offers *offers, branch, revision, deployed string) error {
+func (f *planFinder) search(ctx context.Context, offers *offers, branch, revision, deployed string) error {
 	for i := range maxCommits {
-		commit, err := r.commit(ctx, revision)
+		commit, err := f.commit(ctx, revision)
 		if err != nil {
 			return err
 		}
-		used, err := r.delivered(ctx, offers.subject, revision, deployed)
+		used, err := f.delivered(ctx, offers.subject, revision, deployed)
 		// If the deployed commit is lost, any earlier plan may have been used already. Only that of the newest commit counts then.
 		newestAfterLoss := i == 0 && errors.Is(err, gitstate.ErrNoCommit)
 		if used || (err != nil && !newestAfterLoss) {
 			return err
 		}
-		pull := r.mergedBy(ctx, revision, branch)
+		pull := f.mergedBy(ctx, revision, branch)
 		if pull.err != nil {
 			return pull.err
 		}
@@ -172,7 +172,7 @@ func (r *Reviewer) search(ctx context.Context, offers *offers, branch, revision,
 }
 
 // delivered reports whether the Unit's last deployment already included a commit.
-func (r *Reviewer) delivered(ctx context.Context, s Subject, revision, deployed string) (bool, error) {
+func (f *planFinder) delivered(ctx context.Context, s Subject, revision, deployed string) (bool, error) {
 	if s.Receipt == nil {
 		return false, nil
 	}
@@ -182,10 +182,10 @@ func (r *Reviewer) delivered(ctx context.Context, s Subject, revision, deployed 
 		return true, nil
 	}
 	// IsAncestor may have to read the whole history to report false. So first ask whether revision is newer, as it usually is.
-	if newer, err := r.store.History.IsAncestor(ctx, deployed, revision); newer || err != nil {
+	if newer, err := f.store.History.IsAncestor(ctx, deployed, revision); newer || err != nil {
 		return false, err
 	}
-	return r.store.History.IsAncestor(ctx, revision, deployed)
+	return f.store.History.IsAncestor(ctx, revision, deployed)
 }
 
 // offers passes the plans of one Unit from pull requests to the yield function of reviewedPlans. It remembers the pull requests and plans
@@ -228,24 +228,24 @@ func (o *offers) add(ctx context.Context, p PullRequest) bool {
 // reviewedHead returns the source commit at which the search for pull requests starts. That is the commit that the run deploys. A run
 // that applies no documents starts at the head of the source branch instead. The last applied commit would be too old for it: a merge
 // that only removes documents, or changes a producer in another environment, is not recorded on the desired branch.
-func (r *Reviewer) reviewedHead(ctx context.Context, s Subject) (head string, err error) {
+func (f *planFinder) reviewedHead(ctx context.Context, s Subject) (head string, err error) {
 	if s.SourceRevision != "" {
 		return s.SourceRevision, nil
 	}
-	if r.branchHead == "" {
-		r.branchHead, _, err = r.store.Remote.Head(ctx, cmp.Or(r.policy.SourceBranch, r.store.Remote.DefaultBranch()))
+	if f.branchHead == "" {
+		f.branchHead, _, err = f.store.Remote.Head(ctx, cmp.Or(f.sourceBranch, f.store.Remote.DefaultBranch()))
 	}
-	if r.branchHead != "" || err != nil {
-		return r.branchHead, err
+	if f.branchHead != "" || err != nil {
+		return f.branchHead, err
 	}
-	return r.sourceOf(ctx, s.DesiredRevision, "")
+	return f.sourceOf(ctx, s.DesiredRevision, "")
 }
 
 // sourceOf returns the source commit that was last applied at a desired commit. It returns fallback if none is recorded, as
 // with older releases.
-func (r *Reviewer) sourceOf(ctx context.Context, desired, fallback string) (string, error) {
+func (f *planFinder) sourceOf(ctx context.Context, desired, fallback string) (string, error) {
 	revision := fallback
-	err := r.store.History.Messages(ctx, desired, maxCommits, func(message string) bool {
+	err := f.store.History.Messages(ctx, desired, maxCommits, func(message string) bool {
 		source := publish.Parse(message).Source
 		if source != "" {
 			revision = source
@@ -262,8 +262,8 @@ func (r *Reviewer) sourceOf(ctx context.Context, desired, fallback string) (stri
 }
 
 // commit reads a commit through History, which fetches its ancestors in the same round trip.
-func (r *Reviewer) commit(ctx context.Context, revision string) (commit *gitstate.Snapshot, err error) {
-	err = r.store.History.Walk(ctx, revision, func(s *gitstate.Snapshot) (bool, error) {
+func (f *planFinder) commit(ctx context.Context, revision string) (commit *gitstate.Snapshot, err error) {
+	err = f.store.History.Walk(ctx, revision, func(s *gitstate.Snapshot) (bool, error) {
 		commit = s
 		return false, nil
 	})

@@ -22,9 +22,7 @@ func (r *Reviewer) plannedIdentity(ctx context.Context, s Subject) ([]string, er
 	if err != nil {
 		return nil, fmt.Errorf("read its files for the approval code: %w", err)
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if s, _, err = r.beforeDeferral(ctx, s); err != nil {
+	if s, _, err = r.finder.beforeDeferral(ctx, s); err != nil {
 		return nil, err
 	}
 	deployedAt := ""
@@ -97,8 +95,8 @@ func (r *Reviewer) acceptedPlannedCode(ctx context.Context, s Subject, p driver.
 	if s.tearsDown() || p.Incomparable != "" {
 		return "", nil
 	}
-	s = r.initial(s)
-	plans, err := r.promotionPlans(ctx, s)
+	s = r.finder.initial(s)
+	plans, err := r.finder.promotionPlans(ctx, s)
 	if err != nil {
 		return "", fmt.Errorf("read the plans of its promotions: %w", err)
 	}
@@ -116,25 +114,4 @@ func (r *Reviewer) acceptedPlannedCode(ctx context.Context, s Subject, p driver.
 		}
 	}
 	return "", nil
-}
-
-// promotionPlans returns the Unit's reviewed plans that can come from a promotion: the published ones, and those in plan files.
-func (r *Reviewer) promotionPlans(ctx context.Context, s Subject) (plans []reviewedPlan, _ error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	start, versions, err := r.beforeDeferral(ctx, s)
-	if err != nil {
-		return nil, err
-	}
-	collect := func(plan reviewedPlan, problem error) bool {
-		if problem == nil {
-			plans = append(plans, plan)
-		}
-		return true
-	}
-	r.fromFiles(s, versions, collect)
-	if s.DesiredRevision != "" { // the first promotion is planned without a desired branch
-		_, err = r.fromPromotions(ctx, start, versions, collect)
-	}
-	return plans, err
 }

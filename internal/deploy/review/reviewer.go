@@ -16,7 +16,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 )
 
 // ErrBlocked marks the error of a Unit whose plan was refused.
@@ -26,23 +25,16 @@ var ErrBlocked = errors.New(report.BlockedWord)
 type Reviewer struct {
 	policy Policy
 	scope  *environment.Scope
-	rules  environment.Rules
+	finder *planFinder
 	store  *gitstate.Store
 	redact changeset.Redactor
 
-	mu       sync.Mutex
-	planned  map[string]plannedUnit
-	receipts map[string]*observed.Receipt // see initial
-	merges   map[string]lookup            // by commit
-	// promotions are the plans of promotions by desired commit, and promoted the records of promoted Units by blob.
-	promotions map[string]*changeset.Record
-	promoted   map[string]*promotionrecord.Record
+	mu      sync.Mutex
+	planned map[string]plannedUnit
 	// foreseen holds the Units whose deployment will need an approval, in the plan of a promotion.
 	foreseen map[string]foresight
 	// approved holds the Units whose approval code has been used.
 	approved map[string]bool
-	// branchHead caches the head of the source branch.
-	branchHead string
 	// runWarnings are those that a Verdict has had.
 	runWarnings []string
 }
@@ -56,10 +48,8 @@ type plannedUnit struct {
 
 // New returns a Reviewer.
 func New(policy Policy, scope *environment.Scope, rules environment.Rules, store *gitstate.Store, redact changeset.Redactor) *Reviewer {
-	return &Reviewer{policy: policy, scope: scope, rules: rules, store: store, redact: redact,
-		planned: map[string]plannedUnit{}, receipts: map[string]*observed.Receipt{}, merges: map[string]lookup{},
-		promotions: map[string]*changeset.Record{}, promoted: map[string]*promotionrecord.Record{},
-		foreseen: map[string]foresight{}, approved: map[string]bool{}}
+	return &Reviewer{policy: policy, scope: scope, finder: newPlanFinder(policy, scope, rules, store), store: store, redact: redact,
+		planned: map[string]plannedUnit{}, foreseen: map[string]foresight{}, approved: map[string]bool{}}
 }
 
 // A Subject is the Unit that a plan belongs to.
@@ -230,12 +220,12 @@ func (r *Reviewer) examine(ctx context.Context, s Subject, p driver.Proposal) (f
 		found.object(changeset.Takeover, &o)
 	}
 	if s.Adopts(p) {
-		sources, o := r.checkAdoption(ctx, r.initial(s), p)
+		sources, o := r.checkAdoption(ctx, r.finder.initial(s), p)
 		found.sources = sources
 		found.object(changeset.Adoption, o)
 	}
 	if r.needsReview(s, p) {
-		r.checkReview(ctx, r.initial(s), p, &found)
+		r.checkReview(ctx, r.finder.initial(s), p, &found)
 	}
 	found.object(changeset.Loss, r.checkLoss(s, p))
 	unproven, err := r.unproven(ctx, s, p)
@@ -318,7 +308,7 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 		return nil, nil
 	default:
 		var reviewed []changeset.Change
-		for plan, problem := range r.reviewedPlans(ctx, s) {
+		for plan, problem := range r.finder.reviewedPlans(ctx, s) {
 			if errors.Is(problem, ErrNoForge) && len(sources) == 0 {
 				o.runWarning = errors.Unwrap(problem).Error()
 			}

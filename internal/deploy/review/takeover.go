@@ -44,7 +44,7 @@ func (r *Reviewer) isStray(s Subject, p driver.Proposal) bool {
 	if !acceptsAnyCode || r.policy.TakesApprovals() || !slices.Contains(r.policy.ApprovedUnits(), s.Unit.Name) {
 		return false
 	}
-	deployed := r.initial(s).Receipt != nil
+	deployed := r.finder.initial(s).Receipt != nil
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return deployed && !s.AwaitsReview && len(p.Resources) > 0 && !r.approved[s.Unit.Name]
