@@ -10,7 +10,7 @@ cd "$(dirname "$0")/.."
 generate() { GITOPSCTR_TESTS=long bash hack/test.sh -count=1 "$@" -update; }
 generate -tags light ./internal/api/resource -run TestPublishedSchemas
 generate -tags light ./internal/cmd/{params,cli} -run 'TestFilesAreCurrent|ReferenceIsCurrent'
-generate ./internal/scaffold -run TestExample
+generate ./internal/scaffold/workflowfile -run TestExample
 generate -tags light ./internal/report/markdown ./internal/cmd/action
 
 # The shop's workflow is that of a repository which has only the example.

@@ -12,9 +12,9 @@ var release string
 
 const upstream = "gitopsctr/gitopsctr"
 
-// publisher returns the repository that published this binary and the release's major tag. Outside a release, it returns the
+// Publisher returns the repository that published this binary and the release's major tag. Outside a release, it returns the
 // upstream repository and fallback.
-func publisher(fallback string) (repository, ref string) {
+func Publisher(fallback string) (repository, ref string) {
 	repository, version, released := strings.Cut(release, "@")
 	if !released {
 		return upstream, fallback
@@ -23,15 +23,18 @@ func publisher(fallback string) (repository, ref string) {
 	return repository, major
 }
 
+// IsRelease reports whether this binary belongs to a release, whose Action is published.
+func IsRelease() bool { return release != "" }
+
 // Repository returns the repository that published this binary, as "OWNER/NAME".
 func Repository() string {
-	repository, _ := publisher("")
+	repository, _ := Publisher("")
 	return repository
 }
 
 // schemaURL returns the address from which editors load the schema of an authored document. Stored documents name the schemas of
 // the Python implementation instead, which lack the added kinds and fields.
 func schemaURL(gvk resource.GVK, profile resource.Profile) string {
-	repository, ref := publisher("HEAD")
+	repository, ref := Publisher("HEAD")
 	return "https://raw.githubusercontent.com/" + repository + "/" + ref + "/schemas/" + resource.SchemaPath(gvk, profile)
 }

@@ -1,4 +1,4 @@
-package scaffold
+package scaffold_test
 
 import (
 	"os"
@@ -8,27 +8,33 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
 // TestFilesNameThePublisher is not parallel, because it changes the variable that the linker sets.
 func TestFilesNameThePublisher(t *testing.T) {
-	t.Cleanup(func() { release = "" })
+	t.Cleanup(func() { scaffold.SetRelease("") })
 	for name, test := range map[string]struct{ release, container, host, schemas string }{
 		"a build from source": {"", "gitopsctr/gitopsctr@v1", "gitopsctr/gitopsctr/host@v1", "gitopsctr/gitopsctr/HEAD/"},
 		"a release of a fork": {"acme/delivery@v2.10.3", "acme/delivery@v2", "acme/delivery/host@v2", "acme/delivery/v2/"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			release = test.release
-			if container, host := defaultAction().uses(false), defaultAction().uses(true); container != test.container || host != test.host {
-				t.Errorf("want the Actions %s and %s, got %s and %s", test.container, test.host, container, host)
+			scaffold.SetRelease(test.release)
+			for action, needs := range map[string]workflowfile.Needs{test.container: {}, test.host: {Host: true}} {
+				w := workflowfile.Workflow{Branch: "main", Stages: [][]string{{"dev"}}, Needs: map[string]workflowfile.Needs{"dev": needs}}
+				text, warnings, err := w.Update(nil)
+				if err != nil || (len(warnings) > 0) != (test.release == "") {
+					t.Errorf("want a warning about the unpublished Action only outside a release, got %q, %v", warnings, err)
+				}
+				if !strings.Contains(string(text), "uses: "+action+"\n") {
+					t.Errorf("want the Action %s in:\n%s", action, text)
+				}
 			}
-			if _, warnings, err := exampleWorkflow().Update(nil); err != nil || (len(warnings) > 0) != (release == "") {
-				t.Errorf("want a warning about the unpublished Action only outside a release, got %q, %v", warnings, err)
-			}
-			documents := []Document{Project{Name: "shop"}, Environment{Name: "dev", ChangeGate: "none"}, StackTemplate{Name: "a"},
-				StackTemplate{Name: "a", Text: []byte("kind: StackTemplate\n")}, Stack{Name: "a", Template: "a"}}
+			documents := []scaffold.Document{scaffold.Project{Name: "shop"}, scaffold.Environment{Name: "dev", ChangeGate: "none"}, scaffold.StackTemplate{Name: "a"},
+				scaffold.StackTemplate{Name: "a", Text: []byte("kind: StackTemplate\n")}, scaffold.Stack{Name: "a", Template: "a"}}
 			for _, kind := range resource.UnitKinds() {
-				documents = append(documents, Unit{Environment: "dev", Name: "a", Kind: kind, SourcePath: "."})
+				documents = append(documents, scaffold.Unit{Environment: "dev", Name: "a", Kind: kind, SourcePath: "."})
 			}
 			for _, d := range documents {
 				url := document.SchemaDirective([]byte(d.YAML()))

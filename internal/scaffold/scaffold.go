@@ -1,6 +1,5 @@
 // Package scaffold renders new documents: valid, commented, and annotated with their schema for editors
-// (docs/spec/documents.md, section 9). It also renders and updates the CI workflow that runs them. The commands init and create
-// write the results; this package writes no files and runs nothing.
+// (docs/spec/documents.md, section 9). The commands init and create write the results; this package writes no files and runs nothing.
 //
 // Optional fields appear as comments, so that every field that is written has a value worth keeping.
 package scaffold
@@ -10,6 +9,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -51,7 +51,7 @@ func Text(d Document, file string) ([]byte, error) {
 // head renders the schema directive, type and name.
 func head(gvk resource.GVK, profile resource.Profile, name string) string {
 	return fmt.Sprintf("# yaml-language-server: $schema=%s\napiVersion: %s\nkind: %s\nmetadata:\n  name: %s\n",
-		schemaURL(gvk, profile), gvk.APIVersion, gvk.Kind, scalar(name))
+		schemaURL(gvk, profile), gvk.APIVersion, gvk.Kind, Scalar(name))
 }
 
 var (
@@ -59,12 +59,20 @@ var (
 	ambiguous = []string{"true", "false", "yes", "no", "on", "off", "null", "y", "n"}
 )
 
-// scalar quotes a string if YAML would read it as something else.
-func scalar(s string) string {
+// Scalar quotes a string if YAML would read it as something else.
+func Scalar(s string) string {
 	if plain.MatchString(s) && !slices.Contains(ambiguous, strings.ToLower(s)) {
 		return s
 	}
 	return strings.TrimSpace(string(document.InspectionJSON(document.NewString(s))))
+}
+
+// FlowItem renders a string for use inside YAML brackets.
+func FlowItem(s string) string {
+	if strings.ContainsAny(s, "{}") {
+		return strconv.Quote(s)
+	}
+	return Scalar(s)
 }
 
 // An Environment is a new Environment document.
@@ -107,7 +115,7 @@ func (e Environment) YAML() string {
 	if len(e.PromoteFrom) > 0 {
 		promotion = "\n  promotion:\n    allowedSources:"
 		for _, source := range e.PromoteFrom {
-			promotion += "\n      - " + scalar(source)
+			promotion += "\n      - " + Scalar(source)
 		}
 		policy += `
     # proven deploys only promotions, with the files that the source environment runs.
@@ -128,7 +136,7 @@ func (e Environment) YAML() string {
 	return head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Environment"}, resource.NoProfile, e.Name) + `spec:
   # none: changes of the desired state are published at once.
   # pullRequest: they wait on a candidate branch until they are merged.
-  changeGate: ` + scalar(e.ChangeGate) + `
+  changeGate: ` + Scalar(e.ChangeGate) + `
   policy:` + policy + `
     # review blocks the first deployment of a chart or of manifests if it would change what another tool deployed.
     adoption: review
@@ -172,13 +180,13 @@ func (p Project) Check(file string, data []byte) error {
 
 // YAML implements Document.
 func (p Project) YAML() string {
-	or := func(s, fallback string) string { return scalar(cmp.Or(s, fallback)) }
+	or := func(s, fallback string) string { return Scalar(cmp.Or(s, fallback)) }
 	unmanaged := ""
 	if len(p.Unmanaged) > 0 {
 		unmanaged = "  # Directories whose modules and applications have no Unit on purpose.\n  unmanaged:\n"
 	}
 	for _, pattern := range p.Unmanaged {
-		unmanaged += "    - " + scalar(path.Clean(pattern)) + "\n"
+		unmanaged += "    - " + Scalar(path.Clean(pattern)) + "\n"
 	}
 	return head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Project"}, resource.NoProfile, p.Name) + `spec:
   # Format of the documents that are written: yaml or json.

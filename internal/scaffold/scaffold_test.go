@@ -96,9 +96,9 @@ func decode(t *testing.T, file string, data []byte) *document.Node {
 func TestValuesStayStrings(t *testing.T) {
 	t.Parallel()
 	for _, value := range []string{"true", "on", "1", "1.5", "017", "", "a: b", "#x", "{environment}", "x{environment}", ".", "~", "a\nb", "null", ".5", ".inf", "./src", "ü"} {
-		got := decode(t, "x.yaml", []byte("v: "+scalar(value)+"\n")).Get("v")
+		got := decode(t, "x.yaml", []byte("v: "+Scalar(value)+"\n")).Get("v")
 		if got.Kind != document.String || got.Text != value {
-			t.Errorf("%q is written as %s, which reads as %v %q", value, scalar(value), got.Kind, got.Text)
+			t.Errorf("%q is written as %s, which reads as %v %q", value, Scalar(value), got.Kind, got.Text)
 		}
 	}
 }

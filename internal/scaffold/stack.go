@@ -35,7 +35,7 @@ func (s Stack) Check(file string, data []byte) error {
 func (s Stack) YAML() string {
 	var b strings.Builder
 	b.WriteString(head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Stack"}, resource.Authored, s.Name))
-	b.WriteString("spec:\n  # Name of the StackTemplate.\n  template: " + scalar(s.Template) + "\n")
+	b.WriteString("spec:\n  # Name of the StackTemplate.\n  template: " + Scalar(s.Template) + "\n")
 	b.WriteString("  # Values that differ from the Environment's parameters and the template's defaults.\n")
 	if s.Parameters.IsNull() || len(s.Parameters.Fields()) == 0 {
 		b.WriteString("  parameters: {}\n")
@@ -53,7 +53,7 @@ func (s Stack) YAML() string {
 	}
 	b.WriteString("  units:\n")
 	for _, u := range s.Units {
-		b.WriteString("    - " + scalar(u) + "\n")
+		b.WriteString("    - " + Scalar(u) + "\n")
 	}
 	return b.String()
 }

@@ -47,10 +47,10 @@ type Terragrunt struct {
 func (t Terragrunt) settings() string {
 	var fields []string
 	if t.Unit != "" {
-		fields = append(fields, "unit: "+flowItem(t.Unit))
+		fields = append(fields, "unit: "+FlowItem(t.Unit))
 	}
 	if t.Version != "" {
-		fields = append(fields, "version: "+scalar(t.Version))
+		fields = append(fields, "version: "+Scalar(t.Version))
 	}
 	return "{" + strings.Join(fields, ", ") + "}"
 }
@@ -96,20 +96,20 @@ func (u TerraformUnit) YAML() string {
 	if u.Existing {
 		b.WriteString(existingField)
 	}
-	fmt.Fprintf(&b, "  source:\n    path: %s\n", scalar(u.SourcePath))
+	fmt.Fprintf(&b, "  source:\n    path: %s\n", Scalar(u.SourcePath))
 	if u.Inputs != nil {
 		b.WriteString("    # Files that trigger a run when they change. Nested root modules are left out.\n    inputs: " + flow(u.Inputs) + "\n")
 	}
 	if len(u.ExtraInputs) > 0 {
 		b.WriteString("    # Other files that trigger a run when they change.\n    extraInputs:\n")
 		for _, pattern := range u.ExtraInputs {
-			b.WriteString("      - " + scalar(pattern) + "\n")
+			b.WriteString("      - " + Scalar(pattern) + "\n")
 		}
 	}
 	if len(u.Env) > 0 {
 		b.WriteString("  env:\n")
 		for _, name := range slices.Sorted(maps.Keys(u.Env)) {
-			writeString(&b, "    "+scalar(name), u.Env[name])
+			writeString(&b, "    "+Scalar(name), u.Env[name])
 		}
 	}
 	writeList(&b, "  dependsOn", u.DependsOn)
@@ -181,7 +181,7 @@ func (u TerraformUnit) writeProducers(b *strings.Builder) {
 		b.WriteString("  # The Unit runs after these Units and whenever their outputs change, and is destroyed first.\n  inputs:\n")
 		for _, d := range u.Terragrunt.Dependencies {
 			key, producer := producerOf(d.Environment, d.Unit)
-			fmt.Fprintf(b, "    %s: {fromReceipt: {%s, pointer: /applied/path, dryFallback: %s}}\n", scalar(key), producer, flowItem(d.SourcePath))
+			fmt.Fprintf(b, "    %s: {fromReceipt: {%s, pointer: /applied/path, dryFallback: %s}}\n", Scalar(key), producer, FlowItem(d.SourcePath))
 		}
 	case len(u.RemoteStates) > 0:
 		b.WriteString("  # The module reads the state of these Units. It runs whenever they have changed, and is destroyed first.\n  inputs:\n")
@@ -196,9 +196,9 @@ func (u TerraformUnit) writeProducers(b *strings.Builder) {
 // producerOf returns the key of a producer in spec.inputs, and the fields that name it in a reference.
 func producerOf(environment, unit string) (key, fields string) {
 	if environment == "" {
-		return unit, "unit: " + scalar(unit)
+		return unit, "unit: " + Scalar(unit)
 	}
-	return environment + "/" + unit, "environment: " + scalar(environment) + ", unit: " + scalar(unit)
+	return environment + "/" + unit, "environment: " + Scalar(environment) + ", unit: " + Scalar(unit)
 }
 
 // Inputs returns the entries of spec.inputs that make the consumer depend on the producer: one for the producer's source revision, and
@@ -214,7 +214,7 @@ func (s RemoteState) Inputs() []string {
 		fallback = ", dryFallback: null" // the module reads the state itself, so it can be planned before the other environment is adopted
 	}
 	entry := func(key, pointer string) string {
-		return fmt.Sprintf("%s: {fromReceipt: {%s, pointer: %s%s}}", scalar(key), producer, pointer, fallback)
+		return fmt.Sprintf("%s: {fromReceipt: {%s, pointer: %s%s}}", Scalar(key), producer, pointer, fallback)
 	}
 	entries := []string{entry(key, "/applied/sourceRevision")}
 	for _, output := range s.Outputs {
@@ -225,7 +225,7 @@ func (s RemoteState) Inputs() []string {
 
 func writeString(b *strings.Builder, key, value string) {
 	if value != "" {
-		fmt.Fprintf(b, "%s: %s\n", key, scalar(value))
+		fmt.Fprintf(b, "%s: %s\n", key, Scalar(value))
 	}
 }
 
@@ -248,7 +248,7 @@ func indented(by string, n *document.Node) string {
 func flow(items []string) string {
 	quoted := make([]string, len(items))
 	for i, item := range items {
-		quoted[i] = scalar(item)
+		quoted[i] = Scalar(item)
 		if quoted[i] == item && strings.ContainsAny(item, "{}") {
 			quoted[i] = `"` + item + `"`
 		}

@@ -92,7 +92,7 @@ const existingField = `  # The first deployment is blocked if its plan has unrev
   existing: true
 `
 
-func (u Unit) kubeContext() string { return scalar(cmp.Or(u.KubeContext, exampleContext)) }
+func (u Unit) kubeContext() string { return Scalar(cmp.Or(u.KubeContext, exampleContext)) }
 
 const optionalSettings = `  # Optional settings; gitopsctr explain describes them.
   # dependsOn: [network]
@@ -117,5 +117,5 @@ func (u Unit) source(inputs string) string {
     inputs: %s
     # Files outside path that also count, relative to the repository root:
     # extraInputs: [config/common.yaml]
-`, scalar(u.SourcePath), flow(patterns))
+`, Scalar(u.SourcePath), flow(patterns))
 }

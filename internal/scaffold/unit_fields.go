@@ -25,7 +25,7 @@ func imagePointer(target, field string) string {
 // imageReference renders the reference to a field of the image that a Unit publishes as target.
 func imageReference(unit, target, field string) string {
 	const reference = "fromArtifact: {unit: %s, name: containers, apiVersion: artifact.gitopsctr.io/v1, kind: ContainerImages, pointer: %s}"
-	return fmt.Sprintf(reference, scalar(unit), imagePointer(target, field))
+	return fmt.Sprintf(reference, Scalar(unit), imagePointer(target, field))
 }
 
 // imageOrigin renders the field that builds or copies an image.
@@ -39,7 +39,7 @@ func (u Unit) imageOrigin() string {
     context: %s
     dockerfile: %s
     platform: linux/amd64
-    # For a layer cache, set cacheFrom and cacheTo in a settings file beside the Dockerfile, such as Dockerfile.build.yaml.`, scalar(cmp.Or(u.Context, ".")), scalar(cmp.Or(u.Dockerfile, path.Join(u.SourcePath, "Dockerfile"))))
+    # For a layer cache, set cacheFrom and cacheTo in a settings file beside the Dockerfile, such as Dockerfile.build.yaml.`, Scalar(cmp.Or(u.Context, ".")), Scalar(cmp.Or(u.Dockerfile, path.Join(u.SourcePath, "Dockerfile"))))
 }
 
 // chartValues renders the fields valuesFiles and values.
@@ -72,7 +72,7 @@ func nestedValues(values []ImageValue) string {
 		for depth, key := range v.Keys {
 			isOpen := depth < len(previous) && slices.Equal(previous[:depth+1], v.Keys[:depth+1])
 			if !isOpen {
-				writeLine(depth, scalar(key)+":")
+				writeLine(depth, Scalar(key)+":")
 			}
 		}
 		writeLine(len(v.Keys), imageReference(v.Unit, v.Target, v.Field))

@@ -43,7 +43,7 @@ func (m Manifests) spec(u Unit) string {
 	if m.Paths != nil {
 		renderer = "type: plain\n    paths: " + flow(m.Paths) + "  # relative to source.path"
 	}
-	return fmt.Sprintf(manifestsSpec, renderer+m.imagesField(), u.kubeContext(), scalar(cmp.Or(u.Namespace, m.Namespace, u.Name)))
+	return fmt.Sprintf(manifestsSpec, renderer+m.imagesField(), u.kubeContext(), Scalar(cmp.Or(u.Namespace, m.Namespace, u.Name)))
 }
 
 // imagesField renders materialize.images, if there are any. Each line starts with a line break.
@@ -53,7 +53,7 @@ func (m Manifests) imagesField() string {
 		fields.WriteString("\n    images:")
 	}
 	for _, image := range m.Images {
-		fmt.Fprintf(&fields, "\n      - name: %s\n        newName:\n          %s", scalar(image.Name), imageReference(image.Unit, image.Target, "uri"))
+		fmt.Fprintf(&fields, "\n      - name: %s\n        newName:\n          %s", Scalar(image.Name), imageReference(image.Unit, image.Target, "uri"))
 	}
 	return fields.String()
 }

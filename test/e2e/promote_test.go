@@ -104,7 +104,7 @@ func TestDispatchPromotes(t *testing.T) {
 	requests.serve(r.forge)
 	repo := newRepository(t, r, image, mainWorkflow)
 	repo.write(t, ".github/workflows/"+mainWorkflow,
-		useLocalAction(t, mainWorkflow, readFile(t, projectRoot+"/internal/scaffold/testdata/workflow-a7ca6196.yml")))
+		useLocalAction(t, mainWorkflow, readFile(t, projectRoot+"/internal/scaffold/workflowfile/testdata/workflow-a7ca6196.yml")))
 	repo.write(t, "deployment/environments/production/environment.yaml", productionEnvironment)
 	repo.write(t, "deployment/environments/production/units/infrastructure.yaml", strings.ReplaceAll(productionUnit, "STATE_URL", r.url+"/state"))
 	repo.commit(t, r, "Describe production")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
 const (
@@ -36,7 +37,7 @@ func newRepository(t *testing.T, r *remote, image string, workflows ...string) *
 	for _, name := range workflows {
 		text := readFile(t, filepath.Join(projectRoot, "examples", "workflows", name))
 		if name == mainWorkflow {
-			data, err := scaffold.Workflow{Branch: "main", Stages: [][]string{{"dev"}}, Leases: true}.YAML()
+			data, err := workflowfile.Workflow{Branch: "main", Stages: [][]string{{"dev"}}, Leases: true}.YAML()
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -20,7 +20,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
-	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
 // TestWorkflowAccess lets act evaluate the workflow for github.com, and lists the jobs that start with their GitHub environment,
@@ -177,8 +177,8 @@ func TestWorkflowAccess(t *testing.T) {
 	})
 }
 
-func accessWorkflow(stages ...[]string) scaffold.Workflow {
-	return scaffold.Workflow{Branch: "main", Stages: stages, Promoted: []string{"production"}, Needs: map[string]scaffold.Needs{
+func accessWorkflow(stages ...[]string) workflowfile.Workflow {
+	return workflowfile.Workflow{Branch: "main", Stages: stages, Promoted: []string{"production"}, Needs: map[string]workflowfile.Needs{
 		"dev":        {Secrets: []string{"DEV_KEY", "SHARED"}, Packages: "write"},
 		"staging":    {Secrets: []string{"SHARED"}},
 		"production": {Secrets: []string{"PRODUCTION_KEY", "SHARED"}},

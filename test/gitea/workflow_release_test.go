@@ -56,7 +56,7 @@ func TestWorkflowReleases(t *testing.T) {
 		a := newServices(t, s, p, "earlier", map[string]string{
 			"dev": "{}", "staging": "{}", "production": "{promotion: {allowedSources: [staging]}, policy: {changesBy: promotion}}",
 		})
-		a.write(t, ".gitea/workflows/gitopsctr.yml", content("../../internal/scaffold/testdata/workflow-a7ca6196.yml"))
+		a.write(t, ".gitea/workflows/gitopsctr.yml", content("../../internal/scaffold/workflowfile/testdata/workflow-a7ca6196.yml"))
 		a.push(t, "main", "Adopt gitopsctr")
 		a.wantJobs(t, strings.TrimSpace(inDev+inStaging+inProduction))
 		a.wantVersions(t, "1 1", " ")
@@ -67,7 +67,7 @@ func TestWorkflowReleases(t *testing.T) {
 		a := newServices(t, s, p, "previous", map[string]string{
 			"dev": "{}", "staging": "{}", "production": "{promotion: {allowedSources: [staging]}, policy: {changesBy: promotion}}",
 		})
-		a.write(t, workflowFile, content("../../internal/scaffold/testdata/workflow-2b050b37.yml"))
+		a.write(t, workflowFile, content("../../internal/scaffold/workflowfile/testdata/workflow-2b050b37.yml"))
 		a.push(t, "main", "Adopt gitopsctr")
 		a.wantJobs(t, routed+inDev+inStaging)
 		a.dispatch(t, planned+inProduction, "promote", "production")

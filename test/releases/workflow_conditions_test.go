@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
-	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
 // threeStages runs v1 of app in dev, in two regions of staging and in prod, and v1 of web in dev. A deployment fails while $LAB has the file
@@ -84,7 +84,7 @@ func TestStageThatTwoJobsStart(t *testing.T) {
 	hosttest.Long(t)
 	hosttest.AnyBuild(t)
 	t.Parallel()
-	text, err := scaffold.Workflow{Branch: "main", Stages: [][]string{{"dev"}, {"a", "b"}, {"qa"}, {"eu", "us", "ap"}}}.YAML()
+	text, err := workflowfile.Workflow{Branch: "main", Stages: [][]string{{"dev"}, {"a", "b"}, {"qa"}, {"eu", "us", "ap"}}}.YAML()
 	check(t, err)
 	var file workflow
 	check(t, yaml.Unmarshal(text, &file))

@@ -7,13 +7,13 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
 // checkWorkflow warns about the secrets that the generated workflow cannot pass to the environments' jobs. It reports each variable once,
 // at its first use.
 func (v *validation) checkWorkflow(environments []string) {
-	workflow, found := scaffold.FindGenerated(v.tree, v.tree.Home())
+	workflow, found := workflowfile.FindGenerated(v.tree, v.tree.Home())
 	if !found {
 		return
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -79,10 +80,10 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 	}
 	w.DefaultTool = tools.Common()
 	file.Data, file.Warnings, err = w.Update(existing)
-	if errors.As(err, new(*scaffold.ToolChangeError)) {
+	if errors.As(err, new(*workflowfile.ToolChangeError)) {
 		return file, err
 	}
-	if errors.As(err, new(*scaffold.AmbiguousEditError)) || errors.As(err, new(*scaffold.NewerLayoutError)) { // a new file is no remedy
+	if errors.As(err, new(*workflowfile.AmbiguousEditError)) || errors.As(err, new(*workflowfile.NewerLayoutError)) { // a new file is no remedy
 		return file, fmt.Errorf("cannot update %s: %w", file.Path, err)
 	}
 	if err != nil {
@@ -116,12 +117,12 @@ func (op *Operation) oldJobNotes() []scaffold.Note {
 }
 
 // chooseTools chooses the tools of those Units of a workflow that name none. file is the workflow's path.
-func (op *Operation) chooseTools(w scaffold.Workflow, file string) (adopt.ToolChoice, error) {
+func (op *Operation) chooseTools(w workflowfile.Workflow, file string) (adopt.ToolChoice, error) {
 	return adopt.ChooseTools(ownership.Worktree{FS: op.Work, Dir: op.Root}, w.DefaultToolDirs(), file)
 }
 
-func parseAction(text string) (scaffold.Action, error) {
-	action, err := scaffold.ParseAction(text)
+func parseAction(text string) (workflowfile.Action, error) {
+	action, err := workflowfile.ParseAction(text)
 	if err != nil {
 		return action, &operation.UsageError{Message: "--action " + err.Error()}
 	}
@@ -130,16 +131,16 @@ func parseAction(text string) (scaffold.Action, error) {
 
 // workflowPath returns the path of the Project's workflow in a forge's workflow directory.
 func (op *Operation) workflowPath(dir string) string {
-	return scaffold.WorkflowPath(op.Work, dir, op.Work.Home())
+	return workflowfile.Path(op.Work, dir, op.Work.Home())
 }
 
 // workflowEnvironments reads the environments of the worktree.
-func (op *Operation) workflowEnvironments(ctx context.Context) (all []scaffold.WorkflowEnvironment) {
+func (op *Operation) workflowEnvironments(ctx context.Context) (all []workflowfile.Environment) {
 	for _, in := range op.Validator.Inventories(ctx) {
-		env := scaffold.WorkflowEnvironment{Name: in.Environment.Name, PlanCheck: in.Environment.Policy.PlanCheck,
-			Sources: in.Environment.AllowedSources, Units: map[string]scaffold.WorkflowUnit{}}
+		env := workflowfile.Environment{Name: in.Environment.Name, PlanCheck: in.Environment.Policy.PlanCheck,
+			Sources: in.Environment.AllowedSources, Units: map[string]workflowfile.Unit{}}
 		for name, u := range in.Units {
-			env.Units[name] = scaffold.WorkflowUnit{AuthoredUnit: u, Producers: in.Producers(name)}
+			env.Units[name] = workflowfile.Unit{AuthoredUnit: u, Producers: in.Producers(name)}
 		}
 		all = append(all, env)
 	}
@@ -147,15 +148,15 @@ func (op *Operation) workflowEnvironments(ctx context.Context) (all []scaffold.W
 }
 
 // newWorkflow returns the workflow for a forge's workflow directory. It needs the driver of each Unit, which knows the Unit's tools.
-func (op *Operation) newWorkflow(dir string, environments []scaffold.WorkflowEnvironment) (scaffold.Workflow, error) {
+func (op *Operation) newWorkflow(dir string, environments []workflowfile.Environment) (workflowfile.Workflow, error) {
 	for _, env := range environments {
 		for _, name := range slices.Sorted(maps.Keys(env.Units)) {
 			if err := op.Drivers.CheckBuiltIn(env.Units[name].Kind); err != nil {
-				return scaffold.Workflow{}, fmt.Errorf("Unit %s of %s: %w", name, env.Name, err)
+				return workflowfile.Workflow{}, fmt.Errorf("Unit %s of %s: %w", name, env.Name, err)
 			}
 		}
 	}
-	w := scaffold.NewWorkflow(ownership.Worktree{FS: op.Work, Dir: op.Root}, op.Drivers, environments)
+	w := workflowfile.New(ownership.Worktree{FS: op.Work, Dir: op.Root}, op.Drivers, environments)
 	w.Branch = op.trunk()
 	w.Gitea = path.Dir(dir) != ".github"
 	w.SelfHosted = w.Gitea || isSelfHosted(op.Store.Remote.URL())
@@ -170,7 +171,7 @@ func (op *Operation) newWorkflow(dir string, environments []scaffold.WorkflowEnv
 	if home := op.Work.Home(); home != "." {
 		w.Directory = home
 		if len(environment.NeighbourRefs(op.Work)) > 0 {
-			w.Prefix = scaffold.DirName(home) + "-"
+			w.Prefix = workflowfile.DirName(home) + "-"
 		}
 	}
 	return w, nil

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
 // Merges says what the workflow does with a merge.
@@ -22,7 +22,7 @@ type Merges struct {
 }
 
 // mergesOf describes a workflow for the existing and the proposed environments. sources has the promotion sources of the latter.
-func (op *Operation) mergesOf(ctx context.Context, w scaffold.Workflow, proposal adopt.Proposal, sources map[string][]string) *Merges {
+func (op *Operation) mergesOf(ctx context.Context, w workflowfile.Workflow, proposal adopt.Proposal, sources map[string][]string) *Merges {
 	byPromotion := map[string]bool{}
 	for name := range sources {
 		byPromotion[name] = true

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -44,7 +45,7 @@ func (op *Operation) addWorkflow(ctx context.Context, result *InitResult, r Init
 	// dependencies in the Terraform code. They lack environments that were written by hand, so use them only if there are none.
 	writtenByHand := func(name string) bool { return !slices.Contains(result.Environments, name) }
 	if !slices.ContainsFunc(slices.Concat(w.Stages...), writtenByHand) {
-		w.Stages = scaffold.Stages(proposal.Graph, w.Sources)
+		w.Stages = workflowfile.Stages(proposal.Graph, w.Sources)
 	}
 	w.Promoted = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(w.Promoted, maps.Keys(sources)))))
 	result.Merges = op.mergesOf(ctx, w.WithStagesOf(existing), proposal, sources)
@@ -62,7 +63,7 @@ func (op *Operation) addWorkflow(ctx context.Context, result *InitResult, r Init
 
 // addNewWorkflow renders a workflow and adds its file to the result. The new Units have their tool and notes already, so only the
 // existing ones choose the workflow's default tool.
-func (op *Operation) addNewWorkflow(ctx context.Context, result *InitResult, w scaffold.Workflow, file WrittenFile) error {
+func (op *Operation) addNewWorkflow(ctx context.Context, result *InitResult, w workflowfile.Workflow, file WrittenFile) error {
 	before, err := op.newWorkflow(path.Dir(file.Path), op.workflowEnvironments(ctx))
 	if err != nil {
 		return err
@@ -83,7 +84,7 @@ func (op *Operation) addNewWorkflow(ctx context.Context, result *InitResult, w s
 }
 
 // adviseUpdate says how to update an existing workflow, if the new files would change it. w is the workflow for all documents.
-func adviseUpdate(result *InitResult, w scaffold.Workflow, file string, existing []byte) {
+func adviseUpdate(result *InitResult, w workflowfile.Workflow, file string, existing []byte) {
 	updated, _, err := w.Update(existing)
 	isOutdated := err != nil || !bytes.Equal(updated, existing) // create workflow reports the error
 	advice := ""
@@ -102,7 +103,7 @@ func adviseUpdate(result *InitResult, w scaffold.Workflow, file string, existing
 }
 
 // changesAction reports whether an Action differs from that of an existing workflow, or that cannot be read.
-func changesAction(w scaffold.Workflow, action scaffold.Action, existing []byte) bool {
+func changesAction(w workflowfile.Workflow, action workflowfile.Action, existing []byte) bool {
 	without, _, _ := w.Update(existing) // fails as the second call does
 	w.Action = action
 	with, _, err := w.Update(existing)
@@ -110,19 +111,19 @@ func changesAction(w scaffold.Workflow, action scaffold.Action, existing []byte)
 }
 
 // withProposed adds the Units that Init is about to write to the existing environments. sources are those of the new ones.
-func withProposed(environments []scaffold.WorkflowEnvironment, files []WrittenFile, sources map[string][]string) []scaffold.WorkflowEnvironment {
+func withProposed(environments []workflowfile.Environment, files []WrittenFile, sources map[string][]string) []workflowfile.Environment {
 	for _, f := range files {
 		u, err := resource.DecodeAuthoredUnit(f.Path, f.Data)
 		if err != nil {
 			continue // the file is not a Unit, or it exists already and so has no Data
 		}
 		name := path.Base(path.Dir(path.Dir(f.Path))) // the path ends in ENVIRONMENT/units/FILE
-		i := slices.IndexFunc(environments, func(env scaffold.WorkflowEnvironment) bool { return env.Name == name })
+		i := slices.IndexFunc(environments, func(env workflowfile.Environment) bool { return env.Name == name })
 		if i < 0 {
 			i = len(environments)
-			environments = append(environments, scaffold.WorkflowEnvironment{Name: name, Sources: sources[name], Units: map[string]scaffold.WorkflowUnit{}})
+			environments = append(environments, workflowfile.Environment{Name: name, Sources: sources[name], Units: map[string]workflowfile.Unit{}})
 		}
-		environments[i].Units[u.Name] = scaffold.WorkflowUnit{AuthoredUnit: u, Producers: desired.ExternalProducers(u)}
+		environments[i].Units[u.Name] = workflowfile.Unit{AuthoredUnit: u, Producers: desired.ExternalProducers(u)}
 	}
 	return environments
 }
@@ -162,7 +163,7 @@ func (op *Operation) trunk() string {
 
 // WorkflowsOf returns the workflow directory of the repository's forge, or "" if the forge is unknown.
 func (op *Operation) WorkflowsOf() string {
-	for _, dir := range scaffold.ForgeDirs() {
+	for _, dir := range workflowfile.ForgeDirs() {
 		if info, err := fs.Stat(op.Work, dir); err == nil && info.IsDir() {
 			return dir + "/workflows"
 		}

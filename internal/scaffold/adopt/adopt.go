@@ -20,6 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
 // Options are the inputs of Propose besides the repository.
@@ -61,7 +62,7 @@ type Proposal struct {
 	// Stages group the environments in the order of deployment.
 	Stages [][]string
 	// Graph has the Units from which Stages follows.
-	Graph []*scaffold.UnitNode
+	Graph []*workflowfile.UnitNode
 	// Units are sorted by environment and name.
 	Units []scaffold.TerraformUnit
 	// Skipped counts the instances that get no Unit until a question is answered.
@@ -217,7 +218,7 @@ func (a *adoption) proposal() Proposal {
 	p.Notes = a.notes.Distinct()
 	p.Environments = slices.Sorted(slices.Values(append(p.Environments, empty...)))
 	p.Graph = unitGraph(filter(a.instances, func(in *instance) bool { return !in.skipped() }), empty)
-	p.Stages = scaffold.Stages(p.Graph, nil)
+	p.Stages = workflowfile.Stages(p.Graph, nil)
 	p.SharedEnvironments = a.sharedEnvironments(slices.Concat(p.Environments, a.Environments))
 	p.SecretAnswers = a.secretAnswers()
 	p.Automated = a.hadAutomation()

@@ -1,13 +1,15 @@
 package adopt
 
-import "github.com/gitopsctr/gitopsctr/internal/scaffold"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
+)
 
 // unitGraph returns the nodes that order the environments of the instances, and the empty ones.
-func unitGraph(instances []*instance, empty []string) []*scaffold.UnitNode {
-	nodes := map[*instance]*scaffold.UnitNode{}
-	var all []*scaffold.UnitNode
+func unitGraph(instances []*instance, empty []string) []*workflowfile.UnitNode {
+	nodes := map[*instance]*workflowfile.UnitNode{}
+	var all []*workflowfile.UnitNode
 	for _, in := range instances {
-		nodes[in] = &scaffold.UnitNode{Environment: in.environment}
+		nodes[in] = &workflowfile.UnitNode{Environment: in.environment}
 		all = append(all, nodes[in])
 	}
 	for _, in := range instances {
@@ -18,7 +20,7 @@ func unitGraph(instances []*instance, empty []string) []*scaffold.UnitNode {
 		}
 	}
 	for _, name := range empty {
-		all = append(all, &scaffold.UnitNode{Environment: name})
+		all = append(all, &workflowfile.UnitNode{Environment: name})
 	}
 	return all
 }

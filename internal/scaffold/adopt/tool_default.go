@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
 // Notes on existing Units that name no tool.
@@ -49,36 +50,36 @@ func ChooseTools(tree config.Tree, dirs []string, workflow string) (ToolChoice, 
 }
 
 // Common returns the tool of all modules whose tool is known, and its version if they agree on that too. Otherwise it returns the zero value.
-func (c ToolChoice) Common() scaffold.DefaultTool {
+func (c ToolChoice) Common() workflowfile.DefaultTool {
 	found := evidence{}
 	for _, in := range c.instances {
 		found.add(in.tool, in.version)
 	}
 	if tool := found.tool(); tool != "" {
-		return scaffold.DefaultTool{Name: string(tool), Version: found.version(tool)}
+		return workflowfile.DefaultTool{Name: string(tool), Version: found.version(tool)}
 	}
-	return scaffold.DefaultTool{}
+	return workflowfile.DefaultTool{}
 }
 
 // Notes compares the choice with the tools that a workflow provides, by source path. For a new workflow it also names the tools that agree.
-func (c ToolChoice) Notes(provided map[string][]scaffold.DefaultTool, isNew bool) []scaffold.Note {
+func (c ToolChoice) Notes(provided map[string][]workflowfile.DefaultTool, isNew bool) []scaffold.Note {
 	var notes scaffold.Notes
 	for _, in := range c.instances {
 		// An unknown tool is the team's own choice.
-		tools := filter(provided[in.dir], func(t scaffold.DefaultTool) bool { return t.Name != "" })
+		tools := filter(provided[in.dir], func(t workflowfile.DefaultTool) bool { return t.Name != "" })
 		for _, t := range tools {
 			switch {
 			case in.contradicts(t):
 				notes.Add(noteOtherTool, in.place(toolLabel(string(in.tool), in.version), "not "+toolLabel(t.Name, t.Version)))
-			case in.tool == "" && t == scaffold.DefaultTool{Name: string(openTofuProgram)}:
+			case in.tool == "" && t == workflowfile.DefaultTool{Name: string(openTofuProgram)}:
 				notes.Add(noteUnknownTool, in.home)
-			case t == scaffold.DefaultTool{Name: string(terraformProgram)}:
+			case t == workflowfile.DefaultTool{Name: string(terraformProgram)}:
 				notes.Add(noteLatestTerraform, in.home)
 			case isNew && t.Version != "":
 				notes.Add(noteInstalledTool, in.place(toolLabel(t.Name, t.Version)))
 			}
 		}
-		if slices.ContainsFunc(tools, func(t scaffold.DefaultTool) bool { return !in.contradicts(t) }) {
+		if slices.ContainsFunc(tools, func(t workflowfile.DefaultTool) bool { return !in.contradicts(t) }) {
 			notes.Merge(in.remarks)
 		}
 	}
@@ -86,7 +87,7 @@ func (c ToolChoice) Notes(provided map[string][]scaffold.DefaultTool, isNew bool
 }
 
 // contradicts reports whether the instance has another tool or version than a job. A range or an expression in the job may mean any version.
-func (in *instance) contradicts(t scaffold.DefaultTool) bool {
+func (in *instance) contradicts(t workflowfile.DefaultTool) bool {
 	isComparable := t.Version == "" || exactVersion.MatchString(t.Version)
 	hasOtherVersion := in.version != "" && isComparable && in.version != t.Version
 	return in.tool != "" && (string(in.tool) != t.Name || hasOtherVersion)

@@ -3,7 +3,7 @@ package adopt
 import (
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/scaffold"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
 func TestToolOfExistingUnits(t *testing.T) {
@@ -14,7 +14,7 @@ func TestToolOfExistingUnits(t *testing.T) {
 		terraformLock = `provider "registry.terraform.io/hashicorp/aws" {}`
 		tofuLock      = `provider "registry.opentofu.org/hashicorp/aws" {}`
 	)
-	type tool = scaffold.DefaultTool
+	type tool = workflowfile.DefaultTool
 	container := tool{Name: "opentofu"}
 	latest := tool{Name: "terraform"}
 	pinned := tool{Name: "terraform", Version: "1.9.0"}
