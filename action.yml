@@ -181,7 +181,8 @@ inputs:
     default: run
   max-parallel:
     description: >-
-      Maximum number of Units to run in parallel. Defaults to the number of CPUs.
+      Maximum number of Units to run in parallel. By default, the number of CPUs limits the Units that compute, and the
+      Environment's policy.maxRunning lets further Units wait beside them.
     default: ""
   max-steps:
     description: >-

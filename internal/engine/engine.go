@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"runtime"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
@@ -64,7 +63,7 @@ type Config struct {
 	Sink report.Sink
 	// Controller describes this program in Receipts.
 	Controller runner.Controller
-	// MaxParallel bounds the drivers that run at once; 0 means the number of CPUs.
+	// MaxParallel bounds the drivers that run at once. With 0, the number of CPUs and the policy decide.
 	MaxParallel int
 	// Stdin is read for the file argument "-".
 	Stdin io.Reader
@@ -148,9 +147,6 @@ type Engine struct {
 
 // Open prepares the engine: it finds the repository and opens the private object store.
 func Open(ctx context.Context, c Config) (*Engine, error) {
-	if c.MaxParallel <= 0 {
-		c.MaxParallel = runtime.NumCPU()
-	}
 	if c.Now == nil {
 		c.Now = time.Now
 	}

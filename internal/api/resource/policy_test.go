@@ -40,6 +40,9 @@ func TestInvalidPolicy(t *testing.T) {
 		"{destroy: stateful}":                  "/spec/policy/destroy",
 		"{disposable: Job}":                    "/spec/policy/disposable",
 		"{disposable: [batch/Job]}":            "a Kubernetes kind such as Job",
+		"{maxRunning: 0}":                      "/spec/policy/maxRunning",
+		"{rollout: {restarts: -1}}":            "/spec/policy/rollout/restarts",
+		"{rollout: {stableSecond: 1}}":         "stableSeconds",
 		"strict":                               "/spec/policy",
 	} {
 		_, err := DecodeEnvironment("environment.yaml",

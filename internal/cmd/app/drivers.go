@@ -26,7 +26,7 @@ func coreDrivers(s *cli.IO, settings cli.Settings, temp string, masker *driver.M
 		}
 	}
 	return []driver.Driver{terraform.New(terraform.Options{
-		Env:              withFasterGC(env, availableMemory(), settings.MaxParallel),
+		Env:              withFasterGC(env, totalMemory(), settings.MaxParallel),
 		Tool:             settings.Terraform,
 		TerraformVersion: settings.TerraformVersion,
 		TofuVersion:      settings.OpenTofuVersion,

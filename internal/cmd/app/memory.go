@@ -32,8 +32,8 @@ func withFasterGC(env []string, memory uint64, maxParallel int) []string {
 	return slices.Concat(env, []string{"GOGC=400", fmt.Sprintf("GOMEMLIMIT=%dMiB", share>>20)})
 }
 
-// availableMemory returns the size of the machine's memory or the container's limit in bytes, or 0 if it is unknown.
-func availableMemory() uint64 {
+// totalMemory returns the size of the machine's memory or the container's limit in bytes, or 0 if it is unknown.
+func totalMemory() uint64 {
 	memory, _ := memlimit.FromSystem() // 0 if it is unknown
 	limit, err := memlimit.FromCgroup()
 	if err != nil { // no container limit

@@ -47,6 +47,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	warn := func(warning *report.Explanation) { warnings = append(warnings, warning) }
 	err := w.withLimits(ctx, t, func(ctx context.Context) error {
 		return w.callDriver(ctx, t, warn, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
+			u.OnWaiting = t.waiting
 			u.Tool = func(name string) { result.Tool = name }
 			outcome, err = w.reviewed(t, call)(ctx, d, u)
 			return err

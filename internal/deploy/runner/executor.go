@@ -63,7 +63,7 @@ type Config struct {
 	ForeignEdits *unitinputs.ForeignEdits
 	// Review holds the run's review options. Each session adds the policy of its environment.
 	Review review.Policy
-	// MaxParallel limits the drivers that a Pool runs at once.
+	// MaxParallel limits the drivers that a Pool runs at once. With 0, the number of CPUs and the policy decide.
 	MaxParallel int
 	// Now is the clock.
 	Now func() time.Time

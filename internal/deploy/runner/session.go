@@ -23,6 +23,7 @@ type Session struct {
 	checkouts   *checkout.Sources
 	claims      ClaimChecker
 	policy      review.Policy
+	execution   resource.Execution
 	reviewer    *review.Reviewer
 	inventories journal.Inventories
 	// outputs holds the *stateOutputs of the producers that have been read, by deployment.
@@ -48,7 +49,8 @@ func (e *Executor) NewSession(view *environment.View, claims ClaimChecker) (*Ses
 		return nil, err
 	}
 	policy := e.Review.Under(declared)
-	w := &Session{executor: e, scope: s, claims: claims, policy: policy, reviewer: review.New(policy, s, view.Rules, e.store, e.Masker.String)}
+	w := &Session{executor: e, scope: s, claims: claims, policy: policy, execution: declared.Execution,
+		reviewer: review.New(policy, s, view.Rules, e.store, e.Masker.String)}
 	w.authoredUnits = sync.OnceValue(func() map[string]*resource.AuthoredUnit {
 		return authored.Units(cmp.Or(s.Tree, e.Environments.Work), authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
 	})

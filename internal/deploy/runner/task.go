@@ -74,6 +74,8 @@ type Task struct {
 	journal *journal.Journal
 	// ended, if set, is called after the driver has returned and before its result is published.
 	ended func()
+	// waiting, if set, is called when the driver begins to wait.
+	waiting func()
 }
 
 // A Preview describes the candidate that a plan runs against.
@@ -197,7 +199,7 @@ func (t Task) preview() Preview {
 // restores reports whether the task deploys a rollback, and nothing else.
 func (t Task) restores() bool { return t.inputs.restoring && !t.Rebuild && len(t.Replace) == 0 }
 
-// driverEnded frees the worker of the Pool, if the task runs in one.
+// driverEnded frees the task's place in the Pool, if the task runs in one.
 func (t Task) driverEnded() {
 	if t.ended != nil {
 		t.ended()

@@ -7,21 +7,29 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// progress reads the output of apply and destroy in whole lines, and reports each completed resource change to the Unit.
+// progress reads the output of apply and destroy in whole lines, and reports to the Unit when resource changes begin and end.
 type progress struct {
 	unit driver.Unit
 	// incomplete reports that the tool warned of targeting, which a wrapper or a remote workspace can add.
 	incomplete bool
 }
 
-// completedLine matches a line such as "aws_instance.web: Creation complete after 2s". The text before the colon must be a resource
-// address, so that the output of a provisioner is never recorded as a change.
-var completedLine = lazyregexp.New(
-	`^((?:[\pL\pN_.-]|\[\d+\]|\["(?:[^"\\]|\\.)*"\])+): (Creation|Modifications|Destruction) complete after `)
+// addressPrefix matches the resource address that starts a line of progress, so that the output of a provisioner is never taken for one.
+const addressPrefix = `^((?:[\pL\pN_.-]|\[\d+\]|\["(?:[^"\\]|\\.)*"\])+)`
+
+var (
+	// startedLine matches a line such as "aws_instance.web: Creating...". By then the tool has verified and loaded its providers.
+	startedLine = lazyregexp.New(addressPrefix + `(?: \(deposed object \w+\))?: (Creating|Modifying|Destroying)\.\.\.`)
+	// completedLine matches a line such as "aws_instance.web: Creation complete after 2s".
+	completedLine = lazyregexp.New(addressPrefix + `: (Creation|Modifications|Destruction) complete after `)
+)
 
 func (p *progress) Write(lines []byte) (int, error) {
 	for line := range bytes.Lines(lines) {
 		p.incomplete = p.incomplete || bytes.HasPrefix(line, []byte("Warning: Applied changes may be incomplete"))
+		if startedLine.Match(line) {
+			p.unit.Waiting()
+		}
 		if m := completedLine.FindSubmatch(line); m != nil {
 			action := map[string]string{"Creation": "create", "Modifications": "update", "Destruction": "destroy"}[string(m[2])]
 			p.unit.Changed(driver.ResourceChange{Address: string(m[1]), Action: action})

@@ -1,0 +1,26 @@
+package terraform
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+func TestAUnitWaitsOnceAResourceChanges(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]bool{
+		`aws_db_instance.main: Creating...`:                                  true,
+		`module.a["b c"].aws_instance.web[0]: Modifying... [id=i-1]`:         true,
+		`aws_instance.web: Destroying... [id=i-1]`:                           true,
+		`aws_instance.web (deposed object 1a2b3c4d): Destroying... [id=i-1]`: true,
+		`aws_instance.web: Refreshing state... [id=i-1]`:                     false,
+		`data.aws_ami.base: Reading...`:                                      false,
+		`Acquiring state lock. This may take a few moments...`:               false,
+	} {
+		got := false
+		p := &progress{unit: driver.Unit{OnWaiting: func() { got = true }}}
+		if _, err := p.Write([]byte(line + "\n")); err != nil || got != want {
+			t.Errorf("%s: want waiting %t, got %t, %v", line, want, got, err)
+		}
+	}
+}
