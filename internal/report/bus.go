@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -14,12 +15,22 @@ type Bus struct {
 
 	mu      sync.Mutex
 	sinks   []Sink
-	started map[string]time.Time // running Units
+	running map[string]*runningUnit
 }
+
+// A runningUnit has the facts for a Unit's next heartbeat.
+type runningUnit struct {
+	started  time.Time
+	lastLine string
+}
+
+// maxRepeatedLine is the length of the longest line that a heartbeat repeats. Longer ones are not cut, because the forge could no longer
+// mask a secret in them.
+const maxRepeatedLine = 500
 
 // Serial returns a Bus for the sinks.
 func Serial(sinks ...Sink) *Bus {
-	return &Bus{now: time.Now, sinks: sinks, started: map[string]time.Time{}}
+	return &Bus{now: time.Now, sinks: sinks, running: map[string]*runningUnit{}}
 }
 
 // Event forwards an event. It is safe for concurrent use.
@@ -28,9 +39,15 @@ func (b *Bus) Event(e Event) {
 	defer b.mu.Unlock()
 	switch e := e.(type) {
 	case UnitStarted:
-		b.started[e.Unit] = b.now()
+		b.running[e.Unit] = &runningUnit{started: b.now()}
+	case UnitOutput:
+		line := strings.TrimSpace(e.Line)
+		repeatable := line != "" && len(line) <= maxRepeatedLine
+		if u := b.running[e.Unit]; u != nil && repeatable {
+			u.lastLine = line
+		}
 	case UnitFinished:
-		delete(b.started, e.Result.Unit)
+		delete(b.running, e.Result.Unit)
 	}
 	b.send(e)
 }
@@ -40,8 +57,9 @@ func (b *Bus) Beat() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := b.now()
-	for _, unit := range slices.Sorted(maps.Keys(b.started)) {
-		b.send(UnitRunning{Unit: unit, Elapsed: now.Sub(b.started[unit])})
+	for _, unit := range slices.Sorted(maps.Keys(b.running)) {
+		u := b.running[unit]
+		b.send(UnitRunning{Unit: unit, Elapsed: now.Sub(u.started), LastLine: u.lastLine})
 	}
 }
 

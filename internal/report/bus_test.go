@@ -46,16 +46,18 @@ func TestHeartbeat(t *testing.T) {
 		stop := bus.Heartbeat(context.Background(), 30*time.Second)
 		bus.Event(UnitStarted{Unit: "b"})
 		bus.Event(UnitStarted{Unit: "a"})
+		bus.Event(UnitOutput{"a", "db: Creating..."})
+		bus.Event(UnitOutput{"a", " "})
 		time.Sleep(45 * time.Second)
 		bus.Event(UnitFinished{Result: UnitResult{Unit: "b"}})
 		time.Sleep(30 * time.Second)
 		stop()
 		time.Sleep(time.Hour)
 		want := []Event{
-			UnitStarted{Unit: "b"}, UnitStarted{Unit: "a"},
-			UnitRunning{"a", 30 * time.Second}, UnitRunning{"b", 30 * time.Second},
+			UnitStarted{Unit: "b"}, UnitStarted{Unit: "a"}, UnitOutput{"a", "db: Creating..."}, UnitOutput{"a", " "},
+			UnitRunning{"a", 30 * time.Second, "db: Creating..."}, UnitRunning{"b", 30 * time.Second, ""},
 			UnitFinished{Result: UnitResult{Unit: "b"}},
-			UnitRunning{"a", 60 * time.Second},
+			UnitRunning{"a", 60 * time.Second, "db: Creating..."},
 		}
 		if diff := cmp.Diff(want, sink.events); diff != "" {
 			t.Errorf("events (-want +got):\n%s", diff)

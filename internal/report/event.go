@@ -101,6 +101,8 @@ type UnitOutput struct{ Unit, Line string }
 type UnitRunning struct {
 	Unit    string
 	Elapsed time.Duration
+	// LastLine is the latest output of the driver, which often says what it waits for. It is untrusted, and may be "".
+	LastLine string
 }
 
 // UnitFinished reports the result of a driver run.

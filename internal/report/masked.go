@@ -38,6 +38,9 @@ func Masked(e Event, hide func(string) string) Event {
 	case UnitOutput:
 		e.Line = hide(e.Line)
 		return e
+	case UnitRunning:
+		e.LastLine = hide(e.LastLine)
+		return e
 	case UnitFinished:
 		e.Result = MaskedResult(e.Result, hide)
 		return e

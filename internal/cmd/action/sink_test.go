@@ -39,7 +39,7 @@ func TestSinkOneAfterTheOther(t *testing.T) {
 		report.UnitState{Unit: "app", State: report.Wait, Reason: reason.Parse("receipt does not exist: net")},
 		started("net"),
 		report.UnitOutput{Unit: "net", Line: "Creating..."},
-		report.UnitRunning{Unit: "net", Elapsed: 30 * time.Second},
+		report.UnitRunning{Unit: "net", Elapsed: 30 * time.Second, LastLine: "vpc: Creating..."},
 		applied("net"),
 		report.RefUpdated{Plane: "observed", Ref: "o", New: "abc", Message: "Observe net"},
 		report.UnitFinished{Result: report.UnitResult{Unit: "app", Outcome: report.Waiting, Reason: reason.Parse("r")}},
@@ -52,7 +52,7 @@ func TestSinkOneAfterTheOther(t *testing.T) {
     ACTION   APPLY Terraform
 ::stop-commands::token-1
     | Creating...
-    RUN      net: still running after 30s
+    RUN      net: still running after 30s | vpc: Creating...
 ::token-1::
 ::endgroup::
     APPLY    SUCCEEDED: net (1 to create, 1s)
@@ -148,7 +148,7 @@ func TestSinkExecutesNoForeignCommand(t *testing.T) {
 			report.UnitStarted{Unit: evil, Kind: evil},
 			report.UnitOutput{Unit: "a", Line: evil},
 			report.UnitOutput{Unit: evil, Line: evil},
-			report.UnitRunning{Unit: evil},
+			report.UnitRunning{Unit: evil, LastLine: evil},
 			report.UnitFinished{Result: report.UnitResult{Unit: evil, Outcome: report.Failed, Err: evil, Reason: reason.Parse(evil)}},
 			report.UnitFinished{Result: report.UnitResult{Unit: "a", Outcome: report.Outcome(evil), Reason: reason.Parse(evil)}},
 			report.RefUpdated{Ref: evil, Old: evil, New: evil, Message: evil},

@@ -89,7 +89,7 @@ func (t *Terminal) briefEvent(event report.Event) {
 		t.output(e)
 	case report.UnitRunning:
 		if t.live == nil {
-			t.sayOf(e.Unit, "NOTE", "still running after "+report.Duration(e.Elapsed))
+			t.sayOf(e.Unit, "NOTE", stillRunning(e))
 		}
 	case report.UnitFinished:
 		if e.Previewed {

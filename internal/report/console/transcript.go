@@ -92,7 +92,7 @@ func (t *Transcript) Lines(e report.Event) []Line {
 	case report.UnitStarted:
 		return t.unitStarted(e)
 	case report.UnitRunning:
-		return []Line{{Word: "RUN", spans: []span{{entity, e.Unit}, {text, ": still running after " + report.Duration(e.Elapsed)}}}}
+		return []Line{{Word: "RUN", spans: unitAnd(e.Unit, stillRunning(e))}}
 	case report.UnitFinished:
 		return []Line{unitFinished(e.Result, e.Result.Reason.String())}
 	case report.Problem:
@@ -106,6 +106,15 @@ func (t *Transcript) Lines(e report.Event) []Line {
 		return t.runFinished(e.Run)
 	}
 	return nil
+}
+
+// stillRunning returns the text of a heartbeat.
+func stillRunning(e report.UnitRunning) string {
+	elapsed := "still running after " + report.Duration(e.Elapsed)
+	if e.LastLine == "" {
+		return elapsed
+	}
+	return elapsed + " | " + e.LastLine
 }
 
 // noteText returns the text of a note, after the name of its Unit.
