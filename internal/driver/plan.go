@@ -75,6 +75,23 @@ func (c Changes) ChangesResources() bool {
 	return c.Any()
 }
 
+// WithoutRegenerated returns a copy of the changes that neither lists nor counts the removals of regenerated objects.
+func (c Changes) WithoutRegenerated() Changes {
+	all := c.Resources
+	c.Resources = nil
+	for _, r := range all {
+		switch {
+		case r.Regenerated && r.Action == "destroy":
+			c.Destroy--
+		case r.Regenerated && r.Action == "forget":
+			c.Forget--
+		default:
+			c.Resources = append(c.Resources, r)
+		}
+	}
+	return c
+}
+
 // String returns the counts as "1 to create, 2 to update, 1 to replace, 3 to destroy, 1 to forget", zero counts left out, or "no changes".
 func (c Changes) String() string { return c.counts(func(v verb) string { return "to " + v.present }) }
 
@@ -115,6 +132,8 @@ type ResourceChange struct {
 	// Contents and HoldsData are those of the changeset.Resource of a loss. They are set only if the plan was reviewed or recorded.
 	Contents  []string `json:"contents,omitempty"`
 	HoldsData bool     `json:"holdsData,omitempty"`
+	// Regenerated is set for a removed object that the same plan creates again with another hash suffix. Pages do not warn of it.
+	Regenerated bool `json:"regenerated,omitempty"`
 }
 
 // DataMark follows the address of a loss that holds data, in every list of losses.

@@ -19,6 +19,8 @@ type object struct {
 	hook string
 	// unknown lists the JSON Pointers of the fields whose values are known only at the apply.
 	unknown []string
+	// later is the same object in the rendering that has shown those fields to differ, or nil.
+	later *object
 	// sensitive lists the JSON Pointers of the fields that depend on secret values.
 	sensitive []string
 }

@@ -84,6 +84,7 @@ func TestPlanHidesWhatDependsOnASecret(t *testing.T) {
 		"a name":                 {configMap("'a-{{ .Values.password | trunc 1 }}'", "visible"), "canary", []string{"name: a-c", "x: visible"}},
 		"the data of a Secret":   {manifestOf("Secret", "name: a", "stringData: {x: '{{ .Values.password }}'}"), "canary", []string{"!canary", "!Y2FuYXJ5", "x: '***'"}},
 		"a copy of a Secret":     {manifestOf("Secret", "name: a", "stringData: {x: canary-in-the-chart}") + configMap("a", "canary-in-the-chart"), "other", []string{"!canary"}},
+		"a partly unknown file":  {manifestOf("ConfigMap", "name: a", `data: {x: "{{ now }}\n{{ upper .Values.password }}"}`), "canary", []string{"!CANARY", "x: (known"}},
 		"a checksum":             {annotated("ConfigMap", "a", "checksum/config: abcdef"), "canary", []string{"!abcdef"}},
 		"a keyword":              {`{{ if eq .Values.password "production" }}` + "\n" + public + "{{ end }}", "production", []string{"x: visible", "!" + hidden}},
 		"an object that it adds": {`{{ if hasPrefix "can" .Values.password }}` + "\n" + configMap("a", "{{ .Values.password | upper }}") + "{{ end }}", "canary", []string{"!CANARY", hidden, "name: a"}},

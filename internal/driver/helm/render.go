@@ -85,7 +85,7 @@ func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values
 	if err != nil {
 		return nil, &driver.Error{Op: "render the chart", Detail: redactDiffering(redactDiffering(err.Error(), variedErr), lookedUpErr), Err: err}
 	}
-	result.compare(later, func(obj *object, pointers []string) { obj.unknown = pointers })
+	result.compare(later, (*object).setUnknown)
 	if len(v.secret) > 0 {
 		rd.markSensitive(result, varied)
 	}
@@ -106,8 +106,15 @@ func (rd *renderer) renderLater(ctx context.Context, s step, c *loadedChart, v v
 	return later
 }
 
-// addSensitive marks fields as depending on secrets. The name is exempt, because it identifies the object.
-func (obj *object) addSensitive(pointers []string) {
+// setUnknown marks the fields that differ in a later rendering as unknown.
+func (obj *object) setUnknown(later *object) {
+	obj.unknown = diff.Differing(obj.Body(), later.Body())
+	obj.later = later
+}
+
+// addSensitive marks the fields that differ in a rendering with other secrets. The name is exempt, because it identifies the object.
+func (obj *object) addSensitive(varied *object) {
+	pointers := diff.Differing(obj.Body(), varied.Body())
 	obj.sensitive = append(obj.sensitive, slices.DeleteFunc(pointers, func(pointer string) bool { return pointer == "/metadata/name" })...)
 }
 
@@ -129,22 +136,22 @@ func (rd *renderer) markSensitive(r, varied *rendering) {
 	}
 }
 
-// compare calls mark with each object and the JSON Pointers of its fields that differ in another rendering. It returns the objects
+// compare calls mark with each object that differs in another rendering, and with its counterpart there. It returns the objects
 // that the other rendering lacks. If other is nil, it returns all objects.
-func (r *rendering) compare(other *rendering, mark func(*object, []string)) (absent []*object) {
+func (r *rendering) compare(other *rendering, mark func(obj, other *object)) (absent []*object) {
 	other = cmp.Or(other, &rendering{})
 	absent = compareObjects(r.objects, other.objects, mark)
 	return append(absent, compareObjects(r.hooks, other.hooks, mark)...)
 }
 
 // compareObjects does the work of compare for one list.
-func compareObjects(ours, theirs []object, mark func(*object, []string)) (absent []*object) {
+func compareObjects(ours, theirs []object, mark func(obj, other *object)) (absent []*object) {
 	for i, other := range counterparts(ours, theirs) {
 		switch {
 		case other == nil:
 			absent = append(absent, &ours[i])
 		case ours[i].Content != other.Content: // the parser returns the same pointer for the same text
-			mark(&ours[i], diff.Differing(ours[i].Body(), other.Body()))
+			mark(&ours[i], other)
 		}
 	}
 	return absent

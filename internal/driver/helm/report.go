@@ -20,7 +20,7 @@ func (in *intent) changes(s *liveRelease, r *redactor) (changes []diff.Change) {
 	secrets := r.replacer()
 	for _, e := range in.effects {
 		if change := e.conceal(e.markUnknown(e.Change), secrets); change.Action != diff.None {
-			changes = append(changes, e.showAgainstStoredHook(change, secrets))
+			changes = append(changes, e.showAgainstStoredHook(e.showKnownText(change, secrets), secrets))
 		}
 	}
 	return changes
@@ -38,8 +38,18 @@ func (e *effect) showAgainstStoredHook(change diff.Change, secrets *strings.Repl
 	if shown.Action == diff.None {
 		note = "unchanged"
 	}
-	change.Shown = &shown
+	change.Shown = new(both.showKnownText(shown, secrets))
 	change.Notes = append(slices.Clone(change.Notes), note)
+	return change
+}
+
+// showKnownText makes a plan print the known parts of the multi-line texts that markUnknown has replaced.
+func (e *effect) showKnownText(change diff.Change, secrets *strings.Replacer) diff.Change {
+	if e.next == nil || e.next.later == nil {
+		return change
+	}
+	renderings := e.conceal(diff.Change{ID: change.ID, Before: e.next.Body(), After: e.next.later.Body()}, secrets)
+	change.ShowCommonText(renderings.Before, renderings.After)
 	return change
 }
 

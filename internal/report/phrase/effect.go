@@ -157,6 +157,7 @@ func (s Style) taskLosses(u report.UnitResult, addresses int) string {
 	if IsDeployed(u) {
 		changes = " changed"
 	}
+	u.Changes = u.Changes.WithoutRegenerated()
 	named := lostResources(u.Changes, addresses)
 	for _, a := range lossActions(named) {
 		lost := slices.DeleteFunc(slices.Clone(named), func(r driver.ResourceChange) bool { return r.Action != a.name })

@@ -201,7 +201,7 @@ func accomplished(run report.Run) (c clauses) {
 	}
 	var lost report.Losses
 	for _, u := range grouping.In(run.Units, Applied) {
-		lost.Destroy += u.Changes.Destroy
+		lost.Destroy += u.Changes.WithoutRegenerated().Destroy
 		lost.Replace += u.Changes.Replace
 	}
 	c.count(lost.Destroy, "resource was destroyed", "resources were destroyed")
@@ -322,6 +322,10 @@ func plannedWork(units []report.UnitResult) (c clauses) {
 
 // plannedLosses counts the Units that a plan deletes, and the resources that the other Units lose.
 func plannedLosses(units []report.UnitResult) (c clauses) {
+	units = slices.Clone(units)
+	for i, u := range units {
+		units[i].Changes = u.Changes.WithoutRegenerated()
+	}
 	n := report.CountPlan(report.Run{Units: units})
 	c.count(Grouping{Subject: Plan}.census(units)[Deleted], "Unit is deleted", "Units are deleted")
 	c.count(n.Certain.Destroy, "resource is destroyed", "resources are destroyed")

@@ -126,6 +126,23 @@ func TestLosses(t *testing.T) {
 	}
 }
 
+func TestRegeneratedObjectIsNoLoss(t *testing.T) {
+	t.Parallel()
+	settings := driver.ResourceChange{Address: "settings", Action: "destroy", Regenerated: true}
+	u := planned(driver.Changes{Create: 1, Destroy: 1, Resources: []driver.ResourceChange{settings}}, report.Exact)
+	if IsDestructive(u) || isRisky([]report.UnitResult{u}) {
+		t.Error("want no caution")
+	}
+	if want, got := "destroy 1 resource, create 1 resource", Will(u); got != want {
+		t.Errorf("want %q, got %q", want, got)
+	}
+	u.Changes.Destroy++
+	u.Changes.Resources = append(u.Changes.Resources, driver.ResourceChange{Address: "disk", Action: "destroy"})
+	if want, got := "a destroys disk.", Plain().Losses(u, 5); got != want {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
 func TestBecause(t *testing.T) {
 	t.Parallel()
 	rejected := report.UnitResult{Outcome: report.Blocked, Err: "blocked by plan-check: exit status 1:\n1 failure", CheckOutput: "public bucket\n\n1 failure\n"}

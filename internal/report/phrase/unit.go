@@ -16,11 +16,13 @@ func IsScript(u report.UnitResult) bool {
 // HidesEffects reports whether the Unit runs a script that has no plan.
 func HidesEffects(u report.UnitResult) bool { return u.Changes.Unplanned != "" }
 
-// IsDestructive reports whether the Unit is deleted, or a resource of it is destroyed, replaced or forgotten.
+// IsDestructive reports whether the Unit is deleted, or a resource of it is destroyed, replaced or forgotten. A regenerated object
+// does not count.
 func IsDestructive(u report.UnitResult) bool {
 	if earlier, found := u.EarlierApply(); found && IsDestructive(earlier) {
 		return true
 	}
+	u.Changes = u.Changes.WithoutRegenerated()
 	return u.Losses()+u.Changes.Forget > 0 || u.Teardown() || u.WasDeleted()
 }
 

@@ -54,6 +54,8 @@ type Change struct {
 	unknown []string
 	// heldData is set if Before held data until Hide replaced some of its fields, which may be those that show it.
 	heldData bool
+	// regenerated is driver.ResourceChange.Regenerated.
+	regenerated bool
 }
 
 // Between returns the change from one state of an object to another. before is nil for a new object.

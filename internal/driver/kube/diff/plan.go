@@ -1,13 +1,9 @@
 package diff
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"strings"
-
-	"github.com/rogpeppe/go-internal/diff"
-	"sigs.k8s.io/yaml"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
@@ -15,7 +11,7 @@ import (
 // Plan returns the counts and the printed diffs of changes.
 func Plan(changes []Change) driver.Plan {
 	var text strings.Builder
-	for _, c := range changes {
+	for _, c := range pairGenerated(changes) {
 		if c.Action != None {
 			text.WriteString(c.text())
 		}
@@ -25,6 +21,7 @@ func Plan(changes []Change) driver.Plan {
 
 // Count summarizes changes, listing the destructive ones first.
 func Count(changes []Change) driver.Changes {
+	changes = pairGenerated(changes)
 	var n driver.Changes
 	counters := map[Action]*int{
 		Create: &n.Create, Update: &n.Update, Replace: &n.Replace, Destroy: &n.Destroy, Forget: &n.Forget, Move: &n.Move, Import: &n.Import,
@@ -42,7 +39,7 @@ func Count(changes []Change) driver.Changes {
 
 // Resource returns the change in the form that all drivers share.
 func (c Change) Resource() driver.ResourceChange {
-	return driver.ResourceChange{Address: c.String(), Action: string(c.Action)}
+	return driver.ResourceChange{Address: c.String(), Action: string(c.Action), Regenerated: c.regenerated}
 }
 
 // text returns a title line and a unified diff of the object's YAML. Secret values are hidden, and long CRD schemas summarized.
@@ -57,7 +54,7 @@ func (c Change) text() string {
 	for _, address := range c.Contents {
 		title += "\n#   with " + address
 	}
-	shown := cmp.Or(c.Shown, &c)
+	shown := c.shown()
 	before, after := authored(shown.Before), authored(shown.After)
 	if strings.EqualFold(c.Kind, "Secret") {
 		hideValues(before, after)
@@ -70,25 +67,12 @@ func (c Change) text() string {
 	return title + "\n" + text
 }
 
-// unified returns the hunks of a diff of two objects as YAML.
-func unified(before, after map[string]any) string {
-	const headerLines = 3
-	lines := strings.SplitAfterN(string(diff.Diff("before", encode(before), "after", encode(after))), "\n", headerLines+1)
-	if len(lines) <= headerLines {
-		return ""
+// shown returns the change whose states a plan prints.
+func (c Change) shown() Change {
+	if c.Shown == nil {
+		return c
 	}
-	return lines[headerLines]
-}
-
-func encode(object map[string]any) []byte {
-	if object == nil {
-		return nil
-	}
-	text, err := yaml.Marshal(object)
-	if err != nil {
-		return []byte(err.Error() + "\n")
-	}
-	return text
+	return c.Shown.shown()
 }
 
 // hideValues replaces the values of a Secret, so that one can still see which of them differ.

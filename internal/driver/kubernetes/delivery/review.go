@@ -3,6 +3,8 @@ package delivery
 import (
 	"context"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
@@ -49,11 +51,17 @@ func (d *Delivery) markUnknown(set *changeSet) {
 			changes = append(changes, &hooks[i].Change)
 		}
 	}
-	diff.MarkUnknown(changes, d.placeholders())
-	if d.found.adopts {
-		for _, c := range changes {
+	var rendered []*unstructured.Unstructured
+	for _, c := range changes {
+		rendered = append(rendered, c.After)
+	}
+	placeholders := d.placeholders()
+	diff.MarkUnknown(changes, placeholders)
+	for i, c := range changes {
+		if d.found.adopts {
 			c.MarkImageChecksums()
 		}
+		c.ShowAroundPlaceholders(rendered[i], placeholders)
 	}
 }
 
