@@ -43,7 +43,7 @@ var layers = []string{
 	"inspect",
 	"notify",
 	"engine",
-	"cmd/params", "cmd/cli", "cmd/action", "cmd/app",
+	"cmd/params", "cmd/cli", "cmd/workflow", "cmd/action", "cmd/app",
 	"main",
 }
 
@@ -57,6 +57,7 @@ var forbidden = []struct {
 	{"state/observed", "driver", "what is observed is a document; take an interface"},
 	{"state/desired", "driver", "the desired state takes what it needs of drivers as an interface"},
 	{"cmd/action", "cmd/cli", "the two entry points do not know each other"},
+	{"cmd/workflow", "cmd/cli", "the jobs belong to the Action"},
 }
 
 // onlyFor names the layers or packages that alone may import a package of ours or of others, and what is below it.

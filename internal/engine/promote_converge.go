@@ -110,9 +110,8 @@ func (e *Engine) promoteReviewed(ctx context.Context, r promote.Request, shown *
 		return published, err
 	}
 	e.runner.Review.Files = r.Reviewed // the drivers may do only what that plan shows
-	d := published.Deployment
-	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true, Mandate: d.Mandate,
-		Shown: shown, Promoted: d.Promoted})
+	published.Deployment.Shown = shown
+	return e.deploy(ctx, published)
 }
 
 // RollbackAndConverge publishes a rollback and deploys it, after one question for both. It applies no documents, which would undo it.
@@ -122,20 +121,18 @@ func (e *Engine) RollbackAndConverge(ctx context.Context, r rollback.Request) (o
 	if err != nil || published.Deployment == nil {
 		return published, err
 	}
-	d := published.Deployment
-	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true, Mandate: d.Mandate,
-		Restored: d.Restored, Confirmed: d.Confirmed, Shown: d.Shown})
+	return e.deploy(ctx, published)
 }
 
 // deploy runs the converge that follows a promotion or rollback, and adds the publication and its problems to the outcome.
 // It deploys nothing if the change was only proposed in a pull request.
-func (e *Engine) deploy(ctx context.Context, published operation.Outcome, r converge.Request) (operation.Outcome, error) {
+func (e *Engine) deploy(ctx context.Context, published operation.Outcome) (operation.Outcome, error) {
+	r := converge.Request{ApplyRequest: published.Deployment.Request, WithoutDependencies: true, FollowsPublication: true}.Deploying(published, nil)
 	if published.Publication.CandidateRef != "" {
 		e.emit(report.Notef("NOTE", "nothing is deployed before the merge; then run %s",
 			remedy.Remedy{Operation: remedy.Converge, Environment: r.Environment, Resumes: true}.Short()))
 		return published, nil
 	}
-	r.FollowsPublication = true
 	outcome, err := e.Converge(ctx, r)
 	outcome.Publication = published.Publication
 	outcome.Promotion = published.Promotion

@@ -71,10 +71,15 @@ func (r Run) Get(f Field) string {
 }
 
 // Words returns the values in a field that takes a list. Commas and spaces separate them.
-func (r Run) Words(f Field) []string { return strings.Fields(strings.ReplaceAll(r.Get(f), ",", " ")) }
+func (r Run) Words(f Field) []string { return words(r.Get(f)) }
 
 // Service returns the value of the field that selects services, under either of its names.
 func (r Run) Service() string { return cmp.Or(r.Get(EarlierService), r.Get(Service)) }
+
+// Services returns the names in that field.
+func (r Run) Services() []string { return words(r.Service()) }
+
+func words(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
 
 // With returns the run with another value of a field. An empty value removes the entry.
 func (r Run) With(f Field, value string) Run {

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/workflow"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -92,7 +93,7 @@ func TestWrittenOutputsAreDeclared(t *testing.T) {
 	}
 	delete(declared, "next") // these three are written apart from the results
 	delete(declared, "next-environments")
-	delete(declared, previewedEffects)
+	delete(declared, workflow.PreviewedEffects)
 	var sum tally
 	sum.add(everything.Run)
 	for _, o := range outputsOf(everything, sum) {

@@ -156,7 +156,7 @@ func TestArgvVectors(t *testing.T) {
 			}
 			if job, err := Parse(get, event, "$REPO"); v.code != "2" && slices.ContainsFunc(params.Inputs, refused) {
 				// The Python implementation ignores unused selecting inputs; we refuse them (docs/reference/compatibility.md).
-				if usage := (*InputError)(nil); !errors.As(err, &usage) {
+				if usage := (*params.InputError)(nil); !errors.As(err, &usage) {
 					t.Fatalf("Parse = %v, %v, want an InputError", job, err)
 				}
 				for name := range v.inputs {
@@ -167,7 +167,7 @@ func TestArgvVectors(t *testing.T) {
 			}
 			job, err := Parse(get, event, "$REPO")
 			if v.code == "2" {
-				if usage := (*InputError)(nil); !errors.As(err, &usage) {
+				if usage := (*params.InputError)(nil); !errors.As(err, &usage) {
 					t.Errorf("Parse = %v, want an InputError", err)
 				}
 				return

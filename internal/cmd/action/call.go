@@ -12,7 +12,7 @@ import (
 type Call interface {
 	run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error)
 	// makeDry turns the call into the dry run that its approver sees, and that its job repeats. It returns false, and changes nothing, if
-	// the preview is made otherwise: by the input dry, by a predicted converge or by the plan of a promotion.
+	// the preview is made otherwise: by a predicted converge or by the plan of a promotion.
 	makeDry() bool
 	// selection returns the Units and Stacks that a change names, or nil. A page without Units is about these.
 	selection() []string

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
@@ -65,7 +66,7 @@ func (c *rollbackCall) run(ctx context.Context, e *engine.Engine, _ report.Sink)
 	return resultOf(e.Rollback(ctx, *c.Request))
 }
 
-func (c *rollbackCall) makeDry() bool { return false }
+func (c *rollbackCall) makeDry() bool { return c.Request.Dry } // the input dry also predicts the converge that follows
 
 func (c *rollbackCall) selection() []string { return slices.Concat(c.Request.Units, c.Request.Stacks) }
 
@@ -79,7 +80,7 @@ func (c *deleteCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (
 	return resultOf(e.Delete(ctx, *c.Request))
 }
 
-func (c *deleteCall) makeDry() bool { return false }
+func (c *deleteCall) makeDry() bool { return c.Request.Dry } // the input dry also predicts the converge that follows
 
 func (c *deleteCall) selection() []string {
 	if c.Request.Removed {
@@ -197,8 +198,8 @@ func (c *reconcileCall) expandServices(ctx context.Context, e *engine.Engine) er
 		return err
 	}
 	if len(units) != 1 {
-		return &InputError{"services", "selects " + wording.Count(len(units), "Unit") + ", and this operation runs one",
-			"leave it empty, and set unit to " + wording.Either(units)}
+		return &params.InputError{Input: "services", Problem: "selects " + wording.Count(len(units), "Unit") + ", and this operation runs one",
+			Fix: "leave it empty, and set unit to " + wording.Either(units)}
 	}
 	c.Request.Unit = units[0]
 	return nil

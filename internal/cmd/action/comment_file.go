@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 )
@@ -15,7 +16,7 @@ import (
 func (s *step) commentFromFile(ctx context.Context, req Request) (url string, err error) {
 	planned := s.event.Run
 	if planned.ID == 0 {
-		return "", &InputError{"operation", "is comment, which is for the event workflow_run only", "start it as docs/guides/pull-requests.md shows"}
+		return "", &params.InputError{Input: "operation", Problem: "is comment, which is for the event workflow_run only", Fix: "start it as docs/guides/pull-requests.md shows"}
 	}
 	run, err := readPlanFile(req)
 	if err != nil {
@@ -32,8 +33,8 @@ func readPlanFile(req Request) (report.Run, error) {
 	name := platform.Absolute(req.Directory, req.PlanJSON)
 	info, err := os.Lstat(name)
 	if err != nil || !info.Mode().IsRegular() {
-		return report.Run{}, &InputError{"plan-json", fmt.Sprintf("is %q, which is not a regular file", req.PlanJSON),
-			"download the artifact of the plan first"}
+		return report.Run{}, &params.InputError{Input: "plan-json", Problem: fmt.Sprintf("is %q, which is not a regular file", req.PlanJSON),
+			Fix: "download the artifact of the plan first"}
 	}
 	file, err := os.Open(name)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
@@ -25,10 +26,10 @@ func TestCommentFromAFile(t *testing.T) {
 		code int
 		post bool
 	}{
-		"a plan":                  {planOf("dev", "@everyone"), "c0ffee", "| `@everyone` | create 1 resource |", exitOK, true},
-		"another environment":     {planOf("prod", "a"), "c0ffee", "is not for the environment dev", exitFailed, false},
-		"not a plan":              {report.Run{Operation: "converge", Environment: "dev"}, "c0ffee", "the file is not a plan", exitFailed, false},
-		"a pull request moved on": {planOf("dev", "a"), "gone", "a newer run will report", exitOK, false},
+		"a plan":                  {planOf("dev", "@everyone"), "c0ffee", "| `@everyone` | create 1 resource |", params.ExitOK, true},
+		"another environment":     {planOf("prod", "a"), "c0ffee", "is not for the environment dev", params.ExitFailed, false},
+		"not a plan":              {report.Run{Operation: "converge", Environment: "dev"}, "c0ffee", "the file is not a plan", params.ExitFailed, false},
+		"a pull request moved on": {planOf("dev", "a"), "gone", "a newer run will report", params.ExitOK, false},
 	} {
 		t.Run(name, func(t *testing.T) { //nolint:paralleltest // they share the server
 			dir := t.TempDir()
@@ -79,7 +80,7 @@ func lastID(server *forgetest.Server) int64 {
 func TestCommentNeedsItsEvent(t *testing.T) {
 	t.Parallel()
 	j := newPullRequestJob(t, forgetest.New(t), "dev", 99, map[string]string{"GITHUB_EVENT_NAME": "push", "INPUT_OPERATION": "comment", "INPUT_PLAN-JSON": "x"})
-	if code := j.run(report.Run{}, nil); code != exitUsage || !strings.Contains(j.log.String(), "which is for the event workflow_run only") {
+	if code := j.run(report.Run{}, nil); code != params.ExitUsage || !strings.Contains(j.log.String(), "which is for the event workflow_run only") {
 		t.Errorf("want 2 and the reason, got %d:\n%s", code, &j.log)
 	}
 }

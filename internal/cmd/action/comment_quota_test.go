@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -37,7 +38,7 @@ func TestRequestsOfAFurtherPush(t *testing.T) {
 				if i == 0 {
 					run, j.events = planOf(environment, fmt.Sprint("push", push)), driverStarts
 				}
-				if code := j.run(run, nil); code != exitOK {
+				if code := j.run(run, nil); code != params.ExitOK {
 					t.Fatalf("%s: exit code %d:\n%s", mode, code, &j.log)
 				}
 			}

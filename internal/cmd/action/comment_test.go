@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
@@ -96,7 +97,7 @@ func TestCommentIsCreatedThenUpdated(t *testing.T) {
 		server.AddComment(forgetest.Comment{Number: 7, Body: fmt.Sprint("talk ", i), Author: "someone"})
 	}
 	first := newPullRequestJob(t, server, "dev", 10, nil)
-	if code := first.run(planOf("dev", "network"), nil); code != exitOK {
+	if code := first.run(planOf("dev", "network"), nil); code != params.ExitOK {
 		t.Fatalf("exit code %d:\n%s", code, &first.log)
 	}
 	second := newPullRequestJob(t, server, "dev", 11, nil)
@@ -122,7 +123,7 @@ func TestOlderRunYields(t *testing.T) {
 	server := forgetest.New(t)
 	newPullRequestJob(t, server, "dev", 11, nil).run(planOf("dev", "new"), nil)
 	late := newPullRequestJob(t, server, "dev", 10, nil)
-	if code := late.run(planOf("dev", "old"), nil); code != exitOK {
+	if code := late.run(planOf("dev", "old"), nil); code != params.ExitOK {
 		t.Errorf("exit code %d, want 0", code)
 	}
 	if body := strings.Join(late.bodies(), ""); !strings.Contains(body, "`new`") || strings.Contains(body, "`old`") {
@@ -256,7 +257,7 @@ func TestTokenThatMayNotComment(t *testing.T) {
 			server.AddIssue(forgetest.Issue{Number: 6, State: "closed", Head: "topic", Base: "main", Merged: reporttest.RevA})
 			server.Fail(forgetest.Failure{Method: http.MethodPost, Path: "/comments", Status: 403, Message: "Resource not accessible by integration"})
 			j := newPullRequestJob(t, server, "dev", 10, c.env)
-			if code := j.run(planOf("dev", "a"), nil); code != exitOK {
+			if code := j.run(planOf("dev", "a"), nil); code != params.ExitOK {
 				t.Errorf("exit code %d, want 0", code)
 			}
 			said := regexp.MustCompile(`.*may not comment.*pull-requests: write`).FindAllString(j.log.String(), -1)
@@ -368,7 +369,7 @@ func TestFailedPlanIsCommentedOn(t *testing.T) {
 	t.Parallel()
 	server := forgetest.New(t)
 	j := newPullRequestJob(t, server, "dev", 10, nil)
-	if code := j.run(report.Run{}, fmt.Errorf("the Project has no name")); code != exitFailed {
+	if code := j.run(report.Run{}, fmt.Errorf("the Project has no name")); code != params.ExitFailed {
 		t.Errorf("exit code %d, want 1", code)
 	}
 	if bodies := j.bodies(); len(bodies) != 1 || !strings.Contains(bodies[0], "the Project has no name") || !strings.Contains(bodies[0], "Plan for `dev` failed") {
@@ -381,11 +382,11 @@ func TestPlanFailsOnDestroy(t *testing.T) {
 	run := planOf("dev", "a")
 	run.Units[0].Changes = driver.Changes{Destroy: 1}
 	j := newPullRequestJob(t, forgetest.New(t), "dev", 10, map[string]string{"INPUT_FAIL-ON": "destroy"})
-	if code := j.run(run, nil); code != exitFailed || !strings.Contains(j.log.String(), "fail-on forbids this plan: the plan destroys or replaces resources of a") {
+	if code := j.run(run, nil); code != params.ExitFailed || !strings.Contains(j.log.String(), "fail-on forbids this plan: the plan destroys or replaces resources of a") {
 		t.Errorf("want 1 and the reason, got %d:\n%s", code, &j.log)
 	}
 	j = newPullRequestJob(t, forgetest.New(t), "dev", 10, map[string]string{"INPUT_FAIL-ON": "waiting,drift"})
-	if code := j.run(run, nil); code != exitOK {
+	if code := j.run(run, nil); code != params.ExitOK {
 		t.Errorf("exit code %d, want 0:\n%s", code, &j.log)
 	}
 }

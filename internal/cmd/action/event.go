@@ -192,7 +192,7 @@ func (e Event) defaults() ([]params.Operation, error) {
 		"release":       "set it, for example to converge, which applies the documents of the release's commit",
 		"":              "set it, or start the step in a workflow",
 	}[e.Name]
-	return nil, &InputError{"operation", fmt.Sprintf("is empty, and the event %q has no default operation", e.Name), cmp.Or(fix, "set it")}
+	return nil, &params.InputError{Input: "operation", Problem: fmt.Sprintf("is empty, and the event %q has no default operation", e.Name), Fix: cmp.Or(fix, "set it")}
 }
 
 // idleReason returns the reason why the step has nothing to do on this event, or "". byEvent reports that the input operation is empty,
@@ -219,4 +219,21 @@ func (e Event) idleReason(operations []params.Operation, byEvent bool, sourceBra
 // appliesDocuments reports whether an operation publishes desired state from the documents of a commit.
 func appliesDocuments(op params.Operation) bool {
 	return op == params.Apply || op == params.Converge || op == params.Promote
+}
+
+// formOf returns the inputs of a workflow_dispatch event. A workflow without inputs has no form.
+func formOf(payload map[string]any) form.Run {
+	inputs, _ := valueAt(payload, "inputs").(map[string]any)
+	if len(inputs) == 0 {
+		return form.Run{}
+	}
+	text := func(name string) string {
+		value, _ := inputs[name].(string)
+		return strings.TrimSpace(value)
+	}
+	var entries []form.Entry
+	for _, field := range form.Fields() {
+		entries = append(entries, form.Entry{Field: field, Value: text(string(field))})
+	}
+	return form.New(form.Operation(text("operation")), text("environment"), entries...)
 }

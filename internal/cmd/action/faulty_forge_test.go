@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 )
 
@@ -35,7 +36,7 @@ func TestFaultyForge(t *testing.T) {
 				server.Fail(tc.failure)
 			}
 			j := newPullRequestJob(t, server, "dev", 10, nil)
-			if code := j.run(planOf("dev", "a"), nil); code != exitOK {
+			if code := j.run(planOf("dev", "a"), nil); code != params.ExitOK {
 				t.Errorf("exit code %d, want 0", code)
 			}
 			if posted := len(j.bodies()) == 1 && strings.Contains(j.bodies()[0], "`a`"); posted != tc.posted || !strings.Contains(j.log.String(), tc.says) {

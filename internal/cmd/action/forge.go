@@ -47,33 +47,20 @@ func (s *step) notifier(req Request) notify.Notifier {
 	return n
 }
 
-// workflowOfSummary returns the workflow that the job summary links to, with the entries of a manual run. Comments do not repeat those,
-// because the runner masks no secret there.
-func (s *step) workflowOfSummary(req Request) markdown.Workflow {
-	workflow := s.notifier(req).Workflow
-	if s.usesForm() {
-		workflow.Run = s.request()
-	}
-	if s.event.Form.NamesStage() && !s.own.NamesStage() && workflow.Form.OffersStage() {
-		workflow.Member = markdown.Member{Environment: s.own.Environment(), Stage: s.event.Form.Environment(), HoldsOn: s.holdsOn}
-	}
-	return workflow
-}
-
-// formDefinition returns the operations and the fields of the form that has started the run.
-func (s *step) formDefinition() form.Definition {
-	return s.notifier(Request{}).Workflow.Form
+// workflowOf returns the workflow that the job summary links to for an environment, or for all if the name is "".
+func (s *step) workflowOf(environment string) markdown.Workflow {
+	return s.notifier(Request{Environment: environment}).Workflow
 }
 
 // commentsEnabled reports whether the request allows comments and the job has a forge to post them on.
 func (s *step) commentsEnabled(req Request) bool { return req.CommentMode != "off" && s.hasForge() }
 
 // warnOfComment warns if a comment was not posted. Forks and Dependabot are expected to have a read-only token, so that is only logged.
-func (s *step) warnOfComment(err error, consequence string) {
-	readOnly := s.event.Origin().Fork || s.gh.Getenv("GITHUB_ACTOR") == "dependabot[bot]"
+func (b *batch) warnOfComment(err error, consequence string) {
+	readOnly := b.event.Origin().Fork || b.gh.Getenv("GITHUB_ACTOR") == "dependabot[bot]"
 	if readOnly && errors.Is(err, notify.ErrMayNotComment) {
-		s.note(err.Error())
+		b.note(err.Error())
 		return
 	}
-	s.warnOf(err, consequence)
+	b.warnOf(err, consequence)
 }

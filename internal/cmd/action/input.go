@@ -11,22 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 )
 
-// An InputError reports an invalid input. It makes the step exit with 2.
-type InputError struct {
-	Input   string
-	Problem string
-	Fix     string // optional
-}
-
-// Error returns `input "name" problem; fix`.
-func (e *InputError) Error() string {
-	s := fmt.Sprintf("input %q %s", e.Input, e.Problem)
-	if e.Fix != "" {
-		s += "; " + e.Fix
-	}
-	return s
-}
-
 // inputs reads the inputs of one operation. Inputs that the operation does not use read as empty.
 type inputs struct {
 	*parser

@@ -58,7 +58,7 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 				set["plan"] = "true"
 			}
 			job, err := parse(set, Event{Name: "push", SHA: "abc", Candidate: gate.CandidateCheck{Head: "h", Base: "b"}})
-			var usage *InputError
+			var usage *params.InputError
 			switch refused := errors.As(err, &usage) && usage.Input == in.Name; {
 			case op == params.Prepare && (in.Name == "unit" || in.Name == "units"):
 				if err != nil || len(job.Warnings) != 1 {

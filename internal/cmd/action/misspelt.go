@@ -31,7 +31,7 @@ func misspelt(environ []string) error {
 		}
 		meant := wording.Nearest(strings.ReplaceAll(name, "_", "-"), all)
 		if slices.Contains(strict, meant) {
-			return &InputError{Input: name, Problem: "does not exist",
+			return &params.InputError{Input: name, Problem: "does not exist",
 				Fix: fmt.Sprintf("did you mean %q? If it is a variable of your job, give it a name that does not begin with %s", meant, inputPrefix)}
 		}
 	}

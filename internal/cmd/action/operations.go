@@ -43,7 +43,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 		return Result{}, err
 	}
 	if err := e.Enforce(ctx, req.Environment, req.Review); errors.Is(err, review.ErrNothingBlocked) {
-		return Result{}, &InputError{Input: "approve", Problem: "cannot be used: " + err.Error()}
+		return Result{}, &params.InputError{Input: "approve", Problem: "cannot be used: " + err.Error()}
 	} else if err != nil {
 		return Result{}, err
 	}

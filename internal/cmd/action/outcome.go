@@ -23,34 +23,34 @@ func (s *step) postsOutcome(req Request) bool {
 }
 
 // postOutcomeOrDrift reports a deployment or drift on the forge. A failure is only a warning, because the job summary has the same report.
-func (s *step) postOutcomeOrDrift(ctx context.Context, req Request, done Result) {
+func (b *batch) postOutcomeOrDrift(ctx context.Context, req Request, done Result) {
 	switch {
-	case ctx.Err() != nil && s.postsOutcome(req):
-		if err := s.notifier(req).PostCancellation(ctx, s.deploymentOf(done)); err != nil {
-			s.note("the pull request does not say that the deployment was cancelled: " + err.Error())
+	case ctx.Err() != nil && b.postsOutcome(req):
+		if err := b.notifier(req).PostCancellation(ctx, b.deploymentOf(done)); err != nil {
+			b.note("the pull request does not say that the deployment was cancelled: " + err.Error())
 		}
 	case ctx.Err() != nil:
-	case s.postsOutcome(req) && (hasOutcome(done.Run) || len(done.Changelog.Entries) > 0):
-		s.postOutcome(ctx, req, done)
-	case req.DriftIssue && s.hasForge():
-		s.updateDriftIssue(ctx, req, done)
+	case b.postsOutcome(req) && (hasOutcome(done.Run) || len(done.Changelog.Entries) > 0):
+		b.postOutcome(ctx, req, done)
+	case req.DriftIssue && b.hasForge():
+		b.updateDriftIssue(ctx, req, done)
 	}
 }
 
 // postOutcome adds the outcome of a converge to the merged pull requests that it deployed.
-func (s *step) postOutcome(ctx context.Context, req Request, done Result) {
+func (b *batch) postOutcome(ctx context.Context, req Request, done Result) {
 	var err error
-	s.tally.commentURL, err = s.notifier(req).PostOutcome(ctx, s.deploymentOf(done))
-	s.warnOfComment(err, "cannot add the outcome to its pull request")
+	b.tally.commentURL, err = b.notifier(req).PostOutcome(ctx, b.deploymentOf(done))
+	b.warnOfComment(err, "cannot add the outcome to its pull request")
 }
 
 // deploymentOf describes the step's converge for the comments of pull requests.
-func (s *step) deploymentOf(done Result) notify.Deployment {
-	e := s.event
+func (b *batch) deploymentOf(done Result) notify.Deployment {
+	e := b.event
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
 	d := notify.Deployment{Run: done.Run, Commit: e.SHA, Branch: branch, Pushed: e.Name == "push" && isBranch, Recent: done.Commits,
 		Reverted: done.Reverted, Edited: done.Edited, Changelog: done.Changelog}
-	d.Promoted = s.result != nil && s.result.Run.Operation == report.OpPromote
+	d.Promoted = b.result != nil && b.result.Run.Operation == report.OpPromote
 	if e.Closed && e.Proposal.Merged {
 		d.Merged = forge.Merge{Number: e.PullRequest, Head: e.HeadSHA}
 	}
@@ -58,16 +58,16 @@ func (s *step) deploymentOf(done Result) notify.Deployment {
 }
 
 // updateDriftIssue writes the result of a drift check, and of the repair before it, to the environment's drift issue.
-func (s *step) updateDriftIssue(ctx context.Context, req Request, done Result) {
+func (b *batch) updateDriftIssue(ctx context.Context, req Request, done Result) {
 	call, _ := req.Call.(*verifyCall)
 	selectsUnits := call != nil && len(call.Request.Units) > 0
-	repairedPartition := s.repair.Drift != nil && s.gh.GetInput("partition") != ""
+	repairedPartition := b.repair.Drift != nil && b.gh.GetInput("partition") != ""
 	check := notify.DriftCheck{Run: done.Run, Partial: selectsUnits || repairedPartition}
 	check.Run.Problems = slices.DeleteFunc(slices.Clone(done.Run.Problems), func(p report.Problem) bool { return slices.Contains(done.Forbidden, p) })
-	if len(s.repair.Repaired) > 0 {
-		check.Repaired = slices.DeleteFunc(slices.Clone(s.repair.Run.Units), func(u report.UnitResult) bool { return !u.Is(report.Applied) })
+	if len(b.repair.Repaired) > 0 {
+		check.Repaired = slices.DeleteFunc(slices.Clone(b.repair.Run.Units), func(u report.UnitResult) bool { return !u.Is(report.Applied) })
 	}
-	s.warnOf(s.notifier(req).UpdateDriftIssue(ctx, check), "the drift issue of "+req.Environment+" is not up to date")
+	b.warnOf(b.notifier(req).UpdateDriftIssue(ctx, check), "the drift issue of "+req.Environment+" is not up to date")
 }
 
 // hasOutcome reports whether a converge changed something or left work undone.

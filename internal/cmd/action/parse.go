@@ -10,7 +10,7 @@ import (
 )
 
 // Parse turns a step's inputs and event into a Job. get returns an input's trimmed value, and working-directory is relative to
-// dir. It returns the first *InputError in the order of docs/spec/promotion-git-action.md, section 8.2.
+// dir. It returns the first *params.InputError in the order of docs/spec/promotion-git-action.md, section 8.2.
 func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 	p := &parser{get: get, event: event}
 	// Check the boolean inputs first. Only the first error is kept, so these three take precedence.
@@ -154,6 +154,6 @@ func (p *parser) forcedBranch(revision string) string {
 // fail records an InputError, unless an earlier error was recorded.
 func (p *parser) fail(name, problem, fix string) {
 	if p.err == nil {
-		p.err = &InputError{name, problem, fix}
+		p.err = &params.InputError{Input: name, Problem: problem, Fix: fix}
 	}
 }

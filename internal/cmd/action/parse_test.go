@@ -63,7 +63,7 @@ func TestInputErrors(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			_, err := parse(tt.inputs, Event{Name: "issues"})
-			if usage := (*InputError)(nil); !errors.As(err, &usage) {
+			if usage := (*params.InputError)(nil); !errors.As(err, &usage) {
 				t.Fatalf("error = %v, want an InputError", err)
 			}
 			if diff := cmp.Diff(tt.want, err.Error()); diff != "" {

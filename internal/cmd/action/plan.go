@@ -34,18 +34,18 @@ func wouldChange(u report.UnitResult) bool {
 
 // savePlanFiles writes a plan as JSON and Markdown to the report directory. It returns the JSON file's path, or "". The path is
 // relative to the workspace if possible, so that it works outside the container.
-func (s *step) savePlanFiles(req Request, run report.Run) string {
+func (b *batch) savePlanFiles(req Request, run report.Run) string {
 	if req.ReportDir == "" || (req.Operation != params.Plan && req.Operation != params.Verify) {
 		return ""
 	}
 	dir := platform.Absolute(req.Directory, req.ReportDir)
 	name := string(req.Operation) + "-" + req.Environment
-	if err := writePlanFiles(filepath.Join(dir, name), run, req.Directory, s.gh.Getenv("GITHUB_WORKSPACE")); err != nil {
-		s.warnOf(err, "the report directory has no plan")
+	if err := writePlanFiles(filepath.Join(dir, name), run, req.Directory, b.gh.Getenv("GITHUB_WORKSPACE")); err != nil {
+		b.warnOf(err, "the report directory has no plan")
 		return ""
 	}
 	file := filepath.Join(dir, name+".json")
-	if workspace := s.gh.Getenv("GITHUB_WORKSPACE"); workspace != "" {
+	if workspace := b.gh.Getenv("GITHUB_WORKSPACE"); workspace != "" {
 		if rel, err := filepath.Rel(workspace, file); err == nil && filepath.IsLocal(rel) {
 			return filepath.ToSlash(rel)
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
@@ -49,11 +50,11 @@ func (c *planCall) resolve(ctx context.Context, e *engine.Engine) (err error) {
 	case name == "":
 		return c.UnderReview.resolve(ctx, e, &c.ApplyRequest)
 	case name != c.Environment:
-		return &InputError{Input: "environment",
+		return &params.InputError{Input: "environment",
 			Problem: fmt.Sprintf("is %s, but the pull request changes the desired state of %s: it goes into %s", c.Environment, name, base),
 			Fix:     fmt.Sprintf("set it to %s, or leave out this branch with branches-ignore", name)}
 	case len(c.Files) > 0 || c.Partition != "":
-		return &InputError{Input: "files", Fix: "remove files and partition",
+		return &params.InputError{Input: "files", Fix: "remove files and partition",
 			Problem: "cannot be planned on a pull request into " + base + ", which already contains the desired state"}
 	}
 	c.Candidate = c.PullRequest.Head

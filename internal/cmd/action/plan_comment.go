@@ -18,14 +18,14 @@ import (
 // planned changes. Under the policy reviewedPlan, the deployment after the merge compares its own plan with that record.
 
 // beginComment starts the comment of a plan, or returns nil if it gets none.
-func (s *step) beginComment(ctx context.Context, req Request) *notify.PlanComment {
-	e := s.event
-	if req.Operation != params.Plan || e.PullRequest == 0 || !s.commentsEnabled(req) {
+func (b *batch) beginComment(ctx context.Context, req Request) *notify.PlanComment {
+	e := b.event
+	if req.Operation != params.Plan || e.PullRequest == 0 || !b.commentsEnabled(req) {
 		return nil
 	}
-	comment, err := s.notifier(req).BeginPlan(ctx, notify.PullRequest{Number: e.PullRequest, Head: e.HeadSHA,
+	comment, err := b.notifier(req).BeginPlan(ctx, notify.PullRequest{Number: e.PullRequest, Head: e.HeadSHA,
 		Base: cmp.Or(e.MergeBase, e.Candidate.Base), BaseRef: e.Candidate.BaseRef})
-	s.warnOf(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
+	b.warnOf(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
 	return comment
 }
 
@@ -40,22 +40,22 @@ func (s *step) needsRecordInComment(req Request, done Result) bool {
 
 // postPlan finishes the plan's comment, which may be nil. It returns an error only if the deployment after the merge needs the
 // plan's review record and that could not be stored.
-func (s *step) postPlan(ctx context.Context, req Request, comment *notify.PlanComment, done Result) (err error) {
-	e := s.event
-	needed := s.needsRecordInComment(req, done)
+func (b *batch) postPlan(ctx context.Context, req Request, comment *notify.PlanComment, done Result) (err error) {
+	e := b.event
+	needed := b.needsRecordInComment(req, done)
 	const unreviewed = "the plan was not stored, so it will not count as reviewed"
 	switch {
 	case comment != nil:
-		s.tally.commentURL, err = comment.Finish(ctx, done.Run)
+		b.tally.commentURL, err = comment.Finish(ctx, done.Run)
 	case needed && req.CommentMode == "off": // only a warning, because another step may store the plan
-		s.warnOf(errors.New("comment-mode is off and plan-out is not set"), unreviewed)
+		b.warnOf(errors.New("comment-mode is off and plan-out is not set"), unreviewed)
 	case needed: // the comment could not be started, so report why the forge cannot be opened
-		_, err = s.openForge()
+		_, err = b.openForge()
 	}
 	if err != nil && needed {
 		return fmt.Errorf("%s: %w; run the job again before merging, or approve the changes afterwards", unreviewed, err)
 	}
-	s.warnOfComment(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
+	b.warnOfComment(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
 	return nil
 }
 

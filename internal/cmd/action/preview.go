@@ -23,12 +23,12 @@ func (r *Result) listEndpoints(ctx context.Context, e *engine.Engine, req Reques
 }
 
 // postPreview reports a converge on the pull request that started it.
-func (s *step) postPreview(ctx context.Context, req Request, done Result) {
+func (b *batch) postPreview(ctx context.Context, req Request, done Result) {
 	call, converged := req.Call.(*convergeCall)
-	canComment := s.event.PullRequest != 0 && s.commentsEnabled(req) && req.Token != ""
+	canComment := b.event.PullRequest != 0 && b.commentsEnabled(req) && req.Token != ""
 	if !converged || !canComment || ctx.Err() != nil {
 		return
 	}
-	s.warnOfComment(s.notifier(req).PostPreview(ctx, notify.Preview{PullRequest: s.event.PullRequest, Head: s.event.HeadSHA,
+	b.warnOfComment(b.notifier(req).PostPreview(ctx, notify.Preview{PullRequest: b.event.PullRequest, Head: b.event.HeadSHA,
 		Partition: call.Request.Partition, Run: done.Run, Endpoints: done.Endpoints}), "cannot post the preview's URLs")
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/workflow"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -46,8 +48,8 @@ func TestRouteRefusesAPreviewThatNoJobCouldReceive(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			starts, size := test.advice == "", len("INPUT_PREVIEWED-EFFECTS="+outputs[previewedEffects])
-			if (code == exitOK) != starts || (outputs["next"] != "") != starts || size >= 128<<10 {
+			starts, size := test.advice == "", len("INPUT_PREVIEWED-EFFECTS="+outputs[workflow.PreviewedEffects])
+			if (code == params.ExitOK) != starts || (outputs["next"] != "") != starts || size >= 128<<10 {
 				t.Errorf("want a job to start: %t; got the exit code %d, next=%q and a variable of %d bytes", starts, code, outputs["next"], size)
 			}
 			if summary := read(t, j.summary); !strings.Contains(summary, test.advice) {

@@ -89,3 +89,11 @@ type Job struct {
 	Idle     string
 	Warnings []string
 }
+
+// problems returns the Warnings for the annotations.
+func (j Job) problems() (problems []report.Problem) {
+	for _, w := range j.Warnings {
+		problems = append(problems, report.Problem{Severity: report.Warning, Message: w})
+	}
+	return problems
+}

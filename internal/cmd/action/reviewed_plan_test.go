@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -16,7 +17,7 @@ func TestInvalidReviewInputs(t *testing.T) {
 	for name, value := range map[string]string{"reviewed-plan": "required", "approve": "true", "reviewed": "missing.json"} {
 		given := map[string]string{"environment": "dev", name: value}
 		_, err := Parse(func(input string) string { return given[input] }, Event{Name: "workflow_dispatch"}, t.TempDir())
-		if refused, ok := errors.AsType[*InputError](err); !ok || refused.Input != name {
+		if refused, ok := errors.AsType[*params.InputError](err); !ok || refused.Input != name {
 			t.Errorf("%s: %s: want an error about this input, got %v", name, value, err)
 		}
 	}
@@ -31,9 +32,9 @@ func TestPlanFailsIfItsRequiredRecordIsLost(t *testing.T) {
 		log     string
 	}{
 		"stored":           {},
-		"no permission":    {status: 403, code: exitFailed, log: "pull-requests: write"},
-		"rate limit":       {status: 429, code: exitFailed, log: "will not count as reviewed"},
-		"merged meanwhile": {code: exitFailed, log: "merged before", prepare: func(j *pullRequestJob) { j.server.Answer("pulls/7", `{"merged": true}`) }},
+		"no permission":    {status: 403, code: params.ExitFailed, log: "pull-requests: write"},
+		"rate limit":       {status: 429, code: params.ExitFailed, log: "will not count as reviewed"},
+		"merged meanwhile": {code: params.ExitFailed, log: "merged before", prepare: func(j *pullRequestJob) { j.server.Answer("pulls/7", `{"merged": true}`) }},
 		"warn":             {status: 403, prepare: func(j *pullRequestJob) { j.result.RecordRequired = false }},
 		"no changes":       {status: 403, prepare: func(j *pullRequestJob) { clear(j.result.Record.Units) }},
 		"in a file":        {status: 403, prepare: func(j *pullRequestJob) { j.env["INPUT_PLAN-OUT"] = filepath.Join(t.TempDir(), "plan.json") }},
@@ -55,7 +56,7 @@ func TestPlanFailsIfItsRequiredRecordIsLost(t *testing.T) {
 		}
 		code := j.run(planOf("dev", "a"), nil)
 		outputs, err := readFileCommands(read(t, j.output))
-		if err != nil || code != c.code || (outputs["result"] == "failed") != (code == exitFailed) || !strings.Contains(j.log.String(), c.log) {
+		if err != nil || code != c.code || (outputs["result"] == "failed") != (code == params.ExitFailed) || !strings.Contains(j.log.String(), c.log) {
 			t.Errorf("%s: want exit code %d and %q, got %d, result %s, %v:\n%s", name, c.code, c.log, code, outputs["result"], err, &j.log)
 		}
 	}

@@ -3,7 +3,7 @@
 //
 // A step is one run of the Action. Parse turns its inputs into a Job, which is a list of Requests: a scheduled run, for example, has a
 // converge and then a verify. Each Request holds a Call, which runs one operation on the engine. The operations route and deliver
-// serve the generated workflow and choose their own Requests; see workflow_job.go.
+// are in the package workflow, which chooses their Requests; see workflow_job.go.
 //
 // The runner executes workflow commands, such as ::error::, that it finds in a step's output. Only this package writes such commands,
 // and it escapes all other text.
@@ -11,7 +11,6 @@ package action
 
 import (
 	"context"
-	"errors"
 	"io"
 	"time"
 
@@ -19,20 +18,10 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
-	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/workflow"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
-	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
-	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
-)
-
-// Exit codes (docs/spec/promotion-git-action.md, section 1).
-const (
-	exitOK = iota
-	exitFailed
-	exitUsage
 )
 
 // heartbeat is the interval between progress lines of a running driver.
@@ -70,147 +59,41 @@ func Run(ctx context.Context, p Process, ops Operations) int {
 		s.process.Pause = pause.For
 	}
 	s.log.mask(gh.GetInput("github-token"))
-	s.all.Environment = gh.GetInput("environment")
-	s.raise(report.Serial(newSink(s.log)), p.Warnings...)
-	code := s.run(ctx, ops)
-	s.writeSummary()
-	for _, a := range export.Annotations(s.all) {
+	b := &batch{step: s, describe: workflow.Problems, setOutputs: stepfile.Step{Getenv: gh.Getenv}.Outputs}
+	b.all.Environment = gh.GetInput("environment")
+	b.raise(report.Serial(newSink(s.log)), p.Warnings...)
+	code := b.run(ctx, ops)
+	b.writeSummary()
+	for _, a := range export.Annotations(b.all) {
 		s.log.annotate(a)
 	}
 	return code
 }
 
-// A step is one run of the Action.
+// A step is one run of the Action: its inputs, its event, and its access to the log and the forge.
 type step struct {
 	process Process
 	event   Event
-	// own is the part of the event's form that the step carries out: for one member of a stage, and at the commit that its preview showed.
-	own   form.Run
-	gh    *githubactions.Action
-	log   *jobLog
-	forge *forge.Repository // see openForge
-	// all collects the problems and Units of all operations. They become annotations at the end, because the runner limits their number
-	// per step.
-	all report.Run
-	// tally sums up the operations for the step's outputs.
-	tally tally
-	// leading, result and topics make up the job summary, in this order. result is nil before the first operation.
-	leading []markdown.Topic
-	result  *stepResult
-	topics  []markdown.Topic
-	// previous is the result of the last operation.
-	previous Result
-	// repair is the result of the step's drift repair, if it made one.
-	repair Result
-	// holdsOn is that of markdown.Member. The workflowJob of a run for a stage sets it.
-	holdsOn func(units []string) []string
-	// previewsMember is set for the step that previews one member of a stage for the job route. It writes no outputs.
-	previewsMember bool
+	gh      *githubactions.Action
+	log     *jobLog
+	forge   *forge.Repository // see openForge
 }
 
-func (s *step) run(ctx context.Context, ops Operations) int {
-	event, err := readEvent(s.gh)
+func (b *batch) run(ctx context.Context, ops Operations) int {
+	event, err := readEvent(b.gh)
 	if err != nil {
-		return s.end(report.RunFailed, err)
+		return b.end(report.RunFailed, err)
 	}
-	if err := misspelt(s.process.Environ); err != nil {
-		return s.end(report.RunFailed, err)
+	if err := misspelt(b.process.Environ); err != nil {
+		return b.end(report.RunFailed, err)
 	}
-	s.event = event
-	if s.usesForm() {
-		s.event.Form = s.formDefinition().Generated(event.Form)
+	b.event = event
+	b.event.lookupErr = b.lookUpPullRequest(ctx)
+	if b.inWorkflow() {
+		return b.adopt(b.decide(ctx, ops))
 	}
-	s.own = s.event.Form
-	s.event.lookupErr = s.lookUpPullRequest(ctx)
-	if s.inWorkflow() {
-		return newWorkflowJob(s, ops).run(ctx)
-	}
-	job, err := Parse(s.gh.GetInput, s.event, s.process.Dir)
-	return s.runJob(ctx, ops, job, err)
-}
-
-// runJob runs the Requests of a Job and returns the exit code. If err, the error from parsing the Job, is not nil, it reports
-// that instead.
-func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) int {
-	for _, w := range job.Warnings {
-		s.all.Problems = append(s.all.Problems, report.Problem{Severity: report.Warning, Message: w})
-	}
-	if err != nil {
-		return s.end(report.RunFailed, err)
-	}
-	if job.Idle != "" {
-		s.raise(report.Serial(newSink(s.log)), report.Problem{Severity: report.Notice, Message: "nothing to do: " + job.Idle})
-		return s.end(report.RunUnchanged, nil)
-	}
-	code := exitOK
-	for _, req := range job.Requests {
-		// A failed deployment must not hide the drift of other Units.
-		runsAfterFailure := req.Operation == params.Verify && code != exitUsage && ctx.Err() == nil
-		if s.tally.result == report.RunFailed && !runsAfterFailure {
-			break
-		}
-		s.all.Environment = req.Environment
-		result := s.runRequest(ctx, req, ops)
-		code = max(code, result)
-		if req.Operation != params.Converge && s.tally.result == report.RunProposed { // a proposed change is deployed only after its merge
-			break
-		}
-		if req.Operation == params.Promote && s.previous.Deployment == nil { // it was declined, so a converge would run only the work of others
-			break
-		}
-	}
-	return code
-}
-
-// end writes the outputs of a step that ends without an engine result, and returns the exit code. If err is not nil, the result
-// is failed.
-func (s *step) end(result report.Result, err error, outputs ...stepfile.Output) int {
-	if err != nil {
-		s.topics = append(s.topics, s.failureTopic(err))
-	}
-	bus := report.Serial(newSink(s.log))
-	code := exitOK
-	if err != nil {
-		result = report.RunFailed
-		outputs = nil
-		code = s.fail(bus, err)
-	}
-	if err := s.setOutputs(append(outputsOf(Result{}, tally{result: result}), outputs...)...); err != nil {
-		code = max(code, s.fail(bus, err))
-	}
-	return code
-}
-
-// fail reports an error and returns its exit code.
-func (s *step) fail(bus *report.Bus, err error) int {
-	s.raise(bus, s.problemsOf(err)...)
-	if errors.As(err, new(*InputError)) {
-		return exitUsage
-	}
-	return exitFailed
-}
-
-func problemsOf(err error) []report.Problem {
-	if errors.Is(err, context.Canceled) {
-		return []report.Problem{{Severity: report.Error,
-			Message: "the run was cancelled; completed work is published, and the next run resumes from there", Fix: "run the job again"}}
-	}
-	return report.Problems(err)
-}
-
-// raise logs problems and keeps them for the annotations.
-func (s *step) raise(bus *report.Bus, problems ...report.Problem) {
-	for _, group := range report.GroupProblems(problems) {
-		bus.Event(group.Note())
-	}
-	s.all.Problems = append(s.all.Problems, problems...)
-}
-
-func (s *step) setOutputs(outputs ...stepfile.Output) error {
-	if s.previewsMember {
-		return nil
-	}
-	return stepfile.Step{Getenv: s.gh.Getenv}.Outputs(outputs)
+	job, err := Parse(b.gh.GetInput, b.event, b.process.Dir)
+	return b.runJob(ctx, ops, job, err)
 }
 
 // errorlessWriter hides the errors of a writer: a lost log must not end a deployment, and go-githubactions panics on them.
@@ -221,31 +104,10 @@ func (s errorlessWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// warn logs a warning and keeps it for the annotations.
-func (s *step) warn(message, fix string) {
-	s.raise(report.Serial(newSink(s.log)), report.Problem{Severity: report.Warning, Message: message, Fix: fix})
-}
-
-// warnOf adds a warning annotation if err is not nil.
-func (s *step) warnOf(err error, consequence string) {
-	if err != nil {
-		s.all.Problems = append(s.all.Problems, report.Problem{Severity: report.Warning, Message: consequence + ": " + err.Error()})
-	}
-}
-
 // note writes a NOTE line to the log.
-func (s *step) note(text string) {
-	s.log.resume()
-	for _, line := range (&console.Transcript{}).Lines(report.Note{Word: "NOTE", Text: text}) {
-		s.log.status(line)
-	}
-}
+func (s *step) note(text string) { s.logNote(report.Note{Word: "NOTE", Text: text}) }
 
-// failResult sets the output result to failed, and keeps the other outputs. It returns an exit code.
-func (s *step) failResult() int {
-	s.tally.result = report.RunFailed
-	if err := s.setOutputs(outputsOf(Result{}, s.tally)...); err != nil {
-		return s.fail(report.Serial(newSink(s.log)), err)
-	}
-	return exitOK
+func (s *step) logNote(note report.Note) {
+	s.log.resume()
+	newSink(s.log).Event(note)
 }

@@ -6,37 +6,38 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/workflow"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // runRequest runs one of the step's Requests, reports its result and returns its exit code.
-func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int {
+func (b *batch) runRequest(ctx context.Context, req Request, ops Operations) int {
 	if req.Operation == params.Comment {
-		url, err := s.commentFromFile(ctx, req)
-		return s.end(report.RunPublished, err, stepfile.Output{Name: "comment-url", Value: url})
+		url, err := b.commentFromFile(ctx, req)
+		return b.end(report.RunPublished, err, stepfile.Output{Name: "comment-url", Value: url})
 	}
-	sink := newSink(s.log)
+	sink := newSink(b.log)
 	bus := report.Serial(sink)
-	comment := s.beginComment(ctx, req)
+	comment := b.beginComment(ctx, req)
 	if comment != nil {
 		bus = report.Serial(sink, comment)
 	}
 	stop := bus.Heartbeat(ctx, heartbeat)
-	req.Review.PullRequests = s.notifier(req).ReviewedPlans(req.PlanAuthor)
-	req.ListCommits = s.postsOutcome(req)
-	req.DesiredAtStart = s.previous.Run.DesiredBefore
-	s.addEarlierStages(req)
-	req.limitTo(s.previous.Outcome)
-	done, err := s.runOnce(ctx, req, bus, ops)
+	req.Review.PullRequests = b.notifier(req).ReviewedPlans(req.PlanAuthor)
+	req.ListCommits = b.postsOutcome(req)
+	req.DesiredAtStart = b.previous.Run.DesiredBefore
+	b.addEarlierStages(req)
+	req.limitTo(b.previous.Outcome)
+	done, err := b.runOnce(ctx, req, bus, ops)
 	done.Reverted = revertsIn(ctx, ops, req, done.Commits)
-	done.Edited = s.editsOfPush(ctx, ops, req)
-	s.previous = done
-	err = errors.Join(err, s.keepRecord(ctx, req, comment, &done))
+	done.Edited = b.editsOfPush(ctx, ops, req)
+	b.previous = done
+	err = errors.Join(err, b.keepRecord(ctx, req, comment, &done))
 	run := done.Run
-	s.tally.changed = union(s.tally.changed, done.Publication.Units)
+	b.tally.changed = union(b.tally.changed, done.Publication.Units)
 	if done.Reconciled != nil && *done.Reconciled {
-		s.tally.reconciled = true
+		b.tally.reconciled = true
 	}
 	stop()
 	sink.Close()
@@ -45,35 +46,35 @@ func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int 
 		run.Environment = req.Environment
 	}
 
-	run.Problems = append(run.Problems, s.planWarnings(req, done)...)
-	s.all.Problems = report.MergeProblems(s.all.Problems, run.Problems)
+	run.Problems = append(run.Problems, b.planWarnings(req, done)...)
+	b.all.Problems = report.MergeProblems(b.all.Problems, run.Problems)
 	if req.Operation == params.Converge { // it has the final state of the Units that the step has published
-		s.all.Units = nil
+		b.all.Units = nil
 	}
-	s.all.Units = append(s.all.Units, run.Units...)
-	code := exitOK
+	b.all.Units = append(b.all.Units, run.Units...)
+	code := params.ExitOK
 	if err != nil {
 		run.Result = report.RunFailed
 		done = Result{}
 		if errors.As(err, &done.NoTarget) {
-			err = errors.New(done.NoTarget.MessageFor(s.describeRevisionInput()))
+			err = errors.New(done.NoTarget.MessageFor(b.describeRevisionInput()))
 		}
-		run.Problems = append(run.Problems, s.problemsOf(err)...)
-		code = s.fail(bus, err)
+		run.Problems = append(run.Problems, b.describe(err)...)
+		code = b.fail(bus, err)
 	} else if run.Result == report.RunFailed {
-		code = exitFailed
+		code = params.ExitFailed
 	} else if problems := req.FailOn.StepProblems(done.Outcome); len(problems) > 0 {
-		code = exitFailed
+		code = params.ExitFailed
 		run.Problems = append(run.Problems, problems...)
 		done.Forbidden = problems
-		s.raise(bus, problems...)
+		b.raise(bus, problems...)
 	}
 	done.Run = run
 	if run.Operation == report.OpPlan { // it is the step's only Request, and its headline becomes a notice
-		run.Problems, run.Units = s.all.Problems, s.all.Units
-		s.all = run
+		run.Problems, run.Units = b.all.Problems, b.all.Units
+		b.all = run
 	}
-	return max(code, s.reportResult(ctx, req, done, comment, bus))
+	return max(code, b.reportResult(ctx, req, done, comment, bus))
 }
 
 // planWarnings warns if a plan cannot count as the review of its pull request, because no driver ran.
@@ -87,36 +88,35 @@ func (s *step) planWarnings(req Request, done Result) []report.Problem {
 
 // reportResult writes a Request's result to the log, the forge, the step's outputs and the job summary. It returns a non-zero exit
 // code if the outputs or a required review record could not be stored.
-func (s *step) reportResult(ctx context.Context, req Request, done Result, comment *notify.PlanComment, bus *report.Bus) int {
-	code := exitOK
-	s.log.quoteAll(done.Text)
-	if err := s.postPlan(ctx, req, comment, done); err != nil {
+func (b *batch) reportResult(ctx context.Context, req Request, done Result, comment *notify.PlanComment, bus *report.Bus) int {
+	code := params.ExitOK
+	b.log.quoteAll(done.Text)
+	if err := b.postPlan(ctx, req, comment, done); err != nil {
 		done.Run.Result = report.RunFailed
-		done.Run.Problems = append(done.Run.Problems, problemsOf(err)...)
-		code = max(code, s.fail(bus, err))
+		done.Run.Problems = append(done.Run.Problems, workflow.Problems(err)...)
+		code = max(code, b.fail(bus, err))
 	}
-	s.tally.add(done.Run)
-	s.tally.idle = done.Idle
-	s.tally.planJSON = s.savePlanFiles(req, done.Run)
-	s.postOutcomeOrDrift(ctx, req, done)
-	if err := s.setOutputs(outputsOf(done, s.tally)...); err != nil {
-		code = max(code, s.fail(bus, err))
+	b.tally.add(done.Run)
+	b.tally.planJSON = b.savePlanFiles(req, done.Run)
+	b.postOutcomeOrDrift(ctx, req, done)
+	if err := b.setOutputs(outputsOf(done, b.tally)); err != nil {
+		code = max(code, b.fail(bus, err))
 	}
-	s.postPreview(ctx, req, done)
-	s.summarize(req, done)
+	b.postPreview(ctx, req, done)
+	b.summarize(req, done)
 	return code
 }
 
 // runOnce runs a request. For the drift check that follows a repair, it returns the repair's own findings instead of checking
 // again.
-func (s *step) runOnce(ctx context.Context, req Request, sink report.Sink, ops Operations) (done Result, err error) {
-	if req.Operation == params.Verify && s.repair.Drift != nil {
-		done.Run = *s.repair.Drift
+func (b *batch) runOnce(ctx context.Context, req Request, sink report.Sink, ops Operations) (done Result, err error) {
+	if req.Operation == params.Verify && b.repair.Drift != nil {
+		done.Run = *b.repair.Drift
 		return done, nil
 	}
 	done, err = ops.Run(ctx, req, sink)
 	if done.Drift != nil {
-		s.repair = done
+		b.repair = done
 	}
 	return done, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -162,7 +163,7 @@ func TestRunExitCodes(t *testing.T) {
 		{"waiting does not keep from verifying", "", "waiting", "schedule", []answer{result(report.RunWaiting), result(report.RunClean)}, 1, 2},
 		{"a failure does not stop the drift check", "", "", "schedule", []answer{result(report.RunFailed), result(report.RunDrifted)}, 1, 2},
 		{"error", "", "", "schedule", []answer{{err: errors.New("invalid document")}, result(report.RunClean)}, 1, 2},
-		{"wrong input found late", "", "", "push", []answer{{err: &InputError{"unit", "is unknown", ""}}}, 2, 1},
+		{"wrong input found late", "", "", "push", []answer{{err: &params.InputError{Input: "unit", Problem: "is unknown"}}}, 2, 1},
 		{"wrong input", "bogus", "", "push", nil, 2, 0},
 	}
 	for _, tt := range tests {

@@ -27,38 +27,36 @@ type stepResult struct {
 }
 
 // summarize adds the result of a request to that of the step.
-func (s *step) summarize(req Request, done Result) {
+func (b *batch) summarize(req Request, done Result) {
 	switch {
-	case s.result == nil:
-		s.result = &stepResult{request: req, Result: done}
+	case b.result == nil:
+		b.result = &stepResult{request: req, Result: done}
 	case req.Operation == params.Verify:
-		s.result.check = &done.Run
+		b.result.check = &done.Run
 	default:
-		s.result.Run = s.result.Run.ContinuedBy(done.Run)
+		b.result.Run = b.result.Run.ContinuedBy(done.Run)
 	}
 }
 
-// page returns the step's topics in order.
-func (s *step) page() []markdown.Topic {
-	topics := s.topics
-	if s.result != nil {
-		topics = append(s.topicsOf(*s.result), topics...)
+// page returns the topics in order.
+func (b *batch) page() []markdown.Topic {
+	if b.result == nil {
+		return b.topics
 	}
-	return slices.Concat(s.leading, topics)
+	return append(b.topicsOf(*b.result, b.optionsFor(b.result.request.Environment)), b.topics...)
 }
 
 // writeSummary writes the step's page. A failure is only a warning.
-func (s *step) writeSummary() {
-	if topics := s.page(); len(topics) > 0 {
-		files := stepfile.Step{Getenv: s.gh.Getenv}
-		s.warnOf(files.Summary(markdown.JobSummary(s.summaryOptions(), topics...)+"\n"), "the job has no summary")
+func (b *batch) writeSummary() {
+	if topics := b.page(); len(topics) > 0 {
+		files := stepfile.Step{Getenv: b.gh.Getenv}
+		b.warnOf(files.Summary(markdown.JobSummary(b.summaryOptions(), topics...)+"\n"), "the job has no summary")
 	}
 }
 
 // topicsOf renders a result within the size limit of a summary.
-func (s *step) topicsOf(r stepResult) []markdown.Topic {
-	options, environment := s.summaryOptions(), r.request.Environment
-	options.Workflow = s.workflowOfSummary(r.request)
+func (s *step) topicsOf(r stepResult, options markdown.Options) []markdown.Topic {
+	environment := r.request.Environment
 	switch {
 	case r.NoTarget != nil && len(r.NoTarget.Targets) > 0:
 		return []markdown.Topic{markdown.RollbackTargets(environment, s.revisionInput(), inspect.ReleaseRows(r.NoTarget.Targets), options)}
@@ -121,21 +119,15 @@ func (r stepResult) details(options markdown.Options) []markdown.Topic {
 }
 
 // failureTopic describes an error outside the step's requests.
-func (s *step) failureTopic(err error) markdown.Topic {
-	if s.result != nil {
-		return markdown.NoNextJob(problemsOf(err)[0], s.summaryOptions())
-	}
-	environment := s.gh.GetInput("environment")
-	if s.usesForm() {
-		environment = s.own.Environment()
-	}
-	return markdown.Failure(report.Operation(s.operation()), environment, s.problemsOf(err), s.optionsFor(environment))
+func (b *batch) failureTopic(err error) markdown.Topic {
+	environment := b.gh.GetInput("environment")
+	return markdown.Failure(report.Operation(b.operation()), environment, b.describe(err), b.optionsFor(environment))
 }
 
 // operation returns the name by which the user knows the step's operation.
 func (s *step) operation() string {
 	if s.inWorkflow() {
-		return string(cmp.Or(s.own.Operation(), form.Converge))
+		return string(cmp.Or(s.event.Form.Operation(), form.Converge))
 	}
 	return cmp.Or(s.gh.GetInput("operation"), "the step")
 }
@@ -156,7 +148,7 @@ func (s *step) revisionInput() string {
 // optionsFor returns the options of a topic whose remedies are for an environment.
 func (s *step) optionsFor(environment string) markdown.Options {
 	options := s.summaryOptions()
-	options.Workflow = s.workflowOfSummary(Request{Environment: environment})
+	options.Workflow = s.workflowOf(environment)
 	return options
 }
 

@@ -3,6 +3,7 @@ package action
 import (
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -15,14 +16,7 @@ type tally struct {
 	changed                       []string
 	destroys                      int // resources that a plan destroys or replaces, and Units that it deletes
 	changes                       driver.Changes
-	idle                          bool // see operation.Outcome.Idle
 	planJSON, commentURL          string
-}
-
-// severity orders results from best to worst. A step reports its worst.
-var severity = []report.Result{
-	"", report.RunUnchanged, report.RunClean, report.RunPlanned, report.RunPublished, report.RunProposed, report.RunStale,
-	report.RunHeld, report.RunWaiting, report.RunDrifted, report.RunFailed,
 }
 
 // A unitList is an output that lists Units.
@@ -68,7 +62,8 @@ func listedIn(run report.Run, list unitList) []string {
 func (t *tally) add(run report.Run) {
 	// The converge that follows a rollback or deletion deploys it, so its result replaces "published" even if it ranks as better.
 	deployed := t.result == report.RunPublished && run.Operation == report.OpConverge
-	if deployed || slices.Index(severity, run.Result) > slices.Index(severity, t.result) {
+	t.result = params.WorseResult(t.result, run.Result)
+	if deployed {
 		t.result = run.Result
 	}
 	if run.Operation == report.OpConverge { // a Unit may have waited for it

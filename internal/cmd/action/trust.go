@@ -75,7 +75,7 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 	case readOnly != nil:
 		readOnly.Untrusted = req.Untrusted
 	default:
-		return &InputError{Input: "operation",
+		return &params.InputError{Input: "operation",
 			Problem: fmt.Sprintf("is %s, which cannot run on untrusted code: %s", req.Operation, req.Untrusted.Reason),
 			Fix:     "check out the commit of the event, push the commit to a branch first, or set allow-unknown-source"}
 	}

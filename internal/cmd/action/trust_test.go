@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
@@ -24,7 +25,7 @@ func TestUntrustedCodeIsRestrictedOrRefused(t *testing.T) {
 		}
 	}
 	for _, c := range []Call{&applyCall{Request: &apply.Request{}}, &convergeCall{Request: &converge.Request{}}, &promoteCall{Request: &promote.Request{Dry: true}}, &reconcileCall{Request: &reconcile.Request{Plan: true}}, &verifyCall{Request: &reconcile.VerifyRequest{}}} {
-		if err := enforce(c); !errors.As(err, new(*InputError)) {
+		if err := enforce(c); !errors.As(err, new(*params.InputError)) {
 			t.Errorf("%T: want it refused, got %v", c, err)
 		}
 	}

@@ -1,88 +1,107 @@
 package action
 
 import (
+	"cmp"
 	"context"
-	"fmt"
+	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/workflow"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-// The generated workflow deploys environments in stages, such as dev, then staging, then prod. Its first job runs the operation route,
-// and the job of each stage runs deliver. Both end by looking for the next stage that has work, and set their output next to its
-// number, which starts that stage's job. A job that fails, is replaced in its queue or leaves work undone does not set the output, so no
-// later stage starts. A stage.Router makes these decisions, and this package reports them.
-
-// A workflowJob has what the operations route and deliver share. They choose the Requests, and their step runs and reports them.
-type workflowJob struct {
-	step   *step
-	ops    Operations
-	stages stage.Sequence
-	// unfinished are the promotions that the job has left alone. startedStage is set once it has started another job.
-	unfinished   []stage.UnfinishedPromotion
-	startedStage bool
+// inWorkflow reports whether the step belongs to a job of the generated workflow that routes or deploys.
+func (s *step) inWorkflow() bool {
+	op := params.Operation(s.gh.GetInput("operation"))
+	return op == params.Route || op == params.Deliver
 }
 
-func newWorkflowJob(s *step, ops Operations) *workflowJob {
-	return &workflowJob{step: s, ops: ops, stages: stage.ParseSequence(s.gh.Getenv(form.StagesVariable))}
-}
+// usesForm reports whether the user has started the step with the form, and so can set neither inputs nor flags.
+func (s *step) usesForm() bool { return s.inWorkflow() && !s.event.Form.IsZero() }
 
-// run executes the step's operation, and returns its exit code.
-func (j *workflowJob) run(ctx context.Context) int {
-	if selected, err := j.selectStage(); err == nil && j.step.own.NamesStage() {
-		j.step.holdsOn = j.holdsOn(ctx, selected.members)
+// decide runs the operation route or deliver.
+func (s *step) decide(ctx context.Context, ops Operations) workflow.Decision {
+	if s.gh.GetInput("operation") == string(params.Route) {
+		return workflow.Route(ctx, s.workflowJob(), taskRunner{s, ops})
 	}
-	if j.step.gh.GetInput("operation") == string(params.Route) {
-		return j.reportUnfinished(routing{j}.route(ctx))
+	return workflow.Deliver(ctx, s.workflowJob(), taskRunner{s, ops})
+}
+
+// workflowJob reads the facts of the step's job.
+func (s *step) workflowJob() workflow.Job {
+	input, e := s.gh.GetInput, s.event
+	job := workflow.Job{
+		ID:            s.gh.Getenv("GITHUB_JOB"),
+		Trigger:       workflow.Trigger{Ref: e.Ref, Commit: e.SHA, Scheduled: e.Name == "schedule", Repeated: e.Attempt > 1},
+		Definition:    s.workflowOf("").Form,
+		Stages:        stage.ParseSequence(s.gh.Getenv(form.StagesVariable)),
+		Omitted:       stage.ParseSequence(s.gh.Getenv(form.OmittedVariable)),
+		SourceBranch:  cmp.Or(input("source-branch"), e.DefaultBranch),
+		ChoosesCommit: input("source-revision") != "" || input("allow-older-source") == "true",
+		Environment:   input("environment"),
+		Plans:         input("plan") == "true",
+		RequiresCodes: input(requiresCodes) == "true",
+		Bindings:      workflow.Bindings{Effects: input(workflow.PreviewedEffects), Revision: input(workflow.RollbackRevision)},
+		Directory:     platform.Absolute(s.process.Dir, input("working-directory")),
+		Workspace:     s.process.Dir,
+		Page:          s.summaryOptions(),
+		WorkflowOf:    s.workflowOf,
 	}
-	return j.reportUnfinished((&delivery{workflowJob: j}).deliver(ctx))
+	if !e.Forced {
+		job.Trigger.Before = e.Before
+	}
+	if s.usesForm() {
+		job.Form = job.Definition.Generated(e.Form)
+	}
+	return job
 }
 
-func (j *workflowJob) runJob(ctx context.Context, job Job, err error) int {
-	return j.step.runJob(ctx, j.ops, job, err)
+// requiresCodes is an input of the job plan-promotion. The workflows of earlier releases lack it.
+const requiresCodes = "require-approval-codes"
+
+// adopt makes a Decision the result of the batch. It writes the outputs, and returns the exit code.
+func (b *batch) adopt(d workflow.Decision) int {
+	d.Run.Environment = cmp.Or(d.Run.Environment, b.all.Environment)
+	d.Run.Problems = slices.Concat(b.all.Problems, d.Problems)
+	b.all, b.topics = d.Run, d.Topics
+	if err := b.setOutputs(outputsOfDecision(d)); err != nil {
+		b.topics = append(b.topics, markdown.NoNextJob(b.describe(err)[0], b.summaryOptions()))
+		return max(d.Exit, b.fail(report.Serial(newSink(b.log)), err))
+	}
+	return d.Exit
 }
 
-// idle ends the job because it has nothing to do.
-func (j *workflowJob) idle(ctx context.Context, reason string) int {
-	return j.runJob(ctx, Job{Idle: reason}, nil)
-}
-
-// fail ends the job with an error.
-func (j *workflowJob) fail(err error) int { return j.step.end(report.RunFailed, err) }
-
-func (j *workflowJob) raise(problems ...report.Problem) {
-	j.step.raise(report.Serial(newSink(j.step.log)), problems...)
-}
-
-// parsePresets parses the presets into one Job, and makes two more outcomes fail its requests. One is a stale commit, which means that a
-// newer one was applied already. The other applies to a manual run for one environment: nothing was deployed, because Units are waiting.
-func (j *workflowJob) parsePresets(presets []preset) (all Job, err error) {
-	for _, p := range presets {
-		job, err := Parse(p.over(j.step.gh.GetInput), j.step.event, j.step.process.Dir)
-		if err != nil {
-			return all, err
+// outputsOfDecision returns the outputs of a job. Of two with one name, the runner keeps the later.
+//
+// The runner drops a job output that contains any line of a secret, and a JSON secret may have lines that are a single bracket. So next is
+// a number, and next-environments is a list without brackets.
+func outputsOfDecision(d workflow.Decision) []stepfile.Output {
+	out := slices.Clone(d.Outputs)
+	add := func(name, value string) {
+		if value != "" {
+			out = append(out, stepfile.Output{Name: name, Value: value})
 		}
-		for _, req := range job.Requests {
-			req.SourceBranchNamed = true // the job route names it, and stops a run on any other branch
-			req.FailOn.Stale = true
-			req.FailOn.ExceptLeftOut = true
-			req.FailOn.Idle = !j.step.own.FollowsStages() && req.Operation != params.Status
-			all.Requests = append(all.Requests, req)
-		}
-		all.Idle = job.Idle
-		all.Warnings = append(all.Warnings, job.Warnings...)
 	}
-	return all, nil
-}
-
-func errNoStage(environment string) error {
-	return &InputError{"environment", fmt.Sprintf("is %q, which is not in %s", environment, form.StagesVariable), "run gitopsctr create workflow --force"}
-}
-
-// directory returns the step's working directory.
-func (j *workflowJob) directory() string {
-	return platform.Absolute(j.step.process.Dir, j.step.gh.GetInput("working-directory"))
+	add(workflow.PreviewedEffects, d.Bindings.Effects)
+	add(workflow.RollbackRevision, d.Bindings.Revision)
+	switch {
+	case d.KeepsLists:
+		add("result", string(d.Result))
+	case d.Result != "":
+		out = append(out, outputsOf(Result{}, tally{result: d.Result})...)
+	}
+	environments := jsonList(d.Next.Environments)
+	if d.Next.Stage > 0 {
+		add("next", strconv.Itoa(d.Next.Stage))
+		add("matrix", `{"environment":`+environments+`}`)
+	}
+	add("next-environments", strings.Trim(environments, "[]"))
+	return out
 }

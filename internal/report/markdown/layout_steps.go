@@ -94,7 +94,7 @@ func (l layout) planSteps() (steps []string) {
 		steps = append(steps, "Review the Units that are not planned with care: their changes are unknown and may be destructive.")
 	}
 	steps = append(steps, l.remedySteps(l.run.Units...)...)
-	if l.run.Next != nil {
+	if l.run.Next != nil && !l.ReleaseFollows {
 		steps = append(steps, l.remedyStep(*l.run.Next))
 	}
 	if warning := prose.OldValues(run); warning != "" {

@@ -36,6 +36,8 @@ type Options struct {
 	Untrusted bool
 	// WithoutMerge marks a plan that no merge deploys, such as that of a promotion or a rollback.
 	WithoutMerge bool
+	// ReleaseFollows omits the step that approves a plan, because another topic offers its release with the same codes.
+	ReleaseFollows bool
 	// Graph is the Mermaid text of the Units' dependency graph, "" for none. GraphSize is how many Units it shows, 0 for all of the run.
 	Graph     string
 	GraphSize int

@@ -1,4 +1,4 @@
-package action
+package workflow
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 )
 
@@ -23,7 +24,7 @@ func checkStageEntries(f form.Run) error {
 	switch op := f.Operation(); {
 	case !f.NamesStage():
 	case !op.Has(form.TakesStage):
-		return &InputError{"environment", "is a stage, which takes only " + wording.All(form.Having(form.TakesStage)), chooseOne}
+		return &params.InputError{Input: "environment", Problem: "is a stage, which takes only " + wording.All(form.Having(form.TakesStage)), Fix: chooseOne}
 	case op == form.Rollback && f.Get(form.Revision) == "":
 		return fieldError(form.Revision, "must be previous, a tag or a source commit for a stage", "to list the releases, "+chooseOne)
 	case op != form.Promote && f.Get(form.Approve) != "":
@@ -36,10 +37,10 @@ func checkStageEntries(f form.Run) error {
 func checkChoices(f form.Run) error {
 	op := f.Operation()
 	if _, known := op.Row(); !known {
-		return &InputError{"operation", fmt.Sprintf("is %q", op), "use " + wording.Either(slices.Sorted(slices.Values(form.All())))}
+		return &params.InputError{Input: "operation", Problem: fmt.Sprintf("is %q", op), Fix: "use " + wording.Either(slices.Sorted(slices.Values(form.All())))}
 	}
 	if f.Environment() == "" || (f.Environment() == form.AllStages && !op.Has(form.TakesAllStages)) {
-		return &InputError{"environment", "must name one environment for the operation " + string(op), "choose an environment"}
+		return &params.InputError{Input: "environment", Problem: "must name one environment for the operation " + string(op), Fix: "choose an environment"}
 	}
 	return nil
 }
@@ -81,5 +82,5 @@ func checkUnusedFields(f form.Run) error {
 }
 
 func fieldError(field form.Field, problem, fix string) error {
-	return &InputError{string(field), problem, fix}
+	return &params.InputError{Input: string(field), Problem: problem, Fix: fix}
 }

@@ -1,4 +1,4 @@
-package action
+package workflow
 
 import (
 	"slices"
@@ -14,32 +14,15 @@ import (
 // promotionRecord is the file that the plan of a promotion passes to its deployment.
 const promotionRecord = "gitopsctr-promotion.json"
 
-// formOf returns the inputs of a workflow_dispatch event. A workflow without inputs has no form.
-func formOf(payload map[string]any) form.Run {
-	inputs, _ := valueAt(payload, "inputs").(map[string]any)
-	if len(inputs) == 0 {
-		return form.Run{}
-	}
-	text := func(name string) string {
-		value, _ := inputs[name].(string)
-		return strings.TrimSpace(value)
-	}
-	var entries []form.Entry
-	for _, field := range form.Fields() {
-		entries = append(entries, form.Entry{Field: field, Value: text(string(field))})
-	}
-	return form.New(form.Operation(text("operation")), text("environment"), entries...)
-}
-
 // holdsToLift returns the IDs that a lift names. The forms of all releases have the field revision, and newer ones also id.
 func holdsToLift(f form.Run) []string { return slices.Concat(f.Words(form.Revision), f.Words(form.ID)) }
 
-// A preset is one operation that route or deliver runs, described as inputs of the Action. Its values override the step's own inputs.
-type preset map[string]string
+// A Preset is one operation that route or deliver runs, described as inputs of the Action. Its values override the step's own inputs.
+type Preset map[string]string
 
 // deploymentPresets returns the operations of the job that changes an environment.
-func deploymentPresets(f form.Run, environment string) []preset {
-	p := preset{"operation": string(f.Operation()), "environment": environment, "units": f.Get(form.Unit), "approve": f.Get(form.Approve)}
+func deploymentPresets(f form.Run, environment string) []Preset {
+	p := Preset{"operation": string(f.Operation()), "environment": environment, "units": f.Get(form.Unit), "approve": f.Get(form.Approve)}
 	//exhaustive:enforce
 	switch f.Operation() {
 	case "":
@@ -52,7 +35,7 @@ func deploymentPresets(f form.Run, environment string) []preset {
 		p["operation"] = string(params.Converge)
 		p["units"] = ""
 		p["reviewed-plan"] = "require"
-		return []preset{{"operation": string(params.Promote), "to-environment": environment, "reviewed": promotionRecord}, p}
+		return []Preset{{"operation": string(params.Promote), "to-environment": environment, "reviewed": promotionRecord}, p}
 	case form.Rollback:
 		p["stacks"] = f.Service()
 		p["rollback-revision"] = f.Get(form.Revision)
@@ -90,7 +73,7 @@ func deploymentPresets(f form.Run, environment string) []preset {
 		p["torn-down-by-hand"] = "true"
 	case form.Delete:
 		p = deletionPreset(f, environment)
-		if f.Get(form.Approve) == "keep-resources" { // the forms of all releases have this field
+		if keepsResources(f) {
 			p["approve"] = ""
 			p["keep-resources"] = "true"
 		}
@@ -101,12 +84,12 @@ func deploymentPresets(f form.Run, environment string) []preset {
 		p["kind"] = "removed"
 	case form.PlanPromotion, form.Recover, form.PushUnsavedState:
 	}
-	return []preset{p}
+	return []Preset{p}
 }
 
 // deletionPreset returns the operation delete for the form's Unit or Stack.
-func deletionPreset(f form.Run, environment string) preset {
-	p := preset{"operation": string(params.Delete), "environment": environment, "units": "", "name": f.Get(form.Unit), "approve": f.Get(form.Approve)}
+func deletionPreset(f form.Run, environment string) Preset {
+	p := Preset{"operation": string(params.Delete), "environment": environment, "units": "", "name": f.Get(form.Unit), "approve": f.Get(form.Approve)}
 	if f.Service() != "" {
 		p["kind"] = "stack"
 		p["name"] = f.Service()
@@ -114,33 +97,33 @@ func deletionPreset(f form.Run, environment string) preset {
 	return p
 }
 
-// previewPresets returns the read-only operations that run before anyone is asked to approve the deployment.
-func previewPresets(f form.Run) []preset {
-	environment := strings.TrimSuffix(f.Environment(), form.AllStages) // for status, an empty name selects all environments
+// dryPreset returns the operation of the Dry Task that previews a form.
+func dryPreset(f form.Run, environment string) Preset {
 	p := deploymentPresets(f, environment)[0]
-	switch params.Operation(p["operation"]) {
-	case params.Rollback, params.Delete:
+	if p.hasDryInput() {
 		p["dry"] = "true"
-	case params.Status:
-	default:
-		return nil
 	}
-	return []preset{p}
+	return p
 }
 
+func (p Preset) hasDryInput() bool {
+	return p.operation() == params.Rollback || p.operation() == params.Delete
+}
+
+func (p Preset) operation() params.Operation { return params.Operation(p["operation"]) }
+
 // promotionPlanPresets returns the operation that plans a promotion and records it.
-func promotionPlanPresets(f form.Run) []preset {
+func promotionPlanPresets(f form.Run) []Preset {
 	from, fromRevision, _ := strings.Cut(f.Get(form.From), "@")
-	return []preset{{"operation": string(params.Promote), "plan": "true", "plan-out": promotionRecord, "to-environment": f.Environment(),
+	return []Preset{{"operation": string(params.Promote), "plan": "true", "plan-out": promotionRecord, "to-environment": f.Environment(),
 		"from-environment": from, "source-desired-revision": fromRevision, "specification-revision": f.Get(form.Revision),
 		"units": f.Get(form.Unit), "stacks": f.Service()}}
 }
 
-// over returns an input lookup that prefers the preset's values. It falls back to get for the other inputs that the preset's
-// operation uses.
-func (p preset) over(get func(string) string) func(string) string {
+// Over returns an input lookup that prefers the Preset's values. It falls back to get for the other inputs that its operation uses.
+func (p Preset) Over(get func(string) string) func(string) string {
 	return func(name string) string {
-		if value, set := p[name]; set || !params.Named(name).InputOf(params.Operation(p["operation"])) {
+		if value, set := p[name]; set || !params.Named(name).InputOf(p.operation()) {
 			return value
 		}
 		return get(name)

@@ -1,6 +1,7 @@
-package action
+package workflow
 
 import (
+	"context"
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
@@ -10,30 +11,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// inWorkflow reports whether the step belongs to a job of the generated workflow that routes or deploys.
-func (s *step) inWorkflow() bool {
-	op := params.Operation(s.gh.GetInput("operation"))
-	return op == params.Route || op == params.Deliver
+// Problems describes the error of a job.
+func Problems(err error) []report.Problem {
+	if errors.Is(err, context.Canceled) {
+		return []report.Problem{{Severity: report.Error,
+			Message: "the run was cancelled; completed work is published, and the next run resumes from there", Fix: "run the job again"}}
+	}
+	return report.Problems(err)
 }
 
-// usesForm reports whether the user has started the step with the form, and so can set neither inputs nor flags.
-func (s *step) usesForm() bool { return s.inWorkflow() && !s.event.Form.IsZero() }
-
-// request returns the run that repeats the step. For the member of a stage that is the whole run, except in a rollback: its previous
-// release is another one in the members that have finished.
-func (s *step) request() form.Run {
-	if s.event.Form.NamesStage() && s.own.Operation() != form.Rollback {
-		return s.event.Form
+// problemsOf describes an error in the words of the form, if the run has one.
+func (p part) problemsOf(err error) []report.Problem {
+	if p.form.IsZero() {
+		return Problems(err)
 	}
-	return s.own
-}
-
-// problemsOf describes an error in the words of the form, if the step has one.
-func (s *step) problemsOf(err error) []report.Problem {
-	if !s.usesForm() {
-		return problemsOf(err)
-	}
-	return problemsInForm(err, s.request(), s.formDefinition())
+	return problemsInForm(err, p.request(), p.job.Definition)
 }
 
 // problemsInForm describes an error with the fields of the form in place of the inputs and flags that they set.
@@ -53,10 +45,10 @@ func problemsInForm(err error, f form.Run, definition form.Definition) []report.
 		}
 		return nil
 	}
-	if invalid, ok := errors.AsType[*InputError](err); ok && fieldFor(invalid.Input) != nil {
+	if invalid, ok := errors.AsType[*params.InputError](err); ok && fieldFor(invalid.Input) != nil {
 		return []report.Problem{{Severity: report.Error, Message: fieldFor(invalid.Input).String() + " " + invalid.Problem, Fix: invalid.Fix}}
 	}
-	problems := problemsOf(err)
+	problems := Problems(err)
 	for i, p := range problems {
 		if p.Explanation == nil || p.Position != (report.Position{}) { // a finding in a document has its own Fix
 			continue

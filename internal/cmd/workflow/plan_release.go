@@ -1,4 +1,4 @@
-package action
+package workflow
 
 import (
 	"slices"
@@ -53,17 +53,14 @@ func releaseOf(f form.Run, id form.PlanID, plans ...memberPlan) remedy.Remedy {
 // promotionOf returns the operation that promotes the selection of a form, with approval codes.
 func promotionOf(f form.Run, codes []string) remedy.Remedy {
 	source, release, _ := strings.Cut(f.Get(form.From), "@")
-	return remedy.Remedy{Operation: remedy.Promote, Environment: f.Environment(), Services: words(f.Service()), Units: f.Words(form.Unit),
+	return remedy.Remedy{Operation: remedy.Promote, Environment: f.Environment(), Services: f.Services(), Units: f.Words(form.Unit),
 		Source: source, Release: release, Hotfix: f.Get(form.Revision), Converges: true, Approval: strings.Join(codes, ",")}
 }
 
-// stagePlanID returns the ID of a stage's plan, or the zero value if its members with work have read different commits. digests has those
-// of all members, because one that has finished this promotion counts too.
-func stagePlanID(plans []memberPlan, digests map[string]string) form.PlanID {
-	id := plans[0].ID
-	if slices.ContainsFunc(plans, func(p memberPlan) bool { return p.ID.Source != id.Source || p.ID.Documents != id.Documents }) {
-		return form.PlanID{}
+// withCommands offers the promotion of each plan, for the log. A command takes neither a stage nor an ID.
+func withCommands(e *report.Explanation, f form.Run, plans []memberPlan) *report.Explanation {
+	for _, plan := range plans {
+		e = e.Offering(promotionOf(f.In(plan.Environment), codesOf(plan.Approvals)))
 	}
-	id.Digest = form.StageDigest(digests)
-	return id
+	return e
 }

@@ -1,4 +1,4 @@
-package action
+package workflow
 
 import (
 	"os"
@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -24,7 +25,7 @@ func TestFormPassesTheSelectionOfAHold(t *testing.T) {
 		if err := checkForm(f, form.Definition{}); err != nil {
 			t.Errorf("%s: %v", operation, err)
 		}
-		want := []preset{{"operation": operation, "environment": "prod", "units": "dns", "stacks": "orders", c.input: "value", "approve": ""}}
+		want := []Preset{{"operation": operation, "environment": "prod", "units": "dns", "stacks": "orders", c.input: "value", "approve": ""}}
 		if diff := cmp.Diff(want, deploymentPresets(f, "prod")); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", operation, diff)
 		}
@@ -45,9 +46,9 @@ func TestFormRenamesOnlyItsOwnOptions(t *testing.T) {
 		form form.Definition
 		want string
 	}{
-		{&InputError{"stacks", `is "--unit"`, "correct it"}, form.Definition{}, `the field "service" is "--unit"; correct it`},
-		{&InputError{"stacks", "is empty", ""}, earlier, `the field "stack" is empty`},
-		{&InputError{"max-parallel", `is "x"`, ""}, form.Definition{}, `input "max-parallel" is "x"`},
+		{&params.InputError{Input: "stacks", Problem: `is "--unit"`, Fix: "correct it"}, form.Definition{}, `the field "service" is "--unit"; correct it`},
+		{&params.InputError{Input: "stacks", Problem: "is empty"}, earlier, `the field "stack" is empty`},
+		{&params.InputError{Input: "max-parallel", Problem: `is "x"`}, form.Definition{}, `input "max-parallel" is "x"`},
 		{advising("from-environment"), form.Definition{}, `--unit fails; use the field "from"`},
 		{advising("service"), earlier, `--unit fails; use the field "stack"`},
 		{advising("lift-hold"), form.Definition{}, `--unit fails; use --lift-hold`},
@@ -94,14 +95,18 @@ func TestEveryRemedyIsAnEntryOfTheForm(t *testing.T) {
 	}
 }
 
-// submit returns the form of an event with some entries, each as NAME=VALUE. An underscore stands for a space.
+// submit returns a form with some entries, each as NAME=VALUE. An underscore stands for a space.
 func submit(entries string) form.Run {
-	inputs := map[string]any{"environment": "dev"}
+	values := map[form.Field]string{"environment": "dev"}
 	for entry := range strings.FieldsSeq(entries) {
 		name, value, _ := strings.Cut(entry, "=")
-		inputs[name] = strings.ReplaceAll(value, "_", " ")
+		values[form.Field(name)] = strings.ReplaceAll(value, "_", " ")
 	}
-	return formOf(map[string]any{"inputs": inputs})
+	run := form.New(form.Operation(values["operation"]), values["environment"])
+	for _, field := range form.Fields() {
+		run = run.With(field, values[field])
+	}
+	return run
 }
 
 func generatedForm(t *testing.T) (generated form.Definition) {

@@ -1,4 +1,4 @@
-package action
+package workflow
 
 import (
 	"encoding/json"
@@ -24,10 +24,10 @@ const (
 	artifactsDirectory = "gitopsctr-promotions"
 )
 
-// A memberPlan sums up the successful plan of one member for the later jobs of the same run. It is no stored format.
+// A memberPlan sums up the successful plan of one environment for the later jobs of the same run. It is no stored format.
 type memberPlan struct {
 	Environment string
-	// Idle is set if the member's job would have no work, and Held if holds stop all of it.
+	// Idle is set if its job would have no work, and Held if holds stop all work of a stage's member.
 	Idle, Held bool
 	Effects    markdown.PlannedEffects
 	// Approvals are the codes that the deployment needs. With RequiresCodes, the stage does not start without them.
@@ -38,9 +38,9 @@ type memberPlan struct {
 	TestedAs string
 }
 
-// newMemberPlan sums up the step's plan.
-func (d *delivery) newMemberPlan(requiresCodes bool) memberPlan {
-	name, done := d.step.own.Environment(), d.step.result.Result
+// newMemberPlan sums up the plan of the form's environment.
+func (p part) newMemberPlan(plan Outcome) memberPlan {
+	name, done := p.form.Environment(), plan.Last
 	summary, testedAs := "", ""
 	if done.Tested != nil {
 		testedAs = done.Tested.Source + "@" + done.Tested.Release
@@ -48,9 +48,9 @@ func (d *delivery) newMemberPlan(requiresCodes bool) memberPlan {
 	if done.Promotion != nil {
 		summary = done.Promotion.Summary
 	}
-	return memberPlan{Environment: name, Idle: done.Idle, Held: done.Run.Result == report.RunHeld,
-		Effects: markdown.EffectsOfPlan(done.Run, summary, d.step.optionsFor(name)), Approvals: done.Run.Approvals,
-		RequiresCodes: requiresCodes, ID: done.PlanID, TestedAs: testedAs}
+	return memberPlan{Environment: name, Idle: done.Idle, Held: p.isMember() && plan.Run.Result == report.RunHeld,
+		Effects: markdown.EffectsOfPlan(plan.Run, summary, p.page(name)), Approvals: plan.Run.Approvals,
+		RequiresCodes: p.job.RequiresCodes, ID: done.PlanID, TestedAs: testedAs}
 }
 
 // given returns the plan's approvals whose codes a form has.
@@ -68,17 +68,17 @@ func codesOf(approvals []report.ApprovalCode) (codes []string) {
 	return codes
 }
 
-func (d *delivery) writeMemberPlan(plan memberPlan) error {
+func writeMemberPlan(job Job, plan memberPlan) error {
 	data, err := json.Marshal(plan)
 	if err != nil {
 		return err
 	}
-	return outfile.Write(filepath.Join(d.directory(), memberPlanFile), data, 0o644, d.step.process.Dir)
+	return outfile.Write(filepath.Join(job.Directory, memberPlanFile), data, 0o644, job.Workspace)
 }
 
 // findMemberPlan reads a member's plan from the downloaded artifacts. download-artifact gives a single artifact no directory of its own.
-func (r routing) findMemberPlan(name string) (memberPlan, error) {
-	artifacts := filepath.Join(r.directory(), artifactsDirectory)
+func findMemberPlan(dir, name string) (memberPlan, error) {
+	artifacts := filepath.Join(dir, artifactsDirectory)
 	plan, err := readMemberPlan(filepath.Join(artifacts, promotionArtifact+name), name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return readMemberPlan(artifacts, name)

@@ -1,4 +1,4 @@
-package action
+package workflow
 
 import (
 	"fmt"
@@ -125,6 +125,6 @@ func explainPartialRollback(f form.Run, commits memberValues, members ...string)
 
 // rollbackOf returns the form's rollback for one member and one of its desired commits.
 func rollbackOf(f form.Run, member, commit string) remedy.Remedy {
-	return remedy.Remedy{Operation: remedy.Rollback, Environment: member, Services: words(f.Service()), Units: f.Words(form.Unit),
+	return remedy.Remedy{Operation: remedy.Rollback, Environment: member, Services: f.Services(), Units: f.Words(form.Unit),
 		Revision: commit, Reason: f.Get(form.Reason), Converges: true}
 }

@@ -1,0 +1,63 @@
+package workflow
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/form"
+)
+
+// A preview is the result of the dry run of a form. Route shows it and passes on its effects, and Deliver repeats it before it changes
+// anything.
+type preview struct {
+	operation form.Operation
+	effects   []operation.EffectID
+	// err is set if the effects are unknown.
+	err error
+	// work is set for a converge, and dry for any other operation.
+	work stage.Work
+	dry  Outcome
+}
+
+// preview makes the dry run of the form in an environment. task says how it is reported, and has the limits of a converge. An error means
+// that the inputs are wrong.
+func (p part) preview(ctx context.Context, name string, task Task) (preview, error) {
+	if p.form.DeploysCommit() {
+		work := p.router().Preview(ctx, name, task.Limits)
+		return preview{operation: form.Converge, effects: work.EffectIDs, err: work.Err, work: work}, nil
+	}
+	task.Presets, task.Dry = []Preset{dryPreset(p.form, name)}, true
+	dry, err := p.run(ctx, task)
+	return preview{operation: p.form.Operation(), effects: dry.Last.EffectIDs, err: cmp.Or(dry.Err, dry.Unpredicted), dry: dry}, err
+}
+
+// fails reports whether the preview has failed, or says that the operation would.
+func (v preview) fails() bool { return v.err != nil || v.dry.Last.Effects.OnlyFail() }
+
+// idle reports whether the preview is of a converge, a lift or a rollback that would change nothing.
+func (v preview) idle() bool {
+	if v.operation == form.Converge {
+		return v.work.State == stage.UpToDate && len(v.work.Objections) == 0
+	}
+	restoresNothing := v.dry.Last.Rollback != nil && !v.dry.Last.Rollback.Publishes
+	return (v.operation == form.LiftHold || restoresNothing) && !v.fails() && len(v.effects) == 0
+}
+
+// binding returns the value that binds the environment's job, or "". A preview that failed binds nothing, and a hold must never be refused.
+func (v preview) binding() string {
+	if v.fails() || v.operation == form.Hold {
+		return ""
+	}
+	return operation.NewPreviewed(v.effects).String()
+}
+
+// checkPreviewed refuses a job that would now have an effect which its approver did not see. shown is nil for a job that is not bound.
+func (p part) checkPreviewed(ctx context.Context, shown operation.Previewed, limits stage.Limits) error {
+	if shown == nil {
+		return nil
+	}
+	now, err := p.preview(ctx, p.job.Environment, Task{Limits: limits, Quiet: true})
+	return cmp.Or(err, now.err, shown.Check(now.effects))
+}

@@ -1,0 +1,51 @@
+package workflow
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/form"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+)
+
+// reportStatus reports the status of the form's environment, or of all environments.
+func (p part) reportStatus(ctx context.Context) (Decision, report.Run) {
+	name := strings.TrimSuffix(p.form.Environment(), form.AllStages) // an empty name selects all environments
+	done, err := p.run(ctx, Task{Presets: deploymentPresets(p.form, name)})
+	if err != nil {
+		return p.conclude(Decision{}, err), report.Run{}
+	}
+	return p.reported(done), done.Run
+}
+
+// reportStageStatus shows the members side by side.
+func (p part) reportStageStatus(ctx context.Context, selected selectedStage) Decision {
+	var all Decision
+	var columns report.Overview
+	for _, name := range selected.members {
+		member, run := p.member(name).reportStatus(ctx)
+		all.Exit = max(all.Exit, member.Exit)
+		all.Result = params.WorseResult(all.Result, run.Result)
+		all.Problems = report.MergeProblems(all.Problems, member.Problems)
+		if run.Status != nil {
+			columns = append(columns, *run.Status)
+		} else {
+			all.Topics = append(all.Topics, member.Topics...)
+		}
+	}
+	if !all.passes() {
+		all.Result = report.RunFailed
+	}
+	if len(columns) == 0 {
+		return all
+	}
+	options := p.page(selected.members[0])
+	overview := showing(markdown.Overview(columns, time.Now(), options))
+	if differences := columns.Differences(p.form.Environment()); len(differences) > 0 {
+		overview = overview.then(showing(markdown.StageDifferences(differences, options)))
+	}
+	return overview.then(all)
+}

@@ -1,0 +1,45 @@
+package workflow
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+)
+
+// A trackingRouter is the router of a run through all stages. It collects the promotions that a push or the schedule leaves alone.
+type trackingRouter struct {
+	stage.Router
+	unfinished []stage.UnfinishedPromotion
+}
+
+// followStages runs a job of a run through all stages, and then reports the unfinished promotions. The last job of a scheduled run fails
+// for them, so that nobody forgets one. An earlier job must pass, or no later stage would start.
+func (p part) followStages(ctx context.Context, do func(context.Context, *trackingRouter) (Decision, error)) Decision {
+	router := &trackingRouter{Router: p.router()}
+	router.Unattended, router.Found = p.form.IsZero(), router.keep
+	d := p.conclude(do(ctx, router))
+	isLastScheduledJob := p.job.Trigger.Scheduled && d.Next.Stage == 0
+	for _, promotion := range router.unfinished {
+		problem := promotion.Explain().Problem(report.Warning)
+		if isLastScheduledJob && !promotion.Active {
+			problem.Severity = report.Error
+			d = d.then(Decision{Exit: params.ExitFailed, Result: report.RunFailed, KeepsLists: d.hasRun()})
+		}
+		d = d.then(p.raise(problem), showing(markdown.UnfinishedPromotion(promotion.Environment, problem, p.page(promotion.Environment))))
+	}
+	return d
+}
+
+// keep notes a promotion once. A job checks an environment several times.
+func (r *trackingRouter) keep(found stage.UnfinishedPromotion) {
+	isSame := func(known stage.UnfinishedPromotion) bool {
+		return known.Environment == found.Environment && slices.Equal(known.Units, found.Units)
+	}
+	if !slices.ContainsFunc(r.unfinished, isSame) {
+		r.unfinished = append(r.unfinished, found)
+	}
+}

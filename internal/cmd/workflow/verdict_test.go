@@ -1,0 +1,53 @@
+package workflow
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/form"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+func planOf(name, digest string, codes ...string) memberPlan {
+	plan := memberPlan{Environment: name, RequiresCodes: true, ID: form.PlanID{Source: "11111111", Documents: "22222222", Digest: digest}}
+	for _, code := range codes {
+		plan.Approvals = append(plan.Approvals, report.ApprovalCode{Code: code})
+	}
+	return plan
+}
+
+func TestVerdict(t *testing.T) {
+	t.Parallel()
+	const inEU, inStage = "operation=promote environment=eu ", "operation=promote environment=stage_of_eu "
+	eu, us := planOf("eu", "aaaaaaaaaaaa"), planOf("us", "bbbbbbbbbbbb")
+	lossy := planOf("eu", eu.ID.Digest, "db:1")
+	finished, held, lenient := eu, planOf("eu", "", "db:1"), lossy
+	finished.Idle, held.Held, lenient.RequiresCodes = true, true, false
+	stageID := eu.ID
+	stageID.Digest = form.StageDigest(map[string]string{"eu": eu.ID.Digest, "us": us.ID.Digest})
+	for name, c := range map[string]struct {
+		form       string
+		plans      []memberPlan
+		want       ruling
+		unapproved string
+		warnings   int
+	}{
+		"a plan is released":                {form: inEU, plans: []memberPlan{eu}, want: released},
+		"a plan alone starts nothing":       {form: "operation=plan-promotion", plans: []memberPlan{lossy}, want: onlyPlanned, unapproved: "eu"},
+		"no work, whatever the ID":          {form: inEU + "id=" + us.ID.String(), plans: []memberPlan{finished}, want: nothingToPromote},
+		"the plan that was read":            {form: inEU + "id=" + eu.ID.String(), plans: []memberPlan{eu}, want: released},
+		"another plan precedes its code":    {form: inEU + "id=" + us.ID.String(), plans: []memberPlan{lossy}, want: otherPlan, unapproved: "eu"},
+		"a loss with its code":              {form: inEU + "approve=db:1", plans: []memberPlan{lossy}, want: released},
+		"a loss with another code":          {form: inEU + "approve=db:2", plans: []memberPlan{lossy}, want: lacksApproval, unapproved: "eu", warnings: 1},
+		"an earlier workflow needs no code": {form: inEU, plans: []memberPlan{lenient}, want: released, unapproved: "eu"},
+		"one loss stops the stage":          {form: inStage, plans: []memberPlan{us, lossy}, want: lacksApproval, unapproved: "eu"},
+		"a held member stops no other":      {form: inStage, plans: []memberPlan{held, us}, want: released},
+		"a finished member keeps the ID":    {form: inStage + "id=" + stageID.String(), plans: []memberPlan{finished, us}, want: released},
+		"a member's ID is not the stage's":  {form: inStage + "id=" + eu.ID.String(), plans: []memberPlan{eu}, want: otherPlan},
+	} {
+		v := judge(submit(c.form), c.plans)
+		if v.ruling != c.want || strings.Join(v.unapproved, ",") != c.unapproved || len(v.unmatched) != c.warnings {
+			t.Errorf("%s: want the ruling %d, %q unapproved and %d warnings; got %+v", name, c.want, c.unapproved, c.warnings, v)
+		}
+	}
+}
