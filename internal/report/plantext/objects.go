@@ -1,0 +1,57 @@
+package plantext
+
+import (
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+)
+
+// objectHeading matches the address, the action and the notes of a Kubernetes object.
+var objectHeading = lazyregexp.New(`^# (\S.*?): (create|update|replace|destroy|forget|move|import)( \(.*)?$`)
+
+// readObjects reads the format of driver/kube/diff. Each object has a heading, optional comments, and the hunks of a unified diff. Only the
+// first column has a meaning.
+func readObjects(lines []string) (blocks []Block) {
+	hunk := "" // the heading of the current hunk
+	for _, line := range lines {
+		if m := objectHeading.FindStringSubmatch(line); m != nil {
+			blocks = append(blocks, Block{Role: Resource, Address: m[1], Action: Action(m[2]), Lines: []Line{{line, Detail}}, signature: m[3:]})
+			hunk = ""
+			continue
+		}
+		isProse := line != "" && strings.IndexAny(line, " +-@#") != 0
+		if isProse || len(blocks) == 0 {
+			blocks = append(blocks, Block{Role: Remark})
+			hunk = ""
+		}
+		b := &blocks[len(blocks)-1]
+		mark := objectMark(line, hunk != "")
+		b.add(line, mark)
+		if mark == Hunk {
+			hunk = line
+		} else if mark != Context {
+			b.signature = append(b.signature, hunkPath(hunk), line)
+		}
+	}
+	return blocks
+}
+
+func objectMark(line string, inHunk bool) Mark {
+	switch {
+	case strings.HasPrefix(line, "@@ "):
+		return Hunk
+	case strings.HasPrefix(line, "#"):
+		return Detail
+	case inHunk && strings.HasPrefix(line, "+"):
+		return Added
+	case inHunk && strings.HasPrefix(line, "-"):
+		return Removed
+	}
+	return Context
+}
+
+// hunkPath returns the path in a heading such as "@@ -3,2 +3,2 @@ metadata.labels", or "".
+func hunkPath(heading string) string {
+	_, path, _ := strings.Cut(heading, " @@ ")
+	return path
+}

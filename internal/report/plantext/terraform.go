@@ -1,0 +1,164 @@
+package plantext
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+)
+
+// Patterns for the lines that start a block. Values are indented further, so they cannot match.
+var (
+	legendStart     = lazyregexp.New(`^(Terraform|OpenTofu) (used the selected providers |will perform the following actions:$)`)
+	totalLine       = lazyregexp.New(`^Plan: \d+ to `)
+	resourceHeading = lazyregexp.New(`^ {1,2}# ((?:[^\s"(]|"(?:[^"\\]|\\.)*")+)(?: \(deposed object \w+\))? (.*)`)
+)
+
+// Patterns for the lines of a resource.
+var (
+	// valueEnd matches the end of an old value of several lines, which the new value follows.
+	valueEnd = lazyregexp.New(`^ +([\]})]|EOT) -> `)
+	// itemName matches an unchanged attribute by which Terraform identifies a nested block or object.
+	itemName = lazyregexp.New(`^ {12,}(name|id) += `)
+	// alignment matches a name and the padding after it, which depends on the resource's other attributes.
+	alignment = lazyregexp.New(`^( +(?:[-+~] )?(?:[\w-]+|"(?:[^"\\]|\\.)*")) += `)
+)
+
+// actionPhrases are the words after the address in a resource's heading. Changes outside Terraform have other words, and so stay in the
+// remark that introduces them.
+var actionPhrases = []struct {
+	prefix string
+	action Action
+}{
+	{"will be created", Create},
+	{"will be updated", Update},
+	{"will be destroyed", Destroy},
+	{"must be replaced", Replace},
+	{"will be replaced", Replace},
+	{"is tainted", Replace},
+	{"will no longer be managed", Forget},
+	{"will be removed from", Forget},
+	{"has moved to", Move},
+	{"will be imported", Import},
+	{"will be read", ReadData},
+}
+
+// readTerraform reads the plan that Terraform or OpenTofu prints.
+func readTerraform(lines []string) (blocks []Block) {
+	for len(lines) > 0 {
+		b := terraformBlock(lines[0])
+		end := 1
+		for end < len(lines) && b.continuesWith(lines[end-1], lines[end]) {
+			end++
+		}
+		b.addTerraform(lines[:end])
+		blocks = append(blocks, b)
+		lines = lines[end:]
+	}
+	return blocks
+}
+
+// terraformBlock returns the empty block that a line would start.
+func terraformBlock(line string) Block {
+	switch {
+	case legendStart.MatchString(line):
+		return Block{Role: Legend}
+	case totalLine.MatchString(line):
+		return Block{Role: Total}
+	}
+	if m := resourceHeading.FindStringSubmatch(line); m != nil {
+		for _, phrase := range actionPhrases {
+			if strings.HasPrefix(m[2], phrase.prefix) {
+				return Block{Role: Resource, Address: m[1], Action: phrase.action}
+			}
+		}
+	}
+	return Block{Role: Remark}
+}
+
+// continuesWith reports whether a line of Terraform's plan belongs to the block that has the previous line.
+func (b *Block) continuesWith(previous, line string) bool {
+	switch {
+	case line == "":
+		return true
+	case b.Role == Total || terraformBlock(line).Role != Remark:
+		return false
+	case b.Role == Legend:
+		return previous != ""
+	case b.Role == Resource:
+		return previous != "" || indentOf(line) > resourceIndent
+	}
+	return true
+}
+
+// resourceIndent is the indentation of a resource's heading, its notes and the line with its type.
+const resourceIndent = 2
+
+// addTerraform marks and adds the lines of a block.
+func (b *Block) addTerraform(lines []string) {
+	for i := 0; i < len(lines); i++ {
+		line := lines[i]
+		mark := terraformMark(line)
+		b.add(line, mark)
+		namesResource := i == 0 || strings.HasPrefix(line, "  ~ resource ")
+		describesChange := mark != Context || itemName.MatchString(line)
+		if b.Action == Update && describesChange && !namesResource {
+			b.signature = append(b.signature, alignment.ReplaceAllString(line, "$1 = "))
+		}
+		for _, text := range heredoc(Line{line, mark}, lines[i+1:]) {
+			b.add(text.Text, text.Mark)
+			if text.Mark != Context {
+				b.signature = append(b.signature, text.Text)
+			}
+			i++
+		}
+	}
+}
+
+// symbols are the marks of Terraform's symbols.
+var symbols = map[string]Mark{"+": Added, "-": Removed, "~": Changed}
+
+// terraformMark returns the mark of a line by its first word. A replacement counts as a removal.
+func terraformMark(line string) Mark {
+	word, _, _ := strings.Cut(strings.TrimLeft(line, " "), " ")
+	isReplacement := strings.HasPrefix(line, "-/+ ") || strings.HasPrefix(line, "+/- ")
+	isNote := word == "#" && !strings.HasSuffix(line, " hidden)")
+	switch {
+	case isReplacement:
+		return Removed
+	case isNote || valueEnd.MatchString(line):
+		return Detail
+	}
+	return symbols[word]
+}
+
+// heredoc returns the text of the heredoc that a line opens, if any. The text can look like anything, so only columns count. It is
+// indented by four more than the attribute's name and the closing EOT, and its symbols by two:
+//
+//	~ packages = <<-EOT
+//	      - unchanged
+//	    + - added
+//	  EOT
+func heredoc(opening Line, following []string) (text []Line) {
+	if !strings.HasSuffix(strings.TrimSuffix(opening.Text, " # forces replacement"), "<<-EOT") {
+		return nil
+	}
+	nameColumn := len(opening.Text) - len(strings.TrimLeft(opening.Text, " +-~"))
+	for _, line := range following {
+		if line != "" && indentOf(line) <= nameColumn {
+			break
+		}
+		mark := Context
+		if indentOf(line) == nameColumn+2 {
+			mark = terraformMark(line)
+		}
+		text = append(text, Line{line, mark})
+	}
+	hasSymbols := slices.ContainsFunc(text, func(l Line) bool { return l.Mark != Context })
+	if opening.Mark != Context && !hasSymbols { // the value is added or removed as a whole
+		for i := range text {
+			text[i].Mark = Detail
+		}
+	}
+	return text
+}
