@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/plantext"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
@@ -29,21 +30,21 @@ type Brief struct {
 type briefState struct {
 	Brief
 	headed      bool
-	afterQuote  bool                      // the last line is a tool's output or plan
-	said        map[string]bool           // the notes and problems
-	warnings    []string                  // the texts of the warning notes
-	plans       map[string]string         // the last plan of each Unit
-	outcomes    map[string]report.Outcome // the last general outcome of each Unit in the current run
-	stopped     reason.Stopped            // the failed and blocked Units
-	approvals   []string                  // the codes that blocked Units need
-	publication string                    // "promotion" or "rollback", once that is published
-	failure     bool                      // the result names the failed or drifted Units
+	afterQuote  bool                       // the last line is a tool's output or plan
+	said        map[string]bool            // the notes and problems
+	warnings    []string                   // the texts of the warning notes
+	plans       map[string][]plantext.Line // the last plan of each Unit
+	outcomes    map[string]report.Outcome  // the last general outcome of each Unit in the current run
+	stopped     reason.Stopped             // the failed and blocked Units
+	approvals   []string                   // the codes that blocked Units need
+	publication string                     // "promotion" or "rollback", once that is published
+	failure     bool                       // the result names the failed or drifted Units
 }
 
 // BeBrief switches to brief mode, in which Quiet and Verbose do not apply.
 func (t *Terminal) BeBrief(b Brief) {
 	t.transcript.brief = true
-	t.brief = &briefState{Brief: b, said: map[string]bool{}, plans: map[string]string{}, outcomes: map[string]report.Outcome{},
+	t.brief = &briefState{Brief: b, said: map[string]bool{}, plans: map[string][]plantext.Line{}, outcomes: map[string]report.Outcome{},
 		stopped: reason.Stopped{}}
 }
 

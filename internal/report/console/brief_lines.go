@@ -87,22 +87,3 @@ func wrapProse(prose string, width int) (lines []string) {
 	}
 	return lines
 }
-
-var (
-	terraformPlan = lazyregexp.New(`(?m)^(?:(?:Terraform|OpenTofu) will perform the following actions|Changes to Outputs):$`)
-	// terraformFiller matches only at the start of a line. Terraform indents every line of a value, even an empty one.
-	terraformFiller = lazyregexp.New(`(?m)^(?:` + strings.Join([]string{
-		`(?:Terraform|OpenTofu) used the selected providers .*\n(?:.+\n)*`, // the legend
-		`(?:Terraform|OpenTofu) will perform the following actions:\n`,
-		`Plan: \d+ to .*\n`,
-		`\n`,
-	}, "|") + `)`)
-)
-
-// briefPlan removes the legend, the total and the blank lines from a Terraform plan. It returns other plans whole.
-func briefPlan(plan string) string {
-	if terraformPlan.MatchString(plan) {
-		plan = terraformFiller.ReplaceAllString(plan+"\n", "")
-	}
-	return strings.Trim(plan, "\n")
-}

@@ -146,20 +146,3 @@ func TestWrapProse(t *testing.T) {
 		}
 	}
 }
-
-func TestBriefPlan(t *testing.T) {
-	t.Parallel()
-	const (
-		legend = "OpenTofu used the selected providers to generate the following execution\nplan. Symbols:\n  + create\n\n" +
-			"OpenTofu will perform the following actions:\n\n"
-		resource = "  + text = <<-EOT\n        \n        Plan: 1 to keep\n    EOT\n"
-		outputs  = "Changes to Outputs:\n  + a = 1"
-		other    = "Plan: 2 to migrate\n\n+ table"
-	)
-	if diff := cmp.Diff(resource+outputs, briefPlan(legend+resource+"\nPlan: 1 to add, 0 to change, 0 to destroy.\n\n"+outputs)); diff != "" {
-		t.Errorf("a Terraform plan (-want +got):\n%s", diff)
-	}
-	if got := briefPlan(other); got != other {
-		t.Errorf("another tool's plan: want %q, got %q", other, got)
-	}
-}

@@ -96,10 +96,10 @@ func planSummary(r report.UnitResult, stopped reason.Stopped) string {
 
 // quotePlan writes a Unit's plan, if it has one.
 func (t *Terminal) quotePlan(r report.UnitResult) {
-	plan := briefPlan(r.PlanText)
+	plan := planOf(r).Brief()
 	t.brief.plans[r.Unit] = plan
 	t.plan(t.report, plan)
-	t.brief.afterQuote = plan != ""
+	t.brief.afterQuote = len(plan) > 0
 }
 
 // accomplished describes a successful apply or teardown, as in "1 updated, 3s".
@@ -170,7 +170,7 @@ func (t *Terminal) briefBlocked(r report.UnitResult) {
 	if r.CheckOutput != "" {
 		t.quote(strings.TrimRight(r.CheckOutput, "\n"))
 	}
-	if plan := briefPlan(r.PlanText); plan != "" && plan != b.plans[r.Unit] {
+	if plan := planOf(r).Brief(); len(plan) > 0 && !slices.Equal(plan, b.plans[r.Unit]) {
 		t.sayOf(r.Unit, "PLAN", r.Changes.String())
 		t.quotePlan(r)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/plantext"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
@@ -64,12 +65,12 @@ func (t *Terminal) previewPlan(r report.UnitResult, hasAction bool) {
 	switch {
 	case r.Unplanned():
 		t.previewLine("PLAN", r.Unit+": not planned: "+r.Reason.Plain(nil))
-		t.plan(t.report, r.PlanText)
+		t.plan(t.report, planOf(r).Lines())
 	case t.brief != nil:
 		t.briefPlanned(r, nil)
 	default:
 		t.previewLine("PLAN", r.Unit+": "+planSummary(r, nil))
-		t.plan(t.report, r.PlanText)
+		t.plan(t.report, planOf(r).Lines())
 	}
 	if r.Approximate() {
 		t.previewLine(continuation, why)
@@ -77,7 +78,7 @@ func (t *Terminal) previewPlan(r report.UnitResult, hasAction bool) {
 	if r.Err != "" {
 		failure := sanitize.Lines(strings.TrimSpace(r.Err))
 		t.previewLine("WARN", r.Unit+": "+strings.Join(failure, "\n"))
-		t.plan(t.report, strings.Join(linesBesides(sanitize.Lines(r.CheckOutput), failure), "\n"))
+		t.plan(t.report, plantext.Plain(strings.Join(linesBesides(sanitize.Lines(r.CheckOutput), failure), "\n")).Lines())
 	}
 	t.warn(nil, a.withWarnings(r))
 }

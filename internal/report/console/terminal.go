@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/plantext"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
@@ -197,7 +198,7 @@ func (t *Terminal) finished(e report.UnitFinished) {
 		}
 	}
 	if showsPlan && !showsOutput && e.Result.Changes.Any() {
-		t.plan(to, e.Result.PlanText)
+		t.plan(to, planOf(e.Result).Lines())
 	}
 	t.lines(to, t.transcript.Lines(e))
 	t.warn(nil, e.Result)
@@ -227,18 +228,17 @@ func withoutOutput(failure string, buffered []string) string {
 	return text
 }
 
-// plan writes a tool's plan.
-func (t *Terminal) plan(to stream, text string) {
-	if strings.TrimSpace(text) == "" {
-		return
-	}
-	for _, line := range sanitize.Lines(strings.Trim(text, "\n")) {
-		trimmed := strings.TrimSpace(line)
-		symbol := trimmed[:min(1, len(trimmed))]
-		r := map[string]role{"+": success, "-": failure, "~": warning}[symbol]
-		t.write(to, strings.TrimRight("    | "+to.paint(r, line), " ")+"\n")
+// markRoles are the colours of a plan's changes.
+var markRoles = map[plantext.Mark]role{plantext.Added: success, plantext.Removed: failure, plantext.Changed: warning}
+
+// plan writes the lines of a tool's plan.
+func (t *Terminal) plan(to stream, lines []plantext.Line) {
+	for _, line := range lines {
+		t.write(to, strings.TrimRight("    | "+to.paint(markRoles[line.Mark], line.Text), " ")+"\n")
 	}
 }
+
+func planOf(r report.UnitResult) plantext.Plan { return plantext.Read(r.Kind, r.PlanText) }
 
 // output writes or buffers a Unit's tool output. It also keeps the last lines, so that an error does not repeat them.
 func (t *Terminal) output(e report.UnitOutput) {
