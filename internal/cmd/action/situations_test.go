@@ -153,7 +153,7 @@ func each(n int, unit func(name string) report.UnitResult) (units []report.UnitR
 }
 
 func resting(name string) report.UnitResult {
-	return report.UnitResult{Unit: name, Outcome: report.Unchanged, State: report.Clean, SourceDir: "infra/" + name, LastSuccess: time.Unix(1e9, 0),
+	return report.UnitResult{Unit: name, Kind: "Terraform", Outcome: report.Unchanged, State: report.Clean, SourceDir: "infra/" + name, LastSuccess: time.Unix(1e9, 0),
 		Position: report.Position{File: "deployment/environments/dev/units/" + name + ".yaml", Line: 1}}
 }
 
@@ -175,6 +175,7 @@ func replace(name string) report.UnitResult {
 
 func migration(name string) report.UnitResult {
 	u := resting(name)
+	u.Kind = "Command"
 	u.Reason = reason.Parse(u.SourceDir + "/002_add_orders.sql changed")
 	u.Changes = driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: driver.ScriptAddress, Action: "update"}}}
 	u.Changes.Unplanned = "the Unit has no plan command, so its effects are not shown"
@@ -208,7 +209,7 @@ func mistaken(name string) report.UnitResult {
 }
 
 func removed(name string) report.UnitResult {
-	return report.UnitResult{Unit: name, Outcome: report.Unchanged, State: report.Clean, SourceDir: "infra/" + name, Forecast: &report.Forecast{Certainty: report.Exact},
+	return report.UnitResult{Unit: name, Kind: "Terraform", Outcome: report.Unchanged, State: report.Clean, SourceDir: "infra/" + name, Forecast: &report.Forecast{Certainty: report.Exact},
 		DeleteWith: &remedy.Remedy{Operation: remedy.Delete, Environment: "dev", Kind: "unit", Name: name, UID: "d1-0123"},
 		PlanText:   "  # aws_instance.cache will be destroyed\n  - resource \"aws_instance\" \"cache\" {}\n"}
 }

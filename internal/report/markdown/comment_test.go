@@ -9,8 +9,6 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -40,12 +38,12 @@ func TestCommentOfALargePlan(t *testing.T) {
 	run := planRun(plannedUnit("app", driver.Changes{Destroy: 1, Resources: []driver.ResourceChange{{Address: "disk.data", Action: "destroy"}}}, strings.Repeat("  + x 😀\n", 200_000)), plannedUnit("b", driver.Changes{Create: 1}, "+ b"))
 	got := Comment(run, Options{})
 	checkPage(t, run, got, CommentLimit)
-	for _, want := range []string{"`app` destroys `disk.data`.", "… 198", " lines left out …\n+   x", "_Truncated from 2200 KB. ", "+ b"} {
+	for _, want := range []string{"`app` destroys `disk.data`.", " lines left out …\n+   x", "_Shortened to fit the size limit. ", "+ b"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("the page does not contain %q", want)
 		}
 	}
-	if len(got) < 20_000 {
+	if len(got) < CommentLimit*9/10 {
 		t.Errorf("the page has %d bytes only", len(got))
 	}
 }
@@ -79,6 +77,7 @@ func randomPlan(random *rand.Rand) report.Run {
 	for i := range random.IntN([]int{3, 30, 400}[random.IntN(3)]) {
 		u := plannedUnit(fmt.Sprintf("u%d%s", i, text(3)), driver.Changes{}, text([]int{5, 5000}[random.IntN(20)/19]))
 		u.Outcome = []report.Outcome{report.Planned, report.Planned, report.Planned, report.Waiting, report.Failed, report.Unchanged}[random.IntN(6)]
+		u.Kind = []string{"Terraform", "HelmRelease", "Command"}[i%3]
 		u.Err, u.Reason = text(20), reason.Text(text(10))
 		u.Forecast.Diff = text(30)
 		u.Forecast.Teardown = random.IntN(20) == 0
@@ -226,31 +225,6 @@ func TestPlanCount(t *testing.T) {
 	} {
 		if got := report.CountPlan(run).String(); got != want {
 			t.Errorf("want %q, got %q", want, got)
-		}
-	}
-}
-
-func TestAsDiff(t *testing.T) {
-	t.Parallel()
-	got := asDiff("Plan\n  + new\n      ~ a = 1 -> 2\n  - old\n-/+ both\n  -/+ again\n    - list item\n  # comment\n")
-	want := "Plan\n+   new\n!       a = 1 -> 2\n-   old\n-/+ both\n-/+   again\n-     list item\n  # comment\n"
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
-}
-
-func TestLossesFirst(t *testing.T) {
-	t.Parallel()
-	const deployed, gone, anew = "  # a.made will be created\n+   a {\n    }\n\n", "  # a.gone will be destroyed\n  # (because)\n-   a {\n\n    }\n\n", "  # a.anew must be replaced\n-/+ a\n\n"
-	for name, tc := range map[string]struct{ plan, want string }{
-		"losses come first":      {"Intro\n\n" + deployed + gone + anew + "Plan: 1 to add", "Intro\n\n" + gone + anew + deployed + "Plan: 1 to add\n"},
-		"without totals":         {deployed + gone, gone + deployed},
-		"without losses":         {deployed + deployed + "Plan: 2 to add", deployed + deployed + "Plan: 2 to add\n"},
-		"of an unknown shape":    {"text\nPlan: 1 to add\n", "text\nPlan: 1 to add\n"},
-		"with totals in between": {"Plan: 1 to add\n" + deployed + gone, gone + deployed + "Plan: 1 to add\n"},
-	} {
-		if diff := cmp.Diff(tc.want, lossesFirst(tc.plan)); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 func TestDriftIssue(t *testing.T) {
 	t.Parallel()
 	run := report.Run{Operation: "verify", Environment: "dev", Result: report.RunDrifted, Units: []report.UnitResult{
-		{Unit: "app", Outcome: report.Drifted, Action: report.Verify, Changes: driver.Changes{Update: 1}, PlanText: "  ~ x\n"},
+		{Unit: "app", Kind: "Terraform", Outcome: report.Drifted, Action: report.Verify, Changes: driver.Changes{Update: 1}, PlanText: "  ~ x\n"},
 		{Unit: "net", Outcome: report.Verified},
 	}}
 	now := time.Date(2026, 5, 9, 12, 0, 0, 0, time.UTC)

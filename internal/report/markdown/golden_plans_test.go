@@ -28,6 +28,7 @@ var pages = map[string]samplePage{
 	"failed_driver":       {run: failedPlan()},
 	"many_units":          {run: manyUnits(300), limit: 12_000},
 	"large_plan":          {run: planRun(resized("app"), largePlan()), limit: 12_000},
+	"chart_upgrade":       {run: planRun(chartUpgrade())},
 	"hostile_output":      {run: hostilePlan()},
 }
 
@@ -150,6 +151,23 @@ func largePlan() report.UnitResult {
 	}
 	fmt.Fprintf(&text, "\nPlan: %d to add, 0 to change, 1 to destroy.\n", resources-1)
 	return plannedUnit("records", driver.Changes{Create: resources - 1, Destroy: 1, Resources: []driver.ResourceChange{{Address: "aws_ebs_volume.data", Action: "destroy"}}}, text.String())
+}
+
+// chartUpgrade changes a label of twelve Roles and the type of a Service, and replaces a Job.
+func chartUpgrade() report.UnitResult {
+	u := plannedUnit("web", driver.Changes{Update: 13, Replace: 1}, "")
+	u.Kind = "HelmRelease"
+	add := func(address, action, hunks string) {
+		u.Changes.Resources = append(u.Changes.Resources, driver.ResourceChange{Address: address, Action: action})
+		u.PlanText += "# " + address + ": " + action + "\n" +
+			"@@ -4,3 +4,3 @@ metadata.labels\n   labels:\n     app: web\n-    chart: web-1.8.0\n+    chart: web-1.8.1\n" + hunks
+	}
+	for i := range 12 {
+		add(fmt.Sprint("Role shop/web-", i), "update", "")
+	}
+	add("Service shop/web", "update", "@@ -9,3 +9,3 @@ spec\n   ports:\n   - port: 80\n-  type: ClusterIP\n+  type: LoadBalancer\n")
+	add("Job shop/setup", "replace", "@@ -9,2 +9,2 @@ spec\n spec:\n-  completions: 1\n+  completions: 2\n")
+	return u
 }
 
 // hostilePlan has foreign text wherever a page shows some.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -85,27 +86,31 @@ func withoutQuoted(err, output string) string {
 // together. The output of a deployment is no plan to review, so it stays collapsed.
 func (l layout) plans(units []report.UnitResult, room int) section {
 	units = slices.DeleteFunc(l.rows(units), phrase.IsRemoved)
-	share := max(1500, l.Limit*3/5/max(1, len(units))) // the Units share three fifths of the page
-	bodies := make([]string, len(units))
+	bodies := make([]elasticText, len(units)) // nil for a Unit without details
 	harmless := 0
 	for i, u := range units {
-		bodies[i] = l.details(u, share)
-		if !phrase.IsDestructive(u) && bodies[i] != "" {
+		plan := newPlanView(u)
+		whole := l.details(u, plan, unlimited)
+		if whole == "" {
+			continue
+		}
+		bodies[i] = func(limit int) string { return l.details(u, plan, limit) }
+		if !phrase.IsDestructive(u) {
 			harmless++
-			room -= visibleLines(bodies[i])
+			room -= visibleLines(whole)
 		}
 	}
 	s := section{name: "plan", open: "\n"}
 	for i, u := range units {
 		title := codeHTML(u.Unit) + ": " + l.detailTitle(u)
 		switch {
-		case bodies[i] == "":
+		case bodies[i] == nil:
 		case phrase.IsDestructive(u):
-			s.parts = append(s.parts, part{expanded(title, bodies[i]), rankDestroyed})
+			s.addElastic(rankDestroyed, expanded, title, bodies[i])
 		case room >= 0 && harmless <= openPlans && !phrase.IsDeployed(u):
-			s.parts = append(s.parts, part{expanded(title, bodies[i]), rankPlan})
+			s.addElastic(rankPlan, expanded, title, bodies[i])
 		default:
-			s.parts = append(s.parts, part{folded(title, bodies[i]), rankPlan})
+			s.addElastic(rankPlan, folded, title, bodies[i])
 		}
 	}
 	return s
@@ -136,25 +141,35 @@ func (l layout) detailTitle(u report.UnitResult) string {
 }
 
 // details returns the plan of one Unit and the remarks on it in about share bytes, or "".
-func (l layout) details(u report.UnitResult, share int) string {
+func (l layout) details(u report.UnitResult, plan planView, share int) string {
 	paragraphs := []string{l.lastFailure(u), externalChanges(u.Changes, share/8)}
 	if u.Is(report.Waiting) && u.Err != "" { // its plan failed for want of a value
 		paragraphs = append(paragraphs, l.block(u.Err, "", share/2))
 	}
-	plan := planDiff(u.PlanText)
 	switch {
 	case phrase.HidesEffects(u):
 	case showsPlan(u):
-		if visibleLines(plan) > openLines { // a short plan is its own overview
-			paragraphs = append(paragraphs, changedResources(u, share/4))
-		}
-		paragraphs = append(paragraphs, l.planBlock(u, plan, max(500, share-len(strings.Join(paragraphs, ""))-100)))
+		paragraphs = append(paragraphs, planOverview(u, plan, share/4))
+		paragraphs = append(paragraphs, plan.within(max(excerptSize, share-len(strings.Join(paragraphs, ""))), l.where()))
 	case showsDocument(u):
-		paragraphs = append(paragraphs, l.block(u.Forecast.Diff, "diff", share/2))
+		paragraphs = append(paragraphs, l.block(u.Forecast.Diff, "diff", share))
 	case !u.Is(report.Failed) && !phrase.IsDeployed(u):
-		paragraphs = append(paragraphs, changedResources(u, share/4))
+		paragraphs = append(paragraphs, changedResources(u, share))
 	}
 	return strings.Join(slices.DeleteFunc(paragraphs, func(text string) bool { return text == "" }), "\n")
+}
+
+// overviewSize limits the list above a plan, in bytes, so that the plan starts on the same screen.
+const overviewSize = 1500
+
+// planOverview lists the resources with distinct changes in about limit bytes. A short plan is its own overview, and gets none.
+func planOverview(u report.UnitResult, plan planView, limit int) string {
+	if visibleLines(plan.whole) <= openLines {
+		return ""
+	}
+	repeated := plan.repeated()
+	u.Changes.Resources = slices.DeleteFunc(slices.Clone(u.Changes.Resources), func(r driver.ResourceChange) bool { return repeated[r.Address] })
+	return changedResources(u, min(limit, overviewSize))
 }
 
 // showsPlan reports whether the Unit has a text of its tool that says more than that nothing changes.
@@ -199,14 +214,6 @@ func (l layout) lastFailure(u report.UnitResult) string {
 	return text + "\n"
 }
 
-// planBlock renders a Unit's plan. If it is truncated, destructive changes come first.
-func (l layout) planBlock(u report.UnitResult, plan string, limit int) string {
-	if len(plan) > limit && u.Losses() > 0 {
-		plan = lossesFirst(plan)
-	}
-	return l.block(plan, "diff", limit)
-}
-
 // block renders external text in about limit bytes, with a note if it is truncated.
 func (l layout) block(text, language string, limit int) string {
 	shown := shortenLines(text, limit)
@@ -222,11 +229,11 @@ func (l layout) checks(units []report.UnitResult) section {
 	units = slices.DeleteFunc(slices.Clone(units), func(u report.UnitResult) bool { return u.CheckOutput == "" })
 	s := section{name: "plan check", open: "\n"}
 	for _, u := range units {
-		output := l.block(u.CheckOutput, "", max(1000, l.Limit/5/len(units)))
+		output := func(limit int) string { return l.block(u.CheckOutput, "", limit) }
 		if u.Rejected() {
-			s.parts = append(s.parts, part{expanded(codeHTML(u.Unit)+": the output of the plan check", output), rankFailed})
+			s.addElastic(rankFailed, expanded, codeHTML(u.Unit)+": the output of the plan check", output)
 		} else {
-			s.parts = append(s.parts, part{folded(codeHTML(u.Unit)+": the plan check passed", output), rankPlan})
+			s.addElastic(rankPlan, folded, codeHTML(u.Unit)+": the plan check passed", output)
 		}
 	}
 	return s
@@ -245,8 +252,8 @@ func (l layout) teardowns() section {
 		} else if u.Unrelated() {
 			render, title = folded, "this pull request does not review destroying it"
 		}
-		plan := l.block(planDiff(u.PlanText), "diff", 6000)
-		s.parts = append(s.parts, part{render(codeHTML(u.Unit)+": "+title, plan), rankAttention})
+		plan := newPlanView(u)
+		s.addElastic(rankAttention, render, codeHTML(u.Unit)+": "+title, func(limit int) string { return plan.within(limit, l.where()) })
 	}
 	return s
 }

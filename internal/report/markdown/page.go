@@ -3,11 +3,13 @@ package markdown
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 )
 
-// A page is Markdown with a size limit. Parts that do not fit are omitted by rank, and counted in a note.
+// A page is Markdown with a size limit. If it overflows, its longest plans are cut. Parts that still do not fit are omitted by rank, and
+// counted in a note.
 type page struct {
 	head     string // always kept
 	where    string // says where to find the omitted parts; default: the job log
@@ -19,6 +21,24 @@ type section struct {
 	name        string // the noun for one part in the note about omitted parts, such as "row"
 	open, close string
 	parts       []part
+	// elastic has the parts that can be cut, by their index in parts.
+	elastic map[int]elasticText
+}
+
+// An elasticText renders Markdown in about limit bytes.
+type elasticText func(limit int) string
+
+// unlimited is the limit at which an elasticText is whole.
+const unlimited = math.MaxInt
+
+// addElastic adds a <details> element whose body is cut if the page overflows. element is folded or expanded.
+func (s *section) addElastic(rank int, element func(summary, body string) string, summary string, body elasticText) {
+	if s.elastic == nil {
+		s.elastic = map[int]elasticText{}
+	}
+	text := func(limit int) string { return element(summary, body(limit)) }
+	s.elastic[len(s.parts)] = text
+	s.parts = append(s.parts, part{text(unlimited), rank})
 }
 
 // newTable returns a section whose parts are the rows of a table.
@@ -58,10 +78,32 @@ const noteSize = 600 // reserved for the note about omitted parts
 
 // render returns the page in at most limit bytes.
 func (p page) render(limit int) string {
-	whole := p.join(func(int, int) bool { return true })
-	if len(whole) <= limit {
+	if whole := p.whole(); len(whole) <= limit {
 		return whole
 	}
+	if shortest := p.cut(shortestCut); len(shortest.whole()) > limit {
+		return shortest.omitToFit(limit)
+	}
+	return p.cutToFit(limit)
+}
+
+// cutToFit renders a page that fits with the shortest cut. All elastic parts get the same share, about the highest at which the page
+// fits. So the longest part is cut first.
+func (p page) cutToFit(limit int) string {
+	fits, overflows := shortestCut, limit
+	for overflows-fits > fits/50 {
+		share := min(2*fits, (fits+overflows)/2) // it grows from below, because large shares are slow to render
+		if len(p.cut(share).whole()) <= limit {
+			fits = share
+		} else {
+			overflows = share
+		}
+	}
+	return p.cut(fits).whole()
+}
+
+// omitToFit renders the parts that fit, and a note about the others.
+func (p page) omitToFit(limit int) string {
 	kept := p.fit(limit - len(p.head) - noteSize)
 	text := p.join(func(s, i int) bool { return kept[partIndex{s, i}] }) + p.note(kept)
 	if len(text) > limit {
@@ -69,6 +111,26 @@ func (p page) render(limit int) string {
 	}
 	return text
 }
+
+// shortestCut is the size in bytes below which a part is omitted instead of cut.
+const shortestCut = 1500
+
+// cut returns a copy of the page in which each elastic part has about limit bytes at most.
+func (p page) cut(limit int) page {
+	p.sections = slices.Clone(p.sections)
+	for s, section := range p.sections {
+		parts := slices.Clone(section.parts)
+		for i, text := range section.elastic {
+			if len(parts[i].text) > limit {
+				parts[i].text = text(limit)
+			}
+		}
+		p.sections[s].parts = parts
+	}
+	return p
+}
+
+func (p page) whole() string { return p.join(func(int, int) bool { return true }) }
 
 // fit chooses parts by rank, then in reading order, while the budget lasts.
 func (p page) fit(budget int) map[partIndex]bool {

@@ -74,7 +74,7 @@ func proposedChanges(units []report.ProposedUnit) (rows, diffs section) {
 			inline(shorten(why, 300))), rankAttention})
 		if u.Diff != "" {
 			summary := html.EscapeString(sanitize.Line(u.Unit))
-			diffs.parts = append(diffs.parts, part{folded(summary, fenced(shorten(u.Diff, 16_000), "diff")), rankPlan})
+			diffs.addElastic(rankPlan, folded, summary, func(limit int) string { return fenced(shortenLines(u.Diff, limit), "diff") })
 		}
 	}
 	return rows, diffs
