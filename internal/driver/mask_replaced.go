@@ -10,6 +10,10 @@ import (
 // before and after are the old and new text of one attribute. Wherever after contains a known secret, the text at the same
 // place in before is treated as a secret too.
 func (m *Masker) AddReplaced(before, after string) {
+	if m == nil {
+		return
+	}
+	m.withNames.AddReplaced(before, after)
 	redacted := m.String(after)
 	if redacted == after || before == after {
 		return

@@ -25,7 +25,7 @@ func adoptionWith(differences ...changeset.Resource) driver.Proposal {
 }
 
 func reviewerWith(approvals ...string) *review.Reviewer {
-	return review.New(review.Policy{Approvals: approvals}, &environment.Scope{}, environment.Rules{}, nil, strings.NewReplacer("canary", "***").Replace)
+	return review.New(review.Policy{Approvals: approvals}, &environment.Scope{}, environment.Rules{}, nil, driver.NewMasker("canary"))
 }
 
 func newUnit(marked bool) review.Subject {
@@ -78,7 +78,7 @@ func TestAdoptionsThatNoReviewAllows(t *testing.T) {
 
 func TestMergeAppliesAReplacementButNoDeletion(t *testing.T) {
 	t.Parallel()
-	r := review.New(review.Policy{Adoption: true}, &environment.Scope{}, environment.Rules{}, nil, strings.Clone)
+	r := review.New(review.Policy{Adoption: true}, &environment.Scope{}, environment.Rules{}, nil, nil)
 	for want, changes := range map[string][]changeset.Resource{
 		"will be blocked unless it is approved": {{Address: "page", Action: changeset.Destroy}},
 		"merging deploys the differences": {{Address: "web", Action: changeset.Replace}, {Address: "old", Action: changeset.Forget},
@@ -125,7 +125,7 @@ func TestAdviceOfABlockedAdoption(t *testing.T) {
 		"other names and no mark": {false, plan(true, withRelease), []string{"other names"}, []string{"existing", noObjects}},
 		"a takeover":              {false, plan(false, taking), []string{"the release shop/old", "Set releaseName."}, []string{"existing"}},
 	} {
-		promoted := review.New(review.Policy{ByPromotion: true}, &environment.Scope{}, environment.Rules{}, nil, strings.Clone)
+		promoted := review.New(review.Policy{ByPromotion: true}, &environment.Scope{}, environment.Rules{}, nil, nil)
 		_, err := promoted.Admit(t.Context(), newUnit(c.marked), c.plan)
 		if !errors.Is(err, review.ErrBlocked) || !strings.Contains(err.Error(), "needs a new promotion") {
 			t.Fatalf("%s: want a block that asks for a promotion, got %v", name, err)
@@ -152,7 +152,7 @@ func TestPlanOfAnUnbuiltImage(t *testing.T) {
 		return p
 	}
 	for running, recorded := range map[string]bool{"vendor/web:1": true, "": false, "canary/web:1": false} {
-		r := review.New(review.Policy{Mode: review.Warn}, &environment.Scope{}, environment.Rules{}, nil, strings.NewReplacer("canary", "***").Replace)
+		r := review.New(review.Policy{Mode: review.Warn}, &environment.Scope{}, environment.Rules{}, nil, driver.NewMasker("canary"))
 		r.Add(newUnit(false), replacing(running))
 		warning := warningOf(newUnit(false), replacing(running))
 		if got := r.Record().Units["app"].RunningImages; (len(got) == 1) != recorded || strings.Contains(warning, "without a reviewed plan or an approval") != recorded {
@@ -166,7 +166,7 @@ func TestCodeForADeployedUnitMustMeetABlock(t *testing.T) {
 	deployed := newUnit(false)
 	deployed.Receipt = &observed.Receipt{Receipt: &resource.Receipt{}}
 	reviewer := func(codes ...string) *review.Reviewer {
-		return review.New(review.Policy{Adoption: true, Approvals: codes}, &environment.Scope{}, environment.Rules{}, nil, strings.Clone)
+		return review.New(review.Policy{Adoption: true, Approvals: codes}, &environment.Scope{}, environment.Rules{}, nil, nil)
 	}
 	update := driver.Proposal{Resources: []changeset.Resource{hostChange(changeset.Update, changeset.String("a"))}}
 	taking := update

@@ -28,6 +28,8 @@ type Reviewer struct {
 	finder *planFinder
 	store  *gitstate.Store
 	redact changeset.Redactor
+	// earlier judges plans as the releases did that redacted names; see masked_names.go. Its own field earlier is nil.
+	earlier *Reviewer
 
 	mu      sync.Mutex
 	planned map[string]plannedUnit
@@ -46,10 +48,14 @@ type plannedUnit struct {
 	adoption  *driver.Adoption
 }
 
-// New returns a Reviewer.
-func New(policy Policy, scope *environment.Scope, rules environment.Rules, store *gitstate.Store, redact changeset.Redactor) *Reviewer {
-	return &Reviewer{policy: policy, scope: scope, finder: newPlanFinder(policy, scope, rules, store), store: store, redact: redact,
-		planned: map[string]plannedUnit{}, foreseen: map[string]foresight{}, approved: map[string]bool{}}
+// New returns a Reviewer. mask may be nil.
+func New(policy Policy, scope *environment.Scope, rules environment.Rules, store *gitstate.Store, mask *driver.Masker) *Reviewer {
+	finder := newPlanFinder(policy, scope, rules, store)
+	newReviewer := func(redact changeset.Redactor, earlier *Reviewer) *Reviewer {
+		return &Reviewer{policy: policy, scope: scope, finder: finder, store: store, redact: redact, earlier: earlier,
+			planned: map[string]plannedUnit{}, foreseen: map[string]foresight{}, approved: map[string]bool{}}
+	}
+	return newReviewer(mask.String, newReviewer(mask.WithNames().String, nil))
 }
 
 // A Subject is the Unit that a plan belongs to.
@@ -121,7 +127,7 @@ func (r *Reviewer) Record() *changeset.Record {
 	defer r.mu.Unlock()
 	record := changeset.NewRecord(r.scope.Environment)
 	for name := range r.planned {
-		record.Units[name] = r.recordOf(name)
+		record.Units[name] = r.authorOf(name).recordOf(name)
 	}
 	return record
 }
@@ -322,7 +328,7 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 			}
 			sources = append(sources, plan.source)
 			reviewed = append(reviewed, changes...)
-			if differences = changeset.Compare(p.Resources, reviewed, r.redact); len(differences) == 0 {
+			if differences = r.differences(p.Resources, reviewed); len(differences) == 0 {
 				return sources, nil
 			}
 		}

@@ -26,7 +26,7 @@ func (w *Session) NeedsRecord() bool { return w.reviewer.NeedsRecord() }
 // RecordPlans makes the session record its plans, also if its policy compares none. Call it before the first task.
 func (w *Session) RecordPlans(rules environment.Rules) {
 	w.policy.Mode = max(w.policy.Mode, review.Warn)
-	w.reviewer = review.New(w.policy, w.scope, rules, w.executor.store, w.executor.Masker.String)
+	w.reviewer = review.New(w.policy, w.scope, rules, w.executor.store, w.executor.Masker)
 }
 
 // PlannedCodes returns the approval codes that the deployment of the session's planned promotion will need.

@@ -50,7 +50,7 @@ func (e *Executor) NewSession(view *environment.View, claims ClaimChecker) (*Ses
 	}
 	policy := e.Review.Under(declared)
 	w := &Session{executor: e, scope: s, claims: claims, policy: policy, execution: declared.Execution,
-		reviewer: review.New(policy, s, view.Rules, e.store, e.Masker.String)}
+		reviewer: review.New(policy, s, view.Rules, e.store, e.Masker)}
 	w.authoredUnits = sync.OnceValue(func() map[string]*resource.AuthoredUnit {
 		return authored.Units(cmp.Or(s.Tree, e.Environments.Work), authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
 	})

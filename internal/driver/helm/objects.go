@@ -75,7 +75,7 @@ func (p *parser) reader(text string) func() (manifest.Objects, error) {
 // objectsOf parses manifests, and registers the values of their Secrets.
 func (p *parser) objectsOf(text string) ([]object, error) {
 	parsed, err := p.parse(text)
-	p.secrets.add(minGenerated, parsed.SecretValues()...)
+	p.secrets.addManifests(parsed, p.liveRelease.spec.Namespace)
 	var objects []object
 	for _, obj := range parsed {
 		obj.ID = p.liveRelease.place(obj.ID)

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // A redactor removes a release's secrets from the plan and the errors of that release. They are not added to the Masker that
@@ -20,6 +21,10 @@ type redactor struct {
 	values []string
 	// forms are the strings to redact from plans: the secrets that are long enough, plain and in their encodings.
 	forms []string
+	// data are the values in the Secrets of the manifests. Those that are also among names are public.
+	data []string
+	// names are the names and namespaces of the release's objects.
+	names map[string]bool
 }
 
 // minGenerated is the length of the shortest passwords that common charts generate. Shorter values are mostly user names.
@@ -30,11 +35,36 @@ func (r *redactor) add(minLength int, values ...string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.values = append(r.values, values...)
+	r.forms = append(r.forms, formsOf(minLength, values)...)
+}
+
+func formsOf(minLength int, values []string) (forms []string) {
 	for _, value := range values {
 		if len(value) >= minLength {
-			r.forms = append(r.forms, driver.SecretForms(value)...)
+			forms = append(forms, driver.SecretForms(value)...)
 		}
 	}
+	return forms
+}
+
+// addManifests registers the values of the Secrets among some objects of a release, and the names of all.
+func (r *redactor) addManifests(objects manifest.Objects, namespace string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.data = append(r.data, objects.SecretValues()...)
+	slices.Sort(r.data)
+	r.data = slices.Compact(r.data)
+	if r.names == nil {
+		r.names = map[string]bool{}
+	}
+	for _, name := range append(objects.Names(), namespace) {
+		r.names[name] = true
+	}
+}
+
+// secretData returns the data that is no name. The caller holds the lock.
+func (r *redactor) secretData() []string {
+	return slices.DeleteFunc(slices.Clone(r.data), func(value string) bool { return r.names[value] })
 }
 
 // addDerived registers the values of the fields that depend on secrets. A plan hides such a field by its path, but an error from
@@ -74,15 +104,26 @@ func (r *redactor) addForeign(stored tree, present values) {
 	})
 }
 
-// replacer returns a Replacer that redacts the strings of a plan.
+// replacer returns a Replacer that redacts the strings of a plan for its review. Records have digests of the redacted strings, so it
+// must go on redacting names, or the records of earlier releases would no longer match.
 func (r *redactor) replacer() *strings.Replacer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	return replacerOf(slices.Concat(r.forms, formsOf(minGenerated, r.data)))
+}
+
+// printReplacer returns a Replacer that redacts the strings that a plan prints.
+func (r *redactor) printReplacer() *strings.Replacer {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return replacerOf(slices.Concat(r.forms, formsOf(minGenerated, r.secretData())))
+}
+
+func replacerOf(forms []string) *strings.Replacer {
 	// A Replacer uses the first match, so the longest secrets go first.
-	slices.SortFunc(r.forms, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) })
-	r.forms = slices.Compact(r.forms)
+	slices.SortFunc(forms, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) })
 	var pairs []string
-	for _, form := range r.forms {
+	for _, form := range slices.Compact(forms) {
 		pairs = append(pairs, form, "***")
 	}
 	return strings.NewReplacer(pairs...)
@@ -94,7 +135,7 @@ func (r *redactor) redactError(text string) string {
 	defer r.mu.Unlock()
 	slices.Sort(r.values)
 	r.values = slices.Compact(r.values)
-	return driver.NewMasker(r.values...).String(text)
+	return driver.NewMasker(slices.Concat(r.values, r.secretData())...).String(text)
 }
 
 // redactDiffering redacts the words of a rendering error that depend on secrets. varied is the error of a rendering with altered

@@ -104,6 +104,22 @@ func TestPlanHidesWhatDependsOnASecret(t *testing.T) {
 	}
 }
 
+func TestNameInASecretIsRedactedOnlyForReviews(t *testing.T) {
+	t.Parallel()
+	secret := hookOf("Secret", "login", "pre-upgrade", "") + "stringData: {user: order-service, password: canary-password}\n"
+	o := offline(unitOf(t, secret+configMap("order-service", "order-service/canary-password"), ""), revisionOf(1, status.StatusDeployed, ""))
+	in, err := o.decide(t.Context())
+	must(t, err)
+	must(t, o.preview(t.Context(), in))
+	proposal, err := diff.Proposal(in.changes(o.liveRelease, o.out.secrets))
+	must(t, err)
+	wantText(t, proposal.Text, "x: order-service/***", "user: '***'", "!canary")
+	wantText(t, o.out.secrets.redactError("order-service/canary-password"), "order-service/***")
+	var reviewed strings.Builder
+	must(t, proposal.JSON(t.Context(), &reviewed))
+	wantText(t, reviewed.String(), `"***/***"`)
+}
+
 // The next document has neither the secret nor the template that used it.
 func TestRevisionRemembersItsSecrets(t *testing.T) {
 	t.Parallel()

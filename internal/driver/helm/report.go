@@ -17,10 +17,11 @@ func (in *intent) changes(s *liveRelease, r *redactor) (changes []diff.Change) {
 	if release := in.releaseChange(s); release.Action != diff.None {
 		changes = append(changes, release)
 	}
-	secrets := r.replacer()
+	forReview, forPrint := r.replacer(), r.printReplacer()
 	for _, e := range in.effects {
-		if change := e.conceal(e.markUnknown(e.Change), secrets); change.Action != diff.None {
-			changes = append(changes, e.showAgainstStoredHook(e.showKnownText(change, secrets), secrets))
+		if change := e.conceal(e.markUnknown(e.Change), forReview); change.Action != diff.None {
+			change.Shown = new(e.printed(e.Change, forPrint))
+			changes = append(changes, e.showAgainstStoredHook(change, forPrint))
 		}
 	}
 	return changes
@@ -33,18 +34,19 @@ func (e *effect) showAgainstStoredHook(change diff.Change, secrets *strings.Repl
 		return change
 	}
 	both := effect{next: e.next, sensitive: slices.Concat(e.sensitive, e.storedHook.sensitive)}
-	shown := both.conceal(both.markUnknown(diff.Between(e.ID, e.storedHook.Body(), e.next.Body())), secrets)
+	shown := both.printed(diff.Between(e.ID, e.storedHook.Body(), e.next.Body()), secrets)
 	note := "changed"
 	if shown.Action == diff.None {
 		note = "unchanged"
 	}
-	change.Shown = new(both.showKnownText(shown, secrets))
+	change.Shown = &shown
 	change.Notes = append(slices.Clone(change.Notes), note)
 	return change
 }
 
-// showKnownText makes a plan print the known parts of the multi-line texts that markUnknown has replaced.
-func (e *effect) showKnownText(change diff.Change, secrets *strings.Replacer) diff.Change {
+// printed returns a change of the effect's object as a plan prints it: without secrets, and with the known parts of multi-line texts.
+func (e *effect) printed(change diff.Change, secrets *strings.Replacer) diff.Change {
+	change = e.conceal(e.markUnknown(change), secrets)
 	if e.next == nil || e.next.later == nil {
 		return change
 	}

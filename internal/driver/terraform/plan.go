@@ -175,7 +175,7 @@ func (pl *planner) inspect(ctx context.Context, mode planMode, output *plans.Out
 		p, err = pl.readRemotePlan(ctx, output)
 	case states != nil && !output.ShowsValues && states.HasOutputs(pl.settings.Observe):
 		p = states.EmptyPlan()
-		pl.cli.options.Mask.Add(p.Secrets.Values...)
+		p.RegisterSecrets(pl.cli.options.Mask)
 	default:
 		show := pl.showStep()
 		show.planFile = pl.planFile
@@ -217,7 +217,7 @@ func (pl *planner) readPlan(ctx context.Context, show step) (*plans.Plan, error)
 	reviewed := pl.unit.Reviewer != nil
 	p.Detailed = reviewed || pl.detailed
 	err := pl.cli.runJSON(ctx, show, func(a *jsonstream.Reader) error { return p.Read(a, pl.cli.options.Mask) })
-	pl.cli.options.Mask.Add(p.Secrets.Values...)
+	p.RegisterSecrets(pl.cli.options.Mask)
 	if err == nil && reviewed {
 		err = p.Unreviewable
 	}

@@ -109,19 +109,14 @@ func (*Driver) Secrets(source fs.FS, desired, recorded *document.Node) ([]string
 
 // maskStateSecrets masks the sensitive values in the state. A read error is left to the step that needs the state.
 func (c *cli) maskStateSecrets(ctx context.Context) {
-	var known plans.Secrets
+	var known plans.Marked
 	_ = c.runJSON(ctx, c.jsonStep("show"), func(stream *jsonstream.Reader) error {
 		return stream.Object("the state", func(key string) error {
 			if key != "values" {
 				return stream.Skip(key, nil)
 			}
-			return stream.Object(key, func(key string) error {
-				if key != "root_module" {
-					return stream.Skip(key, nil)
-				}
-				return known.ReadModule(stream)
-			})
+			return known.ReadState(stream)
 		})
 	})
-	c.options.Mask.Add(known.Values...)
+	known.Register(c.options.Mask)
 }

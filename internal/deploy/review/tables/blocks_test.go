@@ -245,7 +245,7 @@ func TestIncomparablePlan(t *testing.T) {
 		{name: "counts its losses", policy: review.Policy{ForbidDestroy: true}, changes: driver.Changes{Replace: 1}, blocked: "destroys or replaces"},
 		{name: "may update", policy: review.Policy{ForbidDestroy: true}, changes: driver.Changes{Update: 1}},
 	} {
-		reviewer := review.New(row.policy, &environment.Scope{}, environment.Rules{}, nil, driver.NewMasker().String)
+		reviewer := review.New(row.policy, &environment.Scope{}, environment.Rules{}, nil, driver.NewMasker())
 		_, err := reviewer.Admit(t.Context(), subject, driver.Proposal{Incomparable: "it is remote", Changes: row.changes})
 		if (err == nil) != (row.blocked == "") || !strings.Contains(fmt.Sprint(err), row.blocked) {
 			t.Errorf("%s: want a block with %q, got %v", row.name, row.blocked, err)

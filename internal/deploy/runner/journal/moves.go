@@ -2,6 +2,7 @@ package journal
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -37,7 +38,7 @@ func (j *Journal) readMoves(current *gitstate.Snapshot) (_ moved.Log, path strin
 }
 
 // movesEdits returns the edits that add a step to the Unit's record, and that give the record the Unit's present name. The step may be
-// empty. Its addresses with a secret are left out.
+// empty. Its addresses with a secret key are left out.
 func (j *Journal) movesEdits(current *gitstate.Snapshot, step moved.Step) ([]gitstate.Edit, error) {
 	if step.IsEmpty() && len(j.FormerNames) == 0 {
 		return nil, nil
@@ -46,7 +47,7 @@ func (j *Journal) movesEdits(current *gitstate.Snapshot, step moved.Step) ([]git
 	if err != nil {
 		return nil, err
 	}
-	step = step.Without(func(address string) bool { return j.Masker.String(address) != address })
+	step = step.Without(j.hasSecretKey)
 	step.DesiredRevision, step.UnitBlob = j.Revision, j.Unit.Blob
 	log, added := log.With(step)
 	path := moved.RecordPath(j.Unit.Name)
@@ -63,4 +64,9 @@ func (j *Journal) movesEdits(current *gitstate.Snapshot, step moved.Step) ([]git
 		edits = append(edits, gitstate.Edit{Path: stored, Delete: true})
 	}
 	return edits, nil
+}
+
+// hasSecretKey reports whether an instance key of an address contains a secret. The labels do not count, because they are in Git already.
+func (j *Journal) hasSecretKey(address string) bool {
+	return slices.ContainsFunc(moved.InstanceKeys(address), func(key string) bool { return j.Masker.String(key) != key })
 }

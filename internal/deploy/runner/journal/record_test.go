@@ -43,3 +43,19 @@ func TestBlockedPlanIsBoundedAndRedacted(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyASecretKeyKeepsAMoveOutOfGit(t *testing.T) {
+	t.Parallel()
+	j := &Journal{Masker: driver.NewMasker("orders", `pass"]word`, "12345678")}
+	for address, want := range map[string]bool{
+		`module.orders["eu"].table.orders[0]`: false,
+		`table.a["my-orders"]`:                true,
+		`module.a["orders"].table.a["eu"]`:    true,
+		`table.a["pass\"]word"]`:              true,
+		`table.a[12345678]`:                   true,
+	} {
+		if got := j.hasSecretKey(address); got != want {
+			t.Errorf("%s: want %t, got %t", address, want, got)
+		}
+	}
+}

@@ -120,6 +120,14 @@ func (o Objects) SecretValues() []string {
 	return values
 }
 
+// Names returns the names and namespaces of the objects. A Secret often repeats one, as the name of a user or a database.
+func (o Objects) Names() (names []string) {
+	for _, object := range o {
+		names = append(names, object.Name, object.Namespace)
+	}
+	return names
+}
+
 // Body returns the content to send to the server. A Secret's stringData becomes data: the server does not track who owns
 // the keys that it converts itself, so it would never remove them.
 func (o Object) Body() *unstructured.Unstructured {

@@ -63,8 +63,8 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 	if err != nil {
 		return nil, err
 	}
-	o.Clusters.Mask.Add(all.SecretValues()...)
 	spec := config.Decode(u.Spec)
+	registerSecrets(o.Clusters.Mask, all, spec.Delivery.Namespace)
 	spec.Delivery.ForceConflicts = spec.Delivery.ForceConflicts || u.Mode.Reapply
 	d := &Delivery{unit: u, spec: &spec, options: o, out: &transcript{output: u.Log, changed: u.Changed},
 		payload: &payload{spec: &spec, declared: map[manifest.Key]manifest.ID{}},

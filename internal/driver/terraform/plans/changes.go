@@ -14,8 +14,7 @@ func (p *Plan) add(r *tfjson.ResourceChange) {
 	if r.Change == nil {
 		return
 	}
-	p.Secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
-	p.Secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
+	p.marked.addChange(r)
 	if r.Mode != tfjson.DataResourceMode {
 		inState := r.Change.Before != nil && r.Change.Importing == nil
 		p.Found = p.Found || inState

@@ -14,7 +14,7 @@ import (
 )
 
 // Read fills p from the output of "terraform show -json". The output can be very large, so it is decoded one field at a time. Read
-// collects the sensitive values in p.Secrets. Where a change replaces a secret, it adds the old value to mask at once (see
+// collects the sensitive values for RegisterSecrets. Where a change replaces a secret, it adds the old value to mask at once (see
 // maskRotated).
 func (p *Plan) Read(stream *jsonstream.Reader, mask *driver.Masker) error {
 	return stream.Object("the plan", func(key string) error {
@@ -102,7 +102,7 @@ func (p *Plan) readAction(stream *jsonstream.Reader) error {
 	if err != nil || json.Unmarshal(raw, &config) != nil {
 		return errors.New("action_invocations has an invalid entry") // not wrapped: it may quote a value
 	}
-	p.Secrets.addSensitive(config.Values, config.Sensitive)
+	p.secrets.addSensitive(config.Values, config.Sensitive)
 	p.Resources = append(p.Resources, invocationOf(doc))
 	return nil
 }
@@ -118,8 +118,7 @@ func (p *Plan) readDrift(stream *jsonstream.Reader) error {
 		return errors.New("resource_drift has an invalid entry") // not wrapped: it may quote a value
 	}
 	p.Found = true
-	p.Secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
-	p.Secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
+	p.marked.addChange(&r)
 	doc, err := document.DecodeLenient("plan.json", raw)
 	if action := actionOf(r.Change); action != "" && (err != nil || !equivalent(doc.Path("change", "before"), doc.Path("change", "after"))) {
 		p.addExternal(r.Address, action)
@@ -138,8 +137,8 @@ func (p *Plan) readOutput(stream *jsonstream.Reader, name string, mask *driver.M
 		return fmt.Errorf("the change of the output %q has an unexpected type", name)
 	}
 	if anyTrue(change.AfterSensitive) || anyTrue(change.BeforeSensitive) {
-		p.Secrets.addValue(change.After)
-		p.Secrets.addValue(change.Before)
+		p.secrets.addValue(change.After)
+		p.secrets.addValue(change.Before)
 	}
 	if !change.Actions.NoOp() {
 		p.addOutput(name)
@@ -184,7 +183,7 @@ func (p *Plan) readModule(stream *jsonstream.Reader, label string, given map[str
 			return stream.Object(key, func(name string) error {
 				hidden, err := sensitive(stream, "variables."+name)
 				if hidden {
-					p.Secrets.Values = append(p.Secrets.Values, given[name].Values...)
+					p.secrets.Values = append(p.secrets.Values, given[name].Values...)
 				}
 				return err
 			})

@@ -61,7 +61,9 @@ type Plan struct {
 	Inexact string
 	// Declared maps the root module's outputs to whether they are sensitive.
 	Declared map[string]bool
-	Secrets  Secrets
+	// secrets are the sensitive variables, outputs and settings of actions. Unlike marked attributes, they are never public.
+	secrets Secrets
+	marked  Marked
 	// variables holds the values of the root module's variables until it is known which are sensitive.
 	variables map[string]Secrets
 	// Version is the tool's version.
@@ -85,6 +87,12 @@ func New() *Plan {
 		Declared: map[string]bool{}, variables: map[string]Secrets{}, outputChanges: map[string]*document.Node{},
 		previous: map[string]*document.Node{}, types: map[string]json.RawMessage{},
 	}
+}
+
+// RegisterSecrets redacts the plan's sensitive values from now on.
+func (p *Plan) RegisterSecrets(mask *driver.Masker) {
+	mask.Add(p.secrets.Values...)
+	p.marked.Register(mask)
 }
 
 // Operation returns the name of the command that carries out the plan: "apply" or "destroy".

@@ -2,7 +2,6 @@ package plans
 
 import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 )
 
 // Secrets collects strings to mask. Numbers and booleans are too common to be masked.
@@ -55,26 +54,4 @@ func (s *Secrets) AddNode(n *document.Node) {
 	for _, text := range n.Texts() {
 		s.Add(text)
 	}
-}
-
-// ReadModule collects the sensitive values of a module in the state, and of its children.
-func (s *Secrets) ReadModule(stream *jsonstream.Reader) error {
-	return stream.Object("a module", func(key string) error {
-		switch key {
-		case "resources":
-			return stream.Array(key, func() error {
-				stream.Allow("a resource")
-				var r struct {
-					Values    any `json:"values"`
-					Sensitive any `json:"sensitive_values"`
-				}
-				err := stream.Decode(&r)
-				s.addSensitive(r.Values, r.Sensitive)
-				return err
-			})
-		case "child_modules":
-			return stream.Array(key, func() error { return s.ReadModule(stream) })
-		}
-		return stream.Skip(key, nil)
-	})
 }

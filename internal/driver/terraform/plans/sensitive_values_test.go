@@ -36,6 +36,10 @@ func updateOfOutput(change string) string {
 
 func rootModule(fields string) string { return `"configuration": {"root_module": {` + fields + "}}" }
 
+func collectedBy(p *Plan) Secrets {
+	return Secrets{Values: slices.Concat(p.secrets.Values, p.marked.attributes.Values)}
+}
+
 // distinctSecrets returns the collected strings, sorted and separated by spaces.
 func distinctSecrets(s Secrets) string {
 	return strings.Join(slices.Compact(slices.Sorted(slices.Values(s.Values))), " ")
@@ -73,7 +77,7 @@ func TestSecretsOfAPlan(t *testing.T) {
 		"a change outside Git": {`"resource_drift": [{"change": {"actions": ["update"], "before": {"a": "one"}, "after": {"a": "two"},
 			"before_sensitive": {"a": true}, "after_sensitive": {"a": true}}}]`, "one two"},
 	} {
-		secrets := planWithFields(t, test.plan, nil).Secrets
+		secrets := collectedBy(planWithFields(t, test.plan, nil))
 		// The plan's own key around a variable is collected too, but is too short to be redacted.
 		secrets.Values = slices.DeleteFunc(secrets.Values, func(text string) bool { return text == "value" })
 		if got := distinctSecrets(secrets); got != test.want {
@@ -180,12 +184,12 @@ func TestValueThatASecretReplacesIsRedacted(t *testing.T) {
 
 func TestSecretsOfAShownState(t *testing.T) {
 	t.Parallel()
-	var got Secrets
-	err := got.ReadModule(jsonstream.NewReader(strings.NewReader(`{
+	var got Marked
+	err := got.readModule(jsonstream.NewReader(strings.NewReader(`{
 		"resources": [{"values": {"a": "one", "b": "public"}, "sensitive_values": {"a": true}}, {"values": {"a": "public"}}],
 		"child_modules": [{"child_modules": [{"resources": [{"values": {"a": ["two"]}, "sensitive_values": {"a": [true]}}]}]}]}`)))
-	if distinctSecrets(got) != "one two" || err != nil {
-		t.Errorf("want the marked values of all modules, got %q and %v", got.Values, err)
+	if distinctSecrets(got.attributes) != "one two" || err != nil {
+		t.Errorf("want the marked values of all modules, got %q and %v", got.attributes.Values, err)
 	}
 }
 
@@ -212,7 +216,7 @@ func TestSecretsOfTheStateInAnEmptyPlan(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := distinctSecrets((&States{refreshed: state}).EmptyPlan().Secrets); got != test.want {
+		if got := distinctSecrets(collectedBy((&States{refreshed: state}).EmptyPlan())); got != test.want {
 			t.Errorf("%s: want the secrets %q, got %q", name, test.want, got)
 		}
 	}

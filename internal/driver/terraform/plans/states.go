@@ -128,19 +128,28 @@ func (s *States) EmptyPlan() *Plan {
 		p.Values[output.Key] = output.Value.Get("value")
 		p.outputs[output.Key] = &tfjson.Change{Actions: tfjson.Actions{tfjson.ActionNoop}}
 		if sensitive {
-			p.Secrets.AddNode(p.Values[output.Key])
+			p.secrets.AddNode(p.Values[output.Key])
 		}
 	}
 	for _, r := range s.refreshed.Get("resources").Items() {
 		p.Found = p.Found || r.Get("mode").Str() == "managed"
+		address := r.Get("module").Str() + "." + r.Get("type").Str() + "." + r.Get("name").Str()
 		for _, instance := range r.Get("instances").Items() {
-			for _, path := range instance.Get("sensitive_attributes").Items() {
-				p.Secrets.AddNode(attributeAt(instance.Get("attributes"), path))
-			}
+			p.marked.addResource(address, r.Get("type").Str(), storedObject(instance))
 		}
 	}
 	p.LeavesResources = p.Found
 	return p
+}
+
+// storedObject returns an instance of a state file.
+func storedObject(instance *document.Node) object {
+	attributes := instance.Get("attributes")
+	o := object{text: func(attribute string) string { return attributes.Get(attribute).Str() }}
+	for _, path := range instance.Get("sensitive_attributes").Items() {
+		o.sensitive.AddNode(attributeAt(attributes, path))
+	}
+	return o
 }
 
 // attributeAt returns the part of value that an entry of sensitive_attributes points to, or nil.
