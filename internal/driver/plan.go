@@ -75,6 +75,11 @@ func (c Changes) ChangesResources() bool {
 	return c.Any()
 }
 
+// NotableExternal returns the entries of External that reports mention.
+func (c Changes) NotableExternal() []ResourceChange {
+	return slices.DeleteFunc(slices.Clone(c.External), func(r ResourceChange) bool { return r.Incidental })
+}
+
 // WithoutRegenerated returns a copy of the changes that neither lists nor counts the removals of regenerated objects.
 func (c Changes) WithoutRegenerated() Changes {
 	all := c.Resources
@@ -134,6 +139,8 @@ type ResourceChange struct {
 	HoldsData bool     `json:"holdsData,omitempty"`
 	// Regenerated is set for a removed object that the same plan creates again with another hash suffix. Pages do not warn of it.
 	Regenerated bool `json:"regenerated,omitempty"`
+	// Incidental is set for an entry of Changes.External that explains nothing in the plan, such as a counter that the provider computes.
+	Incidental bool `json:"incidental,omitempty"`
 }
 
 // DataMark follows the address of a loss that holds data, in every list of losses.

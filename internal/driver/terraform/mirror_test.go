@@ -136,6 +136,20 @@ func TestUnpackedMirrorServesEveryUnit(t *testing.T) {
 	})
 }
 
+func TestFileBesideTheModuleIsNoDrift(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, map[string]string{"main.tf": backendBlock + requireProvider("local") +
+		"resource \"local_file\" \"f\" {\n  filename = \"${path.module}/inventory\"\n  content = \"x\"\n}\n"})
+	d := terraform.New(terraform.Options{Env: append(realEnv(t), mirrorSetting(t, providerMirror(t)))})
+	f.unit.Previous.Result = mustReconcile(t, d, f.with(plainSpec)).Result
+	if err := os.Remove(filepath.Join(f.Module, "inventory")); err != nil { // as in a new checkout
+		t.Fatal(err)
+	}
+	if drift, err := d.Verify(t.Context(), f.with(plainSpec)); err != nil || drift.Drifted {
+		t.Errorf("want no drift, got %s and %v", drift.Changes, err)
+	}
+}
+
 func TestPlanRefreshes(t *testing.T) {
 	t.Parallel()
 	live := filepath.Join(t.TempDir(), "live")

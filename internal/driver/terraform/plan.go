@@ -184,6 +184,7 @@ func (pl *planner) inspect(ctx context.Context, mode planMode, output *plans.Out
 	if err != nil {
 		return nil, err
 	}
+	p.MarkTemporaryFiles(pl.cli.dir, pl.unit.Checkout.Dir)
 	p.Saved = saved
 	p.Destroy = mode.destroy
 	if p.Partial = partialFlag(pl.cli.env, p.Operation()); p.Partial == "" && output.Targeted {

@@ -209,7 +209,7 @@ func (s *session) verify(ctx context.Context) (driver.Drift, error) {
 			CallerValues: p.CallerValues(s.cli.options.Mask.String)}, nil
 	}
 	var drift driver.Drift
-	if len(s.spec.Terraform.Observe) > 0 && !p.Changes.Any() { // an apply outside gitopsctr may have changed the outputs
+	if len(s.spec.Terraform.Observe) > 0 && !p.LastingChanges().Any() { // an apply outside gitopsctr may have changed the outputs
 		outputs, err := s.observer.currentOutputs(ctx, p)
 		if err != nil {
 			return driver.Drift{Warnings: s.warned}, err

@@ -233,7 +233,7 @@ func unitFinished(r report.UnitResult, why string) Line {
 
 // planRemarks returns the remarks that follow the counts of a Unit's changes, or "".
 func planRemarks(r report.UnitResult) string {
-	if n := len(r.Changes.External); n > 0 && r.Outcome == report.Planned {
+	if n := len(r.Changes.NotableExternal()); n > 0 && r.Outcome == report.Planned {
 		return fmt.Sprintf("%s, %d changed outside Git", r.RefreshNote(), n)
 	}
 	return r.RefreshNote()

@@ -17,7 +17,7 @@ func TestCommentShowsRefreshResults(t *testing.T) {
 	run := report.Run{Operation: "plan", Environment: "dev", Result: report.RunPlanned, Units: []report.UnitResult{
 		{Unit: "app", Outcome: report.Planned, Forecast: exact, Changes: driver.Changes{Unrefreshed: true}},
 		{Unit: "db", Outcome: report.Planned, Forecast: exact, Changes: driver.Changes{
-			Create: 1, External: []driver.ResourceChange{{Address: `user.u["hunter22"]`, Action: "destroy"}}}},
+			Create: 1, External: []driver.ResourceChange{{Address: "policy.p", Action: "update", Incidental: true}, {Address: `user.u["hunter22"]`, Action: "destroy"}}}},
 	}}
 	var stored bytes.Buffer
 	if err := export.WriteJSON(&stored, report.MaskedRun(run, driver.NewMasker("hunter22").String)); err != nil {

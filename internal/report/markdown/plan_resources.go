@@ -66,14 +66,15 @@ func dataMark(r driver.ResourceChange) string {
 
 // externalChanges lists the resources that were changed outside Git, in about limit bytes of Markdown.
 func externalChanges(c driver.Changes, limit int) string {
-	if len(c.External) == 0 {
+	external := c.NotableExternal()
+	if len(external) == 0 {
 		return ""
 	}
 	var b strings.Builder
 	b.WriteString("Changed outside Git:\n\n")
-	for i, r := range c.External {
+	for i, r := range external {
 		if b.Len() > limit {
-			fmt.Fprintf(&b, "- and %d more\n", len(c.External)-i)
+			fmt.Fprintf(&b, "- and %d more\n", len(external)-i)
 			break
 		}
 		verb := "modified"

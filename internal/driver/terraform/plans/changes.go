@@ -26,6 +26,7 @@ func (p *Plan) add(r *tfjson.ResourceChange) {
 	switch action {
 	case "create":
 		c.Create++
+		p.addLocalFile(r)
 	case "update":
 		c.Update++
 	case "replace":
@@ -79,13 +80,6 @@ func (p *Plan) addOutput(name string) {
 	}
 }
 
-// addExternal lists a resource that was changed outside Git.
-func (p *Plan) addExternal(address, action string) {
-	if len(p.Changes.External) < maxListed {
-		p.Changes.External = append(p.Changes.External, driver.ResourceChange{Address: address, Action: action})
-	}
-}
-
 // actionOf returns the action of a change, or "" for a no-op or a read.
 func actionOf(c *tfjson.Change) string {
 	switch a := c.Actions; {
@@ -101,19 +95,6 @@ func actionOf(c *tfjson.Change) string {
 		return "forget"
 	}
 	return ""
-}
-
-// Drifted reports whether a resource or a known output would change. Reading a data source again is not drift.
-func (p *Plan) Drifted() bool {
-	if p.Changes.ChangesResources() || (p.Origin == FromText && p.Changes.Any()) {
-		return true
-	}
-	for _, o := range p.outputs {
-		if !o.Actions.NoOp() && !anyTrue(o.AfterUnknown) {
-			return true
-		}
-	}
-	return false
 }
 
 // Sensitive reports whether the tool treats an output as sensitive, by the configuration or by its planned value.

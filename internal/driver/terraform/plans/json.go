@@ -17,6 +17,7 @@ import (
 // collects the sensitive values for RegisterSecrets. Where a change replaces a secret, it adds the old value to mask at once (see
 // maskRotated).
 func (p *Plan) Read(stream *jsonstream.Reader, mask *driver.Masker) error {
+	defer p.markIncidental()
 	return stream.Object("the plan", func(key string) error {
 		switch key {
 		case "terraform_version": // OpenTofu has kept the name
@@ -77,6 +78,9 @@ func (p *Plan) readChange(stream *jsonstream.Reader, mask *driver.Masker) error 
 	if !r.Change.Actions.NoOp() {
 		maskRotated(mask, doc.Path("change", "before"), doc.Path("change", "after"))
 	}
+	if changesExisting && r.Change.After != nil {
+		p.edited[r.Address] = changedAttributes(doc.Get("change"), r.Change.Actions.Update())
+	}
 	if !p.Detailed {
 		return nil
 	}
@@ -122,6 +126,7 @@ func (p *Plan) readDrift(stream *jsonstream.Reader) error {
 	doc, err := document.DecodeLenient("plan.json", raw)
 	if action := actionOf(r.Change); action != "" && (err != nil || !equivalent(doc.Path("change", "before"), doc.Path("change", "after"))) {
 		p.addExternal(r.Address, action)
+		p.drifted[r.Address] = changedAttributes(doc.Get("change"), false)
 	}
 	return nil
 }

@@ -51,6 +51,12 @@ type Plan struct {
 	Instances []Instance
 	// Listed holds the changed resources by action.
 	Listed map[string][]driver.ResourceChange
+	// drifted and edited hold the JSON Pointers of the attributes that the refresh and the plan change, by address. The pointer "" stands
+	// for a resource that is too large to compare.
+	drifted, edited map[string][]string
+	// localFiles holds the names of the files that the plan creates, by address. temporaryFiles counts those that end with the run.
+	localFiles     map[string]string
+	temporaryFiles int
 	// outputs holds the output changes without their values, and Values the planned values with exact numbers.
 	outputs map[string]*tfjson.Change
 	Values  map[string]*document.Node
@@ -86,6 +92,7 @@ func New() *Plan {
 		Listed: map[string][]driver.ResourceChange{}, outputs: map[string]*tfjson.Change{}, Values: map[string]*document.Node{},
 		Declared: map[string]bool{}, variables: map[string]Secrets{}, outputChanges: map[string]*document.Node{},
 		previous: map[string]*document.Node{}, types: map[string]json.RawMessage{},
+		drifted: map[string][]string{}, edited: map[string][]string{}, localFiles: map[string]string{},
 	}
 }
 

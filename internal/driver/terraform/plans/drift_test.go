@@ -1,0 +1,59 @@
+package plans
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+)
+
+func TestExternalChangeIsNotableIfThePlanUndoesIt(t *testing.T) {
+	t.Parallel()
+	const update, replace = `"update"`, `"delete", "create"`
+	for name, c := range map[string]struct {
+		stored, live, actions, planned, unknown string
+		notable                                 bool
+	}{
+		"a reverted attribute":       {`{"a": 1}`, `{"a": 2}`, update, `{"a": 1}`, `{}`, true},
+		"an overwritten attribute":   {`{"a": 1}`, `{"a": 2}`, update, `{}`, `{"a": true}`, true},
+		"an unchanged resource":      {`{"a": 1}`, `{"a": 2}`, `"no-op"`, `{"a": 2}`, `{}`, false},
+		"another attribute":          {`{"a": 1, "ab": 1}`, `{"a": 2, "ab": 1}`, update, `{"a": 2, "ab": 2}`, `{}`, false},
+		"an added tag":               {`{"t": null}`, `{"t": {"a": 1}}`, update, `{"t": {}}`, `{}`, true},
+		"another tag":                {`{"t": null}`, `{"t": {"a": 1}}`, update, `{"t": {"a": 1, "b": 1}}`, `{}`, false},
+		"another part of a block":    {`{"m": [{"a": 1}]}`, `{"m": [{"a": 2}]}`, update, `{"m": [{"a": 2, "b": 1}]}`, `{}`, false},
+		"an added rule":              {`{"r": [1]}`, `{"r": [1, 2]}`, update, `{"r": [1]}`, `{}`, true},
+		"the cause of a replacement": {`{"a": 1}`, `{"a": 2}`, replace, `{"a": 1}`, `{}`, true},
+		"computed by a replacement":  {`{"m": [{"a": 1}]}`, `{"m": [{"a": 2}]}`, replace, `{"m": [{}]}`, `{"m": [{"a": true}]}`, false},
+		"a resource to destroy":      {`{"a": 1}`, `{"a": 2}`, `"delete"`, `null`, `{}`, false},
+	} {
+		p := planWithFields(t, fmt.Sprintf(`"resource_drift": [{"address": "a.b", "change": {"actions": ["update"], "before": %s, "after": %s}}],
+			"resource_changes": [{"address": "a.b", "change": {"before": %[2]s, "actions": [%s], "after": %s, "after_unknown": %s}}]`,
+			c.stored, c.live, c.actions, c.planned, c.unknown), nil)
+		if got := p.Changes.External; len(got) != 1 || got[0].Incidental == c.notable {
+			t.Errorf("%s: want one entry, notable: %t; got %+v", name, c.notable, got)
+		}
+	}
+}
+
+func TestFileInTheCheckoutIsNoDrift(t *testing.T) {
+	t.Parallel()
+	checkout := t.TempDir()
+	for _, c := range []struct {
+		kind, file string
+		drifted    bool
+	}{
+		{"local_file", "./inventory", false},
+		{"local_sensitive_file", "../key", false},
+		{"local_file", filepath.Join(checkout, "inventory"), false},
+		{"local_file", "../../inventory", true},
+		{"local_file", checkout + "-other", true},
+		{"local_file", "", true},
+		{"aws_lambda_function", "./code.zip", true},
+	} {
+		p := planWithFields(t, fmt.Sprintf(`"resource_drift": [{"address": "a.b", "change": {"actions": ["delete"], "before": {"id": "1"}}}],
+			"resource_changes": [{"address": "a.b", "type": %q, "change": {"actions": ["create"], "after": {"filename": %q}}}]`, c.kind, c.file), nil)
+		p.MarkTemporaryFiles(filepath.Join(checkout, "root"), checkout)
+		if listed := len(p.Changes.NotableExternal()) == 1; p.Drifted() != c.drifted || listed != c.drifted || p.Changes.Create != 1 {
+			t.Errorf("%+v: got drift %t and %+v", c, p.Drifted(), p.Changes)
+		}
+	}
+}
