@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -32,6 +34,16 @@ func (r *Reader) ChangedLine(s *environment.Scope) func(ctx context.Context, bef
 			return path, firstDifferentLine(r.content(ctx, before, old[path].Blob), r.content(ctx, now, new[path].Blob))
 		}
 		return "", 0
+	}
+}
+
+// SeveralInputsChanged returns a function that reports whether more than one input file of a Unit differs between two revisions. Unlike
+// ChangedLine, it includes removed files and external inputs, such as a shared module. It returns true if a revision cannot be read.
+func (r *Reader) SeveralInputsChanged(s *environment.Scope) func(ctx context.Context, before, now string, u *resource.Unit) bool {
+	files := inputs.NewComparer(r.Environments.Store, ownership.NewAnalyzer(r.Environments, r.Runner.Drivers), r.Runner.Drivers)
+	return func(ctx context.Context, before, now string, u *resource.Unit) bool {
+		changed, err := files.Changed(ctx, inputs.OfDesired(s.Environment, u), before, now)
+		return err != nil || len(changed) > 1
 	}
 }
 

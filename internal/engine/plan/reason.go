@@ -23,13 +23,10 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 	for _, f := range d.Declaration.Unit.Spec.Without("source").Fields() {
 		own = append(own, editedFields(f.Key, old.Spec.Get(f.Key), spec.Get(f.Key), f.Value)...)
 	}
-	if file := s.changedSource(ctx, r.Unit).File; file != "" {
-		own = append(own, file)
-	}
-	if len(own) == 0 {
+	edited := s.withChangedFiles(ctx, r.Unit, own)
+	if len(edited) == 0 {
 		return
 	}
-	edited := reason.Edited.NamingSome(own, 3)
 	if startsWithCauses := len(d.Causes) > 0 && len(r.Reason) > 0 && r.Reason[:1].Equal(d.Causes.Reason()); !startsWithCauses {
 		r.Reason = edited.And(r.Reason)
 		return
@@ -38,6 +35,24 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 		return cause.Kind == reason.SpecChanged || cause.Kind == reason.FilesChanged || edited.Equal(reason.List{cause})
 	})
 	r.Reason = slices.Concat(edited, others, r.Reason[1:])
+}
+
+// withChangedFiles returns the reason that names a Unit's edited fields and files, or nil. It names a file only if no other input has
+// changed. Of several, the first may be one that the Unit never reads, such as the var file of another environment.
+func (s *summary) withChangedFiles(ctx context.Context, name string, edited []string) reason.List {
+	var unnamed reason.List
+	old, next := s.known.current(name), s.known.next.Unit(name)
+	switch file := s.changedSource(ctx, name).File; {
+	case file == "":
+	case s.severalChanged(ctx, old.Source().Revision, next.Source().Revision, next.Unit):
+		unnamed = reason.FilesChanged.List()
+	default:
+		edited = append(edited, file)
+	}
+	if len(edited) == 0 {
+		return unnamed
+	}
+	return reason.Edited.NamingSome(edited, 3).And(unnamed)
 }
 
 // editedFields returns the paths of the fields that differ between old and next because the user edited a literal

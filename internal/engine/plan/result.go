@@ -31,6 +31,8 @@ type summary struct {
 	unverified bool
 	// changedLine finds the first line that differs in a Unit's source files.
 	changedLine func(ctx context.Context, before, now string, u *resource.Unit) (file string, line int)
+	// severalChanged reports whether that file is not the only changed input.
+	severalChanged func(ctx context.Context, before, now string, u *resource.Unit) bool
 }
 
 // addPlan copies a Unit's plan, if it has one, into its result. It returns the plan's own certainty, which complete
