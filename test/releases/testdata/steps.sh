@@ -34,6 +34,21 @@ terraform_unit() { # UNIT TYPE: adds a Unit of terraform.sh to dev, with one res
 		spec: {source: {path: module}, terraform: {backend: {path: dev-$1.$2}, variables: {v: one}, observeOutputs: [v]}}
 	END
 }
+real_terraform() { # replaces terraform.sh with the real tool, whose one state is $saved/state
+	rm "$LAB/bin/terraform"
+	export CHECKPOINT_DISABLE=1 TF_CLI_ARGS_init="-backend-config=path=$saved/state"
+}
+real_unit() { # LINE...: pushes the Unit real of dev, with these lines in its module
+	mkdir -p real
+	printf '%s\n' 'terraform {' 'backend "local" { path = "/replaced" }' '}' "$@" >real/main.tf
+	cat >"$environments/dev/units/real.yaml" <<-END
+		apiVersion: unit.gitopsctr.io/v1
+		kind: Terraform
+		metadata: {name: real}
+		spec: {source: {path: real}, terraform: {backend: {}, variables: {}, observeOutputs: []}}
+	END
+	push
+}
 push() {
 	git add --all
 	git commit --quiet --message=change
@@ -113,6 +128,10 @@ job() { # EVENT OPERATION ENVIRONMENT: runs a job of the workflow for $LAB/event
 preview() { # OPERATION ENVIRONMENT CODE: runs the job route of a manual run
 	printf '{"repository": {"default_branch": "main"}, "inputs": {"operation": "%s", "environment": "%s", "approve": "%s"}}' "$@" >"$LAB/event"
 	job workflow_dispatch route
+}
+plan_promotion() { # OPERATION ID: runs the job plan-promotion of a manual run for prod
+	printf '{"repository": {"default_branch": "main"}, "inputs": {"operation": "%s", "environment": "prod", "id": "%s"}}' "$@" >"$LAB/event"
+	(export INPUT_PLAN=true && job workflow_dispatch deliver)
 }
 deliver_push() { # ENVIRONMENT: runs its job for a push
 	echo '{"repository": {"default_branch": "main"}}' >"$LAB/event"
