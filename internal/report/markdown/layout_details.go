@@ -142,20 +142,23 @@ func (l layout) detailTitle(u report.UnitResult) string {
 
 // details returns the plan of one Unit and the remarks on it in about share bytes, or "".
 func (l layout) details(u report.UnitResult, plan planView, share int) string {
-	paragraphs := []string{l.lastFailure(u), externalChanges(u.Changes, share/8)}
+	var failure, resources, diff string
+	external := externalChanges(u.Changes, share/8)
 	if u.Is(report.Waiting) && u.Err != "" { // its plan failed for want of a value
-		paragraphs = append(paragraphs, l.block(u.Err, "", share/2))
+		failure = l.block(u.Err, "", share/2)
 	}
 	switch {
 	case phrase.HidesEffects(u):
 	case showsPlan(u):
-		paragraphs = append(paragraphs, planOverview(u, plan, share/4))
-		paragraphs = append(paragraphs, plan.within(max(excerptSize, share-len(strings.Join(paragraphs, ""))), l.where()))
+		resources = planOverview(u, plan, share/4)
+		diff = plan.within(max(excerptSize, share-len(failure)-len(resources)-len(external)), l.where())
 	case showsDocument(u):
-		paragraphs = append(paragraphs, l.block(u.Forecast.Diff, "diff", share))
+		diff = l.block(u.Forecast.Diff, "diff", share)
 	case !u.Is(report.Failed) && !phrase.IsDeployed(u):
-		paragraphs = append(paragraphs, changedResources(u, share))
+		resources = changedResources(u, share)
 	}
+	// The list of resources has no title. After the external changes, it would continue their list.
+	paragraphs := []string{l.lastFailure(u), failure, resources, external, diff}
 	return strings.Join(slices.DeleteFunc(paragraphs, func(text string) bool { return text == "" }), "\n")
 }
 

@@ -98,3 +98,17 @@ func TestOutputOfAScriptIsNoDiff(t *testing.T) {
 		t.Errorf("want the output as it is, got:\n%s", page)
 	}
 }
+
+// Markdown joins adjacent lists, so the planned changes would appear below "Changed outside Git".
+func TestPlannedChangesPrecedeOutsideChanges(t *testing.T) {
+	t.Parallel()
+	changes := driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: "a.new", Action: "create"}},
+		External: []driver.ResourceChange{{Address: "a.gone", Action: "destroy"}}}
+	for _, plan := range []string{"", strings.Repeat("  + a\n", openLines+1)} {
+		u := plannedUnit("app", changes, plan)
+		u.Forecast.Diff = ""
+		if page := Comment(planRun(u), Options{}); !strings.Contains(page, "- create `a.new`\n\nChanged outside Git:") {
+			t.Errorf("want two separate lists, got:\n%s", page)
+		}
+	}
+}
