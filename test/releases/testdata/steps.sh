@@ -129,8 +129,8 @@ preview() { # OPERATION ENVIRONMENT CODE: runs the job route of a manual run
 	printf '{"repository": {"default_branch": "main"}, "inputs": {"operation": "%s", "environment": "%s", "approve": "%s"}}' "$@" >"$LAB/event"
 	job workflow_dispatch route
 }
-plan_promotion() { # OPERATION ID: runs the job plan-promotion of a manual run for prod
-	printf '{"repository": {"default_branch": "main"}, "inputs": {"operation": "%s", "environment": "prod", "id": "%s"}}' "$@" >"$LAB/event"
+plan_promotion() { # OPERATION ID [CODE]: runs the job plan-promotion of a manual run for prod
+	printf '{"repository": {"default_branch": "main"}, "inputs": {"operation": "%s", "environment": "prod", "id": "%s", "approve": "%s"}}' "$@" >"$LAB/event"
 	(export INPUT_PLAN=true && job workflow_dispatch deliver)
 }
 deliver_push() { # ENVIRONMENT: runs its job for a push

@@ -3,6 +3,7 @@
 # destroy is appended to $LAB/effects. The file $LAB/drift makes plans find a change, and $LAB/fail makes applies fail.
 # With $LAB/killed they die, and with $LAB/unsaved they leave an errored.tfstate.
 # $LAB/commands lists all invocations. The one resource has the type x, or the TYPE of a state that is named NAME.TYPE.
+# With $LAB/label, the resource has that label and the sensitive value "ledger", and each change is a replacement.
 command=$1 data=${TF_DATA_DIR:-.terraform} changed=0
 if [ "$command" = version ]; then
 	echo '{"terraform_version":"1.11.0"}'
@@ -46,6 +47,11 @@ init) echo '{"version":3,"backend":{"type":"consul","config":{"path":"'"$state"'
 plan) [ -z "$(action)" ] || exit "$changed" ;;
 show)
 	change=$(action | sed 's/.*/{"address":"'"$type"'.y","mode":"managed","type":"'"$type"'","name":"y","change":{"actions":["&"]}}/')
+	if [ -n "$change" ] && [ -f "$LAB/label" ]; then
+		read -r label <"$LAB/label"
+		change='{"address":"'"$type.$label"'","mode":"managed","type":"'"$type"'",
+			"change":{"actions":["delete","create"],"after":{"value":"ledger"},"after_sensitive":{"value":true}}}'
+	fi
 	echo '{"format_version":"1.2","resource_changes":['"$change"'],"planned_values":{"outputs":{"v":{"sensitive":false}}},
 		"output_changes":{"v":{"actions":["create"],"after_unknown":true}},"configuration":{"root_module":{"outputs":{"v":{}}}}}'
 	;;
