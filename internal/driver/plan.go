@@ -22,7 +22,7 @@ type Plan struct {
 	State PlannedState
 	// Inexact says why the apply may do more than the plan shows, or is "".
 	Inexact string
-	// FailsAnyway is set beside an error that none of the Unit's Guessed values can have caused.
+	// FailsAnyway is set beside an error that the real values of the Unit's Guessed values and unknown secrets would not remove.
 	FailsAnyway bool
 }
 

@@ -98,6 +98,8 @@ type Unit struct {
 	// Guessed lists the JSON Pointers in Spec whose real values are known only after an apply. They hold placeholders, last values or
 	// dryFallbacks.
 	Guessed []string
+	// MadeUp lists those of Guessed that their producers have never had.
+	MadeUp []string
 	// Upstream holds the planned states of the Unit's producers.
 	Upstream Upstream
 }

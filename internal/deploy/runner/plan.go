@@ -14,6 +14,7 @@ func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 	var plan driver.Plan
 	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
 		u.Guessed = t.preview().Guessed
+		u.MadeUp = t.preview().MadeUp
 		u.Upstream = t.preview().Upstream
 		plan, err = d.Plan(ctx, u)
 		if err != nil {

@@ -88,9 +88,9 @@ type Preview struct {
 	RollbackTarget string
 	// Unknown lists the places in the spec that hold placeholders.
 	Unknown []string
-	// Guessed and Upstream are passed to driver.Unit.
-	Guessed  []string
-	Upstream driver.Upstream
+	// Guessed, MadeUp and Upstream are passed to driver.Unit.
+	Guessed, MadeUp []string
+	Upstream        driver.Upstream
 	// ChangingOutputs are the fromOutput sources that the plan treats as unknown.
 	ChangingOutputs []resource.OutputSource
 	// Promotion is set if the candidate is a promotion whose plan has approval codes.

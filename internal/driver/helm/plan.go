@@ -3,6 +3,7 @@ package helm
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -20,33 +21,32 @@ import (
 // instead (previewOffline).
 //
 // A plan may run before the Units that this one depends on are applied. So it tolerates a cluster that does not exist yet, and a
-// chart that fails on values that are still unknown. Plan.Inexact then gives the reason if the apply may make changes that the plan
-// lacks.
+// chart that may render later (judgeRendering). Plan.Inexact then gives the reason if the apply may make changes that the plan lacks.
 func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	if o.loader.chartUnknown() {
 		return driver.Plan{Inexact: "its chart is known only after an apply"}, nil
 	}
 	inexact := ""
 	newCluster := cluster.MayChange(o.unit, clusterPointer)
-	isNew := o.unit.Previous.Result == nil && !o.unit.Existing.IsMarked()
 	switch err := o.connect(ctx, o.driver.clusters, o.unit); {
 	case ctx.Err() != nil:
 		return driver.Plan{}, context.Cause(ctx)
-	case err != nil && newCluster && isNew:
+	case err != nil && newCluster && o.isNew():
 		o.out.log("the cluster does not exist yet, so the chart is rendered without lookups")
 	case err != nil:
 		o.out.warn("the cluster was not asked, so this plan only compares renderings of the chart: %v", err)
 		inexact = "it was planned without access to the cluster"
 	}
-	if err := errors.Join(o.owners.check(ctx), o.checkRecords(), o.checkArchives(ctx)); err != nil {
-		return driver.Plan{}, err
+	outdated := o.checkArchives(ctx)
+	if err := errors.Join(o.owners.check(ctx), o.checkRecords(), outdated); err != nil {
+		return driver.Plan{FailsAnyway: outdated != nil}, err
 	}
 	if err := o.checkUnfinished(ctx, o.unit); err != nil {
 		o.out.warn("%v", err)
 	}
 	in, err := o.decide(ctx)
 	if err != nil {
-		return driver.Plan{}, err
+		return driver.Plan{FailsAnyway: isInSource(err)}, err
 	}
 	o.warnAboutMissingValues(in)
 	if o.cluster == nil && o.unit.Previous.Result != nil {
@@ -56,8 +56,11 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	}
 	o.warnAboutOtherNamespaces(ctx, in)
 	switch {
-	case err != nil && in.rendering == nil && o.mayRenderLater(ctx, in, err):
-		o.out.warn("the objects cannot be shown yet: %v", err)
+	case err != nil && in.rendering == nil && ctx.Err() == nil:
+		if v := o.judgeRendering(ctx, in, err); v != excused {
+			return driver.Plan{FailsAnyway: v == broken}, o.withGuesses(err)
+		}
+		o.out.warn("the chart could not be rendered, so this plan lacks its objects and the deployment may fail:\n%v", err)
 		if in.step != install {
 			inexact = "the chart cannot be rendered yet"
 		}
@@ -69,7 +72,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	case o.cluster != nil:
 		o.warnAboutUnadopted(in)
 		if err := o.checkAgainstCluster(ctx, in); err != nil {
-			return driver.Plan{}, err
+			return driver.Plan{FailsAnyway: errors.As(err, new(malformedError))}, err
 		}
 	}
 	o.warnAboutLeftovers(ctx, in)
@@ -93,6 +96,9 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	return plan, o.review(ctx, in, changes, alternatives...)
 }
 
+// isNew reports whether the Unit has never been deployed, and adopts no release.
+func (o *operation) isNew() bool { return o.unit.Previous.Result == nil && !o.unit.Existing.IsMarked() }
+
 // checkAgainstCluster fails a plan whose step would meet conflicts or have an object rejected, and warns about outdated CRDs.
 func (o *operation) checkAgainstCluster(ctx context.Context, in *intent) error {
 	if in.conflicts != nil {
@@ -103,24 +109,6 @@ func (o *operation) checkAgainstCluster(ctx context.Context, in *intent) error {
 	}
 	o.comparer(in).warnAboutCRDs(ctx)
 	return nil
-}
-
-// mayRenderLater reports whether a chart that fails in a plan may work at the apply: it may check for a type that another Unit
-// installs, or need a value that is not known yet.
-func (o *operation) mayRenderLater(ctx context.Context, in *intent, failure error) bool {
-	switch {
-	case ctx.Err() != nil, strings.Contains(failure.Error(), "parse error"):
-		return false
-	case o.cluster == nil, len(in.values.unknown) > 0:
-		return true
-	case o.unit.Ownership == nil:
-		return false
-	}
-	ownership, err := o.unit.Ownership(ctx)
-	if err != nil {
-		return false // the caller reports the chart's failure
-	}
-	return len(ownership.Pending) > 0
 }
 
 // previewOffline previews an upgrade without the cluster, and so without Helm's history. It renders the chart and values of the
@@ -138,7 +126,7 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 		return err
 	}
 	if o.unit.Previous.WithUnit == nil {
-		return driver.ErrUnsupported
+		return errLastDeployment
 	}
 	var previous *intent
 	err = o.unit.Previous.WithUnit(ctx, func(u driver.Unit) (err error) {
@@ -150,7 +138,7 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 		return err
 	})
 	if err != nil {
-		return err
+		return fmt.Errorf("%w: %w", errLastDeployment, err)
 	}
 	if o.loader.hasChart(in, previous.chartID, previous.chart.files) && len(in.values.unknown) == 0 && in.values.equal(previous.values.tree) {
 		in.step = restore

@@ -15,7 +15,6 @@ func TestPlan(t *testing.T) {
 	const (
 		unknownValue   = "values: {x: " + expression.Placeholder + "}"
 		unknownCluster = "cluster: {kubeContext: " + expression.Placeholder + "}"
-		refusing       = `{{ fail "no type" }}`
 		published      = "chart: {repository: 'https://charts.example.test', name: shop, version: "
 	)
 	first := given(deployed(aOne, ""))
@@ -46,7 +45,7 @@ func TestPlan(t *testing.T) {
 		"no cluster, no change":       {given: given(deployed(aOne, ""), unreachable), chart: aOne, want: []string{"!: update"}},
 		"no cluster, other values":    {given: given(deployed(aOne, ""), unreachable), chart: aOne, fields: "values: {x: y}", want: []string{"(helm.sh): update"}},
 		"no cluster, no deployed source": {given: given(deployed(aOne, ""), unreachable), chart: aTwo, unit: with(func(u *driver.Unit) { u.Previous.WithUnit = nil }),
-			want: []string{"the objects cannot be shown yet"}},
+			want: []string{"the chart could not be rendered", "its last deployment"}},
 		"a cluster that is yet to be created": {chart: aOne, fields: unknownCluster, want: []string{"does not exist yet", "!WARN", "!inexact"}},
 		"a cluster that may be replaced":      {given: first, chart: aTwo, fields: unknownCluster, want: []string{"installed in the new one", "review: create Release", "inexact"}},
 		"unreadable records":                  {given: given(failing("list Secret", kubetest.ErrDenied)), chart: aOne, want: []string{"allow these credentials to list Secrets"}},
@@ -55,11 +54,6 @@ func TestPlan(t *testing.T) {
 		"a value that may change": {given: given(deployed(configMap("a", "{{ .Values.x }}"), "values: {x: one}")), chart: configMap("a", "{{ .Values.x }}"), fields: "values: {x: one}",
 			unit: with(func(u *driver.Unit) { u.Unknown = []string{"/values/x"} }), want: []string{"a: update", "x: (known after apply)"}},
 
-		"a chart that fails":          {chart: refusing, want: []string{"error:", "no type"}},
-		"with no Unit pending":        {chart: refusing, unit: with(owning(driver.Ownership{})), want: []string{"error:", "no type"}},
-		"before another Unit":         {chart: refusing, unit: with(owning(driver.Ownership{Pending: []string{"types"}})), want: []string{"cannot be shown yet", "!inexact"}},
-		"on an unknown value":         {given: first, chart: refusing, fields: unknownValue, want: []string{"inexact: the chart cannot be rendered yet"}},
-		"with a syntax error":         {chart: "{{ end }}", fields: unknownValue, want: []string{"error:", "parse error"}},
 		"a Secret in a chart's error": {given: given(deployed(manifestOf("Secret", "name: a", "stringData: {x: canary}"), ""), failing("try apply", invalidQuoting("canary"))), chart: manifestOf("Secret", "name: a", "stringData: {x: canary, y: z}"), want: []string{"error:", "***", "!canary"}},
 
 		"a regenerated Secret":           {given: given(deployed(password, "")), chart: password + aOne, want: []string{"generates new data for Secret shop/login"}},
@@ -83,7 +77,7 @@ func TestPlanSendsDryRuns(t *testing.T) {
 	}
 	runScenarios(t, planning, map[string]scenario{
 		"an invalid object":             {given: rejected(kubetest.ErrInvalid), chart: aTwo, want: []string{"error:", "correct the values or the chart", "!was changed"}},
-		"invalid with an unknown value": {given: rejected(kubetest.ErrInvalid), chart: configMap("a", "{{ randAlpha 9 }}"), want: []string{"WARN    the dry run of ConfigMap shop/a failed"}},
+		"invalid with an unknown value": {given: rejected(kubetest.ErrInvalid), chart: configMap("a", "{{ .Values.x }}"), fields: "values: {x: " + expression.Placeholder + "}", want: []string{"WARN    the dry run of ConfigMap shop/a failed"}},
 		"an immutable field":            {given: rejected(kubetest.ErrImmutable), chart: aTwo, want: []string{"error:", "immutable"}},
 		"immutable, after a hook":       {given: rejected(kubetest.ErrImmutable), chart: aTwo + hookOf("Pod", "clean", "pre-upgrade", ""), want: []string{"WARN    the dry run"}},
 		"a hook is not validated":       {given: rejected(kubetest.ErrInvalid), chart: aOne + hookOf("ConfigMap", "b", "pre-upgrade", ""), want: []string{"!WARN"}},

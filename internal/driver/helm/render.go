@@ -77,7 +77,7 @@ func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values
 			varied, variedErr = rd.renderVariant(ctx, s, c, variant{values: v.varied(c.withoutKeywords(v)), lenient: true})
 		})
 	}
-	result, err = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: len(v.unknown) > 0})
+	result, err = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: v.madeUp})
 	if rd.foundSecret.Load() {
 		lookedUp, lookedUpErr = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: true, otherSecrets: true})
 	}

@@ -35,6 +35,9 @@ type call func(context.Context, *Driver, driver.Unit) (string, error)
 
 func planning(ctx context.Context, d *Driver, u driver.Unit) (string, error) {
 	plan, err := d.Plan(ctx, u)
+	if plan.FailsAnyway {
+		return "fails anyway", err
+	}
 	if plan.Inexact != "" {
 		return "inexact: " + plan.Inexact, err
 	}

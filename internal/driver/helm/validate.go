@@ -36,6 +36,8 @@ func (c *comparer) validate(ctx context.Context) error {
 		case forbidden.Is(e.ID, err) && !c.staysRefused(e, err): // the step removes the cause first
 		case cluster.IsDenied(err):
 			c.out.warn("the objects were not validated, because these credentials cannot send dry runs")
+		case cluster.StaysInvalid(e.ID, err) && !c.intent.values.madeUp:
+			return malformedError{c.refusal(ctx, e, w, err)}
 		case cluster.IsInvalid(err) && !mayBecomeValid:
 			return c.refusal(ctx, e, w, err)
 		case forbidden.Is(e.ID, err):

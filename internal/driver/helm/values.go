@@ -27,6 +27,8 @@ type values struct {
 	secret []string
 	// unknown lists the JSON Pointers of the values that are known only after another Unit's apply.
 	unknown []string
+	// madeUp is set if a value is a placeholder, or the dryFallback of a value that has never existed. A valid chart may refuse it.
+	madeUp bool
 }
 
 // inlineValues returns spec.values. They are not read as YAML: Helm's dialect takes strings such as 0189 and 3451e27 for numbers.
@@ -69,6 +71,7 @@ func (l *loader) loadValues(ctx context.Context, inline tree) (values, error) {
 			merged.unknown = append(merged.unknown, entry.Name)
 		}
 	}
+	merged.madeUp = anyBelow(l.unit.MadeUp, "/values") || slices.Contains(stringsBelow(merged.tree, merged.unknown), expression.Placeholder)
 	slices.Sort(merged.secret)
 	slices.Sort(merged.unknown)
 	merged.secret = slices.Compact(merged.secret)

@@ -71,6 +71,9 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	if d != nil && d.Err != nil { // the new document cannot be built, even if the published one could be planned
 		r.FailWith(d.Err)
 	}
+	if d != nil && d.DraftErr != nil {
+		r.FailWith(d.DraftErr)
+	}
 	if f.Teardown {
 		f.Remade = d != nil && d.Declaration != nil
 		f.Retention = s.applier.Retention(s.known.next.Unit(r.Unit))

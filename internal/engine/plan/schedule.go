@@ -111,7 +111,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	}
 	t.Preview.Upstream = p.known.upstream(p.units(), name)
 	t.Preview.Unknown = p.known.unknownValues(name)
-	t.Preview.Guessed = p.known.guessedValues(name)
+	t.Preview.Guessed, t.Preview.MadeUp = p.known.guessedValues(name)
 	t.Preview.ChangingOutputs = p.known.changingOutputs(name)
 	t.Reason = workset.Reason(p.known.candidate, name, status)
 	if status.Condition == observed.Clean {

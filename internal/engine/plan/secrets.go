@@ -108,7 +108,7 @@ func (s *summary) completeSecrets(r *report.UnitResult) {
 	f := r.Forecast
 	plan := s.known.plans[r.Unit]
 	uses := s.known.outputsRead(r.Unit, outputChanges)
-	if len(uses) == 0 || plan == nil || f.Certainty == report.Deferred {
+	if len(uses) == 0 || plan == nil || plan.failsAnyway || f.Certainty == report.Deferred {
 		return
 	}
 	var awaited []report.Awaited

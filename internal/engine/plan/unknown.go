@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -147,19 +148,24 @@ func (k *forecast) unknownValues(name string) []string {
 	return pointers
 }
 
-// guessedValues returns the places in a Unit's spec that have a dryFallback or an assumed value.
-func (k *forecast) guessedValues(name string) (pointers []string) {
+// guessedValues returns the places in a Unit's spec that have a dryFallback or an assumed value, and those of them that have no last value.
+func (k *forecast) guessedValues(name string) (guessed, madeUp []string) {
 	d := k.decision(name)
 	if d == nil {
-		return nil
+		return nil, nil
 	}
-	for _, ref := range d.Fallbacks {
-		pointers = append(pointers, ref.At)
-	}
+	refs := slices.Clone(d.Fallbacks)
 	for _, wait := range d.Assumed {
-		pointers = append(pointers, wait.Reference.At)
+		refs = append(refs, wait.Reference)
 	}
-	return pointers
+	a := assumption{k}
+	for _, ref := range refs {
+		guessed = append(guessed, ref.At)
+		if !a.survives(ref.Unit) || a.last(ref) == nil {
+			madeUp = append(madeUp, ref.At)
+		}
+	}
+	return guessed, madeUp
 }
 
 // leavesUnknown reports whether a Unit with assumed values is planned with unknown ones, and not with their last values.

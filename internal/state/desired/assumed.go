@@ -58,7 +58,7 @@ func (s plannedLookup) Artifact(ref *expression.Reference) (expression.Evidence,
 }
 
 // assume resolves a waiting Unit again with assumed values. If a value is missing or has the wrong type, the Unit keeps waiting
-// and gets a draft spec with placeholders. Errors are ignored, because they concern values that are only assumed.
+// and gets a draft spec with placeholders. Errors may concern values that are only assumed, so it keeps only that of a rendering.
 func (r *resolver) assume(ctx context.Context, in *unitInput, lookup expression.Lookup) {
 	attempt := *in
 	attempt.waits = nil
@@ -66,6 +66,9 @@ func (r *resolver) assume(ctx context.Context, in *unitInput, lookup expression.
 	if err := r.fill(ctx, &attempt, lookup); err == nil && len(attempt.waits) == 0 && attempt.refused == nil {
 		*in = attempt
 		return
+	}
+	if attempt.refusedReason == notRendered {
+		in.draftErr = attempt.refused
 	}
 	values := map[string]*document.Node{}
 	for _, template := range in.doc.Unit.Templates() {

@@ -17,7 +17,7 @@ func (r *resolver) settle(in *unitInput) error {
 		w.Hint = r.hint(in, w)
 	}
 	decision := Decision{Unit: in.name, Declaration: in.doc, Source: in.source, Waits: in.waits, Fallbacks: in.fallbacks,
-		Causes: in.causes, Next: in.laterSpec, Err: in.refused, Assumed: in.assumed, Draft: in.draft}
+		Causes: in.causes, Next: in.laterSpec, Err: in.refused, Assumed: in.assumed, Draft: in.draft, DraftErr: in.draftErr}
 	storeReason := true
 	switch {
 	case in.blocked != "":

@@ -32,6 +32,7 @@ type unitInput struct {
 	// assumed and draft are copied to the Decision.
 	assumed   []*expression.Unavailable
 	draft     *document.Node
+	draftErr  error
 	fallbacks []*expression.Reference
 	causes    Causes
 	// refused is the error for a value that cannot be stored or a failed rendering; it becomes Decision.Err. refusedReason is the reason

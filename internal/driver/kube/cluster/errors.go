@@ -91,6 +91,12 @@ func IsAlwaysInvalid(id manifest.ID, err error) bool {
 	return IsMalformed(err) && scheme.Scheme.IsGroupRegistered(id.GVK().Group)
 }
 
+// StaysInvalid reports whether an object that was rejected with a producer's last value will also be rejected with its next one. A change
+// to an immutable field does not count, because that value may be part of the object's name.
+func StaysInvalid(id manifest.ID, err error) bool {
+	return IsAlwaysInvalid(id, err) && !IsImmutable(err)
+}
+
 // IsMalformed reports whether the server rejected a manifest for its own content. That excludes rejections that depend on the rest of
 // the cluster.
 func IsMalformed(err error) bool {

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
@@ -114,7 +115,11 @@ const plannedOffline = "it was planned without access to the cluster"
 // planWithoutCluster is the fallback after planning against the cluster has failed with cause. It returns cause if the server
 // rejected the manifests, or if there is no published payload to compare with.
 func (d *Delivery) planWithoutCluster(ctx context.Context, cause error) (driver.Plan, error) {
-	if d.unit.Published == nil || ctx.Err() != nil || errors.As(cause, new(*rejectedError)) {
+	if rejected, ok := errors.AsType[*rejectedError](cause); ok {
+		madeUp := len(d.unit.MadeUp) > 0 || len(expression.Placeholders(d.unit.Spec)) > 0
+		return driver.Plan{FailsAnyway: rejected.malformed && !madeUp}, cause
+	}
+	if d.unit.Published == nil || ctx.Err() != nil {
 		return driver.Plan{}, cause
 	}
 	if d.unit.Existing.IsMarked() || d.found.adopts {

@@ -16,7 +16,11 @@ import (
 )
 
 // A rejectedError lists the manifests that the server refuses.
-type rejectedError struct{ error }
+type rejectedError struct {
+	error
+	// malformed is set if cluster.StaysInvalid holds for one of them.
+	malformed bool
+}
 
 func (e *rejectedError) Unwrap() error { return e.error }
 
@@ -37,6 +41,7 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 		}
 	}
 	var rejections []error
+	malformed := false
 	for _, w := range set.writes {
 		w.redefined = redefined[w.Key().GroupKind]
 		switch {
@@ -50,6 +55,7 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 		}
 		if rejection := v.judgeDryRun(ctx, set, w, relabelled[w.Namespace], mode); rejection != nil {
 			rejections = append(rejections, rejection)
+			malformed = malformed || cluster.StaysInvalid(w.ID, w.dryRunErr)
 		}
 	}
 	if slices.ContainsFunc(set.writes, func(w *write) bool { return w.readOnly }) {
@@ -57,7 +63,7 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 		return nil
 	}
 	if err := cluster.Join(append(rejections, v.validateHooks(ctx, set, redefined, mode)...)); err != nil {
-		return &rejectedError{err}
+		return &rejectedError{error: err, malformed: malformed}
 	}
 	return nil
 }

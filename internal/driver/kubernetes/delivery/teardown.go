@@ -78,7 +78,7 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 		return nil, err
 	}
 	if d.history.elsewhere {
-		return nil, &rejectedError{&driver.Error{Op: "delete the objects", Pointer: "/delivery/kubeContext",
+		return nil, &rejectedError{error: &driver.Error{Op: "delete the objects", Pointer: "/delivery/kubeContext",
 			Detail:   "context " + d.spec.Delivery.ClusterName() + " points at a different cluster than the last delivery",
 			Remedies: remedy.ForUnit(remedy.ConfirmTeardown),
 			Fix:      "run with the kubeconfig of that cluster, unless it is gone"}}
