@@ -9,9 +9,9 @@ import (
 	"os"
 	"os/exec"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
@@ -50,6 +50,8 @@ type Command struct {
 	// Script marks a user's command that is safe to repeat. Once interrupted it has failed, whatever its exit code: a migration
 	// may skip its remaining steps and exit with 0. The grace period covers all its processes, because a shell may end first.
 	Script bool
+	// Terraform marks a tool that may print a Terraform plan, which its error must not quote. See excerpt.Builder.
+	Terraform bool
 	// Install is the remedy if the program is missing.
 	Install string
 	// Started, if set, receives the ID of the process, which is also that of its group. It must not block.
@@ -59,7 +61,7 @@ type Command struct {
 // Run waits for the command and its process group. When ctx ends, the group gets one SIGINT (a second would make Terraform abandon its
 // state), and SIGKILL after Grace. A tool that exits with 0 despite SIGINT has succeeded, unless it is a Script.
 //
-// The error is an *Error with the last lines of the log. It wraps the cause of ctx if that ended first. See also ExitCode.
+// The error is an *Error with an excerpt of the log. It wraps the cause of ctx if that ended first. See also ExitCode.
 func (c Command) Run(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return &Error{Op: c.Name, Detail: "not started: " + context.Cause(ctx).Error(), Err: context.Cause(ctx)}
@@ -69,6 +71,7 @@ func (c Command) Run(ctx context.Context) error {
 		return c.startError(err)
 	}
 	log := newLineWriter(c.Log, c.Mask)
+	log.excerpt = &excerpt.Builder{Terraform: c.Terraform}
 	cmd := &exec.Cmd{
 		Path: path, Args: append([]string{c.Path}, c.Args...), Dir: c.Dir, Env: c.environment(), Stdin: c.Stdin,
 		SysProcAttr: platform.OwnGroup(), WaitDelay: drainTime, ExtraFiles: inheritedFiles(ctx),
@@ -91,7 +94,7 @@ func (c Command) Run(ctx context.Context) error {
 	if waitErr == nil {
 		return nil
 	}
-	return c.exitError(ctx, cmd.Process.Pid, killed, waitErr, log)
+	return c.exitError(ctx, cmd.Process.Pid, killed, waitErr, log.excerpt.String())
 }
 
 // environment returns Env with PWD set to Dir. It never returns nil, which would make the tool inherit our environment.
@@ -130,8 +133,8 @@ func (c Command) startError(err error) error {
 	return &Error{Op: c.Name, Detail: fmt.Sprintf("cannot start %s: %v", c.Path, err), Fix: c.Install, Err: err}
 }
 
-// exitError describes a tool that failed or was stopped, with the last lines of its log.
-func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr error, log *lineWriter) error {
+// exitError describes a tool that failed or was stopped, with an excerpt of its log.
+func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr error, output string) error {
 	e := &Error{Op: c.Name, Err: waitErr}
 	detail := waitErr.Error()
 	var exit *exec.ExitError
@@ -150,8 +153,8 @@ func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr 
 		e.EffectUnknown = !c.ReadOnly && platform.GroupRuns(group)
 	}
 	e.Detail = detail
-	if last := log.last(); len(last) > 0 {
-		e.Detail += ":\n" + strings.Join(last, "\n")
+	if output != "" {
+		e.Detail += ":\n" + output
 	}
 	if lacksProgram(e.Detail) {
 		e.Fix = missingProgramFix(c.Env, "")

@@ -148,10 +148,10 @@ func TestCommandReportsFailures(t *testing.T) {
 			}(),
 			want: "tool run: exit status 7:\nfirst\ntoken is ***", wantCode: 7,
 		},
-		"only the last lines": {
+		"short output is whole": {
 			command: shell(`i=0; while [ $i -lt 50 ]; do echo "line $i"; i=$((i+1)); done; exit 1`),
 			want: "tool run: exit status 1:\n" + strings.Join(func() (l []string) {
-				for i := 30; i < 50; i++ {
+				for i := range 50 {
 					l = append(l, "line "+strconv.Itoa(i))
 				}
 				return l

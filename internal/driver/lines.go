@@ -3,30 +3,23 @@ package driver
 import (
 	"bytes"
 	"io"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
 )
 
-const (
-	// maxLine is the length in bytes of the longest line that is forwarded whole. Longer lines are split.
-	maxLine = 64 << 10
-	// lastLines and lastBytes limit the log excerpt in an error.
-	lastLines = 20
-	lastBytes = 4 << 10
-)
+// maxLine is the length in bytes of the longest line that is forwarded whole. Longer lines are split.
+const maxLine = 64 << 10
 
 // lineWriter splits a stream into lines and writes each to the sink with one Write. Lines are redacted, valid UTF-8, of
-// bounded length and without a trailing carriage return. It remembers the last lines for the error message.
+// bounded length and without a trailing carriage return.
 type lineWriter struct {
 	sink    io.Writer
 	mask    *Masker
 	pending []byte
-	tail    []string
-	// firstError is the tool's first error line, or "". The excerpt may not reach back to it.
-	firstError string
+	// excerpt, if set, also receives the lines.
+	excerpt *excerpt.Builder
 }
 
 // NewLines returns a writer that redacts and forwards whole lines. Close flushes the last line and returns the first write error.
@@ -111,32 +104,7 @@ func (w *lineWriter) flush() {
 func (w *lineWriter) emit(line string) {
 	line = strings.ToValidUTF8(strings.TrimRight(line, "\r"), "\uFFFD")
 	_, _ = io.WriteString(w.sink, line+"\n") // see Write
-	if strings.TrimSpace(line) == "" {
-		return
+	if w.excerpt != nil {
+		w.excerpt.Add(line)
 	}
-	if len(line) > lastBytes {
-		line = strings.ToValidUTF8(line[:lastBytes], "") + " …"
-	}
-	if _, isError := wording.ToolError(line); isError && w.firstError == "" {
-		w.firstError = line
-	}
-	w.tail = append(w.tail, line)
-	if len(w.tail) > lastLines {
-		w.tail = w.tail[1:]
-	}
-}
-
-// last returns the log excerpt for an error: the last non-blank lines that fit the size limit. The tool's first error line
-// is put in front if it is not among them.
-func (w *lineWriter) last() []string {
-	size := 0
-	from := len(w.tail)
-	for from > 0 && size+len(w.tail[from-1]) <= lastBytes+8 {
-		from--
-		size += len(w.tail[from])
-	}
-	if w.firstError != "" && !slices.Contains(w.tail[from:], w.firstError) {
-		return append([]string{w.firstError}, w.tail[from:]...)
-	}
-	return w.tail[from:]
 }

@@ -1,12 +1,10 @@
 package ociimages
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path"
 	"path/filepath"
@@ -17,36 +15,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// runBuild runs a build command with the Unit's secrets. If it fails, the error starts with the first error line of the log,
-// because the last lines are often only consequences.
+// runBuild runs a build command with the Unit's secrets.
 func (b *builder) runBuild(ctx context.Context, c driver.Command) error {
-	first := &firstErrorWriter{to: c.Log}
-	c.Log = first
 	c.Env = slices.Concat(c.Env, b.settings.variables())
 	if _, chosen := driver.Lookup(c.Env, "DOCKER_BUILDKIT"); !chosen && len(b.settings.Secrets) > 0 {
 		c.Env = append(c.Env, "DOCKER_BUILDKIT=1") // before Docker 23, the default builder has no secrets
 	}
 	err := c.Run(ctx)
-	var failure *driver.Error
-	if errors.As(err, &failure) && first.line != "" && !strings.Contains(failure.Detail, first.line) {
-		failure.Detail = b.redact(first.line) + "\n" + failure.Detail
+	if failure, ok := errors.AsType[*driver.Error](err); ok {
+		failure.Detail = b.redact(failure.Detail)
 	}
 	return err
-}
-
-// A firstErrorWriter forwards a log and keeps its first error line.
-type firstErrorWriter struct {
-	to   io.Writer
-	line string
-}
-
-var errorLine = lazyregexp.New(`(?i)(^|[^a-z0-9-])(error|fatal|panic|undefined reference|cannot find|no such file)(:|!|\[|\s|$)`)
-
-func (f *firstErrorWriter) Write(p []byte) (int, error) {
-	if f.line == "" && errorLine.Match(p) {
-		f.line = string(bytes.TrimSpace(p))
-	}
-	return f.to.Write(p)
 }
 
 // missingFile matches the builders' errors for a COPY source that is not in the build context.

@@ -80,7 +80,7 @@ func TestAFailedBuildSaysWhatWasWrongFirst(t *testing.T) {
 	f, s := newFixture(t, image), newServer(t, nil)
 	u := f.with("{a: {type: registry, repository: " + s.Host + "/a}}")
 	f.answer("fail-docker-build", "main.c:3: error: unknown type name\n"+strings.Repeat("make: leaving\n", 200)+"returned a non-zero code: 2\n")
-	if _, err := f.reconcile(u); err == nil || !strings.Contains(err.Error(), "docker build: main.c:3: error: unknown type name\n") || !strings.Contains(err.Error(), "non-zero code: 2") {
+	if _, err := f.reconcile(u); err == nil || !strings.Contains(err.Error(), ":\nmain.c:3: error: unknown type name\n") || !strings.Contains(err.Error(), "non-zero code: 2") {
 		t.Errorf("want the first error and the last lines, got %v", err)
 	}
 	f.write(filepath.Join(f.Source, "app", "package.json"), "{}")

@@ -104,7 +104,7 @@ func (c *cli) command(st step) driver.Command {
 	return driver.Command{
 		Name: c.tool.Name + " " + st.name, Path: c.tool.Path, Args: append([]string{st.name}, st.args...),
 		Dir: c.dir, Env: slices.Concat(c.env, st.env), Stdout: st.stdout,
-		Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, ReadOnly: !st.effects,
+		Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, ReadOnly: !st.effects, Terraform: true,
 	}
 }
 

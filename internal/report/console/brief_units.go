@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -139,13 +140,13 @@ func (t *Terminal) briefFailed(r report.UnitResult, output []string) {
 	t.sayOf(r.Unit, "FAILED", strings.Join(append(failure[:1], details...), "\n"))
 }
 
-// linesBesides returns the lines that are neither blank nor among the shown ones. It ignores indentation.
+// linesBesides returns the lines that are not blank, no gap of an excerpt, and not among the shown ones. It ignores indentation.
 func linesBesides(lines, shown []string) []string {
 	known := map[string]bool{"": true}
 	for _, line := range shown {
 		known[strings.TrimSpace(line)] = true
 	}
-	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return known[strings.TrimSpace(line)] })
+	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return known[strings.TrimSpace(line)] || excerpt.Omitted(line) > 0 })
 }
 
 // briefBlocked writes the objections to a Unit's plan, the output of the plan check, and the plan unless it is on the screen. The

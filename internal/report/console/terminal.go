@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/plantext"
@@ -221,7 +222,7 @@ func withoutOutput(failure string, buffered []string) string {
 		line = strings.TrimSpace(line)
 		message := strings.TrimSpace(strings.TrimPrefix(strings.TrimLeft(line, "│ "), "Error: "))
 		alreadyShown := slices.Contains(buffered, line) || strings.HasSuffix(text, message)
-		if line != "" && !alreadyShown {
+		if line != "" && !alreadyShown && excerpt.Omitted(line) == 0 {
 			text += "\n" + line
 		}
 	}

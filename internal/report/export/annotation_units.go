@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -48,6 +49,9 @@ var treatments = map[report.Outcome]treatment{
 
 func (t treatment) isError() bool { return t == failureError || t == blockError }
 
+// maxFailure limits the error in an annotation. It leaves room for the names of Units and for the lines that mark gaps.
+const maxFailure = maxMessage - 300
+
 // failureRemarks returns one error for each mistake that made Units fail. Units share a mistake if their errors are the same, or are
 // on the same line. It leaves out the Units whose error is among the run's problems.
 func failureRemarks(run report.Run) (remarks []remark) {
@@ -63,7 +67,7 @@ func failureRemarks(run report.Run) (remarks []remark) {
 		}
 		if i < 0 {
 			i = len(remarks)
-			remarks = append(remarks, remark{level: report.Error, one: "failed", many: "failed", message: message, at: at})
+			remarks = append(remarks, remark{level: report.Error, one: "failed", many: "failed", message: excerpt.Shorten(message, maxFailure), at: at})
 			if treatments[u.Outcome] == blockError {
 				remarks[i].one, remarks[i].many = "is blocked", "are blocked"
 			}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -20,7 +21,7 @@ const (
 // Because says in one line why a Unit changes, waits or failed. It may return "".
 func (s Style) Because(u report.UnitResult) string {
 	if _, message, found := DocumentError(u); found {
-		return s.Text(clip(oneLine(message), longestReason))
+		return s.Text(clip(oneLine(errorLine(message)), longestReason))
 	}
 	switch {
 	case u.Is(report.Failed):
@@ -135,15 +136,15 @@ func Fields(message string) string {
 	})
 }
 
-// exitStatus matches the end of the first line of a failed command's error. The command's last output follows that line.
+// exitStatus matches the end of the first line of a failed command's error. The command's output follows that line.
 var exitStatus = lazyregexp.New(`exit status \d+:?$`)
 
 // failureMessage returns the cause of a failure in one line. If that line ends with an exit status, the status is replaced
-// by the last line that the command printed. An annotation has the whole output of a plan check instead, and a page shows that elsewhere.
+// by the cause in the command's output. An annotation has the whole output of a plan check instead, and a page shows that elsewhere.
 func (s Style) failureMessage(u report.UnitResult) string {
 	line := report.WithoutBlockedWord(errorLine(u.Failure()))
 	_, output, _ := strings.Cut(strings.TrimSpace(u.Err), "\n")
-	message := output[strings.LastIndexByte(output, '\n')+1:]
+	message := excerpt.Cause(output)
 	switch {
 	case !u.Is(report.Blocked), u.CheckOutput == "":
 	case s.annotation: // checks print their findings first, and totals last
@@ -157,14 +158,15 @@ func (s Style) failureMessage(u report.UnitResult) string {
 	return line
 }
 
-// errorLine returns the tool's first error message, or else the first line.
+// errorLine returns the title of the tool's first error, or else the first line. If that is no exit status, the first error follows it.
 func errorLine(text string) string {
-	for line := range strings.Lines(text) {
-		if message, ok := wording.ToolError(line); ok {
-			return message
-		}
+	if title, ok := strings.CutPrefix(excerpt.FirstError(text), "Error: "); ok {
+		return title
 	}
-	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	line, output, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	if cause := excerpt.FirstError(output); cause != "" && !exitStatus.MatchString(line) {
+		return strings.TrimSuffix(line, ":") + ": " + cause
+	}
 	return line
 }
 

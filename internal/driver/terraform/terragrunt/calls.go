@@ -74,7 +74,7 @@ func (u *Unit) pass(ctx context.Context, call relay.Call) relay.Reply {
 		stderr.WriteString(output)
 	} else {
 		err = driver.Command{Name: filepath.Base(u.options.Tool.Path()), Path: u.options.Tool.Path(), Args: call.Args, Dir: call.Dir,
-			Env: call.Env, Stdout: &stdout, Log: &stderr, Mask: u.options.Mask, Grace: u.options.Grace}.Run(ctx)
+			Env: call.Env, Stdout: &stdout, Log: &stderr, Mask: u.options.Mask, Grace: u.options.Grace, Terraform: true}.Run(ctx)
 	}
 	code, exited := driver.ExitCode(err)
 	if err != nil && !exited {

@@ -30,7 +30,7 @@ type Operation struct {
 func (u *Unit) Run(ctx context.Context, op Operation) error {
 	r := &run{unit: u, op: op, log: &echoFilter{to: u.options.Log, relay: filepath.Base(u.scratch)}}
 	command := driver.Command{Name: "terragrunt " + op.Args[0], Args: u.options.Program.run(append(slices.Clone(op.Args), marker)),
-		Log: r.log, ReadOnly: true} // the tool's own process decides whether an effect is unknown
+		Log: r.log, Terraform: true, ReadOnly: true} // the tool's own process decides whether an effect is unknown
 	err := u.invoke(ctx, command, func(call relay.Call) relay.Reply { return r.answer(ctx, call) })
 	switch {
 	case r.failure != nil:

@@ -103,7 +103,7 @@ func (u *Unit) invoke(ctx context.Context, command driver.Command, answer func(r
 // epilogue matches the lines that follow Terragrunt's error message.
 var epilogue = lazyregexp.New(`(\n\s*(\* )?(exit status \d+|Unable to determine underlying exit code.*))+$`)
 
-// withCauseLast ends an error with Terragrunt's message, because reports quote the last line.
+// withCauseLast ends an error with Terragrunt's message, because reports quote the last line if they recognize no error.
 func withCauseLast(err error) error {
 	if failure, ok := errors.AsType[*driver.Error](err); ok {
 		failure.Detail = epilogue.ReplaceAllString(failure.Detail, "")
