@@ -24,6 +24,8 @@ type Explanation struct {
 	Details []string
 	// About are the Units that the problem concerns, or nil for the environment or the job. See Run.IsAbout.
 	About []string
+	// At is the place in the repository that the warning of a Unit's tool names, or the zero value.
+	At Position
 	// OffPage is set for a problem that pages omit, because their other parts say the same.
 	OffPage bool
 }
@@ -75,6 +77,12 @@ func (e Explanation) Folding(texts ...string) *Explanation {
 // Concerning returns a copy that is About some Units.
 func (e Explanation) Concerning(units ...string) *Explanation {
 	e.About = units
+	return &e
+}
+
+// Locating returns a copy that is At a place.
+func (e Explanation) Locating(at Position) *Explanation {
+	e.At = at
 	return &e
 }
 

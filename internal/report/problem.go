@@ -27,7 +27,7 @@ func AllProblems(run Run) []Problem {
 	for _, u := range run.Units {
 		for _, w := range u.Warnings {
 			all = append(all, Problem{Severity: Warning, Unit: u.Unit,
-				Position: Position{File: u.Position.File, Line: u.Position.Line}, Message: w.String(), Explanation: w})
+				Position: cmp.Or(w.At, Position{File: u.Position.File, Line: u.Position.Line}), Message: w.String(), Explanation: w})
 		}
 	}
 	return all

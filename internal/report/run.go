@@ -32,6 +32,8 @@ type UnitResult struct {
 	Err string
 	// ErrAt is the place in a document with which Err starts, or the zero value.
 	ErrAt Position
+	// ToolErrAt is the place in the repository that the tool's output in Err names, or the zero value.
+	ToolErrAt Position
 	// Remedies are the operations that resolve the failure. A page shows them as next steps.
 	Remedies []remedy.Remedy
 	// StateRecovery is the end of Err if the failure blocks the Unit until its state is recovered, and "" otherwise. It has the

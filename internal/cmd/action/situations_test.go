@@ -205,6 +205,7 @@ func mistaken(name string) report.UnitResult {
 	u := planned(resting(name))
 	u.Outcome = report.Failed
 	u.Err = "terraform plan: exit status 1:\nError: Unsupported argument\n\n  on ../../modules/service/main.tf line 4, in resource \"aws_instance\" \"web\":\n   4:   sise = var.size"
+	u.ToolErrAt = report.Position{File: "modules/service/main.tf", Line: 4}
 	return u
 }
 

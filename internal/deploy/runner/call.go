@@ -59,7 +59,9 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	for _, warning := range slices.CompactFunc(warnings, (*report.Explanation).Equal) {
 		result.AddWarning(warning)
 	}
-	result.AddToolWarnings(outcome.warnings)
+	for _, warning := range outcome.warnings {
+		result.AddWarning(report.Quote(warning).Locating(w.locate(ctx, t, warning)))
+	}
 	for _, warning := range outcome.explained {
 		result.AddWarning(warning)
 	}
@@ -82,6 +84,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	}
 	if err != nil {
 		result.FailWith(err)
+		result.ToolErrAt = w.locate(ctx, t, result.Err)
 		result.Remedies = remedy.Of(err)
 	}
 	if unconfirmed, ok := errors.AsType[*review.UnconfirmedError](err); ok {

@@ -130,7 +130,7 @@ func (s *summary) addDestroyPlan(r *report.UnitResult) {
 	if plan.Is(report.Failed) {
 		r.Outcome = plan.Outcome
 		r.Action = plan.Action
-		r.Err, r.ErrAt = plan.Err, plan.ErrAt
+		r.Err, r.ErrAt, r.ToolErrAt = plan.Err, plan.ErrAt, plan.ToolErrAt
 	}
 }
 

@@ -120,7 +120,7 @@ func remaining(converged report.Run, checked map[string]report.UnitResult) repor
 			checked[u.Unit] = u
 		case u.Is(report.Failed) && drifted.Outcome == report.Drifted:
 			drifted.Reason = reason.RepairFailed.List()
-			drifted.Err, drifted.ErrAt = u.Err, u.ErrAt
+			drifted.Err, drifted.ErrAt, drifted.ToolErrAt = u.Err, u.ErrAt, u.ToolErrAt
 			checked[u.Unit] = drifted
 		}
 	}

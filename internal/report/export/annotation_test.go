@@ -38,7 +38,12 @@ func TestAnnotationsOfAPlan(t *testing.T) {
 		return report.UnitResult{Unit: name, Outcome: report.Planned, Action: report.Plan, Changes: c, Position: shared, Edited: edited, Forecast: &report.Forecast{}}
 	}
 	failed := func(name, err string) report.UnitResult {
-		return report.UnitResult{Unit: name, Outcome: report.Failed, Err: err, SourceDir: name, Position: report.Position{File: name + ".yaml", Line: 1}}
+		return report.UnitResult{Unit: name, Outcome: report.Failed, Err: err, Position: report.Position{File: name + ".yaml", Line: 1}}
+	}
+	inModule := func(name string) report.UnitResult {
+		u := failed(name, "on ../m/x.tf line 2, in module."+name)
+		u.ToolErrAt = report.Position{File: "m/x.tf", Line: 2}
+		return u
 	}
 	update := driver.Changes{Update: 1}
 	destroy := driver.Changes{Destroy: 1, Resources: []driver.ResourceChange{{Address: "disk.data", Action: "destroy"}}}
@@ -68,7 +73,7 @@ func TestAnnotationsOfAPlan(t *testing.T) {
 				"notice :0 Plan for dev: 1 Unit changes, and 1 resource is destroyed"}},
 		"a shared warning": {units: []report.UnitResult{warned("a"), warned("b")},
 			want: []string{"warning modules/main.tf:4 Warning for a and b: deprecated", "notice :0 Plan for dev: no changes"}},
-		"a mistake in a shared module": {units: []report.UnitResult{failed("a", "on ../m/x.tf line 2, in module.a"), failed("b", "on ../m/x.tf line 2, in module.b"), unit("c", true, update)},
+		"a mistake in a shared module": {units: []report.UnitResult{inModule("a"), inModule("b"), unit("c", true, update)},
 			want: []string{"error m/x.tf:2 a and b in dev failed: on ../m/x.tf line 2, in module.a"}},
 		"a cycle": {units: []report.UnitResult{invalid("a", 7, "/spec/x", "a cycle"), invalid("b", 9, "/spec/y", "a cycle")},
 			want: []string{"error a.yaml:7 a and b in dev failed: a cycle"}},
@@ -95,21 +100,13 @@ func TestAnnotationsOfAPlan(t *testing.T) {
 	}
 }
 
-// A failure stands where the tool says that the fault is, as far as that is a file of the repository.
-func TestFailureIsAtTheToolsPosition(t *testing.T) {
+func TestAnnotationOfALongErrorHasItsCause(t *testing.T) {
 	t.Parallel()
-	authored := report.Position{File: "deploy/app.yaml", Line: 3}
-	for text, want := range map[string]report.Position{
-		"Error: Unsupported argument\n\n  on main.tf line 7, in resource \"x\" \"y\":": {File: "infra/app/main.tf", Line: 7},
-		"│ Error: Invalid\n│ \n│   on ../modules/net/a.tf line 12:\n":                  {File: "infra/modules/net/a.tf", Line: 12},
-		"Error: Invalid\n\n  on .terraform/modules/net/a.tf line 12:":                  authored,
-		"Error: Invalid\n\n  on ../../../etc/passwd line 1:":                           authored,
-		"Error: no credentials": authored,
-	} {
-		run := report.Run{Environment: "dev", Units: []report.UnitResult{{Unit: "app", Outcome: report.Failed, Err: text, Position: authored, SourceDir: "infra/app"}}}
-		if got := Annotations(run)[0]; got.File != want.File || got.Line != want.Line {
-			t.Errorf("%q is at %s:%d, want %s:%d", text, got.File, got.Line, want.File, want.Line)
-		}
+	noise := strings.Repeat(strings.Repeat("copied ", 20)+"\n", 45)
+	failed := report.UnitResult{Unit: "app", Outcome: report.Failed, Err: "exit status 1:\n" + noise + "error: no disk\n" + noise + "gave up"}
+	got := Annotations(report.Run{Environment: "dev", Units: []report.UnitResult{failed}})[0].Message
+	if !strings.Contains(got, "error: no disk") || !strings.HasSuffix(got, "gave up") {
+		t.Errorf("want the first error and the end, got:\n%s", got)
 	}
 }
 

@@ -2,14 +2,10 @@ package export
 
 import (
 	"cmp"
-	"path"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -87,27 +83,12 @@ func isReported(u report.UnitResult, problems []report.Problem) bool {
 	})
 }
 
-// toolPosition matches the location in a Terraform or OpenTofu error.
-var toolPosition = lazyregexp.New(`(?m)^[\s│]*on ([^\s:]+) line (\d+)`)
-
 // locate returns the place and the message of a Unit's error. The place is the one in the error, or else that of the authored Unit.
 func locate(u report.UnitResult) (at report.Position, message string) {
 	if at, message, found := phrase.DocumentError(u); found {
 		return at, message
 	}
-	message = cmp.Or(u.Failure(), "failed")
-	found := toolPosition.FindStringSubmatch(message)
-	if found == nil || u.SourceDir == "" {
-		return u.Position, message
-	}
-	file := path.Join(u.SourceDir, found[1])
-	line, err := strconv.Atoi(found[2])
-	inRepository := filepath.IsLocal(file) && !path.IsAbs(found[1])
-	inDownloadedModule := strings.Contains(file, ".terraform/")
-	if err != nil || !inRepository || inDownloadedModule {
-		return u.Position, message
-	}
-	return report.Position{File: file, Line: line}, message
+	return cmp.Or(u.ToolErrAt, u.Position), cmp.Or(u.Failure(), "failed")
 }
 
 // outcomeRemarks returns the warnings and notices for the Units that have not failed. The Units on one line share a remark.
