@@ -114,7 +114,10 @@ func (r *contractRun) serve(h http.Handler) string {
 func (r *contractRun) serveFaulty(h http.Handler, errorFormat string) string {
 	state := r.vars["STATE"]
 	return r.serve(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
-		writes := request.Method != http.MethodGet && request.Method != http.MethodHead && !request.URL.Query().Has("dryRun")
+		// Before a build, the driver of images checks its access by opening an upload and cancelling it.
+		opensOrCancels := request.Method == http.MethodPost || request.Method == http.MethodDelete
+		onlyChecks := request.URL.Query().Has("dryRun") || (opensOrCancels && strings.Contains(request.URL.Path, "/blobs/uploads/"))
+		writes := request.Method != http.MethodGet && request.Method != http.MethodHead && !onlyChecks
 		switch _, err := os.Stat(filepath.Join(state, "fail")); {
 		case writes && err == nil:
 			w.Header().Set("Content-Type", "application/json") // client-go needs it, and the AWS SDK ignores it

@@ -163,10 +163,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	stale := p.staleTags(ctx, s.tags())
 	plan.addTags(stale)
 	changes := plan.changes
-	if err := u.BeginChange(ctx, driver.Change{Step: "publish the images", Planned: changes}); err != nil {
-		return driver.Result{}, err
-	}
-	if err := p.publish(ctx); err != nil {
+	if err := p.publish(ctx, changes); err != nil {
 		return driver.Result{}, err
 	}
 	if err := p.checkSameDigest(); err != nil {

@@ -18,9 +18,11 @@ type publisher struct {
 }
 
 // publish pushes the image to every registry that lacks it, and loads it into the local clusters. Afterwards every lookup has a digest.
-func (p *publisher) publish(ctx context.Context) error {
+// It records the attempt only after the build, whose failure changes nothing.
+func (p *publisher) publish(ctx context.Context, planned driver.Changes) error {
+	change := driver.Change{Step: "publish the images", Planned: planned}
 	if !p.anyLacksImage() && len(p.spec.Locals) == 0 {
-		return nil
+		return p.unit.BeginChange(ctx, change) // the additional tags may still move
 	}
 	img, err := p.obtainImage(ctx)
 	if err != nil {
@@ -29,6 +31,9 @@ func (p *publisher) publish(ctx context.Context) error {
 	digest, err := img.digest()
 	if err != nil {
 		return &driver.Error{Op: "read the image", Detail: p.redact(err.Error()), Err: err}
+	}
+	if err := p.unit.BeginChange(ctx, change); err != nil {
+		return err
 	}
 	attester := p.newAttester(img, digest)
 	for i := range p.lookups {

@@ -1,6 +1,7 @@
 package ociimages_test
 
 import (
+	"errors"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 // TestAStrangersImageIsNotCopied: whoever may push to one target does not get an image into the others.
@@ -129,5 +131,21 @@ func TestUnrecordedIndexWithoutAMD64IsCopied(t *testing.T) {
 	}
 	if want, got := digestOf(t, index), s.digest("b", authn.Anonymous); got != want {
 		t.Errorf("want %s in the second registry, got %q", want, got)
+	}
+}
+
+func TestChangeBeginsBetweenBuildAndPush(t *testing.T) {
+	t.Parallel()
+	image, _ := randomImage(t)
+	f, s := newFixture(t, image), newServer(t, nil)
+	u := f.with("{a: {type: registry, repository: " + s.Host + "/a}}")
+	u.Journal = drivertest.RefusingJournal{}
+	if _, err := f.reconcile(u); !errors.Is(err, drivertest.ErrBegan) {
+		t.Fatalf("want the push to be announced, got %v", err)
+	}
+	// The second run builds only if the first has pushed nothing.
+	f.answer("fail-docker-build", "boom")
+	if _, err := f.reconcile(u); err == nil || !strings.Contains(err.Error(), "boom") {
+		t.Errorf("want the build to fail before any change, got %v", err)
 	}
 }

@@ -37,10 +37,18 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 	if err := s.checkRebuilt(built.Digest()); err != nil {
 		return "", err
 	}
+	if err := s.beginChange(ctx); err != nil {
+		return "", err
+	}
 	if err := s.keepReplaced(ctx, built.Digest()); err != nil {
 		return "", err
 	}
 	return s.push(ctx, built)
+}
+
+// beginChange records the attempt before a write to the registry. It follows the build, whose failure changes nothing.
+func (s *session) beginChange(ctx context.Context) error {
+	return s.unit.BeginChange(ctx, driver.Change{Step: "publish the bundle"})
 }
 
 // push uploads a bundle under the Unit's tag, checks that the tag then names it, and returns its digest.

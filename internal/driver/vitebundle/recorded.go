@@ -78,6 +78,9 @@ func (s *session) tagRecorded(ctx context.Context) (done bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	if err := s.beginChange(ctx); err != nil {
+		return false, err
+	}
 	s.logf("TAG     %s as %s", r.At(recorded), s.spec.Tag)
 	return true, b.Tag(ctx, s.spec.Tag)
 }

@@ -131,15 +131,15 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := s.checkRecorded(digest); err != nil {
 		return driver.Result{}, err
 	}
-	if err := u.BeginChange(ctx, driver.Change{Step: "publish the bundle"}); err != nil {
-		return driver.Result{}, err
-	}
 	if digest == "" {
 		name := spec.Repository.Tagged(spec.Tag)
 		changes = driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: name, Action: "create"}}}
 		if digest, err = s.publish(ctx); err != nil {
 			return driver.Result{}, err
 		}
+	}
+	if err := s.beginChange(ctx); err != nil {
+		return driver.Result{}, err
 	}
 	if err := s.enforceSigning(ctx, digest, digest == s.recordedDigest()); err != nil {
 		return driver.Result{}, err

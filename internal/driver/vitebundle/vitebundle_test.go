@@ -21,6 +21,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 	"github.com/gitopsctr/gitopsctr/internal/driver/vitebundle"
@@ -253,5 +254,20 @@ func TestFaultsOfASpec(t *testing.T) {
 		if !errors.As(err, &e) || e.Pointer != pointer || e.Fix == "" {
 			t.Errorf("%s: want an error at %s with a remedy, got %v", spec, pointer, err)
 		}
+	}
+}
+
+func TestChangeBeginsBetweenBuildAndPush(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	u := f.unit()
+	u.Journal = drivertest.RefusingJournal{}
+	if _, err := vitebundle.New(f.options).Reconcile(t.Context(), u); !errors.Is(err, drivertest.ErrBegan) {
+		t.Fatalf("want the push to be announced, got %v", err)
+	}
+	// The second run builds only if the first has pushed nothing.
+	f.tool("npm", "echo boom; exit 3")
+	if _, err := vitebundle.New(f.options).Reconcile(t.Context(), u); err == nil || !strings.Contains(err.Error(), "boom") {
+		t.Errorf("want the build to fail before any change, got %v", err)
 	}
 }
