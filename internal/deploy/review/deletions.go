@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
@@ -17,7 +18,7 @@ func (r *Reviewer) checkDeletions(ctx context.Context, s Subject, p driver.Propo
 	isUnread := func(lost changeset.Resource) bool {
 		return !slices.Contains(s.Replace, lost.Address) && unreviewed.lacksAction(lost.Change(r.redact))
 	}
-	o := r.undisposable(lossOf(p)).only(isUnread).objection(r.redact, true)
+	o := r.deletionsOf(p).only(isUnread).objection(r.redact, true)
 	if o == nil || r.wasRequested(ctx, s) {
 		return nil
 	}
@@ -25,12 +26,21 @@ func (r *Reviewer) checkDeletions(ctx context.Context, s Subject, p driver.Propo
 		return nil
 	}
 	o.summary = "the plan destroys or replaces resources that no reviewed plan did (reviewedPlan: deletions)"
-	o.notes = slices.Concat(unreviewed.notes, r.disposableAdvice(s, lossOf(p).only(isUnread)))
+	o.notes = slices.Concat(unreviewed.notes, r.disposableAdvice(s, r.deletionsOf(p).only(isUnread)))
 	if p.Incomparable != "" {
 		o.notes = append([]string{sentence(unreviewed.summary)}, o.notes...)
 	}
 	o.answerable = true
 	return o
+}
+
+// deletionsOf returns the part of a plan's loss that needs a review in mode Deletions. The replacement of a routine type does not: with
+// a trigger such as timestamp(), every plan has it.
+func (r *Reviewer) deletionsOf(p driver.Proposal) loss {
+	return r.undisposable(lossOf(p)).only(func(lost changeset.Resource) bool {
+		isRoutine := lost.Action == changeset.Replace && slices.Contains(resource.RoutineTypes(), lost.Type)
+		return !isRoutine || lost.HoldsData
+	})
 }
 
 // lacksAction reports whether the reviewed plans lack the action of a change, and not only some of its values.
@@ -48,7 +58,7 @@ func (r *Reviewer) NeedsRecord() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, planned := range r.planned {
-		if !r.undisposable(lossOf(driver.Proposal{Resources: planned.resources})).isEmpty() {
+		if !r.deletionsOf(driver.Proposal{Resources: planned.resources}).isEmpty() {
 			return true
 		}
 	}
