@@ -156,7 +156,27 @@ func (e *Engine) Plan(ctx context.Context, r plan.Request) (operation.Outcome, e
 	if r.Unmerged {
 		e.environments.PullRequestBase = r.Base
 	}
+	if r.MayBeBehind && !e.fetchMergeTarget(ctx, r.Base) {
+		r.Base, r.MayBeBehind = "", false
+	}
+	if r.Unmerged || r.MayBeBehind {
+		e.environments.MergeTarget = r.Base
+	}
 	return e.plan.Plan(ctx, r)
+}
+
+// fetchMergeTarget reports whether the branch that a merge request goes into can be fetched, and warns if it cannot.
+func (e *Engine) fetchMergeTarget(ctx context.Context, branch string) bool {
+	heads, err := e.store.Remote.Fetch(ctx, branch)
+	if err == nil && heads[branch] != nil {
+		return true
+	}
+	warning := report.Explain("the target branch `%s` cannot be fetched, so this plan may show its newer changes as reverted", branch)
+	if err != nil {
+		warning = warning.Quoting(err.Error())
+	}
+	e.emit(warning.Advising("update the branch of the merge request").Note("BEHIND").AsWarning())
+	return false
 }
 
 // EditedSince returns the result of plan.Operation.EditedSince.

@@ -32,6 +32,8 @@ type World struct {
 	Dir, URL string
 	// Stdout and Stderr are the streams of the last command. A job and a terminal have only Stdout.
 	Stdout, Stderr string
+	// Environ holds the environment variables of each Command.
+	Environ []string
 	// Configure, if set, changes the engine of each command, for example to add a driver or to answer questions.
 	Configure func(*engine.Config)
 	// BeforeRequest, if set, runs before the remote answers a request. It can move a branch, as a concurrent run would.
@@ -99,7 +101,7 @@ func (w *World) Command(args ...string) int {
 	before := w.Remote.Branches()
 	w.cloud.forgetRuns()
 	var out, log strings.Builder
-	streams := &cli.IO{In: strings.NewReader(""), Out: &out, Err: &log, Getwd: func() (string, error) { return w.Dir, nil }}
+	streams := &cli.IO{In: strings.NewReader(""), Out: &out, Err: &log, Environ: w.Environ, Getwd: func() (string, error) { return w.Dir, nil }}
 	streams.Observe = func(ctx context.Context, e *engine.Engine, run report.Run, failure error) {
 		if err := CheckRemedies(ctx, e, run, failure); err != nil {
 			w.T.Errorf("%s: %v", w.step, err)

@@ -49,6 +49,9 @@ The plan goes to standard output, and progress to standard error.`,
 			}
 			r.Default = r.SelectsNothing() && !worktree
 			r.Authored = r.Candidate == "" && (r.Authored || len(r.Files) == 0)
+			if target := o.io.Getenv("CI_MERGE_REQUEST_TARGET_BRANCH_NAME"); target != "" && r.Candidate == "" { // set by GitLab
+				r.Base, r.MayBeBehind = target, true
+			}
 			different := false
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 				if r.Candidate == "" && !worktree {

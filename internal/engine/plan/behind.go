@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
-// A pull request is behind if its base branch has commits that the planned commit lacks. Gitea plans the head of a pull request, and GitHub
+// A pull request is behind if its base branch has commits that the planned commit lacks. Gitea and GitLab plan the head of a pull request, and GitHub
 // reuses its test merge for up to twelve hours. Such a plan would revert the newer commits, which the merge does not do.
 
 // A lag is the effect of those commits on a plan. The zero value is that of a plan that is not behind.
@@ -22,6 +22,20 @@ type lag struct {
 	units map[string]bool
 	// own are the edits of the pull request.
 	own map[string]inputs.Edit
+}
+
+// correctLag corrects the plan of a request that MayBeBehind, and returns the Units whose plans it has removed.
+func (p *planning) correctLag(ctx context.Context, run *report.Run) (omitted []string, _ error) {
+	if !p.request.MayBeBehind || !slices.ContainsFunc(slices.Concat(run.Units, run.AfterLift), hasWork) {
+		return nil, nil
+	}
+	edited, err := p.pullRequestEdits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	reached := p.newReach(ctx, edited)
+	isUnrelated := func(u report.UnitResult) bool { return !reached.includes(u.Unit) }
+	return p.lagOf(ctx, edited).correct(run, isUnrelated, p.op.Report), nil
 }
 
 // lagOf compares the head of the base branch with the commit at which the pull request left it.
@@ -54,16 +68,16 @@ func (p *planning) editsSince(ctx context.Context, f fork) map[string]inputs.Edi
 
 // correct removes the plans that would only revert newer commits, and returns their Units. A Unit that the pull request changes too keeps
 // its plan, which is then approximate. It adds a warning that names both kinds.
-func (l lag) correct(run *report.Run, log operation.Reporter) (omitted []string) {
+func (l lag) correct(run *report.Run, isUnrelated func(report.UnitResult) bool, log operation.Reporter) (omitted []string) {
 	if l.branch == "" {
 		return nil
 	}
-	run.AfterLift = slices.DeleteFunc(run.AfterLift, func(u report.UnitResult) bool { return l.units[u.Unit] && u.Unrelated() })
+	run.AfterLift = slices.DeleteFunc(run.AfterLift, func(u report.UnitResult) bool { return l.units[u.Unit] && isUnrelated(u) })
 	var mixed []string
 	for i, u := range run.Units {
 		switch {
 		case !l.units[u.Unit] || !hasWork(u):
-		case u.Unrelated(), l.lacksDocument(u):
+		case isUnrelated(u), l.lacksDocument(u):
 			omitted = append(omitted, u.Unit)
 			run.Units[i] = l.withoutPlan(u)
 		case u.Outcome == report.Planned && !u.Unplanned():

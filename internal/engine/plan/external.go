@@ -118,7 +118,7 @@ func (p *planning) adoptAll(nested *planning, units, needed []string) (unplanned
 
 // openNested builds the first candidate of another environment from the planned commit. It returns nil if there is none.
 func (p *planning) openNested(ctx context.Context, env string, units []string, key string) (*planning, error) {
-	r := Request{Units: units, Static: p.request.Static, Unmerged: p.request.Unmerged, Base: p.request.Base, ApplyRequest: apply.Request{
+	r := Request{Units: units, Static: p.request.Static, Unmerged: p.request.Unmerged, Base: p.request.Base, MayBeBehind: p.request.MayBeBehind, ApplyRequest: apply.Request{
 		Target:   environment.Target{Environment: env, Revision: p.request.Revision},
 		Authored: true, Default: true, SourceRevision: p.request.SourceRevision, Dry: true, Untrusted: p.request.Untrusted}}
 	scope, err := p.op.Environments.Open(ctx, r.Target)

@@ -74,6 +74,8 @@ type Request struct {
 	Unmerged bool
 	// Base is the branch that the pull request goes into, or "" for the source branch.
 	Base string
+	// MayBeBehind asks for one part of Unmerged alone: the plan does not revert the commits of Base that the planned commit lacks.
+	MayBeBehind bool
 	// Stages has the environments of each stage of the workflow that deploys the merge, if that is known.
 	Stages [][]string
 	// Trial is set if no known job deploys the documents. It has no effect once the environment has a desired branch.

@@ -15,7 +15,7 @@ import (
 func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitted []string, _ error) {
 	results, afterLift := run.Units, run.AfterLift
 	if !p.request.Unmerged {
-		return nil, nil
+		return p.correctLag(ctx, run)
 	}
 	run.Focus = []string{}
 	if !slices.ContainsFunc(slices.Concat(results, afterLift), hasWork) {
@@ -50,7 +50,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 			p.judgeFailure(r, graph, affected)
 		}
 	}
-	return p.lagOf(ctx, edited).correct(run, p.op.Report), nil
+	return p.lagOf(ctx, edited).correct(run, report.UnitResult.Unrelated, p.op.Report), nil
 }
 
 // reachedUnits returns the Units of a plan, including those that it leaves out, that its pull request reaches.

@@ -41,7 +41,8 @@ func (p *planning) newReach(ctx context.Context, edited edits) reach {
 
 // noteImpacts records the impact of the pull request on the producers of a nested plan.
 func (p *planning) noteImpacts(ctx context.Context, nested *planning, producers []string) error {
-	if !p.request.Unmerged || len(nested.known.plans) == 0 {
+	isProposal := p.request.Unmerged || p.request.MayBeBehind
+	if !isProposal || len(nested.known.plans) == 0 {
 		return nil
 	}
 	edited, err := nested.pullRequestEdits(ctx)

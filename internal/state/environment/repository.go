@@ -27,8 +27,10 @@ type Repository struct {
 	// SourceBranchNamed is set if the workflow names that branch. Otherwise it is just the one that the job runs on, and may be a feature branch.
 	SourceBranchNamed bool
 	// PullRequestBase is the branch into which a planned pull request will be merged, or "". The plan shows the deployment after the
-	// merge, so the pull request's change gate replaces that of this branch, and the commits of this branch are not lost.
+	// merge, so the pull request's change gate replaces that of this branch.
 	PullRequestBase string
+	// MergeTarget is that branch too, or that of a merge request. Its commits are not lost, although the planned commit may lack them.
+	MergeTarget string
 	// Offline reads remote-tracking refs instead of the remote.
 	Offline bool
 	// By names the user of this run, and is "" if that is unknown.
