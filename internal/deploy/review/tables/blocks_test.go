@@ -169,6 +169,12 @@ func TestPlanCheck(t *testing.T) {
 			Says:   "the plan check failed",
 			Allows: "deploy dev --approve ${code}; live dev/db v1",
 		}, {
+			Name:   "a check of the run, beside settings that are no rules",
+			Given:  "set dev spec.policy {maxRunning: 10, rollout: {restarts: 4}}; push",
+			Blocks: "converge -e dev --yes --plan-check false",
+			Says:   "blocked by plan-check",
+			Allows: "deploy dev --plan-check true; live dev/db v1",
+		}, {
 			Name:   "a check of the run",
 			Given:  "unset dev spec.policy; push",
 			Blocks: "converge -e dev --yes --plan-check false",
