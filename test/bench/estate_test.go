@@ -47,6 +47,12 @@ const builtinResources = `resource "terraform_data" "p" { input = "VALUE" }
 output "id" { value = terraform_data.p.id }
 `
 
+// waitingResource stands for one that a cloud takes 40 seconds to create.
+const waitingResource = `resource "terraform_data" "slow" {
+  provisioner "local-exec" { command = "sleep 40" }
+}
+`
+
 // An estate holds two copies of the same modules, each with its own states: "ours" for gitopsctr, and "theirs" for Terragrunt.
 type estate struct {
 	environment
@@ -61,7 +67,18 @@ type estate struct {
 	mirror string
 }
 
+// newEstate returns modules that use the AWS provider, unless the benchmark only checks itself.
 func newEstate(b *testing.B, program string, modules int, producers map[int]int) *estate {
+	b.Helper()
+	e := newBuiltinEstate(b, program, modules, producers)
+	if !testing.Short() {
+		e.useAWS(hosttest.Tool(b, "terraform"))
+	}
+	return e
+}
+
+// newBuiltinEstate returns modules without a provider, in an Environment as create writes it.
+func newBuiltinEstate(b *testing.B, program string, modules int, producers map[int]int) *estate {
 	b.Helper()
 	if testing.Short() {
 		modules = min(modules, 2)
@@ -73,9 +90,7 @@ func newEstate(b *testing.B, program string, modules int, producers map[int]int)
 		"TG_TF_PATH=" + tool, "TG_NON_INTERACTIVE=true", "GITOPSCTR_TERRAFORM=" + tool,
 		"GODEBUG=" + os.Getenv("GODEBUG"), // cpu.sha=off makes all programs hash without the processor's SHA instructions
 	}
-	if !testing.Short() {
-		e.useAWS(tool)
-	}
+	e.run(e.clone, nil, program, "create", "environment", "dev", "--force")
 	for i := range e.modules {
 		variables := "{}"
 		if producer, ok := producers[i]; ok {
@@ -182,11 +197,11 @@ func (e *estate) edit(value, comment string, modules ...int) {
 
 // plan runs gitopsctr plan with more environment variables.
 func (e *estate) plan(env ...string) time.Duration {
-	return e.run(e.clone, env, e.program, "plan", "--environment", "dev", "--max-parallel", "2")
+	return e.run(e.clone, env, e.program, "plan", "--environment", "dev")
 }
 
 func (e *estate) converge() time.Duration {
-	return e.run(e.clone, nil, e.program, "converge", "--yes", "--environment", "dev", "--max-parallel", "2")
+	return e.run(e.clone, nil, e.program, "converge", "--yes", "--environment", "dev")
 }
 
 // runAll runs Terragrunt on uninitialized modules, as a CI job finds them.
@@ -195,7 +210,7 @@ func (e *estate) runAll(command string) time.Duration {
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join(e.clone, "theirs"))); err != nil {
 		e.b.Fatal(err)
 	}
-	return e.run(dir, nil, hosttest.Tool(e.b, "terragrunt"), "run", "--all", "--parallelism", "2", "--", command)
+	return e.run(dir, nil, hosttest.Tool(e.b, "terragrunt"), "run", "--all", "--", command)
 }
 
 func (e *estate) run(dir string, env []string, program string, args ...string) time.Duration {

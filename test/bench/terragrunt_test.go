@@ -25,6 +25,7 @@ func BenchmarkTerragrunt(b *testing.B) {
 	b.Run("twelve", c.twelveModules)
 	b.Run("units", c.terragruntUnits)
 	b.Run("graph", c.graph)
+	b.Run("waiting", c.waitingModules)
 	fmt.Printf("\n| Scenario | gitopsctr | Terragrunt | Ratio |\n| --- | --- | --- | --- |\n%s\n", strings.Join(c.rows, "\n"))
 }
 
@@ -109,12 +110,20 @@ func (c *comparison) terragruntUnits(b *testing.B) {
 func (c *comparison) graph(b *testing.B) {
 	for b.Loop() {
 		e := newEstate(b, c.program, 7, map[int]int{1: 0, 2: 0, 3: 1, 4: 1, 5: 2, 6: 2})
-		e.write(b, "deployment/environments/dev/environment.yaml",
-			"apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: dev}\nspec: {policy: {equalInputs: carry}}\n")
 		e.edit("v1", "", e.all()...)
 		c.record("Seven modules in three levels: apply", e.converge(), e.runAll("apply"))
 		e.edit("v2", "", 0) // its output stays the same
 		c.record("Seven modules in three levels: plan after the top one changed", e.plan(), e.runAll("plan"))
+	}
+}
+
+// waitingModules measures applies that mostly wait, as those for a real cloud do.
+func (c *comparison) waitingModules(b *testing.B) {
+	for b.Loop() {
+		e := newBuiltinEstate(b, c.program, 8, nil)
+		e.resources += waitingResource
+		e.edit("v1", "", e.all()...)
+		c.record("Eight modules without a provider that each wait 40 s: apply", e.converge(), e.runAll("apply"))
 	}
 }
 
