@@ -19,7 +19,7 @@ func (b *Builder) checkLeases(ctx context.Context, view *environment.View) error
 	if err != nil || len(reasons) == 0 {
 		return err
 	}
-	return &leases.LeasedError{Reasons: reasons}
+	return &leases.LeasedError{Reasons: reasons, Urgent: true}
 }
 
 // locks describes the leases that lock some Units, by Unit.

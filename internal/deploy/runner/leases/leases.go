@@ -300,6 +300,8 @@ func (in *Inspector) RequireOurs(ctx context.Context, s *environment.Scope, l *r
 // A LeasedError refuses to change the desired documents of leased Units.
 type LeasedError struct {
 	Reasons map[string]reason.List // by Unit
+	// Urgent is set if the change may be worth cancelling the run that holds a lease.
+	Urgent bool
 }
 
 func (e *LeasedError) Error() string { return e.Explain().String() }
@@ -308,9 +310,14 @@ func (e *LeasedError) Error() string { return e.Explain().String() }
 func (e *LeasedError) Explain() *report.Explanation {
 	names := slices.Sorted(maps.Keys(e.Reasons))
 	x := report.Explain("%s cannot be changed now, because of the lock of another run", report.Names(names))
+	mayBeRunning := false
 	for _, name := range names {
 		facts, remedies := e.Reasons[name].Apart()
 		x = x.Quoting(name + ": " + facts.String()).Offering(remedies...)
+		mayBeRunning = mayBeRunning || facts.Has(reason.Leased, reason.LeasedByRunningProcess, reason.LeasedByRunningWorkflow)
+	}
+	if e.Urgent && mayBeRunning {
+		return x.Advising("you can cancel that run, but cancelling a Terraform apply can lose state")
 	}
 	return x
 }
