@@ -37,6 +37,8 @@ type Unit struct {
 	Previous Previous
 	// Mode says how this run differs from an ordinary deployment.
 	Mode Mode
+	// Rollout holds the rules for the Unit's pods.
+	Rollout RolloutRules
 
 	// Variables and secrets.
 

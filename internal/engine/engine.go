@@ -61,6 +61,8 @@ type Config struct {
 	InstallSops secrets.Installer
 	// Sink receives the events.
 	Sink report.Sink
+	// PublicLog is set if anyone can read the output of drivers.
+	PublicLog bool
 	// Controller describes this program in Receipts.
 	Controller runner.Controller
 	// MaxParallel bounds the drivers that run at once. With 0, the number of CPUs and the policy decide.
@@ -199,7 +201,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	e.runner = runner.New(runner.Config{
 		Repository:   repository,
 		Environments: e.environments, Root: e.root, Workspace: c.Workspace, Temp: c.Temp, Drivers: c.Drivers, Env: c.Env,
-		MaxParallel: c.MaxParallel, Images: c.Images, Masker: c.Masker, Emit: e.emit, Controller: c.Controller,
+		MaxParallel: c.MaxParallel, Images: c.Images, Masker: c.Masker, Emit: e.emit, PublicLog: c.PublicLog, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Artifacts: c.Artifacts, Now: c.Now,
 		ForeignEdits: inputs.NewForeignEdits(inputs.NewComparer(store, e.analyzer, c.Drivers), e.work.Home()),
 		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.Unpublished {

@@ -101,7 +101,8 @@ func TestUnfinishedHookIsNamed(t *testing.T) {
 			} else {
 				r.shop(shortWait.release)
 			}
-			r.contains(failureOf(r.converge(1)), "Pod NS/migration, container job: still running", "kubectl logs --namespace NS migration")
+			r.contains(failureOf(r.converge(1)), "Pod NS/migration, container job: still running", "kubectl logs --namespace NS migration",
+				"Job NS/migrate may still be running, and a new run replaces it")
 		})
 	}
 }

@@ -78,6 +78,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		Images:       images,
 		InstallSops:  sopsInstaller(installer),
 		Sink:         settings.Sink,
+		PublicLog:    hasPublicLog(s),
 		Controller:   controller(s),
 		LeaseOwner:   leaseOwner(s).String(),
 		LockDir:      os.TempDir(),

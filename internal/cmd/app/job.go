@@ -2,6 +2,8 @@ package app
 
 import (
 	"cmp"
+	"encoding/json"
+	"os"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 )
@@ -25,4 +27,17 @@ func currentJob(s *cli.IO) ciJob {
 		return ciJob{user: cmp.Or(actor, s.Getenv("BUILD_USER_ID")), url: s.Getenv("BUILD_URL")}
 	}
 	return ciJob{user: actor}
+}
+
+// hasPublicLog reports whether GitLab or the job's event says that the repository is public.
+func hasPublicLog(s *cli.IO) bool {
+	if s.Getenv("CI_PROJECT_VISIBILITY") == "public" {
+		return true
+	}
+	var event struct{ Repository struct{ Private *bool } }
+	data, err := os.ReadFile(s.Getenv("GITHUB_EVENT_PATH"))
+	if err != nil || json.Unmarshal(data, &event) != nil {
+		return false
+	}
+	return event.Repository.Private != nil && !*event.Repository.Private
 }

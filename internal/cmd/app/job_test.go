@@ -1,6 +1,8 @@
 package app
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -27,6 +29,29 @@ func TestCurrentJob(t *testing.T) {
 	} {
 		if got := currentJob(&cli.IO{Environ: strings.Fields(variables)}); got != want {
 			t.Errorf("%q: want %+v, got %+v", variables, want, got)
+		}
+	}
+}
+
+func TestHasPublicLog(t *testing.T) {
+	t.Parallel()
+	event := func(text string) string {
+		file := filepath.Join(t.TempDir(), "event.json")
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return "GITHUB_EVENT_PATH=" + file
+	}
+	for variable, want := range map[string]bool{
+		"CI=true":                                   false,
+		"CI_PROJECT_VISIBILITY=public":              true,
+		"CI_PROJECT_VISIBILITY=internal":            false,
+		event(`{"repository": {"private": false}}`): true,
+		event(`{"repository": {"private": true}}`):  false,
+		event(`{}`):                                 false,
+	} {
+		if got := hasPublicLog(&cli.IO{Environ: []string{variable}}); got != want {
+			t.Errorf("%s: want %t, got %t", variable, want, got)
 		}
 	}
 }

@@ -45,6 +45,8 @@ type Config struct {
 	Masker *driver.Masker
 	// Emit receives the events. Callers need not redact them.
 	Emit func(report.Event)
+	// PublicLog is set if anyone can read the output of drivers.
+	PublicLog bool
 	// Controller describes this program in Receipts.
 	Controller Controller
 	// LeaseOwner is written into effect leases, see lease.Owner.

@@ -165,6 +165,7 @@ func (d *deployer) applyCRDs(ctx context.Context) error {
 	}
 	for _, body := range bodies {
 		if id := manifest.IDOf(body); id.IsCRD() {
+			d.waiting()
 			if err := d.cluster.AwaitType(ctx, id, d.spec.timeout()); err != nil {
 				return err
 			}

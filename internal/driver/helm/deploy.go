@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
@@ -24,6 +25,9 @@ type deployer struct {
 	intent *intent
 	parser *parser
 	out    *transcript
+	// watcher runs the waits, and waiting is called when one begins.
+	watcher *rollout.Watcher
+	waiting func()
 	// force is set if the Unit overrides conflicts with other field managers.
 	force bool
 	// afterHooks is called before Helm updates the objects. Its error stops the step.
@@ -33,7 +37,7 @@ type deployer struct {
 // run performs the step, and then deletes the obsolete objects that Helm has missed.
 func (d *deployer) run(ctx context.Context) error {
 	d.helm.config.KubeClient = writingClient{Client: d.helm.objects, ctx: ctx, liveRelease: d.liveRelease, writer: d.intent.writer, out: d.out,
-		unready: d.intent.unready, beforeUpdate: d.afterHooks, deferDeletions: d.deferDeletions}
+		watcher: d.watcher, waiting: d.waiting, unready: d.intent.unready, beforeUpdate: d.afterHooks, deferDeletions: d.deferDeletions}
 	perform := d.deploy
 	if d.intent.step == uninstall {
 		perform = d.uninstall

@@ -162,7 +162,8 @@ func (o *operation) execute(ctx context.Context, in *intent, changes []diff.Chan
 	if err := o.unit.BeginChange(ctx, change); err != nil {
 		return err
 	}
-	d := &deployer{liveRelease: o.liveRelease, intent: in, parser: o.parser, out: o.out, force: o.forces(), afterHooks: o.comparer(in).validateAfterHooks}
+	d := &deployer{liveRelease: o.liveRelease, intent: in, parser: o.parser, out: o.out, force: o.forces(), afterHooks: o.comparer(in).validateAfterHooks,
+		watcher: o.newWatcher(in), waiting: o.unit.Waiting}
 	return d.run(ctx)
 }
 

@@ -1,7 +1,7 @@
 package helm
 
 import (
-	"fmt"
+	"context"
 	"slices"
 	"time"
 
@@ -15,45 +15,72 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 )
 
-// An observingWaiter adds the causes of a failing rollout or hook to Helm's waits. It reads them before the wait returns, because
-// Helm may then delete a failed hook with its pods.
+// An observingWaiter runs Helm's waits under a rollout.Watcher. The verdict is the result of the wait, so Helm records it in the revision. The
+// causes are read before the wait returns, because Helm may then delete a failed hook with its pods.
 type observingWaiter struct {
-	kube.Waiter
-	client writingClient
+	client   writingClient
+	strategy kube.WaitStrategy
+	options  []kube.WaitOption
 }
+
+// A waitMethod is a method of Helm's waiter.
+type waitMethod func(kube.Waiter, kube.ResourceList, time.Duration) error
 
 // GetWaiterWithOptions implements kube.InterfaceWaitOptions, which Helm's actions prefer to GetWaiter.
 func (c writingClient) GetWaiterWithOptions(strategy kube.WaitStrategy, options ...kube.WaitOption) (kube.Waiter, error) {
-	waiter, err := c.Client.GetWaiterWithOptions(strategy, options...)
-	return observingWaiter{waiter, c}, err
+	return observingWaiter{c, strategy, options}, nil
 }
 
 func (w observingWaiter) Wait(objects kube.ResourceList, timeout time.Duration) error {
-	objects = w.awaited(objects)
-	return w.observe(objects, func() error { return w.Waiter.Wait(objects, timeout) })
+	return w.observe(rollout.Readiness, kube.Waiter.Wait, w.awaited(objects), timeout)
 }
 
 func (w observingWaiter) WaitWithJobs(objects kube.ResourceList, timeout time.Duration) error {
-	objects = w.awaited(objects)
-	return w.observe(objects, func() error { return w.Waiter.WaitWithJobs(objects, timeout) })
+	return w.observe(rollout.Readiness, kube.Waiter.WaitWithJobs, w.awaited(objects), timeout)
 }
 
 func (w observingWaiter) WatchUntilReady(objects kube.ResourceList, timeout time.Duration) error {
-	return w.observe(objects, func() error { return w.Waiter.WatchUntilReady(objects, timeout) })
+	return w.observe(rollout.Hook, kube.Waiter.WatchUntilReady, objects, timeout)
 }
 
-func (w observingWaiter) observe(objects kube.ResourceList, wait func() error) error {
-	c := w.client
+func (w observingWaiter) WaitForDelete(objects kube.ResourceList, timeout time.Duration) error {
+	if w.strategy == kube.HookOnlyStrategy {
+		return nil
+	}
+	return w.call(w.client.ctx, kube.Waiter.WaitForDelete, objects, timeout)
+}
+
+func (w observingWaiter) observe(purpose rollout.Purpose, method waitMethod, objects kube.ResourceList, timeout time.Duration) error {
+	if w.strategy == kube.HookOnlyStrategy && purpose != rollout.Hook {
+		return nil
+	}
 	var ids []manifest.ID
 	for _, info := range objects {
-		ids = append(ids, c.idOf(info))
+		ids = append(ids, w.client.idOf(info))
 	}
-	log := func(line string) { c.out.log("%s", c.out.secrets.redactError(line)) }
-	causes, err := rollout.Observe(c.ctx, c.liveRelease.cluster, ids, log, wait)
+	return w.client.watcher.Await(w.client.ctx, rollout.Wait{For: purpose, Objects: ids, Timeout: timeout,
+		Run: func(ctx context.Context, left time.Duration) error { return w.call(ctx, method, objects, left) }})
+}
+
+// call runs one of Helm's waits. The end of ctx cancels only that wait, and not the action.
+func (w observingWaiter) call(ctx context.Context, method waitMethod, objects kube.ResourceList, timeout time.Duration) error {
+	waiter, err := w.client.Client.GetWaiterWithOptions(w.strategy, append(slices.Clone(w.options), kube.WithWaitContext(ctx))...)
 	if err != nil {
-		return fmt.Errorf("%w%s", err, causes)
+		return err
 	}
-	return nil
+	w.client.waiting()
+	return method(waiter, objects, timeout)
+}
+
+// newWatcher returns the Watcher for the waits of a previewed step.
+func (o *operation) newWatcher(in *intent) *rollout.Watcher {
+	var ids []manifest.ID
+	for _, obj := range in.rendering.objects {
+		ids = append(ids, obj.ID)
+	}
+	return rollout.NewWatcher(o.cluster, rollout.Release{Rules: o.unit.Rollout, Objects: ids, Before: in.running,
+		Log:  func(line string) { o.out.log("%s", o.out.secrets.redactError(line)) },
+		Warn: func(text string) { o.out.warn("%s", o.out.secrets.redactError(text)) }})
 }
 
 // awaited returns the objects without those that stay unready.

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/inuse"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 )
 
 // A writingClient is the Kubernetes client that Helm's actions use. It lets a writer adapt each manifest before Helm applies it.
@@ -26,6 +27,9 @@ type writingClient struct {
 	liveRelease *liveRelease
 	writer      *writer
 	out         *transcript
+	// watcher runs the waits, and waiting is called when one begins.
+	watcher *rollout.Watcher
+	waiting func()
 	// unready are the objects that Helm must not wait for.
 	unready []manifest.ID
 	// beforeUpdate may refuse an Update.

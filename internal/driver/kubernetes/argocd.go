@@ -105,6 +105,7 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 
 // until polls the Application until done returns true, and logs changes of its state.
 func (o *observer) until(ctx context.Context, u driver.Unit, op string, done func(*application) (bool, error)) error {
+	u.Waiting()
 	begun := time.Now()
 	logged := ""
 	// A server that has never answered may not exist, so only later failures are retried.

@@ -12,7 +12,7 @@ import (
 type cause struct {
 	// subject names the object, and reason is Kubernetes' word for the problem. detail may be empty.
 	subject, reason, detail string
-	// logs is the command that prints the container's log, or "" if it has not run.
+	// logs says where to find the container's log, or "" if it has not run.
 	logs string
 	// provisional marks a state that a successful rollout may pass through. It is reported only once the wait has failed.
 	provisional bool
@@ -66,8 +66,8 @@ func podCauses(pod *corev1.Pod) (causes []cause) {
 			causes = append(causes, cause{subject: podName(pod), reason: c.Reason, detail: c.Message})
 		}
 	}
-	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		if c := containerCause(pod, container); c.reason != "" {
+	for _, container := range containersOf(pod) {
+		if c := containerCause(container); c.reason != "" {
 			causes = append(causes, c)
 		}
 	}
@@ -75,13 +75,12 @@ func podCauses(pod *corev1.Pod) (causes []cause) {
 }
 
 // containerCause returns the problem of a container. Its reason is "" if there is none.
-func containerCause(pod *corev1.Pod, container corev1.ContainerStatus) cause {
-	subject := podName(pod) + ", container " + container.Name
-	logs := fmt.Sprintf("kubectl logs --namespace %s %s --container %s", pod.Namespace, pod.Name, container.Name)
-	waiting, ended, last := container.State.Waiting, container.State.Terminated, container.LastTerminationState.Terminated
-	shouldExit := runsToCompletion(pod) || pod.Status.Phase == corev1.PodPending // a pending pod runs its init containers
+func containerCause(c container) cause {
+	pod, subject := c.pod, c.subject()
+	logs := fmt.Sprintf("kubectl logs --namespace %s %s --container %s", pod.Namespace, pod.Name, c.Name)
+	waiting, ended, last := c.State.Waiting, c.State.Terminated, c.LastTerminationState.Terminated
 	switch {
-	case container.Ready && !runsToCompletion(pod), ended != nil && ended.ExitCode == 0:
+	case c.Ready && c.keepsRunning, c.hasCompleted():
 		return cause{}
 	case ended != nil:
 		return cause{subject: subject, reason: exitOf(ended), logs: logs}
@@ -89,11 +88,11 @@ func containerCause(pod *corev1.Pod, container corev1.ContainerStatus) cause {
 		return cause{subject: subject, reason: waiting.Reason + " after " + exitOf(last), logs: logs + " --previous"}
 	case last != nil:
 		return cause{subject: subject, reason: "restarted after " + exitOf(last), logs: logs + " --previous"}
-	case waiting != nil && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing":
+	case c.cannotStart():
 		return cause{subject: subject, reason: waiting.Reason, detail: waiting.Message}
-	case container.State.Running != nil && shouldExit:
+	case c.isRunning() && !c.keepsRunning:
 		return cause{subject: subject, reason: "still running", logs: logs, provisional: true}
-	case container.State.Running != nil:
+	case c.isRunning():
 		return cause{subject: subject, reason: "running, but not ready", logs: logs, provisional: true}
 	}
 	return cause{}

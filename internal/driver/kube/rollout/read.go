@@ -1,102 +1,83 @@
 package rollout
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
+	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-var (
-	podType        = schema.GroupVersionResource{Version: "v1", Resource: "pods"}
-	eventType      = schema.GroupVersionResource{Version: "v1", Resource: "events"}
-	replicaSetType = schema.GroupVersionResource{Group: "apps", Version: "v1", Resource: "replicasets"}
-)
+// parallelReads is the number of workloads that are read at once.
+const parallelReads = 4
 
-// maxPods is the number of a workload's pods that are described.
-const maxPods = 3
-
-// A reader finds the pods and Events of workloads.
-type reader struct{ cluster *cluster.Cluster }
-
-// isDone reports whether a workload is known to need no explanation. kstatus alone would count a running Job and a failed Pod.
-func isDone(live *unstructured.Unstructured) bool {
-	switch live.GetKind() {
-	case "Job":
-		return manifest.String(live, "status", "completionTime") != ""
-	case "Pod":
-		return isHealthy(as[corev1.Pod](live.Object))
+// read returns the workloads among some objects, in their order.
+func (w *Watcher) read(ctx context.Context, objects []manifest.ID) []workload {
+	ids := slices.DeleteFunc(slices.Clone(objects), func(id manifest.ID) bool { return !id.IsWorkload() })
+	all := make([]workload, len(ids))
+	var group errgroup.Group
+	group.SetLimit(parallelReads)
+	for i, id := range ids {
+		group.Go(func() error {
+			all[i] = w.readWorkload(ctx, id)
+			return nil
+		})
 	}
-	result, err := status.Compute(live)
-	return err == nil && result.Status == status.CurrentStatus
+	_ = group.Wait() // each workload has its own error
+	return all
 }
 
-// causesOf returns the problems of a workload's pods, or the reason why it cannot create any. The error is that of listing the pods.
-func (r reader) causesOf(ctx context.Context, workload *unstructured.Unstructured) ([]cause, error) {
-	if workload.GetKind() == "Pod" {
-		return r.causesOfPods(ctx, []unstructured.Unstructured{*workload}), nil
+func (w *Watcher) readWorkload(ctx context.Context, id manifest.ID) workload {
+	live, err := w.server.Get(ctx, id)
+	found := workload{id: id, live: live, owner: live, before: w.before[id.Key()], err: err}
+	switch {
+	case live == nil, found.isDone() && (id.IsJob() || !w.hasPolicy()):
+		return found
+	case id.Kind == "Pod":
+		found.pods = []*corev1.Pod{as[corev1.Pod](live.Object)}
+		return found
+	case id.Kind == "Deployment":
+		found.owner, found.err = currentReplicaSet(ctx, w.server, live)
 	}
-	owner := r.podOwner(ctx, workload)
-	pods, err := r.selectedBy(ctx, owner, podType)
-	causes := append(r.causesOfPods(ctx, pods), blockingPods(workload, pods)...)
-	if slices.ContainsFunc(causes, func(c cause) bool { return !c.provisional }) {
-		return causes, nil
+	pods, err := selectedBy(ctx, w.server, live, podType)
+	found.err = cmp.Or(err, found.err)
+	for _, pod := range pods {
+		found.pods = append(found.pods, as[corev1.Pod](pod.Object))
 	}
-	refusals := slices.DeleteFunc(r.warnings(ctx, owner), func(e corev1.Event) bool { return e.Reason != "FailedCreate" })
-	return append(causes, eventCauses(manifest.IDOf(owner).String(), refusals)...), err
+	return found
 }
 
-// causesOfPods describes the pods that are not healthy. Of those with the same reasons, it describes only the first.
-func (r reader) causesOfPods(ctx context.Context, pods []unstructured.Unstructured) (causes []cause) {
-	seen := map[string]bool{}
-	for i := range pods {
-		pod := as[corev1.Pod](pods[i].Object)
-		found := podCauses(pod)
-		reasons := reasonsOf(found)
-		if isHealthy(pod) || seen[reasons] || len(seen) == maxPods {
-			continue
-		}
-		seen[reasons] = true
-		causes = slices.Concat(causes, found, eventCauses(podName(pod), r.warnings(ctx, &pods[i])))
-	}
-	return causes
-}
-
-// podOwner returns the current ReplicaSet of a Deployment, so that the pods of an earlier release are not blamed. If there is none
-// or it cannot be read, podOwner returns the workload itself.
-func (r reader) podOwner(ctx context.Context, workload *unstructured.Unstructured) *unstructured.Unstructured {
+// currentReplicaSet returns the ReplicaSet of a Deployment's newest revision, so that the pods of an earlier release are not blamed. If there
+// is none or it cannot be read, it returns the Deployment.
+func currentReplicaSet(ctx context.Context, s server, deployment *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	const revision = "deployment.kubernetes.io/revision"
-	if workload.GetKind() != "Deployment" {
-		return workload
-	}
-	sets, _ := r.selectedBy(ctx, workload, replicaSetType) // the Deployment's own selector finds its pods too
+	sets, err := selectedBy(ctx, s, deployment, replicaSetType)
 	for _, set := range sets {
-		if metav1.IsControlledBy(&set, workload) && set.GetAnnotations()[revision] == workload.GetAnnotations()[revision] {
-			return &set
+		if metav1.IsControlledBy(&set, deployment) && set.GetAnnotations()[revision] == deployment.GetAnnotations()[revision] {
+			return &set, nil
 		}
 	}
-	return workload
+	return deployment, err
 }
 
 // selectedBy lists the objects of a type that match a workload's selector.
-func (r reader) selectedBy(ctx context.Context, workload *unstructured.Unstructured, kind schema.GroupVersionResource) ([]unstructured.Unstructured, error) {
-	fields, _, _ := unstructured.NestedMap(workload.Object, "spec", "selector")
-	if workload.GetKind() == "ReplicationController" {
+func selectedBy(ctx context.Context, s server, owner *unstructured.Unstructured, kind schema.GroupVersionResource) ([]unstructured.Unstructured, error) {
+	fields, _, _ := unstructured.NestedMap(owner.Object, "spec", "selector")
+	if owner.GetKind() == "ReplicationController" {
 		fields = map[string]any{"matchLabels": fields}
 	}
 	selector, err := metav1.LabelSelectorAsSelector(as[metav1.LabelSelector](fields))
 	if err != nil {
 		return nil, err
 	}
-	list, err := r.cluster.Dynamic.Resource(kind).Namespace(workload.GetNamespace()).List(ctx, metav1.ListOptions{LabelSelector: selector.String()})
+	list, err := s.list(ctx, kind, owner.GetNamespace(), metav1.ListOptions{LabelSelector: selector.String()})
 	if err != nil {
 		return nil, err
 	}
@@ -104,9 +85,9 @@ func (r reader) selectedBy(ctx context.Context, workload *unstructured.Unstructu
 }
 
 // warnings returns an object's warning Events, or none if they cannot be read.
-func (r reader) warnings(ctx context.Context, object metav1.Object) []corev1.Event {
+func warnings(ctx context.Context, s server, object metav1.Object) []corev1.Event {
 	options := metav1.ListOptions{FieldSelector: "type=Warning,involvedObject.uid=" + string(object.GetUID())}
-	list, err := r.cluster.Dynamic.Resource(eventType).Namespace(object.GetNamespace()).List(ctx, options)
+	list, err := s.list(ctx, eventType, object.GetNamespace(), options)
 	if err != nil {
 		return nil
 	}

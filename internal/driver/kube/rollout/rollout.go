@@ -1,111 +1,91 @@
-// Package rollout explains why workloads do not become ready, from the status of their pods and from warning Events
-// (docs/spec/kubernetes.md, "Causes of a failed rollout"). It only reads, and never decides the result of a wait. It does not read
-// container logs or termination messages, which may contain secrets that gitopsctr cannot redact.
+// Package rollout decides whether the workloads of a deployment run, and explains why they do not (docs/spec/kubernetes.md, "Rollouts").
+//
+// Each driver brings its own wait for readiness, which knows only the status of objects. A Watcher runs that wait and meanwhile reads the
+// pods. From each reading it may end the wait early, extend it or repeat it, so both drivers reach the same verdict.
 package rollout
 
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
+// A Release is one deployment of a Unit.
+type Release struct {
+	Rules driver.RolloutRules
+	// Objects are those that the Unit declares, without hooks. Before has the live ones as they were before the first write.
+	Objects []manifest.ID
+	Before  []*unstructured.Unstructured
+	// Log prints a line in the Unit's log, and Warn adds a warning to its result. Both must redact the secrets that the driver knows.
+	Log, Warn func(text string)
+}
+
+// A Purpose says what a driver waits for.
+type Purpose int
+
+// Only a wait for Readiness is judged by its pods. The others are explained.
 const (
-	pollInterval = 5 * time.Second
-	// readTimeout bounds the last inspection, which delays the report of a failure.
-	readTimeout = 15 * time.Second
+	// Condition is a state that does not imply running pods.
+	Condition Purpose = iota
+	// Hook is the completion of a Helm hook.
+	Hook
+	// Readiness is the complete rollout of workloads.
+	Readiness
 )
 
-// Observe calls wait, and meanwhile logs each new cause that keeps one of the objects from becoming ready. It ignores objects that
-// are not workloads. If wait fails, Observe returns its error, and the causes as a suffix for the message.
-func Observe(ctx context.Context, c *cluster.Cluster, objects []manifest.ID, log func(line string), wait func() error) (string, error) {
-	o := &observer{reader: reader{c}, log: log, logged: map[string]bool{}, causes: map[manifest.ID][]cause{},
-		workloads: slices.DeleteFunc(slices.Clone(objects), func(id manifest.ID) bool { return !id.IsWorkload() })}
-	polling, stop := context.WithCancel(ctx)
-	stopped := make(chan struct{})
-	go func() {
-		defer close(stopped)
-		o.poll(polling)
-	}()
-	err := wait()
-	stop()
-	<-stopped
-	if err == nil {
-		return "", nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
-	o.failed = true
-	o.inspect(ctx)
-	return o.summary(), err
+// A Wait is a driver's wait for some objects.
+type Wait struct {
+	For     Purpose
+	Objects []manifest.ID
+	Timeout time.Duration
+	// Run waits until the objects have their state, one has failed, ctx ends or the time left is over. It may be called again after an error.
+	Run func(ctx context.Context, left time.Duration) error
 }
 
-// An observer holds the findings of one wait.
-type observer struct {
-	reader    reader
-	workloads []manifest.ID
-	log       func(string)
-	logged    map[string]bool
-	// causes has the latest findings for each workload that is not ready. They outlast its pods, which a failed Job may delete.
-	causes map[manifest.ID][]cause
-	// failed is set once the wait has failed.
-	failed bool
+// A Watcher runs the waits of one Release, one at a time.
+type Watcher struct {
+	server  server
+	release Release
+	// policy is the zero value if the environment has none.
+	policy resource.Rollout
+	before map[manifest.Key]*unstructured.Unstructured
+	// uptimes outlast a wait, so that several waits share one period of policy.StableSeconds.
+	uptimes uptimes
 }
 
-func (o *observer) poll(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(pollInterval):
-			o.inspect(ctx)
-		}
+// NewWatcher returns the Watcher of a release.
+func NewWatcher(c *cluster.Cluster, r Release) *Watcher { return newWatcher(apiServer{c}, r) }
+
+func newWatcher(s server, r Release) *Watcher {
+	w := &Watcher{server: s, release: r, before: map[manifest.Key]*unstructured.Unstructured{}, uptimes: uptimes{}}
+	if w.hasPolicy() {
+		w.policy = *r.Rules.Policy
 	}
+	for _, live := range r.Before {
+		w.before[manifest.IDOf(live).Key()] = live
+	}
+	return w
 }
 
-// inspect updates the causes. A workload that cannot be read keeps its earlier ones.
-func (o *observer) inspect(ctx context.Context) {
-	for _, id := range o.workloads {
-		live, err := o.reader.cluster.Get(ctx, id)
-		if err != nil || live == nil {
-			continue
-		}
-		if isDone(live) {
-			delete(o.causes, id)
-			continue
-		}
-		causes, err := o.reader.causesOf(ctx, live)
-		if cluster.IsDenied(err) {
-			o.logOnce("NOTE    these credentials may not list pods in " + id.Namespace + ", so the causes of a failed rollout are not shown")
-		}
-		if !o.failed {
-			causes = slices.DeleteFunc(causes, isProvisional)
-		}
-		if len(causes) > 0 {
-			o.causes[id] = causes
-		}
-		for _, c := range causes {
-			o.logOnce("CAUSE   " + c.String())
-		}
-	}
-}
+func (w *Watcher) hasPolicy() bool { return w.release.Rules.Policy != nil }
 
-func (o *observer) logOnce(line string) {
-	if !o.logged[line] {
-		o.logged[line] = true
-		o.log(line)
+// Await runs a wait, and meanwhile logs each new cause that keeps a workload from becoming ready. If the wait has workloads and ctx has not
+// ended, an error is a *Failure.
+func (w *Watcher) Await(ctx context.Context, wait Wait) error {
+	if !slices.ContainsFunc(wait.Objects, manifest.ID.IsWorkload) {
+		return wait.Run(ctx, wait.Timeout)
 	}
-}
-
-func (o *observer) summary() string {
-	var text strings.Builder
-	for _, id := range o.workloads {
-		for _, c := range o.causes[id] {
-			text.WriteString("; " + c.String())
-		}
+	run := newWatch(w, wait)
+	err := run.decide(ctx)
+	if err == nil || ctx.Err() != nil {
+		return err
 	}
-	return text.String()
+	return run.explain(ctx, err)
 }

@@ -7,20 +7,18 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
 // blockingPods returns a cause for each pod that must be deleted before a StatefulSet can be updated. Other workloads have none.
-func blockingPods(workload *unstructured.Unstructured, pods []unstructured.Unstructured) (causes []cause) {
-	if workload.GetKind() != "StatefulSet" {
+func blockingPods(w workload) (causes []cause) {
+	if w.id.Kind != "StatefulSet" {
 		return nil
 	}
 	const remedy = "a StatefulSet does not replace an old pod that is not ready, so delete it with kubectl delete pod --namespace %s %s"
-	set := as[appsv1.StatefulSet](workload.Object)
-	for _, live := range pods {
-		if pod := as[corev1.Pod](live.Object); blocksUpdate(set, pod) {
-			causes = append(causes, cause{subject: podName(pod), reason: "blocks the update",
-				detail: fmt.Sprintf(remedy, pod.Namespace, pod.Name), provisional: true})
+	set := as[appsv1.StatefulSet](w.live.Object)
+	for _, pod := range w.pods {
+		if blocksUpdate(set, pod) {
+			causes = append(causes, cause{subject: podName(pod), reason: "blocks the update", detail: fmt.Sprintf(remedy, pod.Namespace, pod.Name)})
 		}
 	}
 	return causes[:min(len(causes), maxPods)]
@@ -43,5 +41,12 @@ func isUpdated(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
 		return false
 	}
 	rolling := set.Spec.UpdateStrategy.RollingUpdate
-	return rolling == nil || rolling.Partition == nil || ordinal >= int(*rolling.Partition)
+	return rolling == nil || rolling.Partition == nil || ordinal >= firstOrdinal(set)+int(*rolling.Partition)
+}
+
+func firstOrdinal(set *appsv1.StatefulSet) int {
+	if set.Spec.Ordinals == nil {
+		return 0
+	}
+	return int(set.Spec.Ordinals.Start)
 }

@@ -83,7 +83,7 @@ func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *prev
 			continue
 		}
 		for _, w := range batch {
-			if err := a.cluster.AwaitType(ctx, w.ID, a.waiter.timeout); err != nil {
+			if err := a.waiter.awaitType(ctx, w.ID); err != nil {
 				return err
 			}
 		}

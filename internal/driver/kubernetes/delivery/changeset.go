@@ -49,6 +49,7 @@ func (d *Delivery) begin(ctx context.Context, step string, set *changeSet) error
 	if err := d.review(ctx, changes); err != nil {
 		return err
 	}
+	d.waiter.watcher = d.newWatcher()
 	if len(changes) == 0 && !slices.ContainsFunc(set.writes, func(w *write) bool { return w.needed }) {
 		return nil
 	}

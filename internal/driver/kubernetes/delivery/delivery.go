@@ -178,7 +178,7 @@ func (d *Delivery) attach(ctx context.Context, identity cluster.Identity) {
 	c := d.cluster
 	manager := d.peers.manager
 	d.history = &history{cluster: c, identity: identity, owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
-	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out}
+	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out, waiting: d.unit.Waiting}
 	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.Mode, d.versions())
 	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, rolledBack: d.unit.Mode.RolledBack, arbiter: arbiter,
 		adoptsAgain: managed.AdoptsAgain(ctx, d.unit), payload: d.payload, history: d.history, peers: d.peers, out: d.out}

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 )
 
 // A hookRun is the planned execution of a Helm hook in one phase.
@@ -139,11 +140,11 @@ func (r *hookRunner) runHook(ctx context.Context, h hookRun) error {
 	r.out.changed(h.Resource())
 	switch {
 	case h.IsCRD():
-		return r.cluster.AwaitType(ctx, h.ID, r.waiter.timeout)
+		return r.waiter.awaitType(ctx, h.ID)
 	case !runsToCompletion(h.ID):
 		return nil
 	}
-	return r.waiter.await(ctx, goal{
+	return r.waiter.await(ctx, rollout.Hook, goal{
 		id: h.ID, name: fmt.Sprintf("the %s hook %s", h.phase, h.ID), known: live, reached: succeeded, failed: failed,
 		timeout: r.waiter.timeout,
 		fix:     fmt.Sprintf("see kubectl logs --namespace %s %s/%s; delivery.timeoutSeconds sets the time limit", h.Namespace, strings.ToLower(h.Kind), h.Name),

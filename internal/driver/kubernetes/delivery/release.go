@@ -135,8 +135,8 @@ func (d *Delivery) awaitConditions(ctx context.Context, set *changeSet, postHook
 		if finished || isPostHook != postHooks {
 			continue
 		}
-		err = d.waiter.await(ctx, goal{id: id, name: wanted.String(), known: known, reached: wanted.met, failed: failed, pointer: pointer,
-			timeout: time.Duration(wanted.TimeoutSeconds) * time.Second, fix: "fix the cause or raise timeoutSeconds; the manifests are applied"})
+		err = d.waiter.await(ctx, wanted.purpose(id), goal{id: id, name: wanted.String(), known: known, reached: wanted.met, failed: failed,
+			pointer: pointer, timeout: time.Duration(wanted.TimeoutSeconds) * time.Second, fix: "fix the cause or raise timeoutSeconds; the manifests are applied"})
 		if err != nil {
 			return err
 		}

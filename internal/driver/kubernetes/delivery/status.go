@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
 
@@ -62,6 +63,16 @@ func (c condition) met(live *unstructured.Unstructured) bool {
 		return has && (paused || hasStatus(live, status.CurrentStatus)) // the old pods alone make a Deployment Available
 	}
 	return has
+}
+
+// purpose returns rollout.Readiness if the condition requires the pods of a workload to be ready.
+func (c condition) purpose(id manifest.ID) rollout.Purpose {
+	name, value, _ := strings.Cut(strings.ToLower(c.Condition), "=")
+	needsPods := name == "current" || name == "ready" || id.Is("apps", "Deployment", "StatefulSet", "DaemonSet")
+	if needsPods && cmp.Or(value, "true") == "true" {
+		return rollout.Readiness
+	}
+	return rollout.Condition
 }
 
 // succeeded reports whether a Job or Pod has completed successfully.

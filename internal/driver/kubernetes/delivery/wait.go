@@ -38,6 +38,10 @@ type waiter struct {
 	cluster *cluster.Cluster
 	timeout time.Duration // of each hook, deletion and CRD
 	out     *transcript
+	// waiting is called when a wait begins.
+	waiting func()
+	// watcher is set by Delivery.begin.
+	watcher *rollout.Watcher
 }
 
 // A goal is a state of one object to wait for.
@@ -61,14 +65,40 @@ func (g goal) hasFailed(live *unstructured.Unstructured, waited time.Duration) b
 	return runsToCompletion(g.id) || waited > settleTime
 }
 
-// await waits until the goal is reached.
-func (w *waiter) await(ctx context.Context, g goal) error { return w.awaitAll(ctx, []goal{g}) }
+// await waits concurrently for at least one goal, and returns the first error, with the causes for all workloads that are not ready. The
+// goals must have the same timeout and pointer.
+func (w *waiter) await(ctx context.Context, purpose rollout.Purpose, goals ...goal) error {
+	var ids []manifest.ID
+	for _, g := range goals {
+		ids = append(ids, g.id)
+	}
+	start := time.Now()
+	err := w.watcher.Await(ctx, rollout.Wait{For: purpose, Objects: ids, Timeout: goals[0].timeout,
+		Run: func(ctx context.Context, _ time.Duration) error { return w.pollAll(ctx, goals, start) }})
+	failure, isExplained := errors.AsType[*rollout.Failure](err)
+	if !isExplained {
+		return err
+	}
+	if own, ok := errors.AsType[*driver.Error](failure.Err); ok {
+		own.Detail = failure.Around(own.Detail)
+		return own
+	}
+	return &driver.Error{Op: "wait for the rollout", Pointer: goals[0].pointer, Detail: failure.Error(), Fix: "fix the cause; the manifests are applied"}
+}
 
-// poll reads the goal's object until the goal is reached, and logs its state when it changes.
-func (w *waiter) poll(ctx context.Context, g goal) error {
+func (w *waiter) pollAll(ctx context.Context, goals []goal, start time.Time) error {
+	group, ctx := errgroup.WithContext(ctx)
+	for _, g := range goals {
+		group.Go(func() error { return w.poll(ctx, g, start) })
+	}
+	return group.Wait()
+}
+
+// poll reads the goal's object until the goal is reached, and logs its state when it changes. Its timeout counts from start.
+func (w *waiter) poll(ctx context.Context, g goal, start time.Time) error {
+	w.waiting()
 	var state string
 	var logged time.Time
-	start := time.Now()
 	err := polling.Do(ctx, func() error {
 		live, err := w.observe(ctx, g)
 		if err != nil || g.reached(live) {
@@ -99,21 +129,6 @@ func (w *waiter) poll(ctx context.Context, g goal) error {
 		return &driver.Error{Op: op, Pointer: g.pointer, Detail: "it has failed: " + state, Fix: g.fix}
 	case errors.Is(err, errNotYet):
 		return &driver.Error{Op: op, Pointer: g.pointer, Detail: fmt.Sprintf("not within %s: %s", g.timeout, state), Fix: g.fix}
-	}
-	return err
-}
-
-// awaitAll waits for goals concurrently and returns the first error, with the causes for all workloads that are not ready.
-func (w *waiter) awaitAll(ctx context.Context, goals []goal) error {
-	var ids []manifest.ID
-	group, waiting := errgroup.WithContext(ctx)
-	for _, g := range goals {
-		ids = append(ids, g.id)
-		group.Go(func() error { return w.poll(waiting, g) })
-	}
-	causes, err := rollout.Observe(ctx, w.cluster, ids, func(line string) { w.out.log("%s", line) }, group.Wait)
-	if failure, ok := errors.AsType[*driver.Error](err); ok && failure.Detail != "" {
-		failure.Detail += causes
 	}
 	return err
 }
@@ -153,5 +168,11 @@ func (w *waiter) awaitGone(ctx context.Context, deleted *unstructured.Unstructur
 	id := manifest.IDOf(deleted)
 	return w.poll(ctx, goal{id: id, name: "the deletion of " + id.String(), timeout: timeout,
 		reached: func(live *unstructured.Unstructured) bool { return live == nil || live.GetUID() != deleted.GetUID() },
-		fix:     "check the controllers of its finalizers, and run again once it is gone"})
+		fix:     "check the controllers of its finalizers, and run again once it is gone"}, time.Now())
+}
+
+// awaitType waits until the type of an applied CustomResourceDefinition is served.
+func (w *waiter) awaitType(ctx context.Context, crd manifest.ID) error {
+	w.waiting()
+	return w.cluster.AwaitType(ctx, crd, w.timeout)
 }

@@ -1,0 +1,79 @@
+package rollout
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// A container is the status of a container or init container, with the facts from its spec.
+type container struct {
+	corev1.ContainerStatus
+	pod *corev1.Pod
+	// keepsRunning is false for the containers of Jobs, and for init containers other than sidecars.
+	keepsRunning      bool
+	hasReadinessProbe bool
+}
+
+// A containerID identifies a container across its restarts.
+type containerID struct {
+	pod  types.UID
+	name string
+}
+
+// A runID identifies one run of a container.
+type runID struct {
+	containerID
+	restarts int32
+}
+
+// containersOf returns the containers for which a kubelet has reported a status.
+func containersOf(pods ...*corev1.Pod) (all []container) {
+	for _, pod := range pods {
+		specs := map[string]corev1.Container{}
+		for _, spec := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+			specs[spec.Name] = spec
+		}
+		for i, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+			spec := specs[status.Name]
+			restartsAlways := i >= len(pod.Status.InitContainerStatuses)
+			if spec.RestartPolicy != nil {
+				restartsAlways = *spec.RestartPolicy == corev1.ContainerRestartPolicyAlways
+			}
+			all = append(all, container{ContainerStatus: status, pod: pod, keepsRunning: restartsAlways && !runsToCompletion(pod),
+				hasReadinessProbe: spec.ReadinessProbe != nil})
+		}
+	}
+	return all
+}
+
+func (c container) id() containerID { return containerID{c.pod.UID, c.Name} }
+func (c container) run() runID      { return runID{c.id(), c.RestartCount} }
+func (c container) subject() string { return podName(c.pod) + ", container " + c.Name }
+func (c container) isRunning() bool { return c.State.Running != nil }
+
+// hasCompleted reports whether the container was meant to end, and has done so successfully.
+func (c container) hasCompleted() bool {
+	return !c.keepsRunning && c.State.Terminated != nil && c.State.Terminated.ExitCode == 0
+}
+
+// hasCrashed reports whether the container has exited without completing, and has not started again.
+func (c container) hasCrashed() bool {
+	hasExited := c.State.Terminated != nil || c.LastTerminationState.Terminated != nil
+	return hasExited && !c.isRunning() && !c.hasCompleted()
+}
+
+// isFailing reports whether the container has crashed, and has not become ready since.
+func (c container) isFailing() bool {
+	return c.hasCrashed() || (c.isUnfinished() && c.LastTerminationState.Terminated != nil)
+}
+
+// isUnfinished reports whether a running container has yet to become ready or to complete.
+func (c container) isUnfinished() bool { return c.isRunning() && (!c.Ready || !c.keepsRunning) }
+
+// cannotStart reports whether the container waits because of an error, such as a missing image.
+func (c container) cannotStart() bool {
+	waiting := c.State.Waiting
+	return waiting != nil && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing"
+}

@@ -1,0 +1,50 @@
+package rollout
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// A Failure is a failed wait with its causes. It never contains the log of a container.
+type Failure struct {
+	// Err is the error of Wait.Run, or a *Verdict.
+	Err           error
+	causes, notes []string
+}
+
+func (f *Failure) Error() string { return f.Around(f.Err.Error()) }
+func (f *Failure) Unwrap() error { return f.Err }
+
+// Around returns the message with other words for Err. The causes come first, because a table shows only the beginning.
+func (f *Failure) Around(outcome string) string {
+	return strings.Join(slices.Concat(f.causes, []string{outcome}, f.notes), "; ")
+}
+
+// A Verdict is the error of a workload that fails a rule of the policy.
+type Verdict struct {
+	workload manifest.ID
+	text     string
+	// culprit is nil if no single container is to blame.
+	culprit *container
+}
+
+func (v *Verdict) Error() string { return v.text }
+
+// hookNotes says what becomes of the hooks that have not ended.
+func hookNotes(hooks []workload) (notes []string) {
+	for _, w := range hooks {
+		if w.live == nil || w.isDone() || w.hasFailed() {
+			continue
+		}
+		switch hook := (manifest.Object{ID: w.id, Content: w.live}); {
+		case hook.HasPolicy(manifest.OnFailure): // the driver deletes it now
+		case hook.HasPolicy(manifest.BeforeCreation):
+			notes = append(notes, w.id.String()+" may still be running, and a new run replaces it")
+		default:
+			notes = append(notes, w.id.String()+" may still be running")
+		}
+	}
+	return notes
+}
