@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the tools of suites without running them: hack/install.sh lint test e2e frontend gitea kube shop
+# Installs the tools of suites without running them: hack/install.sh lint test e2e frontend gitea kube pods shop
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/lib/tools.sh

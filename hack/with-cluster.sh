@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs a command with etcd, kube-apiserver and kube-controller-manager on loopback: with-cluster.sh COMMAND [ARGUMENT…]
 # GITOPSCTR_TEST_KUBECONFIG has the contexts admin and reader. The cluster has no nodes.
+# GITOPSCTR_TEST_CONTROLLERS lists further controllers, separated by commas.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/lib/tools.sh
@@ -53,9 +54,9 @@ context reader "$token-reader"
 
 await "$work/server.log" curl --silent --insecure --fail --header "Authorization: Bearer $token" "https://127.0.0.1:$port/readyz"
 
+controllers=deployment,replicaset,statefulset,job,ttl-after-finished,namespace,garbagecollector,clusterrole-aggregation
 kube-controller-manager --kubeconfig "$work/kubeconfig" --secure-port 0 --leader-elect=false --kube-api-qps 200 --kube-api-burst 200 \
-    --controllers deployment,replicaset,statefulset,job,ttl-after-finished,namespace,garbagecollector,clusterrole-aggregation \
-    >"$work/controllers.log" 2>&1 &
+    --controllers "$controllers${GITOPSCTR_TEST_CONTROLLERS:+,$GITOPSCTR_TEST_CONTROLLERS}" >"$work/controllers.log" 2>&1 &
 
 export GITOPSCTR_TEST_KUBECONFIG=$work/kubeconfig GITOPSCTR_TEST_KUBE_CA=$work/certificates/apiserver.crt
 "$@"

@@ -107,3 +107,6 @@ step_newest-schema-cache() {
     need_newest terragrunt
     GITOPSCTR_TEST_NEWEST_TOOLS=true bash hack/suites/schema-cache.sh
 }
+
+# A kubelet needs root. This one also needs cgroups v1, so neither .ci/run --full nor the nightly workflow runs it.
+step_pods() { as_root env "PATH=$PATH" CI=true bash hack/suites/pods.sh -test.v; }

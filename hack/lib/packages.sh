@@ -5,7 +5,7 @@
 heavy_packages='/internal/(driver/(helm|kube|kubernetes|oci|ociimages|s3frontend|vitebundle)(/|$)|scaffold/workflowfile$)|/test/interop$'
 
 # The suites that have their own script in hack/suites, or their own nightly step.
-separate_suites='/test/(bench|e2e|frontend|gitea|kube|shop)$'
+separate_suites='/test/(bench|e2e|frontend|gitea|kube|pods|shop)$'
 
 # readme_packages: prints the packages that README's command tests: the stored bytes, references, Receipts, and the scripts. Linking a
 # test takes longer than running most of them, so the list is short.

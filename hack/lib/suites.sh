@@ -124,6 +124,20 @@ tools_for_kube() {
     optional need_conftest
 }
 
+# The node has no route out, so this includes the tools of hack/with-cluster.sh.
+tools_for_pods() {
+    need git git
+    need curl curl
+    need openssl openssl
+    need ip iproute2
+    need containerd containerd
+    need runc runc
+    need busybox busybox-static
+    [ -x /usr/lib/cni/bridge ] || install_package containernetworking-plugins
+    command -v kubelet >/dev/null || need_conda kubelet "$KUBERNETES_VERSION" "kubernetes-node=$KUBERNETES_VERSION"
+    need_kubernetes
+}
+
 # Sets mirror to a filesystem mirror of the example's providers.
 tools_for_shop() {
     need git git

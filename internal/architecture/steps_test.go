@@ -35,6 +35,7 @@ var separateSuites = map[string]string{
 	"test/frontend": "hack/suites/frontend.sh",
 	"test/gitea":    "hack/suites/gitea.sh",
 	"test/kube":     "hack/suites/kube.sh",
+	"test/pods":     "hack/suites/pods.sh",
 	"test/shop":     "hack/suites/shop.sh",
 }
 

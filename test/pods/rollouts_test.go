@@ -1,0 +1,99 @@
+package pods
+
+import (
+	"cmp"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+// A scenario is a release and the ones before it.
+type scenario struct {
+	// good succeeds and then bad fails, if they are set. next is the release under test.
+	good, bad, next string
+	// policy is that of a new Environment by default.
+	policy string
+	code   int
+	want   []string
+	// until is a pattern for the state with which a recording ends.
+	until string
+}
+
+func scenarios() map[string]scenario {
+	const (
+		// A busy kubelet can take ten seconds to report an exit.
+		impatient = "stableSeconds: 30, restarts: 2, logLines: 20"
+		recreate  = "strategy: {type: Recreate}"
+		lastLine  = "> no table invoices"
+	)
+	healthy, crashing := running(serves, probed), running(crashes, probed)
+	db := func(fields, pod string) string { return workload("StatefulSet", "db", fields, pod) }
+	// The database becomes ready only after the fifth start of the application.
+	slowDatabase := web("", running("echo >> /shared/tries; [ -e /shared/up ] || exit 1; "+serves, probed)) +
+		db("", running("until [ `cat /shared/tries | wc -l` -ge 5 ]; do sleep 2; done; sleep 5; touch /shared/up; "+serves, probed))
+	return map[string]scenario{
+		"first-installation": {next: slowDatabase, until: rolledOut(1)},
+		"database-upgrade":   {good: web("", healthy) + db("", healthy), next: slowDatabase, until: rolledOut(2)},
+		"slow-start":         {good: web("", healthy), next: web("", running("sleep 30; "+serves, probed)), want: []string{"!without a restart"}, until: rolledOut(2)},
+		"sidecar-restarts-once": {good: web("", healthy), want: []string{"to run for 10s without a restart"}, until: `"ready":true,"restartCount":1`,
+			next: web("", healthy+", initContainers: ["+container("proxy", "sleep 5; "+failsUntilTry(2)+"exec sleep 9999", "restartPolicy: Always")+"]")},
+		"job-passes-at-fifth-try": {good: web("", healthy), next: web("", healthy) + job("", "OnFailure", failsUntilTry(5)), policy: impatient, until: "completionTime"},
+		"no-replicas":             {good: web("", healthy), next: web("replicas: 0", running(crashes, "")), until: rolledOut(2)},
+		"statefulset-starts-late": {next: db("", running(failsUntilTry(3)+serves, probed)), until: `"readyReplicas":1`},
+
+		"crash-loop": {good: web("", healthy), next: web("", crashing), code: 1, want: []string{lastLine, "after 4 restarts"}, until: crashedAfter(4)},
+		"worker-exits": {good: web("", running(serves, "")), next: web("", running("sleep 2; "+crashes, "")), policy: impatient,
+			code: 1, want: []string{lastLine, "after 2 restarts"}, until: crashedAfter(2)},
+		"daemon-ends": {good: workload("DaemonSet", "agent", "", healthy), next: workload("DaemonSet", "agent", "", running("sleep 2", "")), policy: impatient,
+			code: 1, want: []string{"Completed, exit code 0", "after 2 restarts"}, until: crashedAfter(2)},
+		"init-container-crashes": {good: web("", healthy), next: web("", healthy+", initContainers: ["+container("schema", crashes, "")+"]"), policy: impatient,
+			code: 1, want: []string{lastLine, "container schema of Deployment"}, until: crashedAfter(2)},
+		"two-crash": {good: web("", healthy) + db("", healthy), next: web("", crashing) + db("", crashing), policy: impatient,
+			code: 1, want: []string{lastLine, "after 2 restarts"}, until: crashedAfter(3)},
+		"job-deletes-its-pod": {next: job("backoffLimit: 2", "OnFailure", crashes), code: 1, want: []string{lastLine}, until: `"type":"Failed"`},
+
+		"late-rollback": {good: web(recreate, healthy), bad: web(recreate+", progressDeadlineSeconds: 10", crashing), next: web(recreate, healthy), until: rolledOut(3)},
+		"statefulset-crashes": {good: db("replicas: 2", healthy), bad: db("replicas: 2", crashing), next: db("replicas: 2", healthy), policy: impatient,
+			want: []string{"db-1, a broken pod of an earlier revision", "!db-0, a broken pod"}, until: `"observedGeneration":3`},
+	}
+}
+
+func TestRollouts(t *testing.T) {
+	t.Parallel()
+	for name, s := range scenarios() {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if *recordings != "" {
+				record(newNamespace(t), name, s)
+				return
+			}
+			forEachKind(t, s.run)
+		})
+	}
+}
+
+func (s scenario) run(t *testing.T, p *project) {
+	p.environment("dev", p.namespace, "policy: {rollout: {"+cmp.Or(s.policy, generated)+"}}")
+	if s.good != "" {
+		p.deploy(0, s.good)
+	}
+	if s.bad != "" {
+		p.deploy(1, s.bad)
+	}
+	expect(t, p.deploy(s.code, s.next), s.want...)
+	expect(t, gittest.Run(t, p.remote, "log", "--all", "--patch"), "!> no table")
+	if p.kind == releaseKind {
+		expect(t, p.tool("helm", "", "status", "app"), []string{"STATUS: deployed", "STATUS: failed"}[s.code], "!no table")
+	}
+}
+
+func TestLogHidesTheSecretsOfItsPod(t *testing.T) {
+	t.Parallel()
+	forEachKind(t, func(t *testing.T, p *project) {
+		p.tool("kubectl", "", "create", "secret", "generic", "login", "--from-literal=PASSWORD=made-up-password")
+		p.environment("dev", p.namespace, "policy: {rollout: {restarts: 1, logLines: 2}}")
+		p.deploy(0, web("replicas: 0", running(serves, probed)))
+		out := p.deploy(1, web("replicas: 1", running("seq 3; echo login $PASSWORD; exit 1", probed+", envFrom: [{secretRef: {name: login}}]")))
+		expect(t, out, "!LOG     > 2", "LOG     > 3", "LOG     > login ***", "!made-up-password")
+	})
+}
