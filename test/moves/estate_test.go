@@ -62,6 +62,12 @@ func (e *estate) addUnit(environment string) {
 // A layout has the address of each resource by its role. A resource is replaced if it is given another role.
 type layout map[string]string
 
+// protectedRole is the role of the resource with prevent_destroy.
+const protectedRole = "vault"
+
+// isImported reports whether the resource of a role has an import block.
+func isImported(role string) bool { return strings.HasPrefix(role, "imported") }
+
 // address matches the addresses of a layout, in which all types are left out. Its groups are the module, the resource and their keys.
 var address = regexp.MustCompile(`^(?:module\.(\w+)(\[.+?\])?\.)?(\w+)(\[.+\])?$`)
 
@@ -91,7 +97,11 @@ func (e *estate) write(l layout, blocks []moved.Move, more ...string) {
 	root := fmt.Sprintf("terraform {\n  backend \"local\" {}\n}\noutput \"release\" { value = \"v%d\" }\n", e.releases)
 	for _, role := range slices.Sorted(maps.Keys(l)) {
 		m := address.FindStringSubmatch(l[role])
-		resource := fmt.Sprintf("resource \"terraform_data\" %q {\n  triggers_replace = %q\n  %s\n}\n", m[3], role, repetition(m[4]))
+		resource := fmt.Sprintf("resource \"terraform_data\" %q {\n  triggers_replace = %q\n  %s\n  lifecycle { prevent_destroy = %t }\n}\n",
+			m[3], role, repetition(m[4]), role == protectedRole)
+		if isImported(role) {
+			root += fmt.Sprintf("import {\n  to = %s\n  id = %q\n}\n", full(l[role]), role)
+		}
 		if m[1] == "" {
 			root += resource
 			continue

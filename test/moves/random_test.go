@@ -20,7 +20,8 @@ var (
 )
 
 // No resource changes its ID unless a run was approved. An approval is needed only if the tool takes our block for a cycle, or after a release has
-// given a former address to another resource, which every third seed does.
+// given a former address to another resource, which every third seed does. The other seeds have a protected resource, whose moves fail the
+// first plan of a rollback. A rollback to before an import always needs an approval.
 func TestRandomMoves(t *testing.T) {
 	count := *seeds
 	if count == 0 {
@@ -30,8 +31,12 @@ func TestRandomMoves(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			h := &history{estate: newEstate(t, seed), random: rand.New(rand.NewPCG(seed, 0)), reuses: seed%3 == 0,
 				code: layout{"server": "a", "disk": "b[0]", "queue": "module.m.c"}, deleted: map[string]bool{}}
+			if !h.reuses {
+				h.code[protectedRole] = `p["k"]`
+			}
 			h.addUnit("dev")
 			h.publish(false)
+			h.code["imported"] = h.newAddress("", nil)
 			h.release(false)
 			for range 8 {
 				switch n := h.random.IntN(10); {
@@ -75,12 +80,17 @@ func (h *history) release(fails bool) {
 	}
 	earlier := slices.Clone(h.former)
 	for _, role := range slices.Sorted(maps.Keys(h.code)) {
-		if h.random.IntN(2) == 0 {
+		switch {
+		case h.random.IntN(2) > 0:
+		case role == protectedRole: // prevent_destroy only works while the code has its block
+			h.move(role, fmt.Sprintf(`p["k%d"]`, h.releases))
+		default:
 			h.move(role, h.newAddress(h.code[role], earlier))
 		}
 	}
 	if h.random.IntN(4) == 0 {
-		h.code[fmt.Sprint("role", h.releases)] = h.newAddress("", earlier)
+		kind := []string{"role", "imported"}[h.random.IntN(2)]
+		h.code[fmt.Sprint(kind, h.releases)] = h.newAddress("", earlier)
 	}
 	h.publish(fails)
 }
@@ -174,7 +184,17 @@ func (h *history) run(command string, wantExit int, want layout) {
 	}
 	exit := h.Command(strings.Fields(command)...)
 	mayBlock := h.reuses || strings.Contains(h.Output(), "because the tool refuses that (Cyclic dependency")
-	if code := approvalCode.FindString(h.Output()); code != "" && mayBlock {
+	code, mayLoseImport := approvalCode.FindString(h.Output()), false
+	for role := range before {
+		if !isImported(role) || !strings.HasPrefix(command, "rollback") {
+			continue
+		}
+		if want[role] == "" && code == "" {
+			h.T.Fatalf("the rollback has destroyed %s without an approval:\n%s", role, h.Output())
+		}
+		mayLoseImport = mayLoseImport || want[role] == "" || h.deleted[role]
+	}
+	if code != "" && (mayBlock || mayLoseImport) {
 		h.T.Log("approved")
 		if !maps.Equal(before, h.objects("dev/app")) {
 			h.T.Fatalf("the blocked run has changed the state:\n%s", h.Output())
@@ -185,7 +205,9 @@ func (h *history) run(command string, wantExit int, want layout) {
 				h.deleted[role] = h.deleted[role] || strings.HasPrefix(command, "converge")
 			}
 		}
-		before = nil
+		if mayBlock {
+			before = nil
+		}
 	}
 	if exit != wantExit {
 		h.T.Fatalf("%s: want the exit code %d, got %d:\n%s", command, wantExit, exit, h.Output())

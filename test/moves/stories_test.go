@@ -61,13 +61,57 @@ func TestIrreversibleMoveNeedsAnApproval(t *testing.T) {
 	e.write(layout{"server": "module.web.a", "cache": "a"}, nil)
 	e.Do("deploy dev")
 	const why = "destroy module.web.terraform_data.a: it cannot move to terraform_data.a, because another resource is there"
-	e.Do("rollback -e dev --to v1 --reason bad --plan; prints this plan deletes moved resources, so its deployment will need an approval")
+	e.Do("rollback -e dev --to v1 --reason bad --plan; prints this plan loses moved or imported resources, so its deployment will need an approval")
 	code := approvalCode.FindString(e.Output())
 	e.Do("rollback -e dev --to v1 --reason bad --yes; lift-hold -e dev") // the guard does not depend on the hold
-	e.Do("! converge -e dev --yes --authored=false; prints the plan deletes moved resources (destroy: data) " + why + "; omits disposable")
+	e.Do("! converge -e dev --yes --authored=false; prints the plan loses moved or imported resources (destroy: data) " + why + "; omits disposable")
 	e.expect("dev/app", second, before)
 	e.Do("converge -e dev --yes --authored=false --approve " + code)
 	e.expect("dev/app", first, nil)
+}
+
+func TestImportedResourceNeedsAnApproval(t *testing.T) {
+	e := newEstate(t, 1)
+	e.addUnit("dev")
+	e.write(layout{}, nil)
+	e.Do("deploy dev")
+	e.write(layout{"imported": "a"}, nil)
+	e.Do("deploy dev")
+	before := e.objects("dev/app")
+
+	// A rollback that does not cross the import needs none.
+	e.write(layout{"imported": "b", "cache": "c"}, blocks("a>b"))
+	e.Do("deploy dev; " + rollBack + " --converge --yes")
+
+	if e.Job("operation=rollback", "environment=dev", "rollback-revision=previous", "reason=bad") == 0 {
+		t.Fatalf("want the rollback to be blocked:\n%s", e.Output())
+	}
+	e.expect("dev/app", layout{"imported": "a"}, before)
+	e.Do("prints destroy terraform_data.a: it was imported after the restored release")
+	e.Do("converge -e dev --yes --authored=false --approve " + approvalCode.FindString(e.Output()))
+	if left := e.objects("dev/app"); len(left) > 0 {
+		t.Errorf("want the approved rollback to destroy it, got %v", left)
+	}
+}
+
+// A removed block in the restored code gives the plan that OpenTofu 1.12 makes for a resource with destroy = false.
+func TestForgottenResources(t *testing.T) {
+	forgets := func(name string) string {
+		return "removed {\n  from = " + full(name) + "\n  lifecycle { destroy = false }\n}"
+	}
+	e := newEstate(t, 0)
+	e.addUnit("dev")
+	e.write(first, nil, forgets("b"), forgets("c"))
+	e.Do("tag v1; deploy dev")
+	before := e.objects("dev/app")
+	e.write(layout{"server": "b", "imported": "c"}, blocks("a>b"))
+	e.Do("deploy dev; " + rollBack + " --converge --yes; prints " + movesBack)
+	e.expect("dev/app", first, before)
+
+	e.Do("deploy dev --lift-hold")
+	e.write(layout{"server": "b", "cache": "a"}, nil)
+	e.Do("deploy dev; ! rollback -e dev --to v1 --reason bad --converge --yes; prints forget terraform_data.b: it cannot move to terraform_data.a")
+	e.expect("dev/app", layout{"server": "b"}, before)
 }
 
 func TestOrdinaryDeletionsNeedNoApproval(t *testing.T) {
@@ -170,7 +214,9 @@ func TestRefusals(t *testing.T) {
 	resource := func(name, arguments string) string {
 		return fmt.Sprintf("resource \"terraform_data\" %q {\n%s\n}\n", name, arguments)
 	}
-	const protected = "triggers_replace = \"server\"\nlifecycle { prevent_destroy = true }\n"
+	protected := func(key string) string {
+		return "triggers_replace = " + full(key) + ".id == \"\" ? \"\" : \"server\"\nlifecycle { prevent_destroy = true }\n"
+	}
 	for name, row := range map[string]struct {
 		v1, v2 func(*estate)
 		want   layout
@@ -180,12 +226,12 @@ func TestRefusals(t *testing.T) {
 			v2:   func(e *estate) { e.write(layout{"server": "d"}, blocks("c>d")) },
 			want: layout{"server": "c"},
 		},
-		"prevent_destroy": {
-			v1: func(e *estate) { e.write(nil, nil, resource("a", protected+"count = 1")) },
+		"prevent_destroy on a resource that a new key would replace": {
+			v1: func(e *estate) { e.write(layout{"key": "b"}, nil, resource("a", protected("b")+"count = 1")) },
 			v2: func(e *estate) {
-				e.write(nil, blocks(`a[0]>a["k"]`), resource("a", protected+`for_each = toset(["k"])`))
+				e.write(layout{"key": "c"}, blocks(`a[0]>a["k"]`, "b>c"), resource("a", protected("c")+`for_each = toset(["k"])`))
 			},
-			want: layout{"server": "a[0]"},
+			want: layout{"server": "a[0]", "key": "b"},
 		},
 		"a block that turns off an implied move": {
 			v1: func(e *estate) { e.write(layout{"role0": "a", "role1": "b"}, nil) },

@@ -68,12 +68,16 @@ type Resource struct {
 	Type string
 	// HoldsData is set if deleting or replacing the resource can lose data that no deployment restores.
 	HoldsData bool
-	// Stranded is set for a loss that only happens because a recorded move cannot be undone or made again. It is a clause that says why.
+	// Stranded is set for a loss that only happens because a recorded move cannot be undone or made again, or because a rollback crosses
+	// an import. It is a clause that says why.
 	Stranded string
 	// Contents are the addresses of the things with data that are deleted with the resource, such as the claims in a Namespace.
 	// They are only shown: reviews and approval codes cover the resource.
 	Contents []string
 }
+
+// IsLoss reports whether the action destroys or replaces the resource, or forgets a stranded one, whose role an empty resource then takes.
+func (r Resource) IsLoss() bool { return r.Action.Destructive() || r.Stranded != "" }
 
 // A Redactor replaces the secrets in a string.
 type Redactor func(string) string

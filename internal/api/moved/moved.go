@@ -4,6 +4,8 @@
 // resource and create another. A Log has the moves of all runs. From it follow the Routes on which a rollback takes the resources back, and
 // on which a later release takes them forward again.
 //
+// The Log also has the imports, because the code of earlier releases lacks an imported resource too, although that existed in their time.
+//
 // A move is recorded before it is made, and its run may be killed. So a resource is known by all addresses that it has had, until another
 // resource takes one of them. Addresses are opaque here: the package knows nothing about tools or Git.
 package moved
@@ -27,36 +29,43 @@ type Step struct {
 	Moves []Move `json:"moves"`
 	// Created are the addresses that get a new resource.
 	Created []string `json:"created,omitzero"`
+	// Imported are the addresses that get a resource which exists already.
+	Imported []string `json:"imported,omitzero"`
 }
 
-// IsEmpty reports whether the step has no address.
-func (s Step) IsEmpty() bool { return len(s.Moves) == 0 && len(s.Created) == 0 }
+func (s Step) size() int { return len(s.Moves) + len(s.Created) + len(s.Imported) }
 
-// Without returns the step without the moves and creations that have a matching address.
+// IsEmpty reports whether the step has no address.
+func (s Step) IsEmpty() bool { return s.size() == 0 }
+
+// Without returns the step without the moves, creations and imports that have a matching address.
 func (s Step) Without(matches func(address string) bool) Step {
 	s.Moves = slices.DeleteFunc(slices.Clone(s.Moves), func(m Move) bool { return matches(m.From) || matches(m.To) })
 	s.Created = slices.DeleteFunc(slices.Clone(s.Created), matches)
+	s.Imported = slices.DeleteFunc(slices.Clone(s.Imported), matches)
 	return s
 }
 
 func (s Step) repeats(last Step) bool {
-	return s.UnitBlob == last.UnitBlob && slices.Equal(s.Moves, last.Moves) && len(s.Created) == 0
+	return s.UnitBlob == last.UnitBlob && slices.Equal(s.Moves, last.Moves) && slices.Equal(s.Imported, last.Imported) && len(s.Created) == 0
 }
 
 // A Log holds the steps of one Unit, oldest first.
 type Log []Step
 
-// maxAddresses limits the moves and creations in a Log, apart from those of its newest step.
+// maxAddresses limits the moves, creations and imports in a Log, apart from those of its newest step.
 const maxAddresses = 20_000
 
 // With returns the log with another step, and whether that adds anything. Of the creations it keeps those that take the former address of a
-// moved resource. A step that repeats the last one, as after a failed run, adds nothing.
+// moved resource, or that of an imported one. A step that repeats the last one, as after a failed run, adds nothing.
 func (l Log) With(s Step) (Log, bool) {
-	known := append(slices.Clone(l), Step{Moves: s.Moves}).trace()
+	afterMoves := append(slices.Clone(l), Step{Moves: s.Moves})
+	known, imported := afterMoves.trace(), afterMoves.imported()
 	created := s.Created
 	s.Created = nil
 	for _, address := range created {
-		if known.isFormer(address) {
+		endsImport := imported[address] && !slices.Contains(s.Imported, address)
+		if known.isFormer(address) || endsImport {
 			s.Created = append(s.Created, address)
 		}
 	}
@@ -70,7 +79,7 @@ func (l Log) With(s Step) (Log, bool) {
 func (l Log) newest() Log {
 	addresses := 0
 	for i, s := range slices.Backward(l) {
-		if addresses += len(s.Moves) + len(s.Created); addresses > maxAddresses {
+		if addresses += s.size(); addresses > maxAddresses {
 			return l[i+1:]
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 )
 
-// logOf reads steps that are separated by "; ". In a step, "a>b" is a move, "+a" a creation, and "rollback" marks it as one. Its
+// logOf reads steps that are separated by "; ". In a step, "a>b" is a move, "+a" a creation, "<a" an import, and "rollback" marks it as one. Its
 // UnitBlob is its number, from 1.
 func logOf(steps string) (log moved.Log) {
 	for i, text := range strings.Split(steps, "; ") {
@@ -22,6 +22,8 @@ func logOf(steps string) (log moved.Log) {
 				step.Moves = append(step.Moves, moved.Move{From: from, To: to})
 			} else if address, isCreation := strings.CutPrefix(word, "+"); isCreation {
 				step.Created = append(step.Created, address)
+			} else if address, isImport := strings.CutPrefix(word, "<"); isImport {
+				step.Created, step.Imported = append(step.Created, address), append(step.Imported, address)
 			} else {
 				step.Rollback = true
 			}
@@ -35,6 +37,11 @@ func describe(routes moved.Routes) string {
 	var words []string
 	for _, from := range slices.Sorted(maps.Keys(routes.To)) {
 		words = append(words, from+">"+strings.Join(routes.To[from], ","))
+	}
+	for _, address := range slices.Sorted(maps.Keys(routes.Imported)) {
+		if routes.Imported[address] {
+			words = append(words, "<"+address)
+		}
 	}
 	return strings.Join(words, " ")
 }
@@ -59,6 +66,11 @@ func TestUndo(t *testing.T) {
 		{"that resource, which was there at the target", "a>b; +a; a>c", 2, "c>a"},
 		{"a resource that was created again at its address", "a>b; +b", 0, "b>a"},
 		{"a swap over three releases", "a>t; b>a; t>b", 0, "a>b b>a t>a"},
+		{"only the imports since the target", "<a; <b", 1, "<b"},
+		{"an import that has moved", "<a; a>b", 0, "b>a <a <b"},
+		{"a new resource in place of an import", "<a; +a", 0, ""},
+		{"a moved resource in place of an import", "<a; b>a", 0, "a>b"},
+		{"an import at a former address", "a>b; <a", 0, "b>a <a"},
 		{"a swap in one step", "a>b b>a; a>c", 0, "a>b b>a c>b"},
 	} {
 		reached := func(s moved.Step) bool { return s.UnitBlob <= fmt.Sprint(row.target) }
@@ -94,13 +106,22 @@ func TestLogKeepsOnlyWhatItNeeds(t *testing.T) {
 			t.Errorf("%s: want %d steps, got %d", steps, want, got)
 		}
 	}
-	once := logOf("a>b")
+	once := logOf("a>b <c")
 	if _, added := once.With(once[0]); added {
 		t.Error("want the repetition of a step to add nothing")
 	}
 	large := moved.Log{{Moves: slices.Repeat([]moved.Move{{From: "a", To: "b"}}, 20_000)}, {Moves: []moved.Move{{From: "b", To: "c"}}}}
 	if got, _ := large.With(moved.Step{Moves: []moved.Move{{From: "c", To: "d"}}}); len(got) != 2 || got[0].Moves[0].To != "c" {
 		t.Errorf("want the oldest step to be dropped, got %d steps", len(got))
+	}
+}
+
+// Releases that do not know imports require the list of moves.
+func TestRecordOfAnImportHasMoves(t *testing.T) {
+	t.Parallel()
+	data, err := moved.Record{UID: "d1", Steps: logOf("<a")}.Encode()
+	if got := strings.Join(strings.Fields(string(data)), ""); err != nil || !strings.Contains(got, `"moves":[]`) || !strings.Contains(got, `"imported":["a"]`) {
+		t.Errorf("want no moves and one import, got %s, %v", data, err)
 	}
 }
 

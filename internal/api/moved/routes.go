@@ -1,6 +1,9 @@
 package moved
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // Routes say where the resources of a run may belong. Only the run's plan shows which of them exist, and which addresses its code has.
 type Routes struct {
@@ -8,6 +11,10 @@ type Routes struct {
 	Rollback bool
 	// To has the destinations of the resource at each address, newest first. A rollback has one for each.
 	To map[string][]string
+	// LastSeen is higher for the addresses that the log has named later. A resource is most likely at its highest one.
+	LastSeen map[string]int
+	// Imported is true for the addresses of the resources that were imported since the target of a rollback.
+	Imported map[string]bool
 }
 
 // Undo returns the routes of a rollback: they lead each resource to the address that it had at the rollback's target. reached reports whether
@@ -17,7 +24,7 @@ func (l Log) Undo(reached func(Step) bool) Routes {
 	for position > 0 && !reached(l[position-1]) {
 		position--
 	}
-	routes := Routes{Rollback: true, To: map[string][]string{}}
+	routes := Routes{Rollback: true, To: map[string][]string{}, LastSeen: l.lastSeen(), Imported: l[position:].imported()}
 	for address, r := range l.trace() {
 		if then := r.addressBefore(position); then != address {
 			routes.To[address] = []string{then}
@@ -28,13 +35,43 @@ func (l Log) Undo(reached func(Step) bool) Routes {
 
 // Redo returns the routes of any other run: the moves that rollbacks have undone, each composed with those that followed it.
 func (l Log) Redo() Routes {
-	routes := Routes{To: map[string][]string{}}
+	routes := Routes{To: map[string][]string{}, LastSeen: l.lastSeen()}
 	for address, r := range l.trace() {
 		if to := r.undoneAfter(address); len(to) > 0 {
 			routes.To[address] = to
 		}
 	}
 	return routes
+}
+
+// lastSeen returns Routes.LastSeen.
+func (l Log) lastSeen() map[string]int {
+	seen := map[string]int{}
+	for position, s := range l {
+		for _, m := range s.Moves {
+			seen[m.From], seen[m.To] = 2*position, 2*position+1
+		}
+	}
+	return seen
+}
+
+// imported is true for each address that a resource has had since the log imported it, unless another resource has taken that address.
+func (l Log) imported() map[string]bool {
+	imported := map[string]bool{}
+	for _, s := range l {
+		arrived := map[string]bool{}
+		for _, m := range s.Moves {
+			arrived[m.To] = imported[m.From]
+		}
+		for _, address := range s.Created {
+			arrived[address] = false
+		}
+		for _, address := range s.Imported {
+			arrived[address] = true
+		}
+		maps.Copy(imported, arrived)
+	}
+	return imported
 }
 
 // A resource is one instance, with its moves in order. It has at least one.

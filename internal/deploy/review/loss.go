@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A loss is the part of a plan that destroys or replaces resources. The policy judges it by the plan alone, whatever its cause
-// (docs/spec/policy.md, "Losses").
+// A loss is the part of a plan that destroys or replaces resources, or forgets stranded ones. The policy judges it by the plan alone,
+// whatever its cause (docs/spec/policy.md, "Losses").
 type loss struct {
 	// resources begin with those that hold data.
 	resources []changeset.Resource
@@ -23,10 +23,18 @@ type loss struct {
 }
 
 func lossOf(p driver.Proposal) loss {
-	l := loss{resources: p.Resources}.only(func(r changeset.Resource) bool { return r.Action.Destructive() })
+	l := loss{resources: p.Resources}.only(changeset.Resource.IsLoss)
+	destroyed := 0
+	for i, r := range l.resources {
+		if r.Action.Destructive() {
+			destroyed++
+		} else {
+			l.resources[i].HoldsData = false // a forgotten resource keeps its data
+		}
+	}
 	l.resources = slices.Concat(l.data().resources, l.withoutData().resources)
 	if p.Incomparable != "" {
-		l.unlisted = max(0, lossesOf(p)-len(l.resources))
+		l.unlisted = max(0, lossesOf(p)-destroyed)
 	}
 	return l
 }
@@ -41,12 +49,12 @@ func (l loss) only(keep func(changeset.Resource) bool) loss {
 // data returns the part of the loss that holds data.
 func (l loss) data() loss { return l.only(func(r changeset.Resource) bool { return r.HoldsData }) }
 
-// irreplaceable returns the part of the loss that "destroy: data" guards: data, and the resources that a move would have kept.
+// irreplaceable returns the part of the loss that "destroy: data" guards: data, and stranded resources.
 func (l loss) irreplaceable() loss {
 	return l.only(func(r changeset.Resource) bool { return r.HoldsData || r.Stranded != "" })
 }
 
-// hasStranded reports whether the loss has a resource that a move would have kept.
+// hasStranded reports whether the loss has a stranded resource.
 func (l loss) hasStranded() bool {
 	return slices.ContainsFunc(l.resources, func(r changeset.Resource) bool { return r.Stranded != "" })
 }
@@ -54,9 +62,17 @@ func (l loss) hasStranded() bool {
 // noun names an irreplaceable loss.
 func (l loss) noun() string {
 	if l.data().isEmpty() {
-		return "moved resources"
+		return "resources"
 	}
 	return "data"
+}
+
+// harm says what a plan with an irreplaceable loss does.
+func (l loss) harm() string {
+	if l.data().isEmpty() {
+		return "loses moved or imported resources"
+	}
+	return "deletes data"
 }
 
 // withoutData returns the listed resources that hold none.
@@ -145,11 +161,8 @@ func (r *Reviewer) checkLoss(s Subject, p driver.Proposal) *objection {
 		return nil
 	case s.withdraws():
 		return new(o.forWithdrawal(r.scope.Environment, s.Unit))
-	case r.policy.GuardsOnlyData() && l.data().isEmpty():
-		o.summary = "the plan deletes moved resources (destroy: data)"
-		o.answerable = true
 	case r.policy.GuardsOnlyData():
-		o.summary = "the plan deletes data (destroy: data)"
+		o.summary = "the plan " + l.harm() + " (destroy: data)"
 		o.answerable = true
 	default:
 		o.summary += " (destroy: approve, or fail-on: destroy)"
@@ -184,7 +197,7 @@ func keepResources(environment string, u *observed.Unit) remedy.Remedy {
 	return remedy.Remedy{Operation: remedy.StopManaging}.About(environment, u.Name, u.Metadata.UID)
 }
 
-// keepingAdvice returns the sentences that say how to keep the data or the moved resources that a plan would delete.
+// keepingAdvice returns the sentences that say how to keep the data or the stranded resources that a plan would delete.
 func (r *Reviewer) keepingAdvice(s Subject, p driver.Proposal, lost string) []string {
 	switch {
 	case s.tearsDown():
@@ -214,12 +227,12 @@ func (r *Reviewer) LossWarning(s Subject, p driver.Proposal) (*report.Explanatio
 	}
 	l := r.guarded(s, p)
 	if o.answerable && s.Asked {
-		return report.Explain("this plan deletes %s, and answering yes approves that", l.noun()).Quoting(o.lines...), nil
+		return report.Explain("this plan %s, and answering yes approves that", l.harm()).Quoting(o.lines...), nil
 	}
 	e := report.Explain("this plan destroys or replaces resources, so its deployment will need an approval").Quoting(wording.List(r.GuardedData(s, p))).
 		Quoting(r.disposableAdvice(s, l)...)
 	if o.answerable {
-		e = report.Explain("this plan deletes %s, so its deployment will need an approval", l.noun()).Quoting(o.lines...).Quoting(o.notes...)
+		e = report.Explain("this plan %s, so its deployment will need an approval", l.harm()).Quoting(o.lines...).Quoting(o.notes...)
 	}
 	if s.Restores && !s.tearsDown() {
 		code, err := r.codeFor(s, p, append(r.checkObjections(s, p), *o))

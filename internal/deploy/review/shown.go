@@ -85,7 +85,7 @@ func (s *Shown) Check(unit string, p driver.Proposal) error {
 	shown, planned := s.plans[unit]
 	resources := p.Resources
 	if s.extent == OnlyLosses {
-		resources = slices.DeleteFunc(slices.Clone(resources), func(r changeset.Resource) bool { return !r.Action.Destructive() })
+		resources = slices.DeleteFunc(slices.Clone(resources), func(r changeset.Resource) bool { return !r.IsLoss() })
 	}
 	differences := changeset.Compare(resources, shown.changes, s.redact)
 	for _, r := range resources {

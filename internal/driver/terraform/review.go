@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
@@ -30,7 +31,7 @@ func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
 		proposal.Resources = append(proposal.Resources, p.ListedResources()...)
 	}
 	for i, r := range proposal.Resources {
-		if r.Action.Destructive() {
+		if r.Action.Destructive() || r.Action == changeset.Forget {
 			proposal.Resources[i].Stranded = pl.moves.Stranded[r.Address]
 		}
 	}

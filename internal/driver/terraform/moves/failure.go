@@ -1,6 +1,7 @@
 package moves
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -25,10 +26,14 @@ var (
 
 // Failed takes the errors of a plan with the present blocks. It reports whether another plan may succeed.
 func (s *Search) Failed(errors []plans.Diagnostic) (again bool) {
-	if s.correctRefused(errors) || s.tryNamed(errors) {
+	if len(s.blocks) == 0 {
+		s.ownErrors = summaries(errors)
+		return s.tryAll(errors)
+	}
+	if s.correctRefused(errors) || s.tryAll(errors) {
 		return true
 	}
-	if len(s.blocks) == 0 {
+	if len(errors) > 0 && slices.Equal(s.ownErrors, summaries(errors)) { // the blocks are neither the cause nor the cure
 		return false
 	}
 	if s.failures++; s.failures < maxFailures {
@@ -42,6 +47,15 @@ func (s *Search) Failed(errors []plans.Diagnostic) (again bool) {
 	}
 	s.blocks = nil
 	return true
+}
+
+// summaries returns the distinct summaries of some errors, sorted. Their details may differ in each plan, as by the ID of a request.
+func summaries(errors []plans.Diagnostic) (all []string) {
+	for _, e := range errors {
+		all = append(all, e.Summary)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // correctRefused changes or removes the blocks that the errors point to, and reports whether there are any.
@@ -86,12 +100,20 @@ func otherSource(e plans.Diagnostic, source string) string {
 	return m[1]
 }
 
-// tryNamed adds blocks for the resources that the errors name, and reports whether there are any. The tool refuses to plan some deletions:
-// that of an instance with prevent_destroy, and that of a resource whose provider is configured in a module that the code lacks.
-func (s *Search) tryNamed(errors []plans.Diagnostic) (added bool) {
-	for _, stored := range slices.Sorted(maps.Keys(s.routes.To)) {
-		isNamed := slices.ContainsFunc(errors, func(e plans.Diagnostic) bool { return strings.Contains(e.Detail, " "+stored+" ") })
-		if isNamed && s.blockOf(stored) < 0 {
+// tryAll adds a block for each route that has none, and reports whether there are any. The tool refuses to plan some deletions, as for
+// prevent_destroy. The cause may be a resource that its errors do not name, such as a key whose replacement would replace a database.
+//
+// A destination takes only one block, and a failed plan does not show which of its addresses a resource has. So the addresses in the errors
+// come first, and then the newest.
+func (s *Search) tryAll(errors []plans.Diagnostic) (added bool) {
+	all := slices.SortedFunc(maps.Keys(s.routes.To), func(a, b string) int {
+		return cmp.Or(s.routes.LastSeen[b]-s.routes.LastSeen[a], cmp.Compare(a, b))
+	})
+	named := slices.DeleteFunc(slices.Clone(all), func(stored string) bool {
+		return !slices.ContainsFunc(errors, func(e plans.Diagnostic) bool { return strings.Contains(e.Detail, " "+stored+" ") })
+	})
+	for _, stored := range slices.Concat(named, all) {
+		if s.blockOf(stored) < 0 {
 			added = s.tryOne(stored, stored, s.routes.To[stored]) || added
 		}
 	}

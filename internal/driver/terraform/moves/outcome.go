@@ -13,7 +13,8 @@ import (
 type Outcome struct {
 	// Step has the changes of addresses to record. A stranded resource counts as moved, because the resource at its destination takes its role.
 	Step moved.Step
-	// Stranded says for each resource that does not reach its destination why it cannot, by its address in the plan.
+	// Stranded says for each resource that does not reach its destination why it cannot, by its address in the plan. It also has the
+	// resources that a rollback destroys although they were imported since its target.
 	Stranded map[string]string
 	// Warnings name the moves that only our blocks make, and the stranded resources.
 	Warnings []string
@@ -23,8 +24,15 @@ type Outcome struct {
 func (s *Search) Outcome(instances []plans.Instance) Outcome {
 	o := Outcome{Step: moved.Step{Rollback: s.routes.Rollback}, Stranded: map[string]string{}}
 	c := codeOf(instances)
-	var added, stranded []string
+	var added, stranded, imported []string
 	for _, i := range instances {
+		if i.Imported() {
+			o.Step.Imported = append(o.Step.Imported, i.Address)
+		}
+		if s.routes.Imported[i.Stored] && i.Action.Destructive() {
+			o.Stranded[i.Address] = "it was imported after the restored release, which may need it too"
+			imported = append(imported, i.Address)
+		}
 		missed := s.missedDestination(i, c)
 		switch {
 		case i.Stored == "":
@@ -48,7 +56,8 @@ func (s *Search) Outcome(instances []plans.Instance) Outcome {
 		heading = "The rollback moves these resources back, although the committed files have no moved block for them: "
 	}
 	o.warn(heading, added)
-	o.warn("The plan deletes these moved resources, or takes them for others: ", stranded)
+	o.warn("The plan deletes or forgets these moved resources, or takes them for others: ", stranded)
+	o.warn("The rollback destroys these resources, which existed before a later release imported them: ", imported)
 	return o
 }
 
@@ -76,7 +85,7 @@ func (s *Search) belongsAt(i plans.Instance, to string, c code) bool {
 	switch {
 	case s.routes.Rollback:
 		return c.declared[to]
-	case !i.Action.Destructive():
+	case !i.Lost():
 		return false
 	case c.declared[to]:
 		return c.vacant[to] || len(s.routes.To[to]) > 0

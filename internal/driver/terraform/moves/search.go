@@ -2,8 +2,8 @@
 // (docs/spec/moved-resources.md). It runs no tool.
 //
 // The recorded routes say where a resource may belong, but only the tool knows which addresses the state and the code have, and which blocks
-// it accepts. So a Search starts with the plan of the committed files. It adds a block for each deleted resource that has a route, corrects or
-// removes those that do not work, and ends with the first plan that it cannot improve. Each block is tried once.
+// it accepts. So a Search starts with the plan of the committed files. It adds a block for each deleted or forgotten resource that has a route,
+// corrects or removes those that do not work, and ends with the first plan that it cannot improve. Each block is tried once.
 package moves
 
 import (
@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
@@ -35,6 +34,8 @@ type Search struct {
 	refusals map[string]string
 	// failures counts the failed plans that had blocks, and whose errors named none.
 	failures int
+	// ownErrors are the sorted summaries of the errors of a plan without blocks.
+	ownErrors []string
 }
 
 // A block is a moved block for the resource with a stored address.
@@ -63,9 +64,10 @@ func (s *Search) File() (content []byte) {
 // Planned takes the instances of a plan with the present blocks. It reports whether it has changed the blocks for another plan.
 func (s *Search) Planned(instances []plans.Instance) (again bool) {
 	code := codeOf(instances)
+	again = s.removeIdle(instances)
 	for _, i := range instances {
 		at := s.blockOf(i.Stored)
-		switch deleted := i.Action == changeset.Destroy; {
+		switch deleted := !i.Declared(); {
 		case deleted && at >= 0:
 			s.blocks = slices.Delete(s.blocks, at, at+1)
 			again = true
@@ -76,6 +78,18 @@ func (s *Search) Planned(instances []plans.Instance) (again bool) {
 		}
 	}
 	return again
+}
+
+// removeIdle removes the blocks whose source the state lacks, and reports whether there are any. Such a block may occupy the destination of
+// another, or turn off an implied move.
+func (s *Search) removeIdle(instances []plans.Instance) bool {
+	stored := map[string]bool{}
+	for _, i := range instances {
+		stored[i.Stored] = true
+	}
+	before := len(s.blocks)
+	s.blocks = slices.DeleteFunc(s.blocks, func(b block) bool { return !stored[b.stored] })
+	return len(s.blocks) < before
 }
 
 // destinations returns the addresses that may keep a deleted resource, best first. Those are the ones that the plan would create. In a

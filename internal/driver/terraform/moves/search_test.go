@@ -13,9 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
-// instancesOf reads a plan. "+a" creates an instance, "-a" destroys, "!a" replaces and "=a" keeps it. "=a>b" also moves it.
+// instancesOf reads a plan. "+a" creates an instance, "-a" destroys, "!a" replaces, "?a" forgets and "=a" keeps it. "=a>b" also moves it.
 func instancesOf(plan string) (instances []plans.Instance) {
-	actions := map[byte]changeset.Action{'+': changeset.Create, '-': changeset.Destroy, '!': changeset.Replace}
+	actions := map[byte]changeset.Action{'+': changeset.Create, '-': changeset.Destroy, '!': changeset.Replace, '?': changeset.Forget}
 	for word := range strings.FieldsSeq(plan) {
 		stored, address, isMove := strings.Cut(word[1:], ">")
 		if !isMove {
@@ -79,8 +79,13 @@ func TestSearch(t *testing.T) {
 		"a source that the code has moved":  {true, back, []string{"-t.b>t.c +t.a", "t.c>t.a", "=t.b>t.a"}, "[{t.b t.a}] []", "", "t.b to t.a"},
 		"a destination with a block":        {true, back, []string{"-t.b +t.a", "t.b>t.a", ambiguous, "t.b>t.old", "=t.b>t.a"}, "[{t.b t.a}] []", "", "t.b to t.a"},
 		"a deletion that fails to plan":     {true, back, []string{protected, "t.b>t.a", "=t.b>t.a"}, "[{t.b t.a}] []", "", "t.b to t.a"},
-		"another failure":                   {true, back, []string{timeout}, "", "", ""},
-		"a passing failure":                 {true, back, []string{"-t.b +t.a", "t.b>t.a", timeout, "t.b>t.a", "=t.b>t.a"}, "[{t.b t.a}] []", "", "t.b to t.a"},
+		"another failure":                   {true, back, []string{timeout, "t.b>t.a", timeout}, "", "", ""},
+		"a failure without routes":          {steps: []string{timeout}},
+		"a forgotten resource":              {true, back, []string{"?t.b +t.a", "t.b>t.a", "=t.b>t.a"}, "[{t.b t.a}] []", "", "t.b to t.a"},
+		"one that the target lacked":        {true, back, []string{"?t.b ?t.c"}, "[] []", "", ""},
+		"the named and the newest address of two resources": {true, map[string][]string{"t.b": {"t.a"}, "t.c": {"t.a"}, "u.b": {"u.a"}, "u.c": {"u.a"}},
+			[]string{protected, "t.b>t.a u.c>u.a", "=t.b>t.a -u.b +u.a", "t.b>t.a u.b>u.a", "=t.b>t.a =u.b>u.a"}, "[{t.b t.a} {u.b u.a}] []", "", "u.b to u.a"},
+		"a passing failure": {true, back, []string{"-t.b +t.a", "t.b>t.a", timeout, "t.b>t.a", "=t.b>t.a"}, "[{t.b t.a}] []", "", "t.b to t.a"},
 		"a lasting failure": {true, back, []string{"-t.b +t.a", "t.b>t.a", timeout, "t.b>t.a", timeout, "", "-t.b +t.a"},
 			"[{t.b t.a}] [t.a]", "map[t.b:it cannot move to t.a, because the tool refuses that (timeout)]", "deletes…t.b: it cannot"},
 		"one refused block of two": {true, map[string][]string{"t.b": {"t.a"}, "t.d": {"t.c"}},
@@ -94,6 +99,7 @@ func TestSearch(t *testing.T) {
 
 		"a hotfix of the restored code":   {false, forward, []string{"!t.a +t.d"}, "[] [t.d]", "", ""},
 		"a hotfix of a release between":   {false, forward, []string{"-t.a +t.b", "t.a>t.b", "=t.a>t.b"}, "[{t.a t.b}] []", "", "again…t.a to t.b"},
+		"a release that forgets it":       {false, forward, []string{"?t.a +t.c", "t.a>t.c", "=t.a>t.c"}, "[{t.a t.c}] []", "", "t.a to t.c"},
 		"a release that deletes it":       {false, forward, []string{"-t.a +u.d"}, "[] [u.d]", "", ""},
 		"a release that moves it further": {false, forward, []string{"-t.a +t.d", "t.a>t.c", "=t.a>t.d"}, "[{t.a t.d}] []", "", "t.a to t.d"},
 		"a release that moves it further and takes its address": {false, map[string][]string{"t.a": {"module.old[0].t.a"}}, []string{"!t.a +t.d"},
@@ -105,7 +111,7 @@ func TestSearch(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := moves.NewSearch(moved.Routes{Rollback: row.rollback, To: row.routes}, []string{"module.old"})
+			s := moves.NewSearch(moved.Routes{Rollback: row.rollback, To: row.routes, LastSeen: map[string]int{"t.c": 1, "u.c": 1}}, []string{"module.old"})
 			var last string
 			for i := 0; i < len(row.steps); i += 2 {
 				last = row.steps[i]
