@@ -236,9 +236,13 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 	if e.clash = c.findClash(ctx, e, w); e.clash != nil {
 		w.undone = append(w.undone, e.clash.Undone...)
 	}
+	keepsSize := w.keptSize != ""
+	if keepsSize {
+		c.out.warn("%s", w.keptSize)
+	}
 	isNewToRelease := e.stored == nil
 	takesFields := adopts || e.clash != nil
-	if isNewToRelease || takesFields || c.drifted(ctx, e) {
+	if isNewToRelease || takesFields || keepsSize || c.drifted(ctx, e) {
 		c.compareLive(ctx, e, w)
 	} else {
 		e.compareManifests()

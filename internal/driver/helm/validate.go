@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/forbidden"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -83,6 +84,9 @@ func (c *comparer) validateAfterHooks(ctx context.Context) error {
 			return err
 		}
 		if _, err := c.tryWrite(ctx, &e); c.staysRefused(&e, err) {
+			if fix := managed.ClaimSizeRemedy(e.next.Content, e.live); fix != "" {
+				err = fmt.Errorf("%w; %s", err, fix)
+			}
 			return fmt.Errorf("only the pre-%s hooks have run, because the server refuses %s: %w", c.intent.step, e, err)
 		}
 		return nil
@@ -157,7 +161,7 @@ func (c *comparer) schemaMayChange(e *effect) bool {
 // refusal returns the error for a write that the server refuses.
 func (c *comparer) refusal(ctx context.Context, e *effect, w write, err error) error {
 	err = c.namePortHolder(ctx, err)
-	fix := cmp.Or(cluster.Remedy(err), c.claimTemplateRemedy(e), "correct the values or the chart")
+	fix := cmp.Or(cluster.Remedy(err), c.claimTemplateRemedy(e), managed.ClaimSizeRemedy(w.body, e.live), "correct the values or the chart")
 	return &driver.Error{Op: "apply " + e.String(), Detail: err.Error() + blame(w), Fix: fix, Err: err}
 }
 

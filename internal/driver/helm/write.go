@@ -93,6 +93,8 @@ type write struct {
 	inherits bool
 	// undone lists the manual edits that the write reverts.
 	undone []cluster.Conflict
+	// keptSize is the note about a claim that keeps its live size, or "".
+	keptSize string
 }
 
 // revived returns the fields that kubectl rollout undo brought back, and that the write removes again.
@@ -113,6 +115,7 @@ func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstruct
 	w.inherits = !wr.restores && (len(earlierManagers) > 0 || failedWithOtherContent)
 	wr.adopt(ctx, body, live, &w.takeover)
 	wr.arbiter.KeepReplicas(ctx, body, live, w.takeover)
+	w.keptSize = wr.arbiter.KeepClaimSize(body, live, w.takeover, wr.restores)
 	w.undone = wr.arbiter.ReclaimEdits(ctx, body, live, &w.takeover)
 	w.takeover.Fields = append(w.takeover.Fields, wr.clashing[key]...)
 	w.Outcome = wr.arbiter.Settle(ctx, body, live, &w.takeover)

@@ -114,6 +114,9 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 	w.takeover = v.planTakeover(ctx, w.object, w.live)
 	w.object.Content = w.object.Content.DeepCopy()
 	v.arbiter.KeepReplicas(ctx, w.object.Content, w.live, w.takeover)
+	if note := v.arbiter.KeepClaimSize(w.object.Content, w.live, w.takeover, v.history.digest == v.spec.Materialization.Digest); note != "" {
+		v.out.warn("%s", note)
+	}
 	undone := v.arbiter.ReclaimEdits(ctx, w.object.Body(), w.live, &w.takeover)
 	result, err := v.dryRunUpdate(ctx, w, mode)
 	if w.IsCRD() && v.shareDefinition(w, result) {
@@ -259,6 +262,9 @@ func (w *write) failure(spec *config.Spec) error {
 	if len(w.irreversible) > 0 {
 		e.Detail += "; the live object was changed: " + cluster.DescribeConflicts(w.irreversible)
 		e.Fix = "if that change cannot be reverted, commit the live value; otherwise " + cmp.Or(e.Fix, "correct the manifest")
+	}
+	if cluster.IsInvalid(w.dryRunErr) {
+		e.Fix = cmp.Or(managed.ClaimSizeRemedy(w.object.Content, w.live), e.Fix)
 	}
 	return e
 }
