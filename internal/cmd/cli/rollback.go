@@ -51,7 +51,8 @@ the resource changes.`,
 				return err
 			}
 			attempt, _ := strconv.Atoi(o.io.Getenv("GITHUB_RUN_ATTEMPT")) // 0 outside a workflow
-			r.Repeated = attempt > 1
+			retries, _ := strconv.Atoi(o.io.Getenv("CI_JOB_RETRY_COUNT")) // 0 outside GitLab, and on its older servers
+			r.Repeated = attempt > 1 || retries > 0
 			if converge {
 				return o.publish(c, o.prompt(yes, errNoTerminal), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 					if err := e.Services.ForRollback(ctx, &r, o.services); err != nil {
