@@ -79,6 +79,22 @@ func (r Run) Service() string { return cmp.Or(r.Get(EarlierService), r.Get(Servi
 // Services returns the names in that field.
 func (r Run) Services() []string { return words(r.Service()) }
 
+// A Source is the value of the field From, [ENVIRONMENT][@RELEASE]. An empty part stands for its default.
+type Source struct{ Environment, Release string }
+
+// Source parses the field From. The result is another text than the field only if that has no release after its "@".
+func (r Run) Source() Source {
+	environment, release, _ := strings.Cut(r.Get(From), "@")
+	return Source{environment, release}
+}
+
+func (s Source) String() string {
+	if s.Release == "" {
+		return s.Environment
+	}
+	return s.Environment + "@" + s.Release
+}
+
 func words(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
 
 // With returns the run with another value of a field. An empty value removes the entry.

@@ -70,10 +70,8 @@ func (r Remedy) promotionEntries() []form.Entry {
 	if r.Settings {
 		r.Release = "last"
 	}
-	if r.Release != "" {
-		r.Source += "@" + r.Release
-	}
-	return append(r.selectingEntries(), entry(form.From, r.Source), entry(form.Revision, r.Hotfix), entry(form.Approve, r.Approval),
+	from := form.Source{Environment: r.Source, Release: r.Release}
+	return append(r.selectingEntries(), entry(form.From, from.String()), entry(form.Revision, r.Hotfix), entry(form.Approve, r.Approval),
 		entry(form.ID, r.PlanID))
 }
 

@@ -7,15 +7,16 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 )
 
-// checkForm refuses a form that lacks a field, or has one that its operation would ignore.
+// checkForm refuses a form that lacks a field, has one that its operation would ignore, or has a malformed value.
 func checkForm(f form.Run, definition form.Definition) error {
 	if f.IsZero() {
 		return nil
 	}
-	return cmp.Or(checkStageEntries(f), checkChoices(f), checkNeededFields(f, definition), checkUnusedFields(f))
+	return cmp.Or(checkStageEntries(f), checkChoices(f), checkNeededFields(f, definition), checkUnusedFields(f), checkValues(f))
 }
 
 // checkStageEntries refuses the entries that a stage does not take. It accepts the form of any other run.
@@ -58,9 +59,6 @@ func checkNeededFields(f form.Run, definition form.Definition) error {
 			return fieldError(field, "is required by the operation "+string(row.Operation), "set it")
 		}
 	}
-	if namesPlan := row.Operation == form.Promote && f.Get(form.ID) != ""; namesPlan && f.PlanID().IsZero() {
-		return fieldError(form.ID, "is not the ID of a plan", "copy it from the summary of plan-promotion, or leave it empty")
-	}
 	if row.Operation.Has(form.RunsOneUnit) && len(f.Words(form.Unit)) > 1 {
 		return fieldError(form.Unit, fmt.Sprintf("names more than one Unit, and %s runs one", row.Operation), "start a run for each")
 	}
@@ -77,6 +75,20 @@ func checkUnusedFields(f form.Run) error {
 		case f.Environment() == form.AllStages:
 			return fieldError(e.Field, unused, "choose an environment, or leave it empty")
 		}
+	}
+	return nil
+}
+
+// checkValues refuses the values that a later job would misread, or refuse only after its approval.
+func checkValues(f form.Run) error {
+	if namesPlan := f.Operation() == form.Promote && f.Get(form.ID) != ""; namesPlan && f.PlanID().IsZero() {
+		return fieldError(form.ID, "is not the ID of a plan", "copy it from the summary of plan-promotion, or leave it empty")
+	}
+	if from := f.Get(form.From); from != f.Source().String() {
+		return fieldError(form.From, fmt.Sprintf("is %q, which names no release", from), `add a tag or a commit, or remove the "@" to promote the newest release`)
+	}
+	if err := (review.Policy{Approvals: approvalCodes(f)}).CheckApprovals(); err != nil {
+		return fieldError(form.Approve, "cannot be used: "+err.Error(), "")
 	}
 	return nil
 }

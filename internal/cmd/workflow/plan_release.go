@@ -52,9 +52,9 @@ func releaseOf(f form.Run, id form.PlanID, plans ...memberPlan) remedy.Remedy {
 
 // promotionOf returns the operation that promotes the selection of a form, with approval codes.
 func promotionOf(f form.Run, codes []string) remedy.Remedy {
-	source, release, _ := strings.Cut(f.Get(form.From), "@")
+	from := f.Source()
 	return remedy.Remedy{Operation: remedy.Promote, Environment: f.Environment(), Services: f.Services(), Units: f.Words(form.Unit),
-		Source: source, Release: release, Hotfix: f.Get(form.Revision), Converges: true, Approval: strings.Join(codes, ",")}
+		Source: from.Environment, Release: from.Release, Hotfix: f.Get(form.Revision), Converges: true, Approval: strings.Join(codes, ",")}
 }
 
 // withCommands offers the promotion of each plan, for the log. A command takes neither a stage nor an ID.

@@ -114,9 +114,9 @@ func (p Preset) operation() params.Operation { return params.Operation(p["operat
 
 // promotionPlanPresets returns the operation that plans a promotion and records it.
 func promotionPlanPresets(f form.Run) []Preset {
-	from, fromRevision, _ := strings.Cut(f.Get(form.From), "@")
+	from := f.Source()
 	return []Preset{{"operation": string(params.Promote), "plan": "true", "plan-out": promotionRecord, "to-environment": f.Environment(),
-		"from-environment": from, "source-desired-revision": fromRevision, "specification-revision": f.Get(form.Revision),
+		"from-environment": from.Environment, "source-desired-revision": from.Release, "specification-revision": f.Get(form.Revision),
 		"units": f.Get(form.Unit), "stacks": f.Service()}}
 }
 

@@ -43,7 +43,7 @@ func (p part) newMemberPlan(plan Outcome) memberPlan {
 	name, done := p.form.Environment(), plan.Last
 	summary, testedAs := "", ""
 	if done.Tested != nil {
-		testedAs = done.Tested.Source + "@" + done.Tested.Release
+		testedAs = form.Source{Environment: done.Tested.Source, Release: done.Tested.Release}.String()
 	}
 	if done.Promotion != nil {
 		summary = done.Promotion.Summary

@@ -9,7 +9,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -19,9 +18,8 @@ import (
 
 // promotedMembers returns the members that a promotion of the stage covers, or an error if it cannot be promoted.
 func (p part) promotedMembers(ctx context.Context, selected selectedStage) (promoted []string, _ error) {
-	from, _, _ := strings.Cut(p.form.Get(form.From), "@")
 	err := p.ask(ctx, selected.members[0], func(e *engine.Engine) (err error) {
-		promoted, err = e.Stages.Promoted(selected.members, from)
+		promoted, err = e.Stages.Promoted(selected.members, p.form.Source().Environment)
 		return err
 	})
 	if err == nil && len(promoted) == 0 {
