@@ -79,6 +79,19 @@ func (r Run) Service() string { return cmp.Or(r.Get(EarlierService), r.Get(Servi
 // Services returns the names in that field.
 func (r Run) Services() []string { return words(r.Service()) }
 
+// KeepsResources reports whether a deletion only stops managing its Units. It says so in Approve, which the forms of all releases have.
+func (r Run) KeepsResources() bool {
+	return r.operation == Delete && r.Get(Approve) == "keep-resources"
+}
+
+// Codes returns the approval codes.
+func (r Run) Codes() []string {
+	if r.KeepsResources() {
+		return nil
+	}
+	return r.Words(Approve)
+}
+
 // A Source is the value of the field From, [ENVIRONMENT][@RELEASE]. An empty part stands for its default.
 type Source struct{ Environment, Release string }
 
@@ -107,6 +120,9 @@ func (r Run) With(f Field, value string) Run {
 	}
 	return New(r.operation, r.environment, entries...)
 }
+
+// As returns the run with another operation.
+func (r Run) As(op Operation) Run { return New(op, r.environment, r.entries...) }
 
 // In returns the run for another environment or stage.
 func (r Run) In(environment string) Run { return New(r.operation, environment, r.entries...) }

@@ -176,7 +176,6 @@ func lastRun(state *observed.State, row *report.UnitStatus, attempt *resource.At
 func (b *board) addChanges(row *report.UnitStatus) {
 	if b.view.Origins().Hold(row.Unit).Frozen() {
 		row.Flags = append(row.Flags, report.FlagHeld)
-		row.Restored = b.view.Origins().Hold(row.Unit).Restored() && row.State == report.Clean
 	}
 	if len(changesTo(b.promoted, row.Unit)) > 0 {
 		row.Flags = append(row.Flags, report.FlagBehind)

@@ -106,7 +106,7 @@ func promotionOf(view *environment.View, o outlook) *remedy.Remedy {
 	if len(view.Rules.AllowedSources()) > 1 {
 		promotion.Source = p.Source
 	}
-	promotion.Converges = true
+	promotion.Converges, promotion.Selectable = true, p.Selects
 	return &promotion
 }
 

@@ -13,8 +13,8 @@ func (r Remedy) Purpose() string {
 		return "to promote it as a release, which needs no approval for untested files"
 	case r.Updates:
 		return "to bring it up to date"
-	case r.Levels:
-		return "to give all of them one release"
+	case r.Replans:
+		return "to plan again, because the source has changed between these plans"
 	case r.Anyway:
 		return "to release it anyway"
 	case r.Resumes:

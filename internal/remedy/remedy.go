@@ -19,8 +19,10 @@ type Remedy struct {
 	// Services are selected besides the Units, and Covered are the Units of both. WithoutProducers adds no producer to them.
 	Services, Covered []string
 	WithoutProducers  bool
-	// Entire is set if the Environment needs no selection for the same effect. Only the run for its stage then has one.
+	// Entire is set if the Environment needs no selection for the same effect. Only a page's promotion, and the run for a stage, then have one.
 	Entire bool
+	// Selectable lets a page limit a remedy without a selection to the services that the page is about.
+	Selectable bool
 	// Approval has the approval codes of a Converge or a Promote, separated by commas, or is "".
 	Approval string
 	// Source is the environment to promote from, or "" for the only one. Converges makes the command deploy a promotion or rollback too.
@@ -37,8 +39,8 @@ type Remedy struct {
 	Updates, Settings bool
 	// Tested marks the Promote of a release in place of a hotfix with the same commit.
 	Tested bool
-	// Levels marks an operation that gives the environments of a stage one release.
-	Levels bool
+	// Replans marks the Promote of a stage whose members have planned different states of one source.
+	Replans bool
 	// Anyway marks a Converge or a Promote of a service that waits for another one.
 	Anyway bool
 	// Returns marks a lift that ends the hold of a rollback, or the deployment that follows such a lift.
@@ -109,6 +111,18 @@ const (
 
 // deleteCommand has the kind, the environment, the name and the UID.
 const deleteCommand = "gitopsctr delete %s --environment %s --name %s --uid %s"
+
+// These values stand for an approval code, a branch and a Unit that the user must fill in.
+const (
+	SomeCode   = "CODE"
+	SomeBranch = "BRANCH"
+	SomeUnit   = "NAME"
+)
+
+// HasPlaceholder reports whether the remedy has one of those values.
+func (r Remedy) HasPlaceholder() bool {
+	return r.Approval == SomeCode || r.Hotfix == SomeBranch || r.Name == SomeUnit
+}
 
 // KeepResourcesFlag turns the command of a Delete into that of StopManaging.
 const KeepResourcesFlag = "--keep-resources"

@@ -119,13 +119,15 @@ func (e EnvironmentStatus) instruction(a Advice, remark string, rows ...UnitStat
 
 // remedyFor returns the operation of the advice for some Units, or nil if it has none.
 func (e EnvironmentStatus) remedyFor(a Advice, units []string) *remedy.Remedy {
-	converge := remedy.Remedy{Operation: remedy.Converge, Environment: e.Name, Resumes: a.WithoutDocuments || a.Step == StepContinueRollback}
-	promote := remedy.Remedy{Operation: remedy.Promote, Environment: e.Name, Source: a.Object, Converges: true}
+	converge := remedy.Remedy{Operation: remedy.Converge, Environment: e.Name, Resumes: a.WithoutDocuments || a.Step == StepContinueRollback,
+		Selectable: true}
+	promote := remedy.Remedy{Operation: remedy.Promote, Environment: e.Name, Source: a.Object, Converges: true,
+		Selectable: e.Promotion != nil && e.Promotion.Selects}
 	switch a.Step {
 	case StepDeployRollback, StepRun, StepFinishDeletion, StepContinueRollback, StepApply, StepPropose:
 		return &converge
 	case StepApprove:
-		converge.Approval = "CODE"
+		converge.Approval = remedy.SomeCode
 		return new(e.Services.Selecting(converge, units))
 	case StepRetry, StepApplyFree:
 		return new(e.Services.Selecting(converge, units))
@@ -133,6 +135,10 @@ func (e EnvironmentStatus) remedyFor(a Advice, units []string) *remedy.Remedy {
 		return &promote
 	case StepPromoteFree:
 		return new(e.Services.Selecting(promote, units))
+	case StepLift:
+		lift := *a.Remedy
+		lift.Selectable = slices.ContainsFunc(e.Units, func(u UnitStatus) bool { return u.Has(FlagHeld) }) // and not only a producer
+		return &lift
 	case StepDeploySource:
 		return &remedy.Remedy{Operation: remedy.ShowStatus, Environment: a.Object}
 	default:

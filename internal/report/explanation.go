@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
@@ -28,6 +29,8 @@ type Explanation struct {
 	At Position
 	// OffPage is set for a problem that pages omit, because their other parts say the same.
 	OffPage bool
+	// Starts is the manual run that the last Advice words, or nil. A page adds its command.
+	Starts *form.Run
 }
 
 // Explain returns the Explanation of a fact, which Textf formats.

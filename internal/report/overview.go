@@ -57,8 +57,6 @@ type UnitStatus struct {
 	Tests []string `json:"-"`
 	// LeftOut is set if the next promotion would leave out the Unit's service.
 	LeftOut bool `json:"-"`
-	// Restored is set if the Unit runs the release of a rollback whose hold is in force.
-	Restored bool `json:"-"`
 	// Failure is the last driver run if it did not succeed.
 	Failure *Failure `json:"-"`
 }

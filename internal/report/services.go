@@ -30,6 +30,17 @@ func (s Services) Select(units []string) Selection {
 	return selection
 }
 
+// Around returns the selection of some Units, together with the rest of their services.
+func (s Services) Around(units []string) Selection {
+	whole := slices.Clone(units)
+	for _, members := range s {
+		if slices.ContainsFunc(members.Units, func(unit string) bool { return slices.Contains(units, unit) }) {
+			whole = append(whole, members.Units...)
+		}
+	}
+	return s.Select(whole)
+}
+
 // A Selection has the values of --service and --unit in a printed command.
 type Selection struct{ Services, Units []string }
 

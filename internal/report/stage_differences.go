@@ -27,11 +27,7 @@ func (o Overview) Differences(stage string) (problems []Problem) {
 		for i, u := range row.Cells {
 			releases = append(releases, members[i].Name+" runs "+describeRelease(u))
 		}
-		e := Explain("the releases of `%s` differ", service).Quoting(strings.Join(releases, "; "))
-		if levelling, found := members.levelling(row, service); found {
-			levelling.Environment, levelling.Levels = stage, true
-			e = e.Offering(levelling)
-		}
+		e := Explain("the releases of `%s` differ", service).Quoting(strings.Join(releases, "; ")).Offering(members.promotionOf(stage, service)...)
 		problems = append(problems, e.Problem(Warning))
 	}
 	return problems
@@ -60,22 +56,16 @@ func (r GridRow) differs() bool {
 	return slices.ContainsFunc(present, isUnsettled) && slices.ContainsFunc(present, isOther)
 }
 
-// levelling returns the operation that gives all members one release of a service. That is the release of a member with a rollback, or else
-// the next one. There is none while a manual hold stops that, because only its author knows what it is for.
-func (o Overview) levelling(row GridRow, service string) (r remedy.Remedy, found bool) {
-	r = remedy.Remedy{Operation: remedy.Converge, Services: []string{service}, Converges: true}
-	for i, u := range row.Cells {
-		switch p := o[i].Promotion; {
-		case u == nil:
-			return r, false
-		case u.Restored && u.Deployed != nil && u.Deployed.SourceRevision != "":
-			r.Operation, r.Revision, r.Reason = remedy.Rollback, Abbreviate(u.Deployed.SourceRevision), "follow "+o[i].Name
-			return r, true
-		case p != nil && p.Selects:
-			r.Operation = remedy.Promote
-		case p != nil:
-			r.Operation, r.Services = remedy.Promote, nil
-		}
+// promotionOf returns the promotion of a service to a stage, or nothing if no member takes promotions. Its plan shows what each member
+// would get, and the holds that stop it.
+func (o Overview) promotionOf(stage, service string) []remedy.Remedy {
+	targets := slices.DeleteFunc(slices.Clone(o), func(e EnvironmentStatus) bool { return e.Promotion == nil })
+	if len(targets) == 0 {
+		return nil
 	}
-	return r, !slices.ContainsFunc(row.Cells, func(u *UnitStatus) bool { return u.Has(FlagHeld) })
+	r := remedy.Remedy{Operation: remedy.Promote, Environment: stage, Converges: true, Updates: true}
+	if !slices.ContainsFunc(targets, func(e EnvironmentStatus) bool { return !e.Promotion.Selects }) {
+		r.Services = []string{service}
+	}
+	return []remedy.Remedy{r}
 }

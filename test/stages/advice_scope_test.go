@@ -20,12 +20,6 @@ import (
 func TestAdviceKeepsTheRequest(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
-	freeze := func(c *company, target string) {
-		for _, region := range membersOf(target) {
-			c.Do("hold -e " + region + " --reason freeze")
-			c.ledger.Hold(region)
-		}
-	}
 	rollBack := func(c *company, target string) { c.approveAll(c.rollBack(target, "orders"), noFault) }
 	for name, layout := range map[string]serviceLayout{"Stacks": stackServices, "direct Units": directServices} {
 		start := newCompany(t, layout)
@@ -35,8 +29,8 @@ func TestAdviceKeepsTheRequest(t *testing.T) {
 			// freezes is set if billing must stay on hold.
 			freezes bool
 		}{
-			{"freeze", "eu", freeze, true},
-			{"freeze of a stage", regionStage, freeze, true},
+			{"freeze", "eu", (*company).freezeAll, true},
+			{"freeze of a stage", regionStage, (*company).freezeAll, true},
 			{"rollback of a stage", regionStage, rollBack, false},
 		} {
 			t.Run(name+"/"+row.name, func(t *testing.T) {
@@ -57,7 +51,7 @@ func TestAdviceKeepsTheRequest(t *testing.T) {
 	}
 }
 
-// TestStatusLevelsAStage pastes the run that the status of a stage offers for a service whose releases differ.
+// TestStatusLevelsAStage pastes the run that the status of a stage offers for a service whose fix has reached only one member.
 func TestStatusLevelsAStage(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
@@ -67,19 +61,25 @@ func TestStatusLevelsAStage(t *testing.T) {
 		_, topic, _ := strings.Cut(c.Summary(), "The environments of the stage differ")
 		return topic
 	}
-	level := func(ask asker, want ledger.Version) {
-		c.approveAll(c.start(c.paste(differences()), ask), noFault)
-		c.assertRuns(regionStage, "orders", want)
-		c.assertRuns(regionStage, "billing", 2)
-		if topic := differences(); topic != "" {
-			t.Fatalf("the stage is level, but its status says: %s", topic)
-		}
-	}
+	c.approveAll(c.rollBack(regionStage, "orders"), noFault)
 	c.merge("orders", "billing")
+	c.lift("eu")
 	c.approveAll(c.promote("eu", "orders"), noFault)
-	level(c.askFor("orders"), 3)
-	c.approveAll(c.rollBack("eu", "orders"), noFault)
-	level(func(environment string, _ bool) ledger.Request { return c.ledger.Rollback(environment, "orders", 2) }, 2)
+	offer := c.paste(differences())
+	c.lift("us")
+	c.follow(offer, 3)
+	c.assertRuns(regionStage, "orders", 3)
+	c.assertRuns(regionStage, "billing", 2)
+	if topic := differences(); topic != "" {
+		t.Fatalf("the stage is level, but its status says: %s", topic)
+	}
+}
+
+func (c *company) freezeAll(target string) {
+	for _, region := range membersOf(target) {
+		c.Do("hold -e " + region + " --reason freeze")
+		c.ledger.Hold(region)
+	}
 }
 
 func (c *company) askFor(service string) asker {
@@ -103,7 +103,7 @@ func (c *company) liftAsAdvised(target string) (afterwards map[string]string) {
 	}
 	read, err = reporttest.ReadPage(c.Summary())
 	c.Check(err)
-	if next := read.FirstAdvice(); next.Operation != "promote" || next.Environment != target || !strings.Contains(strings.Join(next.Fields, " "), "orders") {
+	if next := read.FirstAdvice(); next.Operation != "plan-promotion" || next.Environment != target || !strings.Contains(strings.Join(next.Fields, " "), "orders") {
 		c.T.Fatalf("want the page of the lift to advise the promotion of orders first:\n%s", c.Summary())
 	}
 	return formOf(advice.Afterwards.Operation, append(advice.Afterwards.Fields, "environment="+advice.Afterwards.Environment)...)

@@ -127,7 +127,7 @@ func (i *incident) run(form map[string]string) {
 	if i.job("operation=route", "source-branch=main") != 0 {
 		return
 	}
-	if form["operation"] == "promote" && i.job("operation=deliver", "plan=true", "require-approval-codes=true") != 0 {
+	if strings.Contains(form["operation"], "promot") && i.job("operation=deliver", "plan=true", "require-approval-codes=true") != 0 {
 		return
 	}
 	if stage := map[string]string{"1": "dev", "2": "prod"}[i.JobOutput("next")]; stage != "" {

@@ -177,7 +177,7 @@ func TestTestedCommitIsNoHotfix(t *testing.T) {
 		if !strings.Contains(strings.Join(c.pages, ""), "is a hotfix") || advised["approve"]+advised["revision"] != "" {
 			t.Fatalf("want the notice, and a run without a code:\n%s", c.Summary())
 		}
-		c.approveAll(c.start(advised, c.askFor("orders")), noFault)
+		c.follow(advised, 3)
 		c.assertRuns(target, "orders", 3)
 	}
 }

@@ -90,6 +90,9 @@ func (r *reader) follow(page reporttest.Page, step reporttest.Step, environment 
 	} else {
 		r.operate(step.Operation, cmp.Or(step.Environment, environment), fields...)
 	}
+	if releases := r.steps(r.page, "promote"); step.Operation == "plan-promotion" && len(releases) > 0 {
+		r.promote(releases[len(releases)-1].Fields...)
+	}
 	if !r.page.Succeeded() && !r.hasStopped() && r.everyDeployment() == before {
 		r.falsehood(page, "the advised %s changed nothing, and ended with %q", step.Operation, r.page.Headline)
 	}
@@ -198,7 +201,7 @@ func (r *reader) promoteAsStatusSays() []string {
 func (r *reader) followStatus(environment string) {
 	r.operate("status", environment)
 	page := r.page
-	for _, step := range r.steps(page, "converge", "promote") {
+	for _, step := range r.steps(page, "converge", "plan-promotion", "promote") {
 		r.follow(page, step, environment)
 	}
 }
@@ -210,7 +213,7 @@ func (r *reader) lift(environment string) {
 	}
 	r.operate("lift-hold", environment)
 	page := r.page
-	for _, step := range r.steps(page, "converge", "promote") {
+	for _, step := range r.steps(page, "converge", "plan-promotion", "promote") {
 		r.follow(page, step, environment)
 	}
 	before := r.deployments(environment)

@@ -39,7 +39,7 @@ func (s *step) workflowJob() workflow.Job {
 	input, e := s.gh.GetInput, s.event
 	job := workflow.Job{
 		ID:            s.gh.Getenv("GITHUB_JOB"),
-		Trigger:       workflow.Trigger{Ref: e.Ref, Commit: e.SHA, Scheduled: e.Name == "schedule", Repeated: e.Attempt > 1},
+		Trigger:       workflow.Trigger{RunID: e.RunID, Ref: e.Ref, Commit: e.SHA, Scheduled: e.Name == "schedule"},
 		Definition:    s.workflowOf("").Form,
 		Stages:        stage.ParseSequence(s.gh.Getenv(form.StagesVariable)),
 		Omitted:       stage.ParseSequence(s.gh.Getenv(form.OmittedVariable)),

@@ -130,6 +130,9 @@ func (r Request) under(task workflow.Task) Request {
 		}
 	case *rollbackCall:
 		call.Request.Previewed, call.Request.ForStage = task.Previewed, task.ForStage
+		call.Request.SharedID = task.SharedID
+	case *holdCall:
+		call.Request.SharedID = task.SharedID
 	case *liftCall:
 		call.Request.Previewed = task.Previewed
 	}

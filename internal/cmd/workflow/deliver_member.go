@@ -55,14 +55,15 @@ func (p part) deliverPreviewed(ctx context.Context) (Decision, error) {
 	switch {
 	case f.Operation() == form.Hold: // it is never refused
 	case len(effects) == 0, f.Operation() == form.Rollback && commits[name] == "":
-		return Decision{}, report.Explain("this job changed nothing, because the first job passed on no preview for `%s`", name).
-			Advising("to preview it alone, %s", instruction(f)).Err()
+		cause := report.Explain("this job changed nothing, because the first job passed on no preview for `%s`", name)
+		return Decision{}, advisingRun(cause, "to preview it alone", f).Err()
 	case !hasWork:
 		return p.idle("the preview showed no work for " + name), nil
 	}
-	d, _ := p.deliverBound(ctx, Bindings{Effects: effects[name], Revision: commits[name]})
-	if f.Get(form.Revision) == release.Previous && d.hasRun() && !d.passes() {
-		problem := explainPartialRollback(f, commits, name).Problem(report.Notice)
+	d, last := p.deliverBound(ctx, Bindings{Effects: effects[name], Revision: commits[name]})
+	hasNextStep := len(report.Named(last, report.Failed)) > 0
+	if isUnfinished := d.hasRun() && !d.passes(); isUnfinished && !hasNextStep && f.Get(form.Revision) == release.Previous {
+		problem := explainPartialRollback(f, commits[name]).Problem(report.Warning)
 		d = d.then(showing(markdown.UnfinishedRollback(name, problem, p.page(name))))
 	}
 	return d, nil
@@ -86,8 +87,8 @@ func (p part) promoteMember(ctx context.Context, others []string) (Decision, err
 	name := p.form.Environment()
 	plan, err := readMemberPlan(p.job.Directory, name)
 	if err != nil {
-		return Decision{}, report.Explain("this job changed nothing, because it lacks the plan for `%s`", name).Quoting(err.Error()).
-			Advising("to plan it again, %s", instruction(p.request())).Err()
+		cause := report.Explain("this job changed nothing, because it lacks the plan for `%s`", name).Quoting(err.Error())
+		return Decision{}, advisingRun(cause, "to plan it again", p.request()).Err()
 	}
 	if plan.Idle || plan.Held {
 		return p.idle("the promotion changes nothing in " + name), nil

@@ -87,7 +87,7 @@ func checkValues(f form.Run) error {
 	if from := f.Get(form.From); from != f.Source().String() {
 		return fieldError(form.From, fmt.Sprintf("is %q, which names no release", from), `add a tag or a commit, or remove the "@" to promote the newest release`)
 	}
-	if err := (review.Policy{Approvals: approvalCodes(f)}).CheckApprovals(); err != nil {
+	if err := (review.Policy{Approvals: f.Codes()}).CheckApprovals(); err != nil {
 		return fieldError(form.Approve, "cannot be used: "+err.Error(), "")
 	}
 	return nil

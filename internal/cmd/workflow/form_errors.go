@@ -34,7 +34,7 @@ func problemsInForm(err error, f form.Run, definition form.Definition) []report.
 		definition = form.Definition{Fields: []form.Field{form.EarlierService}}
 	}
 	if refusal, ok := errors.AsType[*operation.UnpreviewedError](err); ok {
-		return []report.Problem{refusal.Explain().Advising("to preview it again, %s", instruction(f)).Problem(report.Error)}
+		return []report.Problem{advisingRun(refusal.Explain(), "to preview it again", f).Problem(report.Error)}
 	}
 	if errors.As(err, new(*promote.OutdatedError)) {
 		return []report.Problem{explainOutdatedPlan(f).Quoting(err.Error()).Problem(report.Error)}
@@ -60,18 +60,24 @@ func problemsInForm(err error, f form.Run, definition form.Definition) []report.
 	return problems
 }
 
-// explainOutdatedPlan gives the entries of the run that replaces a refused promotion. They lack the codes and the ID of its plan.
+// explainOutdatedPlan gives the entries of the run that replaces a refused promotion. They lack the codes of its plan. Whoever has read that
+// plan gets the next one to read, because its ID may never pass again.
 func explainOutdatedPlan(f form.Run) *report.Explanation {
-	return report.Explain("this job changed nothing, because its plan is outdated").Advising("to plan it again, %s", instruction(f.With(form.Approve, "").With(form.ID, "")))
+	if f.Get(form.ID) != "" {
+		f = f.With(form.ID, "").As(form.PlanPromotion)
+	}
+	return advisingRun(report.Explain("this job changed nothing, because its plan is outdated"), "to plan it again", f.With(form.Approve, ""))
 }
 
-// instruction says how to start another run with the entries of this one.
-func instruction(f form.Run) report.Text {
+// advisingRun adds the advice to start a run. Unlike a remedy, it names the entries in the log too.
+func advisingRun(cause *report.Explanation, purpose string, f form.Run) *report.Explanation {
 	text := report.Textf("run the workflow for `%s` with the operation `%s`", f.Environment(), string(f.Operation()))
 	for _, e := range f.Entries() {
 		text = report.Textf("%s, `%s` set to `%s`", text, string(e.Field), e.Value)
 	}
-	return text
+	advised := cause.Advising("%s, %s", purpose, text)
+	advised.Starts = &f
+	return advised
 }
 
 // fieldsByOption maps the inputs and flags that the form sets to its fields.

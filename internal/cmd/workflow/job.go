@@ -44,10 +44,11 @@ type Job struct {
 
 // A Trigger is the event that has started the run.
 type Trigger struct {
+	RunID       int64
 	Ref, Commit string
 	// Before is the commit on which a push builds. It is "" for other events, a new branch and a force-push.
-	Before              string
-	Scheduled, Repeated bool
+	Before    string
+	Scheduled bool
 }
 
 // A part is a Job, narrowed to the entries that it carries out: for one member of a stage, or at the commit that its preview showed.
@@ -104,7 +105,7 @@ func (p part) page(environment string) markdown.Options {
 	options.Workflow = p.job.WorkflowOf(environment)
 	options.Workflow.Run = p.request()
 	if p.isMember() && options.Workflow.Form.OffersStage() {
-		options.Workflow.Member = markdown.Member{Environment: p.form.Environment(), Stage: p.job.Form.Environment(), HoldsOn: p.holds.on}
+		options.Workflow.Member = markdown.Member{Environment: p.form.Environment(), Stage: p.job.Form.Environment(), HoldsOf: p.holds.of}
 	}
 	return options
 }

@@ -24,7 +24,8 @@ func explainUpdateForIDs() *report.Explanation {
 }
 
 // withReleases offers the run that releases the plans of a form under an ID, with their approval codes. Without an ID, it offers one run
-// for each plan. If the plans are of a hotfix that the source has run, the promotion of that release comes first.
+// for each plan, or a new plan if that would get one ID. If the plans are of a hotfix that the source has run,
+// the promotion of that release comes first.
 func withReleases(e *report.Explanation, f form.Run, plans []memberPlan, id form.PlanID) *report.Explanation {
 	if !slices.ContainsFunc(plans, func(p memberPlan) bool { return p.TestedAs == "" || p.TestedAs != plans[0].TestedAs }) {
 		tested := promotionOf(f.With(form.Revision, "").With(form.From, plans[0].TestedAs), nil)
@@ -34,10 +35,31 @@ func withReleases(e *report.Explanation, f form.Run, plans []memberPlan, id form
 	if !id.IsZero() {
 		return e.Offering(releaseOf(f, id, plans...))
 	}
+	if sourceHasMoved(f, plans) {
+		again := promotionOf(f, nil)
+		again.Replans = true
+		return e.Offering(again)
+	}
 	for _, plan := range plans {
 		e = e.Offering(releaseOf(f.In(plan.Environment), plan.ID, plan))
 	}
 	return e
+}
+
+// sourceHasMoved reports whether members with one source have read different heads of it, or of a hotfix's branch. A hotfix and a named
+// release may start from another state of the source in each member, however often they are planned.
+func sourceHasMoved(f form.Run, plans []memberPlan) bool {
+	readsHead := f.Get(form.Revision) == "" && f.Source().Release == ""
+	read := map[string]form.PlanID{}
+	for _, plan := range plans {
+		other, found := read[plan.Source]
+		differs := other.Documents != plan.ID.Documents || (readsHead && other.Source != plan.ID.Source)
+		if found && differs {
+			return true
+		}
+		read[plan.Source] = plan.ID
+	}
+	return false
 }
 
 func releaseOf(f form.Run, id form.PlanID, plans ...memberPlan) remedy.Remedy {

@@ -73,7 +73,7 @@ func deploymentPresets(f form.Run, environment string) []Preset {
 		p["torn-down-by-hand"] = "true"
 	case form.Delete:
 		p = deletionPreset(f, environment)
-		if keepsResources(f) {
+		if f.KeepsResources() {
 			p["approve"] = ""
 			p["keep-resources"] = "true"
 		}

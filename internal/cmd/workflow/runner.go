@@ -42,6 +42,8 @@ type Task struct {
 	// Previewed are the effects that a rollback or a lift may have, or nil for all. These would otherwise take in the work of a run that
 	// pushes after the job has repeated its preview.
 	Previewed operation.Previewed
+	// SharedID is that of a new hold in a run for a stage, and otherwise "".
+	SharedID string
 }
 
 // An Outcome is the result of a Task.

@@ -3,10 +3,13 @@ package workflow
 import (
 	"context"
 	"slices"
+	"strconv"
 	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/form"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
@@ -29,15 +32,47 @@ type stageHolds struct {
 func (p part) holdsOfStage(ctx context.Context, members []string) *stageHolds {
 	s := &stageHolds{}
 	s.inForce = sync.OnceValue(func() (all holds.List) {
+		ctx, cancel := pause.WithGracePeriod(ctx) // a cancelled job has a page too
+		defer cancel()
 		all, s.err = p.holdsIn(ctx, members)
 		return all
 	})
 	return s
 }
 
-// on is the function of markdown.Member.
-func (s *stageHolds) on(units []string) []string {
-	return s.inForce().Where(func(h holds.Hold) bool { return slices.ContainsFunc(units, h.Freezes) }).IDs()
+// of is the function of markdown.Member.
+func (s *stageHolds) of(lift remedy.Remedy) (ids []string) {
+	all := s.inForce()
+	for _, h := range all.Where(func(h holds.Hold) bool { return slices.Contains(lift.Holds, h.ID()) }) {
+		switch {
+		case h.SharedID() != "":
+			ids = append(ids, h.SharedID())
+		case len(lift.Covered) == 0: // it has stopped no run, and belongs to one member
+			return nil
+		default:
+			ids = append(append(ids, h.ID()), counterparts(all, h, lift.Covered).IDs()...)
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// counterparts returns the holds on some Units that were placed like h in the other members, by a command for each.
+func counterparts(all holds.List, h holds.Hold, units []string) holds.List {
+	return all.Where(func(other holds.Hold) bool {
+		isAlike := other.IsRollback() == h.IsRollback() && other.All == h.All && other.Reason == h.Reason && other.SharedID() == ""
+		return isAlike && other.Environment != h.Environment && slices.ContainsFunc(units, other.Freezes)
+	})
+}
+
+// sharedHoldID returns the ID of the holds that a run for a stage places, which is the same in all its jobs and attempts. It is "" for any
+// other run.
+func (j Job) sharedHoldID() string {
+	if !j.Form.NamesStage() {
+		return ""
+	}
+	return holds.NewSharedID(strconv.FormatInt(j.Trigger.RunID, 10), j.Trigger.Commit, string(j.Form.Operation()), j.Form.Service(),
+		j.Form.Get(form.Unit), j.Form.Get(form.Reason))
 }
 
 // unknownHolds returns a warning if the form's lift names holds that are in force in none of its environments.
@@ -47,7 +82,7 @@ func (p part) unknownHolds(ctx context.Context, environments ...string) []report
 		return nil
 	}
 	inForce, err := p.holdsIn(ctx, environments)
-	unknown := slices.DeleteFunc(named, func(id string) bool { return slices.Contains(inForce.IDs(), id) })
+	unknown := slices.DeleteFunc(named, func(id string) bool { return slices.Contains(inForce.IDs(), inForce.OwnIDs(id)[0]) })
 	if err != nil || len(unknown) == 0 { // the preview reports the error
 		return nil
 	}

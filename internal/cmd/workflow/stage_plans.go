@@ -26,7 +26,7 @@ const (
 
 // A memberPlan sums up the successful plan of one environment for the later jobs of the same run. It is no stored format.
 type memberPlan struct {
-	Environment string
+	Environment, Source string
 	// Idle is set if its job would have no work, and Held if holds stop all work of a stage's member.
 	Idle, Held bool
 	Effects    markdown.PlannedEffects
@@ -41,14 +41,17 @@ type memberPlan struct {
 // newMemberPlan sums up the plan of the form's environment.
 func (p part) newMemberPlan(plan Outcome) memberPlan {
 	name, done := p.form.Environment(), plan.Last
-	summary, testedAs := "", ""
+	var source, summary, testedAs string
+	if done.Record != nil && done.Record.Promotion != nil {
+		source = done.Record.Promotion.Source
+	}
 	if done.Tested != nil {
 		testedAs = form.Source{Environment: done.Tested.Source, Release: done.Tested.Release}.String()
 	}
 	if done.Promotion != nil {
 		summary = done.Promotion.Summary
 	}
-	return memberPlan{Environment: name, Idle: done.Idle, Held: p.isMember() && plan.Run.Result == report.RunHeld,
+	return memberPlan{Environment: name, Source: source, Idle: done.Idle, Held: p.isMember() && plan.Run.Result == report.RunHeld,
 		Effects: markdown.EffectsOfPlan(plan.Run, summary, p.page(name)), Approvals: plan.Run.Approvals,
 		RequiresCodes: p.job.RequiresCodes, ID: done.PlanID, TestedAs: testedAs}
 }

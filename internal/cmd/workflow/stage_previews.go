@@ -46,9 +46,6 @@ func (p part) previewStage(ctx context.Context, selected selectedStage) (Decisio
 		run.Problems = append(run.Problems, warning.Problem(report.Warning))
 	}
 	d = d.then(p.raise(run.Problems...))
-	if len(all.commits) > 0 && p.form.Get(form.Revision) == release.Previous {
-		run.Problems = append(run.Problems, explainPartialRollback(p.form, all.commits, selected.members...).Problem(report.Notice))
-	}
 	return p.start(d.then(p.showStage(run, selected), Decision{Bindings: bound}), selected.index, run.Pending)
 }
 
@@ -65,9 +62,6 @@ func (p part) previewMembers(ctx context.Context, members []string) stagePreview
 		}
 		if d.passes() && shown.idle() {
 			all.page.Idle = append(all.page.Idle, name)
-			if rollback != nil && p.job.Trigger.Repeated { // its notice says why
-				all.page.Problems = report.MergeProblems(all.page.Problems, shown.dry.Last.Run.Problems)
-			}
 			continue
 		}
 		all.page.Pending = append(all.page.Pending, name)

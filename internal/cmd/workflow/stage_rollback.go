@@ -112,15 +112,10 @@ func describeStep(member string, s report.ReleaseStep) string {
 	return fmt.Sprintf("%s runs %s %s, and would return to %s", member, s.Unit, from, to)
 }
 
-// explainPartialRollback offers to finish the rollback of a stage in each of some members, at the commit that its preview showed.
-func explainPartialRollback(f form.Run, commits memberValues, members ...string) *report.Explanation {
-	e := report.Explain("finish an incomplete rollback in each remaining environment, because `previous` then means another release in the others")
-	for _, name := range members {
-		if commit := commits[name]; commit != "" {
-			e = e.Offering(rollbackOf(f, name, commit))
-		}
-	}
-	return e
+// explainPartialRollback offers to finish the rollback of a member, at the commit that its preview showed.
+func explainPartialRollback(f form.Run, commit string) *report.Explanation {
+	return report.Explain("finish the rollback in this environment alone, because `previous` may now mean another release in the others").
+		Offering(rollbackOf(f, f.Environment(), commit))
 }
 
 // rollbackOf returns the form's rollback for one member and one of its desired commits.

@@ -1,10 +1,12 @@
 package workflow
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/form"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -48,6 +50,45 @@ func TestVerdict(t *testing.T) {
 		v := judge(submit(c.form), c.plans)
 		if v.ruling != c.want || strings.Join(v.unapproved, ",") != c.unapproved || len(v.unmatched) != c.warnings {
 			t.Errorf("%s: want the ruling %d, %q unapproved and %d warnings; got %+v", name, c.want, c.unapproved, c.warnings, v)
+		}
+	}
+}
+
+func TestReleaseOfMembersThatReadDifferentStates(t *testing.T) {
+	t.Parallel()
+	eu, us := planOf("eu", "aaaaaaaaaaaa"), planOf("us", "bbbbbbbbbbbb")
+	later, pushed := us, us
+	later.ID.Source, pushed.ID.Documents = "33333333", "33333333"
+	foreign := later
+	foreign.Source = "staging"
+	for name, c := range map[string]struct {
+		entries   string
+		us        memberPlan
+		runs, ids int
+	}{
+		"one state":                     {"", us, 1, 1},
+		"the source has moved":          {"", later, 1, 0},
+		"different sources":             {"", foreign, 2, 2},
+		"a setting of different states": {"from=@last", later, 2, 2},
+		"a hotfix of different states":  {"revision=fix", later, 2, 2},
+		"the hotfix has moved":          {"revision=fix", pushed, 1, 0},
+	} {
+		f := submit("operation=plan-promotion environment=stage_of_eu " + c.entries)
+		v := judge(f, []memberPlan{eu, c.us})
+		runs := withReleases(explainRelease(), f, v.plans, v.id).Remedies
+		withID := slices.DeleteFunc(slices.Clone(runs), func(r remedy.Remedy) bool { return r.PlanID == "" })
+		if len(runs) != c.runs || len(withID) != c.ids {
+			t.Errorf("%s: want %d runs and %d IDs, got %v", name, c.runs, c.ids, runs)
+		}
+	}
+}
+
+func TestOutdatedPlanThatWasReadIsOnlyPlannedAgain(t *testing.T) {
+	t.Parallel()
+	for entries, want := range map[string]form.Operation{"": form.Promote, "id=1": form.PlanPromotion} {
+		got := explainOutdatedPlan(submit("operation=promote revision=fix approve=db:1 " + entries)).Starts
+		if got.Operation() != want || !slices.Equal(got.Entries(), []form.Entry{{Field: form.Revision, Value: "fix"}}) {
+			t.Errorf("%q: want %s of only the hotfix, got %v", entries, want, got)
 		}
 	}
 }

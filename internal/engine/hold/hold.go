@@ -37,6 +37,8 @@ type Request struct {
 	Units, Stacks []string
 	// Reason is recorded with a new hold.
 	Reason string
+	// SharedID is that of the new hold in a run for a stage, and otherwise "".
+	SharedID string
 	// IDs limit a lift to these holds. Empty selects all that are in force.
 	IDs []string
 	// Dry only returns the Effects.
@@ -67,7 +69,7 @@ func (op *Operation) Hold(ctx context.Context, r Request) (operation.Outcome, er
 	}
 	h.At = start
 	h.By = op.Runner.Controller.By
-	h.Nonce = rand.Text()
+	h.Nonce = cmp.Or(r.SharedID, rand.Text())
 	run := operation.NewRun(report.OpHold, view)
 	if err := view.HoldBranch().Place(ctx, h); err != nil {
 		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
@@ -104,6 +106,7 @@ func (op *Operation) LiftHold(ctx context.Context, r Request) (operation.Outcome
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	r.IDs = view.Holds.OwnIDs(r.IDs...)
 	units, err := r.unitsToFree(view)
 	if err != nil {
 		return operation.Outcome{}, err

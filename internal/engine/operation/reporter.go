@@ -163,10 +163,11 @@ func NewRun(operation report.Operation, view *environment.View) report.Run {
 
 // promotionTo returns the operation that brings merged changes to an environment, or nil if their merge deploys them.
 func promotionTo(view *environment.View) *remedy.Remedy {
-	if policy, err := view.Rules.Policy(); err != nil || !policy.ByPromotion() { // the operation reports an invalid policy
+	policy, err := view.Rules.Policy()
+	if err != nil || !policy.ByPromotion() { // the operation reports an invalid policy
 		return nil
 	}
-	promotion := remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Converges: true}
+	promotion := remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Converges: true, Selectable: policy.Proven()}
 	if len(view.Rules.AllowedSources()) > 1 {
 		promotion.Source = inspect.PromotionSource(view)
 	}

@@ -49,7 +49,7 @@ func (o order) ofFix(promotion *remedy.Remedy) *remedy.Remedy {
 	r := *promotion
 	r.Services, r.Units = o.Stacks, o.Units
 	if o.Hotfix {
-		r.Hotfix = "BRANCH" // a reviewed plan has only its commit
+		r.Hotfix = remedy.SomeBranch // a reviewed plan has only its commit
 	}
 	return &r
 }

@@ -77,6 +77,7 @@ func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Out
 		return operation.Outcome{}, err
 	}
 	run := operation.NewRun(report.OpVerify, view)
+	run.Services = selection.NamedServices(view.State)
 	if err := op.verifyUnits(ctx, session, view, names, &run); err != nil {
 		return operation.Outcome{}, err
 	}

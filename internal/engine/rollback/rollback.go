@@ -63,6 +63,8 @@ type Request struct {
 	Previewed operation.Previewed
 	// Repeated is set if a workflow run is started again. "previous" then repeats the last rollback instead of going back further.
 	Repeated bool
+	// SharedID is that of the new hold in a run for a stage, and otherwise "".
+	SharedID string
 	// ForStage marks the preview for one member of a stage. It has the Releases, and accepts a release that the member runs already.
 	ForStage bool
 }

@@ -1,6 +1,7 @@
 package rollback
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -142,7 +143,7 @@ func (s *steps) repetitionNotices() []report.Problem {
 // publish builds the change, asks the user, places the hold and pushes. If that fails, it withdraws the hold.
 func (s *steps) publish(ctx context.Context, view *environment.View) (publication, error) {
 	var p publication
-	hold := holdPlacer{op: s.op, at: s.start, nonce: rand.Text()}
+	hold := holdPlacer{op: s.op, at: s.start, nonce: cmp.Or(s.request.SharedID, rand.Text())}
 	editor := apply.Editor{
 		Build: func(view *environment.View) (_ *publish.Change, err error) {
 			p.draft, err = s.build(ctx, view)

@@ -53,9 +53,9 @@ func Release(e *report.Explanation, o Options) Topic {
 	o = o.recordingRuns()
 	steps := []string{wording.Capitalize(prose.Clause(e.Fact)) + "."}
 	for _, r := range e.Remedies {
-		steps = append(steps, o.remedyStep(r))
+		steps = append(steps, o.withCommandLines(o.remedyStep(r), ""))
 	}
-	return Topic{headline: phrase.Headline{Text: "Release"}, body: "\n" + strings.Join(o.withFirstCommand(steps, ""), "\n\n") + "\n"}
+	return Topic{headline: phrase.Headline{Text: "Release"}, body: "\n" + strings.Join(steps, "\n\n") + "\n"}
 }
 
 // approvedPlan converts the losses that a code approves into the result of a plan, about which a layout can warn.

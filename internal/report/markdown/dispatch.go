@@ -1,8 +1,6 @@
 package markdown
 
 import (
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -10,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// Below the first step that starts a manual run, a page has the same run as a command of the GitHub CLI.
+// Below each step that starts a manual run, a page has the same run as a command of the GitHub CLI.
 
 // A Dispatch has the arguments that select a workflow for the GitHub CLI.
 type Dispatch struct {
@@ -33,19 +31,19 @@ func (w Workflow) command(run form.Run) string {
 		words[i] = wording.ShellWord(word)
 	}
 	command := strings.Join(words, " ")
-	if d == (Dispatch{}) || len(command) > longestDispatch || sanitize.Line(command) != command {
+	if run.IsZero() || d == (Dispatch{}) || len(command) > longestDispatch || sanitize.Line(command) != command {
 		return ""
 	}
 	return command
 }
 
-// recordingRuns returns options that remember the runs which they word, for commandFor.
+// recordingRuns returns options that remember the runs which they word, for withCommandLines.
 func (o Options) recordingRuns() Options {
 	o.advised = map[string]form.Run{}
 	return o
 }
 
-// recorded returns the words for a run, and remembers them if the options do that.
+// recorded returns the words for a run, and remembers them if the options do that. The zero Run gets no command.
 func (o Options) recorded(words string, run form.Run) string {
 	if o.advised != nil && !o.Workflow.Form.Lacks(run.Operation()) {
 		o.advised[words] = run
@@ -53,30 +51,33 @@ func (o Options) recorded(words string, run form.Run) string {
 	return words
 }
 
-// commandFor returns a code block with the command for the first run that a text advises, or "". It starts with a line break, and each
-// line with the indent.
-func (o Options) commandFor(text, indent string) string {
-	first, at := "", len(text)
-	for _, words := range slices.Backward(slices.Sorted(maps.Keys(o.advised))) { // the words of one run may be a prefix of another's
-		if i := strings.Index(text, words); i >= 0 && i < at {
+// withCommandLines returns a step with the command of each run that it advises. Each has a code block of its own, because a run must end
+// before the next starts.
+func (o Options) withCommandLines(step, indent string) string {
+	for words, rest := o.firstAdvised(step); words != ""; words, rest = o.firstAdvised(rest) {
+		step += o.commandBlock(o.advised[words], indent)
+	}
+	return step
+}
+
+// firstAdvised returns the words of the first run that a text advises, or "", and the text after them.
+func (o Options) firstAdvised(text string) (first, rest string) {
+	at := len(text)
+	for words := range o.advised {
+		i := strings.Index(text, words)
+		isLonger := i == at && len(words) > len(first) // the words of one run may be a prefix of another's
+		if (i >= 0 && i < at) || isLonger {
 			first, at = words, i
 		}
 	}
-	command := o.Workflow.command(o.advised[first])
-	if first == "" || command == "" {
+	return first, text[at+len(first):]
+}
+
+// commandBlock returns a code block with the command for a run, or "". It starts with a line break, and each line with the indent.
+func (o Options) commandBlock(run form.Run, indent string) string {
+	command := o.Workflow.command(run)
+	if command == "" {
 		return ""
 	}
 	return strings.ReplaceAll("\n"+strings.TrimSuffix(fenced(command, "sh"), "\n"), "\n", "\n"+indent)
-}
-
-// withFirstCommand adds the commandFor below the first step that has one.
-func (o Options) withFirstCommand(steps []string, indent string) []string {
-	steps = slices.Clone(steps)
-	for i, step := range steps {
-		if command := o.commandFor(step, indent); command != "" {
-			steps[i] += command
-			break
-		}
-	}
-	return steps
 }

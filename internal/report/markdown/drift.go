@@ -103,10 +103,6 @@ func (f DriftFacts) age(u report.UnitResult) string {
 
 // driftSteps says how to repair the drift, or to keep it.
 func (l layout) driftSteps() (steps []string) {
-	keep := "To keep a manual change, make the same change in Git."
-	if l.run.Promotion != nil {
-		keep = "To keep a manual change, make the same change in Git, and " + l.promotionStep()
-	}
 	drifted := report.Named(l.run, report.Drifted)
 	if len(report.Named(l.run, report.Failed)) > 0 {
 		steps = append(steps, "Fix the cause of the error, or "+link("run the job again", l.FullText)+".")
@@ -117,9 +113,14 @@ func (l layout) driftSteps() (steps []string) {
 	if !l.Workflow.Generated && l.Workflow.URL != "" {
 		steps = append(steps, "The workflow "+link(inline(shorten(l.Workflow.Name, 100)), l.Workflow.URL)+" can `reapply` a Unit.")
 	}
-	purpose, repair := "To repair a Unit, ", remedy.Remedy{Operation: remedy.Reapply, Environment: l.run.Environment, Name: "NAME"}
+	purpose, repair := "To repair a Unit, ", remedy.Remedy{Operation: remedy.Reapply, Environment: l.run.Environment, Name: remedy.SomeUnit}
 	if len(drifted) == 1 {
 		purpose, repair.Name = "To repair it, ", drifted[0]
 	}
-	return append(steps, purpose+l.advising(prose).Run(repair)+". "+keep)
+	const keep = "To keep a manual change, make the same change in Git"
+	step := purpose + l.advising(prose).Run(repair) + "."
+	if l.run.Promotion == nil {
+		return append(steps, step+" "+keep+".")
+	}
+	return append(steps, step, keep+", and "+l.promotionStep(drifted))
 }

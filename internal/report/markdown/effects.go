@@ -49,6 +49,9 @@ func ServiceRollbacks(rollbacks []report.ServiceRollback, othersWait bool, o Opt
 			rollback.Services = []string{r.Service}
 		}
 		form := wording.Capitalize(o.inForm(prose, rollback)) + ", or run:"
+		if line := o.commandBlock(rollback.Form(), ""); line != "" {
+			form += line + "\n\nWith the environment's credentials, you can also run:"
+		}
 		s.parts = append(s.parts, part{"\n##### " + codeSpan(r.Service) + "\n\n" + form + "\n\n" + CodeBlock(rollback.Command()), rankFailed})
 		if r.Separation != "" {
 			s.parts = append(s.parts, part{"\n" + folded("How to spare the Units that have not failed", inline(wording.Capitalize(r.Separation))+"\n"), rankFailed})

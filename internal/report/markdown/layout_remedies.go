@@ -36,7 +36,11 @@ func (o Options) advising(s phrase.Style) phrase.Style {
 
 // inForm words a remedy that has entries of the form.
 func (o Options) inForm(s phrase.Style, r remedy.Remedy) string {
-	return o.starting(s, o.Workflow.runOf(fitting(r)), limitFor(r))
+	words := o.starting(s, o.Workflow.runOf(fitting(r)), limitFor(r))
+	if r.HasPlaceholder() {
+		return o.recorded(words, form.Run{})
+	}
+	return words
 }
 
 // starting words the start of a manual run. limit is the size of a value in bytes.
@@ -67,11 +71,21 @@ func (o Options) repetition() string {
 	if o.Workflow.Run.IsZero() {
 		return "run the job again"
 	}
+	return "repeat this run: " + o.repeating()
+}
+
+// repeating words the start of the page's own run. The page need not show the losses that its codes approve, so only the words have them.
+// A promotion or a rollback without them asks again. Other runs get no command, because their codes may also select the Units.
+func (o Options) repeating() string {
 	run := o.Workflow.Run
-	if run.Operation() == form.Promote { // the plan after a lift is another one
-		run = run.With(form.ID, "")
+	words := o.starting(prose, run, longestApproval)
+	switch op := run.Operation(); {
+	case len(run.Codes()) == 0:
+		return words
+	case op == form.Promote, op == form.Rollback:
+		return o.recorded(words, run.With(form.Approve, ""))
 	}
-	return "repeat this run: " + o.starting(prose, run, longestApproval)
+	return o.recorded(words, form.Run{})
 }
 
 func limitFor(r remedy.Remedy) int {
@@ -114,29 +128,31 @@ func (l layout) remedySteps(units ...report.UnitResult) (steps []string) {
 // longestText limits the bytes of each part of a problem.
 const longestText = 2000
 
-// belowFact renders the rest of a problem's Explanation, inside the list item of its fact. With leads, its first run is also a command.
-func (o Options) belowFact(p report.Problem, leads bool) (text string) {
+// belowFact renders the rest of a problem's Explanation, inside the list item of its fact. A notice is no next step, so its runs
+// get no commands.
+func (o Options) belowFact(p report.Problem) (text string) {
 	e := p.Explanation
 	var quotes []string
 	for _, q := range e.Quotes {
 		quotes = append(quotes, "\n  > "+paragraph(logText(q)))
 	}
 	text = strings.Join(quotes, "\n  >")
-	o = o.recordingRuns()
-	var steps []string
+	if p.Severity != report.Notice {
+		o = o.recordingRuns()
+	}
+	const indent = "    "
 	for _, r := range o.usable(e.Remedies) {
-		steps = append(steps, "\n  - "+wording.Capitalize(o.advising(prose).Remedy(r)))
+		text += "\n  - " + o.withCommandLines(wording.Capitalize(o.advising(prose).Remedy(r)), indent)
 	}
-	if leads {
-		steps = o.withFirstCommand(steps, "    ")
-	}
-	text += strings.Join(steps, "")
 	hasStoppedRun := p.Severity != report.Notice && slices.ContainsFunc(e.Remedies, remedy.Remedy.Unblocks)
 	if hasStoppedRun && o.Workflow.Run.Operation().Has(form.Deploys) {
-		text += "\n  - Then " + o.repetition()
+		text += "\n  - Then " + o.withCommandLines(o.repetition(), indent)
 	}
 	for _, advice := range e.Advice {
 		text += "\n  - " + wording.Capitalize(o.withActors(prose).Clause(advice))
+	}
+	if e.Starts != nil && len(e.Starts.Codes()) == 0 {
+		text += o.commandBlock(*e.Starts, indent)
 	}
 	if len(e.Details) > 0 {
 		text += "\n\n  " + strings.ReplaceAll(strings.TrimSpace(foldedDetails(e.Details)), "\n\n", "\n\n  ")

@@ -8,7 +8,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -68,10 +67,9 @@ func (l layout) problemsWhere(matches func(report.Problem) bool) (risks, remarks
 		return slices.Index(severities, a.Severity) - slices.Index(severities, b.Severity)
 	})
 	groups := report.GroupProblems(all)
-	lead := slices.IndexFunc(groups, func(g report.ProblemGroup) bool { return g.First.Severity != report.Notice && offersRun(g.First) })
-	for i, group := range groups {
+	for _, group := range groups {
 		p := group.First
-		item := part{"- **" + inline(wording.Capitalize(string(p.Severity))) + ":** " + l.problem(group, i == lead) + "\n", rankProblem}
+		item := part{"- **" + inline(wording.Capitalize(string(p.Severity))) + ":** " + l.problem(group) + "\n", rankProblem}
 		if p.Severity != report.Notice && slices.Contains(l.run.Problems, p) {
 			risks.parts = append(risks.parts, item)
 		} else {
@@ -79,11 +77,6 @@ func (l layout) problemsWhere(matches func(report.Problem) bool) (risks, remarks
 		}
 	}
 	return risks, remarks
-}
-
-// offersRun reports whether the form can start a remedy of a problem.
-func offersRun(p report.Problem) bool {
-	return p.Explanation != nil && slices.ContainsFunc(p.Explanation.Remedies, func(r remedy.Remedy) bool { return !r.Form().IsZero() })
 }
 
 // withoutRepeats removes the notice of a hold if a warning about its effect offers to lift it.
@@ -111,8 +104,8 @@ func liftedBy(p report.Problem) (holds []string) {
 	return holds
 }
 
-// problem renders a fact, followed by the places that have it and by its remedies. leads is set for the first that has any.
-func (l layout) problem(group report.ProblemGroup, leads bool) string {
+// problem renders a fact, followed by the places that have it and by its remedies.
+func (l layout) problem(group report.ProblemGroup) string {
 	const namedPlaces = 5
 	var places []string
 	for _, p := range append([]report.Problem{group.First}, group.Others...) {
@@ -126,7 +119,7 @@ func (l layout) problem(group report.ProblemGroup, leads bool) string {
 	}
 	switch p := group.First; {
 	case p.Explanation != nil:
-		return cmp.Or(l.withActors(prose).Clause(p.Explanation.Fact), "the Unit reports") + where + l.belowFact(p, leads)
+		return cmp.Or(l.withActors(prose).Clause(p.Explanation.Fact), "the Unit reports") + where + l.belowFact(p)
 	case p.Severity == report.Error || p.Fix == "":
 		return logText(report.Problem{Message: p.Message, Fix: p.Fix}.String()) + where
 	default:

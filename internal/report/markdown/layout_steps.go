@@ -74,8 +74,8 @@ func (l layout) stepSection(stepsOf func(layout) []string) section {
 		}
 	}
 	s := section{name: "next step", open: "\n" + stepsMark + "\n\n"}
-	for _, step := range l.withFirstCommand(distinct, "") {
-		s.parts = append(s.parts, part{step + "\n", rankProblem})
+	for _, step := range distinct {
+		s.parts = append(s.parts, part{l.withCommandLines(step, "") + "\n", rankProblem})
 	}
 	return s
 }
@@ -159,6 +159,9 @@ func (l layout) deploymentSteps() (steps []string) {
 	switch {
 	case needsFix || failedAsAWhole:
 		steps = append(steps, l.fixStep(unfinished))
+		if l.run.Operation == report.OpRollback && l.Workflow.Run.Operation() == form.Rollback { // its job has named the revision
+			steps = append(steps, "To finish this rollback in a new run, "+l.repeating()+".")
+		}
 		if l.run.Next != nil {
 			steps = append(steps, l.remedyStep(*l.run.Next))
 		}
@@ -205,7 +208,7 @@ func (l layout) resumeStep() string {
 	if slices.ContainsFunc(l.run.Problems, func(p report.Problem) bool { return p.Severity == report.Warning }) {
 		step += " First deal with the warnings above."
 	}
-	if next.Returns && next.Operation == remedy.Promote {
+	if next.Operation == remedy.Promote {
 		step += " If the hold has stopped a hotfix, repeat that run instead of the next step."
 	}
 	switch {
@@ -229,9 +232,9 @@ func (l layout) fixStep(unfinished []string) string {
 	case l.failuresIgnoreFixes():
 		step += " If the fix needs a pull request, cancel the deletion, deploy the fix, and delete again."
 	case l.run.Promotion != nil && l.run.Promotion.Hotfix != "":
-		step += " If the hotfix needs another commit, push it to its branch, and " + l.advising(prose).Run(*l.run.Promotion) + "."
+		step += " If the hotfix needs another commit, push it to its branch, and " + l.advising(prose).Run(l.nextHotfix()) + "."
 	case l.run.Promotion != nil && (op == report.OpConverge || op == report.OpPromote):
-		step += " If the fix needs a pull request, " + l.promotionStep()
+		step += " If the fix needs a pull request, " + l.promotionStep(report.Named(l.run, report.Failed))
 	case op == report.OpConverge: // a merge would not continue a rollback, a promotion or a reapply
 		step = "Fix the cause in a new pull request, or " + link("run the job again", l.FullText) + "."
 	}
@@ -256,9 +259,25 @@ func (l layout) failuresIgnoreFixes() bool {
 	return len(failed) > 0 && !slices.ContainsFunc(failed, func(u report.UnitResult) bool { return !u.IgnoresFixes })
 }
 
-// promotionStep completes a sentence about a change in Git, whose merge does not deploy the environment. The run must have a Promotion.
-func (l layout) promotionStep() string {
-	return "promote it after the merge: " + l.advising(prose).Run(*l.run.Promotion) + "."
+// promotionStep completes a sentence about a change to some Units in Git, whose merge does not deploy the environment. The run must have a
+// Promotion. That keeps the run's selection, or else gets the services of those Units.
+func (l layout) promotionStep(units []string) string {
+	r, own := *l.run.Promotion, l.Workflow.Run
+	if hasSelection := len(r.Services)+len(r.Units) > 0 || own.Service()+own.Get(form.Unit) != ""; r.Selectable && !hasSelection {
+		concerned := l.run.Services.Around(units)
+		r.Services, r.Units = concerned.Services, concerned.Units
+	}
+	return "promote it after the merge: " + l.advising(prose).Run(r) + "."
+}
+
+// nextHotfix returns the promotion of the next commit of the run's hotfix. It has the branch that the user has entered, unless that may be
+// a commit.
+func (l layout) nextHotfix() remedy.Remedy {
+	r := *l.run.Promotion
+	if entered := l.Workflow.Run.Get(form.Revision); strings.Trim(entered, "0123456789abcdef") != "" {
+		r.Hotfix = entered
+	}
+	return r
 }
 
 // partly names the work that some failed Units have begun.

@@ -20,12 +20,12 @@ func TestAdviceForPromotedEnvironment(t *testing.T) {
 		{Operation: report.OpVerify, Result: report.RunDrifted, Units: []report.UnitResult{{Unit: "app", Outcome: report.Drifted}}},
 	} {
 		run.Environment = "prod"
-		if got := Comment(run, inGeneratedWorkflow); strings.Contains(got, "`promote`") {
+		if got := Comment(run, inGeneratedWorkflow); strings.Contains(got, "`plan-promotion`") {
 			t.Errorf("%s: want no promotion of an environment that pushes deploy, got:\n%s", run.Operation, got)
 		}
 		run.Promotion = &remedy.Remedy{Operation: remedy.Promote, Environment: "prod", Converges: true}
 		for options, want := range map[*Options]string{
-			&inGeneratedWorkflow: "run the workflow for `prod` with the operation `promote`.",
+			&inGeneratedWorkflow: "run the workflow for `prod` with the operation `plan-promotion`.",
 			{}:                   "run `gitopsctr promote --environment prod --converge`.",
 		} {
 			if got := Comment(run, *options); !strings.Contains(got, want) {

@@ -1,8 +1,6 @@
 package markdown
 
 import (
-	"slices"
-
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
@@ -11,24 +9,59 @@ import (
 type Member struct {
 	// Environment is its name, and Stage the form's name for the stage.
 	Environment, Stage string
-	// HoldsOn returns the IDs of the holds that freeze some Units in any member.
-	HoldsOn func(units []string) []string
+	// HoldsOf returns the IDs that extend a lift to the same holds in all members, or nil if it concerns only this one.
+	HoldsOf func(lift remedy.Remedy) []string
 }
 
-// runOf returns the entries of a remedy. An operation knows only its own environment, so this function gives a remedy the stage of the
-// page's run, if it continues that run. Otherwise the advice would fix one region, and leave the others behind.
+// runOf returns the entries of a remedy. An operation knows only its own environment, and not what the user has asked of the workflow.
+// So this function completes a remedy from the page's run (docs/spec/stages.md, "Advice").
 func (w Workflow) runOf(r remedy.Remedy) form.Run {
-	m := w.Member
-	liftsSelection := r.Operation == remedy.LiftHold && len(r.Covered) > 0
+	r = w.Member.inStage(r)
+	if hasSelection := len(r.Services)+len(r.Units)+len(r.Covered) > 0; (r.Selectable || r.Settings) && !hasSelection {
+		r.Services, r.Units = w.Run.Services(), w.Run.Words(form.Unit)
+	}
+	if r.Operation == remedy.Promote {
+		return w.promotionOf(r)
+	}
+	return r.Form()
+}
+
+// promotionOf returns the entries of a Promote. Without approvers that deploys at once, so a new one is advised as its plan.
+func (w Workflow) promotionOf(r remedy.Remedy) form.Run {
+	r.Entire = false // other services may get changes before the run starts
+	run, own := r.Form(), w.Run
+	wasRead := r.PlanID != "" || r.Approval != ""
+	narrowsOwn := own.Operation().Has(form.Promotes) && len(r.Covered) > 0 && !r.Updates && r.Hotfix == ""
+	switch {
+	case wasRead:
+		return run
+	case narrowsOwn:
+		for _, field := range []form.Field{form.From, form.Revision, form.ID} {
+			run = run.With(field, own.Get(field))
+		}
+		return run.As(own.Operation())
+	case w.Form.Lacks(form.PlanPromotion):
+		return run
+	}
+	return run.As(form.PlanPromotion)
+}
+
+// inStage gives the member's stage to a promotion, a new converge or a lift. Otherwise the advice would fix one region, and leave the
+// others behind.
+func (m Member) inStage(r remedy.Remedy) remedy.Remedy {
 	deploys := r.Operation == remedy.Promote || (r.Operation == remedy.Converge && !r.Resumes)
 	switch {
 	case m.Stage == "", r.Environment != m.Environment, r.Approval != "": // a code approves the plan of one environment
-		return r.Form()
-	case liftsSelection:
-		r.Holds = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Holds, m.HoldsOn(r.Covered)))))
+		return r
+	case r.Operation == remedy.LiftHold:
+		all := m.HoldsOf(r)
+		if len(all) == 0 {
+			return r
+		}
+		r.Holds = all
 	case !deploys:
-		return r.Form()
+		return r
 	}
 	r.Environment, r.Entire = m.Stage, false
-	return r.Form()
+	return r
 }

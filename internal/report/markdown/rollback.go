@@ -74,7 +74,7 @@ func rollbackEffects(p report.RollbackPreview, converge *report.Effects) (effect
 
 // rollbackToPrevious completes the entries of a rollback without a revision.
 func rollbackToPrevious(run form.Run) form.Run {
-	return run.With(form.Revision, "previous").With(form.Reason, cmp.Or(run.Get(form.Reason), "faulty release"))
+	return run.With(form.Approve, "").With(form.Revision, "previous").With(form.Reason, cmp.Or(run.Get(form.Reason), "faulty release"))
 }
 
 // RollbackTargets renders the choices of a rollback without a revision. input is the input that takes one of them.
@@ -84,7 +84,7 @@ func RollbackTargets(environment, input string, targets []report.ReleaseRow, o O
 	if !o.Workflow.Run.IsZero() {
 		o = o.recordingRuns()
 		step := o.starting(prose, rollbackToPrevious(o.Workflow.Run), longestArgument)
-		head = "\nNothing was changed. To restore the previous release, " + step + "." + o.commandFor(step, "") + "\nFor another release, enter one of these revisions instead.\n"
+		head = "\nNothing was changed. To restore the previous release, " + o.withCommandLines(step+".", "") + "\nFor another release, enter one of these revisions instead.\n"
 	}
 	rows := newTable("Revision", "Time (UTC)", "By", "State", "Services", "Release")
 	for _, t := range targets {

@@ -61,7 +61,7 @@ type Step struct {
 var (
 	sentenceEnd = lazyregexp.New(`\. |\n`)
 	command     = lazyregexp.New("(?:^|`)(gitopsctr ([a-z-]+)[^`]*)")
-	operation   = lazyregexp.New("`(converge|promote|rollback|hold|lift-hold|reapply|delete|delete-removed|recover|unlock-state|push-unsaved-state|confirm-state-stored)`")
+	operation   = lazyregexp.New("`(converge|plan-promotion|promote|rollback|hold|lift-hold|reapply|delete|delete-removed|recover|unlock-state|push-unsaved-state|confirm-state-stored)`")
 	field       = lazyregexp.New("`?\\b(unit|service|stack|from|revision|reason|approve|id)`?(?: set to)? `([^`]+)`")
 )
 

@@ -46,7 +46,7 @@ var formEntries = []formEntry{
 	subcommand(`reconcile`, formOperation("reapply")),
 	subcommand(`delete`, formOperation("delete|delete-removed")),
 	subcommand(`(?:converge|apply)`, formOperation("converge")+`|run the job again`),
-	subcommand(`promote`, formOperation("promote")),
+	subcommand(`promote`, formOperation("plan-promotion|promote")),
 	subcommand(`rollback`, formOperation("rollback")),
 	subcommand(`hold`, formOperation("hold")),
 	subcommand(`lift-hold`, formOperation("lift-hold")),

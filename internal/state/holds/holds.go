@@ -42,7 +42,7 @@ type Hold struct {
 	// At is when the hold was placed, and By the user or run that placed it.
 	At time.Time `json:"at"`
 	By string    `json:"by"`
-	// Nonce distinguishes holds that one user places within a second.
+	// Nonce distinguishes holds that one user places within a second. A run for a stage sets it to the SharedID.
 	Nonce string `json:"nonce,omitzero"`
 }
 
@@ -70,6 +70,22 @@ func (h Hold) ID() string {
 	if h.Tree == "" {
 		parts = append(parts, h.Reason, h.By, h.At.UTC().Format(time.RFC3339), h.Nonce)
 	}
+	return idOf(parts)
+}
+
+// SharedID returns the ID that the hold shares with those which the same run has placed in the other members of a stage, or "". The
+// members run in parallel, so none can know the others' own IDs.
+func (h Hold) SharedID() string {
+	if !IsID(h.Nonce) {
+		return ""
+	}
+	return h.Nonce
+}
+
+// NewSharedID returns the SharedID for the run that some facts identify.
+func NewSharedID(facts ...string) string { return idOf(facts) }
+
+func idOf(parts []string) string {
 	return document.SHA256Hex([]byte(strings.Join(parts, "\x00")))[:idLength]
 }
 

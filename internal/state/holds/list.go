@@ -27,6 +27,18 @@ func (l List) IDs() []string {
 	return ids
 }
 
+// OwnIDs replaces each shared ID with the own IDs of the holds that have it. It keeps the other IDs.
+func (l List) OwnIDs(ids ...string) (own []string) {
+	for _, id := range ids {
+		if sharing := l.Where(func(h Hold) bool { return h.SharedID() == id }); len(sharing) > 0 {
+			own = append(own, sharing.IDs()...)
+		} else {
+			own = append(own, id)
+		}
+	}
+	return own
+}
+
 // Where returns the holds that meet a condition.
 func (l List) Where(condition func(Hold) bool) List {
 	var found List

@@ -258,7 +258,7 @@ func TestOperationsOfAStage(t *testing.T) {
 		Given: threeRegions + "; " + released,
 		Rows: []enginetest.Row{{
 			Name:     "the advice after a partial rollback names the member",
-			Given:    "break eu/app; run " + rollback + "; prints ap eu:failed ops us; omits workflow for `stage of; omits different releases; regions v1 v2 v1; mend eu/app",
+			Given:    "break eu/app; run " + rollback + "; prints ap eu:failed ops us; omits `stage of eu` with the operation `rollback`; omits different releases; regions v1 v2 v1; mend eu/app",
 			Succeeds: "follow-last eu",
 			Prints:   "¶jobs: route eu¶",
 			Then:     "regions v1 v1 v1",

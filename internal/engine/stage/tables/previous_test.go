@@ -58,7 +58,7 @@ func TestPreviousGoesBackOnceInAStage(t *testing.T) {
 		}, {
 			Name: "a repeated run finishes it, and then has nothing to do", Given: shipAll + "; break us/app; " + previous + "; mend us/app",
 			Succeeds: previous + " attempt=2", Prints: "jobs: route…us¶",
-			Then: "regions v2 v2 v2; unchanged " + previous + " attempt=3; prints a new run goes back further; " + previous + "; regions v1 v1 v1",
+			Then: "regions v2 v2 v2; unchanged " + previous + " attempt=3; prints Without changes: `ap`, `eu` and `us`; omits Notice; " + previous + "; regions v1 v1 v1",
 		}, {
 			Name: "a repeated run of one member", Given: shipAll + "; " + previous + " environment=eu attempt=2; omits goes back further; regions v3 v2 v3",
 			Skips: previous + " environment=eu attempt=3", Prints: "a new run goes back further", Allows: previous + " environment=eu; regions v3 v1 v3",
