@@ -144,6 +144,7 @@ func (e *Engine) Converge(ctx context.Context, r converge.Request) (operation.Ou
 		defer cancel()
 		outcome.Run.Next = e.rollback.SuggestRollback(lasting, r.Promoted, outcome.Run)
 	}
+	outcome.Run.Fix = e.rollback.SuggestFix(ctx, r.Target, outcome.Run)
 	if len(r.Restored) > 0 && ctx.Err() == nil {
 		outcome.Run.Next = e.rollback.SuggestEarlier(ctx, r.Restored, outcome.Run)
 	}

@@ -68,7 +68,7 @@ func (a *adviser) forUnit(ctx context.Context, row *report.UnitStatus) report.Ad
 	case row.Has(report.FlagBlocked) && (row.Has(report.FlagHeld) || !row.Has(report.FlagUndeployed)): // a push replaces the blocked plan
 		return a.convergeSelected(report.StepApprove, row.Unit)
 	case row.NeedsOperator():
-		return a.convergeSelected(report.StepRetry, row.Unit)
+		return a.afterFailure(ctx, row)
 	case row.Has(report.FlagUndeployed) && a.view.State.Blocks[row.Unit] == "":
 		return a.apply(row.Unit)
 	case row.State == report.Wait:

@@ -243,10 +243,11 @@ func (b *board) addAdvice(ctx context.Context, row *report.UnitStatus, own reaso
 		row.Details = slices.Insert(row.Details, 0, row.ShownReason(own))
 	}
 	if row.NeedsOperator() && !row.Has(report.FlagLocked) && row.State != report.Invalid {
-		next := b.status.NextFor(*row)
-		explain(row, "next", cmp.Or(next.Command, next.Remark))
-		if next.Command != "" && next.Remark != "" {
-			explain(row, "note", next.Remark)
+		for _, next := range b.status.NextFor(*row).Steps() {
+			explain(row, "next", cmp.Or(next.Command, next.Remark))
+			if next.Command != "" && next.Remark != "" {
+				explain(row, "note", next.Remark)
+			}
 		}
 	}
 }

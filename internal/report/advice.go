@@ -14,10 +14,12 @@ import (
 // Advice is the one step that moves a Unit forward. status, describe and job summaries all print it.
 type Advice struct {
 	Step Step
-	// Object completes the Step: it is a branch or an environment.
+	// Object completes the Step: it is a branch, an environment or a list of commits.
 	Object string
 	// Remedy is set for the steps whose operation does not follow from their Units.
 	Remedy *remedy.Remedy
+	// Fix is set for StepReleaseFix.
+	Fix *Fix
 	// WithoutDocuments makes the converge of the Step deploy only the published state, because a hold would refuse the documents.
 	WithoutDocuments bool
 }
@@ -29,6 +31,7 @@ type Step int
 const (
 	StepWithdraw Step = iota + 1 // it has a Remedy
 	StepApprove
+	StepReleaseFix // Object names the commits, and the Remedy is the lift of its Fix
 	StepDeployRollback
 	StepRun
 	StepRetry
@@ -60,7 +63,12 @@ type Instruction struct {
 	Remedy  *remedy.Remedy
 	// Remark explains the command, or is the whole advice.
 	Remark string
+	// Further are the other instructions of advice that has several.
+	Further []Instruction
 }
+
+// Steps returns the instruction, followed by the further ones.
+func (i Instruction) Steps() []Instruction { return append([]Instruction{i}, i.Further...) }
 
 // String returns the instruction on one line. A remark follows its command as a shell comment.
 func (i Instruction) String() string {
@@ -71,13 +79,17 @@ func (i Instruction) String() string {
 }
 
 // Lines returns the command and the remark as separate lines, because an interactive zsh has no comments.
-func (i Instruction) Lines() []string {
-	return slices.DeleteFunc([]string{i.Command, i.Remark}, func(line string) bool { return line == "" })
+func (i Instruction) Lines() (lines []string) {
+	for _, step := range i.Steps() {
+		lines = append(lines, step.Command, step.Remark)
+	}
+	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 }
 
 // stepRemarks has the remark of each Step that needs one. {units} is an abbreviated list.
 var stepRemarks = map[Step]string{
 	StepApprove:          "the blocked run printed the plan and its CODE",
+	StepReleaseFix:       "gives up the failed rollback of {units}, if a fix is in {object}",
 	StepDeployRollback:   "the rollback of {units} is not deployed yet",
 	StepRun:              "runs {units}",
 	StepRepair:           "none ready; evidence was changed: see INVALID",
@@ -113,6 +125,12 @@ func (e EnvironmentStatus) instruction(a Advice, remark string, rows ...UnitStat
 	i := Instruction{Remedy: e.remedyFor(a, selected), Remark: words.Replace(cmp.Or(remark, stepRemarks[a.Step]))}
 	if i.Remedy != nil {
 		i.Command = i.Remedy.Short()
+	}
+	if f := a.Fix; f != nil {
+		i.Further = []Instruction{
+			{Command: f.Release.Short(), Remedy: &f.Release, Remark: "after the lift, to release that fix"},
+			{Command: f.Retry.Short(), Remedy: &f.Retry, Remark: "in place of both, to try the rollback again"},
+		}
 	}
 	return i
 }

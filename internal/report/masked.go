@@ -125,6 +125,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Approver = hide(u.Approver)
 	u.NeededApproval = hide(u.NeededApproval)
 	u.GuardedData = masked(u.GuardedData, hide, maskedText)
+	u.Stranded = masked(u.Stranded, hide, maskedChange)
 	u.Changes = maskedChanges(u.Changes, hide)
 	u.Earlier.Destroyed = maskedChanges(u.Earlier.Destroyed, hide)
 	if u.Earlier.Applied != nil {

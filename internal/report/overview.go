@@ -315,8 +315,12 @@ func (o Overview) Remarks() (remarks []Remark) {
 		if e.Error != "" {
 			remarks = append(remarks, Remark{Text: fmt.Sprintf("Cannot show the Units of %s: %s", e.Name, e.Error)})
 		}
-		if first, _ := e.mostUrgent(); first.Step == StepDeployRollback && len(e.Holds) > 0 { // the lift below would give it up
+		first, _ := e.mostUrgent()
+		if first.Step == StepDeployRollback && len(e.Holds) > 0 { // the lift below would give it up
 			remarks = append(remarks, Remark{Text: fmt.Sprintf("In %s, %s. To deploy it: %s", e.Name, e.Next().Remark, e.Next().Command)})
+		}
+		if first.Step == StepReleaseFix {
+			remarks = append(remarks, Remark{Text: fmt.Sprintf("In %s, a rollback has failed. A fix may be in %s.", e.Name, first.Object)})
 		}
 		for _, h := range e.Holds {
 			remarks = append(remarks, Remark{Text: fmt.Sprintf("%s is on hold (%s) for changes to %s. To resume: %s", e.Name, h.Reason, h.Scope, h.Lift)})

@@ -49,6 +49,8 @@ type UnitResult struct {
 	Approver, NeededApproval string
 	// GuardedData names the things with data that a plan may delete only with an approval.
 	GuardedData []string
+	// Stranded are the losses of a blocked deployment that come from a move or an import which a rollback has crossed.
+	Stranded []driver.ResourceChange
 	// CheckOutput is the output of the plan check.
 	CheckOutput string
 	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.
@@ -141,6 +143,8 @@ type Run struct {
 	Trial bool
 	// Next is the operation that should follow the run, as its own preview has found, or nil.
 	Next *remedy.Remedy
+	// Fix is set if the run could not deploy a rollback, and a retry may not help.
+	Fix *Fix
 	// Approvals are the codes that the deployment of a planned promotion needs. If it lacks one, Next is the promotion with all of them.
 	Approvals []ApprovalCode
 	// Promotion brings merged changes to the environment. It is nil unless only promotions change the environment.

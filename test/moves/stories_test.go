@@ -88,6 +88,8 @@ func TestImportedResourceNeedsAnApproval(t *testing.T) {
 	}
 	e.expect("dev/app", layout{"imported": "a"}, before)
 	e.Do("prints destroy terraform_data.a: it was imported after the restored release")
+	e.Stdout, e.Stderr = e.Summary(), ""
+	e.Do("prints To keep those resources, release a fix…lift-hold…converge…To let `app` destroy `terraform_data.a`, …`approve`")
 	e.Do("converge -e dev --yes --authored=false --approve " + approvalCode.FindString(e.Output()))
 	if left := e.objects("dev/app"); len(left) > 0 {
 		t.Errorf("want the approved rollback to destroy it, got %v", left)

@@ -85,6 +85,11 @@ func (r *Reviewer) approval(ctx context.Context, s Subject, p driver.Proposal, o
 		texts = append(texts, "The given approval is for a different plan.")
 	}
 	needed := &ApprovalError{Code: code, Changes: r.blockedChanges(p, objections), UnlistedLosses: p.Incomparable != ""}
+	for _, lost := range p.Resources {
+		if lost.Stranded != "" {
+			needed.Stranded = append(needed.Stranded, driver.ResourceChange{Action: string(lost.Action), Address: r.redact(lost.Address)})
+		}
+	}
 	return "", remedy.Offer(fmt.Errorf("%w: %s\n%w", ErrBlocked, strings.Join(texts, "\n"), needed), remedies...)
 }
 
@@ -145,6 +150,8 @@ type ApprovalError struct {
 	Code string
 	// Changes are those that the code lets through, in the order of blockedChanges.
 	Changes []driver.ResourceChange
+	// Stranded are those of them that lose a stranded resource.
+	Stranded []driver.ResourceChange
 	// UnlistedLosses is set if the plan cannot be read in full, so that the code may allow any change.
 	UnlistedLosses bool
 }

@@ -74,7 +74,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 		result.NeededApproval = needed.Code
 		if t.journal != nil { // a plan records nothing
 			t.journal.AwaitsApproval(needed)
-			result.GuardedData = needed.Data()
+			result.GuardedData, result.Stranded = needed.Data(), needed.Stranded
 		}
 	} else if result.Approval != "" {
 		result.Approver = e.approver()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -58,6 +59,32 @@ func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deplo
 		op.Report.Emit(report.Notef("NEXT", "%s", rollback))
 	}
 	return rollback
+}
+
+// SuggestFix logs and returns the alternative to the rollbacks that a converge could not begin, or nil if there are none. That may be any
+// converge, such as a retry, or the one after the merge of a proposed rollback.
+func (op *Operation) SuggestFix(ctx context.Context, t environment.Target, deployed report.Run) *report.Fix {
+	stopped := report.Matching(deployed, report.UnitResult.MayNeedFix)
+	if len(stopped) == 0 || deployed.LeftUnsavedState() {
+		return nil
+	}
+	view, err := op.Environments.View(ctx, t)
+	if err != nil {
+		return nil // the failed deployment is the command's error
+	}
+	fix := op.Inspect.FixFor(ctx, view, stopped)
+	if fix == nil {
+		return nil
+	}
+	if unchanged := fix.Unchanged(deployed); len(unchanged) > 0 {
+		op.Report.Emit(report.Notef("NOTE", "the faulty release still runs in %s, where the rollback has changed nothing", wording.Some(unchanged, 5)))
+	}
+	if slices.ContainsFunc(report.Matching(deployed, report.UnitResult.FailedToApply), fix.Has) {
+		op.Report.Emit(report.Notef("NEXT", "to try the rollback again: %s", fix.Retry.Command()))
+	}
+	op.Report.Emit(report.Notef("NEXT", "to release a fix instead, merge it and lift the hold: %s", fix.Lift.Command()))
+	op.Report.Emit(report.Notef("NEXT", "then release it: %s", fix.Release.Command()))
+	return fix
 }
 
 // SuggestEarlier logs and returns the rollback to the release before the one that a converge has failed to restore, or nil if there is

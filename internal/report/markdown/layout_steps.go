@@ -162,6 +162,9 @@ func (l layout) deploymentSteps() (steps []string) {
 		if l.run.Operation == report.OpRollback && l.Workflow.Run.Operation() == form.Rollback { // its job has named the revision
 			steps = append(steps, "To finish this rollback in a new run, "+l.repeating()+".")
 		}
+		if slices.ContainsFunc(report.Matching(l.run, report.UnitResult.FailedToApply), l.run.Fix.Has) {
+			steps = append(steps, l.releaseFixSteps("If the earlier code can no longer be deployed")...)
+		}
 		if l.run.Next != nil {
 			steps = append(steps, l.remedyStep(*l.run.Next))
 		}
@@ -184,17 +187,19 @@ func (l layout) deploymentSteps() (steps []string) {
 	return steps
 }
 
-// blockedSteps says how to approve a blocked Unit. If that destroys the Unit or its data, they ask for a decision, and first say how to
-// keep it.
+// blockedSteps says how to approve a blocked Unit. If that destroys the Unit, its data or a stranded resource, they ask for a decision,
+// and first say how to keep it.
 func (l layout) blockedSteps(u report.UnitResult) []string {
 	words, run := l.approvingRun()
 	name, approve := codeSpan(u.Unit), ", "+l.recorded(words+" "+codeSpan(u.NeededApproval), run.With(form.Approve, u.NeededApproval))+"."
 	switch {
 	case u.Action == report.Destroy:
 		return slices.Concat([]string{"Decide whether " + name + " may be destroyed."}, l.remedySteps(u), []string{"To destroy " + name + approve})
+	case len(u.Stranded) > 0:
+		losses := strandedLosses(u)
+		return append(l.lossDecision(u, losses, "those resources"), "To let "+name+" "+losses+approve)
 	case len(u.GuardedData) > 0:
-		return []string{"Decide whether " + name + " may lose the data of " + prose.Names(u.GuardedData, 5) + ". The error above says how to keep it.",
-			"To delete that data and deploy " + name + approve}
+		return append(l.lossDecision(u, "lose the data of "+prose.Names(u.GuardedData, 5), "it"), "To delete that data and deploy "+name+approve)
 	}
 	return []string{"To deploy the blocked changes of " + name + approve}
 }
@@ -226,7 +231,7 @@ func (l layout) resumeStep() string {
 func (l layout) fixStep(unfinished []string) string {
 	step := "Fix the cause, and " + link("run the job again", l.FullText) + "."
 	switch op := l.run.Operation; {
-	case l.run.Stopped: // a merged fix would not pass the hold
+	case l.run.Stopped, l.run.Fix != nil: // a merged fix would not pass the hold
 	case l.failuresIgnoreFixes() && l.run.Promotion != nil:
 		step += " If the fix needs a pull request, cancel the deletion, promote the fix, and delete again."
 	case l.failuresIgnoreFixes():
@@ -244,7 +249,9 @@ func (l layout) fixStep(unfinished []string) string {
 	if len(unfinished) > 0 {
 		step = prose.Names(unfinished, 5) + " may be partly " + l.partly(unfinished) + ". " + step
 	}
-	if l.run.Operation == report.OpRollback {
+	if unchanged := l.run.Fix.Unchanged(l.run); len(unchanged) > 0 {
+		step = "The faulty release still runs in " + prose.Names(unchanged, 5) + ", where the rollback has changed nothing. " + step
+	} else if l.run.Operation == report.OpRollback {
 		step = "The earlier release is not fully restored. " + step
 	}
 	if slices.ContainsFunc(l.run.Units, phrase.IsDeployed) {

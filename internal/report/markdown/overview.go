@@ -36,7 +36,7 @@ func advice(overview report.Overview, o Options) section {
 	}
 	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	for _, e := range overview {
-		if step := style.NextStep(e); step != "" {
+		for _, step := range style.NextSteps(e) {
 			s.parts = append(s.parts, part{"- " + inline(e.Name) + ": " + o.withCommandLines(step, "  ") + "\n", rankAttention})
 		}
 		for _, u := range e.Units {

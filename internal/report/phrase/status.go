@@ -29,6 +29,7 @@ func Flags(flags []report.Flag) string {
 // stepRemarks replace the remarks of a terminal that have internal terms, or that begin with "none ready".
 var stepRemarks = map[report.Step]string{
 	report.StepApprove:          "the blocked run shows the plan and its `CODE`",
+	report.StepReleaseFix:       "gives up the failed rollback of {units}, if one of the commits above is a fix",
 	report.StepRepair:           "the record of a deployment was edited or is invalid; the log has the details",
 	report.StepMerge:            "review and merge the pull request of `{object}`",
 	report.StepApply:            "deploys the pushed changes",
@@ -44,9 +45,17 @@ var stepRemarks = map[report.Step]string{
 // longestStep limits the characters of a command or a remark in a status.
 const longestStep = 2000
 
-// NextStep returns the most urgent advice of an environment, or "". A Style with Run words its operation.
-func (s Style) NextStep(e report.EnvironmentStatus) string {
-	next := e.NextWith(stepRemarks)
+// NextSteps returns the steps of an environment's most urgent advice. A Style with Run words their operations.
+func (s Style) NextSteps(e report.EnvironmentStatus) (steps []string) {
+	for _, next := range e.NextWith(stepRemarks).Steps() {
+		if step := s.instruction(next); step != "" {
+			steps = append(steps, step)
+		}
+	}
+	return steps
+}
+
+func (s Style) instruction(next report.Instruction) string {
 	command, remark := s.Code(clip(next.Command, longestStep)), s.Marked(clip(next.Remark, longestStep))
 	if r := next.Remedy; s.Run != nil && r != nil && !r.Form().IsZero() {
 		command = s.RunDespiteRisk(*r)
