@@ -28,7 +28,9 @@ type cloud struct {
 type Start struct {
 	// Unit is ENV/UNIT. Release is "" for a teardown.
 	Unit, Release string
-	Succeeded     bool
+	// Resources has the wanted value of each resource.
+	Resources map[string]string
+	Succeeded bool
 }
 
 // Starts returns the Starts of the last command or job, in order.

@@ -18,6 +18,8 @@
 //	image ENV/NAME [CONSUMER]   add an OciImages Unit, and make its image the consumer's variable image
 //	manifests ENV/NAME          add a Unit whose release is rendered to the desired branch, unless it is "invalid"
 //	release NAME VERSION        change the files of a Unit or Stack, in modules/NAME; the first version is v1
+//	share NAME                  give those files the module "shared" and the link target "linked", which have releases too
+//	zone ENV/NAME VALUE         write ENV.tfvars beside them, for a Unit that names it in varFiles
 //	rename ENV/NAME NEW         rename a Unit or Stack with movedFrom
 //	var FILE NAME YAML          set a Unit's variable: input, size, disk or image
 //	set FILE A.B YAML           set a field; unset FILE A.B removes it

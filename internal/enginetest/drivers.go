@@ -2,6 +2,7 @@ package enginetest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -85,7 +86,9 @@ func (s simulator) propose(ctx context.Context, u driver.Unit, want resources) (
 }
 
 func (s simulator) change(ctx context.Context, u driver.Unit, want resources) (changes driver.Changes, err error) {
-	defer func() { s.cloud.recordStart(Start{Unit: stateOf(u), Release: want[release], Succeeded: err == nil}) }()
+	defer func() {
+		s.cloud.recordStart(Start{Unit: stateOf(u), Release: want[release], Resources: want, Succeeded: err == nil})
+	}()
 	if changes, err = s.propose(ctx, u, want); err != nil {
 		return changes, err
 	}
@@ -115,7 +118,9 @@ func declared(u driver.Unit) (resources, error) {
 	if image, _, ok := strings.Cut(want["image"], "@"); ok {
 		want["image"] = strings.TrimPrefix(image, imagePrefix)
 	}
-	return want, err
+	shared, sharedErr := sharedResources(u)
+	maps.Copy(want, shared)
+	return want, errors.Join(err, sharedErr)
 }
 
 func outputs(u driver.Unit, r resources) *document.Node {
@@ -191,6 +196,9 @@ func (b imageBuilder) Reconcile(_ context.Context, u driver.Unit) (driver.Result
 	built, err := declared(u)
 	if err != nil {
 		return driver.Result{}, err
+	}
+	if u.Mode.Rebuild {
+		built[release] += "-rebuilt"
 	}
 	b.cloud.set(key, built)
 	uri := imagePrefix + built[release] + "@sha256:" + document.SHA256Hex([]byte(built[release]))

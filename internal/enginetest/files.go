@@ -13,7 +13,13 @@ import (
 func (w *World) Write(file, text string) {
 	path := w.path(file)
 	w.files[path] = text
-	gittest.Write(w.T, filepath.Join(w.Dir, path), text)
+	file = filepath.Join(w.Dir, path)
+	if target, isLink := strings.CutPrefix(text, gittest.LinkTo); isLink {
+		w.Check(os.MkdirAll(filepath.Dir(file), 0o755))
+		w.Check(os.Symlink(target, file))
+		return
+	}
+	gittest.Write(w.T, file, text)
 }
 
 // Read returns a FILE of the worktree.

@@ -16,6 +16,7 @@ var standardSteps = map[string]Step{
 	"unit": (*World).addUnit, "stack": (*World).addStack, "image": (*World).addImage, "manifests": (*World).addManifests,
 	"release": (*World).release, "var": (*World).setVariable, "set": (*World).set, "unset": (*World).unset, "rename": (*World).rename,
 	"write": (*World).write, "replace": (*World).replace, "copy": (*World).copy, "remove": (*World).remove,
+	"share": (*World).share, "zone": (*World).setZone,
 
 	"commit": (*World).commit, "push": (*World).push, "amend": (*World).amend, "deploy": (*World).deploy,
 	"checkout": (*World).checkout, "branch": (*World).moveBranch, "tag": (*World).tag, "mark": (*World).mark,

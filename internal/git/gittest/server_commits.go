@@ -19,6 +19,9 @@ type Content struct {
 	Time    time.Time
 }
 
+// LinkTo precedes the target of a symbolic link in Content.Files.
+const LinkTo = "symbolic link to "
+
 // Read returns the content of a commit.
 func (s *Server) Read(revision string) (Content, error) {
 	s.mu.Lock()
@@ -37,12 +40,15 @@ func (s *Server) Read(revision string) (Content, error) {
 	}
 	err = files.ForEach(func(f *object.File) (err error) {
 		c.Files[f.Name], err = f.Contents()
+		if f.Mode == filemode.Symlink {
+			c.Files[f.Name] = LinkTo + c.Files[f.Name]
+		}
 		return err
 	})
 	return c, err
 }
 
-// Store creates a commit of regular files and returns its ID. It moves no branch.
+// Store creates a commit and returns its ID. It moves no branch.
 func (s *Server) Store(c Content) (string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -70,11 +76,15 @@ func (s *Server) storeTree(files map[string]string) (plumbing.Hash, error) {
 			dirs[dir][rest] = text
 			continue
 		}
+		mode := filemode.Regular
+		if target, isLink := strings.CutPrefix(text, LinkTo); isLink {
+			mode, text = filemode.Symlink, target
+		}
 		id, err := s.storeBlob(text)
 		if err != nil {
 			return id, err
 		}
-		tree.Entries = append(tree.Entries, object.TreeEntry{Name: path, Mode: filemode.Regular, Hash: id})
+		tree.Entries = append(tree.Entries, object.TreeEntry{Name: path, Mode: mode, Hash: id})
 	}
 	for dir, files := range dirs {
 		id, err := s.storeTree(files)

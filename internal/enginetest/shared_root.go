@@ -1,0 +1,64 @@
+package enginetest
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+// A shared root has three more inputs, and the simulator has a resource for each: the release of the module modules/shared, that of
+// modules/linked through a link, and the variable zone in the var file of its environment.
+
+const sharedRoot = `variable "zone" { default = null }
+module "shared" { source = "../shared" }
+`
+
+func (w *World) share(name string) {
+	w.Write(path.Join("modules", name, "shared.tf"), sharedRoot)
+	w.Write(path.Join("modules", name, "linked"), gittest.LinkTo+"../linked/"+release)
+	w.addSource("shared", "main.tf", "locals {}\n")
+	w.addSource("linked", "main.tf", "locals {}\n")
+}
+
+func (w *World) setZone(args string) {
+	unit, zone := firstWord(args)
+	w.Write(path.Join("modules", path.Base(unit), path.Dir(unit)+".tfvars"), fmt.Sprintf("zone = %q\n", zone))
+}
+
+var zoneSetting = regexp.MustCompile(`zone = "(.*)"`)
+
+// sharedResources returns the further resources of a Unit with a shared root, and nil for any other.
+func sharedResources(u driver.Unit) (resources, error) {
+	read := func(file string) (string, error) {
+		text, err := os.ReadFile(filepath.Join(u.Checkout.Dir, u.Spec.Path("source", "path").Str(), file))
+		return string(text), err
+	}
+	if _, err := read("shared.tf"); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	want := resources{}
+	for address, file := range map[string]string{"shared": "../shared/" + release, "linked": "linked"} {
+		text, err := read(file)
+		if err != nil {
+			return nil, err
+		}
+		want[address] = text
+	}
+	for _, file := range u.Spec.Path("terraform", "varFiles").Strs() {
+		text, err := read(file)
+		if err != nil {
+			return nil, err
+		}
+		if match := zoneSetting.FindStringSubmatch(text); match != nil {
+			want["zone"] = match[1]
+		}
+	}
+	return want, nil
+}
