@@ -61,6 +61,9 @@ func (l *Ledger) accept(r Request, obstacles []obstacle, job Job) (covered []str
 		forbidden := slices.ContainsFunc(obstacles, func(o obstacle) bool { return o.forbids == service })
 		switch {
 		case v == l.entries[at].version: // a repetition
+			if r.restores && l.restoresValues(at, job) {
+				l.Hold(job.Environment, service)
+			}
 		case forbidden, v != job.Published[service]:
 			continue
 		case r.restores:
@@ -71,6 +74,14 @@ func (l *Ledger) accept(r Request, obstacles []obstacle, job Job) (covered []str
 		covered = append(covered, service)
 	}
 	return covered
+}
+
+// restoresValues reports whether the rollback of a service to its present version has had work of its own. It has then restored the earlier
+// values of its producer, which holds the service as any rollback does.
+func (l *Ledger) restoresValues(at place, job Job) bool {
+	e := l.entries[at]
+	finishesRollback := e.isRestored() && !e.isFinished()
+	return !finishesRollback && slices.ContainsFunc(job.Starts, func(s Start) bool { return slices.Contains(l.Units[at.service], s.Unit) })
 }
 
 // enter records a start, unless it is a violation.

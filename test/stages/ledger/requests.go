@@ -142,6 +142,11 @@ func (l *Ledger) Previous(environments []string, service string, repeated bool) 
 			results, withdrawn[environment] = append(results, to), from
 		}
 	}
+	for environment, r := range requests {
+		if len(requests) < len(environments) && len(l.Pending(environment, r)) == 0 {
+			requests[environment] = r.Excused("only a member without a previous release may have work left")
+		}
+	}
 	withdrawals := slices.Collect(maps.Values(withdrawn))
 	if len(slices.Compact(results)) < 2 || slices.Min(withdrawals) == slices.Max(withdrawals) {
 		return requests
