@@ -203,7 +203,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Environments: e.environments, Root: e.root, Workspace: c.Workspace, Temp: c.Temp, Drivers: c.Drivers, Env: c.Env,
 		MaxParallel: c.MaxParallel, Images: c.Images, Masker: c.Masker, Emit: e.emit, PublicLog: c.PublicLog, Controller: c.Controller,
 		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Artifacts: c.Artifacts, Now: c.Now,
-		ForeignEdits: inputs.NewForeignEdits(inputs.NewComparer(store, e.analyzer, c.Drivers), e.work.Home()),
+		ForeignEdits: inputs.NewForeignEdits(inputs.NewComparer(e.environments, e.analyzer, c.Drivers)),
 		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.Unpublished {
 			return release.Unpublished(ctx, e.newPreviewer().apply.Builder, view, commit)
 		},

@@ -40,7 +40,8 @@ func (r *Reader) ChangedLine(s *environment.Scope) func(ctx context.Context, bef
 // SeveralInputsChanged returns a function that reports whether more than one input file of a Unit differs between two revisions. Unlike
 // ChangedLine, it includes removed files and external inputs, such as a shared module. It returns true if a revision cannot be read.
 func (r *Reader) SeveralInputsChanged(s *environment.Scope) func(ctx context.Context, before, now string, u *resource.Unit) bool {
-	files := inputs.NewComparer(r.Environments.Store, ownership.NewAnalyzer(r.Environments, r.Runner.Drivers), r.Runner.Drivers)
+	files := inputs.NewComparer(r.Environments, ownership.NewAnalyzer(r.Environments, r.Runner.Drivers), r.Runner.Drivers).
+		WithForeignSettings() // ChangedLine may have chosen one
 	return func(ctx context.Context, before, now string, u *resource.Unit) bool {
 		changed, err := files.Changed(ctx, inputs.OfDesired(s.Environment, u), before, now)
 		return err != nil || len(changed) > 1

@@ -24,7 +24,7 @@ import (
 // new values from the Units that a Unit reads, which result from the changes of those Units. A new Stack is one change, not one per
 // Unit.
 func (r *Reader) changesOf(ctx context.Context, view *environment.View, c *desired.Candidate) []report.UnitChange {
-	d := &differ{reader: r, view: view, candidate: c, files: r.comparer(view.Scope), namer: r.NewNamer(view.Scope)}
+	d := &differ{reader: r, view: view, candidate: c, namer: r.NewNamer(view.Scope)}
 	roots, _ := view.State.Roots.All() // the build has read them
 	changes := []report.UnitChange{}
 	for _, decision := range c.Decisions {
@@ -46,7 +46,6 @@ type differ struct {
 	reader    *Reader
 	view      *environment.View
 	candidate *desired.Candidate
-	files     *inputs.Comparer
 	namer     *Namer
 }
 
@@ -161,7 +160,11 @@ func (d *differ) source(ctx context.Context, decision desired.Decision, current 
 	}
 	change := report.UnitChange{Unit: decision.Unit, Subject: report.SourceSubject,
 		From: report.Abbreviate(before.Revision), To: report.Abbreviate(next.Revision)}
-	files, err := d.files.Changed(ctx, inputs.OfDesired(d.view.Environment, current.Unit), before.Revision, next.Revision)
+	u := inputs.OfDesired(d.view.Environment, current.Unit)
+	files, err := d.namer.files.Changed(ctx, u, before.Revision, next.Revision)
+	if err == nil && len(files) == 0 { // it keeps its version, but runs for a foreign setting unless its result is carried
+		files, err = d.namer.files.WithForeignSettings().Changed(ctx, u, before.Revision, next.Revision)
+	}
 	switch {
 	case err != nil:
 		change.Subject = "source (not compared)"

@@ -74,7 +74,7 @@ func (r *Reader) alignNames(ctx context.Context, overview report.Overview, views
 
 // comparer returns a Comparer for the input files of Units. It ignores the Project's documents, unless listing them fails.
 func (r *Reader) comparer(s *environment.Scope) *inputs.Comparer {
-	all := inputs.NewComparer(r.Environments.Store, r.Analyzer, r.Runner.Drivers)
+	all := inputs.NewComparer(r.Environments, r.Analyzer, r.Runner.Drivers)
 	without, err := all.WithoutDocuments(s.Project, r.Environments.Work)
 	if err != nil {
 		return all

@@ -22,9 +22,9 @@ type Namer struct {
 	files       *inputs.Comparer
 }
 
-// NewNamer returns the Namer of an environment. Like a promotion, it ignores documents and the setting files of other environments.
+// NewNamer returns the Namer of an environment.
 func (r *Reader) NewNamer(s *environment.Scope) *Namer {
-	return &Namer{reader: r, environment: s.Environment, files: r.comparer(s).WithoutForeignSettings(r.Environments.Work)}
+	return &Namer{reader: r, environment: s.Environment, files: r.comparer(s)}
 }
 
 // Name returns the name of a version of a Unit. It depends only on the desired document, so a release has the same name before and after

@@ -12,7 +12,7 @@ import (
 
 // RestoredChanges returns the source files and the fields in which Units of a restored state differ from those of a view, by Unit.
 func (r *Reader) RestoredChanges(ctx context.Context, view *environment.View, restored *observed.State, units []string) map[string][]report.UnitChange {
-	d := &differ{reader: r, view: view, files: r.comparer(view.Scope), namer: r.NewNamer(view.Scope)}
+	d := &differ{reader: r, view: view, namer: r.NewNamer(view.Scope)}
 	changes := map[string][]report.UnitChange{}
 	for _, name := range units {
 		current, next := view.State.Unit(name), restored.Unit(name)

@@ -133,7 +133,7 @@ func (r *Reader) promotions() promotionsource.Reader {
 
 // NewComparer returns a Comparer for the input files of Units.
 func (r *Reader) NewComparer() *inputs.Comparer {
-	return inputs.NewComparer(r.Store, r.Analyzer, r.Drivers)
+	return inputs.NewComparer(r.Environments, r.Analyzer, r.Drivers)
 }
 
 // Promoting describes the promotion in progress, for a Builder that builds its candidate.

@@ -66,7 +66,6 @@ func (k ageCheck) addDroppedFiles(ctx context.Context, origins map[string]string
 	if err != nil {
 		return err
 	}
-	comparer = comparer.WithoutForeignSettings(documents.Source)
 	for _, d := range documents.Declarations {
 		name := d.Name()
 		current := k.view.State.Unit(name)

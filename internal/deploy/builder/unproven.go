@@ -21,7 +21,7 @@ func (e Expansion) unprovenSources(ctx context.Context, view *environment.View) 
 	if policy, err := view.Rules.Policy(); err != nil || policy.Proven() {
 		return nil // Guards.Promoted reports the error, and under promote: proven it refuses unpromoted documents
 	}
-	files := e.builder.files.WithoutForeignSettings(e.Documents.Source)
+	files := e.builder.files
 	var upstream *promotionsource.Upstream // fetched only if a source changes
 	var warnings []report.Problem
 	for i := range e.Documents.Declarations {

@@ -27,16 +27,17 @@ type Comparer struct {
 type Identity int
 
 const (
-	// ByInputHash adds the input hash, which also decides if a source commit cannot be read. It can compare a version that waits for
-	// a value, and tells most versions apart without fetching their commits.
+	// ByInputHash adds the input hash, unless only foreign settings have changed it. The hash also decides if a source commit cannot be read.
+	// It can compare a version that waits for a value, and tells most versions apart without fetching their commits.
 	ByInputHash Identity = iota
 	// ByDefinition adds the path and the patterns of the source, but not the input hash, which a rename changes.
 	ByDefinition
 )
 
-// Files lists the input files of a Unit that differ between two source commits. *inputs.Comparer implements it.
+// Files compares the input files of a Unit between two source commits. *inputs.Comparer implements it.
 type Files interface {
 	Changed(ctx context.Context, u inputs.Unit, from, to string) ([]string, error)
+	OnlyForeign(ctx context.Context, u inputs.Unit, from, to string) bool
 }
 
 // Same reports whether two versions are the same. It reads source commits only if nothing else differs.
@@ -48,7 +49,30 @@ func (c Comparer) Same(ctx context.Context, a, b Version) bool {
 		all := func(*expression.Reference) bool { return true }
 		return c.References.EqualExcept(c.definition(a), c.definition(b), all) && c.sameFiles(ctx, a, b)
 	}
-	return a.inputHash() == b.inputHash() && len(c.editedFields(a, b)) == 0 && len(c.editedFiles(ctx, a, b)) == 0
+	return len(c.editedFields(a, b)) == 0 && c.sameHashedInputs(ctx, a, b) && len(c.editedFiles(ctx, a, b)) == 0
+}
+
+// sameHashedInputs reports whether two versions with equal settings have the same input hash, or would have without their foreign
+// settings. The hash also covers the definition of the source and the references, which the same commit may have edited.
+func (c Comparer) sameHashedInputs(ctx context.Context, a, b Version) bool {
+	if a.inputHash() == b.inputHash() {
+		return true
+	}
+	if a.Spec == nil || b.Spec == nil || a.Source == nil || b.Source == nil {
+		return false
+	}
+	sameSource := document.Equal(resource.SpecUnpinned(a.Spec).Get("source"), resource.SpecUnpinned(b.Spec).Get("source"))
+	return sameSource && !c.editsReferences(a, b) &&
+		c.Files.OnlyForeign(ctx, inputs.OfSpec(c.Environment, a.Kind, a.Spec), a.Source.Revision, b.Source.Revision)
+}
+
+// editsReferences reports whether two versions read other documents, or other values from the same ones.
+func (c Comparer) editsReferences(a, b Version) bool {
+	before, after := a.Spec.Get("resolvedInputs"), b.Spec.Get("resolvedInputs")
+	if document.Equal(before, after) {
+		return len(c.NewValues(a, b)) > 0
+	}
+	return !slices.Equal(union(leaves("", before)), union(leaves("", after)))
 }
 
 // definition returns a spec with the present names of its producers, and without the commit and hash of its files.
@@ -82,7 +106,7 @@ func (c Comparer) Edits(ctx context.Context, a, b Version) []string {
 		return []string{wholeUnit}
 	}
 	edits := append(c.editedFields(a, b), c.editedFiles(ctx, a, b)...)
-	if len(edits) == 0 && a.inputHash() != b.inputHash() {
+	if len(edits) == 0 && !c.sameHashedInputs(ctx, a, b) {
 		return []string{"/source"}
 	}
 	return edits

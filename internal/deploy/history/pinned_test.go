@@ -16,6 +16,8 @@ func TestWithdrawnSince(t *testing.T) {
 		{"further releases", "a1 a2 a3 a4", 1, ""},
 		{"a rollback", "a1 a2 a1@0", 1, "rolled back"},
 		{"a revert", "a1 a2 a1", 1, "reverted"},
+		{"a revert after a foreign setting", "a1:1 a1:2 a1:201 a1:101", 1, "reverted"},
+		{"a foreign setting", "a1:1 a1:2 a1:201", 1, ""},
 		{"a revert that failed", "a1 a2 a1!", 1, "reverted"},
 		{"a revert of two releases", "a1 a2 a3 a1", 1, "reverted"},
 		{"a fix after the revert", "a1 a2 a1 a3", 1, "reverted"},
@@ -30,7 +32,7 @@ func TestWithdrawnSince(t *testing.T) {
 		{"planned after the revert", "a1 a2 a1 a1=x", 2, ""},
 	} {
 		f := play(t, tt.steps)
-		withdrawals, err := f.historyAt(f.steps[1]).Pin(nil).WithdrawnSince(t.Context(), f.steps[tt.since].Revision(), f.desired, []string{"a"})
+		withdrawals, err := f.historyAt(f.steps[1]).Pin(digitFiles{}).WithdrawnSince(t.Context(), f.steps[tt.since].Revision(), f.desired, []string{"a"})
 		f.check(err)
 		got := ""
 		for _, w := range withdrawals {

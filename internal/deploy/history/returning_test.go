@@ -12,12 +12,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// digitFiles is a Files and an Edits in which each digit of a commit ID is the content of one file.
+// digitFiles is a Files and an Edits in which each digit of a commit ID is the content of one file. The third is a foreign setting.
 type digitFiles struct{}
+
+const foreignDigit = 2
+
+func (d digitFiles) OnlyForeign(ctx context.Context, u inputs.Unit, from, to string) bool {
+	files, _ := d.Changed(ctx, u, from, to)
+	return from != to && len(files) == 0
+}
 
 func (digitFiles) Changed(_ context.Context, _ inputs.Unit, from, to string) (files []string, _ error) {
 	for i := range from {
-		if from[i] != to[i] {
+		if from[i] != to[i] && i != foreignDigit {
 			files = append(files, strconv.Itoa(i))
 		}
 	}
@@ -42,6 +49,7 @@ func TestReturning(t *testing.T) {
 		name, steps, want string
 	}{
 		{"the whole release", both + "a2:2", "content /inputs/RELEASE whole"},
+		{"the whole release with a foreign setting", both + "a2:201", "content /inputs/RELEASE whole"},
 		{"its files with another setting", both + "a3:2", "content"},
 		{"its setting with other files", both + "a2:3", "/inputs/RELEASE"},
 		{"its setting with the restored files", both + "a2:1", "/inputs/RELEASE"},

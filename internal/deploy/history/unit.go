@@ -50,7 +50,20 @@ func (h *History) versionsOf(ctx context.Context, unit string) (versions []Versi
 		versions = append(versions, v)
 	}
 	h.versions[unit] = versions
+	if u := h.state.Unit(unit); u != nil && h.state.Roots.SourceRepository(u) == "." {
+		h.store.Remote.Expect(func() []string { return sourceCommitsOf(versions) })
+	}
 	return versions, nil
+}
+
+// sourceCommitsOf returns the commits that the comparison of some versions may read, so that a shallow clone fetches them together.
+func sourceCommitsOf(versions []Version) (commits []string) {
+	for _, v := range versions {
+		if v.Source != nil {
+			commits = append(commits, v.Source.Revision)
+		}
+	}
+	return union(commits)
 }
 
 // Receipts yields the Receipts of a Unit, newest first, and ends at a commit without a valid one.

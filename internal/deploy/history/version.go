@@ -53,6 +53,7 @@ func (v Version) Digest(ignored references.Record) string {
 }
 
 // ContentDigest is Digest with the input hash in place of the commit, so that it is equal at all commits with the same files.
+// That hash omits local modules and link targets; see inputs.Comparer.ExternalChanges.
 func (v Version) ContentDigest(ignored references.Record) string {
 	if v.Source != nil && v.Source.InputHash != "" {
 		v.Source = new(*v.Source)

@@ -2,11 +2,14 @@ package inputs
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
@@ -15,13 +18,46 @@ import (
 func Digest(drivers driver.Registry, u Unit, tree *source.Index) string {
 	var parts []string
 	for _, part := range external(drivers, u, tree) {
-		content := tree.ID(part.Path)
-		if part.Relevant != nil {
-			content = document.SHA256Hex([]byte(part.Relevant(tree.FileSystem())))
-		}
-		parts = append(parts, part.Path+" "+content)
+		parts = append(parts, part.Path+" "+contentOf(part, tree))
 	}
 	slices.Sort(parts)
 	selected := cmp.Or(u.Source.InputHash, u.Source.Revision)
 	return document.SHA256Hex([]byte(selected + "\n" + strings.Join(parts, "\n")))
+}
+
+// ExternalChanges identifies the changes of a Unit between two commits that its input hash does not show. It returns the path and both
+// contents of each local module and link target that differs, sorted. If the commit from is lost, its ID stands for its contents.
+func (c *Comparer) ExternalChanges(ctx context.Context, u Unit, from, to string) (changes []string, _ error) {
+	if from == to {
+		return nil, nil
+	}
+	after, err := c.analyzer.Index(ctx, to)
+	if err != nil {
+		return nil, err
+	}
+	parts := c.External(u, after)
+	if len(parts) == 0 {
+		return nil, nil
+	}
+	before, err := c.analyzer.Index(ctx, from)
+	if errors.Is(err, gitstate.ErrNoCommit) {
+		return []string{from}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, part := range parts {
+		if had, has := contentOf(part, before), contentOf(part, after); had != has {
+			changes = append(changes, part.Path+" "+had+" "+has)
+		}
+	}
+	slices.Sort(changes)
+	return changes, nil
+}
+
+func contentOf(part driver.Part, tree *source.Index) string {
+	if part.Relevant != nil {
+		return document.SHA256Hex([]byte(part.Relevant(tree.FileSystem())))
+	}
+	return tree.ID(part.Path)
 }

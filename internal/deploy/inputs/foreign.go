@@ -1,6 +1,7 @@
 package inputs
 
 import (
+	"context"
 	"path"
 	"slices"
 	"strings"
@@ -11,22 +12,50 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// WithoutForeignSettings returns a Comparer that ignores a Unit's foreign settings: the var, backend and values files that only other Units
-// of its kind and source directory use. For example, dev.tfvars is in the input hash of production's Unit, which never reads it
-// (docs/spec/review-rules.md, "Foreign settings").
-//
-// The other Units are those of all environments in the given trees, which are read on first use. A nil tree has none.
-func (c *Comparer) WithoutForeignSettings(trees ...*authored.Tree) *Comparer {
-	without := *c
-	without.named = sync.OnceValue(func() namedSettings { return c.readSettings(trees) })
-	return &without
+// A Unit's foreign settings are the var, backend and values files that only other Units of its kind and source directory use, in any
+// environment. For example, dev.tfvars is in the input hash of production's Unit, which never reads it (docs/spec/review-rules.md,
+// "Foreign settings").
+
+// WithSettingsOf returns a Comparer that finds the other Units only in some trees. It is for a result that must not depend on the checkout,
+// such as a promotion that a change gate replays. A nil tree has no Units.
+func (c *Comparer) WithSettingsOf(trees ...*authored.Tree) *Comparer {
+	with := *c
+	with.checkout = nil
+	with.named = sync.OnceValue(func() namedSettings { return c.readSettings(trees...) })
+	return &with
 }
 
-// WithForeignSettings returns a Comparer that counts foreign settings, as the input hash does.
+// WithForeignSettings returns a Comparer that counts foreign settings, as the input hash does. It says whether a Unit gets another desired
+// document, and not whether that is another version.
 func (c *Comparer) WithForeignSettings() *Comparer {
 	with := *c
 	with.named = nil
 	return &with
+}
+
+// OnlyForeign reports whether two commits are known to have other foreign settings of a Unit, and the same inputs. It reads neither commit
+// unless another Unit has a setting file for that source.
+func (c *Comparer) OnlyForeign(ctx context.Context, u Unit, from, to string) bool {
+	if from == to || !c.hasForeignSettings(u) {
+		return false
+	}
+	different, err := c.different(ctx, from, to)
+	if err != nil || slices.ContainsFunc(different, func(file string) bool { return c.isPlainInput(u, file) }) {
+		return false // without indexing the two trees
+	}
+	return c.Edit(ctx, u, from, to) == IncidentalEdit
+}
+
+func (c *Comparer) hasForeignSettings(u Unit) bool {
+	if c.named == nil {
+		return false
+	}
+	for setting := range c.named() {
+		if setting == settingOf(u, setting.file) && !slices.Contains(c.namedBy(u), setting.file) {
+			return true
+		}
+	}
+	return false
 }
 
 // namedSettings is a set of setting files, each with the kind and source directory of a Unit that names it.
@@ -38,7 +67,7 @@ func settingOf(u Unit, file string) namedSetting {
 	return namedSetting{kind: u.Kind, dir: path.Clean(u.Source.Path), file: file}
 }
 
-func (c *Comparer) readSettings(trees []*authored.Tree) namedSettings {
+func (c *Comparer) readSettings(trees ...*authored.Tree) namedSettings {
 	named := namedSettings{}
 	for _, tree := range trees {
 		for _, u := range authoredUnits(tree) {
@@ -50,14 +79,40 @@ func (c *Comparer) readSettings(trees []*authored.Tree) namedSettings {
 	return named
 }
 
-// withoutForeign removes the files that are foreign settings of a Unit in both trees, if the Comparer ignores those.
-func (c *Comparer) withoutForeign(files []string, u Unit, before, after *source.Index) []string {
-	if c.named == nil {
-		return files
+// namedAt returns the setting files that the documents of a commit name. A commit that cannot be read has none.
+func (c *Comparer) namedAt(ctx context.Context, revision string) namedSettings {
+	if named, known := c.namedByCommit[revision]; known {
+		return named
 	}
-	return slices.DeleteFunc(files, func(file string) bool {
-		return c.named()[settingOf(u, file)] && !c.uses(u, before, file) && !c.uses(u, after, file)
-	})
+	commit, err := c.store.SourceSnapshot(ctx, revision)
+	if err != nil {
+		return nil
+	}
+	c.namedByCommit[revision] = c.readSettings(authored.Follow(commit).Of(c.home))
+	return c.namedByCommit[revision]
+}
+
+// isSetting reports whether any Unit with the kind and source directory of u names a file as a setting. The checkout does not know the
+// file of a removed environment, so the two compared commits decide for a file that it lacks.
+func (c *Comparer) isSetting(ctx context.Context, u Unit, file, from, to string) bool {
+	if c.named == nil {
+		return false
+	}
+	setting := settingOf(u, file)
+	if c.named()[setting] {
+		return true
+	}
+	return c.mayBeRemovedSetting(u, file) && (c.namedAt(ctx, from)[setting] || c.namedAt(ctx, to)[setting])
+}
+
+// mayBeRemovedSetting reports whether the checkout lacks a file of a source that has setting files. Only then is it worth reading all
+// documents of another commit.
+func (c *Comparer) mayBeRemovedSetting(u Unit, file string) bool {
+	if c.checkout == nil {
+		return false
+	}
+	_, err := c.checkout.Stat(file)
+	return err != nil && (len(c.namedBy(u)) > 0 || c.hasForeignSettings(u))
 }
 
 // uses reports whether a Unit has a file as input for another reason than the directory that it is in.

@@ -6,26 +6,21 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
 // ForeignEdits finds the edits that need no run of a Unit, because they change only its foreign settings. It is safe for concurrent use.
 //
-// A wrong answer would leave a change undeployed, so it asks for more than WithoutForeignSettings does: the Unit's driver must rule out
+// A wrong answer would leave a change undeployed, so it asks for more than a Comparer does: the Unit's driver must rule out
 // that the tool reads the file. The answer depends only on the two commits, so a plan and its deployment agree.
 type ForeignEdits struct {
 	mu    sync.Mutex
 	files *Comparer
-	// home is the directory of the Project document.
-	home string
-	// named caches the setting files that the documents of a commit name.
-	named map[string]namedSettings
 }
 
-// NewForeignEdits returns the ForeignEdits of the Project in the directory home. It takes over the Comparer, which must count every file.
-func NewForeignEdits(files *Comparer, home string) *ForeignEdits {
-	return &ForeignEdits{files: files, home: home, named: map[string]namedSettings{}}
+// NewForeignEdits returns the ForeignEdits of a repository. It takes over the Comparer.
+func NewForeignEdits(files *Comparer) *ForeignEdits {
+	return &ForeignEdits{files: files.WithForeignSettings()}
 }
 
 // Only reports whether the inputs of a Unit differ between two commits, and do so only in foreign settings. It returns false if a commit
@@ -86,21 +81,9 @@ func (f *ForeignEdits) allNamed(ctx context.Context, u Unit, files []string, fro
 		if _, exists := tree.Real(file); !exists {
 			revision = from
 		}
-		if !f.namedAt(ctx, revision)[settingOf(u, file)] {
+		if !f.files.namedAt(ctx, revision)[settingOf(u, file)] {
 			return false
 		}
 	}
 	return true
-}
-
-func (f *ForeignEdits) namedAt(ctx context.Context, revision string) namedSettings {
-	if named, known := f.named[revision]; known {
-		return named
-	}
-	commit, err := f.files.store.SourceSnapshot(ctx, revision)
-	if err != nil {
-		return nil
-	}
-	f.named[revision] = f.files.readSettings([]*authored.Tree{authored.Follow(commit).Of(f.home)})
-	return f.named[revision]
 }

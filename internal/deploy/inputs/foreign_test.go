@@ -5,7 +5,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
 // otherEnvironment has a direct Unit and a Stack that name var files.
@@ -23,11 +22,6 @@ var otherEnvironment = map[string]string{
 func TestForeignSettings(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	commit, err := f.store.SourceSnapshot(t.Context(), f.first)
-	if err != nil {
-		t.Fatal(err)
-	}
-	files := f.files.WithoutForeignSettings(authored.Follow(commit))
 	const app = "source: {path: app}\n"
 	for _, c := range []struct {
 		name, kind, spec, edit string
@@ -46,13 +40,44 @@ func TestForeignSettings(t *testing.T) {
 		{"no input", "Terraform", app, "other/main.tf", inputs.Unedited},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			spec, err := document.Decode("spec.yaml", []byte(c.spec))
-			if err != nil {
-				t.Fatal(err)
-			}
-			if got := files.Edit(t.Context(), inputs.OfSpec("prod", c.kind, spec), f.first, f.commits[c.edit]); got != c.want {
+			u, edited := unitOf(t, c.kind, c.spec), f.commits[c.edit]
+			if got := f.files.Edit(t.Context(), u, f.first, edited); got != c.want {
 				t.Errorf("want %v, got %v", c.want, got)
+			}
+			want := c.want == inputs.IncidentalEdit
+			if got := f.files.OnlyForeign(t.Context(), u, f.first, edited); got != want {
+				t.Errorf("only foreign: want %v, got %v", want, got)
+			}
+			if got := inputs.NewForeignEdits(f.files).Only(t.Context(), u, f.first, edited); got != want {
+				t.Errorf("needs no run: want %v, got %v", want, got)
 			}
 		})
 	}
+	t.Run("a run asks for more", func(t *testing.T) {
+		for _, spec := range []string{app + "prepare: [make]", app + "mayRead: app/dev.tfvars", "source: {path: app, inputs: [main.tf], extraInputs: [app/d*]}"} {
+			if inputs.NewForeignEdits(f.files).Only(t.Context(), unitOf(t, "Terraform", spec), f.first, f.commits["app/dev.tfvars"]) {
+				t.Errorf("want a run for:\n%s", spec)
+			}
+		}
+	})
+	t.Run("the other environment was removed", func(t *testing.T) {
+		files, u := newComparer(t, f.store, f.withoutSandbox), unitOf(t, "Terraform", app+"terraform: {varFiles: [stack.tfvars]}")
+		for _, commit := range []string{f.commits["app/dev.tfvars"], f.withoutSandbox} {
+			if !files.Same(t.Context(), u, f.first, commit) || !inputs.NewForeignEdits(files).Only(t.Context(), u, f.first, commit) {
+				t.Error("want the same version, and no run")
+			}
+			if files.WithSettingsOf(nil).Same(t.Context(), u, f.first, commit) {
+				t.Error("want only the chosen documents to count")
+			}
+		}
+	})
+}
+
+func unitOf(t *testing.T, kind, text string) inputs.Unit {
+	t.Helper()
+	spec, err := document.Decode("spec.yaml", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return inputs.OfSpec("prod", kind, spec)
 }

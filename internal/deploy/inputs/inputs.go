@@ -1,5 +1,6 @@
 // Package inputs compares the input files of a Unit between commits. The inputs are the files that its source selects, the
-// external inputs that its driver finds, such as local modules, and the targets of its links.
+// external inputs that its driver finds, such as local modules, and the targets of its links. Its foreign settings, such as the var file of
+// another environment, are none. These files identify a version of the Unit for all operations (docs/spec/releases.md).
 //
 // It knows nothing about the state of environments: callers name the commits.
 package inputs
@@ -9,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -55,15 +57,23 @@ type Comparer struct {
 	drivers  driver.Registry
 	// documents are the files and directories of the documents that are ignored.
 	documents []string
-	// named returns the setting files that the Units of all environments name. It is nil unless foreign settings are ignored.
-	named       func() namedSettings
-	differences map[[2]string][]string // by the two commits
-	searched    map[string]bool        // the commits that LastChange has passed
+	// named returns the setting files that the Units of all environments name. It is nil if foreign settings count.
+	named func() namedSettings
+	// checkout is the tree that named reads, unless the caller has chosen others.
+	checkout *authored.Tree
+	// home is the directory of the Project document.
+	home          string
+	namedByCommit map[string]namedSettings
+	differences   map[[2]string][]string // by the two commits
+	searched      map[string]bool        // the commits that LastChange has passed
 }
 
-// NewComparer returns a Comparer that counts every file.
-func NewComparer(store *gitstate.Store, analyzer *ownership.Analyzer, drivers driver.Registry) *Comparer {
-	return &Comparer{store: store, analyzer: analyzer, drivers: drivers, differences: map[[2]string][]string{}, searched: map[string]bool{}}
+// NewComparer returns a Comparer for a repository. The documents of its checkout say which files are foreign settings.
+func NewComparer(r *environment.Repository, analyzer *ownership.Analyzer, drivers driver.Registry) *Comparer {
+	c := &Comparer{store: r.Store, analyzer: analyzer, drivers: drivers, checkout: r.Work, home: r.Work.Home(),
+		namedByCommit: map[string]namedSettings{}, differences: map[[2]string][]string{}, searched: map[string]bool{}}
+	c.named = sync.OnceValue(func() namedSettings { return c.readSettings(r.Work) })
+	return c
 }
 
 // WithoutDocuments returns a Comparer that ignores the documents of a Project, which a Unit at the root of the repository would
@@ -73,8 +83,8 @@ func (c *Comparer) WithoutDocuments(p environment.Project, tree *authored.Tree) 
 	if err != nil {
 		return nil, err
 	}
-	without := NewComparer(c.store, c.analyzer, c.drivers)
-	without.named = c.named
+	without := new(*c)
+	without.differences, without.searched = map[[2]string][]string{}, map[string]bool{}
 	without.documents = []string{p.File}
 	for _, name := range names {
 		without.documents = slices.Concat(without.documents, authored.Collections(p.EnvironmentsPath, name),
@@ -108,7 +118,9 @@ func (c *Comparer) Changed(ctx context.Context, u Unit, from, to string) ([]stri
 		}
 	}
 	changed := slices.DeleteFunc(slices.Clone(different), func(file string) bool { return !selected.covers(file) })
-	return c.withoutForeign(changed, u, before, after), nil
+	return slices.DeleteFunc(changed, func(file string) bool {
+		return c.isSetting(ctx, u, file, from, to) && !c.uses(u, before, file) && !c.uses(u, after, file)
+	}), nil
 }
 
 // Same reports whether the inputs of a Unit are known to be equal at two commits. It returns false if a commit cannot be read.

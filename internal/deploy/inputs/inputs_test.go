@@ -26,13 +26,15 @@ const unitDocument = "deployment/environments/dev/units/app.yaml"
 var edits = []string{"app/main.tf", "app/README", "app/new.tf", "modules/net/main.tf", "shared/linked", "limits/prod", "other/main.tf", unitDocument,
 	"app/dev.tfvars", "app/stack.tfvars", "app/linked.tfvars"}
 
-// modules is a driver whose Units use the directory modules/net, and the files that their specs have in varFiles and reads.
+// modules is a driver whose Units use the directory modules/net, and the files that their specs have in varFiles and reads. It cannot rule
+// out that they use the one in mayRead.
 type modules struct{ drivertest.Stub }
 
 func (modules) Analyze(s driver.Subject) driver.Analysis {
 	return driver.Analysis{
 		ExternalInputs: func() []driver.Part { return []driver.Part{{Path: "modules/net"}} },
 		SettingFiles:   s.Spec.Path("terraform", "varFiles").Texts(),
+		Ignores:        func(file string) bool { return file != s.Spec.Get("mayRead").Str() },
 		Files: func() driver.FileUsage {
 			return driver.FileUsage{Reads: []driver.FileRead{{Pattern: s.Spec.Get("reads").Str()}}}
 		},
@@ -43,6 +45,8 @@ type fixture struct {
 	files *inputs.Comparer
 	store *gitstate.Store
 	first string
+	// withoutSandbox is the commit that removes the other environment and app/dev.tfvars.
+	withoutSandbox string
 	// commits are by the file that they change.
 	commits map[string]string
 }
@@ -79,14 +83,28 @@ func newFixture(t *testing.T) fixture {
 		gittest.Write(t, filepath.Join(dir, file), "two")
 		f.commits[file] = commit()
 	}
+	gittest.Run(t, dir, "checkout", "--detach", f.first)
+	gittest.Run(t, dir, "rm", "-r", "deployment/environments/sandbox", "app/dev.tfvars")
+	f.withoutSandbox = commit()
 	store, err := gitstate.Open(t.Context(), gitstate.Options{RemoteURL: remote, Dir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = store.Close() })
-	drivers := driver.Registry{"Terraform": modules{}}
-	f.store, f.files = store, inputs.NewComparer(store, ownership.NewAnalyzer(&environment.Repository{Store: store}, drivers), drivers)
+	f.store, f.files = store, newComparer(t, store, f.first)
 	return f
+}
+
+// newComparer returns the Comparer of a clone that has a commit checked out.
+func newComparer(t *testing.T, store *gitstate.Store, checkout string) *inputs.Comparer {
+	t.Helper()
+	commit, err := store.SourceSnapshot(t.Context(), checkout)
+	if err != nil {
+		t.Fatal(err)
+	}
+	drivers := driver.Registry{"Terraform": modules{}}
+	repository := &environment.Repository{Store: store, Work: authored.Follow(commit)}
+	return inputs.NewComparer(repository, ownership.NewAnalyzer(repository, drivers), drivers)
 }
 
 func unit(src resource.Source) inputs.Unit { return inputs.Unit{Kind: "Terraform", Source: &src} }
@@ -176,5 +194,20 @@ func TestNotRun(t *testing.T) {
 				t.Errorf("files (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestExternalChanges(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	lost := strings.Repeat("ab", 20)
+	for from, want := range map[string]string{
+		f.commits["modules/net/main.tf"]: "modules/net", f.commits["shared/linked"]: "shared/linked", lost: lost,
+		f.commits["app/main.tf"]: "", f.commits["app/dev.tfvars"]: "", f.commits["other/main.tf"]: "",
+	} {
+		changes, err := f.files.ExternalChanges(t.Context(), unit(resource.Source{Path: "app"}), from, f.first)
+		if got, _, _ := strings.Cut(strings.Join(changes, ""), " "); err != nil || got != want || len(changes) > 1 {
+			t.Errorf("want %q, got %q, %v", want, changes, err)
+		}
 	}
 }

@@ -82,7 +82,7 @@ func (c *Comparer) isPlainInput(u Unit, file string) bool {
 	if u.Source.Inputs != nil || !u.directory().covers(file) || c.ignores(file) {
 		return false
 	}
-	return c.named == nil || !c.named()[settingOf(u, file)]
+	return c.named == nil || (!c.named()[settingOf(u, file)] && !c.mayBeRemovedSetting(u, file))
 }
 
 func (u Unit) directory() selection { return selection{path.Clean(u.Source.Path): true} }

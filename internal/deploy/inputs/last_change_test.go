@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -46,7 +47,8 @@ func TestLastChange(t *testing.T) {
 			}
 			t.Cleanup(func() { _ = store.Close() })
 			drivers := driver.Registry{"Terraform": modules{}}
-			files := inputs.NewComparer(store, ownership.NewAnalyzer(&environment.Repository{Store: store}, drivers), drivers)
+			repository := &environment.Repository{Store: store, Work: authored.Follow(gitstate.EmptySnapshot())}
+			files := inputs.NewComparer(repository, ownership.NewAnalyzer(repository, drivers), drivers)
 
 			got := files.LastChange(t.Context(), unit(c.source).At(gittest.Run(t, dir, "rev-parse", "HEAD")))
 

@@ -50,9 +50,9 @@ func newComparer(reader *builder.Reader, r Request) (_ *comparer, err error) {
 	if c.previous, err = r.Target.Origins().Promotions(); err != nil {
 		return nil, err
 	}
-	files := reader.NewComparer()
-	if r.Settings == OwnSettings {
-		files = files.WithoutForeignSettings(c.documents.Source)
+	files := reader.NewComparer().WithSettingsOf(c.documents.Source)
+	if r.Settings != OwnSettings {
+		files = files.WithForeignSettings()
 	}
 	c.files, err = files.WithoutDocuments(r.Target.Project, c.documents.Source)
 	return c, err

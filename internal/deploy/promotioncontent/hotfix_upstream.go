@@ -18,7 +18,7 @@ func ChangedByHotfix(ctx context.Context, reader *builder.Reader, target *enviro
 		return nil, err
 	}
 	source := requested.Documents.Source
-	files, err := reader.NewComparer().WithoutForeignSettings(source).WithoutDocuments(target.Project, source)
+	files, err := reader.NewComparer().WithSettingsOf(source).WithoutDocuments(target.Project, source)
 	if err != nil {
 		return nil, err
 	}

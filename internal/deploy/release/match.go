@@ -42,8 +42,7 @@ type matcher struct {
 	name Name
 	// checkout is the commit of HEAD.
 	checkout string
-	// files compares all inputs. promoted ignores foreign settings, as a promotion does.
-	files, promoted *inputs.Comparer
+	files    *inputs.Comparer
 
 	definitions map[[2]string]definitions // by environment and commit
 	sources     map[string]*history.State // the states that were promoted from, by desired commit
@@ -66,7 +65,6 @@ func (s Search) newMatcher(ctx context.Context, name Name) (m *matcher, err erro
 	if m.files, err = s.Reader.NewComparer().WithoutDocuments(s.View.Project, s.Reader.Work); err != nil {
 		return nil, err
 	}
-	m.promoted = m.files.WithoutForeignSettings(s.Reader.Work)
 	return m, nil
 }
 

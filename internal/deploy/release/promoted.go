@@ -78,7 +78,7 @@ func (m *matcher) sharedChanges(ctx context.Context, at *history.State, u *obser
 		released = cmp.Or(d.SourceRevision(), released)
 	}
 	own, other := inputs.OfDesired(at.Environment, u.Unit), inputs.OfDesired(source.Environment, theirs.Unit)
-	changed, err := m.promoted.NotRun(ctx, own, released, other.At(u.SourceRevision()))
+	changed, err := m.files.NotRun(ctx, own, released, other.At(u.SourceRevision()))
 	if err != nil {
 		return nil, err
 	}

@@ -46,7 +46,7 @@ func (op *Operation) hasUnpromotedEdits(ctx context.Context, view *environment.V
 
 // hasUnpromotedFiles reports whether a desired Unit has other source files of this repository than a commit, whose tree is given.
 func (op *Operation) hasUnpromotedFiles(ctx context.Context, view *environment.View, tree *authored.Tree, revision string) bool {
-	files, err := op.Builder.NewComparer().WithoutForeignSettings(tree).WithoutDocuments(view.Project, tree)
+	files, err := op.Builder.NewComparer().WithoutDocuments(view.Project, tree)
 	return err != nil || slices.ContainsFunc(view.State.Names(), func(name string) bool {
 		u := view.State.Unit(name)
 		hasOwnFiles := u != nil && u.Source() != nil && u.Metadata.Deletion == nil && view.State.Roots.SourceRepository(u) == "."

@@ -58,7 +58,7 @@ func (op *Operation) newReader(view *environment.View, limit int) (_ *reader, er
 		return nil, err
 	}
 	work := op.Environments.Work
-	r.files, err = op.Builder.NewComparer().WithoutForeignSettings(work).WithoutDocuments(view.Project, work)
+	r.files, err = op.Builder.NewComparer().WithoutDocuments(view.Project, work)
 	return r, err
 }
 

@@ -125,7 +125,7 @@ func (p *planning) allEdited() edits {
 
 // candidateEdits returns the edits of a proposed candidate and its chain.
 func (p *planning) candidateEdits(ctx context.Context) edits {
-	files := p.op.Apply.Builder.NewComparer().WithoutForeignSettings(p.scope.Tree, p.op.Environments.Work)
+	files := p.op.Apply.Builder.NewComparer()
 	units := map[string]inputs.Edit{}
 	for _, name := range p.units().Known() {
 		switch {

@@ -45,9 +45,9 @@ func (p *planning) destroysWithSource(r report.UnitResult, u *observed.Unit) boo
 	return drivers.Destroys(u.Kind, u.Spec) && drivers.Retention(u.Kind, u.Spec) == ""
 }
 
-// sourceComparer returns a Comparer that ignores the documents, and the settings of other environments.
+// sourceComparer returns a Comparer that ignores the documents.
 func (p *planning) sourceComparer() *inputs.Comparer {
-	files := p.op.Apply.Builder.NewComparer().WithoutForeignSettings(p.scope.Tree, p.op.Environments.Work)
+	files := p.op.Apply.Builder.NewComparer()
 	if without, err := files.WithoutDocuments(p.scope.Project, cmp.Or(p.scope.Tree, p.op.Environments.Work)); err == nil {
 		return without
 	}

@@ -40,9 +40,9 @@ func (e environments) documentsOf(in *builder.Documents, unit string) []string {
 	return apply.DeclaringFiles(in, e.target.Configuration, unit)
 }
 
-// newComparer returns a Comparer for the promotion's checks and warnings, which ignore the setting files of other environments.
+// newComparer returns a Comparer for the promotion's checks and warnings, which must agree with the choice of its content.
 func (op *Operation) newComparer(envs environments) *inputs.Comparer {
-	return op.Apply.Builder.NewComparer().WithoutForeignSettings(envs.tree)
+	return op.Apply.Builder.NewComparer().WithSettingsOf(envs.tree)
 }
 
 // An opener opens the environments of an order.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
@@ -47,11 +48,17 @@ func (pl planner) changedVersions(ctx context.Context, c *desired.Candidate) (ve
 	}
 	waiting := p.op.Trials.Waiting(ctx, view)
 	for _, name := range slices.Sorted(maps.Keys(in.units)) {
+		if p.applier.LeavesOut(name) {
+			continue
+		}
 		has, hadRead := history.Next(view, waiting, name)
 		gets, read := history.Next(view, trial, name)
-		before, after := has.ContentDigest(hadRead), gets.ContentDigest(read)
-		if before != after && !p.applier.LeavesOut(name) {
-			versions = append(versions, name, before, after)
+		external, err := in.externalChanges(ctx, name, has, gets)
+		if err != nil {
+			return nil, err
+		}
+		if before, after := has.ContentDigest(hadRead), gets.ContentDigest(read); before != after || len(external) > 0 {
+			versions = slices.Concat(versions, []string{name, before, after}, external)
 		}
 	}
 	for _, d := range c.Decisions {
@@ -60,6 +67,14 @@ func (pl planner) changedVersions(ctx context.Context, c *desired.Candidate) (ve
 		}
 	}
 	return versions, nil
+}
+
+// externalChanges identifies the local modules and link targets that differ between two versions of a released Unit.
+func (in *incoming) externalChanges(ctx context.Context, name string, has, gets history.Version) ([]string, error) {
+	if has.Source == nil || gets.Source == nil {
+		return nil, nil
+	}
+	return in.files.ExternalChanges(ctx, inputs.OfAuthored(in.view.Environment, in.units[name].Unit), has.Source.Revision, gets.Source.Revision)
 }
 
 // plannedActions lists the Unit, the address and the action of each change in a plan, sorted. It redacts names too, so that a plan has
