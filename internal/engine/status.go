@@ -75,14 +75,17 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	return operation.Outcome{Run: run}, nil
 }
 
-// adviseSettings names the promotion that brings only settings, unless the status shows that the next promotion would change nothing.
+// adviseSettings reports the edited settings that wait. The next promotion may not show them, because it omits those that follow a change
+// which its source lacks.
 func (e *Engine) adviseSettings(ctx context.Context, view *environment.View, run *report.Run) {
-	next := run.Status.Promotion
-	if next == nil || (len(next.Changes)+len(next.Warnings) == 0 && next.Error == "") {
+	if run.Status.Promotion == nil {
 		return
 	}
-	if advice := e.plan.Settings.UnpromotedSettings(ctx, view, ""); advice != nil && run.Concerns(advice.About) {
-		run.Problems = append(run.Problems, e.report.Problem(report.Notice, advice.Note("NOTE")))
+	for _, advice := range e.plan.Settings.UnpromotedSettings(ctx, view, "") {
+		if run.Concerns(advice.About) {
+			run.AwaitsPromotion = true
+			run.Problems = append(run.Problems, e.report.Problem(report.Notice, advice.Note("NOTE")))
+		}
 	}
 }
 

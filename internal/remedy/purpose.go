@@ -9,6 +9,10 @@ func (r Remedy) Purpose() string {
 		return "to approve this plan and deploy it"
 	case r.PlanID != "":
 		return "to release exactly this plan"
+	case r.Preparation != "":
+		return "to deploy only that edit, as a hotfix"
+	case r.WithSetting:
+		return "to release both, once the source runs them"
 	case r.Tested:
 		return "to promote it as a release, which needs no approval for untested files"
 	case r.Updates:

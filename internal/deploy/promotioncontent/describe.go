@@ -121,7 +121,7 @@ func (d *describer) describeMove(ctx context.Context, u *unit, has inputs.Unit, 
 	if err != nil {
 		return nil, err
 	}
-	lost, err := d.promotions.Commits(ctx, current, files, chosen)
+	lost, err := d.lostCommits(ctx, u, files, current, chosen)
 	if err != nil {
 		return nil, err
 	}
@@ -133,6 +133,24 @@ func (d *describer) describeMove(ctx context.Context, u *unit, has inputs.Unit, 
 	}
 	d.notes.add("BRINGS", u.Name(), gained)
 	return files, nil
+}
+
+// lostCommits lists the commits that some changed files of a Unit lose. The hotfix of a stranded setting is a copy of a merged edit, so it
+// is not lost if the chosen commit has that edit in its history.
+func (d *describer) lostCommits(ctx context.Context, u *unit, files []string, current, chosen string) (string, error) {
+	lost, err := d.promotions.Commits(ctx, current, files, chosen)
+	if err != nil || lost == "" || u.Unit.Source() == nil || u.counterpart == nil || chosen != u.choice.Revision {
+		return lost, err
+	}
+	shared, err := d.sharedChanges(ctx, u, current, chosen)
+	if err != nil {
+		return "", err
+	}
+	unmerged, err := d.promotions.Unmerged(ctx, d.promotions.Documents(current, without(files, shared)), chosen)
+	if err != nil || unmerged != "" {
+		return lost, err
+	}
+	return d.promotions.Commits(ctx, current, common(files, shared), chosen)
 }
 
 // findings collects messages about Units, in the order in which they were first added. Units with the same message share an entry.

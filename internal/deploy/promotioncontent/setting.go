@@ -4,10 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -19,7 +16,11 @@ import (
 //
 // In this file, has is the commit of the files that a Unit has in the target, and given is the commit from which the request takes them.
 // A Unit's own files are the input files that its counterpart does not use.
-type setting struct{ *patch }
+type setting struct {
+	*patch
+	// stranded are the edits of own files that the setting cannot bring.
+	stranded []strandedEdit
+}
 
 func (s *setting) chooseDocuments(ctx context.Context) error {
 	if err := s.readRequest(ctx); err != nil {
@@ -144,7 +145,7 @@ func (s *setting) takeOwnFiles(ctx context.Context, u *unit, has string, pending
 		return err
 	}
 	if found == "" {
-		return s.noCommitError(common(own, edited), shared, base, has)
+		return s.strand(ctx, u, common(own, edited), shared, base)
 	}
 	u.choice.Revision = found
 	u.newFiles = true
@@ -172,25 +173,10 @@ func HotfixRemedy(commit string) string {
 	return fmt.Sprintf("make that change on a branch from commit %s, and promote the branch with --hotfix", report.Abbreviate(commit))
 }
 
-// noCommitError returns the error for a setting for which takeOwnFiles finds no commit.
-func (s *setting) noCommitError(own, shared []string, base, has string) error {
-	remedy := HotfixRemedy(has)
-	if base != has {
-		remedy = fmt.Sprintf("merge commit %s into the branch of %s, or %s", report.Abbreviate(has), report.Abbreviate(s.documents.Revision), remedy)
-	}
-	if slices.ContainsFunc(own, isVariablesFile) {
-		remedy = fmt.Sprintf("revert that edit, set the new values under terraform.variables in the Unit's document for %s, and promote that setting; or %s",
-			s.Target.Environment, remedy)
-	}
-	return fmt.Errorf("its files come from one commit, and none has both the new %s and the version of %s that %s runs; %s",
-		wording.Some(own, 3), wording.Some(shared, 3), s.Target.Environment, remedy)
-}
-
-func isVariablesFile(file string) bool {
-	return strings.HasSuffix(strings.TrimSuffix(file, ".json"), ".tfvars")
-}
-
 func (s *setting) finish(ctx context.Context) error {
+	if len(s.stranded) > 0 {
+		return s.strandedError()
+	}
 	return describe(ctx, s.draft, func(ctx context.Context, u *unit) (string, error) {
 		commits, _, err := s.heldBack(ctx, u)
 		return commits, err

@@ -12,7 +12,7 @@ func TestSetting(t *testing.T) {
 	runTable(t, resource.PromotionSelection{Setting: true}, []row{
 		{name: "brings a document and no shared content", history: "shared2 text2 deploy document2", want: "document2"},
 		{name: "finds the commit with only its own files", history: "own2 shared2", want: "own2"},
-		{name: "refuses own files that follow shared ones", history: "shared2 own2", wantError: "none has both"},
+		{name: "refuses own files that follow shared ones", history: "shared2 own2", wantError: "also has unreleased changes"},
 		{name: "keeps a hotfix of the files", history: "branch shared2 hotfix back document2", want: "shared2 document2"},
 		{name: "keeps a hotfix of the document", history: "branch document2 hotfix back own2", want: "own2 document2"},
 		{name: "refuses to undo a hotfix of the document", history: "branch document2 hotfix back document3", wantError: "changes its documents"},

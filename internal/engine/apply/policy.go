@@ -61,7 +61,7 @@ func (op *Operation) ReportPolicy(ctx context.Context, rep operation.Reporter, v
 		effects.Problems = append(effects.Problems, problem)
 	}
 	continuesPromotion := policy.ByPromotion() && a != nil && a.Documents().FromDesiredState
-	if effects.AwaitsPromotion = continuesPromotion && op.hasUnpromotedEdits(ctx, view, revision); effects.AwaitsPromotion {
+	if effects.AwaitsPromotion = continuesPromotion && op.HasUnpromotedEdits(ctx, view, revision); effects.AwaitsPromotion {
 		e := report.Explain("`%s` changes by promotion: edits to its documents and source files take effect with the next promote", s.Environment)
 		effects.Problems = append(effects.Problems, rep.Problem(report.Notice, e.OmittedFromPages().Note("NOTE")))
 	}

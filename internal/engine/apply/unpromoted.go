@@ -14,9 +14,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// hasUnpromotedEdits reports whether a commit, or else HEAD, has other documents or source files for an environment than its promotions
+// HasUnpromotedEdits reports whether a commit, or else HEAD, has other documents or source files for an environment than its promotions
 // have released. It only compares files, because errors in those documents must not affect the run. When in doubt, it returns true.
-func (op *Operation) hasUnpromotedEdits(ctx context.Context, view *environment.View, revision string) bool {
+func (op *Operation) HasUnpromotedEdits(ctx context.Context, view *environment.View, revision string) bool {
 	revision, err := op.Environments.Store.Resolve(ctx, cmp.Or(revision, "HEAD"))
 	if err != nil {
 		return true

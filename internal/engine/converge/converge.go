@@ -164,7 +164,7 @@ func (op *Operation) adviseSettings(ctx context.Context, r Request, view *enviro
 	if !r.Default || r.FollowsPublication {
 		return
 	}
-	if advice := op.Settings.UnpromotedSettings(ctx, view, r.SourceRevision); advice != nil {
+	for _, advice := range op.Settings.UnpromotedSettings(ctx, view, r.SourceRevision) {
 		run.Problems = append(run.Problems, op.Report.Problem(report.Notice, advice.Note("NOTE")))
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -64,14 +65,20 @@ func (p *planning) adviseSettings(ctx context.Context, revision string, run *rep
 	if len(run.NextPromotion) == 0 {
 		return
 	}
-	advice := p.op.Settings.UnpromotedSettings(ctx, p.view, revision)
-	if advice == nil || !slices.ContainsFunc(run.NextPromotion, func(u report.UnitResult) bool { return slices.Contains(advice.About, u.Unit) }) {
-		return
+	for _, advice := range p.op.Settings.UnpromotedSettings(ctx, p.view, revision) {
+		if !slices.ContainsFunc(run.NextPromotion, func(u report.UnitResult) bool { return slices.Contains(advice.About, u.Unit) }) {
+			continue
+		}
+		// The hotfix of a stranded edit would copy it from the planned commit, which may not have been reviewed.
+		if slices.ContainsFunc(advice.Remedies, func(r remedy.Remedy) bool { return r.Preparation != "" }) {
+			advice = advice.Advising("once it is merged, `status` gives the commands that deploy it alone, as a hotfix")
+			advice.Remedies = nil
+		}
+		if p.request.Unmerged {
+			advice = advice.After("after the merge, ")
+		}
+		run.Problems = append(run.Problems, p.op.Report.Problem(report.Notice, advice.Note("NOTE")))
 	}
-	if p.request.Unmerged {
-		advice = advice.After("after the merge, ")
-	}
-	run.Problems = append(run.Problems, p.op.Report.Problem(report.Notice, advice.Note("NOTE")))
 }
 
 // markHeld marks the changes of the next promotion that a hold will stop, in this environment or on their way to it.

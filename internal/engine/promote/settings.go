@@ -2,25 +2,35 @@ package promote
 
 import (
 	"context"
+	"errors"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotioncontent"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// UnpromotedSettings returns the advice to run promote --settings, if that would change Units with the documents at revision. It returns nil
-// if the promotion would change nothing or be refused. The Operation must be one that logs nothing.
-func (op *Operation) UnpromotedSettings(ctx context.Context, view *environment.View, revision string) *report.Explanation {
+// UnpromotedSettings returns the advice to run promote --settings, if that would change Units with the documents at revision. If stranded
+// edits refuse that promotion, it explains those. It returns nil if the promotion would change nothing or be refused for another reason.
+// The Operation must be one that logs nothing.
+func (op *Operation) UnpromotedSettings(ctx context.Context, view *environment.View, revision string) []*report.Explanation {
 	if policy, err := view.Rules.Policy(); err != nil || !policy.Proven() || len(view.State.Names()) == 0 {
 		return nil
 	}
+	if !op.Apply.HasUnpromotedEdits(ctx, view, revision) {
+		return nil
+	}
 	source, units, err := op.previewSettings(ctx, view, revision)
+	if stranded, ok := errors.AsType[*promotioncontent.StrandedError](err); ok {
+		return stranded.Edits
+	}
 	if err != nil || len(units) == 0 {
 		return nil
 	}
-	return report.Explain("the edited settings of %s wait for a promotion to `%s`", report.Names(units), view.Environment).Concerning(units...).
+	advice := report.Explain("the edited settings of %s wait for a promotion to `%s`", report.Names(units), view.Environment).Concerning(units...).
 		Offering(remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Source: source, Settings: true, Converges: true})
+	return []*report.Explanation{advice}
 }
 
 // previewSettings returns the source of promote --settings, and the Units that it would change.
@@ -31,7 +41,7 @@ func (op *Operation) previewSettings(ctx context.Context, view *environment.View
 		return "", nil, err
 	}
 	spec, err := opener{op, o}.readSpecification(ctx)
-	if err != nil || promotedAt(view, spec.revision) {
+	if err != nil {
 		return "", nil, err
 	}
 	if o.From, err = defaultSource(o, spec.tree, view); err != nil {
@@ -47,14 +57,6 @@ func (op *Operation) previewSettings(ctx context.Context, view *environment.View
 	}
 	units, err = p.changedUnits(ctx, view)
 	return o.From, units, err
-}
-
-// promotedAt reports whether all Units have the documents of a commit.
-func promotedAt(view *environment.View, revision string) bool {
-	return !slices.ContainsFunc(view.State.Names(), func(name string) bool {
-		origin, err := view.Origins().Of(name)
-		return err != nil || origin.Document != revision
-	})
 }
 
 // changedUnits returns the released Units that the promotion changes, or the error of a guard.

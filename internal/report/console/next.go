@@ -14,6 +14,9 @@ func next(run report.Run) string {
 			return strings.Join(lines, "\n")
 		}
 	}
+	if run.AwaitsPromotion {
+		return "deploy the edited settings, as the note above says"
+	}
 	if slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.State == report.Materialized }) {
 		return "none; all units are complete"
 	}

@@ -27,17 +27,9 @@ func TestSettingKeepsTheSharedContent(t *testing.T) {
 			Given: `write limits/prod high; push; release web v2; var dev/web image i2; deploy dev; ship --unit web --settings
 				live prod/web v1 image=i1 input=z1 size=small; limit high; write limits/prod higher; push`,
 			Refuses: "promote -e prod --unit web --settings --plan",
-			Says:    "none has both the new limits/prod and the version of modules/web/release that prod runs…--hotfix",
+			Says:    "the edit of limits/prod waits…unreleased changes to modules/web/release…--hotfix",
 			Allows: `branch-from limit web; write limits/prod higher; finish Raise the limit; ship --unit web --hotfix limit
 				live prod/web v1 image=i1 input=z1 size=small; limit higher`,
-		}, {
-			Name: "its own variables can move into its document",
-			Given: `write limits/prod.tfvars size=small; set prod/web spec.source.extraInputs [limits/prod.tfvars]; push
-				release web v2; deploy dev; ship --unit web; release web v3; deploy dev; write limits/prod.tfvars size=large; push`,
-			Refuses: "promote -e prod --unit web --settings --plan",
-			Says:    "set the new values under terraform.variables…--hotfix",
-			Allows: `write limits/prod.tfvars size=small; var prod/web size large; push; ship --unit web --settings
-				live prod/web v2 image=i1 input=z1 size=large`,
 		}, {
 			Name: "a new input does not cost a hotfix that lacks it",
 			Given: `write limits/prod high; push; release web v2; deploy dev; ship --unit web --settings; write limits/prod higher; push
