@@ -14,7 +14,7 @@ func (e *Engine) PlanWorktree(ctx context.Context, r plan.Request) (operation.Ou
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	r.SourceRevision = commit.Revision()
+	r.SourceRevision, r.Worktree = commit.Revision(), true
 	e.emit(report.Notef("LOCAL", "planning the working tree, shown as revision %s", report.Abbreviate(r.SourceRevision)))
 	return e.Plan(ctx, r)
 }

@@ -3,9 +3,11 @@ package plan
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -61,7 +63,10 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	if skipped := p.units().ExplainSkipped(); skipped != nil {
 		run.Problems = append(run.Problems, op.Report.Problem(report.Warning, skipped.Note("SKIP")))
 	}
-	if p.declined != nil {
+	if run.AwaitsPromotion = p.request.Worktree && errors.As(p.declined, new(*builder.UnpromotedError)); run.AwaitsPromotion {
+		e := report.Explain("`%s` changes only by promotion, so committing the working tree deploys nothing", run.Environment)
+		run.Problems = append(run.Problems, op.Report.Problem(report.Warning, e.Note("STALE")))
+	} else if p.declined != nil {
 		run.Problems = append(run.Problems, op.Report.Refusal(report.Warning, "STALE", p.declined))
 	}
 	if p.proposed == nil {

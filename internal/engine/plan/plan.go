@@ -72,6 +72,8 @@ type Request struct {
 	RolledBack []string
 	// Unmerged is set if the documents are those of a pull request. A commit that the source branch lacks counts as one too.
 	Unmerged bool
+	// Worktree is set if SourceRevision stands for the working tree, and so is not the user's choice.
+	Worktree bool
 	// Base is the branch that the pull request goes into, or "" for the source branch.
 	Base string
 	// MayBeBehind asks for one part of Unmerged alone: the plan does not revert the commits of Base that the planned commit lacks.

@@ -26,6 +26,9 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 		{Word: report.LabelResult, spans: []span{{text, verdict(run)}}},
 	}
 	held, promoted := report.SplitHeld(run.NextPromotion)
+	if run.AwaitsPromotion && run.Operation == report.OpPlan { // it has planned the edits as if they were promoted
+		promoted = slices.DeleteFunc(slices.Clone(run.Units), func(u report.UnitResult) bool { return !u.Is(report.Planned, report.Waiting) })
+	}
 	if len(promoted) > 0 {
 		next := report.Run{Units: promoted}
 		sentence := fmt.Sprintf("%s (%s): %s", report.NextChanges(run.Trial),
