@@ -21,6 +21,14 @@ func RebuildsImage(tested, promoted *Unit) bool {
 	return sameBuildSettings(tested, promoted) && !findsTestedImage(tested, promoted)
 }
 
+// SharesBuild reports whether two desired Units build one image: the second to run finds that of the first in the registry.
+func SharesBuild(tested, promoted *Unit) bool {
+	builds := func(u *Unit) bool {
+		return u.Kind == ociImages.Kind && u.Source() != nil && !u.Spec.Get("build").IsNull()
+	}
+	return builds(tested) && builds(promoted) && findsTestedImage(tested, promoted)
+}
+
 // sameBuildSettings reports whether two Units are meant to build the same image.
 func sameBuildSettings(a, b *Unit) bool {
 	for _, field := range []string{"dockerfile", "context", "target", "args", "platform", "platforms"} {

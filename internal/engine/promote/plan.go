@@ -43,7 +43,7 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 	run.Operation = report.OpPlan
 	a.ReportLeftOut(&run)
 	run.Emptied = emptiedBy(leftOut, view, candidate)
-	run.Problems = slices.Concat(run.Problems, pl.description.logUntested(found), a.Findings())
+	run.Problems = slices.Concat(run.Problems, pl.description.logUntested(found), p.warnOfOtherDigests(view, candidate), a.Findings())
 	if err := apply.FailUnrenderable(&run, candidate); err != nil {
 		a.ReportWaits(candidate)
 		for _, name := range candidate.Failed() {
