@@ -21,7 +21,11 @@ module "shared" { source = "../shared" }
 `
 
 func (w *World) share(name string) {
-	w.Write(path.Join("modules", name, "shared.tf"), sharedRoot)
+	file := path.Join("modules", name, "shared.tf")
+	if w.files[file] != "" { // another environment has the same files
+		return
+	}
+	w.Write(file, sharedRoot)
 	w.Write(path.Join("modules", name, "linked"), gittest.LinkTo+"../linked/"+release)
 	w.addSource("shared", "main.tf", "locals {}\n")
 	w.addSource("linked", "main.tf", "locals {}\n")

@@ -16,6 +16,7 @@ var moves = []struct {
 	{"release", 2, func(c *company) { c.releaseShop(noFault) }},
 	{"failed or cancelled release", 4, func(c *company) { c.releaseShop(c.anyFault()) }},
 	{"release of the database", 2, (*company).releaseDatabase},
+	{"setting", 5, (*company).changeSetting},
 	{"waiting siblings", 3, (*company).planSiblings},
 	{"promotion of all that is ready", 2, func(c *company) { c.waitOrApprove(c.promote(c.anyTarget())) }},
 	{"release of a plan that was read", 3, (*company).releaseReadPlan},
@@ -43,7 +44,8 @@ func (c *company) move() {
 	m.make(c)
 }
 
-// merge pushes one new version of some services, and runs the workflow. It also fixes the services that the source has rolled back.
+// merge pushes one new version of some services or of the sharedModule, and runs the workflow. It also fixes the services that the source has
+// rolled back.
 func (c *company) merge(services ...string) {
 	c.newest++
 	versions := map[string]ledger.Version{}
@@ -57,7 +59,13 @@ func (c *company) merge(services ...string) {
 			c.Do("release " + service + " " + versionName(c.newest))
 		}
 	}
-	c.T.Logf("  merge %v", versions)
+	if slices.Contains(services, sharedModule) {
+		c.Do("release " + sharedModule + " " + versionName(c.newest))
+		for _, shop := range shops {
+			versions[shop] = c.newest
+		}
+	}
+	c.T.Logf("  merge %v: %v", services, versions)
 	c.Do("push; mark " + versionName(c.newest) + " HEAD")
 	c.runUnattended("push", c.ledger.Merge(versions))
 }
@@ -73,8 +81,28 @@ func (c *company) sometimesWithDatabase(services ...string) []string {
 // releaseShop merges and promotes a shop. The fault hits one of its jobs.
 func (c *company) releaseShop(f fault) {
 	shop := anyOf(c, shops...)
-	c.merge(c.sometimesWithDatabase(shop)...)
+	c.merge(c.sometimesWithDatabase(anyOf(c, shop, shop, sharedModule))...)
 	c.approveAll(c.promote(c.anyTarget(), shop), f)
+}
+
+// changeSetting merges an edit of one region's var file, which is foreign to the other, and promotes it alone or with the shop.
+func (c *company) changeSetting() {
+	if slices.ContainsFunc(shops, func(shop string) bool { return c.ledger.IsHeld(source, shop) }) {
+		c.merge()
+	}
+	region, shop := anyOf(c, regions...), anyOf(c, shops...)
+	c.newest++
+	c.settings++
+	c.T.Logf("  merge setting %d of %s in %s", c.newest, shop, region)
+	c.Do("zone " + region + "/" + shop + " " + versionName(c.newest) + "; push")
+	c.ledger.EditSetting(region, shop, c.newest)
+	c.runUnattended("push", ledger.Request{})
+	if c.chance(2) {
+		c.waitOrApprove(c.promote(c.anyTarget(), shop))
+		return
+	}
+	form := formOf("promote", "environment="+anyOf(c, region, regionStage), "service="+shop, "from="+source+"@last")
+	c.waitOrApprove(c.start(form, func(environment string, _ bool) ledger.Request { return c.ledger.Settings(environment, shop) }))
 }
 
 func (c *company) releaseDatabase() {
@@ -99,12 +127,18 @@ func (c *company) planSiblings() {
 // releaseReadPlan plans the promotion of a shop, lets others make a move or two, and then starts the run that the plan's page gives.
 func (c *company) releaseReadPlan() {
 	shop := anyOf(c, shops...)
-	c.merge(c.sometimesWithDatabase(shop)...)
+	edited := anyOf(c, shop, sharedModule)
+	if c.chance(2) { // a rollback can then change the plan without changing its actions
+		c.merge(edited)
+		c.approveAll(c.promote("eu", shop), noFault)
+	}
+	c.merge(c.sometimesWithDatabase(edited)...)
 	plan := c.readPlan(c.anyTarget(), shop)
 	other := without(shops, []string{shop})[0]
 	for range 1 + c.random.IntN(2) {
 		anyOf(c, func() { c.merge(shop) }, func() { c.merge(other); c.approveAll(c.promote(c.anyTarget(), other), noFault) },
-			func() { c.releaseShop(c.anyFault()) }, c.withdraw, c.rollBackShop, c.freeze)()
+			func() { c.releaseShop(c.anyFault()) }, c.withdraw, c.rollBackShop, c.freeze,
+			func() { c.approveAll(c.rollBack("eu", shop), noFault); c.liftAll() })()
 	}
 	if plan.form != nil {
 		c.approveAll(c.release(plan), noFault)
@@ -262,7 +296,8 @@ func (c *company) repeatRun() {
 	}
 	run := recent(c, c.runs)
 	isAmbiguous := run.form["operation"] == "rollback" && c.isUntried(run.form["environment"], run.form["service"])
-	if run.form["environment"] != source && !isAmbiguous {
+	lacksSettings := run.form["operation"] == "promote" && run.settings < c.settings // the ledger asks for those of main
+	if run.form["environment"] != source && !isAmbiguous && !lacksSettings {
 		c.waiting = slices.DeleteFunc(c.waiting, func(job *deployJob) bool { return job.run == run })
 		run.attempt++
 		c.approveAll(c.preview(run), noFault)
@@ -275,7 +310,8 @@ func (c *company) followAdvice(run *manualRun, page string) {
 	read, err := reporttest.ReadPage(page)
 	c.Check(err)
 	advice := read.FirstAdvice()
-	if advice.Operation == run.form["operation"] && slices.Equal(c.removed, run.removed) && c.chance(2) {
+	asksTheSame := advice.Operation == run.form["operation"] && run.form["id"] == "" && slices.Equal(c.removed, run.removed)
+	if asksTheSame && c.chance(2) {
 		c.T.Log("  advice")
 		advised := c.newRun(formOf(advice.Operation, append(advice.Fields, "environment="+advice.Environment)...), run.ask)
 		c.approveAll(c.preview(advised), noFault)

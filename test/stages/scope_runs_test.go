@@ -20,10 +20,11 @@ import (
 type manualRun struct {
 	form map[string]string
 	ask  asker
-	// commit is the mark of its commit, and removed is that of the company then.
-	commit  string
-	removed []string
-	attempt int
+	// commit is the mark of its commit, and removed and settings are those of the company then.
+	commit   string
+	removed  []string
+	settings int
+	attempt  int
 }
 
 // An asker returns what a run asks of one environment at this moment. repeated is set if all its jobs run again.
@@ -56,7 +57,7 @@ func (c *company) start(form map[string]string, ask asker) []*deployJob {
 func (c *company) newRun(form map[string]string, ask asker) *manualRun {
 	c.started++
 	c.pages = nil
-	run := &manualRun{form: form, ask: ask, commit: fmt.Sprint("run", c.started), removed: slices.Clone(c.removed), attempt: 1}
+	run := &manualRun{form: form, ask: ask, commit: fmt.Sprint("run", c.started), removed: slices.Clone(c.removed), settings: c.settings, attempt: 1}
 	c.Do("mark " + run.commit + " HEAD")
 	return run
 }
@@ -92,12 +93,12 @@ func (c *company) jobsOf(run *manualRun) (jobs []*deployJob) {
 	if run.form["operation"] != "promote" {
 		return jobs
 	}
-	anyObstacle := slices.ContainsFunc(jobs, func(job *deployJob) bool { return job.request.HasObstacle() })
+	obstructed := slices.DeleteFunc(slices.Clone(jobs), func(job *deployJob) bool { return !job.request.HasObstacle() })
 	for _, job := range jobs {
 		switch {
 		case c.Revision(run.commit) != c.Revision("main"):
 			job.request = job.request.Excused("a promotion is not planned from documents that are older than the promoted ones")
-		case anyObstacle:
+		case slices.ContainsFunc(obstructed, func(other *deployJob) bool { return other != job }):
 			job.request = job.request.Excused("all plans of a stage must succeed")
 		}
 	}
@@ -153,7 +154,10 @@ func (c *company) deploy(job *deployJob, f fault) {
 	}
 	c.putArtifact(c.Dir, job.artifact)
 	done := ledger.Job{Environment: job.environment}
+	holds := func() string { return c.Remote.Branches()["gitopsctr/holds/"+job.environment] }
+	holdsBefore := holds()
 	done.Succeeded = c.runJob(job.run, append([]string{"operation=deliver", "environment=" + job.environment}, job.inputs...)...)
+	done.PlacedHold = holds() != holdsBefore
 	c.takeArtifact()
 	if victim != "" {
 		c.Do("mend " + victim)
@@ -223,18 +227,22 @@ func (c *company) judge(r ledger.Request, job ledger.Job) {
 		if !isOwn {
 			c.T.Fatalf("a job for %s has started %s", job.Environment, s.Unit)
 		}
-		job.Starts = append(job.Starts, ledger.Start{Unit: unit, Version: versionOf(s.Release), Succeeded: s.Succeeded})
+		version := versionOf(s.Release, s.Resources[sharedModule], s.Resources["zone"])
+		job.Starts = append(job.Starts, ledger.Start{Unit: unit, Version: version, Succeeded: s.Succeeded})
 	}
 	if err := c.ledger.Judge(r, job); err != nil {
 		c.T.Fatalf("violation: %v\n%s", err, c.Summary())
 	}
 }
 
-func versionOf(release string) ledger.Version {
-	if release == "" {
-		return ledger.Deleted
+var versionText = regexp.MustCompile(`v\d+`)
+
+// versionOf returns the newest version that the inputs of a Unit name, or Deleted if it has none.
+func versionOf(inputs ...string) (v ledger.Version) {
+	for _, name := range versionText.FindAllString(strings.Join(inputs, " "), -1) {
+		v = max(v, ledger.Version(number(name)))
 	}
-	return ledger.Version(number(release))
+	return v
 }
 
 var revisionOfFiles = regexp.MustCompile(`(?m)^\s+revision: ['"]?([0-9a-f]{40})`)
@@ -265,7 +273,11 @@ func (c *company) published(environment string) map[string]ledger.Version {
 		}
 		commit, err := c.Remote.Read(revision)
 		c.Check(err)
-		versions[service] = versionOf(commit.Files["modules/"+service+"/release"])
+		inputs := []string{commit.Files["modules/"+service+"/release"]}
+		if slices.Contains(shops, service) {
+			inputs = append(inputs, commit.Files["modules/"+sharedModule+"/release"], commit.Files["modules/"+service+"/"+environment+".tfvars"])
+		}
+		versions[service] = versionOf(inputs...)
 	}
 	return versions
 }

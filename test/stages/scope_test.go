@@ -18,7 +18,7 @@ import (
 func TestJobsDeployOnlyTheirRequest(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
-	starts := []*company{newCompany(t, stackServices), newCompany(t, directServices)}
+	starts := []*company{newCompany(t, stackServices.withSharedRoots()), newCompany(t, directServices.withSharedRoots())}
 	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, hosttest.Sized[uint64](t, 2, 2, 16)); seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
@@ -29,6 +29,7 @@ func TestJobsDeployOnlyTheirRequest(t *testing.T) {
 			for len(c.waiting) > 0 {
 				c.approveAny()
 			}
+			t.Logf("requests: %+v", c.ledger.Tally)
 		})
 	}
 }
@@ -47,6 +48,8 @@ type serviceLayout struct {
 	// documents are the steps that add them to the environment ENV.
 	documents string
 	units     map[string][]string
+	// varFiles are the steps that let the shops of ENV name its var file.
+	varFiles string
 	// includesDatabase is set if a request for a shop covers the database.
 	includesDatabase bool
 }
@@ -55,14 +58,26 @@ var (
 	directServices = serviceLayout{
 		documents:        "unit ENV/db; unit ENV/orders db; unit ENV/billing db; unit ENV/legacy",
 		units:            map[string][]string{"db": {"db"}, "orders": {"orders"}, "billing": {"billing"}, "legacy": {"legacy"}},
+		varFiles:         "set ENV/orders spec.terraform.varFiles [ENV.tfvars]; set ENV/billing spec.terraform.varFiles [ENV.tfvars]",
 		includesDatabase: true,
 	}
 	stackServices = serviceLayout{
 		documents: `unit ENV/db; stack ENV/orders; stack ENV/billing; unit ENV/legacy
 			set template spec.unitTemplates.api.spec.terraform.variables.input {fromReceipt: {unit: db, pointer: /outputs/release}}`,
+		varFiles: `set template spec.unitTemplates.api.spec.terraform.varFiles ["${{ environment }}.tfvars"]
+			set template spec.unitTemplates.web.spec.terraform.varFiles ["${{ environment }}.tfvars"]`,
 		units: map[string][]string{"db": {"db"}, "orders": {"orders/api", "orders/web"}, "billing": {"billing/api", "billing/web"}, "legacy": {"legacy"}},
 	}
 )
+
+// sharedModule is the module that both shops call in a layout withSharedRoots.
+const sharedModule = "shared"
+
+// withSharedRoots returns the layout in which the shops call one module, and have a var file for each environment.
+func (l serviceLayout) withSharedRoots() serviceLayout {
+	l.documents += "; share orders; share billing; zone ENV/orders v1; zone ENV/billing v1; " + l.varFiles
+	return l
+}
 
 // A company is one random history of those services.
 type company struct {
@@ -72,6 +87,8 @@ type company struct {
 	random *rand.Rand
 	// newest is the last version that was merged. Its commit has a mark of the same name, such as "v3".
 	newest ledger.Version
+	// settings counts the merged edits of var files.
+	settings int
 	// removed are the regions that no longer have the document of legacy.
 	removed []string
 	// started counts the manual runs, and runs has those that no page has advised. waiting are the jobs that await an approver, and ended

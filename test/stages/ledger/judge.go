@@ -13,6 +13,8 @@ type Job struct {
 	Published map[string]Version
 	Starts    []Start
 	Succeeded bool
+	// PlacedHold is set if the job has moved the branch of holds.
+	PlacedHold bool
 	// Disturbed is set if the test has made a driver fail, or has cancelled the job.
 	Disturbed bool
 }
@@ -23,6 +25,9 @@ type Start struct {
 	Version   Version
 	Succeeded bool
 }
+
+// A Tally counts the jobs that were asked for something, by their result. It shows how much the obstacles leave to judge.
+type Tally struct{ Done, Disturbed, Excused int }
 
 // The kinds of violation.
 var (
@@ -45,23 +50,51 @@ func (l *Ledger) Judge(r Request, job Job) error {
 			return fmt.Errorf("%s has started version %d of %s: %w", job.Environment, s.Version, s.Unit, err)
 		}
 	}
-	if len(obstacles) > 0 || job.Disturbed {
+	if len(r.versions) == 0 {
 		return nil
 	}
-	if pending := l.Pending(job.Environment, r); len(pending) > 0 || (len(r.versions) > 0 && !job.Succeeded) {
-		return fmt.Errorf("the request for %v has not succeeded in %s, where %v are pending: %w", r.versions, job.Environment, pending, ErrRefused)
+	pending := l.Pending(job.Environment, r)
+	switch {
+	case len(pending) == 0 && job.Succeeded:
+		l.Tally.Done++
+	case job.Disturbed:
+		l.Tally.Disturbed++
+	case l.excuses(r, obstacles, job, pending):
+		l.Tally.Excused++
+	default:
+		return fmt.Errorf("the request for %v has not succeeded in %s, where %v are pending beside the obstacles %v: %w",
+			r.versions, job.Environment, pending, obstacles, ErrRefused)
 	}
 	return nil
+}
+
+// excuses reports whether some obstacles explain that a job has failed, or has left services pending.
+func (l *Ledger) excuses(r Request, obstacles []obstacle, job Job, pending []string) bool {
+	refusesAll := func(o obstacle) bool { return !r.takesWhatIsReady || o.service == "" || !slices.Contains(r.initial, o) }
+	if len(job.Starts) == 0 && slices.ContainsFunc(obstacles, refusesAll) {
+		return true
+	}
+	var excused []string
+	for _, o := range obstacles {
+		if o.service != "" {
+			excused = append(excused, l.withProducers([]string{o.service})...)
+		}
+	}
+	return len(excused) > 0 && !slices.ContainsFunc(pending, func(service string) bool {
+		producer := l.Producer[service]
+		waits := slices.Contains(pending, producer) && (l.IncludesProducer || !l.at(job.Environment, producer).isFinished())
+		return !slices.Contains(excused, service) && !waits
+	})
 }
 
 // accept enters those versions of a request that the job was allowed to publish, and has. It returns the services that the job may deploy.
 func (l *Ledger) accept(r Request, obstacles []obstacle, job Job) (covered []string) {
 	for service, v := range r.versions {
 		at := place{job.Environment, service}
-		forbidden := slices.ContainsFunc(obstacles, func(o obstacle) bool { return o.forbids == service })
+		forbidden := slices.ContainsFunc(obstacles, func(o obstacle) bool { return o.forbids && o.service == service })
 		switch {
 		case v == l.entries[at].version: // a repetition
-			if r.restores && l.restoresValues(at, job) {
+			if r.restores && job.PlacedHold && l.mayRestoreValues(at) {
 				l.Hold(job.Environment, service)
 			}
 		case forbidden, v != job.Published[service]:
@@ -76,12 +109,11 @@ func (l *Ledger) accept(r Request, obstacles []obstacle, job Job) (covered []str
 	return covered
 }
 
-// restoresValues reports whether the rollback of a service to its present version has had work of its own. It has then restored the earlier
-// values of its producer, which holds the service as any rollback does.
-func (l *Ledger) restoresValues(at place, job Job) bool {
-	e := l.entries[at]
-	finishesRollback := e.isRestored() && !e.isFinished()
-	return !finishesRollback && slices.ContainsFunc(job.Starts, func(s Start) bool { return slices.Contains(l.Units[at.service], s.Unit) })
+// mayRestoreValues reports whether the rollback of a service to its present version can have work of its own. It restores the earlier
+// values of a producer that has changed, and then holds the service as any rollback does.
+func (l *Ledger) mayRestoreValues(at place) bool {
+	producer := l.Producer[at.service]
+	return producer != "" && l.at(at.environment, producer).changes > 0
 }
 
 // enter records a start, unless it is a violation.

@@ -6,7 +6,9 @@
 //   - Only a request that covers a service changes its version.
 //   - A promotion that fails or is cancelled is suspended. Only a request that covers its service may deploy it.
 //   - Every start of a driver has the version of the ledger.
-//   - A request is carried out in full, unless an obstacle that the ledger knows explains why not.
+//   - A request is carried out in full, unless an obstacle that the ledger knows explains why not. An obstacle excuses only its own
+//     service and those that wait with it, unless the job refuses the request as a whole.
+//   - A plan that was read is not released once one of its services has got another version.
 //
 // A test makes a [Request] when a person starts a run, and passes each job of that run to [Ledger.Judge]. A job that runs again, and a
 // run that a page has advised, are judged by the same Request. To add an operation, add its constructor to requests.go.
@@ -29,7 +31,8 @@ type Project struct {
 	IncludesProducer bool
 }
 
-// A Version numbers the releases of all services in the order of their merges.
+// A Version numbers the releases of all services in the order of their merges. A service has that of the last edit of its files, its
+// modules or its own settings.
 type Version int
 
 // Deleted is the version of a service that does not exist.
@@ -41,6 +44,8 @@ type Ledger struct {
 	entries map[place]*entry
 	// withdrawals are the versions that rollbacks have taken away, oldest first.
 	withdrawals []withdrawal
+	// Tally counts the judged jobs.
+	Tally Tally
 }
 
 // A place is one service of one environment.
@@ -66,6 +71,8 @@ type entry struct {
 	deployed map[string]Version
 	failed   map[string]bool
 	held     bool
+	// settings are the merged edits of its own settings, oldest first.
+	settings []setting
 }
 
 // New returns a ledger in which every service has run some versions everywhere.
@@ -159,8 +166,16 @@ func (l *Ledger) restore(at place, v Version) {
 func (e *entry) isRestored() bool { return e.withdrawn != Deleted }
 
 // hasRun reports whether the last successful start of each Unit had the wanted version.
-func (e *entry) hasRun() bool {
-	return !slices.ContainsFunc(slices.Collect(maps.Values(e.deployed)), func(v Version) bool { return v != e.version })
+func (e *entry) hasRun() bool { return e.running() == len(e.deployed) }
+
+// running counts the Units whose last successful start had the wanted version.
+func (e *entry) running() (n int) {
+	for _, v := range e.deployed {
+		if v == e.version {
+			n++
+		}
+	}
+	return n
 }
 
 // isFinished reports whether the wanted version has run, and no start has failed since.

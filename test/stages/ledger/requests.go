@@ -12,6 +12,8 @@ type Request struct {
 	versions map[string]Version
 	// restores is set for a rollback.
 	restores bool
+	// takesWhatIsReady is set for a promotion that names no service. It must leave out those with an initial obstacle, and go on.
+	takesWhatIsReady bool
 	// obstacles returns those that stand in the way now. It may be nil.
 	obstacles func() []obstacle
 	// initial are those from the start of the run. They still count later, because a job does no more than its preview.
@@ -22,9 +24,10 @@ type Request struct {
 
 // An obstacle explains why a Request is not carried out, or only in part.
 type obstacle struct {
-	reason string
-	// forbids names a service whose version must not change, or is "".
-	forbids string
+	// service is "" for an obstacle that explains only the refusal of the whole request.
+	service, reason string
+	// forbids is set if the version of the service must not change.
+	forbids bool
 }
 
 // Covers returns the services of the request, sorted.
@@ -38,9 +41,11 @@ func (l *Ledger) Pending(environment string, r Request) []string {
 	})
 }
 
-// Excused returns a copy that may be refused.
-func (r Request) Excused(reason string) Request {
-	r.initial = append(slices.Clip(r.initial), obstacle{reason: reason})
+// Excused returns a copy that may be refused as a whole.
+func (r Request) Excused(reason string) Request { return r.with(obstacle{reason: reason}) }
+
+func (r Request) with(obstacles ...obstacle) Request {
+	r.initial = slices.Concat(r.initial, obstacles)
 	return r
 }
 
@@ -79,21 +84,33 @@ func (l *Ledger) Converge(environment string, services ...string) Request {
 func (l *Ledger) Promotion(environment string, names, documented []string) Request {
 	r := Request{versions: map[string]Version{}}
 	for _, service := range l.withProducers(names) {
-		r.versions[service] = l.Version(l.Source, service)
+		r.versions[service] = l.offered(environment, service)
 	}
 	if len(names) == 0 {
 		r = l.whatIsReady(environment, documented)
 	}
-	plan := plan{Ledger: l, environment: environment, versions: r.versions, basis: l.snapshot(environment), withdrawals: len(l.withdrawals)}
-	r.obstacles, r.basis = plan.obstacles, plan.basis
-	r.initial = append(r.initial, plan.obstacles()...)
-	return r
+	return l.planned(environment, r)
 }
 
-// AsRead returns the request of a run that names the plan of a promotion by its ID. That run plans again, so it may also be refused if one of
-// its services, or a consumer of a changing one, has changed since. Other releases are no excuse.
+// planned binds a promotion to the state that it is planned on.
+func (l *Ledger) planned(environment string, r Request) Request {
+	plan := plan{Ledger: l, environment: environment, versions: r.versions, basis: l.snapshot(environment), withdrawals: len(l.withdrawals)}
+	r.obstacles, r.basis = plan.obstacles, plan.basis
+	return r.with(plan.obstacles()...)
+}
+
+// AsRead returns the request of a run that names the plan of a promotion by its ID. That run plans again, so it must be refused if one of its
+// services has another version now. It may be refused if one of them, or a consumer of a changing one, has changed in any way. Other releases are no excuse.
 func (l *Ledger) AsRead(environment string, promotion Request) Request {
 	now := l.snapshot(environment)
+	isOvertaken := func(service string) bool {
+		return now[service].version != promotion.basis[service].version && !promotion.basis[service].stopped
+	}
+	if slices.ContainsFunc(promotion.Covers(), isOvertaken) {
+		for _, service := range promotion.Covers() {
+			promotion = promotion.with(obstacle{service: service, reason: "is in a plan that has changed", forbids: true})
+		}
+	}
 	for _, service := range l.Services() {
 		_, isCovered := promotion.versions[service]
 		producer := l.Producer[service]
@@ -107,17 +124,17 @@ func (l *Ledger) AsRead(environment string, promotion Request) Request {
 }
 
 func (l *Ledger) whatIsReady(environment string, services []string) Request {
-	r := Request{versions: map[string]Version{}}
+	r := Request{versions: map[string]Version{}, takesWhatIsReady: true}
 	for _, service := range services {
-		v := l.Version(l.Source, service)
+		v := l.offered(environment, service)
 		returns := v != l.Version(environment, service) && l.wasWithdrawn(0, place{environment, service}, v)
 		switch {
 		case !returns && !l.IsHeld(l.Source, service):
 			r.versions[service] = v
 		case l.IncludesProducer:
-			r = r.Excused(service + " was rolled back, and its producer may wait with it")
+			r = r.with(obstacle{service: service, reason: "was rolled back"})
 		case l.IsHeld(l.Source, service) && l.Producer[service] != "":
-			r = r.Excused(service + " is on hold in the source, and so may not have tested the new values of its producer")
+			r = r.with(obstacle{service: l.Producer[service], reason: "has a consumer on hold in the source, which may not have tested its values"})
 		}
 	}
 	return r
@@ -172,11 +189,11 @@ func (l *Ledger) previewed(environment string, r Request) Request {
 		for service, v := range r.versions {
 			switch now, then := l.at(environment, service), previewed[service]; {
 			case now.version != v && now.version != then.version:
-				obstacles = append(obstacles, obstacle{service + " has got another version", service})
+				obstacles = append(obstacles, obstacle{service: service, reason: "has got another version", forbids: true})
 			case now.version != v && now.changes != then.changes:
-				obstacles = append(obstacles, obstacle{reason: service + " has been released again"})
+				obstacles = append(obstacles, obstacle{service: service, reason: "has been released again"})
 			case !r.restores && l.awaitsProducer(environment, service, r.versions):
-				obstacles = append(obstacles, obstacle{reason: service + " waits for its producer"})
+				obstacles = append(obstacles, obstacle{service: service, reason: "waits for its producer"})
 			}
 		}
 		return obstacles
@@ -197,7 +214,8 @@ type plan struct {
 func (p plan) obstacles() (obstacles []obstacle) {
 	for service := range p.versions {
 		if o := p.obstacleOf(service); o.reason != "" {
-			obstacles = append(obstacles, obstacle{service + " " + o.reason, o.forbids})
+			o.service = service
+			obstacles = append(obstacles, o)
 		}
 	}
 	return obstacles
@@ -208,13 +226,17 @@ func (p plan) obstacleOf(service string) obstacle {
 	overtaken := now.version != v && now.version != then.version
 	switch producer := p.Producer[service]; {
 	case now.held:
-		return obstacle{"is on hold", service}
-	case p.wasWithdrawn(p.withdrawals, place{p.Source, service}, v), p.wasWithdrawn(p.withdrawals, place{p.environment, service}, v):
-		return obstacle{"was rolled back since the plan", service}
+		return obstacle{reason: "is on hold", forbids: true}
+	case p.wasWithdrawn(p.withdrawals, place{p.environment, service}, v):
+		return obstacle{reason: "was rolled back since the plan", forbids: true}
 	case overtaken && (v < now.version || now.version == Deleted):
-		return obstacle{"has got a newer version", service}
+		return obstacle{reason: "has got a newer version", forbids: true}
+	case p.wasWithdrawn(p.withdrawals, place{p.Source, service}, now.sharedOf(v)):
+		return obstacle{reason: "was rolled back in the source since the plan", forbids: now.sharedOf(v) != now.sharedOf(now.version)}
 	case overtaken:
 		return obstacle{reason: "has got another version"}
+	case now.version != v && now.running() != then.running:
+		return obstacle{reason: "has since deployed an unfinished version"}
 	case v < now.version, now.version == Deleted:
 		return obstacle{reason: "would go back"}
 	case p.awaitsProducer(p.environment, service, p.versions):
@@ -259,9 +281,9 @@ func (l *Ledger) withProducers(services []string) []string {
 
 // A basis is the state of a service at the start of a run.
 type basis struct {
-	version Version
-	changes int
-	stopped bool
+	version          Version
+	changes, running int
+	stopped          bool
 }
 
 // snapshot returns the basis of each service of an environment.
@@ -269,7 +291,7 @@ func (l *Ledger) snapshot(environment string) map[string]basis {
 	services := map[string]basis{}
 	for service := range l.Units {
 		e := l.at(environment, service)
-		services[service] = basis{version: e.version, changes: e.changes, stopped: l.isStopped(environment, service)}
+		services[service] = basis{version: e.version, changes: e.changes, running: e.running(), stopped: l.isStopped(environment, service)}
 	}
 	return services
 }
