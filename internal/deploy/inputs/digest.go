@@ -46,8 +46,12 @@ func (c *Comparer) ExternalChanges(ctx context.Context, u Unit, from, to string)
 	if err != nil {
 		return nil, err
 	}
+	hashed := selection{} // a driver may also name files that the hash has, such as var files
+	hashed.addSource(before, u.Source)
+	hashed.addSource(after, u.Source)
 	for _, part := range parts {
-		if had, has := contentOf(part, before), contentOf(part, after); had != has {
+		target, _ := after.Real(part.Path)
+		if had, has := contentOf(part, before), contentOf(part, after); had != has && !hashed[cmp.Or(target, part.Path)] {
 			changes = append(changes, part.Path+" "+had+" "+has)
 		}
 	}

@@ -2,6 +2,7 @@ package inputs_test
 
 import (
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -32,9 +33,15 @@ type modules struct{ drivertest.Stub }
 
 func (modules) Analyze(s driver.Subject) driver.Analysis {
 	return driver.Analysis{
-		ExternalInputs: func() []driver.Part { return []driver.Part{{Path: "modules/net"}} },
-		SettingFiles:   s.Spec.Path("terraform", "varFiles").Texts(),
-		Ignores:        func(file string) bool { return file != s.Spec.Get("mayRead").Str() },
+		ExternalInputs: func() []driver.Part {
+			parts := []driver.Part{{Path: "modules/net"}}
+			for _, file := range s.Spec.Path("terraform", "varFiles").Texts() {
+				parts = append(parts, driver.Part{Path: path.Join("app", file)})
+			}
+			return parts
+		},
+		SettingFiles: s.Spec.Path("terraform", "varFiles").Texts(),
+		Ignores:      func(file string) bool { return file != s.Spec.Get("mayRead").Str() },
 		Files: func() driver.FileUsage {
 			return driver.FileUsage{Reads: []driver.FileRead{{Pattern: s.Spec.Get("reads").Str()}}}
 		},
@@ -200,12 +207,13 @@ func TestNotRun(t *testing.T) {
 func TestExternalChanges(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
+	u := unitOf(t, "Terraform", "{source: {path: app}, terraform: {varFiles: [stack.tfvars]}}")
 	lost := strings.Repeat("ab", 20)
 	for from, want := range map[string]string{
 		f.commits["modules/net/main.tf"]: "modules/net", f.commits["shared/linked"]: "shared/linked", lost: lost,
-		f.commits["app/main.tf"]: "", f.commits["app/dev.tfvars"]: "", f.commits["other/main.tf"]: "",
+		f.commits["app/main.tf"]: "", f.commits["app/stack.tfvars"]: "", f.commits["app/dev.tfvars"]: "", f.commits["other/main.tf"]: "",
 	} {
-		changes, err := f.files.ExternalChanges(t.Context(), unit(resource.Source{Path: "app"}), from, f.first)
+		changes, err := f.files.ExternalChanges(t.Context(), u, from, f.first)
 		if got, _, _ := strings.Cut(strings.Join(changes, ""), " "); err != nil || got != want || len(changes) > 1 {
 			t.Errorf("want %q, got %q, %v", want, changes, err)
 		}
