@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -49,6 +51,11 @@ func (w *World) EventJob(event any, more map[string]string, inputs ...string) in
 	process := action.Process{Getenv: func(name string) string { return variables[name] }, Dir: w.Dir, Stdout: &log,
 		Pause: func(context.Context, time.Duration) error { return nil },
 		Forge: func(api, repository, token string) (*forge.Repository, error) {
+			if !strings.HasPrefix(api, "http://127.0.0.1:") { // the test has no forge of its own, and the default is the real one
+				empty := httptest.NewServer(http.NotFoundHandler())
+				w.T.Cleanup(empty.Close)
+				api = empty.URL
+			}
 			return forge.Open(forge.Options{APIURL: api, Repository: repository, Token: token})
 		}}
 	ctx, cancel := context.WithCancel(w.T.Context())
