@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/test/stages/ledger"
 )
@@ -165,14 +166,28 @@ func (c *company) deploy(job *deployJob, f fault) {
 	for _, s := range c.Starts() {
 		if s.Unit == victim && !s.Succeeded {
 			done.Disturbed = true
-			_, variables, _ := strings.Cut(c.Live(victim), " ")
-			c.Do("drift " + victim + " partly " + variables)
+			c.Do("drift " + victim + " " + partlyChanged(c.Live(victim), s))
 		}
 	}
 	c.judge(job.request, done)
 	if isRefusedPromotion := !done.Succeeded && len(c.Starts()) == 0 && job.run.form["operation"] == "promote"; isRefusedPromotion {
 		c.followAdvice(job.run, c.Summary())
 	}
+}
+
+// partlyChanged returns the live resources of a Unit after a failed start, which has damaged one that it meant to change.
+func partlyChanged(live string, s enginetest.Start) string {
+	resources := strings.Fields(live)
+	isPlanned := func(resource string) bool {
+		name, value, _ := strings.Cut(resource, "=")
+		return (name == sharedModule || name == "zone") && value != s.Resources[name]
+	}
+	if i := slices.IndexFunc(resources, isPlanned); i >= 0 && resources[0] == s.Release {
+		resources[i] += "-partly"
+	} else {
+		resources[0] = "partly"
+	}
+	return strings.Join(resources, " ")
 }
 
 // runJob runs a job of a manual run in a checkout of its commit, and reports whether it has succeeded.
