@@ -94,7 +94,7 @@ func (l *Ledger) accept(r Request, obstacles []obstacle, job Job) (covered []str
 		forbidden := slices.ContainsFunc(obstacles, func(o obstacle) bool { return o.forbids && o.service == service })
 		switch {
 		case v == l.entries[at].version: // a repetition
-			if r.restores && job.PlacedHold && l.mayRestoreValues(at) {
+			if r.restores && job.PlacedHold && l.mayHold(at) {
 				l.Hold(job.Environment, service)
 			}
 		case forbidden, v != job.Published[service]:
@@ -109,11 +109,11 @@ func (l *Ledger) accept(r Request, obstacles []obstacle, job Job) (covered []str
 	return covered
 }
 
-// mayRestoreValues reports whether the rollback of a service to its present version can have work of its own. It restores the earlier
-// values of a producer that has changed, and then holds the service as any rollback does.
-func (l *Ledger) mayRestoreValues(at place) bool {
+// mayHold reports whether the rollback of a service to its present version may hold it. It may if it repeats a rollback after the lift,
+// or restores the earlier values of a producer that has changed.
+func (l *Ledger) mayHold(at place) bool {
 	producer := l.Producer[at.service]
-	return producer != "" && l.at(at.environment, producer).changes > 0
+	return l.entries[at].isRestored() || (producer != "" && l.at(at.environment, producer).changes > 0)
 }
 
 // enter records a start, unless it is a violation.
