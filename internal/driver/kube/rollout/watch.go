@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -76,7 +77,7 @@ func (w *watch) awaitReadiness(ctx context.Context) error {
 			return err
 		}
 		w.excused = slices.ContainsFunc(w.awaited, w.hasPassingFailure)
-		if err := pause(ctx); err != nil {
+		if err := pause.For(ctx, judgeEvery); err != nil {
 			return err
 		}
 	}
@@ -137,7 +138,7 @@ func (w *watch) awaitStability(ctx context.Context) error {
 		}
 		w.out.once(fmt.Sprintf("waiting for %s to run for %s without a restart", verdict.workload, period))
 		isLast = time.Since(w.deadline) > period
-		if err := pause(ctx); err != nil {
+		if err := pause.For(ctx, judgeEvery); err != nil {
 			return err
 		}
 	}
@@ -224,16 +225,6 @@ func (w *watch) explain(ctx context.Context, err error) *Failure {
 
 func includes(ids []manifest.ID, id manifest.ID) bool {
 	return slices.ContainsFunc(ids, func(other manifest.ID) bool { return other.Key() == id.Key() })
-}
-
-// pause waits for the next reading.
-func pause(ctx context.Context) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(judgeEvery):
-		return nil
-	}
 }
 
 // A printer writes to the Unit's log.
