@@ -50,15 +50,12 @@ func (c *company) merge(services ...string) {
 	c.newest++
 	versions := map[string]ledger.Version{}
 	for _, service := range c.ledger.Services() {
-		isHeld := c.ledger.IsHeld(source, service)
-		if isHeld {
-			c.lift(source)
-		}
-		if isHeld || slices.Contains(services, service) {
+		if c.ledger.IsHeld(source, service) || slices.Contains(services, service) {
 			versions[service] = c.newest
 			c.Do("release " + service + " " + versionName(c.newest))
 		}
 	}
+	c.lift(source)
 	if slices.Contains(services, sharedModule) {
 		c.Do("release " + sharedModule + " " + versionName(c.newest))
 		for _, shop := range shops {
