@@ -30,7 +30,7 @@ func (s *Search) Failed(errors []plans.Diagnostic) (again bool) {
 		s.ownErrors = summaries(errors)
 		return s.tryAll(errors)
 	}
-	if s.correctRefused(errors) || s.tryAll(errors) {
+	if s.correctRefused(errors) || s.redirect(errors) || s.tryAll(errors) {
 		return true
 	}
 	if len(errors) > 0 && slices.Equal(s.ownErrors, summaries(errors)) { // the blocks are neither the cause nor the cure
@@ -100,6 +100,27 @@ func otherSource(e plans.Diagnostic, source string) string {
 	return m[1]
 }
 
+// redirect gives a block the next destination of its resource, if the errors name the present one. It reports whether there is such a block.
+// After several rollbacks, the code of a release may lack the first destination, and prevent_destroy then fails the plan.
+func (s *Search) redirect(errors []plans.Diagnostic) bool {
+	for _, b := range s.blocks {
+		routes := s.routes.To[b.stored]
+		next := slices.IndexFunc(routes, func(to string) bool { return !s.tried[moved.Move{From: b.stored, To: to}] })
+		if next < 0 || !isNamed(b.To, errors) {
+			continue
+		}
+		s.blocks = slices.DeleteFunc(s.blocks, func(other block) bool { return other == b || other.To == routes[next] })
+		s.tryOne(b.stored, b.From, routes)
+		return true
+	}
+	return false
+}
+
+// isNamed reports whether the text of an error has an address.
+func isNamed(address string, errors []plans.Diagnostic) bool {
+	return slices.ContainsFunc(errors, func(e plans.Diagnostic) bool { return strings.Contains(e.Detail, " "+address+" ") })
+}
+
 // tryAll adds a block for each route that has none, and reports whether there are any. The tool refuses to plan some deletions, as for
 // prevent_destroy. The cause may be a resource that its errors do not name, such as a key whose replacement would replace a database.
 //
@@ -109,9 +130,7 @@ func (s *Search) tryAll(errors []plans.Diagnostic) (added bool) {
 	all := slices.SortedFunc(maps.Keys(s.routes.To), func(a, b string) int {
 		return cmp.Or(s.routes.LastSeen[b]-s.routes.LastSeen[a], cmp.Compare(a, b))
 	})
-	named := slices.DeleteFunc(slices.Clone(all), func(stored string) bool {
-		return !slices.ContainsFunc(errors, func(e plans.Diagnostic) bool { return strings.Contains(e.Detail, " "+stored+" ") })
-	})
+	named := slices.DeleteFunc(slices.Clone(all), func(stored string) bool { return !isNamed(stored, errors) })
 	for _, stored := range slices.Concat(named, all) {
 		if s.blockOf(stored) < 0 {
 			added = s.tryOne(stored, stored, s.routes.To[stored]) || added

@@ -104,6 +104,8 @@ func TestSearch(t *testing.T) {
 		"a release that moves it further": {false, forward, []string{"-t.a +t.d", "t.a>t.c", "=t.a>t.d"}, "[{t.a t.d}] []", "", "t.a to t.d"},
 		"a release that moves it further and takes its address": {false, map[string][]string{"t.a": {"module.old[0].t.a"}}, []string{"!t.a +t.d"},
 			"[{t.a module.old[0].t.a}] [t.a t.d]", "map[t.a:it cannot move to module.old[0].t.a, because the code has t.a too]", "takes them for others"},
+		"a protected resource at its second destination": {false, map[string][]string{"t.a": {"t.b", "t.c"}},
+			[]string{strings.Replace(protected, "t.b", "t.a", 1), "t.a>t.b", protected, "t.a>t.c", "=t.a>t.c"}, "[{t.a t.c}] []", "", "t.a to t.c"},
 		"a release that swaps two": {false, map[string][]string{"t.a": {"t.b"}, "t.b": {"t.a"}}, []string{"!t.a =t.b"}, "[{t.a t.b}] [t.a]",
 			"map[t.a:it cannot move to t.b, because the code has t.a too]", "takes them for others"},
 		"a release that has another": {false, forward, []string{"-t.a +t.d", "t.a>t.c", "-t.a>t.c +t.d", "", "-t.a +t.d", "t.a>t.b", "-t.a>t.b +t.d", "",
