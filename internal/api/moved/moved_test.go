@@ -91,6 +91,7 @@ func TestRedo(t *testing.T) {
 		{"two withdrawn releases", "a>b; rollback b>a; a>c; rollback c>a", "a>c,b"},
 		{"the repetition of a killed release", "a>b; rollback b>a; a>b", "a>b"},
 		{"a new resource at the former address", "a>b; rollback b>a; a>b; +a", ""},
+		{"a rollback to an address that a release has passed", "a>b; rollback b>a; a>c; rollback c>a; rollback a>b", "a>c,b b>c,a"},
 		{"a rollback whose release is not recorded", "rollback b>a", "a>b"},
 	} {
 		if got := describe(logOf(row.steps).Redo()); got != row.want {

@@ -157,5 +157,7 @@ func (r *resource) undoneBy(rollback int) (addresses []string) {
 			return append(addresses, back.To)
 		}
 	}
-	return []string{back.From, back.To} // no recorded release has left that destination
+	// No recorded release has left that destination. One that followed a rollback may have passed it, with two blocks in one plan.
+	since := addresses[:max(0, slices.Index(addresses, back.To))]
+	return append(since, back.From, back.To)
 }
