@@ -54,7 +54,7 @@ func (k planCheck) checkContent(ctx context.Context, in *incoming) error {
 	if err := k.checkProducers(content); err != nil {
 		return err
 	}
-	var differing []string
+	var differing, kept []string
 	for _, name := range slices.Sorted(maps.Keys(in.units)) {
 		gets, shown := content[name], planned.Content[name]
 		if gets == shown {
@@ -70,13 +70,34 @@ func (k planCheck) checkContent(ctx context.Context, in *incoming) error {
 		documents := in.op.Sources.Documents(gets.Documents, in.documentsOf(name))
 		if !sameAtAny(ctx, files, shown.Files, has.Files) || !sameAtAny(ctx, documents, shown.Documents, has.Document) {
 			differing = append(differing, name)
+		} else if shown.Files != "" && !sameAtAny(ctx, files, shown.Files) {
+			kept = append(kept, name)
 		}
 	}
 	if len(differing) == 0 {
-		return nil
+		return k.checkKept(ctx, kept)
 	}
 	return fmt.Errorf("the reviewed plan is outdated: %s would get other files or documents than it showed; plan and promote again",
 		wording.Some(differing, 5))
+}
+
+// checkKept refuses the reviewed plan of a setting or a hotfix that would finish another promotion. kept are the Units that keep their
+// present files, which are not those of the plan.
+func (k planCheck) checkKept(ctx context.Context, kept []string) error {
+	p, selected := k.promotion, k.plan.Promotion.Selection
+	if isPatch := selected.Setting || selected.Hotfix; !isPatch || len(kept) == 0 {
+		return nil
+	}
+	unfinished, err := p.op.Trials.Unfinished(ctx, k.view)
+	if err != nil {
+		return err
+	}
+	for _, u := range unfinished {
+		if finishes := !selected.PatchesAll() || p.continues(u); finishes && slices.Contains(kept, u.Unit) {
+			return fmt.Errorf("the reviewed plan is outdated: a later promotion of %s is unfinished; plan and promote again", u.Unit)
+		}
+	}
+	return nil
 }
 
 // checkProducers refuses the reviewed plan of a hotfix that no longer adds a producer which still lacks the fix. That happens if
