@@ -20,8 +20,11 @@ const sharedRoot = `variable "zone" { default = null }
 module "shared" { source = "../shared" }
 `
 
+// sharedRootFile has that code, and marks such a root.
+const sharedRootFile = "shared_root.tf"
+
 func (w *World) share(name string) {
-	file := path.Join("modules", name, "shared.tf")
+	file := path.Join("modules", name, sharedRootFile)
 	if w.files[file] != "" { // another environment has the same files
 		return
 	}
@@ -44,7 +47,7 @@ func sharedResources(u driver.Unit) (resources, error) {
 		text, err := os.ReadFile(filepath.Join(u.Checkout.Dir, u.Spec.Path("source", "path").Str(), file))
 		return string(text), err
 	}
-	if _, err := read("shared.tf"); errors.Is(err, fs.ErrNotExist) {
+	if _, err := read(sharedRootFile); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	want := resources{}
