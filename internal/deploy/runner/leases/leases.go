@@ -317,7 +317,7 @@ func (e *LeasedError) Explain() *report.Explanation {
 		mayBeRunning = mayBeRunning || facts.Has(reason.Leased, reason.LeasedByRunningProcess, reason.LeasedByRunningWorkflow)
 	}
 	if e.Urgent && mayBeRunning {
-		return x.Advising("you can cancel that run, but cancelling a Terraform apply can lose state")
+		return x.Advising("you can cancel that run, but cancelling a Terraform deployment can lose state")
 	}
 	return x
 }

@@ -107,7 +107,7 @@ func TestRollbackRequest(t *testing.T) {
 			Name:    "a locked Unit that would not change",
 			Given:   "lock dev/db",
 			Refuses: "rollback -e dev --to ${good} --reason bad",
-			Says:    "db cannot be changed now, because of the lock…you can cancel that run…Terraform apply can lose state",
+			Says:    "db cannot be changed now, because of the lock…you can cancel that run…Terraform deployment can lose state",
 			Allows:  "rollback -e dev --to ${good} --reason bad --unit app",
 		}, {
 			Name:   "a Unit that is locked after the hold is placed",
