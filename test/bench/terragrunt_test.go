@@ -22,7 +22,8 @@ func BenchmarkTerragrunt(b *testing.B) {
 	c := &comparison{program: benchedProgram(b)}
 	b.Run("one", c.oneModule)
 	b.Run("restored", c.restoredProvider)
-	b.Run("twelve", c.twelveModules)
+	b.Run("twelve-plans", c.twelvePlans)
+	b.Run("twelve-applies", c.twelveApplies)
 	b.Run("units", c.terragruntUnits)
 	b.Run("graph", c.graph)
 	b.Run("waiting", c.waitingModules)
@@ -67,7 +68,7 @@ func (c *comparison) restoredProvider(b *testing.B) {
 // maxUntestedRatio bounds the time of a plan with an untested release, relative to the same tool as a tested one.
 const maxUntestedRatio = 1.15
 
-func (c *comparison) twelveModules(b *testing.B) {
+func (c *comparison) twelvePlans(b *testing.B) {
 	asUntested := "GITOPSCTR_TERRAFORM=" + untestedTerraform(b)
 	for b.Loop() {
 		e := newEstate(b, c.program, 12, nil)
@@ -80,12 +81,19 @@ func (c *comparison) twelveModules(b *testing.B) {
 		tested += e.plan()
 		c.record("Twelve modules: plan", tested/2, theirs)
 		c.record("Twelve modules: plan with an untested release", untested/2, theirs)
-		c.record("Twelve modules: apply", e.converge(), e.runAll("apply"))
 		ratio := untested.Seconds() / tested.Seconds()
 		b.ReportMetric(ratio, "untested/tested")
 		if ratio > maxUntestedRatio && !testing.Short() {
 			b.Errorf("an untested release takes %.2f times as long, want at most %.2f", ratio, maxUntestedRatio)
 		}
+	}
+}
+
+func (c *comparison) twelveApplies(b *testing.B) {
+	for b.Loop() {
+		e := newEstate(b, c.program, 12, nil)
+		e.edit("v1", "", e.all()...)
+		c.record("Twelve modules: apply", e.converge(), e.runAll("apply"))
 	}
 }
 
