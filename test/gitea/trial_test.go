@@ -12,10 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
-// TestTrialJob runs README's job, as it is printed, on the pull request that adds it.
+// TestTrialJob runs the trial's job, as it is printed, on the pull request that adds it.
 func TestTrialJob(t *testing.T) {
 	hosttest.Full(t)
-	_, block, _ := strings.Cut(content("../../README.md"), "# .github/workflows/trial.yml\n")
+	_, block, _ := strings.Cut(content("../../docs/init-to-production.md"), "# .github/workflows/trial.yml\n")
 	block, _, _ = strings.Cut(block, "```")
 	a := newAdopter(t, newRepositoryOf(t, startServer(t), buildProgram(t), "trial", "../../examples/commands"))
 	a.write(t, "deployment/environments/prod/environment.yaml", `{apiVersion: gitopsctr.io/v1, kind: Environment, metadata: {name: prod},

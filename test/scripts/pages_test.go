@@ -20,6 +20,9 @@ const root = "../.."
 // applicationTutorial is the script of the second tutorial, which needs a cluster.
 const applicationTutorial = "cluster/application.txtar"
 
+// imagePage is the page that needs the container image, so test/e2e runs it.
+const imagePage = "docs/guides/container-image.md"
+
 // block is a piece of a page that a reader copies or compares: a fenced block, or one command of a command's examples.
 type block struct {
 	page     string // path below root
@@ -230,7 +233,7 @@ func TestPagesAreRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	type use struct{ page, start string }
-	var uses []use
+	uses := []use{{page: imagePage}}
 	for _, file := range append(files, applicationTutorial) {
 		script, err := txtar.ParseFile(file)
 		if err != nil {
