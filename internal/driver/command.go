@@ -94,7 +94,7 @@ func (c Command) Run(ctx context.Context) error {
 	if waitErr == nil {
 		return nil
 	}
-	return c.exitError(ctx, cmd.Process.Pid, killed, waitErr, log.excerpt.String())
+	return c.exitError(ctx, cmd.Process.Pid, killed, waitErr, log.excerpt)
 }
 
 // environment returns Env with PWD set to Dir. It never returns nil, which would make the tool inherit our environment.
@@ -134,8 +134,8 @@ func (c Command) startError(err error) error {
 }
 
 // exitError describes a tool that failed or was stopped, with an excerpt of its log.
-func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr error, output string) error {
-	e := &Error{Op: c.Name, Err: waitErr}
+func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr error, log *excerpt.Builder) error {
+	e := &Error{Op: c.Name, Tail: log.Tail(), Err: waitErr}
 	detail := waitErr.Error()
 	var exit *exec.ExitError
 	signalled := errors.As(waitErr, &exit) && exit.ExitCode() < 0
@@ -153,7 +153,7 @@ func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr 
 		e.EffectUnknown = !c.ReadOnly && platform.GroupRuns(group)
 	}
 	e.Detail = detail
-	if output != "" {
+	if output := log.String(); output != "" {
 		e.Detail += ":\n" + output
 	}
 	if lacksProgram(e.Detail) {

@@ -12,6 +12,8 @@ type Error struct {
 	Op string
 	// Detail is the tool's message, or the problem with the Unit.
 	Detail string
+	// Tail is the end of the tool's output, which the patterns of spec.retry may match. No message includes it.
+	Tail string
 	// Pointer is the JSON Pointer below spec that caused it, "" when no single field did.
 	Pointer string
 	// Fix is the advice that is no operation of gitopsctr, or "".

@@ -16,8 +16,8 @@ type limit struct{ lines, bytes int }
 
 var (
 	whole = limit{lines: 100, bytes: 16 << 10}
-	// withoutDiagnostic applies to Terraform's output if it has no error.
-	withoutDiagnostic = limit{lines: 20, bytes: 4 << 10}
+	// end applies to the tail, and to Terraform's output if it has no error.
+	end = limit{lines: 20, bytes: 4 << 10}
 )
 
 // A line is a line of the output that is not blank.
@@ -36,6 +36,8 @@ type Builder struct {
 	// error: test runners and interpreters print its details first.
 	recent, block, lead []line
 	hasError            bool
+	// tail is like recent, but includes the lines before Terraform's first error.
+	tail []string
 }
 
 // Add takes the next line, without its line feed.
@@ -48,7 +50,7 @@ func (b *Builder) Add(text string) {
 		b.hasError = false
 	case b.hasError:
 	case b.Terraform && startsDiagnostic(text):
-		*b = Builder{Terraform: true, hasError: true}
+		*b = Builder{Terraform: true, hasError: true, tail: b.tail}
 	case !b.Terraform && errorIn(text) != "":
 		b.hasError, b.lead, b.block = true, slices.Clone(b.recent), nil
 	}
@@ -58,12 +60,16 @@ func (b *Builder) Add(text string) {
 		b.block = append(b.block, next)
 	}
 	b.recent = append(b.recent[max(0, len(b.recent)+1-whole.lines):], next)
+	b.tail = append(b.tail[max(0, len(b.tail)+1-end.lines):], text)
 }
+
+// Tail returns the last lines, for matching patterns. Do not quote them: unlike the excerpt, they may have a part of a Terraform plan.
+func (b *Builder) Tail() string { return strings.Join(b.tail, "\n") }
 
 // String returns the excerpt. A line in the place of each gap counts the omitted lines.
 func (b *Builder) String() string {
 	if b.Terraform && !b.hasError {
-		return join(withoutDiagnostic.last(clipped(b.recent, withoutDiagnostic.bytes-1)))
+		return join(end.last(clipped(b.recent, end.bytes-1)))
 	}
 	return b.within(whole)
 }

@@ -49,6 +49,22 @@ func TestExcerptOfRealOutputHasTheCause(t *testing.T) {
 	}
 }
 
+func TestOnlyTheTailHasLinesBeforeTerraformsError(t *testing.T) {
+	t.Parallel()
+	b := excerpt.Builder{Terraform: true}
+	const diagnostic = "Error: remote-exec provisioner error"
+	want := strings.Repeat("Could not get lock\n", 19) + diagnostic
+	for line := range strings.SplitSeq("Connecting\n"+want, "\n") {
+		b.Add(line)
+	}
+	if got := b.Tail(); want != got {
+		t.Errorf("want the tail %q, got %q", want, got)
+	}
+	if got := b.String(); diagnostic != got {
+		t.Errorf("want the excerpt %q, got %q", diagnostic, got)
+	}
+}
+
 func TestExcerptAccountsForEveryLine(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(100) {

@@ -51,7 +51,7 @@ func (w *Session) withLimits(ctx context.Context, t Task, attempt func(context.C
 // retryable reports whether another attempt is both safe and wanted. After a killed tool or an unsaved state, it could
 // create resources twice.
 func retryable(err error, patterns []string) bool {
-	_, fromDriver := errors.AsType[*driver.Error](err)
+	failure, fromDriver := errors.AsType[*driver.Error](err)
 	_, stopped := errors.AsType[*journal.StoppedError](err)
 	switch {
 	case !fromDriver, stopped, errors.Is(err, driver.ErrPostponed), errors.Is(err, driver.ErrUnsupported), errors.Is(err, driver.ErrIncomplete):
@@ -59,12 +59,17 @@ func retryable(err error, patterns []string) bool {
 	case errors.Is(err, review.ErrBlocked), isUnconfirmed(err), effectUnknown(err), driver.LeftoverOf(err) != nil:
 		return false
 	}
-	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool {
-		re, compileErr := regexp.Compile(pattern)
-		if compileErr != nil {
+	return len(patterns) == 0 || matchesAny(patterns, err.Error()) || matchesAny(patterns, failure.Tail)
+}
+
+// matchesAny reports whether one of the patterns matches a text, as it is or with its lines joined. An empty text matches none.
+func matchesAny(patterns []string, text string) bool {
+	return text != "" && slices.ContainsFunc(patterns, func(pattern string) bool {
+		re, err := regexp.Compile(pattern)
+		if err != nil {
 			return false // an invalid pattern matches nothing
 		}
-		return re.MatchString(err.Error()) || re.MatchString(lineBreak.ReplaceAllString(err.Error(), " "))
+		return re.MatchString(text) || re.MatchString(lineBreak.ReplaceAllString(text, " "))
 	})
 }
 
