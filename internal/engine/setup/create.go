@@ -215,5 +215,5 @@ func (op *Operation) writeDocument(file string, data []byte, replace bool) (err 
 }
 
 func existsError(file string) error {
-	return fmt.Errorf("%s exists; edit it, or overwrite it with --force (--or-update for stacks and templates)", file)
+	return fmt.Errorf("%s exists; edit it, or overwrite it with --force (--or-update for stacks and templates), which discards your edits", file)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -116,18 +117,19 @@ func (op *Operation) propose(ctx context.Context, r InitRequest) (InitResult, er
 		layout = layoutOf(p)
 	}
 	applications := application.Scan(op.Work, application.Scope{Exclude: slices.Concat(r.Answers.Exclude, unmanaged), Layout: layout})
-	options := op.adoptionOptions(ctx, r, layout, unmanaged, applications)
+	inventories := op.Validator.Inventories(ctx)
+	options := op.adoptionOptions(ctx, r, layout, unmanaged, applications, inventories)
 	proposal, err := op.proposeRoots(options)
 	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, MarkedExisting: proposal.MarkedExisting, Unmarked: proposal.Unmarked,
 		Environments: slices.Concat(proposal.Stages...), SecretAnswers: proposal.SecretAnswers}
 	if err != nil {
 		return result, err
 	}
-	sources, notes, err := op.promotionSources(r.Promotions, proposal.Environments)
-	result.Notes = append(result.Notes, notes...)
+	sources, err := op.promotionSources(r.Promotions, proposal.Environments)
 	if err != nil {
 		return result, err
 	}
+	result.Notes = append(result.Notes, op.sourceEdits(sources)...)
 	if result.Files, err = op.proposedFiles(op.proposedDocuments(r, proposal, sources), layout); err != nil {
 		return result, err
 	}
@@ -137,6 +139,7 @@ func (op *Operation) propose(ctx context.Context, r InitRequest) (InitResult, er
 	if err := op.addApplications(&result, survey, layout); err != nil {
 		return result, err
 	}
+	result.Notes = append(result.Notes, referenceEdits(result.Files, inventories)...)
 	if slices.ContainsFunc(result.Files, WrittenFile.isNewUnit) && len(proposal.DeployingJobs) > 0 {
 		note := scaffold.Note{Places: proposal.DeployingJobs, Text: adopt.NoteDeployingJob}
 		if r.Workflow == "" {
@@ -158,7 +161,7 @@ func (op *Operation) propose(ctx context.Context, r InitRequest) (InitResult, er
 
 // adoptionOptions combines a request with the Environments and Units that the Project already has.
 func (op *Operation) adoptionOptions(ctx context.Context, r InitRequest, layout scaffold.Layout, unmanaged []string,
-	applications *application.Repository) adopt.Options {
+	applications *application.Repository, inventories []validation.Inventory) adopt.Options {
 	o := adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
 		Existing: adopt.ExistingUnits(op.Work, layout), Unmanaged: unmanaged,
 		Applications: adopt.Applications{Paths: applications.Paths(), Found: applications.HasApplication(), Answered: !r.Applications.IsEmpty()}}
@@ -166,12 +169,13 @@ func (op *Operation) adoptionOptions(ctx context.Context, r InitRequest, layout 
 		return application.Survey{Repository: applications, Project: r.Project, Answers: r.Applications}.FindEnvironments(r.Environment)
 	}
 	var units []*resource.AuthoredUnit
-	for _, in := range op.Validator.Inventories(ctx) {
+	for _, in := range inventories {
 		o.Environments = append(o.Environments, in.Environment.Name)
 		units = slices.AppendSeq(units, maps.Values(in.Units))
 		// Add the Units that Stacks declare, which have no file of their own.
-		maps.DeleteFunc(in.Units, func(name string, _ *resource.AuthoredUnit) bool { return resource.StackOf(name) == "" })
-		o.Existing = append(o.Existing, adopt.Existing(in.Environment.Name, in.Units)...)
+		declared := maps.Clone(in.Units)
+		maps.DeleteFunc(declared, func(name string, _ *resource.AuthoredUnit) bool { return resource.StackOf(name) == "" })
+		o.Existing = append(o.Existing, adopt.Existing(in.Environment.Name, declared)...)
 	}
 	o.HasMarkedUnit = slices.ContainsFunc(units, (*resource.AuthoredUnit).Existing)
 	o.AtAdoption = sync.OnceValues(func() (driver.Tree, error) { return op.treeAtAdoption(ctx, units) })
@@ -238,35 +242,21 @@ func promotingEnvironments(promotions []string) (names []string, err error) {
 	return slices.Compact(slices.Sorted(slices.Values(names))), nil
 }
 
-// promotionSources returns the sources of each promotion target, and a note for each existing target that lacks its source.
-func (op *Operation) promotionSources(promotions, adopted []string) (sources map[string][]string, notes []scaffold.Note, err error) {
+// promotionSources returns the sources of each promotion target.
+func (op *Operation) promotionSources(promotions, adopted []string) (sources map[string][]string, err error) {
 	existing, _ := op.EnvironmentNames() // there are none without a Project
 	known := slices.Compact(slices.Sorted(slices.Values(slices.Concat(adopted, existing))))
 	sources = map[string][]string{}
 	for _, promotion := range promotions {
 		target, source, _ := strings.Cut(promotion, "=")
 		if !slices.Contains(known, target) || !slices.Contains(known, source) {
-			return nil, nil, &operation.UsageError{Message: fmt.Sprintf(
+			return nil, &operation.UsageError{Message: fmt.Sprintf(
 				"--promote-from %q must have the form TARGET=SOURCE, with two of the environments %s; to create missing ones, add --environments %s,%s",
 				promotion, wording.List(known), source, target)}
 		}
 		sources[target] = append(sources[target], source)
-		if slices.Contains(existing, target) && !op.isPromotedFrom(target, source) {
-			notes = append(notes, scaffold.Note{Places: []string{target}, Text: "--promote-from does not change an existing Environment; " +
-				"to overwrite it, run gitopsctr create environment " + target + " --force --promote-from " + source})
-		}
 	}
-	return sources, notes, nil
-}
-
-// isPromotedFrom reports whether an existing environment allows promotions from a source.
-func (op *Operation) isPromotedFrom(target, source string) bool {
-	p, err := environment.LoadProject(op.Work)
-	if err != nil {
-		return false
-	}
-	env, _, err := environment.Load(op.Work, p, target)
-	return err == nil && slices.Contains(env.AllowedSources, source)
+	return sources, nil
 }
 
 // proposedDocuments returns the Project, the Environments and the Units of a proposal.
