@@ -9,6 +9,8 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
@@ -96,6 +98,9 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 		file.Notes = append(file.Notes, op.oldJobNotes()...)
 	}
 	file.Warnings = append(file.Warnings, w.Warnings()...)
+	if existing != nil {
+		file.Warnings = append(file.Warnings, workflowfile.BranchWarnings(file.Data, op.branchTest(ctx))...)
+	}
 	file.Setup = w.Setup()
 	switch {
 	case r.Dry, bytes.Equal(existing, file.Data):
@@ -105,6 +110,31 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 			"diff %[1]s -; update it with --force, which keeps your steps and jobs", file.Path)
 	}
 	return file, op.writeDocument(file.Path, file.Data, r.Replace)
+}
+
+// branchListTimeout limits the wait for the remote, without which a workflow can still be written.
+const branchListTimeout = 5 * time.Second
+
+// branchTest returns a function that reports whether a branch exists. A clone may lack a branch, or keep one that was renamed, so the
+// remote decides for all but the default branch. If the remote is unreachable, the clone does.
+func (op *Operation) branchTest(ctx context.Context) func(branch string) bool {
+	known, _ := op.Store.Clone.KnownNames("origin")
+	remoteHeads := sync.OnceValues(func() (map[string]string, error) {
+		ctx, cancel := context.WithTimeout(ctx, branchListTimeout)
+		defer cancel()
+		return op.Store.Remote.Heads(ctx, "")
+	})
+	return func(branch string) bool {
+		inClone := len(known) == 0 || slices.Contains(known, branch) // a repository without commits has no branch yet
+		if inClone && branch == op.trunk() {
+			return true
+		}
+		heads, err := remoteHeads()
+		if err != nil {
+			return inClone
+		}
+		return heads[branch] != ""
+	}
 }
 
 // oldJobNotes names the jobs that would deploy beside a new workflow.

@@ -51,3 +51,45 @@ func TestStagesOfAChainOfPromotions(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestWorkflowOfARenamedBranch(t *testing.T) {
+	const (
+		update  = "create workflow --force"
+		warning = "which does not exist"
+	)
+	workflow := func(triggers, source string) string {
+		return "write .github/workflows/gitopsctr.yml on: {pull_request: {branches: [" + triggers + "]}, push: {branches: [" + triggers + `]}}\n` +
+			"jobs: {route: {steps: [{uses: gitopsctr/gitopsctr@v1, with: {operation: route, source-branch: " + source + "}}]}}"
+	}
+	enginetest.Table{
+		Given: "unit dev/app; write .github/CODEOWNERS text; push; branch develop main",
+		Rows: []enginetest.Row{{
+			Name:     "the file has the old name",
+			Given:    workflow("master", "master"),
+			Succeeds: update,
+			Says:     "the branch master, " + warning + "…on.pull_request.branches, on.push.branches and the source-branch of the job route",
+			Then:     update + "; stderr " + warning,
+			Allows:   workflow("main", "main") + "; " + update + "; omits " + warning,
+		}, {
+			Name:     "only the triggers have the new name",
+			Given:    workflow("master, main", "master"),
+			Succeeds: update,
+			Says:     "new name in the source-branch of the job route",
+		}, {
+			Name:     "further triggers",
+			Given:    workflow("main, develop, next", "main"),
+			Succeeds: update,
+			Then:     "omits " + warning,
+		}, {
+			Name:     "a source branch beside the default branch",
+			Given:    workflow("develop", "refs/heads/develop"),
+			Succeeds: update,
+			Then:     "omits " + warning + "; branch develop; " + update + "; stderr the branch develop, " + warning,
+		}, {
+			Name:     "a pattern",
+			Given:    workflow(`"ma*"`, "main"),
+			Succeeds: update,
+			Then:     "omits " + warning,
+		}},
+	}.Run(t)
+}
