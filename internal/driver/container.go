@@ -29,7 +29,7 @@ func WithUpdate(env []string, install string) string {
 	if value, _ := Lookup(env, "GITHUB_ACTIONS"); value == "" {
 		return install
 	}
-	return cmp.Or(install, "install the program in the job") + "; " + UpdateCommand + " adds the steps for common tools to the generated workflow"
+	return cmp.Or(install, "install the program in the job") + "; to add the steps for common tools to the generated workflow, run " + UpdateCommand
 }
 
 // missingProgram matches the reports of a missing program by Go, client-go, dash and bash, and the exit status that shells use for it.

@@ -131,7 +131,7 @@ func (op *Operation) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueReque
 		mark := root.Metadata.Deletion
 		switch {
 		case mark == nil:
-			return nil, fmt.Errorf("Unit %s is not marked for deletion; run %s first",
+			return nil, fmt.Errorf("Unit %s is not marked for deletion; first run %s",
 				r.Unit, Request{Kind: "Unit", Name: r.Unit, UID: r.UID}.remedy(view, remedy.Delete).Command())
 		case mark.Generation != r.Generation:
 			return nil, fmt.Errorf("the deletion of Unit %s has the generation %d, not %d", r.Unit, mark.Generation, r.Generation)

@@ -150,8 +150,8 @@ func (l layout) place(p report.Problem) string {
 	return strings.TrimPrefix(place+", field ", ", ") + codeSpan(shorten(phrase.Field(at.Pointer), 300))
 }
 
-// command matches a command of ours in a message, up to the end of its clause.
-var command = lazyregexp.New(`gitopsctr(?: [a-z][a-z-]*){1,2} --?[a-z](?:'[^']*'|[^;()\n])*`)
+// command matches a command of ours in a message, up to the end of its clause. So a message must end the clause with the command.
+var command = lazyregexp.New(`gitopsctr(?: [a-z][a-z-]*){1,2} --?[a-z](?:'[^']*'|,\b|[^,;()\n])*`)
 
 // withCommands returns a function that escapes a message, and formats its commands with code, so that they can be copied.
 func withCommands(code func(string) string) func(message string) string {
@@ -160,7 +160,7 @@ func withCommands(code func(string) string) func(message string) string {
 		for at := command.FindStringIndex(message); at != nil; at = command.FindStringIndex(message) {
 			b.WriteString(inline(message[:at[0]]) + " " + code(message[at[0]:at[1]]))
 			message = message[at[1]:]
-			if !strings.HasPrefix(message, ";") {
+			if !strings.HasPrefix(message, ";") && !strings.HasPrefix(message, ",") {
 				b.WriteString(" ")
 			}
 		}

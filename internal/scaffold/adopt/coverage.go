@@ -83,7 +83,7 @@ func (c Coverage) rootGaps(subject string, roots []uncovered) (gaps []*document.
 	warn := func(file string, line, column int32, dirs ...string) {
 		gaps = append(gaps, &document.Error{File: file, Line: line, Column: column,
 			Message: subject + " deploys the Terraform configuration in " + wording.Some(dirs, maxRootsShown),
-			Fix:     "run " + c.initCommand() + " to add the Units, or list directories that are left out on purpose in the Project's spec.unmanaged"})
+			Fix:     "to add the Units, run " + c.initCommand() + "; list directories that are left out on purpose in the Project's spec.unmanaged"})
 	}
 	isAdded := func(file string) bool { return c.IsAdded != nil && c.IsAdded(file) }
 	var merged []string

@@ -36,7 +36,7 @@ func TestRootWithoutAUnit(t *testing.T) {
 // followAdvice runs the init that the last command has advised.
 func followAdvice(w *enginetest.World, _ string) {
 	_, advice, _ := strings.Cut(w.Stderr, "run gitopsctr ")
-	command, _, _ := strings.Cut(strings.Join(strings.Fields(advice), " "), " to add")
+	command, _, _ := strings.Cut(advice, "\n")
 	w.Do(command + " --no-workflow")
 }
 
@@ -95,7 +95,7 @@ func TestRootThatAnEnvironmentLacks(t *testing.T) {
 			Name:     "a new root",
 			Given:    "root dns; settings dns/dev; settings dns/prod; settings dns/sandbox; push",
 			Succeeds: "validate",
-			Says:     "init --environments dev,prod to add",
+			Says:     "init --environments dev,prod¶",
 			Then:     "follow-advice; prints dev/units/dns.yaml; prints prod/units/dns.yaml; prints dns (sandbox); omits environments/sandbox",
 			Allows:   "init --no-workflow --environments dev,prod,sandbox; prints sandbox/units/dns.yaml",
 		}, {
