@@ -23,9 +23,11 @@ workspace, and runs its tool with the resolved variables. It holds the Unit's
 lease meanwhile, and exits with the tool's exit code. It also runs for a Unit
 that needs state recovery, which stays blocked.
 
-The checkout is temporary, so give files as absolute paths. Output is redacted
-unless it goes to a terminal or comes from "state pull". The subcommands apply
-and destroy are refused: use reconcile and delete.`,
+The checkout is temporary, so give files as absolute paths. Nothing is written
+back: run "init -upgrade", "providers lock" and "fmt" in your clone instead.
+
+Output is redacted unless it goes to a terminal or comes from "state pull". The
+subcommands apply and destroy are refused: use reconcile and delete.`,
 		Example: `  gitopsctr exec -e dev app -- state list
   gitopsctr exec -e dev app -- import terraform_data.cache cache-1
   gitopsctr exec -e dev app -- state mv terraform_data.cache terraform_data.old`,

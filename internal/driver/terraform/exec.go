@@ -2,12 +2,16 @@ package terraform
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
@@ -27,6 +31,9 @@ func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocatio
 	// The tool's failure is passed on as an error, so that Terragrunt skips its after hooks.
 	ended, err := operate(ctx, d, u, operation{[]string{command}, inspecting}, func(s *session, ctx context.Context) (toolEnd, error) {
 		err := s.runTool(ctx, in)
+		if warning := lockFileWarning(in.Args, s.cli.tool.Name, u.Spec); err == nil && warning != "" {
+			_, _ = fmt.Fprintln(in.Stderr, warning) // a closed stream must not fail a command that has succeeded
+		}
 		return toolEnd{err}, err
 	})
 	if code, exited := driver.ExitCode(ended.err); exited && driver.LeftoverOf(ended.err) == nil {
@@ -61,4 +68,28 @@ func (s *session) runTool(ctx context.Context, in driver.Invocation) error {
 	st := step{name: command, args: slices.Concat(args[:nested], s.cli.extra.other, s.cli.variableFlags(command, args[:nested]...), args[nested:]), effects: true}
 	before := recoveryFiles(s.cli.dir)
 	return s.cli.saveRecoveryFiles(st, before, s.cli.command(st).Invoke(ctx, in))
+}
+
+// lockFileWarning returns a warning if the arguments of a tool are meant to change the lock file of a Unit's module, or "". Its command
+// omits their other options, which may hold secrets.
+func lockFileWarning(args []string, tool string, spec *document.Node) string {
+	upgrades := func(arg string) bool {
+		return slices.Contains([]string{"upgrade", "upgrade=true"}, strings.TrimLeft(arg, "-"))
+	}
+	var command string
+	switch {
+	case args[0] == "init" && slices.ContainsFunc(args, upgrades):
+		command = "init -backend=false -upgrade"
+	case args[0] == "init":
+		command = "init -backend=false"
+	case args[0] == "providers" && slices.Index(args, "lock") == 1:
+		command = "providers lock"
+	default:
+		return ""
+	}
+	if !spec.Path("terraform", "terragrunt").IsNull() {
+		tool = "terragrunt run --"
+	}
+	return fmt.Sprintf("Warning: %s is not written back, because this checkout is temporary.\n"+
+		"Run this in %s of your clone, with any other options, and commit the file: %s %s", tools.LockFile, resource.AppliedPath(spec), tool, command)
 }
