@@ -175,6 +175,9 @@ func (d Description) Text(now time.Time) string {
 			b.WriteString("  " + text)
 		}
 	}
+	if outputs := outputsIn(d.Receipt, d.Environment, d.Unit); outputs.recordsNone() && outputs.kind.OutputsInState {
+		b.WriteString("\n" + outputs.explainMissing() + "\n")
+	}
 	return b.String()
 }
 

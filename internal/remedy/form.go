@@ -47,7 +47,7 @@ func (r Remedy) Form() form.Run {
 		return run(form.ConfirmStateStored, unit, entry(form.ID, r.Token))
 	case ShowStatus:
 		return run(form.Status)
-	case Opaque, ShowLeases:
+	case Opaque, ShowLeases, ShowOutputs:
 	}
 	return form.Run{}
 }

@@ -47,6 +47,7 @@ var purposes = map[Operation]string{
 	ReleaseLease:     "if its run has stopped and the lock stays",
 	ConfirmRecovery:  "if its state was recovered by hand",
 	ShowLeases:       "to see how to release it",
+	ShowOutputs:      "to read all outputs from the state",
 	ShowStatus:       "to see why",
 	CancelDelete:     "to cancel the deletion and keep it",
 	Reapply:          "to deploy it again as Git describes it",

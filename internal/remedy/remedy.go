@@ -99,6 +99,8 @@ const (
 	ConfirmRecovery
 	// ShowLeases prints the ReleaseLease of each lease.
 	ShowLeases
+	// ShowOutputs prints the outputs in the state of a Unit.
+	ShowOutputs
 	// ShowStatus prints why the next operation would be refused.
 	ShowStatus
 	// CancelDelete removes the deletion mark of a Unit or a Stack.
@@ -180,6 +182,8 @@ func (r Remedy) Command() string {
 		return "gitopsctr exec" + target + " " + r.Name + " -- state push " + r.stateFile()
 	case ShowStatus:
 		return "gitopsctr status -e " + r.Environment
+	case ShowOutputs:
+		return "gitopsctr exec" + target + " " + r.Name + " -- output"
 	case ShowLeases:
 		return "gitopsctr status" + target + " --verbose"
 	}

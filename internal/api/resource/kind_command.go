@@ -7,7 +7,7 @@ import (
 
 // command describes the Unit kind Command (docs/spec/command.md).
 var command = UnitKind{
-	Kind: "Command", Driver: "command", DriverVersion: 1, added: true, TextValues: "/inputs", CanBeTest: true,
+	Kind: "Command", Driver: "command", DriverVersion: 1, added: true, TextValues: "/inputs", CanBeTest: true, OutputsField: "spec.observeOutputs",
 	shapes: unitShapes{
 		authored: commandSpec(authoredSource, unitBindings),
 		desired:  commandSpec(desiredSource, materializedObject, resolvedInputsField()),

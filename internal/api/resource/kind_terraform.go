@@ -9,7 +9,7 @@ import (
 
 // terraform describes the Unit kind Terraform (docs/spec/drivers.md, section 2).
 var terraform = UnitKind{
-	Kind: "Terraform", Driver: "terraform", DriverVersion: 2,
+	Kind: "Terraform", Driver: "terraform", DriverVersion: 2, OutputsField: "spec.terraform.observeOutputs", OutputsInState: true,
 	shapes: unitShapes{
 		authored: unitSpec("A Terraform or OpenTofu root module.",
 			specSchemaField,

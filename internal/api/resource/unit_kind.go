@@ -27,6 +27,10 @@ type UnitKind struct {
 	TextValues string
 	// CanBeTest is set if a Unit of the kind with rerunAfter and without consumers is a test, which belongs to the service that it tests.
 	CanBeTest bool
+	// OutputsField is the dotted path of the field that lists the outputs to record, or "".
+	OutputsField string
+	// OutputsInState is set if the kind's tool keeps all outputs, recorded or not.
+	OutputsInState bool
 
 	// added marks a kind that the Python implementation does not have.
 	added  bool

@@ -170,7 +170,7 @@ func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 			return err
 		}
 		q.SortRows(list)
-		for _, note := range slices.Concat(list.Notes, q.OutputHints(list)) {
+		for _, note := range slices.Concat(list.Notes, q.OutputHints(list, o.statusScreen().Brief)) {
 			o.hints(c).Event(note)
 		}
 		if len(list.Items) > 0 || len(list.Errors) == 0 {

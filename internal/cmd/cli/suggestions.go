@@ -28,7 +28,8 @@ var commandSynonyms = []struct {
 	{[]string{"undelete"}, "delete", "delete unit NAME --cancel cancels a deletion that has not finished"},
 	{[]string{"lint", "check"}, "validate", "validate checks the documents, and verify checks the live infrastructure"},
 	{[]string{"list", "ls"}, "get", "get lists resources, as in gitopsctr get units"},
-	{[]string{"output", "outputs"}, "get", "a Unit's Receipt has its outputs: gitopsctr get receipt UNIT -o jsonpath='{.status.result.outputs.NAME}'"},
+	{[]string{"output", "outputs"}, "get", "a Unit's Receipt has the outputs in its observeOutputs: " +
+		"gitopsctr get receipt UNIT -o jsonpath='{.status.result.outputs.NAME}'\nTerraform's state has all: gitopsctr exec UNIT -- output"},
 	{[]string{"log", "releases"}, "history", "history lists the releases of an environment"},
 	{[]string{"logs"}, "status", "status shows each Unit's last failure and its job, whose log has the tool output"},
 }

@@ -62,8 +62,9 @@ func TestFormRenamesOnlyItsOwnOptions(t *testing.T) {
 // commandsOnly are the remedies that have no entry in the form, and why. Neither has a Converge that is WithoutProducers: it only saves
 // waiting for a hold, whose lift the same page offers.
 var commandsOnly = map[remedy.Operation]string{
-	remedy.Opaque:     "it is the text of a plan that another release has saved",
-	remedy.ShowLeases: "only logs have it; a page offers ReleaseLease",
+	remedy.Opaque:      "it is the text of a plan that another release has saved",
+	remedy.ShowLeases:  "only logs have it; a page offers ReleaseLease",
+	remedy.ShowOutputs: "only the CLI advises it, and outputs may be secret",
 }
 
 // Pages advise these entries, so the generated form must have them, and the job must accept them. internal/architecture lists the advice that
