@@ -411,6 +411,10 @@ outputs:
     description: >-
       The worst result of the step's operations. One of unchanged, clean, planned, published, proposed, stale, held,
       waiting, drifted, failed.
+  headline:
+    description: >-
+      The first line of the job summary as redacted plain text, also if the step fails; empty if there is no summary.
+      Its wording may change. Pass it to a script through env.
   reconciled:
     description: >-
       "true" when the step moved a branch, ran a driver that changed something or deleted a Unit, else "false". Also set

@@ -92,6 +92,9 @@ func (l *lab) stepFacts(program, event string, inputs []string) []string {
 	_, _, code := l.run(env, program, "action")
 	facts := []string{fmt.Sprint("exit ", code)}
 	for _, output := range stepOutput.FindAllStringSubmatch(readFile(l.t, l.path("outputs")), -1) {
+		if output[1] == "headline" { // its wording may change
+			continue
+		}
 		facts = append(facts, "output "+output[1]+"="+objectID.ReplaceAllString(output[2], "ID"))
 	}
 	return facts

@@ -91,7 +91,8 @@ func TestWrittenOutputsAreDeclared(t *testing.T) {
 		"desired_revision": true, "change_revision": true, "target_ref": true, "candidate_ref": true, "change_status": true,
 		"change_url": true, "candidate_revision": true, "source_desired_revision": true,
 	}
-	delete(declared, "next") // these three are written apart from the results
+	delete(declared, "next") // these are written apart from the results
+	delete(declared, "headline")
 	delete(declared, "next-environments")
 	delete(declared, workflow.PreviewedEffects)
 	var sum tally

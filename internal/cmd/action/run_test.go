@@ -120,7 +120,8 @@ func TestRunOfAPush(t *testing.T) {
 		"change-revision": "c1", "target-ref": "d", "candidate-ref": "", "change-status": "published", "change-url": "",
 		"result": "failed", "reconciled": "true", "waiting": "[]", "failed": `["net"]`, "drifted": "[]", "drivers-ran": "[]",
 		"changed-units": "[]", "waiting-units": "[]", "failed-units": `["net"]`, "drifted-units": "[]",
-		"changes": `{"create":0,"update":0,"replace":0,"destroy":0,"forget":0,"move":0,"import":0}`,
+		"headline": "❌ Deployment to dev failed: net",
+		"changes":  `{"create":0,"update":0,"replace":0,"destroy":0,"forget":0,"move":0,"import":0}`,
 	}
 	if diff := cmp.Diff(wantOutputs, outputs); diff != "" {
 		t.Errorf("outputs (-want +got):\n%s", diff)
@@ -195,7 +196,7 @@ func TestRunReportsErrorsWhereTheyAre(t *testing.T) {
 		t.Errorf("commands (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff("reconciled=true\nresult=failed\ndrivers-ran=[]\nchanged-units=[]\nwaiting-units=[]\nfailed-units=[]\ndrifted-units=[]\nwaiting=[]\nfailed=[]\ndrifted=[]\n"+
-		`changes={"create":0,"update":0,"replace":0,"destroy":0,"forget":0,"move":0,"import":0}`+"\n", read(t, j.output)); diff != "" {
+		`changes={"create":0,"update":0,"replace":0,"destroy":0,"forget":0,"move":0,"import":0}`+"\nheadline=❌ Deployment to dev failed\n", read(t, j.output)); diff != "" {
 		t.Errorf("outputs (-want +got):\n%s", diff)
 	}
 	if summary := read(t, j.summary); !strings.Contains(summary, "- **Error:** bad; mend it (`a.yaml:2`, field `spec`)\n") {

@@ -46,12 +46,15 @@ func (b *batch) page() []markdown.Topic {
 	return append(b.topicsOf(*b.result, b.optionsFor(b.result.request.Environment)), b.topics...)
 }
 
-// writeSummary writes the step's page. A failure is only a warning.
+// writeSummary writes the step's page, and its first line as an output. A failure is only a warning.
 func (b *batch) writeSummary() {
-	if topics := b.page(); len(topics) > 0 {
-		files := stepfile.Step{Getenv: b.gh.Getenv}
-		b.warnOf(files.Summary(markdown.JobSummary(b.summaryOptions(), topics...)+"\n"), "the job has no summary")
+	topics := b.page()
+	if len(topics) == 0 {
+		return
 	}
+	files := stepfile.Step{Getenv: b.gh.Getenv}
+	b.warnOf(files.Summary(markdown.JobSummary(b.summaryOptions(), topics...)+"\n"), "the job has no summary")
+	b.warnOf(b.setOutputs([]stepfile.Output{{Name: "headline", Value: markdown.JobHeadline(topics...)}}), "the output headline is not set")
 }
 
 // topicsOf renders a result within the size limit of a summary.

@@ -6,6 +6,8 @@ type Output struct{ Name, Text string }
 // Outputs lists the outputs in the order of action.yml.
 var Outputs = []Output{
 	{"result", "The worst result of the step's operations. One of unchanged, clean, planned, published, proposed, stale, held, waiting, drifted, failed."},
+	{"headline", "The first line of the job summary as redacted plain text, also if the step fails; empty if there is no summary. " +
+		"Its wording may change. Pass it to a script through env."},
 	{"reconciled", "\"true\" when the step moved a branch, ran a driver that changed something or deleted a Unit, else \"false\". Also set if the step fails."},
 	{"desired-revision", "Commit of the desired branch that the step ended with."},
 	{"observed-revision", "Commit of the observed branch that the step ended with."},

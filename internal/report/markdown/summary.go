@@ -24,13 +24,26 @@ func JobSummary(o Options, topics ...Topic) string {
 	if len(topics) == 0 {
 		return ""
 	}
-	lead := max(0, slices.IndexFunc(topics, func(t Topic) bool { return t.headline.Mark == phrase.Failed }))
+	lead := leadOf(topics)
 	text, footer := "### "+topics[lead].headline.String()+"\n"+topics[lead].body, topics[lead].footer
 	for _, t := range slices.Delete(slices.Clone(topics), lead, lead+1) {
 		text += "\n#### " + t.headline.String() + "\n" + t.body
 		footer = cmp.Or(footer, t.footer)
 	}
 	return text + cmp.Or(footer, layout{Options: o, run: report.Run{SourceRevision: o.Checkout}}.footer())
+}
+
+// JobHeadline returns the first line of a JobSummary as plain text.
+func JobHeadline(topics ...Topic) string {
+	if len(topics) == 0 {
+		return ""
+	}
+	return plainText(topics[leadOf(topics)].headline.String())
+}
+
+// leadOf returns the index of the topic that supplies the headline.
+func leadOf(topics []Topic) int {
+	return max(0, slices.IndexFunc(topics, func(t Topic) bool { return t.headline.Mark == phrase.Failed }))
 }
 
 // newTopic renders a page so that it fits limit bytes together with its heading.
