@@ -6,22 +6,26 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// merged returns the configuration with its includes merged in.
+// merged returns the configuration with its autoinclude and then its includes merged in, which is Terragrunt's order.
 func (f *file) merged() cty.Value {
 	result := f.value
+	if len(fields(f.autoinclude)) > 0 {
+		result = inherit(f.autoinclude, result, "shallow")
+	}
 	for _, included := range slices.Backward(f.includes) {
 		if included.strategy != "no_merge" {
 			result = inherit(result, included.value, included.strategy)
 		}
-	}
-	if len(fields(f.autoinclude)) > 0 {
-		result = inherit(f.autoinclude, result, "deep")
 	}
 	return result
 }
 
 // inherit merges an included configuration into a configuration, whose own settings win. strategy is the merge_strategy.
 func inherit(configuration, included cty.Value, strategy string) cty.Value {
+	depth := 1 // a shallow merge replaces an input or a dependency block as a whole
+	if strategy == "deep" {
+		depth = 2
+	}
 	values := fields(configuration)
 	for name, inherited := range fields(without(included, "locals")) {
 		switch own, ok := values[name]; {
@@ -32,9 +36,11 @@ func inherit(configuration, included cty.Value, strategy string) cty.Value {
 		case name == "dependencies":
 			paths := append(items(field(inherited, "paths")), items(field(own, "paths"))...)
 			values[name] = cty.ObjectVal(map[string]cty.Value{"paths": cty.TupleVal(paths)})
-		case name == "terraform", name == "dependency", name == "inputs" && strategy == "deep":
+		case name == "inputs", name == "dependency":
+			values[name] = overlay(inherited, own, depth)
+		case name == "terraform":
 			values[name] = overlay(inherited, own, 2)
-		case name == "inputs", name == "generate", name == "unit", name == "stack":
+		case name == "generate", name == "unit", name == "stack":
 			values[name] = overlay(inherited, own, 1)
 		}
 	}

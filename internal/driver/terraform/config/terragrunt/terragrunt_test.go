@@ -135,7 +135,6 @@ func TestDependencies(t *testing.T) {
 	t.Parallel()
 	u := read(t, `
 		dependency "replaced" { config_path = "../db" }
-		dependency "mocked" { mock_outputs = {} }
 		dependency "computed" { config_path = run_cmd("x") }
 		dependency "disabled" {
 			config_path = "../off"
@@ -143,7 +142,7 @@ func TestDependencies(t *testing.T) {
 		}
 		dependencies { paths = ["../cache", "../app"] }`, `
 		dependency "replaced" { config_path = "../old" }
-		dependency "mocked" { config_path = "${get_repo_root()}/live/shared/dns/terragrunt.hcl" }
+		dependency "inherited" { config_path = "${get_repo_root()}/live/shared/dns/terragrunt.hcl" }
 		dependencies { paths = [for name in ["iam"] : "../${name}"] }`, nil)
 	if diff := cmp.Diff([]string{"live/dev/cache", "live/dev/db", "live/dev/iam", "live/shared/dns"}, u.Dependencies) +
 		cmp.Diff([]string{`dependency "computed"`}, u.Unresolved) + cmp.Diff(map[string]string{"ENV": "dev"}, u.Variables); diff != "" {
