@@ -39,7 +39,7 @@ func (s *Session) explain(op string, r Repository, needed permission, err error)
 	case errors.As(err, &response):
 		failure.Detail = responseText(response)
 		switch status := response.StatusCode; {
-		case mentions(response, "immutable"):
+		case mentions(response, "immutable"), mentions(response, "immutability"):
 			failure.Fix = "the registry does not let this tag move: remove it from the Unit's tags, or exempt it in the registry; " +
 				"for a rebuild, change an input instead"
 		case status == http.StatusUnauthorized, status == http.StatusForbidden:
