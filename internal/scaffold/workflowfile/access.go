@@ -31,7 +31,8 @@ type cloud struct {
 }
 
 var clouds = []*cloud{
-	{name: "AWS", signs: lazyregexp.New(`amazonaws\.com|[/"]aws["_ ]|backend[ =]*"s3"|CloudFront`), action: "aws-actions/configure-aws-credentials@v6",
+	{name: "AWS", signs: lazyregexp.New(`amazonaws\.(com|eu)|\.dkr-ecr|[/"]aws["_ ]|backend[ =]*"s3"|CloudFront`),
+		action:    "aws-actions/configure-aws-credentials@v6",
 		variables: []string{"AWS_ROLE", "AWS_REGION"}, inputs: []string{"role-to-assume", "aws-region"},
 		duration: "role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}"},
 	{name: "Google Cloud", signs: lazyregexp.New(`\.pkg\.dev|[/"]google["_]|backend[ =]*"gcs"|gcloud`), action: "google-github-actions/auth@v3",

@@ -130,6 +130,8 @@ func TestPermissionsFollowFromTheUnits(t *testing.T) {
 		"Command commands: {apply: aws s3 sync . s3://b}": {"id-token=write", "id-token=write", "aws-actions"},
 		image + "ghcr.io/acme/a}}}":                       {"packages=write", "packages=read"},
 		image + "1.dkr.ecr.x.amazonaws.com/a}}}":          {"id-token=write", "id-token=write", "aws-actions"},
+		image + "1.dkr.ecr.x.amazonaws.eu/a}}}":           {"id-token=write", "id-token=write", "aws-actions"},
+		image + "1.dkr-ecr.x.on.aws/a}}}":                 {"id-token=write", "id-token=write", "aws-actions"},
 		image + "registry.example.test/a}}}":              {},
 	} {
 		jobs := jobsOf(t, New(tree, nil, []Environment{environmentOf(t, "dev", unit), environmentOf(t, "prod")}))

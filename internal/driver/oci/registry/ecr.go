@@ -22,10 +22,11 @@ type ecrHost struct {
 	dualStack bool
 }
 
-const ecrEndpoint = `ecr(-fips)?\.([a-z]{2}(?:-gov)?-[a-z]+-[0-9])`
+// ecrEndpoint matches the service and its region, such as eu-west-1, us-gov-west-1 or eusc-de-east-1.
+const ecrEndpoint = `ecr(-fips)?\.((?:[a-z]{2}(?:-gov)?|eusc-[a-z]{2})-[a-z]+-[0-9])`
 
 var (
-	ecrIPv4      = lazyregexp.New(`^[0-9]{12}\.dkr\.` + ecrEndpoint + `\.amazonaws\.com(?:\.cn)?$`)
+	ecrIPv4      = lazyregexp.New(`^[0-9]{12}\.dkr\.` + ecrEndpoint + `\.amazonaws\.(?:com|com\.cn|eu)$`)
 	ecrDualStack = lazyregexp.New(`^[0-9]{12}\.dkr-` + ecrEndpoint + `\.on\.(?:aws|amazonwebservices\.com\.cn)$`)
 )
 
