@@ -137,6 +137,17 @@ func TestCredentialPluginsAreInstalledOrNamed(t *testing.T) {
 	}
 }
 
+func TestUpdateRaisesTheKubeloginActionUnlessItIsPinned(t *testing.T) {
+	t.Parallel()
+	const action = "azure/use-kubelogin@"
+	w := workflowFor(t, terraformUnit, "live/app/main.tf", `provider "helm" { kubernetes = { exec = { command = "kubelogin" } } }`)
+	fresh, _ := updated(t, w, "")
+	for old, want := range map[string]string{"v1": "v1.3", "v1.2": "v1.2", "v2": "v2"} {
+		text, _ := updated(t, w, strings.ReplaceAll(fresh, action+"v1.3", action+old))
+		wantInJob(t, text, "deploy-dev", action+want+"\n")
+	}
+}
+
 func TestAWSLoginTakesItsDurationFromAVariable(t *testing.T) {
 	t.Parallel()
 	const role, duration = "role-to-assume: ${{ vars.AWS_ROLE }}", "          role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}\n"

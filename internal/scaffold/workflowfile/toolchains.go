@@ -88,7 +88,7 @@ var setups = []setup{
 	{tool: gkeTool, programs: []string{"gke-gcloud-auth-plugin"}, steps: []setupStep{{Name: "Set up the GKE credential plugin",
 		Uses: "google-github-actions/setup-gcloud@v3", With: []string{"install_components: gke-gcloud-auth-plugin"}}}},
 	{tool: kubeloginTool, programs: []string{"kubelogin"}, latest: "v0.2.13", // "latest" needs a token for github.com
-		steps: []setupStep{{Name: "Set up kubelogin", Uses: "azure/use-kubelogin@v1"}}},
+		steps: []setupStep{{Name: "Set up kubelogin", Uses: "azure/use-kubelogin@v1.3"}}}, // the tag v1 is still at v1.2, on Node.js 20
 }
 
 // toolchainsOf returns the toolchains of a program that runs in dir.
