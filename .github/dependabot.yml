@@ -16,3 +16,7 @@ updates:
     schedule: {interval: monthly}
     groups:
       images: {patterns: ["*"]}
+    ignore:
+      # A new series can change users' plans; see the Dockerfile.
+      - dependency-name: "*opentofu/opentofu"
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
