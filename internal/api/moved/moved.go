@@ -47,7 +47,8 @@ func (s Step) Without(matches func(address string) bool) Step {
 }
 
 func (s Step) repeats(last Step) bool {
-	return s.UnitBlob == last.UnitBlob && slices.Equal(s.Moves, last.Moves) && slices.Equal(s.Imported, last.Imported) && len(s.Created) == 0
+	sameAddresses := slices.Equal(s.Moves, last.Moves) && slices.Equal(s.Imported, last.Imported)
+	return s.UnitBlob == last.UnitBlob && sameAddresses && len(s.Created) == 0
 }
 
 // A Log holds the steps of one Unit, oldest first.

@@ -62,7 +62,9 @@ func (p part) deliverPreviewed(ctx context.Context) (Decision, error) {
 	}
 	d, last := p.deliverBound(ctx, Bindings{Effects: effects[name], Revision: commits[name]})
 	hasNextStep := len(report.Named(last, report.Failed)) > 0
-	if isUnfinished := d.hasRun() && !d.passes(); isUnfinished && !hasNextStep && f.Get(form.Revision) == release.Previous {
+	isUnfinished := d.hasRun() && !d.passes()
+	restoresPrevious := f.Get(form.Revision) == release.Previous
+	if isUnfinished && restoresPrevious && !hasNextStep {
 		problem := explainPartialRollback(f, commits[name]).Problem(report.Warning)
 		d = d.then(showing(markdown.UnfinishedRollback(name, problem, p.page(name))))
 	}

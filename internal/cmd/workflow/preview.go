@@ -42,7 +42,8 @@ func (v preview) idle() bool {
 		return v.work.State == stage.UpToDate && len(v.work.Objections) == 0
 	}
 	restoresNothing := v.dry.Last.Rollback != nil && !v.dry.Last.Rollback.Publishes
-	return (v.operation == form.LiftHold || restoresNothing) && !v.fails() && len(v.effects) == 0
+	mayBeIdle := v.operation == form.LiftHold || restoresNothing
+	return mayBeIdle && !v.fails() && len(v.effects) == 0
 }
 
 // binding returns the value that binds the environment's job, or "". A preview that failed binds nothing, and a hold must never be refused.

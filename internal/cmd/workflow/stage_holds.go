@@ -60,8 +60,9 @@ func (s *stageHolds) of(lift remedy.Remedy) (ids []string) {
 // counterparts returns the holds on some Units that were placed like h in the other members, by a command for each.
 func counterparts(all holds.List, h holds.Hold, units []string) holds.List {
 	return all.Where(func(other holds.Hold) bool {
-		isAlike := other.IsRollback() == h.IsRollback() && other.All == h.All && other.Reason == h.Reason && other.SharedID() == ""
-		return isAlike && other.Environment != h.Environment && slices.ContainsFunc(units, other.Freezes)
+		isAlike := other.IsRollback() == h.IsRollback() && other.All == h.All && other.Reason == h.Reason
+		isPlacedSeparately := other.SharedID() == "" && other.Environment != h.Environment
+		return isAlike && isPlacedSeparately && slices.ContainsFunc(units, other.Freezes)
 	})
 }
 

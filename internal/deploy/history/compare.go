@@ -58,7 +58,9 @@ func (c Comparer) sameHashedInputs(ctx context.Context, a, b Version) bool {
 	if a.inputHash() == b.inputHash() {
 		return true
 	}
-	if a.Spec == nil || b.Spec == nil || a.Source == nil || b.Source == nil {
+	haveSpecs := a.Spec != nil && b.Spec != nil
+	haveSources := a.Source != nil && b.Source != nil
+	if !haveSpecs || !haveSources {
 		return false
 	}
 	sameSource := document.Equal(resource.SpecUnpinned(a.Spec).Get("source"), resource.SpecUnpinned(b.Spec).Get("source"))

@@ -139,8 +139,12 @@ func (d *describer) describeMove(ctx context.Context, u *unit, has inputs.Unit, 
 // is not lost if the chosen commit has that edit in its history.
 func (d *describer) lostCommits(ctx context.Context, u *unit, files []string, current, chosen string) (string, error) {
 	lost, err := d.promotions.Commits(ctx, current, files, chosen)
-	if err != nil || lost == "" || u.Unit.Source() == nil || u.counterpart == nil || chosen != u.choice.Revision {
+	if err != nil || lost == "" {
 		return lost, err
+	}
+	isPromotedSource := u.Unit.Source() != nil && u.counterpart != nil && chosen == u.choice.Revision
+	if !isPromotedSource {
+		return lost, nil
 	}
 	shared, err := d.sharedChanges(ctx, u, current, chosen)
 	if err != nil {

@@ -67,7 +67,12 @@ func (s *setting) strand(ctx context.Context, u *unit, own, shared []string, bas
 
 // filesSuffice reports whether a hotfix with only the edited files would deploy them. It would not if only a later document names one.
 func (s *setting) filesSuffice(ctx context.Context, u *unit, e strandedEdit) bool {
-	if u.current == nil || u.current.Source() == nil || u.formerName() != u.Name() || len(s.Selection.Files) > 0 {
+	hasCurrentSource := u.current != nil && u.current.Source() != nil
+	if !hasCurrentSource {
+		return false
+	}
+	isRenamed := u.formerName() != u.Name()
+	if isRenamed || len(s.Selection.Files) > 0 {
 		return false
 	}
 	used, err := s.files.Changed(ctx, inputs.OfDesired(s.Target.Environment, u.current.Unit), e.has, e.given)

@@ -242,7 +242,8 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 	}
 	isNewToRelease := e.stored == nil
 	takesFields := adopts || e.clash != nil
-	if isNewToRelease || takesFields || keepsSize || c.drifted(ctx, e) {
+	dependsOnLiveObject := isNewToRelease || takesFields || keepsSize
+	if dependsOnLiveObject || c.drifted(ctx, e) {
 		c.compareLive(ctx, e, w)
 	} else {
 		e.compareManifests()
