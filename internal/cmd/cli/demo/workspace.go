@@ -106,13 +106,14 @@ var cloneSettings = [][2]string{
 	{"core.excludesFile", ".git/info/exclude"},
 }
 
-// push creates the remote, and pushes the example's files to it as the first commit.
+// push creates the remote, and pushes the example's files to it as the first commit. Documents name commits by SHA-1, which may not be
+// Git's default.
 func (w *Workspace) push(ctx context.Context) error {
 	remote := w.remote()
 	commands := [][]string{
-		{"init", "--bare", "--initial-branch=main", remote},
+		{"init", "--bare", "--object-format=sha1", "--initial-branch=main", remote},
 		{"config", "--file", filepath.Join(remote, "config"), "core.hooksPath", "hooks"},
-		{"init", "--initial-branch=main"},
+		{"init", "--object-format=sha1", "--initial-branch=main"},
 	}
 	for _, setting := range cloneSettings {
 		commands = append(commands, []string{"config", setting[0], setting[1]})
