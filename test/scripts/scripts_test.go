@@ -93,7 +93,7 @@ func scriptParams(t *testing.T) testscript.Params {
 				"HOME="+home, "STATE="+filepath.Join(env.WorkDir, "state"), "REMOTE="+filepath.Join(env.WorkDir, "remote.git"),
 				"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "CHECKPOINT_DISABLE=1", "GITOPSCTR_TERRAFORM="+tool, "TF_CLI_CONFIG_FILE=",
 				"GIT_AUTHOR_NAME=author", "GIT_AUTHOR_EMAIL=author@example.test", "GIT_COMMITTER_NAME=author", "GIT_COMMITTER_EMAIL=author@example.test",
-				"SOURCE_DATE=2024-01-02T03:04:05Z", "EXAMPLES="+examples, "PROJECT="+filepath.Dir(examples),
+				"SOURCE_DATE=2024-01-02T03:04:05Z", "EXAMPLES="+examples, "PROJECT="+filepath.Dir(examples), "GIT_DEFAULT_HASH=sha1",
 				hosttest.LazyGC, hosttest.OneProcessor(),
 				"GORACE=atexit_sleep_ms=0") // a program with the race detector sleeps for a second at its end otherwise
 			env.Setenv("PATH", tools+string(filepath.ListSeparator)+env.Getenv("PATH"))

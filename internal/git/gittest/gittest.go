@@ -26,7 +26,7 @@ func (a Author) Command(dir string, args ...string) *exec.Cmd {
 	c.Dir = dir
 	c.Env = []string{
 		"PATH=" + os.Getenv("PATH"), "HOME=" + os.DevNull, "TZ=UTC", "GIT_CONFIG_GLOBAL=" + os.DevNull,
-		"GIT_CONFIG_NOSYSTEM=1", "GIT_TERMINAL_PROMPT=0",
+		"GIT_CONFIG_NOSYSTEM=1", "GIT_TERMINAL_PROMPT=0", "GIT_DEFAULT_HASH=sha1",
 		"GIT_CONFIG_COUNT=2", "GIT_CONFIG_KEY_0=safe.directory", "GIT_CONFIG_VALUE_0=*", // a container's user may own the files
 		"GIT_CONFIG_KEY_1=maintenance.auto", "GIT_CONFIG_VALUE_1=false", // saves a process after each commit and fetch
 		"GIT_AUTHOR_NAME=" + string(a), "GIT_AUTHOR_EMAIL=" + string(a) + "@example.test", "GIT_AUTHOR_DATE=" + Date,
