@@ -34,7 +34,8 @@ func (q *Query) OutputHints(list List, inTerminal bool) []report.Note {
 		return nil
 	}
 	outputs := outputsIn(item.Document, item.Environment, item.Name)
-	showsReceipt := inTerminal && item.Family == observed.ReceiptFamily && (q.Output == YAML || q.Output == JSON)
+	printsDocument := q.Output == YAML || q.Output == JSON
+	showsReceipt := inTerminal && printsDocument && item.Family == observed.ReceiptFamily
 	asksForOutputs := q.Output == JSONPath && mentionsOutputs.MatchString(q.Expression)
 	if outputs.recordsNone() && (showsReceipt || asksForOutputs) {
 		return []report.Note{report.Notef("NOTE", "%s", outputs.explainMissing())}
