@@ -80,7 +80,7 @@ func TestOpaqueUnits(t *testing.T) {
 			Name:    "finalizing without a mark",
 			Given:   "branch desired/dev desired/dev~",
 			Refuses: finalize + "--unit old --uid d1-old --deletion-generation 1 --reason gone",
-			Says:    "Unit old is not marked for deletion…run gitopsctr delete unit --environment dev --name old --uid d1-old first",
+			Says:    "Unit old is not marked for deletion…first run gitopsctr delete unit --environment dev --name old --uid d1-old",
 			Allows:  "delete unit --environment dev --name old --uid d1-old; finalize-old",
 		}, {
 			Name:    "finalizing another generation",
