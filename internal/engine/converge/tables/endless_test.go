@@ -64,7 +64,8 @@ func keepPublishing(w *enginetest.World, last string) {
 	}
 }
 
-// undoReceipts makes another writer restore the present files of the observed branch, as soon as v2 of web is live.
+// undoReceipts makes another writer restore the present files of the observed branch, as soon as db has a new Receipt and
+// v2 of web is live. Either can come first.
 func undoReceipts(w *enginetest.World, _ string) {
 	content := w.At("observed/dev")
 	undo := sync.OnceFunc(func() {
@@ -74,7 +75,9 @@ func undoReceipts(w *enginetest.World, _ string) {
 		w.Remote.SetBranch("gitopsctr/observed/dev", commit)
 	})
 	w.BeforeRequest = func(*http.Request) {
-		if w.Live("dev/web") == "v2" {
+		receipt := w.At("observed/dev").Files["units/db.yaml"]
+		renewed := receipt != "" && receipt != content.Files["units/db.yaml"]
+		if renewed && w.Live("dev/web") == "v2" {
 			undo()
 		}
 	}
