@@ -42,7 +42,7 @@ func (r *Reader) alignNames(ctx context.Context, overview report.Overview, views
 		if view == nil {
 			continue
 		}
-		files := r.comparer(view.Scope)
+		files := r.comparer()
 		for _, status := range e.Units {
 			d := status.Deployed
 			u := view.State.Unit(status.Unit)
@@ -72,12 +72,7 @@ func (r *Reader) alignNames(ctx context.Context, overview report.Overview, views
 	}
 }
 
-// comparer returns a Comparer for the input files of Units. It ignores the Project's documents, unless listing them fails.
-func (r *Reader) comparer(s *environment.Scope) *inputs.Comparer {
-	all := inputs.NewComparer(r.Environments, r.Analyzer, r.Runner.Drivers)
-	without, err := all.WithoutDocuments(s.Project, r.Environments.Work)
-	if err != nil {
-		return all
-	}
-	return without
+// comparer returns a Comparer for the input files of Units.
+func (r *Reader) comparer() *inputs.Comparer {
+	return inputs.NewComparer(r.Environments, r.Analyzer, r.Runner.Drivers)
 }

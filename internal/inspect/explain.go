@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -25,12 +25,11 @@ type explainer struct {
 	scope   *environment.Scope
 	view    *environment.View
 	verbose bool
-	sources sourceHistory
+	files   *inputs.Comparer
 }
 
 func (r *Reader) newExplainer(view *environment.View, verbose bool) *explainer {
-	return &explainer{reader: r, scope: view.Scope, view: view, verbose: verbose,
-		sources: sourceHistory{reader: r, scope: view.Scope, analyzer: ownership.NewAnalyzer(r.Environments, r.Runner.Drivers)}}
+	return &explainer{reader: r, scope: view.Scope, view: view, verbose: verbose, files: r.comparer().WithForeignSettings()}
 }
 
 // explain returns the lines that status prints below a Unit: why it is ready and, if verbose, its template.
@@ -73,14 +72,13 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 		{Word: "LAST", Text: "desired " + x.described(ctx, receipt.DesiredRevision) + "; source " + x.described(ctx, before), Routine: true},
 		{Word: "CURRENT", Text: "desired " + x.described(ctx, x.view.Desired.Revision()) + "; source " + x.described(ctx, now), Routine: true},
 	}
-	files := x.sources.changedFiles(ctx, before, now, current.Unit)
-	external := x.sources.analyzer.ChangedExternalInputs(ctx, x.scope.Environment, prior, current.Unit)
+	files, external := x.changedInputs(ctx, before, current.Unit)
 	read := references.Read(x.view.State.Desired.Tree, status.Unit, current.Spec)
 	notes = append(notes, x.causeLines(causes(prior, current.Unit, read, len(files) > 0, external))...)
 	if len(files) > 0 {
-		notes = append(notes, x.lines("COMMIT", x.sources.commits(ctx, before, now, current.Unit))...)
+		notes = append(notes, x.lines("COMMIT", x.appendCommits(ctx, nil, now, files, []string{before}))...)
 	}
-	notes = append(notes, x.lines("FILE", files)...)
+	notes = append(notes, x.lines("FILE", x.nameStatus(ctx, before, now, files))...)
 	return append(notes, x.lines("FIELD", changedFields("", resource.SpecValues(prior.Spec), resource.SpecValues(current.Spec)))...), nil
 }
 

@@ -97,7 +97,7 @@ func (a *adviser) editsSinceWithdrawal(ctx context.Context, u *observed.Unit) []
 	if withdrawn == nil || withdrawn.Source() == nil {
 		return nil
 	}
-	files := a.reader.comparer(a.view.Scope)
+	files := a.reader.comparer()
 	unit := inputs.Unit{Environment: a.view.Environment, Kind: withdrawn.Kind, Spec: withdrawn.Spec, Source: withdrawn.Source()}
 	if files.Same(ctx, unit, pinnedRevision(u.Unit), head) {
 		return nil

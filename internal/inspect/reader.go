@@ -6,8 +6,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -23,8 +21,6 @@ type Reader struct {
 	Reviews func(ctx context.Context, desired string, candidates []string) (map[string]forge.Review, error)
 	// Emit receives the events.
 	Emit func(report.Event)
-	// Inputs indexes the files of a commit that count towards input hashes. The environment's documents are excluded.
-	Inputs func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error)
 	// Previewer builds the candidates that status compares with the desired state.
 	Previewer Previewer
 	// OmitNames leaves the names of releases empty. Set it for a report that shows none, because a name may cost a fetch.

@@ -24,7 +24,7 @@ type Namer struct {
 
 // NewNamer returns the Namer of an environment.
 func (r *Reader) NewNamer(s *environment.Scope) *Namer {
-	return &Namer{reader: r, environment: s.Environment, files: r.comparer(s)}
+	return &Namer{reader: r, environment: s.Environment, files: r.comparer()}
 }
 
 // Name returns the name of a version of a Unit. It depends only on the desired document, so a release has the same name before and after

@@ -103,7 +103,7 @@ func (b *Builder) changedExternalInputs(ctx context.Context, d *desired.Declarat
 	if err != nil {
 		return nil, err
 	}
-	return b.reader.Analyzer.ChangedParts(ctx, b.files.External(b.inputsOf(d), tree), tree, revision)
+	return b.files.ChangedExternal(ctx, b.inputsOf(d), revision, tree)
 }
 
 func (b *Builder) inputsOf(d *desired.Declaration) inputs.Unit {

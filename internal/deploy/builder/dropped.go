@@ -62,10 +62,7 @@ func (k ageCheck) addDroppedFiles(ctx context.Context, origins map[string]string
 		return nil
 	}
 	documents := k.documents
-	comparer, err := k.reader.NewComparer().WithoutDocuments(k.builder.Scope.Project, documents.Source)
-	if err != nil {
-		return err
-	}
+	comparer := k.reader.NewComparer()
 	for _, d := range documents.Declarations {
 		name := d.Name()
 		current := k.view.State.Unit(name)

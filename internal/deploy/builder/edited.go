@@ -14,7 +14,7 @@ import (
 // Edited reports for each Unit how its document, its files or its values from the Environment differ between e and base, the
 // Expansion of another commit. Files that cannot be compared count as different.
 func (e Expansion) Edited(ctx context.Context, base Expansion) map[string]inputs.Edit {
-	files := e.builder.files.WithSettingsOf(e.Documents.Source, base.Documents.Source)
+	files := e.builder.files.WithSettingsOf(e.Documents.Source, base.Documents.Source).WithDocuments()
 	edited := map[string]inputs.Edit{}
 	before := map[string]*desired.Declaration{}
 	for i := range base.Documents.Declarations {

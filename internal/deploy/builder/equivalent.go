@@ -32,13 +32,5 @@ func (b *Builder) sameExternalInputs(ctx context.Context, d *desired.Declaration
 	if err != nil {
 		return false
 	}
-	if len(b.files.External(b.inputsOf(d), tree)) == 0 {
-		return true
-	}
-	// Changed documents are ignored here. Those that affect the Unit are part of its input hash.
-	files, err := b.files.WithoutDocuments(b.Scope.Project, b.reader.Work)
-	if err != nil {
-		return false
-	}
-	return files.Same(ctx, b.inputsOf(d), from, to)
+	return len(b.files.External(b.inputsOf(d), tree)) == 0 || b.files.Same(ctx, b.inputsOf(d), from, to)
 }

@@ -175,6 +175,6 @@ func (b *Builder) sourceMoved(ctx context.Context, d *desired.Declaration, from,
 	if err != nil || !usable {
 		return true, err
 	}
-	changed, err := b.files.WithForeignSettings().Changed(ctx, b.inputsOf(d), from, to)
+	changed, err := b.files.WithForeignSettings().WithDocuments().Changed(ctx, b.inputsOf(d), from, to)
 	return len(changed) > 0, err
 }

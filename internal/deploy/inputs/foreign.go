@@ -10,19 +10,34 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A Unit's foreign settings are the var, backend and values files that only other Units of its kind and source directory use, in any
 // environment. For example, dev.tfvars is in the input hash of production's Unit, which never reads it (docs/spec/review-rules.md,
 // "Foreign settings").
 
-// WithSettingsOf returns a Comparer that finds the other Units only in some trees. It is for a result that must not depend on the checkout,
-// such as a promotion that a change gate replays. A nil tree has no Units.
+// WithSettingsOf returns a Comparer that finds the Project and the other Units only in some trees. It is for a result that must not depend on
+// the checkout, such as a promotion that a change gate replays. A nil tree has no Units.
 func (c *Comparer) WithSettingsOf(trees ...*authored.Tree) *Comparer {
 	with := *c
-	with.checkout = nil
+	with.checkout, with.differences = nil, map[comparison][]string{}
+	with.projects = sync.OnceValue(func() []environment.Project { return projectsOf(trees...) })
 	with.named = sync.OnceValue(func() namedSettings { return c.readSettings(trees...) })
 	return &with
+}
+
+// projectsOf returns the Projects of those trees that have a valid one.
+func projectsOf(trees ...*authored.Tree) (projects []environment.Project) {
+	for _, tree := range trees {
+		if tree == nil {
+			continue
+		}
+		if p, err := environment.LoadProject(tree); err == nil {
+			projects = append(projects, p)
+		}
+	}
+	return projects
 }
 
 // WithForeignSettings returns a Comparer that counts foreign settings, as the input hash does. It says whether a Unit gets another desired

@@ -20,7 +20,7 @@ type ForeignEdits struct {
 
 // NewForeignEdits returns the ForeignEdits of a repository. It takes over the Comparer.
 func NewForeignEdits(files *Comparer) *ForeignEdits {
-	return &ForeignEdits{files: files.WithForeignSettings()}
+	return &ForeignEdits{files: files.WithForeignSettings().WithDocuments()}
 }
 
 // Only reports whether the inputs of a Unit differ between two commits, and do so only in foreign settings. It returns false if a commit

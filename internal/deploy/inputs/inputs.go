@@ -1,6 +1,7 @@
 // Package inputs compares the input files of a Unit between commits. The inputs are the files that its source selects, the
 // external inputs that its driver finds, such as local modules, and the targets of its links. Its foreign settings, such as the var file of
-// another environment, are none. These files identify a version of the Unit for all operations (docs/spec/releases.md).
+// another environment, are none. Nor are the Project's documents, which a Unit at the root of the repository would otherwise select.
+// These files identify a version of the Unit for all operations (docs/spec/releases.md).
 //
 // It knows nothing about the state of environments: callers name the commits.
 package inputs
@@ -9,8 +10,6 @@ import (
 	"context"
 	"path"
 	"slices"
-	"strings"
-	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -55,8 +54,8 @@ type Comparer struct {
 	store    *gitstate.Store
 	analyzer *ownership.Analyzer
 	drivers  driver.Registry
-	// documents are the files and directories of the documents that are ignored.
-	documents []string
+	// projects returns the Projects whose documents are ignored. It is nil if documents count.
+	projects func() []environment.Project
 	// named returns the setting files that the Units of all environments name. It is nil if foreign settings count.
 	named func() namedSettings
 	// checkout is the tree that named reads, unless the caller has chosen others.
@@ -64,34 +63,30 @@ type Comparer struct {
 	// home is the directory of the Project document.
 	home          string
 	namedByCommit map[string]namedSettings
-	differences   map[[2]string][]string // by the two commits
-	searched      map[string]bool        // the commits that LastChange has passed
+	differences   map[comparison][]string
+	searched      map[string]bool // the commits that LastChange has passed
 }
 
-// NewComparer returns a Comparer for a repository. The documents of its checkout say which files are foreign settings.
+// A comparison is the key of a cached difference.
+type comparison struct {
+	from, to      string
+	withDocuments bool
+}
+
+// NewComparer returns a Comparer for a repository. Its checkout says which files are documents and foreign settings.
 func NewComparer(r *environment.Repository, analyzer *ownership.Analyzer, drivers driver.Registry) *Comparer {
-	c := &Comparer{store: r.Store, analyzer: analyzer, drivers: drivers, checkout: r.Work, home: r.Work.Home(),
-		namedByCommit: map[string]namedSettings{}, differences: map[[2]string][]string{}, searched: map[string]bool{}}
-	c.named = sync.OnceValue(func() namedSettings { return c.readSettings(r.Work) })
+	c := &Comparer{store: r.Store, analyzer: analyzer, drivers: drivers, home: r.Work.Home(),
+		namedByCommit: map[string]namedSettings{}, searched: map[string]bool{}}
+	c = c.WithSettingsOf(r.Work)
+	c.checkout = r.Work
 	return c
 }
 
-// WithoutDocuments returns a Comparer that ignores the documents of a Project, which a Unit at the root of the repository would
-// otherwise have among its inputs. tree supplies the names of the environments.
-func (c *Comparer) WithoutDocuments(p environment.Project, tree *authored.Tree) (*Comparer, error) {
-	names, err := environment.Names(tree, p)
-	if err != nil {
-		return nil, err
-	}
-	without := new(*c)
-	without.differences, without.searched = map[[2]string][]string{}, map[string]bool{}
-	without.documents = []string{p.File}
-	for _, name := range names {
-		without.documents = slices.Concat(without.documents, authored.Collections(p.EnvironmentsPath, name),
-			authored.TemplatesOf(p.EnvironmentsPath, name, p.StackTemplatesPath),
-			resource.Representations(path.Join(p.EnvironmentsPath, name, "environment")))
-	}
-	return without, nil
+// WithDocuments returns a Comparer that counts documents too. They make no version, but a Unit that selects one runs again after its edit.
+func (c *Comparer) WithDocuments() *Comparer {
+	with := *c
+	with.projects = nil
+	return &with
 }
 
 // Changed returns the files that differ between two commits and are inputs of a Unit at either of them, sorted.
@@ -112,7 +107,7 @@ func (c *Comparer) Changed(ctx context.Context, u Unit, from, to string) ([]stri
 	for _, tree := range []*source.Index{before, after} {
 		selected.addSource(tree, u.Source)
 		for _, part := range c.External(u, tree) {
-			if ownership.Differs(part, before, after) {
+			if differs(part, before, after) {
 				selected.addPart(tree, part)
 			}
 		}
@@ -151,9 +146,33 @@ func (c *Comparer) External(u Unit, tree *source.Index) []driver.Part {
 	return external(c.drivers, u, tree)
 }
 
+// ChangedExternal names the external inputs of a Unit in a tree that have other content at a commit. The Unit then leaves that commit,
+// although its input hash is the same (docs/spec/apply-references.md, section 3.4).
+func (c *Comparer) ChangedExternal(ctx context.Context, u Unit, from string, tree *source.Index) (names []string, _ error) {
+	for _, part := range c.External(u, tree) {
+		before, err := c.analyzer.Index(ctx, from)
+		if err != nil {
+			return nil, err
+		}
+		if differs(part, before, tree) {
+			names = append(names, part.Name)
+		}
+	}
+	return names, nil
+}
+
+// differs reports whether the content of a part differs between two trees in a way that matters to its Unit.
+func differs(part driver.Part, a, b *source.Index) bool {
+	return a.ID(part.Path) != b.ID(part.Path) && (part.Relevant == nil || part.Relevant(a.FileSystem()) != part.Relevant(b.FileSystem()))
+}
+
 func external(drivers driver.Registry, u Unit, tree *source.Index) []driver.Part {
 	subject := driver.Subject{Environment: u.Environment, Run: u.Environment, Spec: u.Spec, Tree: tree.FileSystem()}
-	return append(drivers.Analyze(u.Kind, subject).ExternalInputs(), ownership.LinkTargets(tree, u.Source)...)
+	parts := drivers.Analyze(u.Kind, subject).ExternalInputs()
+	for _, target := range tree.LinksOut(u.Source) {
+		parts = append(parts, driver.Part{Path: target, Name: "link target " + target})
+	}
+	return parts
 }
 
 // Exist reports whether a commit can be read and has all inputs that a source names.
@@ -168,7 +187,7 @@ func (c *Comparer) Exist(ctx context.Context, src *resource.Source, revision str
 
 // different returns the files that differ between two commits and are not ignored, sorted.
 func (c *Comparer) different(ctx context.Context, from, to string) ([]string, error) {
-	key := [2]string{from, to}
+	key := comparison{from, to, c.projects == nil}
 	if files, known := c.differences[key]; known || from == to {
 		return files, nil
 	}
@@ -192,9 +211,7 @@ func (c *Comparer) different(ctx context.Context, from, to string) ([]string, er
 }
 
 func (c *Comparer) ignores(file string) bool {
-	return slices.ContainsFunc(c.documents, func(own string) bool {
-		return file == own || (strings.HasPrefix(file, own+"/") && authored.IsDocument(file))
-	})
+	return c.projects != nil && slices.ContainsFunc(c.projects(), func(p environment.Project) bool { return p.IsDocument(file) })
 }
 
 // A selection is a set of files and directories.

@@ -135,7 +135,8 @@ func TestChanged(t *testing.T) {
 		{"a local module", app, "modules/net/main.tf", true},
 		{"the target of a link", app, "shared/linked", true},
 		{"the target of a link that is no input", onlyCode, "shared/linked", false},
-		{"a document below the root", resource.Source{Path: "."}, unitDocument, true},
+		{"a document below the root", resource.Source{Path: "."}, unitDocument, false},
+		{"another file below the root", resource.Source{Path: "."}, "app/README", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var want []string
@@ -158,23 +159,9 @@ func TestChanged(t *testing.T) {
 			t.Error("want false, got true")
 		}
 	})
-	t.Run("documents can be ignored", func(t *testing.T) {
-		commit, err := f.store.SourceSnapshot(t.Context(), f.first)
-		if err != nil {
-			t.Fatal(err)
-		}
-		project, err := environment.LoadProject(authored.Follow(commit))
-		if err != nil {
-			t.Fatal(err)
-		}
-		files, err := f.files.WithoutDocuments(project, authored.Follow(commit))
-		if err != nil {
-			t.Fatal(err)
-		}
-		for file, want := range map[string]bool{unitDocument: true, "app/README": false} {
-			if got := files.Same(t.Context(), unit(resource.Source{Path: "."}), f.first, f.commits[file]); got != want {
-				t.Errorf("the same after an edit of %s: want %v, got %v", file, want, got)
-			}
+	t.Run("documents can be counted", func(t *testing.T) {
+		if f.files.WithDocuments().Same(t.Context(), unit(resource.Source{Path: "."}), f.first, f.commits[unitDocument]) {
+			t.Error("want a difference, got none")
 		}
 	})
 }

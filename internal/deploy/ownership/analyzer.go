@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// An Analyzer finds the claims and external inputs of Units by static analysis of their sources. It reads each revision
+// An Analyzer finds the claims of Units by static analysis of their sources. It reads each revision
 // once, and is safe for concurrent use.
 type Analyzer struct {
 	environments *environment.Repository

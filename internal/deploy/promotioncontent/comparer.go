@@ -50,12 +50,11 @@ func newComparer(reader *builder.Reader, r Request) (_ *comparer, err error) {
 	if c.previous, err = r.Target.Origins().Promotions(); err != nil {
 		return nil, err
 	}
-	files := reader.NewComparer().WithSettingsOf(c.documents.Source)
+	c.files = reader.NewComparer().WithSettingsOf(c.documents.Source)
 	if r.Settings != OwnSettings {
-		files = files.WithForeignSettings()
+		c.files = c.files.WithForeignSettings()
 	}
-	c.files, err = files.WithoutDocuments(r.Target.Project, c.documents.Source)
-	return c, err
+	return c, nil
 }
 
 // origin returns the origin of a Unit of the target, without a hotfix that the request replaces.

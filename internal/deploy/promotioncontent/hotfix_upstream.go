@@ -18,10 +18,7 @@ func ChangedByHotfix(ctx context.Context, reader *builder.Reader, target *enviro
 		return nil, err
 	}
 	source := requested.Documents.Source
-	files, err := reader.NewComparer().WithSettingsOf(source).WithoutDocuments(target.Project, source)
-	if err != nil {
-		return nil, err
-	}
+	files := reader.NewComparer().WithSettingsOf(source)
 	c := hotfixChanges{target: target, requested: requested, files: files,
 		history: newHistory(reader, target.Scope, request, requested.Documents.Revision)}
 	for _, name := range units {

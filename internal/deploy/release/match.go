@@ -62,9 +62,7 @@ func (s Search) newMatcher(ctx context.Context, name Name) (m *matcher, err erro
 	if m.checkout, err = s.Reader.Store.Resolve(ctx, "HEAD"); err != nil {
 		return nil, err
 	}
-	if m.files, err = s.Reader.NewComparer().WithoutDocuments(s.View.Project, s.Reader.Work); err != nil {
-		return nil, err
-	}
+	m.files = s.Reader.NewComparer()
 	return m, nil
 }
 

@@ -1,7 +1,6 @@
 package apply
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -39,10 +38,7 @@ func (l *Lifted) frees(unit string) bool { return slices.Contains(l.units, unit)
 
 // ComebacksAfter returns the rolled-back releases that a candidate gives to the Units of a lift.
 func (op *Operation) ComebacksAfter(ctx context.Context, view *environment.View, l *Lifted, c *desired.Candidate) ([]Comeback, error) {
-	files, err := op.Builder.NewComparer().WithoutDocuments(view.Project, cmp.Or(view.Tree, op.Environments.Work))
-	if err != nil {
-		return nil, err
-	}
+	files := op.Builder.NewComparer()
 	past := history.New(op.Environments.Store, view.State, view.Cache)
 	returns, err := past.Returning(ctx, l.rollbacks, history.Offer{Candidate: c, Includes: l.frees, Files: files})
 	return Comebacks(view.Environment, returns), err

@@ -35,10 +35,7 @@ func (a *Applier) Unmerged(ctx context.Context, view *environment.View, units []
 	if isPreview, err := a.op.isPreview(ctx, a.Builder.Request, a.Documents(), head); isPreview || err != nil {
 		return nil, err
 	}
-	files, err := a.op.Builder.NewComparer().WithoutDocuments(a.Scope.Project, a.Documents().Source)
-	if err != nil {
-		return nil, err
-	}
+	files := a.op.Builder.NewComparer()
 	sources := promotionsource.Reader{Store: a.op.Environments.Store, Emit: a.op.Report.Emit}
 	lacking := map[string]string{}
 	for name, contents := range contentsOf(a.Scope, a.Documents(), sources, files, units) {

@@ -41,13 +41,13 @@ func (op *Operation) HasUnpromotedEdits(ctx context.Context, view *environment.V
 		}
 		delete(unreleased, ownerOf(name))
 	}
-	return len(unreleased) > 0 || op.hasUnpromotedFiles(ctx, view, head.tree, revision)
+	return len(unreleased) > 0 || op.hasUnpromotedFiles(ctx, view, revision)
 }
 
-// hasUnpromotedFiles reports whether a desired Unit has other source files of this repository than a commit, whose tree is given.
-func (op *Operation) hasUnpromotedFiles(ctx context.Context, view *environment.View, tree *authored.Tree, revision string) bool {
-	files, err := op.Builder.NewComparer().WithoutDocuments(view.Project, tree)
-	return err != nil || slices.ContainsFunc(view.State.Names(), func(name string) bool {
+// hasUnpromotedFiles reports whether a desired Unit has other source files of this repository than a commit.
+func (op *Operation) hasUnpromotedFiles(ctx context.Context, view *environment.View, revision string) bool {
+	files := op.Builder.NewComparer()
+	return slices.ContainsFunc(view.State.Names(), func(name string) bool {
 		u := view.State.Unit(name)
 		hasOwnFiles := u != nil && u.Source() != nil && u.Metadata.Deletion == nil && view.State.Roots.SourceRepository(u) == "."
 		return hasOwnFiles && !files.Same(ctx, inputs.OfDesired(view.Environment, u.Unit), u.SourceRevision(), revision)
@@ -66,7 +66,6 @@ func ownerOf(unit string) owner {
 
 // definitions are the documents of one environment at one commit.
 type definitions struct {
-	tree *authored.Tree
 	// values are those of the Environment.
 	values *document.Node
 	// byOwner has the text of each Unit, and that of each Stack with its template.
@@ -89,7 +88,7 @@ func (op *Operation) definitionsAt(ctx context.Context, view *environment.View, 
 	if err != nil {
 		return nil
 	}
-	d := &definitions{tree: tree, values: configuration.ReferenceValue(), byOwner: map[owner][]byte{}}
+	d := &definitions{values: configuration.ReferenceValue(), byOwner: map[owner][]byte{}}
 	// A file that cannot be read has no text, and so differs from the one that was promoted.
 	units, _ := authored.ByName(tree, authored.UnitsOf(project.EnvironmentsPath, view.Environment))
 	for name, file := range units {

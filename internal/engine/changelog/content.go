@@ -57,9 +57,8 @@ func (op *Operation) newReader(view *environment.View, limit int) (_ *reader, er
 	if r.policy, err = view.Rules.Policy(); err != nil {
 		return nil, err
 	}
-	work := op.Environments.Work
-	r.files, err = op.Builder.NewComparer().WithoutDocuments(view.Project, work)
-	return r, err
+	r.files = op.Builder.NewComparer()
+	return r, nil
 }
 
 // stateAt returns the environment at a desired commit, or nil for "".

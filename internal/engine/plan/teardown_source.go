@@ -13,15 +13,12 @@ import (
 // warnOfIgnoredEdits names the files that each teardown would not use. A teardown runs the Unit's pinned source, so a later edit that
 // protects a resource, such as a removed block, has no effect on it.
 func (p *planning) warnOfIgnoredEdits(ctx context.Context, results []report.UnitResult) {
-	var files *inputs.Comparer
+	files := p.op.Apply.Builder.NewComparer()
 	for i := range results {
 		r := &results[i]
 		u := p.known.next.Unit(r.Unit)
 		if !p.destroysWithSource(*r, u) {
 			continue
-		}
-		if files == nil {
-			files = p.sourceComparer()
 		}
 		changed := p.editedSincePin(ctx, files, u)
 		if len(changed) == 0 {
@@ -43,15 +40,6 @@ func (p *planning) destroysWithSource(r report.UnitResult, u *observed.Unit) boo
 	}
 	drivers := p.op.Drivers.Runner.Drivers
 	return drivers.Destroys(u.Kind, u.Spec) && drivers.Retention(u.Kind, u.Spec) == ""
-}
-
-// sourceComparer returns a Comparer that ignores the documents.
-func (p *planning) sourceComparer() *inputs.Comparer {
-	files := p.op.Apply.Builder.NewComparer()
-	if without, err := files.WithoutDocuments(p.scope.Project, cmp.Or(p.scope.Tree, p.op.Environments.Work)); err == nil {
-		return without
-	}
-	return files
 }
 
 // editedSincePin returns the input files of a Unit that differ in the planned commit or, without one, on the source branch. It returns nil

@@ -53,9 +53,7 @@ func (p *promotion) newIncoming(ctx context.Context, view *environment.View) (_ 
 	if in.release != nil {
 		maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return !in.release.Has(name) })
 	}
-	if in.files, err = p.op.newComparer(envs).WithoutDocuments(envs.target.Project, envs.tree); err != nil {
-		return nil, err
-	}
+	in.files = p.op.newComparer(envs)
 	if in.ours, err = in.tracer.At(view.Environment, view.Desired); err != nil {
 		return nil, err
 	}

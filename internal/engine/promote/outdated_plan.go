@@ -130,9 +130,7 @@ func (k planCheck) comparedStates(ctx context.Context) (w promotionsource.Planne
 		return w, err
 	}
 	w.Tracer = p.op.Sources.NewTracer()
-	if w.Files, err = p.op.newComparer(p.envs).WithoutDocuments(p.envs.target.Project, p.applier.Documents().Source); err != nil {
-		return w, err
-	}
+	w.Files = p.op.newComparer(p.envs)
 	if w.Planned, err = w.Tracer.At(view.Environment, base); err != nil {
 		return w, err
 	}

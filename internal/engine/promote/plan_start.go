@@ -37,10 +37,7 @@ func (s planStart) holds(ctx context.Context, view *environment.View, name strin
 	if err != nil || !then.Exists() {
 		return false, err
 	}
-	files, err := s.op.newComparer(s.envs).WithoutDocuments(s.envs.target.Project, s.envs.tree)
-	if err != nil {
-		return false, err
-	}
+	files := s.op.newComparer(s.envs)
 	compare := history.Comparer{Files: files, Environment: view.Environment, References: view.Origins().Recorded(view.State.Unit(name))}
 	isUnplanned := func(producer string) bool {
 		_, changes := s.plan.Units[producer]

@@ -126,10 +126,7 @@ func (p *promotion) findUntested(ctx context.Context, c *desired.Candidate) (unt
 		}
 		return untested{files: release.Unproven, images: images}, nil
 	}
-	comparer, err := p.op.newComparer(p.envs).WithoutDocuments(p.envs.target.Project, p.envs.tree)
-	if err != nil {
-		return untested{}, err
-	}
+	comparer := p.op.newComparer(p.envs)
 	files, err := source.Unproven(ctx, comparer, p.envs.target.Environment, c, p.envs.revision)
 	return untested{files: files, images: images}, err
 }

@@ -88,9 +88,7 @@ func (op *Operation) explainDownstream(ctx context.Context, d draft, promoted *e
 func (op *Operation) rolledBack(d draft) (r promotionsource.RolledBack, err error) {
 	r = promotionsource.RolledBack{Target: d.builder.Target.Revision(), Units: d.change.Units,
 		Tracer: promotionsource.Reader{Store: op.Environments.Store, Emit: func(report.Event) {}}.NewTracer()}
-	if r.Files, err = op.Trials.Builder.NewComparer().WithoutDocuments(d.after.Project, d.after.Tree); err != nil {
-		return r, err
-	}
+	r.Files = op.Trials.Builder.NewComparer()
 	r.After, err = r.Tracer.At(d.after.Environment, d.after.Desired)
 	return r, err
 }

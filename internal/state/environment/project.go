@@ -40,6 +40,23 @@ func LoadProject(tree *authored.Tree) (Project, error) {
 	return Project{Project: p, File: file, tree: tree}, nil
 }
 
+// IsDocument reports whether a path is that of a document of the Project, in any environment. The file need not exist.
+func (p Project) IsDocument(file string) bool {
+	if !authored.IsDocument(file) {
+		return false
+	}
+	name, _, _ := strings.Cut(strings.TrimPrefix(file, p.EnvironmentsPath+"/"), "/")
+	if file == p.File || slices.Contains(resource.Representations(path.Join(p.EnvironmentsPath, name, "environment")), file) {
+		return true
+	}
+	return slices.ContainsFunc(p.Collections(name), func(dir string) bool { return strings.HasPrefix(file, dir+"/") })
+}
+
+// Collections returns the directories with the Units, Stacks and StackTemplates of an environment.
+func (p Project) Collections(name string) []string {
+	return append(authored.Collections(p.EnvironmentsPath, name), authored.TemplatesOf(p.EnvironmentsPath, name, p.StackTemplatesPath)...)
+}
+
 // Load reads the document of the named environment from a tree, and returns it with its file.
 func Load(tree *authored.Tree, p Project, name string) (*resource.Environment, string, error) {
 	if err := resource.CheckName(name); err != nil {
