@@ -22,6 +22,8 @@ type Error struct {
 	Remedies []remedy.Remedy
 	// EffectUnknown reports that the tool was killed and may have made changes.
 	EffectUnknown bool
+	// OfImageBuild is set for a warning of an Analysis that matters only to a run which builds an image.
+	OfImageBuild bool
 	// Leftover lists files for an operator, or is nil.
 	Leftover *Leftover
 	Err      error

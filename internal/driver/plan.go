@@ -62,7 +62,19 @@ type Changes struct {
 	Unrefreshed bool `json:"unrefreshed,omitempty"`
 	// Unplanned is a clause that says why the plan does not show the effects of a script. It is "" if it does.
 	Unplanned string `json:"-"`
+	// Publication is set if the created resources are the names of one image or bundle.
+	Publication Publication `json:"publication,omitempty"`
 }
+
+// A Publication says how a Unit gets the image or the bundle that it publishes.
+type Publication string
+
+// The publications.
+const (
+	BuildImage  Publication = "build-image"
+	CopyImage   Publication = "copy-image"
+	BuildBundle Publication = "build-bundle"
+)
 
 // Any reports whether the plan changes anything.
 func (c Changes) Any() bool {
@@ -80,21 +92,34 @@ func (c Changes) NotableExternal() []ResourceChange {
 	return slices.DeleteFunc(slices.Clone(c.External), func(r ResourceChange) bool { return r.Incidental })
 }
 
-// WithoutRegenerated returns a copy of the changes that neither lists nor counts the removals of regenerated objects.
-func (c Changes) WithoutRegenerated() Changes {
+// WithoutRoutine returns a copy of the changes that neither lists nor counts the removals and replacements of an ordinary release:
+// those that are Routine or Regenerated. Pages warn of the others.
+func (c Changes) WithoutRoutine() Changes {
 	all := c.Resources
 	c.Resources = nil
+	routine := map[string]int{}
 	for _, r := range all {
-		switch {
-		case r.Regenerated && r.Action == "destroy":
-			c.Destroy--
-		case r.Regenerated && r.Action == "forget":
-			c.Forget--
-		default:
+		if r.isRoutine() {
+			routine[r.Action]++
+		} else {
 			c.Resources = append(c.Resources, r)
 		}
 	}
+	c.Destroy -= max(routine["destroy"], c.Superseded) // a large site does not list all its files
+	c.Replace -= routine["replace"]
+	c.Forget -= routine["forget"]
+	c.Superseded = 0
 	return c
+}
+
+// Hooks returns the part of Create that only runs hooks.
+func (c Changes) Hooks() (n int) {
+	for _, r := range c.Resources {
+		if r.Hook {
+			n++
+		}
+	}
+	return n
 }
 
 // String returns the counts as "1 to create, 2 to update, 1 to replace, 3 to destroy, 1 to forget", zero counts left out, or "no changes".
@@ -139,9 +164,16 @@ type ResourceChange struct {
 	HoldsData bool     `json:"holdsData,omitempty"`
 	// Regenerated is set for a removed object that the same plan creates again with another hash suffix. Pages do not warn of it.
 	Regenerated bool `json:"regenerated,omitempty"`
+	// Routine is set for the replacement of a disposable resource without data, and for the removal of a file that a site has published.
+	// Pages do not warn of it either.
+	Routine bool `json:"routine,omitempty"`
+	// Hook is set for the creation of a Helm hook, which every deployment repeats.
+	Hook bool `json:"hook,omitempty"`
 	// Incidental is set for an entry of Changes.External that explains nothing in the plan, such as a counter that the provider computes.
 	Incidental bool `json:"incidental,omitempty"`
 }
+
+func (r ResourceChange) isRoutine() bool { return r.Routine || r.Regenerated }
 
 // DataMark follows the address of a loss that holds data, in every list of losses.
 const DataMark = "holds data"

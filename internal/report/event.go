@@ -121,6 +121,8 @@ type Problem struct {
 	Fix      string   `json:"fix"`
 	// Explanation is the source of Message and Fix, or nil for a problem that is only text.
 	Explanation *Explanation `json:"-"`
+	// OfImageBuild keeps a warning off the pages of runs that build no image.
+	OfImageBuild bool `json:"-"`
 }
 
 // Note is one status line of the log.

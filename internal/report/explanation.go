@@ -31,6 +31,16 @@ type Explanation struct {
 	OffPage bool
 	// Starts is the manual run that the last Advice words, or nil. A page adds its command.
 	Starts *form.Run
+	// Approval is set if the problem is that the deployment of a plan will need one.
+	Approval *Approval
+}
+
+// An Approval describes the approval that the deployment of a plan will need.
+type Approval struct {
+	// Losses are the addresses of the losses that need it. They are nil if it has another cause.
+	Losses []string
+	// Advice are the sentences that pages and annotations show beside those losses, in place of the fact and the quotes.
+	Advice []string
 }
 
 // Explain returns the Explanation of a fact, which Textf formats.
@@ -80,6 +90,12 @@ func (e Explanation) Folding(texts ...string) *Explanation {
 // Concerning returns a copy that is About some Units.
 func (e Explanation) Concerning(units ...string) *Explanation {
 	e.About = units
+	return &e
+}
+
+// Requiring returns a copy with an Approval.
+func (e Explanation) Requiring(a Approval) *Explanation {
+	e.Approval = &a
 	return &e
 }
 
@@ -206,5 +222,8 @@ func (e *Explanation) masked(hide func(string) string) *Explanation {
 	hidden.Advice = masked(e.Advice, hide, Text.masked)
 	hidden.Hints = masked(e.Hints, hide, Text.masked)
 	hidden.Details = masked(e.Details, hide, maskedText)
+	if a := e.Approval; a != nil {
+		hidden.Approval = &Approval{Losses: masked(a.Losses, hide, maskedText), Advice: masked(a.Advice, hide, maskedText)}
+	}
 	return &hidden
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // IsAbout reports whether a problem belongs on the page of a run. Errors, and problems of the environment or the job, always do.
@@ -12,6 +13,8 @@ func (r Run) IsAbout(p Problem) bool {
 	switch {
 	case p.Severity == Error:
 		return true
+	case p.OfImageBuild && r.Operation != OpValidate:
+		return slices.ContainsFunc(r.Units, func(u UnitResult) bool { return u.Changes.Publication == driver.BuildImage })
 	case p.Explanation != nil && p.Explanation.About != nil:
 		return r.Concerns(p.Explanation.About)
 	case slices.ContainsFunc(r.Units, isPending):

@@ -19,6 +19,8 @@ type Forecast struct {
 	Diff    string `json:"diff"`
 	// Teardown reports that the Unit is marked for deletion.
 	Teardown bool `json:"teardown"`
+	// AlreadyMarked reports that the Unit had that mark before the planned change.
+	AlreadyMarked bool `json:"alreadyMarked,omitempty"`
 	// Retention says why the teardown leaves the Unit's resources in place. If it is empty, they will all be destroyed.
 	Retention string `json:"retention,omitempty"`
 	// Held reports that a hold will stop the change: that of an earlier stage, one that refuses a new value, or one that stops a promotion.
@@ -70,6 +72,11 @@ func (u UnitResult) Losses() int { return u.Changes.Destroy + u.Changes.Replace 
 
 // Teardown reports whether the Unit is marked for deletion by the plan.
 func (u UnitResult) Teardown() bool { return u.Forecast != nil && u.Forecast.Teardown }
+
+// WillNeedApproval reports whether a warning says that the deployment of the Unit's plan will need an approval.
+func (u UnitResult) WillNeedApproval() bool {
+	return slices.ContainsFunc(u.Warnings, func(w *Explanation) bool { return w.Approval != nil })
+}
 
 // Held reports whether a hold will stop the planned change.
 func (u UnitResult) Held() bool { return u.Forecast != nil && u.Forecast.Held }

@@ -149,6 +149,25 @@ func (r *Reviewer) undisposable(l loss) loss {
 	return l.only(func(lost changeset.Resource) bool { return !slices.Contains(r.policy.Disposable, lost.Type) })
 }
 
+// WithRoutine returns a copy of the changes of a plan, in which the replacements of disposable resources without data are marked as
+// routine. Only pages read that mark.
+func (r *Reviewer) WithRoutine(p driver.Proposal, changes driver.Changes) driver.Changes {
+	if r.policy.ForbidDestroy {
+		return changes
+	}
+	disposable := map[string]bool{}
+	for _, lost := range lossOf(p).withoutData().resources {
+		disposable[lost.Address] = lost.Stranded == "" && slices.Contains(r.policy.Disposable, lost.Type)
+	}
+	changes.Resources = slices.Clone(changes.Resources)
+	for i, c := range changes.Resources {
+		if disposable[c.Address] && changeset.Action(c.Action) == changeset.Replace {
+			changes.Resources[i].Routine = true
+		}
+	}
+	return changes
+}
+
 // withdraws reports whether the plan is the teardown of a Unit whose resources are still those of another program.
 func (s Subject) withdraws() bool { return s.Unadopted() && s.tearsDown() }
 
@@ -244,5 +263,15 @@ func (r *Reviewer) LossWarning(s Subject, p driver.Proposal) (*report.Explanatio
 		}
 		e = e.Advising("to approve this rollback, use %s, set to `%s`", report.Option("approve"), code)
 	}
-	return e, nil
+	return e.Requiring(report.Approval{Losses: l.names(r.redact), Advice: append(l.strandings(r.redact), o.notes...)}), nil
+}
+
+// strandings returns a sentence for each stranded resource, which says why it is lost.
+func (l loss) strandings(redact changeset.Redactor) (sentences []string) {
+	for _, r := range l.resources {
+		if r.Stranded != "" {
+			sentences = append(sentences, redact(r.Address+": "+r.Stranded)+".")
+		}
+	}
+	return sentences
 }

@@ -42,7 +42,8 @@ func (w *Session) Policy() review.Policy { return w.policy }
 func (w *Session) reviewed(t Task, call driverCall) driverCall {
 	policy := w.policy
 	call = w.advisingPromotion(t, call)
-	needsPlan := policy.Active() || t.Preserve || t.awaitsReview || t.Shown != nil || t.subject().Unadopted() || w.reviewsAdoption(t)
+	policyReadsPlan := policy.Active() || len(policy.Disposable) > 0
+	needsPlan := policyReadsPlan || t.Preserve || t.awaitsReview || t.Shown != nil || t.subject().Unadopted() || w.reviewsAdoption(t)
 	if t.action == report.Verify || !needsPlan {
 		return call
 	}
@@ -80,7 +81,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 				err = w.keepPlan(ctx, t, r.proposal)
 			}
 		}
-		outcome.changes = r.proposal.WithData(outcome.changes)
+		outcome.changes = w.reviewer.WithRoutine(r.proposal, r.proposal.WithData(outcome.changes))
 		outcome.explained = append(outcome.explained, r.warnings...)
 		outcome.adoption = r.adoption
 		outcome.checkOutput = r.checkOutput

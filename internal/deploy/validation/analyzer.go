@@ -1,10 +1,10 @@
 package validation
 
 import (
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // A unitAnalyzer runs the drivers' static analysis, which reads a Unit's spec and source files without starting a tool.
@@ -38,8 +38,8 @@ func (a *unitAnalyzer) check(u *resource.AuthoredUnit) error {
 	}
 	for _, w := range warnings {
 		line, column := u.Spec.Locate(w.Pointer)
-		a.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + w.Pointer,
-			Message: w.Detail, Fix: w.Fix})
+		at := report.Position{File: u.File, Line: int(line), Column: int(column), Pointer: u.At + "/spec" + w.Pointer}
+		a.problems.add(report.Problem{Severity: report.Warning, Position: at, Message: w.Detail, Fix: w.Fix, OfImageBuild: w.OfImageBuild})
 	}
 	return ownership.ErrorsAt(u, analysis)
 }

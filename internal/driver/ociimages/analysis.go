@@ -115,7 +115,7 @@ func inputWarnings(file string, notes []string, bases []dockerfile.Base) (warnin
 	}
 	if len(bases) > 0 {
 		warnings = append(warnings, &driver.Error{Op: "read " + file, Pointer: "/build/dockerfile",
-			Detail: file + ": " + unpinnedNote(bases), Fix: pinBasesFix})
+			Detail: file + ": " + unpinnedNote(bases), Fix: pinBasesFix, OfImageBuild: true})
 	}
 	return warnings
 }

@@ -37,6 +37,7 @@ func (p *publisher) obtainImage(ctx context.Context) (*image, error) {
 			return p.copyTrusted(ctx, *earlier)
 		}
 	}
+	p.built = true
 	return p.buildImage(ctx)
 }
 

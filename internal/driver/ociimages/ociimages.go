@@ -169,6 +169,9 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err := p.checkSameDigest(); err != nil {
 		return driver.Result{}, err
 	}
+	if plan.build { // publish may have found the image of an earlier run
+		changes.Publication = publication(p.built)
+	}
 	warnings, err := p.moveTags(ctx, stale)
 	if err != nil {
 		return driver.Result{}, err

@@ -80,12 +80,22 @@ func (p *publisher) plan(source *imageRef) publishPlan {
 		create(cluster.String(), fmt.Sprintf("  load %s into %s", p.spec.Local, cluster))
 	}
 	plan.build = source == nil && plan.changes.Create > 0
+	if plan.changes.Create > 0 {
+		plan.changes.Publication = publication(plan.build)
+	}
 	heading := "The image is published already: nothing to build."
 	if plan.build {
 		heading = fmt.Sprintf("Would build %s for %s:", p.spec.Build.Dockerfile, p.spec.Build.Platform)
 	}
 	plan.text = heading + "\n" + strings.Join(lines, "\n") + "\n"
 	return plan
+}
+
+func publication(builds bool) driver.Publication {
+	if builds {
+		return driver.BuildImage
+	}
+	return driver.CopyImage
 }
 
 // addTags adds the stale tags to the plan, except those that already name the image to be published.
@@ -110,6 +120,6 @@ func (p *publishPlan) addTags(stale []staleTag) {
 func (s *session) planPending() driver.Plan {
 	const text = "Would publish the image. Some of its settings are known only after an apply, so the registries were not queried."
 	s.logf(text)
-	return driver.Plan{Text: text + "\n", Warnings: s.warnings, Changes: driver.Changes{Create: 1,
+	return driver.Plan{Text: text + "\n", Warnings: s.warnings, Changes: driver.Changes{Create: 1, Publication: publication(s.spec.Build != nil),
 		Resources: []driver.ResourceChange{{Address: "image", Action: "create"}}}}
 }

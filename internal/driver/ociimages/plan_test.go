@@ -28,6 +28,7 @@ func TestPlan(t *testing.T) {
 	for name, test := range map[string]struct {
 		targets   string
 		published bool
+		how       driver.Publication
 		want      []driver.ResourceChange
 		text      string
 	}{
@@ -36,19 +37,19 @@ func TestPlan(t *testing.T) {
 			text: "The image is published already: nothing to build.\n  keep HOST/a:TAG, which is DIGEST\n",
 		},
 		"not published": {
-			targets: a + ", " + b, want: create("HOST/a:TAG", "HOST/b:TAG"),
+			targets: a + ", " + b, how: driver.BuildImage, want: create("HOST/a:TAG", "HOST/b:TAG"),
 			text: "Would build app/Dockerfile for linux/amd64:\n  push HOST/a:TAG\n  push HOST/b:TAG\n",
 		},
 		"published in one": {
-			targets: b + ", " + a, published: true, want: create("HOST/b:TAG"),
+			targets: b + ", " + a, published: true, how: driver.CopyImage, want: create("HOST/b:TAG"),
 			text: "The image is published already: nothing to build.\n  copy HOST/a@DIGEST to HOST/b:TAG\n  keep HOST/a:TAG, which is DIGEST\n",
 		},
 		"published, for a cluster": {
-			targets: kind + ", " + a, published: true, want: create("kind cluster c1"),
+			targets: kind + ", " + a, published: true, how: driver.CopyImage, want: create("kind cluster c1"),
 			text: "The image is published already: nothing to build.\n  keep HOST/a:TAG, which is DIGEST\n  load LOCAL into kind cluster c1\n",
 		},
 		"for a cluster only": {
-			targets: kind, want: create("kind cluster c1"),
+			targets: kind, how: driver.BuildImage, want: create("kind cluster c1"),
 			text: "Would build app/Dockerfile for linux/amd64:\n  load LOCAL into kind cluster c1\n",
 		},
 	} {
@@ -67,7 +68,7 @@ func TestPlan(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			want := driver.Plan{Changes: driver.Changes{Create: len(test.want), Resources: test.want}, Text: fill.Replace(test.text)}
+			want := driver.Plan{Changes: driver.Changes{Create: len(test.want), Resources: test.want, Publication: test.how}, Text: fill.Replace(test.text)}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}

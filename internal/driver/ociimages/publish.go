@@ -15,6 +15,8 @@ type publisher struct {
 	*session
 	// lookups has one entry for each registry target, in the order of the document.
 	lookups []lookup
+	// built is set once publish has found no image to copy.
+	built bool
 }
 
 // publish pushes the image to every registry that lacks it, and loads it into the local clusters. Afterwards every lookup has a digest.

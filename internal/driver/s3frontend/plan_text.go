@@ -32,6 +32,17 @@ func (d difference) changes(bucket string) driver.Changes {
 	return c
 }
 
+// releaseChanges is changes for a release, whose foreign objects are known. Its other removals are routine.
+func (d difference) releaseChanges(bucket string) driver.Changes {
+	c := d.changes(bucket)
+	c.Superseded = c.Destroy - len(d.foreign)
+	own := c.Resources[len(firstShown(d.foreign)):]
+	for i := range own {
+		own[i].Routine = own[i].Action == "destroy"
+	}
+	return c
+}
+
 func address(bucket, key string) string { return "s3://" + bucket + "/" + key }
 
 // text describes the changes for a plan.

@@ -100,8 +100,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if err != nil {
 		return d.planUnknown(ctx, u, spec, nil, s.access.Redact(err.Error()))
 	}
-	changes := diff.changes(spec.Inputs.Bucket)
-	changes.Superseded = changes.Destroy - len(diff.foreign)
+	changes := diff.releaseChanges(spec.Inputs.Bucket)
 	return review(ctx, u, spec, diff.foreign, driver.Plan{Changes: changes, Text: s.logText(diff.text(spec))})
 }
 
@@ -141,7 +140,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err != nil {
 		return driver.Result{}, err
 	}
-	plan, err := review(ctx, u, spec, diff.foreign, driver.Plan{Changes: diff.changes(spec.Inputs.Bucket), Text: s.access.Redact(diff.text(spec))})
+	plan, err := review(ctx, u, spec, diff.foreign, driver.Plan{Changes: diff.releaseChanges(spec.Inputs.Bucket), Text: s.access.Redact(diff.text(spec))})
 	if err != nil {
 		return driver.Result{}, err
 	}

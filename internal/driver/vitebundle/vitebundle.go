@@ -88,7 +88,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		text += fmt.Sprintf(", unless it exists: it could not be looked up (%s)", err)
 	}
 	plan := driver.Plan{
-		Changes: driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: name, Action: "create"}}},
+		Changes: driver.Changes{Create: 1, Publication: driver.BuildBundle, Resources: []driver.ResourceChange{{Address: name, Action: "create"}}},
 		Text:    s.logText(text + "\n"),
 	}
 	if !d.options.PlanBuild {
@@ -133,7 +133,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	}
 	if digest == "" {
 		name := spec.Repository.Tagged(spec.Tag)
-		changes = driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: name, Action: "create"}}}
+		changes = driver.Changes{Create: 1, Publication: driver.BuildBundle, Resources: []driver.ResourceChange{{Address: name, Action: "create"}}}
 		if digest, err = s.publish(ctx); err != nil {
 			return driver.Result{}, err
 		}

@@ -75,6 +75,8 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		r.FailWith(d.DraftErr)
 	}
 	if f.Teardown {
+		current := s.known.current(r.Unit)
+		f.AlreadyMarked = current != nil && current.Metadata.Deletion != nil
 		f.Remade = d != nil && d.Declaration != nil
 		f.Retention = s.applier.Retention(s.known.next.Unit(r.Unit))
 		r.Reason = s.teardownReason(r.Unit, d).And(reason.Text(f.Retention))

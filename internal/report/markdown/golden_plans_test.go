@@ -92,7 +92,7 @@ Terraform will perform the following actions:
 
 Plan: 1 to add, 0 to change, 0 to destroy.
 `)
-	old := report.UnitResult{Unit: "old", Kind: "Terraform", Outcome: report.Waiting, State: report.Wait, Reason: reason.Parse("deletion pending"), Forecast: &report.Forecast{Certainty: report.Exact, Teardown: true}}
+	old := report.UnitResult{Unit: "old", Kind: "Terraform", Outcome: report.Waiting, State: report.Wait, Reason: reason.Parse("deletion pending"), Forecast: &report.Forecast{Certainty: report.Exact, Teardown: true, AlreadyMarked: true}}
 	return planRun(created, database, old)
 }
 

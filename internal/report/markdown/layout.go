@@ -60,7 +60,7 @@ func (l layout) page() page {
 		l.later(promoted, "Next promotion", promotedText),
 		[]section{l.graph(), l.stepSection(layout.nextSteps), l.teardownApproval(), offers},
 	)
-	return page{head: l.untrustedNote() + l.losses(units), where: l.where(), sections: sections}
+	return page{head: l.untrustedNote() + l.caution(units), where: l.where(), sections: sections}
 }
 
 // withOffersApart takes the notices that offer an operation out of a failed deployment or a lift, and renders them for the end of its page.
@@ -127,7 +127,7 @@ func (l layout) later(units []report.UnitResult, title, text string) []section {
 func (l layout) laterChanges(units []report.UnitResult, room int) (losses string, changes []section) {
 	l.groups = phrase.Grouping{Subject: phrase.Plan}
 	units = arrange(units)
-	return l.losses(units), append([]section{l.errors(units, false), l.table(units), l.plans(units, room), l.checks(units)}, l.lists(units)...)
+	return l.caution(units), append([]section{l.errors(units, false), l.table(units), l.plans(units, room), l.checks(units)}, l.lists(units)...)
 }
 
 // earlierApplies says what the run did with Units before they failed or waited.

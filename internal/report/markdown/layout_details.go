@@ -6,15 +6,8 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
-)
-
-// The plans without losses are expanded if there are at most openPlans of them, with at most openLines together.
-const (
-	openPlans = 5
-	openLines = 30
 )
 
 // namedWithError limits the Units that the title of an error names.
@@ -82,50 +75,6 @@ func withoutQuoted(err, output string) string {
 	return strings.Join(kept, "\n")
 }
 
-// plans has a section for each Unit with details. Destructive plans are expanded, and the others only if they have at most room lines
-// together. The output of a deployment is no plan to review, so it stays collapsed.
-func (l layout) plans(units []report.UnitResult, room int) section {
-	units = slices.DeleteFunc(l.rows(units), phrase.IsRemoved)
-	bodies := make([]elasticText, len(units)) // nil for a Unit without details
-	harmless := 0
-	for i, u := range units {
-		plan := newPlanView(u)
-		whole := l.details(u, plan, unlimited)
-		if whole == "" {
-			continue
-		}
-		bodies[i] = func(limit int) string { return l.details(u, plan, limit) }
-		if !phrase.IsDestructive(u) {
-			harmless++
-			room -= visibleLines(whole)
-		}
-	}
-	s := section{name: "plan", open: "\n"}
-	for i, u := range units {
-		title := codeHTML(u.Unit) + ": " + l.detailTitle(u)
-		switch {
-		case bodies[i] == nil:
-		case phrase.IsDestructive(u):
-			s.addElastic(rankDestroyed, expanded, title, bodies[i])
-		case room >= 0 && harmless <= openPlans && !phrase.IsDeployed(u):
-			s.addElastic(rankPlan, expanded, title, bodies[i])
-		default:
-			s.addElastic(rankPlan, folded, title, bodies[i])
-		}
-	}
-	return s
-}
-
-// visibleLines counts the lines of Markdown, apart from code fences.
-func visibleLines(text string) (n int) {
-	for line := range strings.Lines(text) {
-		if !strings.HasPrefix(line, "```") {
-			n++
-		}
-	}
-	return n
-}
-
 func (l layout) detailTitle(u report.UnitResult) string {
 	switch {
 	case phrase.IsDeployed(u):
@@ -150,8 +99,7 @@ func (l layout) details(u report.UnitResult, plan planView, share int) string {
 	switch {
 	case phrase.HidesEffects(u):
 	case showsPlan(u):
-		resources = planOverview(u, plan, share/4)
-		diff = plan.within(max(excerptSize, share-len(failure)-len(resources)-len(external)), l.where())
+		diff = plan.within(max(excerptSize, share-len(failure)-len(external)), l.where())
 	case showsDocument(u):
 		diff = l.block(u.Forecast.Diff, "diff", share)
 	case !u.Is(report.Failed) && !phrase.IsDeployed(u):
@@ -160,19 +108,6 @@ func (l layout) details(u report.UnitResult, plan planView, share int) string {
 	// The list of resources has no title. After the external changes, it would continue their list.
 	paragraphs := []string{l.lastFailure(u), failure, resources, external, diff}
 	return strings.Join(slices.DeleteFunc(paragraphs, func(text string) bool { return text == "" }), "\n")
-}
-
-// overviewSize limits the list above a plan, in bytes, so that the plan starts on the same screen.
-const overviewSize = 1500
-
-// planOverview lists the resources with distinct changes in about limit bytes. A short plan is its own overview, and gets none.
-func planOverview(u report.UnitResult, plan planView, limit int) string {
-	if visibleLines(plan.whole) <= openLines {
-		return ""
-	}
-	repeated := plan.repeated()
-	u.Changes.Resources = slices.DeleteFunc(slices.Clone(u.Changes.Resources), func(r driver.ResourceChange) bool { return repeated[r.Address] })
-	return changedResources(u, min(limit, overviewSize))
 }
 
 // showsPlan reports whether the Unit has a text of its tool that says more than that nothing changes.

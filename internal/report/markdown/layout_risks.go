@@ -15,6 +15,46 @@ import (
 // lostAddresses limits the addresses that the warning lists for one Unit. Its plan has more.
 const lostAddresses = 20
 
+// caution returns the warning about the losses of some Units, and about the approvals that those will need.
+func (l layout) caution(units []report.UnitResult) string {
+	var remedies []string
+	var all []string
+	names := map[string][]string{} // Units with the same remedy share a paragraph
+	for _, p := range phrase.Notices(l.run) {
+		if !phrase.IsLossApproval(p, units) {
+			continue
+		}
+		text := approvalAdvice(p.Explanation)
+		if names[text] == nil {
+			remedies = append(remedies, text)
+		}
+		names[text] = append(names[text], p.Unit)
+		all = append(all, p.Unit)
+	}
+	paragraph := func(units []string, remedy string) string {
+		return ">\n> " + prose.Names(units, 5) + " will need an approval." + remedy + "\n"
+	}
+	approvals := ""
+	for _, text := range remedies {
+		approvals += paragraph(names[text], text)
+	}
+	if len(approvals) > l.Limit/10 {
+		approvals = paragraph(all, " The log has the remedies.")
+	}
+	return l.losses(units) + approvals
+}
+
+// approvalAdvice returns the sentences that follow the need for an approval.
+func approvalAdvice(e *report.Explanation) (text string) {
+	for _, sentence := range e.Approval.Advice {
+		text += " " + strings.TrimSuffix(logText(sentence), ".") + "."
+	}
+	for _, advice := range e.Advice {
+		text += " " + wording.Capitalize(prose.Clause(advice)) + "."
+	}
+	return text
+}
+
 // losses returns the warning about destroyed, replaced and forgotten resources. It belongs to the head of the page, which is never
 // omitted. The lines that name Units may take a tenth of the page, and their addresses another tenth. The budgets are separate so that
 // the addresses of one large Unit cannot push out the name of another.
@@ -58,7 +98,9 @@ func (l layout) problems() (risks, remarks section) {
 func (l layout) problemsWhere(matches func(report.Problem) bool) (risks, remarks section) {
 	risks = section{name: "problem", open: "\n"}
 	remarks = section{name: "remark", open: "\n"}
-	all := slices.DeleteFunc(withoutRepeats(phrase.Notices(l.run)), func(p report.Problem) bool { return !matches(p) })
+	all := slices.DeleteFunc(withoutRepeats(phrase.Notices(l.run)), func(p report.Problem) bool {
+		return !matches(p) || phrase.IsLossApproval(p, l.run.Units)
+	})
 	if phrase.PromotesNothing(l.run) {
 		all = slices.DeleteFunc(all, l.warnsOfHeldService)
 	}

@@ -103,7 +103,10 @@ func (l layout) planSteps() (steps []string) {
 	if run.Trial {
 		return append(steps, "gitopsctr has not deployed to "+codeSpan(shorten(run.Environment, 100))+" yet. If another job deploys it, compare the two plans.")
 	}
-	if count.Teardown > count.Retaining && !l.WithoutMerge {
+	destroyedAnyway := func(u report.UnitResult) bool {
+		return u.Teardown() && u.Forecast.AlreadyMarked && u.Forecast.Retention == ""
+	}
+	if slices.ContainsFunc(run.Units, destroyedAnyway) && !l.WithoutMerge {
 		steps = append(steps, "A Unit that is already marked for deletion is destroyed by the next deployment, even without this merge.")
 	}
 	if run.Stopped {
@@ -126,11 +129,14 @@ func (l layout) planSteps() (steps []string) {
 func mergeStep(run report.Run) []string {
 	free := report.CountPlan(report.Run{Units: slices.DeleteFunc(slices.Clone(run.Units), report.UnitResult.Held)})
 	toDeploy := free.Change - free.Teardown + free.May + free.Run + free.Unplanned
+	unapproved := report.Matching(run, func(u report.UnitResult) bool { return u.WillNeedApproval() && !u.Held() })
 	switch {
 	case toDeploy == 0:
 		return nil
 	case run.Gated:
 		return []string{"Merge to propose the deployment. This environment then needs a second review."}
+	case len(unapproved) > 0:
+		return []string{"After the merge, the deployment stops at " + prose.Names(unapproved, 5) + ", and says how to approve the changes."}
 	case len(run.LeftOut) > 0, slices.ContainsFunc(run.Units, report.UnitResult.Held):
 		return []string{"Merge to deploy " + wording.Count(toDeploy, "Unit") + "."}
 	}

@@ -62,9 +62,10 @@ func TestOpenPlans(t *testing.T) {
 	update := driver.Changes{Update: 1}
 	short := lines("s", update, 1)
 	for want, run := range map[string]report.Run{
-		"":       planRun(short, short, short, short, short, short),
-		"db a b": planRun(lines("a", update, 15), lines("b", update, 15), lines("db", driver.Changes{Destroy: 1}, 100)),
-		"db":     planRun(lines("a", update, 15), lines("b", update, 16), lines("db", driver.Changes{Destroy: 1}, 100)),
+		"s s s s s s": planRun(short, short, short, short, short, short),
+		"db a b":      planRun(lines("a", update, 75), lines("b", update, 75), lines("db", driver.Changes{Destroy: 1}, 200)),
+		"b":           planRun(lines("a", update, 76), lines("b", update, 75)),
+		"s":           planRun(lines("a", update, 151), short),
 	} {
 		var open []string
 		for _, match := range regexp.MustCompile(`<details open><summary><code>(\w+)`).FindAllStringSubmatch(Comment(run, Options{}), -1) {
@@ -73,6 +74,18 @@ func TestOpenPlans(t *testing.T) {
 		if got := strings.Join(open, " "); got != want {
 			t.Errorf("want %q open, got %q", want, got)
 		}
+	}
+}
+
+func TestOnlyAFoldedPlanListsItsAddresses(t *testing.T) {
+	t.Parallel()
+	changes := driver.Changes{Create: 1, Update: 1, Resources: []driver.ResourceChange{{Address: "a.new", Action: "create"}, {Address: "a.old", Action: "update"}}}
+	const want = "\n\n`app`: create `a.new`; update `a.old`.\n\n<details><summary><code>app</code>: the plan</summary>\n\n```"
+	if page := Comment(planRun(plannedUnit("app", changes, strings.Repeat("x\n", 151))), Options{}); !strings.Contains(page, want) {
+		t.Errorf("want %q in:\n%s", want, page)
+	}
+	if page := Comment(planRun(plannedUnit("app", changes, strings.Repeat("x\n", 150))), Options{}); strings.Contains(page, "a.new") {
+		t.Errorf("want no list above an open plan, got:\n%s", page)
 	}
 }
 

@@ -33,10 +33,14 @@ const unlimited = math.MaxInt
 
 // addElastic adds a <details> element whose body is cut if the page overflows. element is folded or expanded.
 func (s *section) addElastic(rank int, element func(summary, body string) string, summary string, body elasticText) {
+	s.addElasticText(rank, func(limit int) string { return element(summary, body(limit)) })
+}
+
+// addElasticText adds any part that is cut if the page overflows.
+func (s *section) addElasticText(rank int, text elasticText) {
 	if s.elastic == nil {
 		s.elastic = map[int]elasticText{}
 	}
-	text := func(limit int) string { return element(summary, body(limit)) }
 	s.elastic[len(s.parts)] = text
 	s.parts = append(s.parts, part{text(unlimited), rank})
 }

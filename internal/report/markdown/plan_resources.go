@@ -10,30 +10,42 @@ import (
 )
 
 // resourceActions lists the actions, destructive ones first.
-var resourceActions = []string{"destroy", "replace", "forget", "create", "update", "import", "move"}
+var resourceActions = []string{"destroy", "replace", "forget", "create", "update", "import", "move", runHook}
 
-// changedResources lists a plan's resources by action, in about limit bytes. A script has none.
-func changedResources(u report.UnitResult, limit int) string {
+// runHook takes the place of the action "create" for a hook.
+const runHook = "run"
+
+// changedResources lists a plan's resources by action, in about limit bytes.
+func changedResources(u report.UnitResult, limit int) (list string) {
+	for _, item := range resourcesByAction(u, limit) {
+		list += "- " + item + "\n"
+	}
+	return list
+}
+
+// resourcesByAction returns a clause with the addresses of each action, in about limit bytes together. A script has none.
+func resourcesByAction(u report.UnitResult, limit int) (items []string) {
 	if phrase.IsScript(u) {
-		return ""
+		return nil
 	}
+	c := u.Changes
 	counts := map[string]int{
-		"destroy": u.Changes.Destroy, "replace": u.Changes.Replace, "forget": u.Changes.Forget, "create": u.Changes.Create,
-		"update": u.Changes.Update, "import": u.Changes.Import, "move": u.Changes.Move,
+		"destroy": c.Destroy, "replace": c.Replace, "forget": c.Forget, "create": c.Create - c.Hooks(),
+		"update": c.Update, "import": c.Import, "move": c.Move, runHook: c.Hooks(),
 	}
-	var b strings.Builder
 	for _, action := range resourceActions {
-		shown := addressesWithAction(u, action, limit-b.Len())
+		shown := addressesWithAction(u, action, limit)
 		if len(shown) == 0 {
 			continue
 		}
-		b.WriteString("- " + action + " " + strings.Join(shown, ", "))
+		item := action + " " + strings.Join(shown, ", ")
 		if omitted := counts[action] - len(shown); omitted > 0 {
-			fmt.Fprintf(&b, " and %d more", omitted)
+			item += fmt.Sprintf(" and %d more", omitted)
 		}
-		b.WriteString("\n")
+		items = append(items, item)
+		limit -= len("- \n") + len(item)
 	}
-	return b.String()
+	return items
 }
 
 // addressesWithAction returns the addresses of a Unit's resources with that action as inline code, as many as fit limit bytes.
@@ -43,6 +55,9 @@ func addressesWithAction(u report.UnitResult, action string, limit int) []string
 	used := 0
 	for _, r := range driver.DataFirst(u.Changes.Resources) {
 		address := codeSpan(shorten(r.Address, 300))
+		if r.Hook {
+			r.Action = runHook
+		}
 		if r.Action != action || address == "" {
 			continue
 		}

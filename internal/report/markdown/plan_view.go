@@ -90,12 +90,12 @@ func (e planEntry) addresses() []string {
 	return append([]string{e.Address}, e.Others...)
 }
 
-// repeated returns the set of the addresses that share their change with another resource.
-func (v planView) repeated() map[string]bool {
+// repeats returns the set of the addresses whose change the plan shows for another resource.
+func (v planView) repeats() map[string]bool {
 	set := map[string]bool{}
 	for _, e := range v.condensed {
-		for _, address := range e.addresses() {
-			set[address] = e.isRepeated()
+		for _, address := range e.Others {
+			set[address] = true
 		}
 	}
 	return set

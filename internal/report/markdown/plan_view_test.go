@@ -102,12 +102,12 @@ func TestOutputOfAScriptIsNoDiff(t *testing.T) {
 // Markdown joins adjacent lists, so the planned changes would appear below "Changed outside Git".
 func TestPlannedChangesPrecedeOutsideChanges(t *testing.T) {
 	t.Parallel()
-	changes := driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: "a.new", Action: "create"}},
+	changes := driver.Changes{Replace: 1, Resources: []driver.ResourceChange{{Address: "a.new", Action: "replace"}},
 		External: []driver.ResourceChange{{Address: "a.gone", Action: "destroy"}}}
 	for _, plan := range []string{"", strings.Repeat("  + a\n", openLines+1)} {
 		u := plannedUnit("app", changes, plan)
 		u.Forecast.Diff = ""
-		if page := Comment(planRun(u), Options{}); !strings.Contains(page, "- create `a.new`\n\nChanged outside Git:") {
+		if page := Comment(planRun(u), Options{}); !strings.Contains(page, "- replace `a.new`\n\nChanged outside Git:") {
 			t.Errorf("want two separate lists, got:\n%s", page)
 		}
 	}

@@ -23,10 +23,27 @@ var actions = []action{
 	{"destroy", "destroy", "destroys", "destroyed", func(c driver.Changes) int { return c.Destroy }},
 	{"replace", "replace", "replaces", "replaced", func(c driver.Changes) int { return c.Replace }},
 	{"forget", "stop managing", "stops managing", "stopped managing", func(c driver.Changes) int { return c.Forget }},
-	{"create", "create", "creates", "created", func(c driver.Changes) int { return c.Create }},
+	{"create", "create", "creates", "created", func(c driver.Changes) int { return c.Create - c.Hooks() }},
 	{"update", "update", "updates", "updated", func(c driver.Changes) int { return c.Update }},
 	{"import", "import", "imports", "imported", func(c driver.Changes) int { return c.Import }},
 	{"move", "move", "moves", "moved", func(c driver.Changes) int { return c.Move }},
+}
+
+// The verbs for work that changes no resource.
+var (
+	running  = action{infinitive: "run", present: "runs", past: "ran"}
+	building = action{infinitive: "build", present: "builds", past: "built"}
+	copying  = action{infinitive: "copy", present: "copies", past: "copied"}
+)
+
+//exhaustive:enforce
+var publications = map[driver.Publication]struct {
+	action action
+	noun   string
+}{
+	driver.BuildImage:  {building, "image"},
+	driver.CopyImage:   {copying, "image"},
+	driver.BuildBundle: {building, "bundle"},
 }
 
 func infinitive(a action) string { return a.infinitive }
@@ -35,10 +52,16 @@ func past(a action) string { return a.past }
 
 // resourceChanges counts the changed resources by action: "replace 1 resource, create 2 resources".
 func resourceChanges(c driver.Changes, verb func(action) string) (parts []string) {
+	if p, publishes := publications[c.Publication]; publishes {
+		return []string{verb(p.action) + " 1 " + p.noun}
+	}
 	for _, a := range actions {
 		if n := a.count(c); n > 0 {
 			parts = append(parts, verb(a)+" "+wording.Count(n, "resource"))
 		}
+	}
+	if n := c.Hooks(); n > 0 {
+		parts = append(parts, verb(running)+" "+wording.Count(n, "hook"))
 	}
 	return parts
 }
@@ -150,14 +173,14 @@ func (s Style) taskLosses(u report.UnitResult, addresses int) string {
 		add(deletion)
 	}
 	if IsScript(u) && !u.Earlier.Deleted { // the script of a successor is its apply command
-		add(verb(action{infinitive: "run", present: "runs", past: "ran"}) + " its destroy command")
+		add(verb(running) + " its destroy command")
 		return strings.Join(sentences, " ")
 	}
 	changes := " changes"
 	if IsDeployed(u) {
 		changes = " changed"
 	}
-	u.Changes = u.Changes.WithoutRegenerated()
+	u.Changes = u.Changes.WithoutRoutine()
 	named := lostResources(u.Changes, addresses)
 	for _, a := range lossActions(named) {
 		lost := slices.DeleteFunc(slices.Clone(named), func(r driver.ResourceChange) bool { return r.Action != a.name })

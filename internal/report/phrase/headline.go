@@ -201,8 +201,9 @@ func accomplished(run report.Run) (c clauses) {
 	}
 	var lost report.Losses
 	for _, u := range grouping.In(run.Units, Applied) {
-		lost.Destroy += u.Changes.WithoutRegenerated().Destroy
-		lost.Replace += u.Changes.Replace
+		changes := u.Changes.WithoutRoutine()
+		lost.Destroy += changes.Destroy
+		lost.Replace += changes.Replace
 	}
 	c.count(lost.Destroy, "resource was destroyed", "resources were destroyed")
 	c.count(lost.Replace, "resource was replaced", "resources were replaced")
@@ -324,7 +325,7 @@ func plannedWork(units []report.UnitResult) (c clauses) {
 func plannedLosses(units []report.UnitResult) (c clauses) {
 	units = slices.Clone(units)
 	for i, u := range units {
-		units[i].Changes = u.Changes.WithoutRegenerated()
+		units[i].Changes = u.Changes.WithoutRoutine()
 	}
 	n := report.CountPlan(report.Run{Units: units})
 	c.count(Grouping{Subject: Plan}.census(units)[Deleted], "Unit is deleted", "Units are deleted")

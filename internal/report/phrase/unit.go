@@ -16,14 +16,29 @@ func IsScript(u report.UnitResult) bool {
 // HidesEffects reports whether the Unit runs a script that has no plan.
 func HidesEffects(u report.UnitResult) bool { return u.Changes.Unplanned != "" }
 
-// IsDestructive reports whether the Unit is deleted, or a resource of it is destroyed, replaced or forgotten. A regenerated object
-// does not count.
+// IsDestructive reports whether the Unit is deleted, or a resource of it is destroyed, replaced or forgotten. The routine changes
+// of a release do not count.
 func IsDestructive(u report.UnitResult) bool {
 	if earlier, found := u.EarlierApply(); found && IsDestructive(earlier) {
 		return true
 	}
-	u.Changes = u.Changes.WithoutRegenerated()
+	u.Changes = u.Changes.WithoutRoutine()
 	return u.Losses()+u.Changes.Forget > 0 || u.Teardown() || u.WasDeleted()
+}
+
+// LossApproval returns the warning that the planned losses of a Unit will need an approval, or nil. It is shown with those losses, and
+// not among the other problems.
+func LossApproval(u report.UnitResult) *report.Explanation {
+	i := slices.IndexFunc(u.Warnings, func(w *report.Explanation) bool { return w.Approval != nil && len(w.Approval.Losses) > 0 })
+	if i < 0 || !IsDestructive(u) {
+		return nil
+	}
+	return u.Warnings[i]
+}
+
+// IsLossApproval reports whether a problem is the LossApproval of one of the Units.
+func IsLossApproval(p report.Problem, units []report.UnitResult) bool {
+	return p.Explanation != nil && slices.ContainsFunc(units, func(u report.UnitResult) bool { return u.Unit == p.Unit && LossApproval(u) == p.Explanation })
 }
 
 // isRecreated reports whether the run has deleted the Unit, and its successor is deployed.

@@ -23,7 +23,7 @@ func (p Plan) Groups() []Group {
 		case b.Role == Legend:
 		case b.Action.IsLoss():
 			losses = append(losses, Group{Block: b})
-		case b.Action != Update || len(b.Lines) == 1: // a heading alone shows no change to compare
+		case !b.showsUpdate():
 			others = append(others, Group{Block: b})
 		default:
 			signature := strings.Join(b.signature, "\n")
@@ -37,4 +37,12 @@ func (p Plan) Groups() []Group {
 	}
 	slices.SortStableFunc(others, func(a, b Group) int { return cmp.Compare(len(a.Others), len(b.Others)) })
 	return append(losses, others...)
+}
+
+// showsUpdate reports whether the block compares two versions of a resource. A heading alone does not.
+func (b *Block) showsUpdate() bool {
+	if b.Action == Create {
+		return b.hasOldLines
+	}
+	return b.Action == Update && len(b.Lines) > 1
 }

@@ -29,6 +29,7 @@ func readObjects(lines []string) (blocks []Block) {
 		b.add(line, mark)
 		if mark == Hunk {
 			hunk = line
+			b.hasOldLines = !strings.HasPrefix(hunk, "@@ -0,0 ")
 		} else if mark != Context {
 			b.signature = append(b.signature, hunkPath(hunk), line)
 		}

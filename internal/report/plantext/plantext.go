@@ -26,6 +26,8 @@ type Block struct {
 	Lines   []Line
 	// signature identifies the change apart from its resource. It has the notes, the paths and the changed lines.
 	signature []string
+	// hasOldLines is set if the diff of an object has an earlier version. That of a creation does for a changed hook.
+	hasOldLines bool
 }
 
 // A Role is the purpose of a Block.

@@ -103,7 +103,7 @@ func (p Page) readFailures(text string) {
 const (
 	// Applied matches the Units that the job has changed successfully.
 	Applied     = appliedOnly + `|deleted and recreated`
-	appliedOnly = `ran|(deployed;|created|updated|replaced|destroyed|changed) .*`
+	appliedOnly = `ran|(deployed;|created|updated|replaced|destroyed|changed|built|copied|ran \d+) .*`
 	// Untouched matches the Units that the job has not changed, and that have no work left.
 	Untouched = `is unchanged|ran without changes|was deployed by an earlier run`
 	// Unfinished matches the Units that a later job must deploy.
@@ -130,8 +130,8 @@ var counted = map[string]string{
 	`is not planned`:            `run; not planned`,
 	`is deleted`:                `be deleted.*`,
 	`may change`:                `perhaps .*`,
-	`changes?`:                  `(create|update|replace|destroy|change|import|move|stop managing)\b.*`,
-	`up to change`:              `(perhaps|create|update|replace|destroy|change|import|move|stop managing)\b.*`,
+	`changes?`:                  `(create|update|replace|destroy|change|import|move|stop managing|build|copy|run \d+)\b.*`,
+	`up to change`:              `(perhaps|create|update|replace|destroy|change|import|move|stop managing|build|copy|run \d+)\b.*`,
 }
 
 func (p Page) checkCounts() (faults []error) {

@@ -39,7 +39,7 @@ func Count(changes []Change) driver.Changes {
 
 // Resource returns the change in the form that all drivers share.
 func (c Change) Resource() driver.ResourceChange {
-	return driver.ResourceChange{Address: c.String(), Action: string(c.Action), Regenerated: c.regenerated}
+	return driver.ResourceChange{Address: c.String(), Action: string(c.Action), Regenerated: c.regenerated, Hook: c.Hook && c.Action == Create}
 }
 
 // text returns a title line and a unified diff of the object's YAML. Secret values are hidden, and long CRD schemas summarized.
