@@ -8,7 +8,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
-	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -32,8 +31,12 @@ type deletionTarget struct{ kind, name string }
 // used.
 func NewPendingMoves(tree *authored.Tree, s *environment.Scope, state *observed.State, acquired []desired.TemplateInput) PendingMoves {
 	return PendingMoves{newNames: sync.OnceValue(func() map[deletionTarget]string {
-		f := &moveFinder{tree: tree, scope: s, state: state, acquired: acquired, newNames: map[deletionTarget]string{}}
-		f.readDocuments()
+		reader := environment.AuthoredReader{Tree: tree, Project: s.Project, Acquired: map[string]*document.Node{}, Stored: state.Roots.All}
+		for _, t := range acquired {
+			reader.Acquired[t.Name] = t.Spec
+		}
+		f := &moveFinder{state: state, newNames: map[deletionTarget]string{}}
+		f.addAll(reader.Read(s.Configuration))
 		return f.newNames
 	})}
 }
@@ -59,21 +62,27 @@ func targetOf(unit string) deletionTarget {
 
 // A moveFinder collects the movedFrom fields of an environment's documents. It skips invalid ones, which validate and apply report.
 type moveFinder struct {
-	tree     *authored.Tree
-	scope    *environment.Scope
 	state    *observed.State
-	acquired []desired.TemplateInput
 	newNames map[deletionTarget]string
 }
 
-func (f *moveFinder) readDocuments() {
-	environments := f.scope.Project.EnvironmentsPath
-	name := f.scope.Environment
-	for _, u := range authored.Units(f.tree, authored.UnitsOf(environments, name)) {
-		f.add(u.Name, u.MovedFrom())
+func (f *moveFinder) addAll(documents environment.Authored) {
+	for _, u := range documents.Units {
+		if u.Stack == nil {
+			f.add(u.Name, u.MovedFrom())
+		} else {
+			f.addMember(u.Stack, u.AuthoredUnit)
+		}
 	}
-	for _, s := range authored.Stacks(f.tree, authored.StacksOf(environments, name)) {
-		f.addStack(s)
+	for _, s := range documents.Stacks {
+		if documents.Unexpanded[s.Name] != nil { // its overrides may still rename a Unit
+			for _, override := range s.Spec.Get("overrides").Fields() {
+				f.addMember(s, &resource.AuthoredUnit{Name: override.Key, Spec: override.Value})
+			}
+		}
+		if former := s.MovedFrom(); former != "" && former != s.Name && !f.hasMoved(s.Name) {
+			f.newNames[deletionTarget{"Stack", former}] = s.Name
+		}
 	}
 }
 
@@ -90,16 +99,9 @@ func (f *moveFinder) add(newName string, names ...string) {
 	}
 }
 
-func (f *moveFinder) addStack(s *resource.AuthoredRoot) {
-	former := s.MovedFrom()
-	for local, spec := range f.unitSpecs(s) {
-		d := desired.Declaration{Unit: &resource.AuthoredUnit{Name: local, Spec: spec}, Owner: &resource.OwnerReference{Name: s.Name}}
-		f.add(d.Name(), d.MovedFrom(former)...)
-	}
-	if former != "" && former != s.Name && !f.hasMoved(s.Name) {
-		// The whole Stack is renamed. Record that even if its template, and so its Units, are unknown.
-		f.newNames[deletionTarget{"Stack", former}] = s.Name
-	}
+func (f *moveFinder) addMember(s *resource.AuthoredRoot, u *resource.AuthoredUnit) {
+	d := desired.Declaration{Unit: u, Owner: &resource.OwnerReference{Name: s.Name}}
+	f.add(d.Name(), d.MovedFrom(s.MovedFrom())...)
 }
 
 // hasMoved reports whether a desired Stack has a Unit that was renamed.
@@ -107,44 +109,4 @@ func (f *moveFinder) hasMoved(stackName string) bool {
 	return slices.ContainsFunc(f.state.Names(), func(name string) bool {
 		return strings.HasPrefix(name, stackName+"/") && len(f.state.Unit(name).Metadata.FormerNames()) > 0
 	})
-}
-
-// unitSpecs returns the specs of a Stack's Units by local name. If the Stack cannot be expanded, they are only its overrides.
-func (f *moveFinder) unitSpecs(s *resource.AuthoredRoot) map[string]*document.Node {
-	specs := map[string]*document.Node{}
-	template := f.template(s.TemplateName())
-	if template != nil {
-		units, _ := template.For(f.scope.Configuration, s.File, s.Name, s.Spec).Expand() // none after an error
-		for _, u := range units {
-			specs[u.Name] = u.Spec
-		}
-	}
-	if len(specs) == 0 {
-		for _, override := range s.Spec.Get("overrides").Fields() {
-			specs[override.Key] = override.Value
-		}
-	}
-	return specs
-}
-
-// template returns the newest known text of a StackTemplate, or nil.
-func (f *moveFinder) template(name string) *stack.Template {
-	var specs []*document.Node
-	for _, t := range f.acquired {
-		if t.Name == name {
-			specs = append(specs, t.Spec)
-		}
-	}
-	if t, err := environment.LoadTemplate(f.tree, f.scope.Project, f.scope.Environment, name); err == nil && t != nil {
-		specs = append(specs, t.Spec)
-	}
-	if roots, err := f.state.Roots.All(); err == nil && roots.Template(name) != nil {
-		specs = append(specs, roots.Template(name).Spec)
-	}
-	i := slices.IndexFunc(specs, func(spec *document.Node) bool { return len(spec.Get("unitTemplates").Fields()) > 0 })
-	if i < 0 {
-		return nil
-	}
-	template, _ := stack.NewTemplate("", name, specs[i]) // nil if it is invalid
-	return template
 }

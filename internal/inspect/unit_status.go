@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -177,31 +176,18 @@ func (r *Reader) unitsOfNewStacks(view *environment.View) (names []string) {
 	if err != nil {
 		return nil // the check of the graph reports it
 	}
-	for name, file := range r.stackFiles(view) {
-		if roots.Stack(name) != nil {
-			continue
+	added := r.stackFiles(view)
+	maps.DeleteFunc(added, func(name, _ string) bool { return roots.Stack(name) != nil })
+	if len(added) == 0 {
+		return nil
+	}
+	documents := environment.AuthoredReader{Tree: r.Environments.Work, Project: view.Project}.Read(view.Configuration)
+	unlisted := maps.Clone(added)
+	for _, u := range documents.Units {
+		if u.Stack != nil && added[u.Stack.Name] != "" && documents.Unexpanded[u.Stack.Name] == nil {
+			names = append(names, u.QualifiedName())
+			delete(unlisted, u.Stack.Name)
 		}
-		units, err := r.unitsOfStack(view, file)
-		if err != nil {
-			units = []string{name}
-		}
-		names = append(names, units...)
 	}
-	return names
-}
-
-func (r *Reader) unitsOfStack(view *environment.View, file string) ([]string, error) {
-	data, err := r.Environments.Work.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	s, err := resource.DecodeAuthoredRoot("Stack", file, data)
-	if err != nil {
-		return nil, err
-	}
-	var units graph.Graph
-	if err := addStack(&units, r.Environments.Work, view.Project, view.Configuration, s); err != nil {
-		return nil, err
-	}
-	return slices.DeleteFunc(units.Nodes(), resource.IsExternal), nil
+	return slices.AppendSeq(names, maps.Keys(unlisted))
 }

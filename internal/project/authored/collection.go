@@ -1,6 +1,7 @@
 package authored
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"path"
@@ -76,31 +77,36 @@ func Each(t *Tree, dir string, visit func(file string, data []byte, readErr erro
 	return nil
 }
 
+// Decode returns the valid documents of a collection, and the first error.
+func Decode[T any](t *Tree, dir string, decode func(file string, data []byte) (T, error)) (valid []T, first error) {
+	err := Each(t, dir, func(file string, data []byte, readErr error) error {
+		decoded, err := decode(file, data)
+		if err = cmp.Or(readErr, err); err == nil {
+			valid = append(valid, decoded)
+		}
+		first = cmp.Or(first, err)
+		return nil
+	})
+	return valid, cmp.Or(err, first)
+}
+
+// DecodeStack decodes an authored Stack.
+func DecodeStack(file string, data []byte) (*resource.AuthoredRoot, error) {
+	return resource.DecodeAuthoredRoot("Stack", file, data)
+}
+
 // Units returns the Units of a collection by name. It skips invalid documents, which validate and apply report.
 func Units(t *Tree, dir string) map[string]*resource.AuthoredUnit {
 	units := map[string]*resource.AuthoredUnit{}
-	_ = Each(t, dir, func(file string, data []byte, readErr error) error {
-		if readErr != nil {
-			return nil
-		}
-		if u, err := resource.DecodeAuthoredUnit(file, data); err == nil {
-			units[u.Name] = u
-		}
-		return nil
-	})
+	valid, _ := Decode(t, dir, resource.DecodeAuthoredUnit)
+	for _, u := range valid {
+		units[u.Name] = u
+	}
 	return units
 }
 
 // Stacks returns the Stacks of a collection. It skips invalid documents, as Units does.
-func Stacks(t *Tree, dir string) (stacks []*resource.AuthoredRoot) {
-	_ = Each(t, dir, func(file string, data []byte, readErr error) error {
-		if readErr != nil {
-			return nil
-		}
-		if s, err := resource.DecodeAuthoredRoot("Stack", file, data); err == nil {
-			stacks = append(stacks, s)
-		}
-		return nil
-	})
-	return stacks
+func Stacks(t *Tree, dir string) []*resource.AuthoredRoot {
+	valid, _ := Decode(t, dir, DecodeStack)
+	return valid
 }
