@@ -12,8 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// findCounterpart sets a Unit's counterpart, the Unit of the source environment that deploys the same thing. That is the Unit with the
-// same name, or else one with the same kind and source directory.
+// findCounterpart sets a Unit's counterpart, the Unit of the source environment that deploys the same thing.
 //
 // The source's documents may define the counterpart, or a Unit that u reads with fromPromotion, although the source has not deployed it
 // yet. u is then pending, and findCounterpart returns a message that says why. Otherwise it returns "".
@@ -36,22 +35,27 @@ func (c *comparer) findCounterpart(ctx context.Context, u *unit) (pending string
 		return fmt.Sprintf("the documents of %s cannot be read to find its counterpart: %v", c.From.Environment, c.unreadable)
 	case own != nil && (u.counterpart == nil || own.Unit.SourceKey() != u.counterpart.SourceKey()):
 		return c.notDeployed(name)
-	case u.counterpart != nil || u.Unit.Source() == nil:
+	case u.counterpart != nil:
 		return ""
 	}
-	// The source has no Unit of this name, so look for the same kind and directory: first deployed, then only in its documents.
-	for _, other := range c.source.Names() {
-		if found := c.deployed(other); found != nil && found.SourceKey() == key {
-			u.counterpart = found
-			return ""
-		}
+	// A Unit that only the documents have wins if it is closer than the deployed one.
+	var candidates []observed.Pairing
+	found := c.source.Counterpart(c.pairing(u.Declaration))
+	if found != nil {
+		candidates = append(candidates, found.Pairing())
 	}
 	for _, other := range slices.Sorted(maps.Keys(authored)) {
-		if authored[other].Unit.SourceKey() == key {
-			return c.notDeployed(other)
-		}
+		candidates = append(candidates, c.pairing(authored[other]))
 	}
+	if closest := c.pairing(u.Declaration).Closest(candidates); len(closest) > 0 && (found == nil || closest[0] != found.Name) {
+		return c.notDeployed(closest[0])
+	}
+	u.counterpart = found
 	return ""
+}
+
+func (c *comparer) pairing(d *desired.Declaration) observed.Pairing {
+	return observed.PairingOf(d.Name(), d.Unit.Kind, d.Unit.Spec)
 }
 
 func (c *comparer) notDeployed(name string) string {

@@ -129,13 +129,8 @@ func (d *draft) counterpartName(ours *observed.Unit) string {
 			return u.counterpart.Name
 		}
 	}
-	if d.deployed(ours.Name) != nil {
-		return ours.Name
-	}
-	for _, name := range d.source.Names() {
-		if theirs := d.deployed(name); theirs != nil && ours.Source() != nil && theirs.SourceKey() == ours.SourceKey() {
-			return name
-		}
+	if theirs := d.source.Counterpart(ours.Pairing()); theirs != nil {
+		return theirs.Name
 	}
 	return ""
 }

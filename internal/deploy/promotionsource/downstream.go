@@ -29,7 +29,7 @@ func (r RolledBack) StillIn(ctx context.Context, promoted *EnvironmentState) (un
 		if u.Metadata.Deletion != nil {
 			continue
 		}
-		for _, restored := range r.After.State.Counterparts(u) {
+		for _, restored := range r.After.State.Counterparts(u.Pairing()) {
 			has, err := r.hasWithdrawn(ctx, promoted, u, restored)
 			if err != nil {
 				return nil, err
@@ -72,11 +72,9 @@ func (r RolledBack) promotedFrom(ctx context.Context, s *EnvironmentState, u *ob
 		if s, err = r.Tracer.SourceOf(ctx, s.promotions.Unit(u.Name).Promotion); s == nil || s.Environment == r.After.Environment {
 			return s, err
 		}
-		counterparts := s.State.Counterparts(u)
-		if len(counterparts) == 0 {
+		if u = s.State.Counterpart(u.Pairing()); u == nil {
 			return nil, nil
 		}
-		u = counterparts[0]
 	}
 }
 

@@ -52,7 +52,7 @@ func (s scope) compared(at *history.State) []string {
 // suppliers returns the Units of a promotion's source that give a Unit of the target its content: its counterpart, and the Units whose
 // values it reads.
 func suppliers(target *observed.State, u *observed.Unit, source *observed.State) (names []string) {
-	if theirs := counterpart(u, source); theirs != nil {
+	if theirs := source.Counterpart(u.Pairing()); theirs != nil {
 		names = append(names, theirs.Name)
 	}
 	for _, read := range desired.RecordedReads(target, u) {
@@ -61,14 +61,6 @@ func suppliers(target *observed.State, u *observed.Unit, source *observed.State)
 		}
 	}
 	return names
-}
-
-// counterpart returns the Unit of another environment that supplies the content of u, or nil.
-func counterpart(u *observed.Unit, other *observed.State) *observed.Unit {
-	if found := other.Counterparts(u); len(found) > 0 {
-		return found[0]
-	}
-	return nil
 }
 
 // lackedBy returns those of some Units that a state does not have.

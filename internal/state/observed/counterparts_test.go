@@ -1,4 +1,4 @@
-package release
+package observed_test
 
 import (
 	"testing"
@@ -11,14 +11,14 @@ func TestCounterpart(t *testing.T) {
 	for _, tt := range []struct{ name, ours, theirs, want string }{
 		{"the name comes first", "db=sql", "a=sql db=other", "db"},
 		{"then the first with the kind and directory", "db=sql/", "a=tf:sql b=./sql c=sql", "b"},
-		{"a Unit that is being deleted counts", "db=sql", "a=sql!", "a"},
+		{"a Unit that is being deleted does not count", "db=sql", "a=sql! db=sql!", ""},
 		{"without a source, only the name counts", "db", "a", ""},
 		{"another directory does not", "db=sql", "a=other b", ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			got := ""
-			if u := counterpart(observedtest.State(t, tt.ours).Unit("db"), observedtest.State(t, tt.theirs)); u != nil {
+			if u := observedtest.State(t, tt.theirs).Counterpart(observedtest.State(t, tt.ours).Unit("db").Pairing()); u != nil {
 				got = u.Name
 			}
 			if got != tt.want {
