@@ -94,7 +94,7 @@ func recordScenario(t *testing.T, s scenario, project string, start *txtar.Archi
 	l := restore(t, start)
 	known := lines(l.git("rev-parse", "--all"))
 	l.useRelease()
-	l.play(s.before, "PROJECT="+project)
+	l.play(s.before, "PROJECT="+project, "RECORDED_BY="+*record)
 	snapshot := l.snapshot(known...)
 
 	restored := restore(t, start, snapshot)
@@ -134,6 +134,8 @@ func readScenarios(t *testing.T) []scenario {
 // useRelease makes scripts run the binary that is being recorded.
 func (l *lab) useRelease() {
 	l.t.Helper()
+	_, err := os.Stat(*binary) // with a broken link, the shell would find the current program
+	check(l.t, err)
 	check(l.t, os.Symlink(*binary, l.path("bin/"+current)))
 }
 

@@ -122,7 +122,7 @@ name_services() { # sets services: named in the project independent, and release
 }
 job() { # EVENT OPERATION ENVIRONMENT: runs a job of the workflow for $LAB/event. It writes $LAB/summary.
 	GITHUB_ACTIONS=true GITHUB_WORKSPACE=$PWD GITHUB_REF=refs/heads/main GITHUB_SHA=$(git rev-parse HEAD) GITHUB_OUTPUT=$LAB/outputs \
-		GITHUB_EVENT_NAME=$1 GITHUB_EVENT_PATH=$LAB/event GITHUB_STEP_SUMMARY=$LAB/summary GITOPSCTR_STAGES='dev prod' \
+		GITHUB_EVENT_NAME=$1 GITHUB_EVENT_PATH=$LAB/event GITHUB_STEP_SUMMARY=$LAB/summary GITOPSCTR_STAGES="${stages:-dev prod}" \
 		INPUT_OPERATION=$2 INPUT_ENVIRONMENT=${3:-} gitopsctr action
 }
 preview() { # OPERATION ENVIRONMENT CODE: runs the job route of a manual run
