@@ -31,6 +31,7 @@ const asProgram = "DIFFERENTIAL_AS_PROGRAM"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
+		hosttest.RunUnitsConcurrently()
 		os.Exit(app.Run())
 	}
 	os.Exit(m.Run())

@@ -8,6 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -19,6 +20,7 @@ const asProgram = "GITOPSCTR_TEST_AS_PROGRAM"
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) == "1" || len(os.Args) == 2 && os.Args[1] == kubernetes.RenderArgument {
 		gittest.InstallShortcut()
+		hosttest.RunUnitsConcurrently()
 		os.Exit(app.Main())
 	}
 	os.Exit(m.Run())

@@ -69,6 +69,7 @@ func TestMain(m *testing.M) {
 	}
 	testscript.Main(m, map[string]func(){current: func() {
 		gittest.InstallShortcut()
+		hosttest.RunUnitsConcurrently()
 		os.Exit(app.Run())
 	}})
 }

@@ -34,6 +34,7 @@ func runProgram() {
 	}
 	std := cli.Std()
 	std.Observe = recordUnusableRemedies
+	hosttest.RunUnitsConcurrently()
 	os.Exit(app.RunWith(std))
 }
 

@@ -23,6 +23,7 @@ import (
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"gitopsctr": func() {
 		gittest.InstallShortcut()
+		hosttest.RunUnitsConcurrently()
 		os.Exit(app.Run())
 	}})
 }

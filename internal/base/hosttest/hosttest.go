@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
@@ -17,8 +18,12 @@ import (
 const LazyGC = "GOGC=1600"
 
 // OneProcessor returns another entry for those processes. Parallel tests keep all processors busy already, and waking a second thread
-// costs a tenth of a script's CPU time. Units still run concurrently. The caller's own GOMAXPROCS takes precedence.
+// costs a tenth of a script's CPU time. The caller's own GOMAXPROCS takes precedence.
 func OneProcessor() string { return "GOMAXPROCS=" + cmp.Or(os.Getenv("GOMAXPROCS"), "1") }
+
+// RunUnitsConcurrently undoes OneProcessor in a test binary that acts as gitopsctr, where it would run one Unit at a time. The tools
+// that it starts keep the entry.
+func RunUnitsConcurrently() { runtime.SetDefaultGOMAXPROCS() }
 
 // Timeout bounds a wait for an event that must happen. It is long enough for a busy machine, so only a hang reaches it.
 const Timeout = 5 * time.Minute

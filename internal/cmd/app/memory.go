@@ -25,7 +25,7 @@ const ampleMemory = 1 << 30
 func withFasterGC(env []string, memory uint64, maxParallel int) []string {
 	gogc, _ := driver.Lookup(env, "GOGC")
 	limit, _ := driver.Lookup(env, "GOMEMLIMIT")
-	share := memory / uint64(cmp.Or(max(0, maxParallel), runtime.NumCPU()))
+	share := memory / uint64(cmp.Or(max(0, maxParallel), runtime.GOMAXPROCS(0)))
 	if gogc != "" || limit != "" || share < ampleMemory {
 		return env
 	}

@@ -11,7 +11,7 @@ const reserve = 2 << 30
 
 // A capacity limits the drivers of a Pool (docs/spec/policy.md, "Running Units").
 type capacity struct {
-	// computing limits the drivers that have not begun to wait, and running all of them.
+	// computing limits the drivers that do not wait, and running all of them.
 	computing, running int
 	// available returns the bytes of memory or of disk space that are left, whichever is less. It returns 0 if either is unknown.
 	available func() int64
@@ -22,7 +22,7 @@ func (e *Executor) capacity(maxRunning int) capacity {
 	if e.MaxParallel > 0 {
 		return capacity{computing: e.MaxParallel, running: e.MaxParallel, available: e.available}
 	}
-	cpus := runtime.NumCPU()
+	cpus := runtime.GOMAXPROCS(0) // unlike NumCPU, it follows a container's limit
 	return capacity{computing: cpus, running: max(cpus, maxRunning), available: e.available}
 }
 
