@@ -66,8 +66,9 @@ type Unit struct {
 	Log io.Writer
 	// Tool, if set, receives the name and version of the tool: "terraform 1.11.4".
 	Tool func(name string)
-	// OnWaiting, if set, receives the calls of Waiting.
+	// OnWaiting and OnLoading, if set, receive the calls of Waiting and Loading.
 	OnWaiting func()
+	OnLoading func(ctx context.Context) (done func(), err error)
 
 	// Checks and records that precede a change.
 
@@ -106,12 +107,21 @@ type Unit struct {
 	Upstream Upstream
 }
 
-// Waiting reports that the rest of the call mostly waits, as for a cloud or a cluster, so another Unit may use its processor. It may be
-// called repeatedly and concurrently.
+// Waiting reports that the call now mostly waits, as for a cloud or a cluster, so another Unit may use its processor. That holds until
+// the next Loading. It may be called repeatedly and concurrently.
 func (u Unit) Waiting() {
 	if u.OnWaiting != nil {
 		u.OnWaiting()
 	}
+}
+
+// Loading blocks until the machine has room for a tool that needs a processor and much memory to start. The turn ends with Waiting or
+// with done, and until then the caller must not wait for another Unit. Loading fails only if ctx ends first.
+func (u Unit) Loading(ctx context.Context) (done func(), err error) {
+	if u.OnLoading == nil {
+		return func() {}, nil
+	}
+	return u.OnLoading(ctx)
 }
 
 // A Mode says how a run differs from an ordinary deployment, because of the user's options or a rollback. The zero value is an

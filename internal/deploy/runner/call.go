@@ -46,8 +46,11 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	var warnings []*report.Explanation
 	warn := func(warning *report.Explanation) { warnings = append(warnings, warning) }
 	err := w.withLimits(ctx, t, func(ctx context.Context) error {
+		t.enter(computing) // an earlier attempt may have waited
 		return w.callDriver(ctx, t, warn, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
-			u.OnWaiting = t.waiting
+			if t.place != nil {
+				u.OnWaiting, u.OnLoading = t.place.wait, t.place.load
+			}
 			u.Tool = func(name string) { result.Tool = name }
 			outcome, err = w.reviewed(t, call)(ctx, d, u)
 			return err

@@ -2,8 +2,6 @@ package runner
 
 import (
 	"context"
-	"sync"
-	"sync/atomic"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -11,18 +9,15 @@ import (
 // minBacklog is the default limit of the backlog: the tasks whose drivers have finished and whose results wait for a push.
 const minBacklog = 64
 
-// A Pool runs the tasks of a Session concurrently. A task computes until its driver begins to wait, and works until the driver exits, so
-// the next driver runs while the Receipt is pushed. It stays pending until its result is collected.
+// A Pool runs the tasks of a Session concurrently. A task has a place until its driver exits, so the next driver runs while the
+// Receipt is pushed. It stays pending until its result is collected.
 // Only one goroutine may call the methods.
 type Pool struct {
 	run        func(context.Context, Task) Result
-	capacity   capacity
-	maxBacklog int           // limits the results that wait for a push, as they do while the remote is unreachable
-	pending    int           // started and not collected
-	finished   []Result      // received by Wait, and not collected
-	working    atomic.Int64  // running drivers
-	computing  atomic.Int64  // running drivers that have not begun to wait
-	freed      chan struct{} // signals that one of these counts has fallen
+	places     *places
+	maxBacklog int      // limits the results that wait for a push, as they do while the remote is unreachable
+	pending    int      // started and not collected
+	finished   []Result // received by Wait, and not collected
 	done       chan Result
 }
 
@@ -30,7 +25,7 @@ type Pool struct {
 func (w *Session) NewPool() *Pool { return newPool(w.Run, w.executor.capacity(w.execution.MaxRunning)) }
 
 func newPool(run func(context.Context, Task) Result, c capacity) *Pool {
-	return &Pool{run: run, capacity: c, maxBacklog: minBacklog, freed: make(chan struct{}, 1), done: make(chan Result)}
+	return &Pool{run: run, places: newPlaces(c), maxBacklog: minBacklog, done: make(chan Result)}
 }
 
 // Scale raises the backlog limit for an environment with many Units. Each push is slower there, so it should carry more results.
@@ -39,29 +34,12 @@ func (p *Pool) Scale(units int) { p.maxBacklog = max(minBacklog, units/16) }
 // Start runs a task, even if the pool is full.
 func (p *Pool) Start(ctx context.Context, t Task) {
 	p.pending++
-	t.waiting = p.occupy(&p.computing)
-	stopWorking := p.occupy(&p.working)
-	t.ended = func() {
-		stopWorking()
-		t.waiting()
-	}
+	t.place = p.places.take()
 	go func() {
 		result := p.run(ctx, t)
-		t.ended()
+		t.driverEnded()
 		p.done <- result
 	}()
-}
-
-// occupy adds a task to a count. The first call of release takes it out again, and wakes Wait.
-func (p *Pool) occupy(count *atomic.Int64) (release func()) {
-	count.Add(1)
-	return sync.OnceFunc(func() {
-		count.Add(-1)
-		select {
-		case p.freed <- struct{}{}:
-		default:
-		}
-	})
 }
 
 // RunAll runs independent tasks in an idle pool and returns the results by Unit. After a cancellation, it starts no further task.
@@ -92,7 +70,7 @@ func (p *Pool) Idle() bool { return p.pending == 0 }
 func (p *Pool) HasResults() bool { return len(p.finished) > 0 }
 
 // Room returns the number of tasks that may start.
-func (p *Pool) Room() int { return p.capacity.room(int(p.computing.Load()), int(p.working.Load())) }
+func (p *Pool) Room() int { return p.places.room() }
 
 // Full reports whether no further task should start.
 func (p *Pool) Full() bool { return p.Room() <= 0 || p.backlogged() }
@@ -102,15 +80,15 @@ func (p *Pool) Saturated() bool { return p.Room() <= 0 && !p.backlogged() }
 
 // backlogged reports whether too many results are waiting for a push.
 func (p *Pool) backlogged() bool {
-	return p.pending-len(p.finished)-int(p.working.Load()) >= p.maxBacklog
+	return p.pending-len(p.finished)-p.places.running() >= p.maxBacklog
 }
 
-// Wait blocks until a driver has begun to wait or has exited, or a task has finished.
+// Wait blocks until the activity of a driver has changed, or a task has finished.
 func (p *Pool) Wait() {
 	select {
 	case r := <-p.done:
 		p.finished = append(p.finished, r)
-	case <-p.freed:
+	case <-p.places.changed:
 	}
 	for {
 		select {

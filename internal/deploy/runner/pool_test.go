@@ -11,7 +11,7 @@ import (
 // No driver ends before the pool has started all that it can.
 func TestOnlyWaitingUnitsOverlap(t *testing.T) {
 	t.Parallel()
-	cpus := runtime.NumCPU()
+	cpus := runtime.GOMAXPROCS(0)
 	units := cpus + 8
 	for name, test := range map[string]struct {
 		maxParallel, maxRunning int
@@ -37,8 +37,8 @@ func TestOnlyWaitingUnitsOverlap(t *testing.T) {
 				finish := make(chan struct{})
 				pool := newPool(func(_ context.Context, task Task) Result {
 					if int(started.Add(1)) <= test.waiting {
-						task.waiting()
-						task.waiting() // as for a second resource
+						task.place.wait()
+						task.place.wait() // as for a second resource
 					}
 					<-finish
 					return Result{}

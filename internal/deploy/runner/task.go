@@ -72,10 +72,8 @@ type Task struct {
 	evidence *resource.TeardownEvidence
 	// journal is set while the task may change the Unit.
 	journal *journal.Journal
-	// ended, if set, is called after the driver has returned and before its result is published.
-	ended func()
-	// waiting, if set, is called when the driver begins to wait.
-	waiting func()
+	// place is set if the task runs in a Pool.
+	place *place
 }
 
 // A Preview describes the candidate that a plan runs against.
@@ -200,9 +198,11 @@ func (t Task) preview() Preview {
 func (t Task) restores() bool { return t.inputs.restoring && !t.Rebuild && len(t.Replace) == 0 }
 
 // driverEnded frees the task's place in the Pool, if the task runs in one.
-func (t Task) driverEnded() {
-	if t.ended != nil {
-		t.ended()
+func (t Task) driverEnded() { t.enter(ended) }
+
+func (t Task) enter(a activity) {
+	if t.place != nil {
+		t.place.enter(a)
 	}
 }
 

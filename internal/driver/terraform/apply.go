@@ -25,6 +25,11 @@ func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 	if p.Settled {
 		return s.checkComplete(p)
 	}
+	done, err := s.unit.Loading(ctx) // before the attempt record, so that a Unit which is cancelled in the queue has none
+	if err != nil {
+		return err
+	}
+	defer done()
 	change := driver.Change{Step: s.cli.tool.Name + " " + p.Operation(), Planned: p.Changes, UnrecordedOutputs: s.changesUnrecordedOutputs(p),
 		Moves: s.planner.moves.Step}
 	if err := s.unit.BeginChange(ctx, change); err != nil {
@@ -45,7 +50,7 @@ func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 		extra, _ := driver.Lookup(s.cli.env, "TF_CLI_ARGS_destroy")
 		st.env = []string{"TF_CLI_ARGS_apply=" + extra}
 	}
-	err := s.planner.withBlocks(func() error { // a remote run without a saved plan needs them
+	err = s.planner.withBlocks(func() error { // a remote run without a saved plan needs them
 		_, err := s.cli.run(ctx, st)
 		return err
 	})

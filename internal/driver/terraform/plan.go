@@ -129,8 +129,13 @@ func (pl *planner) planOnce(ctx context.Context, mode planMode, save bool) (*pla
 	pl.held = &heldText{log: pl.unit.Log, mask: pl.cli.options.Mask, path: filepath.Join(pl.unit.TempDir, "plan.log")}
 	output := &plans.Output{Parsed: plans.New()}
 	output.Parsed.Saved = save
-	var err error
-	output.ExitCode, err = pl.cli.run(ctx, step{name: "plan", args: args, progress: output, ok: []int{2}, held: pl.held, planFile: pl.planFile})
+	done, err := pl.unit.Loading(ctx)
+	if err != nil {
+		return output, err
+	}
+	lines := io.MultiWriter(output, planProgress{pl.unit})
+	output.ExitCode, err = pl.cli.run(ctx, step{name: "plan", args: args, progress: lines, ok: []int{2}, held: pl.held, planFile: pl.planFile})
+	done()
 	if errors.Is(err, schemacache.ErrRepeat) {
 		return pl.planOnce(ctx, mode, save)
 	}
@@ -217,7 +222,12 @@ func (pl *planner) readPlan(ctx context.Context, show step) (*plans.Plan, error)
 	p := plans.New()
 	reviewed := pl.unit.Reviewer != nil
 	p.Detailed = reviewed || pl.detailed
-	err := pl.cli.runJSON(ctx, show, func(a *jsonstream.Reader) error { return p.Read(a, pl.cli.options.Mask) })
+	done, err := pl.unit.Loading(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	err = pl.cli.runJSON(ctx, show, func(a *jsonstream.Reader) error { return p.Read(a, pl.cli.options.Mask) })
 	p.RegisterSecrets(pl.cli.options.Mask)
 	if err == nil && reviewed {
 		err = p.Unreviewable

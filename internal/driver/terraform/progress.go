@@ -20,6 +20,8 @@ const addressPrefix = `^((?:[\pL\pN_.-]|\[\d+\]|\["(?:[^"\\]|\\.)*"\])+)`
 var (
 	// startedLine matches a line such as "aws_instance.web: Creating...". By then the tool has verified and loaded its providers.
 	startedLine = lazyregexp.New(addressPrefix + `(?: \(deposed object \w+\))?: (Creating|Modifying|Destroying)\.\.\.`)
+	// readingLine is its counterpart in a plan, such as "aws_instance.web: Refreshing state...".
+	readingLine = lazyregexp.New(addressPrefix + `: (Refreshing state|Reading)\.\.\.`)
 	// completedLine matches a line such as "aws_instance.web: Creation complete after 2s".
 	completedLine = lazyregexp.New(addressPrefix + `: (Creation|Modifications|Destruction) complete after `)
 )
@@ -36,4 +38,14 @@ func (p *progress) Write(lines []byte) (int, error) {
 		}
 	}
 	return len(lines), nil
+}
+
+// planProgress reads the output of plan line by line, and reports to the Unit when the tool begins to wait for its providers' APIs.
+type planProgress struct{ unit driver.Unit }
+
+func (p planProgress) Write(line []byte) (int, error) {
+	if readingLine.Match(line) {
+		p.unit.Waiting()
+	}
+	return len(line), nil
 }

@@ -24,3 +24,19 @@ func TestAUnitWaitsOnceAResourceChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestAUnitWaitsOnceItsPlanReads(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]bool{
+		`module.a["b c"].aws_instance.web[0]: Refreshing state... [id=i-1]`: true,
+		`data.aws_ami.base: Reading...`:                                     true,
+		`Acquiring state lock. This may take a few moments...`:              false,
+		`      + input = "a.b: Reading..."`:                                 false,
+	} {
+		got := false
+		p := planProgress{driver.Unit{OnWaiting: func() { got = true }}}
+		if _, err := p.Write([]byte(line + "\n")); err != nil || got != want {
+			t.Errorf("%s: want waiting %t, got %t, %v", line, want, got, err)
+		}
+	}
+}
