@@ -25,7 +25,13 @@ type Programs struct {
 	// WritesCache reports that the build exports a layer cache. CacheRepositories are the destinations that lie in a registry.
 	WritesCache       bool
 	CacheRepositories []string
+	// UsesRunnerCache reports that the build has a type=gha layer cache, and so needs the RunnerCacheVariables.
+	UsesRunnerCache bool
 }
+
+// RunnerCacheVariables are the variables that configure buildx's type=gha cache. Tools do not get them by default, because the token
+// can also write the job's artifacts and other caches.
+const RunnerCacheVariables = "ACTIONS_RUNTIME_TOKEN, ACTIONS_RESULTS_URL, ACTIONS_CACHE_URL, ACTIONS_CACHE_SERVICE_V2"
 
 // A Program is a command name, and a version if the Unit requires one.
 type Program struct{ Name, Version string }

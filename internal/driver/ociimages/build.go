@@ -48,7 +48,7 @@ func (b *builder) build(ctx context.Context) (*image, error) {
 		}
 	}
 	if b.settings.lacksCacheToken(b.env()) {
-		b.warn("buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: " + cacheVariables)
+		b.warn("buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: " + driver.RunnerCacheVariables)
 	}
 	var img *image
 	if kit := b.buildKit(ctx); kit.writesLayouts {

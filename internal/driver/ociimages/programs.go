@@ -20,6 +20,7 @@ func (*Driver) Programs(s driver.Subject) (programs driver.Programs) {
 		programs.Build = dockerfile + " " + spec.Build.Target
 		programs.WritesCache = len(file.CacheTo) > 0
 		programs.CacheRepositories = file.cacheRepositories()
+		programs.UsesRunnerCache = file.usesRunnerCache()
 	}
 	if spec.Publish == nil {
 		return programs

@@ -233,14 +233,14 @@ func (b *builder) redactSecrets() error {
 	return nil
 }
 
-// cacheVariables are the variables that configure buildx's type=gha cache. Tools do not get them by default, because the token
-// can also write the job's artifacts and other caches.
-const cacheVariables = "ACTIONS_RUNTIME_TOKEN, ACTIONS_RESULTS_URL, ACTIONS_CACHE_URL, ACTIONS_CACHE_SERVICE_V2"
-
 // lacksCacheToken reports whether a type=gha cache has no token, in which case buildx silently ignores it.
 func (s settings) lacksCacheToken(env []string) bool {
 	token, _ := driver.Lookup(env, "ACTIONS_RUNTIME_TOKEN")
-	return token == "" && slices.ContainsFunc(slices.Concat(s.CacheFrom, s.CacheTo), func(cache string) bool {
+	return token == "" && s.usesRunnerCache()
+}
+
+func (s settings) usesRunnerCache() bool {
+	return slices.ContainsFunc(slices.Concat(s.CacheFrom, s.CacheTo), func(cache string) bool {
 		return slices.Contains(strings.Split(cache, ","), "type=gha")
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -80,7 +81,28 @@ func (w Workflow) MissingParts(path string, text []byte) (notes scaffold.Notes) 
 		}
 		add(text, "- name: "+buildxStep.Name+"\n  uses: "+buildxStep.Uses)
 	}
+	for _, name := range w.environments() {
+		if line := w.cacheTokenLine(file, name); line != "" {
+			add("the type=gha layer cache of "+name+" is skipped without the runner's token, which lets every tool of the job write the run's "+
+				"artifacts and the branch's caches. To pass it, set this input of the Action in the job that deploys "+name, line)
+		}
+	}
 	return notes
+}
+
+// cacheTokenLine returns the input with which an environment's job would pass the token of its layer cache, beside the variables that it
+// passes already. It returns "" if the job lacks none. No workflow gets that input unasked, because of what else the token allows.
+func (w Workflow) cacheTokenLine(file *yaml.Node, environment string) string {
+	if !w.Needs[environment].UsesRunnerCache {
+		return ""
+	}
+	names := func(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
+	passed := names(textOf(field(generatedStep(deployingJob(file, environment)), "with", "driver-env")))
+	missing := slices.DeleteFunc(names(driver.RunnerCacheVariables), func(name string) bool { return slices.Contains(passed, name) })
+	if len(missing) == 0 {
+		return ""
+	}
+	return "driver-env: " + strings.Join(slices.Concat(passed, missing), ", ")
 }
 
 var nameSeparator = lazyregexp.New(`[^\w.-]+`)

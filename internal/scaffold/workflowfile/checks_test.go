@@ -25,6 +25,7 @@ func buildingWorkflow(t *testing.T, dev, prod []string) Workflow {
 	t.Helper()
 	tree := sourceTree{fstest.MapFS{
 		"api/Dockerfile.build.yaml": {Data: []byte("cacheFrom: [r.test/api]")},
+		"gha/Dockerfile.build.yaml": {Data: []byte(`cacheTo: ["type=gha,mode=max"]`)},
 		"big/Dockerfile.build.yaml": {Data: []byte(`cacheTo: ["type=registry,ref=r.test/cache,mode=max"]`)},
 	}}
 	drivers := driver.NewRegistry(ociimages.New(ociimages.Options{}), terraform.New(terraform.Options{}), vitebundle.New(vitebundle.Options{}))
@@ -70,6 +71,28 @@ func TestNewWorkflowCanWriteALayerCache(t *testing.T) {
 	}
 	text, _ = updated(t, buildingWorkflow(t, []string{cachedImage, plainRoot}, nil), text)
 	wantInJob(t, text, "deploy-dev", "setup-opentofu") // the host variant was not the team's choice
+}
+
+func TestRunnerCacheIsAdvisedItsToken(t *testing.T) {
+	t.Parallel()
+	w := buildingWorkflow(t, []string{strings.ReplaceAll(cachedImage, "big", "gha")}, []string{cachedImage})
+	fresh, _ := updated(t, w, "")
+	with := func(line string) string {
+		return edit(t, fresh, "operation: deliver\n          environment: dev\n", "operation: deliver\n          environment: dev\n          "+line+"\n")
+	}
+	for existing, want := range map[string]string{
+		fresh:                            "driver-env: ACTIONS_RUNTIME_TOKEN, ",
+		with("driver-env: GITHUB_TOKEN"): "driver-env: GITHUB_TOKEN, ACTIONS_RUNTIME_TOKEN, ",
+	} {
+		notes := w.MissingParts("w.yml", []byte(existing))
+		if len(notes) != 1 || !strings.HasPrefix(notes[0].Examples[0], want) {
+			t.Fatalf("want one note with %q, got %+v", want, notes)
+		}
+		followed, _ := updated(t, w, with(notes[0].Examples[0]))
+		if left := w.MissingParts("w.yml", []byte(followed)); len(left) > 0 {
+			t.Errorf("want no note once the line is added, got %+v", left)
+		}
+	}
 }
 
 func TestUpdateOnlyNamesThePartsOfANewWorkflow(t *testing.T) {

@@ -38,6 +38,8 @@ type Needs struct {
 	Builds []string
 	// WritesCache reports that a build exports a layer cache, which Docker's default builder cannot.
 	WritesCache bool
+	// UsesRunnerCache reports that a layer cache needs the runner's token.
+	UsesRunnerCache bool
 }
 
 // with returns the union of two Needs. For Packages, "write" sorts after "read" and so wins.
@@ -45,7 +47,8 @@ func (n Needs) with(other Needs) Needs {
 	return Needs{n.Host || other.Host, slices.Concat(n.Toolchains, other.Toolchains), slices.Concat(n.Secrets, other.Secrets),
 		slices.Concat(n.Clouds, other.Clouds), max(n.Packages, other.Packages), n.Downloads || other.Downloads,
 		slices.Concat(n.Logins, other.Logins), n.Kubeconfig || other.Kubeconfig, slices.Concat(n.DefaultToolDirs, other.DefaultToolDirs),
-		slices.Concat(n.ProgramRoots, other.ProgramRoots), slices.Concat(n.Builds, other.Builds), n.WritesCache || other.WritesCache}
+		slices.Concat(n.ProgramRoots, other.ProgramRoots), slices.Concat(n.Builds, other.Builds), n.WritesCache || other.WritesCache,
+		n.UsesRunnerCache || other.UsesRunnerCache}
 }
 
 // An Environment is an environment as its documents describe it.
@@ -146,6 +149,7 @@ func needsOf(tree driver.Tree, drivers driver.Registry, u *resource.AuthoredUnit
 		n.Builds = []string{u.Kind + " " + programs.Build}
 	}
 	n.WritesCache = programs.WritesCache
+	n.UsesRunnerCache = programs.UsesRunnerCache
 	for _, repository := range programs.CacheRepositories {
 		n.Logins = append(n.Logins, "a docker login that can write the layer cache "+repository)
 	}
