@@ -23,19 +23,22 @@ jobs:
       fail-fast: false
       matrix:
         step: [lint, test, suites, race, drivers, kube, e2e, forge, frontend, shop]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - id: versions
+        run: bash hack/release/versions.sh >>"$GITHUB_OUTPUT"
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: ${{ steps.versions.outputs.go }}
       - uses: mamba-org/setup-micromamba@v2
       # Some tests need both Terraform and OpenTofu.
       - uses: hashicorp/setup-terraform@v3
         with:
+          terraform_version: ${{ steps.versions.outputs.terraform }}
           terraform_wrapper: false
       - run: bash .ci/run ${{ matrix.step }}
         env:

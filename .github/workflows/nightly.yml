@@ -36,19 +36,22 @@ jobs:
           - helm-releases
           - race-all
           - archive
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - id: versions
+        run: bash hack/release/versions.sh >>"$GITHUB_OUTPUT"
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: ${{ steps.versions.outputs.go }}
       - uses: mamba-org/setup-micromamba@v2
       # Some tests need both Terraform and OpenTofu.
       - uses: hashicorp/setup-terraform@v3
         with:
+          terraform_version: ${{ steps.versions.outputs.terraform }}
           terraform_wrapper: false
       - run: bash .ci/run ${{ matrix.step }}
         env:
@@ -81,8 +84,10 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - id: versions
+        run: bash hack/release/versions.sh >>"$GITHUB_OUTPUT"
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: ${{ steps.versions.outputs.go }}
       - run: go run -tags light . demo
       - run: go run -tags light . demo --install-tofu

@@ -13,7 +13,7 @@ permissions: {}
 
 jobs:
   self-test:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
       contents: write # the scratch branches

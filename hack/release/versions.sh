@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Prints the versions of the Release workflow's tools as step outputs: the Go release of the image, and the others as the tests use them.
+# Prints the versions of the workflows' tools as step outputs: the Go release of the image, and the others as the tests use them.
 # go.mod does not name that Go release, because every clone with an older one would then download a toolchain.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
 sed -nE 's/^FROM golang:([0-9.]+).*/go=\1/p' Dockerfile
 sed -n -e 's/^COSIGN_VERSION=/cosign=v/p' -e 's/^GORELEASER_VERSION=/goreleaser=v/p' -e 's/^SYFT_VERSION=/syft=v/p' hack/lib/tools.sh
+sed -nE 's/^OLD_TERRAFORM_VERSION=([0-9.]+).*/terraform=\1/p' hack/lib/tools.sh

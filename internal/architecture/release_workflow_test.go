@@ -66,6 +66,27 @@ func TestReleasePinsItsTools(t *testing.T) {
 	}
 }
 
+// A required check must not begin to fail because a tool or a runner image has a new release.
+func TestChecksPinTheirTools(t *testing.T) {
+	t.Parallel()
+	versions, err := runIn(t, "../..", nil, "bash", "hack/release/versions.sh")
+	if err != nil || !regexp.MustCompile(`(?m)^terraform=\d+\.\d+\.\d+$`).MatchString(versions) {
+		t.Errorf("want an exact version of terraform, got %v:\n%s", err, versions)
+	}
+	for _, name := range []string{"ci", "docs", "nightly", "release", "self-test"} {
+		text := contentOf(t, ".github/workflows/"+name+".yml")
+		if strings.Contains(text, "ubuntu-latest") {
+			t.Errorf("%s: want a version of Ubuntu", name)
+		}
+		for _, tool := range []string{"go", "terraform"} {
+			installers, pins := strings.Count(text, "/setup-"+tool+"@"), strings.Count(text, "version: ${{ steps.versions.outputs."+tool+" }}")
+			if installers != pins {
+				t.Errorf("%s: %d steps install %s, and %d name its version", name, installers, tool, pins)
+			}
+		}
+	}
+}
+
 // The runner drops a job's output that contains a secret, and the image's name or registry may contain the secret IMAGE_USERNAME.
 func TestReleasePassesNoImageNameBetweenJobs(t *testing.T) {
 	t.Parallel()

@@ -44,7 +44,7 @@ func TestSelfTest(t *testing.T) {
 		{"unreleased", "this commit is not a release", false},
 	} {
 		run := runWorkflow(t, repo, r, "workflow_dispatch", "self-test.yml", "--input", "version="+test.version,
-			"--platform", "ubuntu-latest="+hostedRunnerImage(t), "--env", "GITOPSCTR_RELEASES="+rel.url)
+			"--platform", "ubuntu-24.04="+hostedRunnerImage(t), "--env", "GITOPSCTR_RELEASES="+rel.url)
 		if said := run.log + fmt.Sprint(run.annotations); run.succeeded != test.passes || !strings.Contains(said, test.says) {
 			t.Errorf("%s: want success: %t, and %q; got %t", test.version, test.passes, test.says, run.succeeded)
 		}

@@ -48,6 +48,12 @@ func withCacheTools(t *testing.T, test func(t *testing.T, tool string)) {
 // triesNewTools reports whether the tests treat every tool as an untested release.
 func triesNewTools() bool { return os.Getenv("GITOPSCTR_TEST_NEWEST_TOOLS") == "true" }
 
+// isUntested reports whether the cache of a cacheFixture treats a tool as an untested release.
+func isUntested(t *testing.T, tool string) bool {
+	t.Helper()
+	return triesNewTools() || schemacache.IsUntested(tools.At(nil, tool).Product, toolVersion(t, tool))
+}
+
 // A cacheFixture is a Unit with two drivers that differ only in the schema cache.
 type cacheFixture struct {
 	*fixture

@@ -158,7 +158,7 @@ func TestSchemaCacheReportsNativeErrors(t *testing.T) {
 			source, want string
 			repeats      bool
 		}{
-			{`resource "random_string" "a" { length = -1 }`, "must be at least 1", triesNewTools()},
+			{`resource "random_string" "a" { length = -1 }`, "must be at least 1", isUntested(t, tool)},
 			{`resource "random_pets" "a" { provider = random }`, `"random_pet"?`, true},
 		} {
 			f.write(map[string]string{"main.tf": backendBlock + requireProvider("random") + test.source})

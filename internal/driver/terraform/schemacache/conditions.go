@@ -55,14 +55,15 @@ func (c *Cache) admit(ctx context.Context, m Module) admission {
 	if !Supports(version) {
 		return admission{obstacle: m.Tool.Name + " " + version + " is not a final 1.x release from " + oldestRelease + " on", unintended: true}
 	}
-	untested := c.TreatAsUntested || isUntested(m.Tool.Product, version)
+	untested := c.TreatAsUntested || IsUntested(m.Tool.Product, version)
 	if untested && slices.ContainsFunc(m.cliConfigFiles(), mentionsOverrides) {
 		return admission{obstacle: hasOverrides}
 	}
 	return admission{untested: untested}
 }
 
-func isUntested(product tools.Product, version string) bool {
+// IsUntested reports whether a version is later than the last one with which the cache was tested.
+func IsUntested(product tools.Product, version string) bool {
 	return semver.Compare(semver.MajorMinor("v"+version), newestTested[product]) > 0
 }
 

@@ -19,7 +19,7 @@ func TestOpenTofuOfTheImageIsSupported(t *testing.T) {
 	if match == nil {
 		t.Fatal("the Dockerfile names no version of OpenTofu")
 	}
-	if version := string(match[1]); !Supports(version) || isUntested(tools.OpenTofu, version) {
+	if version := string(match[1]); !Supports(version) || IsUntested(tools.OpenTofu, version) {
 		t.Errorf("the image has OpenTofu %s; test the cache with it, and raise newestTested", version)
 	}
 }
