@@ -2,8 +2,9 @@
 #   pip install "mkdocs<2" "mkdocs-material<10" mike && mkdocs serve
 site_name: gitopsctr
 site_description: A GitOps delivery controller that runs inside a CI job
-repo_url: https://github.com/gitopsctr/gitopsctr
-repo_name: gitopsctr/gitopsctr
+# The Docs workflow sets both variables, so that a copy of the repository links to itself.
+repo_url: !ENV [REPOSITORY_URL, "https://github.com/gitopsctr/gitopsctr"]
+repo_name: !ENV [GITHUB_REPOSITORY, gitopsctr/gitopsctr]
 edit_uri: edit/main/docs/
 docs_dir: docs
 

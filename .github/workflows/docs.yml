@@ -22,6 +22,9 @@ concurrency:
   group: docs-${{ github.event_name == 'pull_request' && github.ref || 'publish' }}
   cancel-in-progress: false
 
+env:
+  REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }} # for mkdocs.yml
+
 jobs:
   site:
     runs-on: ubuntu-24.04
