@@ -44,6 +44,12 @@ FROM base AS docker-client
 # hadolint ignore=DL3008
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends docker-buildx docker-cli
+# Scanners read status.d for the packages that were copied into an image.
+RUN mkdir -p /records/var/lib/dpkg/status.d \
+    && for package in docker-buildx docker-cli; do \
+        dpkg-query --status "$package" >"/records/var/lib/dpkg/status.d/$package" \
+        && cp --parents "/usr/share/doc/$package/copyright" /records || exit; \
+    done
 
 # A shell with its usual programs, and git and ssh for Terraform modules from Git. EXTRA_PACKAGES adds more, e.g. "npm" for a provisioner.
 # Without it nothing is installed later, so package management, Perl and the servers of git go; that halves it.
@@ -73,3 +79,4 @@ ENTRYPOINT ["/entrypoint.sh"]
 FROM slim AS full
 COPY --from=docker-client /usr/bin/docker /usr/bin/docker
 COPY --from=docker-client /usr/libexec/docker/cli-plugins/docker-buildx /usr/libexec/docker/cli-plugins/docker-buildx
+COPY --from=docker-client /records /

@@ -13,11 +13,13 @@ have() { docker image inspect "$1" >/dev/null 2>&1; }
 
 debian_root() { # DIRECTORY SUITE [PACKAGES]
     need debootstrap debootstrap
-    # Exclude documentation, as the slim images do.
+    # Exclude documentation except for the copyright files, as the slim images do.
     mkdir -p "$1/etc/dpkg/dpkg.cfg.d"
     printf 'path-exclude /usr/share/%s/*\n' doc info locale man >"$1/etc/dpkg/dpkg.cfg.d/docker"
+    echo 'path-include /usr/share/doc/*/copyright' >>"$1/etc/dpkg/dpkg.cfg.d/docker"
     debootstrap --variant=minbase ${3:+--include="$3"} "$2" "$1" >"$1.log" 2>&1 || { tail -n 20 "$1.log" >&2; return 1; }
-    rm -rf "$1"/var/cache/apt/* "$1"/var/lib/apt/lists/* "$1"/usr/share/{doc,info,locale,man}/*
+    rm -rf "$1"/var/cache/apt/* "$1"/var/lib/apt/lists/* "$1"/usr/share/{info,locale,man}/*
+    find "$1/usr/share/doc" -type f ! -name copyright -delete
     # Copy the host's additional CA certificates, which a proxy may require.
     if compgen -G '/usr/local/share/ca-certificates/*.crt' >/dev/null; then
         mkdir -p "$1/usr/local/share/ca-certificates"

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Removes package management, Perl, Git's servers and documentation from the image.
+# Removes package management, Perl, Git's servers and documentation from the image. It keeps the copyright files, and dpkg's records of the
+# remaining packages, which vulnerability scanners and the SBOM read.
 # The Dockerfile copies the result into a new stage, so the files are in no layer.
 set -eu
 
@@ -18,7 +19,7 @@ dpkg-query --listfiles $packages | sort -u | while read -r file; do
     fi
 done >/removed
 xargs rm -f </removed
-rm -rf /removed /var/lib/dpkg /var/lib/apt /var/cache/* /usr/share/debconf /usr/share/doc /usr/share/locale /usr/share/man /usr/share/perl* \
+rm -rf /removed /var/lib/apt /var/cache/* /usr/share/debconf /usr/share/locale /usr/share/man /usr/share/perl* \
     /usr/lib/*-linux-gnu/gconv /usr/lib/*-linux-gnu/perl*
 
 # Remove unused libraries, except the name service and thread libraries, which are loaded at run time.
@@ -29,3 +30,20 @@ find /usr/lib/*-linux-gnu -maxdepth 1 -name '*.so*' ! -name 'ld-*' ! -name 'libn
 done >/unneeded
 xargs rm -f </unneeded
 rm -rf /needed /unneeded /usr/lib/*-linux-gnu/security /usr/share/bash-completion /usr/share/zsh
+find /usr/share/doc -type f ! -name copyright -delete
+
+# has_files LIST: a package remains while it has a file besides its documentation.
+has_files() {
+    grep -Ev '^/usr/share/(doc|lintian)/' "$1" | while read -r file; do
+        [ ! -f "$file" ] || echo "$file"
+    done | grep -q .
+}
+
+cd /var/lib/dpkg
+find . -type f ! -name status ! -name '*.list' ! -name '*.md5sums' -delete
+for list in info/*.list; do
+    has_files "$list" && continue
+    package=$(basename "$list" .list)
+    sed -i "/^Package: ${package%:*}\$/,/^\$/d" status
+    rm -f "$list" "info/$package.md5sums"
+done

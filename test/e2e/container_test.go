@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -31,6 +32,19 @@ func TestImageHasItsTools(t *testing.T) {
 			t.Errorf("--version as user %s says %q, want %s in it", user, got, builtVersion)
 		}
 	}
+}
+
+// Vulnerability scanners and the SBOM know a Debian package only by dpkg's record.
+func TestImageListsItsPackages(t *testing.T) {
+	_, image := images(t)
+	packages := strings.Fields(runCommand(t, "", "docker", "run", "--rm", "--entrypoint", "sh", image, "-c",
+		`sed -n 's/^Package: //p' /var/lib/dpkg/status /var/lib/dpkg/status.d/*`))
+	for name, want := range map[string]bool{"git": true, "libc6": true, "openssh-client": true, "docker-cli": true, "perl": false, "apt": false} {
+		if got := slices.Contains(packages, name); got != want {
+			t.Errorf("%s: want a record to be %t, got the packages %v", name, want, packages)
+		}
+	}
+	runCommand(t, "", "docker", "run", "--rm", "--entrypoint", "bash", image, "-c", "ls /usr/share/doc/{"+strings.Join(packages, ",")+"}/copyright")
 }
 
 // TestInterrupt stops a run in the middle of an apply, as the runner does when a workflow is cancelled: the signal goes
