@@ -19,8 +19,8 @@ import (
 )
 
 // In an environment that changes by promotion, merging an edit deploys nothing. A second, nested plan shows the
-// effect of the edits on the next promotion. That plan is only informative: it has no record, and only a mistakeError
-// fails the run.
+// effect of the edits on the next promotion. That plan is only informative: it has no record, and only the errors that
+// an unmerged commit introduces fail the run.
 
 // maxBranchCommits bounds the search for the commit at which a change left its branch.
 const maxBranchCommits = 500
@@ -54,6 +54,9 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 		return nil, err
 	}
 	if err != nil {
+		if introduced := p.introducedErrors(ctx); introduced != nil {
+			return nil, introduced
+		}
 		note := report.Explain("%s to `%s` cannot be planned", report.NextChanges(p.request.Trial), p.scope.Environment).Quoting(err.Error()).Note("NEXT")
 		run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, note))
 	}
