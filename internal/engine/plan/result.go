@@ -90,7 +90,9 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		return
 	}
 	for _, ref := range d.Fallbacks {
-		f.Fallbacks = append(f.Fallbacks, report.Fallback{At: "/spec" + ref.At, Reference: ref.String()})
+		if !s.known.onlyOrders(r.Unit, ref) {
+			f.Fallbacks = append(f.Fallbacks, report.Fallback{At: "/spec" + ref.At, Reference: ref.String()})
+		}
 	}
 	switch {
 	case len(d.Waits) > 0:
@@ -106,7 +108,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		f.Awaited = s.known.awaited(d.Assumed)
 		s.completeApproximate(r)
 	case f.Certainty == report.DocumentOnly:
-	case len(d.Fallbacks) > 0:
+	case len(f.Fallbacks) > 0:
 		f.Certainty = report.WithFallbacks
 	case s.readsPlannedOutputs(r):
 		f.Certainty = report.ExactPlanned
@@ -115,6 +117,18 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		s.setPosition(ctx, r, d, s.known.next.Unit(r.Unit).Spec)
 		s.leadWithOwnChange(ctx, r, d, s.known.next.Unit(r.Unit).Spec)
 	}
+}
+
+// onlyOrders reports whether the dryFallback of a reference leaves the consumer's plan exact. A reference to /applied/path declares that the
+// consumer reads the producer's state, and its driver has planned with the producer's planned state.
+func (k *forecast) onlyOrders(consumer string, ref *expression.Reference) bool {
+	isExact := func(unit string) bool {
+		plan := k.plans[unit]
+		planned := plan != nil && plan.result.Outcome == report.Planned
+		return planned && plan.inexact == "" && !k.approximates(unit)
+	}
+	readsPath := ref.Kind == expression.FromReceipt && ref.Pointer == "/applied/path"
+	return readsPath && isExact(ref.Unit) && isExact(consumer)
 }
 
 // addDestroyPlan copies the destroy plan of a marked Unit, if it has one, into its result.
