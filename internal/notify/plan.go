@@ -173,10 +173,12 @@ func (c *PlanComment) wanted(ctx context.Context, run report.Run) (bool, error) 
 	return true, nil
 }
 
-// unaffected reports whether a plan has nothing to review. Warnings do not count, because most concern the whole Project.
+// unaffected reports whether a plan has nothing to review. Most warnings do not count, because they concern the whole Project.
 func unaffected(run report.Run) bool {
-	hasError := slices.ContainsFunc(run.Problems, func(p report.Problem) bool { return p.Severity == report.Error })
-	if run.Result == report.RunFailed || hasError {
+	needsComment := func(p report.Problem) bool {
+		return p.Severity == report.Error || (p.CommentIn != "" && p.CommentIn == run.Environment)
+	}
+	if run.Result == report.RunFailed || slices.ContainsFunc(run.Problems, needsComment) {
 		return false
 	}
 	return report.CountPlan(run).Unchanged == len(run.Units) && len(run.NextPromotion)+len(run.LeftOut) == 0

@@ -119,6 +119,8 @@ type Problem struct {
 	Position Position `json:"position"`
 	Message  string   `json:"message"`
 	Fix      string   `json:"fix"`
+	// CommentIn names the environment whose plan needs a comment for this warning, even if it has no changes. It is usually "".
+	CommentIn string `json:"-"`
 	// Explanation is the source of Message and Fix, or nil for a problem that is only text.
 	Explanation *Explanation `json:"-"`
 	// OfImageBuild keeps a warning off the pages of runs that build no image.

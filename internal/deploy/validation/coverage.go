@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -16,8 +17,33 @@ func (v *validation) checkCoverage(selected []string, isAdded func(file string) 
 	if v.problems.errors > 0 { // an invalid document may be the one that covers a directory
 		return
 	}
+	c, applies := v.coverage()
+	if !applies {
+		return
+	}
+	c.IsAdded = isAdded
+	for _, gap := range c.Gaps(selected) {
+		p := report.Problems(gap.Warning)[0]
+		p.Severity, p.CommentIn = report.Warning, gap.CommentIn
+		v.problems.add(p)
+	}
+}
+
+// DependencyGaps returns the Terragrunt dependencies that the Units of a deployment's environment do not follow.
+func DependencyGaps(d Deployment) []adopt.DependencyGap {
+	if !slices.ContainsFunc(d.Specs, adopt.UsesTerragrunt) {
+		return nil
+	}
+	if c, applies := d.validation().coverage(); applies {
+		return c.DependencyGaps(d.Scope.Environment)
+	}
+	return nil
+}
+
+// coverage reads all environments. It returns false if the Project has no Terraform Unit, or its files cannot be read.
+func (v *validation) coverage() (adopt.Coverage, bool) {
 	names, _ := environment.Names(v.tree, v.project) // reported where the environments are listed
-	c := adopt.Coverage{Project: v.project.Project, Environments: names, IsAdded: isAdded}
+	c := adopt.Coverage{Project: v.project.Project, Environments: names}
 	for _, env := range names {
 		g := v.graphOf(env)
 		if slices.ContainsFunc(g.stacks, func(stack string) bool { return g.unexpanded[stack] }) {
@@ -27,18 +53,21 @@ func (v *validation) checkCoverage(selected []string, isAdded func(file string) 
 		value := document.NewMap()
 		if loaded, _, err := environment.Load(v.tree, v.project, env); err == nil { // reported where the environment is checked
 			value = loaded.ReferenceValue()
+			if loaded.Policy.ChangesBy == resource.ChangesByPromotion {
+				c.Promoted = append(c.Promoted, env)
+			}
 		}
 		for _, name := range slices.Sorted(maps.Keys(g.units)) {
 			c.Units = append(c.Units, adopt.CoveredUnit{Unit: g.units[name], Environment: env, Name: name, Producers: inventory.Producers(name),
-				EnvironmentValue: value})
+				Followed: inventory.followed(name), EnvironmentValue: value})
 		}
 	}
 	if !c.Adopted() {
-		return
+		return c, false
 	}
 	trees, err := v.inputs()
 	if err != nil {
-		return // reported for each Unit
+		return c, false // reported for each Unit
 	}
 	c.Tree = trees.files.FileSystem()
 	for _, n := range v.decoded {
@@ -47,5 +76,12 @@ func (v *validation) checkCoverage(selected []string, isAdded func(file string) 
 			c.Specs = append(c.Specs, template.Value.Get("spec"))
 		}
 	}
-	v.problems.warn(c.Gaps(selected)...)
+	return c, true
+}
+
+// followed returns the Producers that a Unit has without dependsOn.
+func (in Inventory) followed(unit string) []string {
+	u := *in.Units[unit]
+	u.Spec = u.Spec.Without("dependsOn")
+	return Inventory{Environment: in.Environment, Units: map[string]*resource.AuthoredUnit{unit: &u}}.Producers(unit)
 }

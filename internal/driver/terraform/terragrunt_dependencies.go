@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
@@ -36,7 +37,11 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 	}
 	s.resolution = resolution
 	if !op.purpose.ignoresDependencies() {
-		s.warned.add(missingLinks(s.unit.Spec.Get("inputs"), s.unitsAt(rendered.Dependencies()))...)
+		needed := rendered.Dependencies()
+		if len(resource.DependencyNames(s.unit.Spec)) > 0 { // they may order the others, which validation checks
+			needed = rendered.ReadDependencies()
+		}
+		s.warned.add(missingLinks(s.unit.Spec.Get("inputs"), s.unitsAt(needed))...)
 	}
 	for _, substitute := range resolution.Substitutes {
 		switch used := substitute.String(); {

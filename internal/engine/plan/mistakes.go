@@ -11,7 +11,7 @@ import (
 )
 
 // mistakes returns, by Unit, the errors in the documents that would make the Unit wait forever: a cycle of references, or a
-// reference to a Unit that does not exist. They fail the plan of that Unit.
+// reference to a Unit that does not exist. It adds the introducedGaps. They fail the plan of that Unit.
 func (p *planning) mistakes(ctx context.Context) (builder.UnitErrors, error) {
 	selected := p.units().Covered()
 	mistakes := p.applier.Expansion().Cycles(p.view, selected)
@@ -19,8 +19,10 @@ func (p *planning) mistakes(ctx context.Context) (builder.UnitErrors, error) {
 		return mistakes, nil
 	}
 	undefined, err := p.undefinedProducers(ctx, p.initial.candidate, selected)
+	gaps, gapsErr := p.introducedGaps(ctx)
+	maps.Copy(mistakes, gaps)
 	maps.Copy(mistakes, undefined)
-	return mistakes, err
+	return mistakes, errors.Join(err, gapsErr)
 }
 
 // undefinedProducers returns an error for each Unit that a pull request edits and that reads from a Unit which does not
@@ -61,7 +63,7 @@ type mistakeError struct{ error }
 func (e mistakeError) Unwrap() error { return e.error }
 
 // checkEdits builds the first candidate of the next promotion. It returns a mistakeError if the documents of an
-// unmerged pull request are misplaced, form a cycle or read an undefined producer.
+// unmerged pull request are misplaced, form a cycle, read an undefined producer or lack a new Terragrunt dependency.
 func (p *planning) checkEdits(ctx context.Context, edited map[string]bool) error {
 	buildErr := p.rebuild(ctx)
 	if buildErr != nil && !errors.As(buildErr, new(*builder.MisplacedError)) {
@@ -69,7 +71,11 @@ func (p *planning) checkEdits(ctx context.Context, edited map[string]bool) error
 	}
 	mistakes := buildErr
 	if buildErr == nil {
-		mistakes = p.endlessWaits(edited)
+		gaps, err := p.introducedGaps(ctx)
+		if err != nil {
+			return err
+		}
+		mistakes = errors.Join(p.endlessWaits(edited), errorsOf(edited, gaps))
 	}
 	if mistakes == nil {
 		return nil
@@ -85,6 +91,11 @@ func (p *planning) endlessWaits(edited map[string]bool) error {
 	selected := p.units().Covered()
 	mistakes := p.applier.Expansion().Cycles(p.view, selected)
 	maps.Copy(mistakes, p.applier.Expansion().UndefinedProducers(p.view, p.known.candidate, selected))
+	return errorsOf(edited, mistakes)
+}
+
+// errorsOf joins the mistakes of the edited Units.
+func errorsOf(edited map[string]bool, mistakes builder.UnitErrors) error {
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(mistakes)) {
 		if edited[name] {

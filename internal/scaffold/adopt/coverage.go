@@ -1,8 +1,10 @@
 package adopt
 
 import (
+	"cmp"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -18,6 +20,8 @@ type Coverage struct {
 	Project *resource.Project
 	// Environments are the names of all environments. Those in Unexpanded have a Stack whose Units are not known.
 	Environments, Unexpanded []string
+	// Promoted are the environments that change only by promotion.
+	Promoted []string
 	// Units are the Units of all environments.
 	Units []CoveredUnit
 	// Specs are the specs of further Units, such as those in a StackTemplate that no Stack uses yet.
@@ -33,6 +37,8 @@ type CoveredUnit struct {
 	Environment, Name string
 	// Producers are the Units that it waits for, each in the form of resource.ExternalName.
 	Producers []string
+	// Followed are the Producers whose changes run it again, which dependsOn does not.
+	Followed []string
 	// EnvironmentValue is the value that the Unit's fromEnvironment references point into.
 	EnvironmentValue *document.Node
 }
@@ -55,20 +61,44 @@ const maxRootsShown = 10
 
 // Gaps returns warnings about the roots that have no Unit, or none in one of the given environments. It also warns about each Unit of those
 // that lacks a Terragrunt dependency, reads another Unit's state without a reference to it, or is excluded by Terragrunt.
-func (c Coverage) Gaps(environments []string) (gaps []*document.Error) {
-	finder := newRootFinder(c.Tree, nil, c.Project.Unmanaged)
-	gaps = c.rootGaps("no Unit", c.rootsWithoutUnit(finder))
+func (c Coverage) Gaps(environments []string) []Gap {
+	finder, byDir := newRootFinder(c.Tree, nil, c.Project.Unmanaged), c.unitsByDir()
+	gaps := c.rootGaps("", c.rootsWithoutUnit(finder))
+	for _, warning := range slices.Concat(c.terragruntGaps(finder, byDir, environments), c.remoteStateGaps(finder.repository, environments)) {
+		gaps = append(gaps, Gap{Warning: warning})
+	}
+	return append(gaps, c.environmentGaps(finder, byDir, environments)...)
+}
+
+// A Gap is a finding of a Coverage.
+type Gap struct {
+	Warning *document.Error
+	// CommentIn is set for a root that is not merged yet. It names the one environment whose plan comments on the pull request for it.
+	CommentIn string
+}
+
+func (c Coverage) unitsByDir() map[string][]CoveredUnit {
 	byDir := map[string][]CoveredUnit{}
 	for _, u := range c.Units {
 		dir := c.dirOf(u.Unit.Spec)
 		byDir[dir] = append(byDir[dir], u)
 	}
-	for _, u := range c.Units {
-		if slices.Contains(environments, u.Environment) && usesTerragrunt(u.Unit.Spec) && u.Unit.Spec.Path("source", "revision").IsNull() {
-			gaps = append(gaps, u.terragruntGaps(finder, c.dirOf(u.Unit.Spec), byDir)...)
+	return byDir
+}
+
+// nearestEnvironment returns the first environment with a Unit in the closest parent of a directory. It skips the promoted ones, whose
+// plans look for gaps only after an edit of their own Units.
+func (c Coverage) nearestEnvironment(dir string) string {
+	for dir != "." {
+		dir = path.Dir(dir)
+		for _, u := range c.Units {
+			isBelow := dir == "." || strings.HasPrefix(c.dirOf(u.Unit.Spec), dir+"/")
+			if isBelow && !slices.Contains(c.Promoted, u.Environment) {
+				return u.Environment
+			}
 		}
 	}
-	return slices.Concat(gaps, c.remoteStateGaps(finder.repository, environments), c.environmentGaps(finder, byDir, environments))
+	return ""
 }
 
 // An uncovered is a root that lacks a Unit, with the files that call for one.
@@ -77,26 +107,30 @@ type uncovered struct {
 	files []string
 }
 
-// rootGaps returns the warnings about some roots, which begin with subject. A root with a file that is not merged yet gets one on that
-// file, which the pull request shows. The others share one on the Project.
-func (c Coverage) rootGaps(subject string, roots []uncovered) (gaps []*document.Error) {
-	warn := func(file string, line, column int32, dirs ...string) {
-		gaps = append(gaps, &document.Error{File: file, Line: line, Column: column,
+// rootGaps returns the warnings about the roots that an environment lacks, or all if it is "". A root with a file that is not merged yet
+// gets one on that file, which the pull request shows. The others share one on the Project.
+func (c Coverage) rootGaps(environment string, roots []uncovered) (gaps []Gap) {
+	subject := "no Unit"
+	if environment != "" {
+		subject += " of " + environment
+	}
+	warning := func(file string, line, column int32, dirs ...string) *document.Error {
+		return &document.Error{File: file, Line: line, Column: column,
 			Message: subject + " deploys the Terraform configuration in " + wording.Some(dirs, maxRootsShown),
-			Fix:     "to add the Units, run " + c.initCommand() + "; list directories that are left out on purpose in the Project's spec.unmanaged"})
+			Fix:     "to add the Units, run " + c.initCommand() + "; list directories that are left out on purpose in the Project's spec.unmanaged"}
 	}
 	isAdded := func(file string) bool { return c.IsAdded != nil && c.IsAdded(file) }
 	var merged []string
 	for _, r := range roots {
 		if i := slices.IndexFunc(r.files, isAdded); i >= 0 {
-			warn(r.files[i], 1, 1, r.dir)
+			gaps = append(gaps, Gap{Warning: warning(r.files[i], 1, 1, r.dir), CommentIn: cmp.Or(environment, c.nearestEnvironment(r.dir))})
 		} else {
 			merged = append(merged, r.dir)
 		}
 	}
 	if len(merged) > 0 {
 		line, column := c.Project.Document.Locate("/spec/unmanaged")
-		warn(c.Project.File, line, column, merged...)
+		gaps = append(gaps, Gap{Warning: warning(c.Project.File, line, column, merged...)})
 	}
 	return gaps
 }
@@ -112,7 +146,8 @@ func (c Coverage) configurationIn(dir string) (files []string) {
 	return files
 }
 
-func usesTerragrunt(spec *document.Node) bool { return !spec.Path("terraform", "terragrunt").IsNull() }
+// UsesTerragrunt reports whether a spec is that of a Terragrunt Unit.
+func UsesTerragrunt(spec *document.Node) bool { return !spec.Path("terraform", "terragrunt").IsNull() }
 
 // dirOf returns the directory that a Unit deploys, with links resolved, or "" if it has no source.
 func (c Coverage) dirOf(spec *document.Node) string {
@@ -157,7 +192,7 @@ func (c Coverage) deployedDirs() (deployed, withoutTerragrunt map[string]bool) {
 	for _, spec := range specs {
 		dir := c.dirOf(spec)
 		deployed[dir] = true
-		if dir != "" && spec.Has("terraform") && !usesTerragrunt(spec) {
+		if dir != "" && spec.Has("terraform") && !UsesTerragrunt(spec) {
 			withoutTerragrunt[dir] = true
 		}
 	}

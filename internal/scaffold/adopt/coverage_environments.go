@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -38,7 +37,7 @@ func (c Coverage) initCommand() string {
 }
 
 // environmentGaps returns the warnings about the deployed roots that one of some environments lacks. finder has found the roots.
-func (c Coverage) environmentGaps(finder *rootFinder, byDir map[string][]CoveredUnit, environments []string) (gaps []*document.Error) {
+func (c Coverage) environmentGaps(finder *rootFinder, byDir map[string][]CoveredUnit, environments []string) (gaps []Gap) {
 	isLacking := func(in *instance) bool {
 		units := byDir[in.home]
 		hasUnit := slices.ContainsFunc(units, func(u CoveredUnit) bool { return u.Environment == in.environment })
@@ -62,7 +61,7 @@ func (c Coverage) environmentGaps(finder *rootFinder, byDir map[string][]Covered
 		}
 	}
 	for _, environment := range slices.Sorted(maps.Keys(lacking)) {
-		gaps = append(gaps, c.rootGaps("no Unit of "+environment, lacking[environment])...)
+		gaps = append(gaps, c.rootGaps(environment, lacking[environment])...)
 	}
 	return gaps
 }

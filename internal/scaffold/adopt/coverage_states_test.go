@@ -86,7 +86,7 @@ func TestRemoteStateGaps(t *testing.T) {
 			c.Project = &resource.Project{File: "gitopsctr.yaml", Unmanaged: []string{"m"}}
 			var got []string
 			for _, gap := range c.Gaps([]string{"prod"}) {
-				got = append(got, gap.Fix)
+				got = append(got, gap.Warning.Fix)
 			}
 			if diff := cmp.Diff(tt.want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)

@@ -3,6 +3,7 @@ package adopt
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"path"
 	"slices"
 	"strings"
@@ -13,28 +14,37 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
 
-// terragruntGaps returns warnings if a Unit disagrees with the Terragrunt configuration in dir: Terragrunt excludes the directory,
-// or has a dependency that the Unit does not wait for. byDir holds all Units by their directory.
-func (u CoveredUnit) terragruntGaps(finder *rootFinder, dir string, byDir map[string][]CoveredUnit) (gaps []*document.Error) {
-	warn := func(message, fix string) { gaps = append(gaps, u.warning(message, fix)) }
-	configuration, err := u.readTerragrunt(finder.terragruntReader, dir)
-	if err != nil {
-		return nil // if the configuration is really invalid, Terragrunt reports that when it runs
-	}
-	if by := finder.terragruntReader.FilteredBy(dir); by != "" || configuration.Excluded {
-		warn(fmt.Sprintf("%s leaves %s out of terragrunt run --all, but its Unit still deploys it", cmp.Or(by, "skip or an exclude block"), dir),
-			"remove the exclusion, or remove the Unit's document; a Unit without a document stays deployed until it is deleted")
-	}
-	for _, dependency := range configuration.Dependencies {
-		candidates := byDir[dependency]
-		unmanaged := !finder.included(dependency) && len(candidates) == 0
-		if unmanaged || slices.ContainsFunc(candidates, u.waitsFor) {
-			continue
+// terragruntGaps returns warnings about the Units of some environments that disagree with their Terragrunt configuration: it excludes the
+// directory, or has a dependency that the Unit does not follow. byDir holds all Units by their directory.
+func (c Coverage) terragruntGaps(finder *rootFinder, byDir map[string][]CoveredUnit, environments []string) (gaps []*document.Error) {
+	for u, configuration := range c.terragruntUnits(finder, environments) {
+		dir := c.dirOf(u.Unit.Spec)
+		if by := finder.terragruntReader.FilteredBy(dir); by != "" || configuration.Excluded {
+			gaps = append(gaps, u.warning(
+				fmt.Sprintf("%s leaves %s out of terragrunt run --all, but its Unit still deploys it", cmp.Or(by, "skip or an exclude block"), dir),
+				"remove the exclusion, or remove the Unit's document; a Unit without a document stays deployed until it is deleted"))
 		}
-		warn(fmt.Sprintf("the Unit lacks its Terragrunt dependency %s, so it may run too early and does not follow its outputs", dependency),
-			u.dependencyRemedy(dependency, candidates))
+		for _, gap := range c.dependencyGaps(u, configuration, finder, byDir) {
+			gaps = append(gaps, gap.Problem)
+		}
 	}
 	return gaps
+}
+
+// terragruntUnits yields the Terragrunt Units of some environments with their configurations. It skips a configuration that cannot be read:
+// if that is really invalid, Terragrunt reports it when it runs.
+func (c Coverage) terragruntUnits(finder *rootFinder, environments []string) iter.Seq2[CoveredUnit, *terragrunt.Unit] {
+	return func(yield func(CoveredUnit, *terragrunt.Unit) bool) {
+		for _, u := range c.Units {
+			if !slices.Contains(environments, u.Environment) || !UsesTerragrunt(u.Unit.Spec) || !u.Unit.Spec.Path("source", "revision").IsNull() {
+				continue
+			}
+			configuration, err := u.readTerragrunt(finder.terragruntReader, c.dirOf(u.Unit.Spec))
+			if err == nil && !yield(u, configuration) {
+				return
+			}
+		}
+	}
 }
 
 // readTerragrunt evaluates the configuration with the environment variables in the Unit's spec.env.
@@ -60,10 +70,6 @@ func (u CoveredUnit) readTerragrunt(reader *terragrunt.Reader, dir string) (*ter
 	unit.Excluded = unit.Excluded && withoutDefaults.Excluded
 	unit.Dependencies = filter(unit.Dependencies, func(dir string) bool { return slices.Contains(withoutDefaults.Dependencies, dir) })
 	return unit, nil
-}
-
-func (u CoveredUnit) waitsFor(other CoveredUnit) bool {
-	return slices.Contains(u.Producers, other.externalName())
 }
 
 // dependencyRemedy returns the remedy for a missing dependency on dir. The candidates are the Units that deploy dir.

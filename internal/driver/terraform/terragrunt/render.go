@@ -57,6 +57,15 @@ func (c Config) Dependencies() []string {
 	return slices.Compact(paths)
 }
 
+// ReadDependencies returns those of Dependencies whose outputs Terragrunt reads.
+func (c Config) ReadDependencies() []string {
+	return slices.DeleteFunc(c.Dependencies(), func(dir string) bool {
+		return !slices.ContainsFunc(c.dependencies(), func(d dependency) bool {
+			return c.unit.relative(d.dir) == dir && !isTrue(d.block.Get("skip_outputs"))
+		})
+	})
+}
+
 // Excludes reports whether an exclude block keeps terragrunt run --all from running "apply" or "destroy" in the unit.
 func (c Config) Excludes(command string) bool {
 	return isTrue(c.root.Path("exclude", "if")) && slices.ContainsFunc(c.root.Path("exclude", "actions").Strs(), func(action string) bool {

@@ -63,6 +63,8 @@ type Unit struct {
 	Decrypted []string
 	// Dependencies are the sorted directories of the units that are applied first.
 	Dependencies []string
+	// OrderOnly are those whose outputs are not read: only a dependencies block names them, or they have skip_outputs.
+	OrderOnly []string
 	// Variables are the environment variables that the configuration reads, with their defaults.
 	Variables map[string]string
 	// External are the functions that the configuration calls to read from outside the repository, such as run_cmd.
@@ -164,7 +166,8 @@ func (r *Reader) Dependencies(dir string, env map[string]string) []string {
 	if name := path.Join(dir, "terragrunt.autoinclude.hcl"); e.exists(name) {
 		root.autoinclude = e.readConfig(name)
 	}
-	return e.dependencies(root.merged())
+	all, _ := e.dependencies(root.merged())
+	return all
 }
 
 // describe interprets the merged configuration, and records the files that its settings name.
@@ -199,7 +202,7 @@ func (e *evaluation) describe(root *file) *Unit {
 		e.useModule(u.Module)
 	}
 	u.Modules = keys(e.moduleDirs)
-	u.Dependencies = e.dependencies(merged)
+	u.Dependencies, u.OrderOnly = e.dependencies(merged)
 	u.Backend = e.backend(merged, u.Module)
 	u.LocalState = isLocal(u.Backend)
 	u.Unresolved = keys(e.unresolved)
@@ -234,9 +237,9 @@ func (e *evaluation) module(source cty.Value) string {
 
 // dependencies returns the sorted directories of the units that this one depends on. It includes the dependency blocks of files
 // that were read with read_terragrunt_config, because the unit may use their outputs.
-func (e *evaluation) dependencies(merged cty.Value) []string {
-	found := map[string]bool{}
-	add := func(what, base string, target cty.Value) {
+func (e *evaluation) dependencies(merged cty.Value) (all, orderOnly []string) {
+	found, read := map[string]bool{}, map[string]bool{}
+	add := func(what, base string, target cty.Value, readsOutputs bool) {
 		dir, inside := resolve(base, text(target))
 		if path.Ext(strings.TrimSuffix(dir, ".json")) == ".hcl" {
 			dir = path.Dir(dir)
@@ -247,12 +250,13 @@ func (e *evaluation) dependencies(merged cty.Value) []string {
 		}
 		for _, unit := range e.UnitsAt(dir, e.env) {
 			found[unit] = true
+			read[unit] = read[unit] || readsOutputs
 		}
 	}
 	addBlocks := func(base string, configuration cty.Value) {
 		for name, block := range fields(field(configuration, "dependency")) {
 			if text(field(block, "enabled")) != "false" {
-				add(fmt.Sprintf("dependency %q", name), base, field(block, "config_path"))
+				add(fmt.Sprintf("dependency %q", name), base, field(block, "config_path"), text(field(block, "skip_outputs")) != "true")
 			}
 		}
 	}
@@ -263,10 +267,16 @@ func (e *evaluation) dependencies(merged cty.Value) []string {
 		}
 	}
 	for _, target := range items(field(merged, "dependencies", "paths")) {
-		add("dependencies", e.unit, target)
+		add("dependencies", e.unit, target, false)
 	}
 	delete(found, e.unit)
-	return keys(found)
+	all = keys(found)
+	for _, unit := range all {
+		if !read[unit] {
+			orderOnly = append(orderOnly, unit)
+		}
+	}
+	return all, orderOnly
 }
 
 // excluded reports whether skip or an exclude block leaves the unit out of terragrunt run --all apply.

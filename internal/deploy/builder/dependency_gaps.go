@@ -1,0 +1,14 @@
+package builder
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
+)
+
+// DependencyGaps returns the Terragrunt dependencies that the documents do not follow.
+func (e Expansion) DependencyGaps() []adopt.DependencyGap {
+	if e.Documents.origin == nil || e.Documents.openTree() != nil {
+		return nil
+	}
+	return validation.DependencyGaps(e.deployment())
+}
