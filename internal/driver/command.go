@@ -41,7 +41,7 @@ type Command struct {
 	Log io.Writer
 	// Stdout, when set, receives standard output as it is: neither split, masked, nor shown.
 	Stdout io.Writer
-	// Mask is applied to every line before Log or an error sees it. Nil masks nothing.
+	// Mask is applied to every line before Log or an error sees it. It gets the values of ::add-mask:: lines. Nil masks nothing.
 	Mask *Masker
 	// Grace is how long the tool has after SIGINT before it is killed; 0 is DefaultGrace.
 	Grace time.Duration
@@ -148,6 +148,9 @@ func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr 
 	if ctx.Err() != nil {
 		e.Err = errors.Join(context.Cause(ctx), waitErr)
 	}
+	if output := log.Withheld(); output != "" {
+		e.Err = withheldError{e.Err, output}
+	}
 	e.EffectUnknown = !c.ReadOnly && (killed || signalled)
 	if c.Script && ctx.Err() != nil {
 		e.EffectUnknown = !c.ReadOnly && platform.GroupRuns(group)
@@ -156,7 +159,7 @@ func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr 
 	if output := log.String(); output != "" {
 		e.Detail += ":\n" + output
 	}
-	if lacksProgram(e.Detail) {
+	if lacksProgram(e.Detail + "\n" + log.Withheld()) {
 		e.Fix = missingProgramFix(c.Env, "")
 	}
 	return e

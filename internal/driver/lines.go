@@ -66,8 +66,7 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 		end := bytes.IndexByte(p, '\n')
 		if end >= 0 && len(w.pending)+end <= maxLine {
 			w.pending = append(w.pending, p[:end]...)
-			w.emit(w.mask.String(string(w.pending)))
-			w.pending = w.pending[:0]
+			w.endLine()
 			p = p[end+1:]
 			continue
 		}
@@ -84,6 +83,10 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 // cut emits most of a line that is too long. It redacts first, and keeps the end of the line pending, because a secret may
 // start there and continue in the next write.
 func (w *lineWriter) cut() {
+	if w.mask.obeyMaskCommand(string(w.pending)) {
+		w.pending = append(w.pending[:0], maskCommand...) // the rest of the line belongs to the value too
+		return
+	}
 	masked := w.mask.String(string(w.pending))
 	at := max(len(masked)-max(w.mask.longest(), utf8.UTFMax), len(masked)/2)
 	for at > len(masked)/2 && !utf8.RuneStart(masked[at]) {
@@ -96,9 +99,16 @@ func (w *lineWriter) cut() {
 // flush emits an unfinished last line.
 func (w *lineWriter) flush() {
 	if len(w.pending) > 0 {
-		w.emit(w.mask.String(string(w.pending)))
-		w.pending = w.pending[:0]
+		w.endLine()
 	}
+}
+
+// endLine emits the pending line, unless it is a mask command.
+func (w *lineWriter) endLine() {
+	if line := string(w.pending); !w.mask.obeyMaskCommand(line) {
+		w.emit(w.mask.String(line))
+	}
+	w.pending = w.pending[:0]
 }
 
 func (w *lineWriter) emit(line string) {

@@ -38,6 +38,10 @@ type Builder struct {
 	hasError            bool
 	// tail is like recent, but includes the lines before Terraform's first error.
 	tail []string
+
+	provisioners provisionerFilter
+	// withheld are the last lines that the filter has removed or changed.
+	withheld []string
 }
 
 // Add takes the next line, without its line feed.
@@ -45,12 +49,24 @@ func (b *Builder) Add(text string) {
 	if strings.TrimSpace(text) == "" {
 		return
 	}
+	b.tail = append(b.tail[max(0, len(b.tail)+1-end.lines):], text)
+	quotable := b.provisioners.next(text)
+	if !slices.Contains(quotable, text) {
+		b.withheld = append(b.withheld[max(0, len(b.withheld)+1-whole.lines):], text)
+	}
+	for _, quoted := range quotable {
+		b.quote(quoted)
+	}
+}
+
+// quote takes a line that the excerpt may have.
+func (b *Builder) quote(text string) {
 	switch {
 	case b.Terraform && strings.HasPrefix(withoutColor(text), continuesAnyway):
 		b.hasError = false
 	case b.hasError:
 	case b.Terraform && startsDiagnostic(text):
-		*b = Builder{Terraform: true, hasError: true, tail: b.tail}
+		b.hasError, b.count, b.recent, b.block = true, 0, nil, nil
 	case !b.Terraform && errorIn(text) != "":
 		b.hasError, b.lead, b.block = true, slices.Clone(b.recent), nil
 	}
@@ -60,8 +76,10 @@ func (b *Builder) Add(text string) {
 		b.block = append(b.block, next)
 	}
 	b.recent = append(b.recent[max(0, len(b.recent)+1-whole.lines):], next)
-	b.tail = append(b.tail[max(0, len(b.tail)+1-end.lines):], text)
 }
+
+// Withheld returns the last lines with a provisioner's command or suppressed output, for matching patterns. They may have secrets.
+func (b *Builder) Withheld() string { return strings.Join(b.withheld, "\n") }
 
 // Tail returns the last lines, for matching patterns. Do not quote them: unlike the excerpt, they may have a part of a Terraform plan.
 func (b *Builder) Tail() string { return strings.Join(b.tail, "\n") }

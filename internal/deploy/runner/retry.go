@@ -59,7 +59,8 @@ func retryable(err error, patterns []string) bool {
 	case errors.Is(err, review.ErrBlocked), isUnconfirmed(err), effectUnknown(err), driver.LeftoverOf(err) != nil:
 		return false
 	}
-	return len(patterns) == 0 || matchesAny(patterns, err.Error()) || matchesAny(patterns, failure.Tail)
+	texts := []string{err.Error(), failure.Tail, driver.WithheldOutput(err)}
+	return len(patterns) == 0 || slices.ContainsFunc(texts, func(text string) bool { return matchesAny(patterns, text) })
 }
 
 // matchesAny reports whether one of the patterns matches a text, as it is or with its lines joined. An empty text matches none.

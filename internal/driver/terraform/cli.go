@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
@@ -94,7 +95,7 @@ func (c *cli) run(ctx context.Context, st step) (int, error) {
 	if text == "" {
 		text = command.Name + " failed without output\n"
 	}
-	if reportErr := copyToReport(c.unit, planTextName, strings.NewReader(text)); reportErr != nil {
+	if reportErr := copyToReport(c.unit, planTextName, strings.NewReader(excerpt.WithoutProvisionerCommands(text))); reportErr != nil {
 		return 0, errors.Join(err, reportErr)
 	}
 	return 0, c.explain(err, st, text)

@@ -185,16 +185,19 @@ func TestTerragruntFailures(t *testing.T) {
 	const failsOnce = `resource "terraform_data" "flaky" {
   provisioner "local-exec" { command = "test -e tried || { touch tried; echo temporary outage; exit 1; }" }
 }`
+	const retries = "errors {\nretry \"r\" {\nretryable_errors = [\".*temporary outage.*\"]\nmax_attempts = 2\nsleep_interval_sec = 1\n}\n}\n"
+	const failingHook = "terraform {\nafter_hook \"h\" {\ncommands = [\"apply\"]\nexecute = [\"false\"]\n}\n}"
+	suppressed := strings.Replace(failsOnce, "temporary outage", `${sensitive("temporary")} outage ${upper("canary")}`, 1)
 	for name, c := range map[string]struct {
 		configuration, module, want string
 		destroy                     bool
 	}{
-		"its retry rules apply": {module: failsOnce,
-			configuration: "errors {\nretry \"r\" {\nretryable_errors = [\".*temporary outage.*\"]\nmax_attempts = 2\nsleep_interval_sec = 1\n}\n}"},
+		"its retry rules apply":      {module: failsOnce, configuration: retries},
+		"also to suppressed output":  {module: suppressed, configuration: retries},
+		"a hook fails after a retry": {module: suppressed, configuration: retries + failingHook, want: "terragrunt apply"},
 		"an ignored error still fails": {module: failsOnce, want: "temporary outage",
 			configuration: "errors {\nignore \"i\" {\nignorable_errors = [\".*temporary outage.*\"]\n}\n}"},
-		"a failed after hook fails": {want: "terragrunt apply",
-			configuration: "terraform {\nafter_hook \"h\" {\ncommands = [\"apply\"]\nexecute = [\"false\"]\n}\n}"},
+		"a failed after hook fails":        {want: "terragrunt apply", configuration: failingHook},
 		"an excluded unit is not deployed": {configuration: "exclude {\nif = true\nno_run = true\nactions = [\"all\"]\n}", want: "Terragrunt skipped infra"},
 		"prevent_destroy":                  {configuration: "prevent_destroy = true", destroy: true, want: "prevent_destroy"},
 		"a state in the checkout": {want: "has the path infra/x.tfstate in the checkout",
@@ -209,6 +212,9 @@ func TestTerragruntFailures(t *testing.T) {
 				_, err = newDriver(t, nil).Destroy(t.Context(), f.with(terragruntSpec))
 			} else {
 				_, err = newDriver(t, nil).Reconcile(t.Context(), f.with(terragruntSpec))
+			}
+			if err != nil && strings.Contains(err.Error(), "CANARY") {
+				t.Errorf("the error has suppressed output: %v", err)
 			}
 			if c.want == "" && (err != nil || f.resources() != 2) || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
 				t.Errorf("want %q, got %v\n%s", c.want, err, f.Log)

@@ -40,6 +40,9 @@ func (u *Unit) Run(ctx context.Context, op Operation) error {
 			Remedies: remedy.ForUnit(remedy.StopManaging),
 			Fix:      "remove its exclude block or skip setting"}
 	}
+	if failure, ok := errors.AsType[*driver.Error](err); ok { // a hook may fail after a retry, and Terragrunt has printed the first error
+		failure.Detail = strings.Join(slices.DeleteFunc(strings.Split(failure.Detail, "\n"), r.repeatsWithheld), "\n")
+	}
 	return err
 }
 
@@ -52,6 +55,14 @@ type run struct {
 	mu      sync.Mutex // held during the unit's own calls
 	failure error
 	worked  bool
+	// withheld are the lines of driver.WithheldOutput that Terragrunt has been given.
+	withheld []string
+}
+
+// repeatsWithheld reports whether a line of Terragrunt's output is a withheld one, perhaps with a prefix.
+func (r *run) repeatsWithheld(line string) bool {
+	line = " " + strings.TrimSpace(line)
+	return slices.ContainsFunc(r.withheld, func(withheld string) bool { return strings.HasSuffix(line, " "+withheld) })
 }
 
 // answer handles one call to terraform. The unit's own calls go to the Operation, and all others to answerOther.
@@ -84,6 +95,10 @@ func (r *run) answer(ctx context.Context, call relay.Call) relay.Reply {
 	}
 	// Terragrunt matches its retry rules and error hooks against the text.
 	text := r.unit.options.Mask.String(r.failure.Error()) + "\n"
+	for line := range strings.Lines(driver.WithheldOutput(r.failure)) {
+		r.withheld = append(r.withheld, strings.TrimSpace(line))
+		text += strings.TrimSpace(line) + "\n"
+	}
 	r.log.expect(text)
 	return relay.Reply{Stderr: []byte(text), Code: 1}
 }

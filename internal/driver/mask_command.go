@@ -1,0 +1,27 @@
+package driver
+
+import (
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+)
+
+// maskCommand is the workflow command with which a script tells GitHub's runner to redact a value. The runner never executes the output
+// of a tool, and cannot redact our comments, so we do that in its place.
+const maskCommand = "::add-mask::"
+
+// beforeMaskCommand matches the text that may precede the command: indentation, and Terraform's prefix for the output of a provisioner.
+var beforeMaskCommand = lazyregexp.New(`^(\S.* \((local|remote)-exec\): )?\s*$`)
+
+var unescapeCommandData = strings.NewReplacer("%0D", "\r", "%0A", "\n", "%25", "%")
+
+// obeyMaskCommand reports whether a line is a mask command, and if so registers its value.
+func (m *Masker) obeyMaskCommand(line string) bool {
+	before, value, found := strings.Cut(line, maskCommand)
+	if !found || !beforeMaskCommand.MatchString(before) {
+		return false
+	}
+	value = strings.TrimSpace(value)
+	m.Add(value, unescapeCommandData.Replace(value)) // few scripts escape their values
+	return true
+}
