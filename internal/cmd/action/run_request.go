@@ -18,6 +18,7 @@ func (b *batch) runRequest(ctx context.Context, req Request, ops Operations) int
 		return b.end(report.RunPublished, err, stepfile.Output{Name: "comment-url", Value: url})
 	}
 	sink := newSink(b.log)
+	defer context.AfterFunc(ctx, sink.stopBuffering)()
 	bus := report.Serial(sink)
 	comment := b.beginComment(ctx, req)
 	if comment != nil {

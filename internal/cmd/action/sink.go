@@ -2,6 +2,8 @@ package action
 
 import (
 	"fmt"
+	"slices"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
@@ -15,11 +17,14 @@ const bufferLimit = 4 << 20
 // finishes, the sink closes the streamed group, writes the finished Unit's group, and later continues the streamed one. A Unit's result
 // goes below its group, so that it is visible while the group is collapsed.
 type sink struct {
+	mu         sync.Mutex
 	log        *jobLog
 	transcript console.Transcript
-	running    []*unitLog // oldest first
+	running    []*unitLog // the first one is streamed
 	// pending are the lines that belong to no running Unit. They wait until no group is open.
 	pending []console.Line
+	// unbuffered is set by stopBuffering.
+	unbuffered bool
 }
 
 // A unitLog is the pending output of a running Unit.
@@ -43,6 +48,8 @@ func newSink(log *jobLog) *sink { return &sink{log: log} }
 
 // Event writes or buffers an event.
 func (s *sink) Event(e report.Event) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	lines := s.transcript.Lines(e)
 	switch e := e.(type) {
 	case report.UnitStarted:
@@ -57,10 +64,39 @@ func (s *sink) Event(e report.Event) {
 		s.pending = append(s.pending, lines...)
 		s.flush()
 	}
+	if s.unbuffered {
+		s.writeAll()
+	}
+}
+
+// stopBuffering writes the buffered lines, and from now on every line at once. The runner kills a cancelled job within seconds, often
+// before its Units have pushed their records and finished.
+func (s *sink) stopBuffering() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.unbuffered = true
+	s.writeAll()
+}
+
+// writeAll empties all buffers. Each Unit with buffered lines becomes the streamed one in turn.
+func (s *sink) writeAll() {
+	for i := 1; i < len(s.running); i++ {
+		if len(s.running[i].entries) > 0 {
+			s.end(s.running[0])
+			s.running[0], s.running[i] = s.running[i], s.running[0]
+			s.write(s.running[0])
+		}
+	}
+	if len(s.pending) > 0 && len(s.running) > 0 {
+		s.end(s.running[0])
+		s.flush()
+	}
 }
 
 // Close flushes the buffers and ends open groups, also after an aborted run.
 func (s *sink) Close() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	for len(s.running) > 0 {
 		s.finish(s.running[0].unit, nil)
 	}
@@ -69,6 +105,9 @@ func (s *sink) Close() {
 }
 
 func (s *sink) start(e report.UnitStarted, lines []console.Line) {
+	if slices.ContainsFunc(s.running, func(u *unitLog) bool { return u.unit == e.Unit }) {
+		s.finish(e.Unit, nil) // a teardown starts again with another source
+	}
 	u := &unitLog{unit: e.Unit, title: lines[0].Text()} // the first line is the heading
 	for _, line := range lines[1:] {
 		u.entries = append(u.entries, entry{ours: line})

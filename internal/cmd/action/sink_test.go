@@ -176,3 +176,46 @@ func TestSinkExecutesNoForeignCommand(t *testing.T) {
 		}
 	}
 }
+
+func TestSinkBuffersNothingAfterACancellation(t *testing.T) {
+	t.Parallel()
+	log, out := testLog()
+	s := newSink(log)
+	units := []string{"a", "b", "c"}
+	wantInGroup := func(unit, line string) {
+		t.Helper()
+		before, _, found := strings.Cut(out.String(), line)
+		group := before[strings.LastIndex(before, "::group::"):]
+		if !found || !strings.HasPrefix(group, "::group::"+unit) || strings.Contains(group, "::endgroup::") {
+			t.Errorf("want %q in the group of %s, got:\n%s", line, unit, out)
+		}
+	}
+	for _, unit := range units {
+		s.Event(started(unit))
+		s.Event(report.UnitOutput{Unit: unit, Line: "created " + unit})
+	}
+	s.stopBuffering()
+	for _, unit := range units {
+		wantInGroup(unit, "created "+unit)
+	}
+	for _, unit := range units {
+		s.Event(report.UnitOutput{Unit: unit, Line: "stopping " + unit})
+		wantInGroup(unit, "stopping "+unit)
+	}
+	s.Event(report.Notef("WARN", "a lease stays"))
+	if got := out.String(); !strings.Contains(got, "a lease stays") || strings.Count(got, "::group::") != strings.Count(got, "::endgroup::") {
+		t.Errorf("want the note outside all groups, got:\n%s", got)
+	}
+}
+
+func TestSinkStreamsTheUnitAfterARestartedOne(t *testing.T) {
+	t.Parallel()
+	log, out := testLog()
+	s := newSink(log)
+	for _, e := range []report.Event{started("a"), started("a"), applied("a"), started("b"), report.UnitOutput{Unit: "b", Line: "created"}} {
+		s.Event(e)
+	}
+	if !strings.Contains(out.String(), "| created") {
+		t.Errorf("want the output of b, got:\n%s", out)
+	}
+}
