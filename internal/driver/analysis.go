@@ -63,6 +63,8 @@ type Analysis struct {
 	Version func(source fs.FS) string
 	// StateLocation returns a string that is equal for equal state locations, given the files in source.path.
 	StateLocation func(files map[string][]byte) string
+	// Protection returns a file whose text may keep resources from being destroyed, even if the tool cannot parse it, or "". It needs a Tree.
+	Protection func() string
 }
 
 // Analyze analyzes a Unit of a kind. ExternalInputs, Files and Modules of the result are never nil.

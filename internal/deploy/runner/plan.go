@@ -36,7 +36,7 @@ func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 	return result, plan
 }
 
-// planTeardown previews tearDown, including its retry with the fallback source. A driver that cannot preview it is not a failure.
+// planTeardown previews tearDown, including its retries with other sources. A driver that cannot preview it is not a failure.
 func (w *Session) planTeardown(ctx context.Context, t Task) report.UnitResult {
 	call := func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
 		planner, ok := d.(driver.DestroyPlanner)
@@ -49,12 +49,7 @@ func (w *Session) planTeardown(ctx context.Context, t Task) report.UnitResult {
 		}
 		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
 	}
-	result := w.reportCall(ctx, t, call)
-	if result.Is(report.Failed) {
-		if again, ok := w.withFallback(ctx, t, &result, nil); ok {
-			result = w.reportCall(ctx, again, call)
-		}
-	}
+	result, _ := w.reportTeardown(ctx, t, call) // the result has the error
 	if result.Outcome == "" {
 		result.Outcome = report.Planned
 	}

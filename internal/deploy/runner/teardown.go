@@ -49,10 +49,6 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 		ctx := driver.WithInheritedLock(ctx, held.file)
 		var driverErr error
 		result, details, driverErr = w.destroy(ctx, t)
-		declined := errors.Is(driverErr, driver.ErrUnsupported) || errors.Is(driverErr, driver.ErrPostponed)
-		if result.Is(report.Failed) && !declined {
-			result, details, driverErr = w.destroyWithFallback(ctx, t, result, driverErr)
-		}
 		if result.Is(report.Unconfirmed) {
 			t.recordStop(ctx, driverErr, &result)
 			e.unlockAfter(ctx, held, t, driverErr, &result)
@@ -105,23 +101,19 @@ func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr er
 
 // destroy runs the driver's teardown.
 func (w *Session) destroy(ctx context.Context, t Task) (result report.UnitResult, details *document.Node, failure error) {
-	result = w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
+	result, failure = w.reportTeardown(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
 		destroyer, ok := d.(driver.Destroyer)
 		if !ok {
 			return callReport{}, driver.ErrUnsupported
 		}
-		if failure = t.journal.BeginUnannounced(ctx, d); failure != nil {
-			return callReport{}, failure
+		if err := t.journal.BeginUnannounced(ctx, d); err != nil {
+			return callReport{}, err
 		}
-		details, failure = destroyer.Destroy(ctx, u)
-		if failure != nil {
-			return callReport{}, failure
+		if details, err = destroyer.Destroy(ctx, u); err != nil {
+			return callReport{}, err
 		}
 		return callReport{changes: t.journal.Announced()}, nil
 	})
-	if result.Is(report.Failed) && failure == nil {
-		failure = errors.New(result.Err)
-	}
 	return result, details, failure
 }
 

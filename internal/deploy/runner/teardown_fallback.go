@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -14,24 +15,56 @@ import (
 )
 
 // A marked Unit is pinned to its source revision. If that source is invalid or protects its resources, the teardown could never
-// succeed. It is therefore retried once with the run's revision, provided that the state location is the same.
+// succeed. It is therefore retried once with the run's revision, provided that the state location is the same. If no source gets as far
+// as a plan, the last resort is the Unit as it was last deployed; see teardown_deployed.go.
 
-// destroyWithFallback retries a failed teardown with the fallback source, if there is one.
-func (w *Session) destroyWithFallback(ctx context.Context, t Task, result report.UnitResult,
-	failure error) (report.UnitResult, *document.Node, error) {
-	if retryTask, ok := w.withFallback(ctx, t, &result, failure); ok {
-		return w.destroy(ctx, retryTask)
+// reportTeardown is reportCall for a teardown or its plan. After a failure, it tries the other versions of the Unit. It also returns the
+// error of the last call.
+func (w *Session) reportTeardown(ctx context.Context, t Task, call driverCall) (result report.UnitResult, failure error) {
+	mayHavePlanned := false
+	try := func(t Task) {
+		failure = nil
+		result = w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (outcome callReport, _ error) {
+			outcome, failure = call(ctx, d, u)
+			mayHavePlanned = mayHavePlanned || !errors.Is(failure, driver.ErrUninitialized)
+			return outcome, failure
+		})
+		if result.Is(report.Failed) && failure == nil {
+			failure = errors.New(result.Err)
+		}
 	}
-	return result, nil, failure
+	try(t)
+	if !allowsAnotherVersion(ctx, result, failure) {
+		return result, failure
+	}
+	uninitialized := errors.Is(failure, driver.ErrUninitialized)
+	if fallback, ok := w.withFallback(ctx, t, &result); ok {
+		try(fallback)
+	}
+	if !uninitialized || mayHavePlanned || !allowsAnotherVersion(ctx, result, failure) {
+		return result, failure
+	}
+	if deployed, ok := w.asLastDeployed(ctx, t, &result); ok {
+		try(deployed)
+	}
+	return result, failure
+}
+
+// allowsAnotherVersion reports whether a teardown has failed, and may be repeated with another version of its Unit.
+func allowsAnotherVersion(ctx context.Context, result report.UnitResult, failure error) bool {
+	switch {
+	case !result.Is(report.Failed), result.Is(report.Blocked), ctx.Err() != nil:
+		return false
+	case errors.Is(failure, driver.ErrUnsupported), errors.Is(failure, driver.ErrPostponed):
+		return false
+	}
+	return !effectUnknown(failure) && !needsStateRecovery(failure)
 }
 
 // withFallback returns the task with its fallback source, if that is worth trying after a failure. If it would be unsafe,
 // the reason is added to result.
-func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitResult, failure error) (Task, bool) {
-	if t.Fallback == nil || result.Is(report.Blocked) {
-		return t, false
-	}
-	if ctx.Err() != nil || effectUnknown(failure) || needsStateRecovery(failure) {
+func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitResult) (Task, bool) {
+	if t.Fallback == nil {
 		return t, false
 	}
 	retryTask := t
@@ -48,7 +81,8 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 	if pinned, err := w.checkouts.ID(ctx, t.Unit.Unit); err == nil && pinned == newer {
 		return t, false
 	}
-	if why := w.stateMoved(ctx, t); why != "" {
+	const restoreBackend = "; put the backend block back as it was, and change it once the Unit is gone"
+	if why := w.stateMoved(ctx, t.Unit.Unit, t.Fallback.Unit, restoreBackend); why != "" {
 		result.Err += "\nThe source of " + report.Abbreviate(t.Fallback.Source().Revision) + " was not tried: " + why
 		return t, false
 	}
@@ -57,14 +91,16 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 	return retryTask, true
 }
 
-// stateMoved returns a reason if the fallback source may use another state, where it would find nothing to destroy.
-func (w *Session) stateMoved(ctx context.Context, t Task) string {
-	analysis := w.executor.Drivers.Analyze(t.Unit.Kind, driver.Subject{Spec: t.Unit.Spec})
-	if analysis.StateLocation == nil {
-		return ""
-	}
+// stateMoved returns a reason if another version of a Unit may use another state, where it would find nothing or something else to
+// destroy. The advice is added if the locations are known to differ.
+func (w *Session) stateMoved(ctx context.Context, pinned, other *resource.Unit, advice string) string {
 	var places [2]string
-	for i, src := range []*resource.Source{t.Unit.Source(), t.Fallback.Source()} {
+	for i, u := range []*resource.Unit{pinned, other} {
+		analysis := w.executor.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec})
+		if analysis.StateLocation == nil {
+			continue
+		}
+		src := u.Source()
 		var err error
 		places[i], err = w.checkouts.StateLocation(ctx, analysis, src)
 		if err != nil {
@@ -72,7 +108,7 @@ func (w *Session) stateMoved(ctx context.Context, t Task) string {
 		}
 	}
 	if places[0] != places[1] {
-		return "it keeps its state elsewhere than the pinned source; put the backend block back as it was, and change it once the Unit is gone"
+		return "it keeps its state elsewhere than the pinned source" + advice
 	}
 	return ""
 }

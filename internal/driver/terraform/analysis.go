@@ -28,7 +28,7 @@ type analyzer struct {
 // Analyze implements driver.Driver.
 func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	a := &analyzer{driver: d, subject: s, spec: document.As[spec](s.Spec)}
-	out := driver.Analysis{Errors: missingFields(s.Spec), StateFiles: a.spec.Terraform.BackendFiles, StateLocation: config.BackendText, Loads: loads,
+	out := driver.Analysis{Errors: missingFields(s.Spec), StateFiles: a.spec.Terraform.BackendFiles, StateLocation: a.stateLocation, Loads: loads,
 		SettingFiles: a.settingFiles(), Ignores: a.ignores}
 	if a.spec.Terraform.Terragrunt != nil {
 		return a.analyzeTerragrunt()
@@ -40,6 +40,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 		a.dir = dir
 		out.ExternalInputs = a.externalInputs
 		out.Files = a.files
+		out.Protection = func() string { return config.Protection(s.Tree, dir) }
 		out.Modules = func() []string { return d.modules.LocalModules(s.Tree, dir, a.tofu) }
 	}
 	a.tofu = d.tools.ExpectsTofu(a.spec.Terraform.toolRequest(), s.Tree, a.dir)

@@ -21,7 +21,7 @@ import (
 func (s *session) init(ctx context.Context, via *cli, extra []string) error {
 	output, err := via.runInit(ctx, s.driver, extra)
 	if err != nil {
-		return err
+		return driver.Uninitialized(err)
 	}
 	s.initOutput = output
 	if output == "" { // a wrapper may silence the tool, so look for its files too

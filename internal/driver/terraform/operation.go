@@ -49,7 +49,7 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 	s := &session{driver: d, unit: u, spec: spec, cli: c}
 	s.planDeployment = func(ctx context.Context) (*plans.Plan, error) { return s.planner.plan(ctx, planMode{}) }
 	if err := s.prepare(ctx); err != nil {
-		return result, err
+		return result, driver.Uninitialized(err)
 	}
 	run := func() (err error) {
 		if err := s.begin(ctx); err != nil {

@@ -2,6 +2,9 @@ package terraform
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
@@ -13,6 +16,14 @@ func (a *analyzer) state(b *config.Backend) (backend.State, bool) {
 	unit := a.spec.Terraform
 	return backend.Predict(b, backend.Init{Tree: a.subject.Tree, Dir: a.dir, Config: unit.backendConfig(),
 		Job: a.driver.options.Env, Own: unit.withWorkspace(a.unitEnvironment())})
+}
+
+// stateLocation implements driver.Analysis.StateLocation. Unlike state, it works for a module with syntax errors. Backends read many
+// environment variables, so all of the Unit's own count, except its input variables.
+func (a *analyzer) stateLocation(files map[string][]byte) string {
+	unit := a.spec.Terraform
+	env := slices.DeleteFunc(unit.withWorkspace(a.unitEnvironment()), func(entry string) bool { return strings.HasPrefix(entry, "TF_VAR_") })
+	return fmt.Sprintf("%q %q %q", config.BackendText(files), unit.backendConfig(), env)
 }
 
 // unitEnvironment returns the environment variables that the Unit sets, for predicting its state. The value of a secretEnv entry is not

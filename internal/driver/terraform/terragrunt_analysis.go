@@ -62,6 +62,9 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 	}
 	unit := t.read(t.dir, t.own, t.env)
 	out.ExternalInputs = func() []driver.Part { return t.externalInputs(unit) }
+	out.Protection = func() string {
+		return config.Protection(a.subject.Tree, slices.Concat([]string{dir, unit.Template}, unit.Modules, expand(a.subject.Tree, unit.Files))...)
+	}
 	out.Modules = func() []string { return unit.Modules }
 	out.Files = func() driver.FileUsage {
 		template := *a
