@@ -21,8 +21,8 @@ type Masker struct {
 	mu        sync.Mutex
 	secrets   map[string]bool
 	redaction atomic.Pointer[redaction]
-	// withNames has the same secrets, and the values of AddNames.
-	withNames *Masker
+	// earlier has a Masker for each NameRule, with the same secrets and with the names that its releases redacted.
+	earlier []*Masker
 }
 
 // redaction is an immutable snapshot of a Masker's secrets.
@@ -33,7 +33,10 @@ type redaction struct {
 
 // NewMasker returns a Masker for the values; see Add.
 func NewMasker(values ...string) *Masker {
-	m := &Masker{secrets: map[string]bool{}, withNames: &Masker{secrets: map[string]bool{}}}
+	m := &Masker{secrets: map[string]bool{}}
+	for range nameRules {
+		m.earlier = append(m.earlier, &Masker{secrets: map[string]bool{}})
+	}
 	m.Add(values...)
 	return m
 }
@@ -43,7 +46,9 @@ func (m *Masker) Add(values ...string) {
 	if m == nil {
 		return
 	}
-	m.withNames.Add(values...)
+	for _, earlier := range m.earlier {
+		earlier.Add(values...)
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	before := len(m.secrets)
@@ -56,19 +61,6 @@ func (m *Masker) Add(values ...string) {
 	if len(m.secrets) > before {
 		m.redaction.Store(newRedaction(m.secrets))
 	}
-}
-
-// AddNames registers values that a tool marks as sensitive although they are public, such as the name of a resource. Only WithNames
-// redacts them. A value that Add gets too, earlier or later, is a secret.
-func (m *Masker) AddNames(values ...string) { m.WithNames().Add(values...) }
-
-// WithNames returns a Masker that also redacts the values of AddNames, as releases up to 81caffd3 did. Their review records, approval
-// codes and plan IDs depend on that.
-func (m *Masker) WithNames() *Masker {
-	if m == nil {
-		return nil
-	}
-	return m.withNames
 }
 
 func (m *Masker) add(secrets []string) {

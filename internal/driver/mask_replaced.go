@@ -13,7 +13,9 @@ func (m *Masker) AddReplaced(before, after string) {
 	if m == nil {
 		return
 	}
-	m.withNames.AddReplaced(before, after)
+	for _, earlier := range m.earlier {
+		earlier.AddReplaced(before, after)
+	}
 	redacted := m.String(after)
 	if redacted == after || before == after {
 		return

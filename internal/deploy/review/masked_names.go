@@ -8,16 +8,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Releases up to 81caffd3 also redacted the names that a provider or a Secret marks as sensitive, so their records have addresses such as
-// aws_dynamodb_table.***, and their codes are hashes of those. Reviewer.earlier redacts the real plan in the same way. It therefore accepts
-// what those releases accepted, and never takes the asterisks for a wildcard.
+// Earlier releases also redacted names that a provider or a Secret marks as sensitive (driver.NameRule), so their records have addresses
+// such as aws_dynamodb_table.***, and their codes are hashes of those. Each of Reviewer.earlier redacts the real plan as one of them did.
+// It therefore accepts what that release accepted, and never takes the asterisks for a wildcard.
 
 // differences compares a plan with the reviewed changes of any release.
 func (r *Reviewer) differences(plan []changeset.Resource, reviewed []changeset.Change) []changeset.Difference {
-	if r.earlier == nil {
-		return changeset.Compare(plan, reviewed, r.redact)
+	var redactors []changeset.Redactor
+	for _, earlier := range r.earlier {
+		redactors = append(redactors, earlier.redact)
 	}
-	return changeset.Compare(plan, reviewed, r.redact, r.earlier.redact)
+	return changeset.Compare(plan, reviewed, r.redact, redactors...)
 }
 
 // acceptedEarlier returns the given code with which an earlier release would have applied a plan, or "".
@@ -25,20 +26,33 @@ func (r *Reviewer) acceptedEarlier(ctx context.Context, s Subject, p driver.Prop
 	if !s.namedIn(r.policy.Approvals) {
 		return "", nil
 	}
-	found, err := r.earlier.examine(ctx, s, p)
-	if err != nil || len(found.objections) == 0 {
-		return "", err
+	for _, earlier := range r.earlier {
+		found, err := earlier.examine(ctx, s, p)
+		if err != nil {
+			return "", err
+		}
+		if len(found.objections) == 0 {
+			continue
+		}
+		if code, err := earlier.accepted(ctx, s, p, found.objections, r.policy.Approvals); code != "" || err != nil {
+			return code, err
+		}
 	}
-	return r.earlier.accepted(ctx, s, p, found.objections, r.policy.Approvals)
+	return "", nil
 }
 
 // foreseeEarlier prepares authorOf for a Unit that has been given a code.
 func (r *Reviewer) foreseeEarlier(ctx context.Context, s Subject, p driver.Proposal, promotion Promotion) error {
-	if r.earlier == nil || !s.namedIn(promotion.Approvals) {
+	if !s.namedIn(promotion.Approvals) {
 		return nil
 	}
-	r.earlier.Add(s, p)
-	return r.earlier.Foresee(ctx, s, p, promotion)
+	for _, earlier := range r.earlier {
+		earlier.Add(s, p)
+		if err := earlier.Foresee(ctx, s, p, promotion); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // authorOf returns the Reviewer that writes a Unit's record and planned code. If a promotion is planned again with the code of an earlier
@@ -48,8 +62,8 @@ func (r *Reviewer) authorOf(name string) *Reviewer {
 		code, err := by.foreseenCode(name) // PlannedCodes reports the error
 		return err == nil && slices.Contains(r.foreseen[name].given, code)
 	}
-	if !isGiven(r) && isGiven(r.earlier) {
-		return r.earlier
+	if i := slices.IndexFunc(r.earlier, isGiven); i >= 0 && !isGiven(r) {
+		return r.earlier[i]
 	}
 	return r
 }

@@ -13,17 +13,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// maskers returns a Masker that redacts the name "orders" as release 81caffd3 did, and one that does not.
-func maskers() (earlier, current *driver.Masker) {
-	current = driver.NewMasker()
-	current.AddNames("orders")
-	return driver.NewMasker("orders"), current
+// forEarlierReleases runs a test with the Masker of each release that redacted names, and with one that does not.
+func forEarlierReleases(t *testing.T, test func(t *testing.T, earlier, current *driver.Masker)) {
+	t.Helper()
+	current := driver.NewMasker()
+	current.AddNames(driver.DeclaredNames, "shop_eu")
+	current.AddNames(driver.FieldAndRemovedNames, "orders")
+	t.Run("81caffd3", func(t *testing.T) { test(t, driver.NewMasker("shop_eu", "orders"), current) })
+	t.Run("cd6c0e60", func(t *testing.T) { test(t, driver.NewMasker("orders"), current) })
 }
 
 // replacementOf returns a plan that has a name in its address, in the key of an attribute and in a value.
 func replacementOf(name, size string) driver.Proposal {
 	after := changeset.Object(map[string]changeset.Value{name: changeset.String("on"), "host": changeset.String(name + ".test"), "size": changeset.String(size)})
-	return driver.Proposal{Resources: []changeset.Resource{{Address: "table." + name, Action: changeset.Replace, After: after}}}
+	return driver.Proposal{Resources: []changeset.Resource{{Address: "module.shop_eu.table." + name, Action: changeset.Replace, After: after}}}
 }
 
 func guardingLosses(mask *driver.Masker, codes ...string) *review.Reviewer {
@@ -32,7 +35,10 @@ func guardingLosses(mask *driver.Masker, codes ...string) *review.Reviewer {
 
 func TestRecordAndCodeWithAMaskedNameAllowOnlyTheirPlan(t *testing.T) {
 	t.Parallel()
-	earlier, current := maskers()
+	forEarlierReleases(t, checkRecordAndCode)
+}
+
+func checkRecordAndCode(t *testing.T, earlier, current *driver.Masker) {
 	s, planned := newUnit(false), replacementOf("orders", "1")
 	s.Rollback = true // needs no review
 	recorded := []changeset.Change{planned.Resources[0].Change(earlier.String)}
@@ -48,7 +54,7 @@ func TestRecordAndCodeWithAMaskedNameAllowOnlyTheirPlan(t *testing.T) {
 		"another name":  {replacementOf("invoices", "1"), false},
 		"another value": {replacementOf("orders", "2"), false},
 	} {
-		if got := changeset.Compare(c.plan.Resources, recorded, current.String, current.WithNames().String); (len(got) == 0) != c.allowed {
+		if got := changeset.Compare(c.plan.Resources, recorded, current.String, current.Earlier()[0].String, current.Earlier()[1].String); (len(got) == 0) != c.allowed {
 			t.Errorf("%s: want the record to allow it: %t, got %v", name, c.allowed, got)
 		}
 		if _, err := guardingLosses(current, needed.Code).Admit(t.Context(), s, c.plan); (err == nil) != c.allowed {
@@ -59,6 +65,10 @@ func TestRecordAndCodeWithAMaskedNameAllowOnlyTheirPlan(t *testing.T) {
 
 func TestPromotionKeepsAGivenCodeWithAMaskedName(t *testing.T) {
 	t.Parallel()
+	forEarlierReleases(t, checkGivenCode)
+}
+
+func checkGivenCode(t *testing.T, earlier, current *driver.Masker) {
 	plan := func(mask *driver.Masker, given ...string) (string, changeset.Unit) {
 		r, s, p := guardingLosses(mask), newUnit(false), replacementOf("orders", "1")
 		s.Content = func(context.Context) (string, error) { return "files", nil }
@@ -72,12 +82,11 @@ func TestPromotionKeepsAGivenCodeWithAMaskedName(t *testing.T) {
 		}
 		return codes[0].Code, r.Record().Units["app"]
 	}
-	earlier, current := maskers()
 	printed, recorded := plan(earlier)
 	if code, record := plan(current, printed); code != printed || !cmp.Equal(recorded, record) {
 		t.Errorf("want %s and %v, got %s and %v", printed, recorded, code, record)
 	}
-	if code, record := plan(current, "app:other"); code == printed || record.Changes[0].Address != "table.orders" {
+	if code, record := plan(current, "app:other"); code == printed || record.Changes[0].Address != "module.shop_eu.table.orders" {
 		t.Errorf("want a new code and the name, got %s and %v", code, record)
 	}
 }

@@ -28,8 +28,8 @@ type Reviewer struct {
 	finder *planFinder
 	store  *gitstate.Store
 	redact changeset.Redactor
-	// earlier judges plans as the releases did that redacted names; see masked_names.go. Its own field earlier is nil.
-	earlier *Reviewer
+	// earlier judge plans as the releases did that redacted names; see masked_names.go. Their own field earlier is nil.
+	earlier []*Reviewer
 
 	mu      sync.Mutex
 	planned map[string]plannedUnit
@@ -51,11 +51,15 @@ type plannedUnit struct {
 // New returns a Reviewer. mask may be nil.
 func New(policy Policy, scope *environment.Scope, rules environment.Rules, store *gitstate.Store, mask *driver.Masker) *Reviewer {
 	finder := newPlanFinder(policy, scope, rules, store)
-	newReviewer := func(redact changeset.Redactor, earlier *Reviewer) *Reviewer {
+	newReviewer := func(redact changeset.Redactor, earlier []*Reviewer) *Reviewer {
 		return &Reviewer{policy: policy, scope: scope, finder: finder, store: store, redact: redact, earlier: earlier,
 			planned: map[string]plannedUnit{}, foreseen: map[string]foresight{}, approved: map[string]bool{}}
 	}
-	return newReviewer(mask.String, newReviewer(mask.WithNames().String, nil))
+	var earlier []*Reviewer
+	for _, m := range mask.Earlier() {
+		earlier = append(earlier, newReviewer(m.String, nil))
+	}
+	return newReviewer(mask.String, earlier)
 }
 
 // A Subject is the Unit that a plan belongs to.

@@ -150,7 +150,7 @@ func (ob *observer) outputs(ctx context.Context) (observed, error) {
 				case key != "value":
 					return stream.Skip("the output "+name, nil)
 				case !slices.Contains(ob.names, name):
-					return stream.Skip("the output "+name, values.Add)
+					return stream.Strings("the output "+name, values.AddKey, values.Add)
 				}
 				var read int64
 				output.value, read, err = stream.Value(fmt.Sprintf("the output %q", name), plans.MaxObserved-size)
@@ -165,7 +165,7 @@ func (ob *observer) outputs(ctx context.Context) (observed, error) {
 			return err
 		})
 	})
-	ob.cli.options.Mask.Add(hidden.Values...)
+	hidden.Register(ob.cli.options.Mask)
 	if err != nil {
 		return nil, ob.unreadableOutputs(err)
 	}

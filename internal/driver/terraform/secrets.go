@@ -20,8 +20,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
-// quoted matches the strings in the HCL or JSON value of a TF_VAR_ variable.
-var quoted = lazyregexp.New(`"(?:[^"\\]|\\.)*"`)
+// quoted matches the strings in the HCL or JSON value of a TF_VAR_ variable. Its second group is the separator after a key.
+var quoted = lazyregexp.New(`("(?:[^"\\]|\\.)*")(\s*[:=])?`)
 
 // maskVariables registers the values of the module's sensitive variables for redaction, before the tool runs. It looks in the var
 // files, Terragrunt's -var flags, terraform.variables and the TF_VAR_ variables. It reads the declarations both as Terraform and as
@@ -61,14 +61,18 @@ func (c *cli) maskVariables() {
 		hidden.Add(value)
 		addQuotedStrings(&hidden, value)
 	}
-	c.options.Mask.Add(hidden.Values...)
+	hidden.Register(c.options.Mask)
 }
 
 // addQuotedStrings adds each string inside a value such as ["a", "b"], because the tool prints the elements separately.
 func addQuotedStrings(hidden *plans.Secrets, value string) {
-	for _, text := range quoted.FindAllString(value, -1) {
+	for _, match := range quoted.FindAllStringSubmatch(value, -1) {
 		var plain string
-		if json.Unmarshal([]byte(text), &plain) == nil {
+		switch {
+		case json.Unmarshal([]byte(match[1]), &plain) != nil:
+		case match[2] != "":
+			hidden.AddKey(plain)
+		default:
 			hidden.Add(plain)
 		}
 	}

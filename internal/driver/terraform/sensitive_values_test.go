@@ -129,3 +129,32 @@ func TestSensitiveOutputIsObservedOnlyIfAllowed(t *testing.T) {
 		})
 	}
 }
+
+func TestFieldNamesOfASensitiveVariableAreNotRedacted(t *testing.T) {
+	t.Parallel()
+	const value = `{"password": "lowercase", "items": ["listed", {"user_name": "nested"}, "second"], "key-4711": {}, "database": 1}`
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "main.tf"), []byte(`variable "login" { sensitive = true }`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	masks := map[string]*driver.Masker{"plan": driver.NewMasker()}
+	for syntax, text := range map[string]string{"JSON": value, "HCL": strings.ReplaceAll(value, ":", " =")} {
+		masks[syntax] = driver.NewMasker()
+		(&cli{options: &Options{Mask: masks[syntax]}, dir: dir, env: []string{"TF_VAR_login=" + text}}).maskVariables()
+	}
+	p := plans.New()
+	plan := `{"variables": {"login": {"value": ` + value + `}}, "configuration": {"root_module": {"variables": {"login": {"sensitive": true}}}}}`
+	if err := p.Read(jsonstream.NewReader(strings.NewReader(plan)), nil); err != nil {
+		t.Fatal(err)
+	}
+	p.RegisterSecrets(masks["plan"])
+	for from, mask := range masks {
+		const names = "password user_name database "
+		if want, got := names+"*** *** *** *** ***", mask.String(names+"lowercase listed nested second key-4711"); got != want {
+			t.Errorf("%s: want %q, got %q", from, want, got)
+		}
+		if got := mask.Earlier()[driver.FieldAndRemovedNames].String(names); got != "*** *** *** " {
+			t.Errorf("%s: want the names redacted for earlier records, got %q", from, got)
+		}
+	}
+}

@@ -65,7 +65,7 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 		return nil, err
 	}
 	spec := config.Decode(u.Spec)
-	registerSecrets(o.Clusters.Mask, all, spec.Delivery.Namespace)
+	registerSecrets(o.Clusters.Mask, all, spec.Delivery.Namespace, formerNames(u))
 	spec.Delivery.ForceConflicts = spec.Delivery.ForceConflicts || u.Mode.Reapply
 	d := &Delivery{unit: u, spec: &spec, options: o, out: &transcript{output: u.Log, changed: u.Changed},
 		payload: &payload{spec: &spec, declared: map[manifest.Key]manifest.ID{}},

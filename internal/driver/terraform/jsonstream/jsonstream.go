@@ -93,9 +93,19 @@ func (r *Reader) container(label string, open json.Delim, next func() error) err
 	return err
 }
 
-// Skip consumes a value of any size in bounded memory, and passes its strings to text, which may be nil.
+// Skip consumes a value of any size in bounded memory, and passes its keys and strings to text, which may be nil.
 func (r *Reader) Skip(label string, text func(string)) error {
-	for depth := 0; ; {
+	if text == nil {
+		text = func(string) {}
+	}
+	return r.Strings(label, text, text)
+}
+
+// Strings is Skip with one function for the keys of objects, and another for all other strings.
+func (r *Reader) Strings(label string, key, value func(string)) error {
+	var open []json.Delim
+	atKey := false
+	for {
 		r.Allow("a string in " + label)
 		token, err := r.Token()
 		if err != nil {
@@ -104,18 +114,22 @@ func (r *Reader) Skip(label string, text func(string)) error {
 		switch t := token.(type) {
 		case json.Delim:
 			if t == '{' || t == '[' {
-				depth++
+				open = append(open, t)
 			} else {
-				depth--
+				open = open[:max(0, len(open)-1)]
 			}
 		case string:
-			if text != nil {
-				text(t)
+			if atKey {
+				key(t)
+				atKey = false
+				continue
 			}
+			value(t)
 		}
-		if depth == 0 {
+		if len(open) == 0 {
 			return nil
 		}
+		atKey = open[len(open)-1] == '{'
 	}
 }
 

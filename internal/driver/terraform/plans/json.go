@@ -25,7 +25,7 @@ func (p *Plan) Read(stream *jsonstream.Reader, mask *driver.Masker) error {
 		case "variables":
 			return stream.Object(key, func(name string) error {
 				var values Secrets
-				err := stream.Skip("variables."+name, values.Add)
+				err := stream.Strings("variables."+name, values.AddKey, values.Add)
 				p.variables[name] = values
 				return err
 			})
@@ -188,7 +188,7 @@ func (p *Plan) readModule(stream *jsonstream.Reader, label string, given map[str
 			return stream.Object(key, func(name string) error {
 				hidden, err := sensitive(stream, "variables."+name)
 				if hidden {
-					p.secrets.Values = append(p.secrets.Values, given[name].Values...)
+					p.secrets.include(given[name])
 				}
 				return err
 			})
@@ -236,7 +236,7 @@ func readExpression(stream *jsonstream.Reader, from map[string]Secrets) (Secrets
 			name = name[:end]
 		}
 		if isVariable {
-			values.Values = append(values.Values, from[name].Values...)
+			values.include(from[name])
 		}
 	}
 	return values, nil

@@ -31,7 +31,7 @@ func (m *Marked) Register(mask *driver.Masker) {
 		}
 	}
 	mask.Add(secrets...)
-	mask.AddNames(slices.Concat(names, m.parameters.Values)...)
+	mask.AddNames(driver.DeclaredNames, slices.Concat(names, m.parameters.Values)...)
 }
 
 // An object is one state of a resource instance.

@@ -98,7 +98,7 @@ func New() *Plan {
 
 // RegisterSecrets redacts the plan's sensitive values from now on.
 func (p *Plan) RegisterSecrets(mask *driver.Masker) {
-	mask.Add(p.secrets.Values...)
+	p.secrets.Register(mask)
 	p.marked.Register(mask)
 }
 

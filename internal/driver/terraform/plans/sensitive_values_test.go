@@ -78,8 +78,6 @@ func TestSecretsOfAPlan(t *testing.T) {
 			"before_sensitive": {"a": true}, "after_sensitive": {"a": true}}}]`, "one two"},
 	} {
 		secrets := collectedBy(planWithFields(t, test.plan, nil))
-		// The plan's own key around a variable is collected too, but is too short to be redacted.
-		secrets.Values = slices.DeleteFunc(secrets.Values, func(text string) bool { return text == "value" })
 		if got := distinctSecrets(secrets); got != test.want {
 			t.Errorf("%s: want the secrets %q, got %q", name, test.want, got)
 		}
