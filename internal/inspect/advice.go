@@ -17,11 +17,12 @@ import (
 // An adviser chooses the next step for the rows of a board. It judges by the state that a row shows, and by what would stop a plain
 // converge: a blocked plan, a lease, a hold, a change gate or a missing promotion. The effect of a hold comes from the outlook.
 type adviser struct {
-	reader  *Reader
-	view    *environment.View
-	outlook outlook
-	graph   *selection.Graph
-	leases  map[string]LockedUnit
+	reader   *Reader
+	view     *environment.View
+	outlook  outlook
+	graph    *selection.Graph
+	leases   map[string]LockedUnit
+	removals *Removals
 	// proposed has the open candidate branch that changes each Unit.
 	proposed map[string]string
 	// back is the result of returnToSource.
@@ -30,7 +31,8 @@ type adviser struct {
 
 // newAdviser needs the outlook of all Units, because a hold on one can stop the others.
 func (r *Reader) newAdviser(ctx context.Context, view *environment.View, o outlook, leases map[string]LockedUnit) *adviser {
-	a := &adviser{reader: r, view: view, outlook: o, graph: selection.OfState(view.State), leases: leases, proposed: map[string]string{}}
+	a := &adviser{reader: r, view: view, outlook: o, graph: selection.OfState(view.State), leases: leases, proposed: map[string]string{},
+		removals: r.RemovedFrom(ctx, view, nil)}
 	a.back = r.returnToSource(ctx, view, o.undeployed)
 	if !view.Gated() || r.Environments.Offline {
 		return a
@@ -57,6 +59,8 @@ func (a *adviser) forUnit(ctx context.Context, row *report.UnitStatus) report.Ad
 		return report.Advice{Step: report.StepRepair}
 	case row.Has(report.FlagLocked, report.FlagRunning):
 		return report.Advice{Step: report.StepUnlock}
+	case row.Failure != nil && !a.view.Origins().Hold(row.Unit).RolledBack && a.removals.Has(ctx, row.Unit):
+		return report.Advice{Step: report.StepWithdraw, Remedy: a.removals.Deletion(ctx, row.Unit)}
 	case row.Has(report.FlagPending) && a.hasLockedProducer(row.Unit):
 		return report.Advice{Step: report.StepAwaitProducers}
 	case row.Has(report.FlagPending) && a.view.Origins().Hold(row.Unit).RolledBack:

@@ -137,11 +137,17 @@ func (c change) run() report.Run {
 }
 
 func hasWorkLeft(u report.UnitResult) bool {
+	if u.AwaitsDeletion() {
+		return false
+	}
 	return u.Is(report.Failed, report.Skipped, report.Waiting) || slices.Contains([]report.State{report.Ready, report.Wait, report.Invalid}, u.State)
 }
 
 // wasWorkedOn reports whether a run has deployed a Unit, or tried to. A materialized Unit is deployed by its publication.
 func wasWorkedOn(run report.Run, u report.UnitResult) bool {
+	if u.FailedEarlier() {
+		return false
+	}
 	published := u.State == report.Materialized && run.DesiredRevision != run.DesiredBefore
 	return published || u.Action != "" || u.Is(report.Applied, report.Destroyed, report.Restamped, report.Failed)
 }

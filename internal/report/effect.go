@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
@@ -125,4 +126,14 @@ type ServiceRollback struct {
 	Revision string
 	// Separation says how to spare the Units that only share a producer with the failed ones, or is "".
 	Separation string
+}
+
+// Remedy returns the operation that publishes and deploys the rollback.
+func (r ServiceRollback) Remedy() remedy.Remedy {
+	rollback := remedy.Remedy{Operation: remedy.Rollback, Environment: r.Environment, Units: r.Units, Revision: r.Revision,
+		Reason: "failed deployment", Converges: true}
+	if r.Units == nil {
+		rollback.Services = []string{r.Service}
+	}
+	return rollback
 }

@@ -55,6 +55,8 @@ type UnitResult struct {
 	CheckOutput string
 	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.
 	LastFailure *Failure
+	// Retry is set by a converge for a failed deployment.
+	Retry Retry
 	// LastSuccess is the time of the last successful driver run, if it is known.
 	LastSuccess time.Time
 	// Receipt is the path of the Receipt on the observed ref, and ReceiptRevision its commit. Both are "" if there is none.

@@ -58,7 +58,7 @@ func Standing(results []UnitResult) Standings {
 			n.Failed = append(n.Failed, r.Unit)
 		case r.Waits() || r.State == Wait: // includes a clean Unit whose new document is not yet published
 			n.Waits = append(n.Waits, r.Unit)
-		case r.State == Clean || r.State == Materialized:
+		case r.State == Clean || r.State == Materialized, r.AwaitsDeletion():
 			n.Settled++
 		case r.State == Invalid:
 			n.Invalid = append(n.Invalid, r.Unit)
@@ -138,7 +138,7 @@ var tallied = []string{labels[Failed], labels[Stuck], labels[Drifted], labels[De
 
 // Label returns the word for the Unit's outcome.
 func (u UnitResult) Label() string {
-	if u.Is(Unchanged) && u.State == Ready {
+	if u.Is(Unchanged) && u.State == Ready && !u.AwaitsDeletion() {
 		return stillReady
 	}
 	return labels[u.Outcome]

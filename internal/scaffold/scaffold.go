@@ -144,6 +144,8 @@ func (e Environment) YAML() string {
     equalInputs: carry
     # This many Units run at once while they wait for a cloud or a cluster. The number of CPUs limits those that compute.
     maxRunning: 10
+    # wait keeps pushes and schedules from deploying a failed release again; a re-run or a manual run still does. retry lets them.
+    afterFailure: wait
     # A new container without a readiness probe must stay up for stableSeconds, and a crash loop fails after this many restarts.
     # logLines prints the end of a failing container's log. The pod's Secrets are redacted, but a log can have other secrets.
     rollout: {stableSeconds: 10, restarts: 4, logLines: 20}

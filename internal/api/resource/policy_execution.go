@@ -12,7 +12,18 @@ type Execution struct {
 	MaxRunning int
 	// Rollout is nil if the policy lacks the field.
 	Rollout *Rollout
+	// AfterFailure is "" if the policy lacks the field, which means AfterFailureRetry.
+	AfterFailure AfterFailure
 }
+
+// AfterFailure says what pushes and schedules do with a Unit whose deployment has failed.
+type AfterFailure string
+
+// The values of AfterFailure.
+const (
+	AfterFailureRetry AfterFailure = "retry"
+	AfterFailureWait  AfterFailure = "wait"
+)
 
 // Rollout says how the drivers for Kubernetes judge the pods of a deployment. A field of 0 turns its rule off.
 type Rollout struct {
@@ -24,7 +35,7 @@ func executionOf(policy *document.Node) Execution {
 		n, _ := policy.Path(path...).Int64()
 		return int(n)
 	}
-	e := Execution{MaxRunning: count("maxRunning")}
+	e := Execution{MaxRunning: count("maxRunning"), AfterFailure: AfterFailure(policy.Get("afterFailure").Str())}
 	if policy.Has("rollout") {
 		e.Rollout = &Rollout{
 			StableSeconds: count("rollout", "stableSeconds"),
@@ -46,5 +57,8 @@ func executionFields() []shape.Field {
 			shape.Omitted("restarts", shape.Count(), "Number of restarts after which a new container that exits again fails the deployment."),
 			shape.Omitted("logLines", shape.Count(), "Number of last lines of a failing container that the job's log shows."),
 		), rollout),
+		shape.Added("afterFailure", shape.OneOf(string(AfterFailureRetry), string(AfterFailureWait)),
+			"wait: the Action's pushes and schedules do not repeat a deployment that failed after its first change, "+
+				"until the Unit changes or one of its producers runs. Default: retry."),
 	}
 }

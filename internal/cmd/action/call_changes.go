@@ -35,7 +35,11 @@ func (c *applyCall) expandServices(context.Context, *engine.Engine) error { retu
 type convergeCall struct{ Request *converge.Request }
 
 func (c *convergeCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.Converge(ctx, *c.Request))
+	outcome, err := e.Converge(ctx, *c.Request)
+	if c.Request.Promoted == "" && len(c.Request.Restored) == 0 { // a promotion and a rollback have their own offers
+		e.Stages.OfferRollbacks(ctx, &outcome.Run)
+	}
+	return resultOf(outcome, err)
 }
 
 func (c *convergeCall) makeDry() bool { return false }

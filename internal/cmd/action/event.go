@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/restraint"
 	"github.com/gitopsctr/gitopsctr/internal/form"
 )
 
@@ -71,6 +72,17 @@ func (e Event) deployedBranch() string {
 		return branch
 	}
 	return cmp.Or(e.Candidate.BaseRef, e.DefaultBranch)
+}
+
+// trigger returns the occasion of the run, which decides whether it repeats failed deployments.
+func (e Event) trigger() restraint.Trigger {
+	switch {
+	case e.Attempt > 1:
+		return restraint.Rerun
+	case e.Name == "push", e.Name == "schedule":
+		return restraint.Routine
+	}
+	return restraint.Manual
 }
 
 // readEvent reads the runner's context. Some runners provide no event file.

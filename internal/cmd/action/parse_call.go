@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/restraint"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -110,6 +111,7 @@ func (in inputs) callPrepare(target environment.Target) Call {
 
 func (in inputs) callConverge() Call {
 	r := bound(in, params.ConvergeFields)
+	r.Trigger = in.event.trigger()
 	r.Default = r.SelectsNothing()
 	// By default a step deploys the documents of its own commit. On a pull request's event it does not, because that pull request may go
 	// into a desired branch, whose commits have no documents.
@@ -188,6 +190,7 @@ func (in inputs) followUp(first Call) Call {
 		return nil
 	}
 	next := bound(in, params.ConvergeFields)
+	next.Trigger = in.event.trigger()
 	// Drop the selection. The result of a rollback says which Units to deploy; see limitTo.
 	next.Units = nil
 	next.Stacks = nil
@@ -198,6 +201,7 @@ func (in inputs) followUp(first Call) Call {
 		}
 		next.WithoutDependencies = true
 		next.Mandate = workset.Finishing() // a converge skips no teardown
+		next.Trigger = restraint.Routine   // and a deletion asks for no failed release
 		if d.OfUnit() {
 			next.Units = []string{d.Name}
 		}

@@ -2,11 +2,13 @@ package workflow
 
 import (
 	"context"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/form"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -37,7 +39,7 @@ func (p part) deliverBound(ctx context.Context, bound Bindings) (Decision, repor
 	}
 	pinned := p.with(entries)
 	done, err := pinned.deploy(ctx, pinned.router(), operation.ParsePreviewed(bound.Effects))
-	return pinned.conclude(done.Decision, err), done.last
+	return pinned.conclude(done.Decision, err), done.outcome.Last.Run
 }
 
 // deliverStage deploys the job's environment, and starts the next stage if its own has no work left.
@@ -49,7 +51,11 @@ func (p part) deliverStage(ctx context.Context, router *trackingRouter) (Decisio
 	case err != nil, d.Result == report.RunStale, index == len(router.Stages)-1:
 		return d, err
 	case !d.passes():
-		return d.then(p.offerRollbacks(ctx, router.Router, d.Run)), nil
+		offers := p.offerRollbacks(ctx, router.Router, d.Run)
+		if len(offers.Topics) > 0 {
+			d.Topics = p.reported(done.outcome.withoutRollbacks()).Topics
+		}
+		return d.then(offers), nil
 	}
 	unfinished, err := router.Unfinished(ctx, index, name, done.limits)
 	switch {
@@ -69,11 +75,11 @@ func (p part) deliverStage(ctx context.Context, router *trackingRouter) (Decisio
 // stageIndex returns the index of the job's stage, or -1.
 func (j Job) stageIndex() int { return j.Stages.IndexOfJob(j.Environment, j.ID) }
 
-// A deployment is the Decision about one environment, with the limits that it has kept and the run of its last operation.
+// A deployment is the Decision about one environment, with the limits that it has kept and the Outcome that it reports.
 type deployment struct {
 	Decision
-	limits stage.Limits
-	last   report.Run
+	limits  stage.Limits
+	outcome Outcome
 }
 
 // deploy checks that the form's operation may still run in the job's environment, and runs it.
@@ -101,8 +107,8 @@ func (p part) deploy(ctx context.Context, router stage.Router, shown operation.P
 		return deployment{}, err
 	}
 	outdated := p.adviseNewPlan(done.Last.Run)
-	d := p.reported(done.withProblems(outdated, done.Run.Problems)).then(p.raise(outdated...))
-	return deployment{d, limits, done.Last.Run}, nil
+	done = done.withProblems(outdated, done.Run.Problems)
+	return deployment{p.reported(done).then(p.raise(outdated...)), limits, done}, nil
 }
 
 // decline ends the job with the result stale.
@@ -127,6 +133,15 @@ func (p part) offerRollbacks(ctx context.Context, router stage.Router, failed re
 	othersWait, err := router.OthersWait(ctx, name, rollbacks, report.Named(failed, report.Failed))
 	return d.then(warningOf(err, "the summary does not say whether other services wait"),
 		showing(markdown.ServiceRollbacks(rollbacks, othersWait, p.page(name))))
+}
+
+// withoutRollbacks returns the Outcome without the rollbacks of its Units, for a page that offers them in a topic of their own.
+func (o Outcome) withoutRollbacks() Outcome {
+	o.Run.Units = slices.Clone(o.Run.Units)
+	for i, u := range o.Run.Units {
+		o.Run.Units[i].Remedies = slices.DeleteFunc(slices.Clone(u.Remedies), func(r remedy.Remedy) bool { return r.Operation == remedy.Rollback })
+	}
+	return o
 }
 
 // mayBeBroken reports whether a Unit has failed, unless it was blocked before any change, or its state is locked.

@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/restraint"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -22,6 +23,9 @@ type ledger struct {
 	rollbacks pendingRollbacks
 	// drifted are the Units to reapply although they are clean.
 	drifted []string
+	// decide says whether a Unit may start on the present view. restrained has its last answer for those that may not.
+	decide     func(name string) (restraint.Verdict, error)
+	restrained map[string]restraint.Verdict
 
 	// records has the last task of each Unit. When a Unit is destroyed, its result moves to destroyed.
 	records   map[string]*record
@@ -59,8 +63,9 @@ type record struct {
 	result            report.UnitResult
 }
 
-func newLedger(view func() *environment.View) *ledger {
-	return &ledger{view: view, rollbacks: findPendingRollbacks(view), records: map[string]*record{}, destroyed: map[string]report.UnitResult{}}
+func newLedger(view func() *environment.View, decide func(string) (restraint.Verdict, error)) *ledger {
+	return &ledger{view: view, rollbacks: findPendingRollbacks(view), records: map[string]*record{}, destroyed: map[string]report.UnitResult{},
+		decide: decide, restrained: map[string]restraint.Verdict{}}
 }
 
 // begin records the start of a task. A task that resumes deferred work continues the previous one, so it counts neither
@@ -173,8 +178,11 @@ func (l *ledger) stateOf(name string) (schedule.State, error) {
 	if err != nil {
 		return schedule.Settled, err
 	}
+	if err := l.updateVerdict(name); err != nil {
+		return schedule.Settled, err
+	}
 	switch r := l.records[name]; {
-	case r != nil && r.running, l.awaitsAnswer(name), l.failed(name, status), l.locked(name, status):
+	case r != nil && r.running, l.awaitsAnswer(name), l.failed(name, status), l.locked(name, status), l.withdrawn(name, status):
 		return schedule.Busy, nil
 	case l.waitingDependency(name, status) != "":
 		l.tracker.Touch(name) // the dependency may stop waiting while this Unit stays the same
@@ -188,9 +196,9 @@ func (l *ledger) stateOf(name string) (schedule.State, error) {
 	return schedule.Settled, nil
 }
 
-// failed reports whether a Unit failed in this run or has an invalid Receipt.
+// failed reports whether a Unit has an invalid Receipt, or failed in this run or in an earlier one that it does not repeat.
 func (l *ledger) failed(name string, status observed.Status) bool {
-	if status.Condition == observed.Invalid {
+	if status.Condition == observed.Invalid || l.restrained[name] == restraint.Failed {
 		return true
 	}
 	r := l.records[name]
@@ -281,5 +289,5 @@ func (l *ledger) blob(name string) string {
 
 // reapplies reports whether a Unit runs only because it has drifted.
 func (l *ledger) reapplies(name string, status observed.Status) bool {
-	return status.Condition == observed.Clean && slices.Contains(l.drifted, name)
+	return status.Condition == observed.Clean && slices.Contains(l.drifted, name) && l.restrained[name] == restraint.Start
 }

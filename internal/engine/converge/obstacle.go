@@ -18,6 +18,7 @@ const (
 	producerBlocked
 	producerUnconfirmed
 	producerFailed
+	producerRemoved
 	producerLeased
 	dependencyWaits
 	producerWaits
@@ -34,8 +35,9 @@ type idleUnit struct {
 	// stoppedProducer is a transitive producer that has not succeeded, or "". It has failed, unless its plan is blocked or unconfirmed.
 	stoppedProducer              string
 	planBlocked, planUnconfirmed bool
-	// leasedProducer and waitingProducer are transitive producers too. waitingDependency is a direct dependency in its template.
-	leasedProducer, waitingProducer, waitingDependency string
+	// removedProducer, leasedProducer and waitingProducer are transitive producers too. waitingDependency is a direct dependency in its
+	// template.
+	removedProducer, leasedProducer, waitingProducer, waitingDependency string
 }
 
 // cause returns the reason why the Unit did not run.
@@ -55,6 +57,8 @@ func (u idleUnit) cause() cause {
 		return producerUnconfirmed
 	case u.stoppedProducer != "":
 		return producerFailed
+	case u.removedProducer != "":
+		return producerRemoved
 	case u.leasedProducer != "":
 		return producerLeased
 	case u.waitingDependency != "":
@@ -82,6 +86,8 @@ func (u idleUnit) describe(c cause, r *report.UnitResult) {
 		r.Outcome, r.Reason = report.Waiting, reason.ProducerUnconfirmed.About(u.stoppedProducer)
 	case producerFailed:
 		r.Outcome, r.Reason = report.Skipped, reason.ProducerFailed.About(u.stoppedProducer)
+	case producerRemoved:
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerRemoved.About(u.removedProducer)
 	case producerLeased:
 		r.Outcome, r.Reason = report.Waiting, reason.ProducerLeased.About(u.leasedProducer)
 	case dependencyWaits:

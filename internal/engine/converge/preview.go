@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/restraint"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -33,6 +34,8 @@ type preview struct {
 	blocking []string
 	// drifted are the Units to reapply although they are clean.
 	drifted []string
+	// verdicts say which Units of next the run does not start.
+	verdicts map[string]restraint.Verdict
 	// publishNow is the first publication; publishLater describes those that follow from new Receipts.
 	publishNow, publishLater []report.PlannedAction
 }
@@ -41,13 +44,16 @@ type preview struct {
 // run that remains.
 func (s *source) preview(ctx context.Context) (preview, error) {
 	p, err := s.previewMode(ctx)
-	if err == nil {
-		return p, nil
+	if err != nil {
+		if err := s.refused(ctx, err); err != nil {
+			return p, err
+		}
+		if p, err = s.previewMode(ctx); err != nil {
+			return p, err
+		}
 	}
-	if err := s.refused(ctx, err); err != nil {
-		return p, err
-	}
-	return s.previewMode(ctx)
+	p.verdicts = s.verdictsOn(ctx, p)
+	return p, nil
 }
 
 // previewMode returns the preview of the present mode.
@@ -170,6 +176,8 @@ func (p preview) deployed() map[string]bool {
 func (p preview) applies(destroys []report.PlannedAction) (ready, followers []report.PlannedAction) {
 	destroyed, runs := map[string]bool{}, map[string]bool{}
 	willRun := func(name string) bool { return runs[name] }
+	stopped := map[string]bool{} // the ready Units that do not start, and their consumers
+	isStopped := func(name string) bool { return stopped[name] }
 	for _, a := range destroys {
 		destroyed[a.On] = true
 	}
@@ -187,13 +195,25 @@ func (p preview) applies(destroys []report.PlannedAction) (ready, followers []re
 			a.Kind = u.Kind
 		}
 		recreated := destroyed[name] && d.Declaration != nil
+		producers, verdict := p.next.Producers(name), p.verdicts[name]
+		followsProducer := !marked(u) && slices.ContainsFunc(producers, willRun)
+		staysReady := status.Condition == observed.Ready && verdict != restraint.Start
 		switch {
+		case slices.ContainsFunc(producers, isStopped) && !p.view.Origins().Hold(name).Restored():
+			stopped[name] = true
+			continue
+		case verdict == restraint.Failed && followsProducer:
+			a.Verb = report.MayApply
+			followers = append(followers, a)
+		case staysReady:
+			stopped[name] = true
+			continue
 		case status.Condition == observed.Ready && !marked(u):
 			ready = append(ready, a)
-		case status.Condition == observed.Clean && slices.Contains(p.drifted, name):
+		case status.Condition == observed.Clean && slices.Contains(p.drifted, name) && verdict == restraint.Start:
 			a.Reason = reason.RepairsDrift.List()
 			ready = append(ready, a)
-		case recreated, !marked(u) && slices.ContainsFunc(p.next.Producers(name), willRun):
+		case recreated, followsProducer:
 			a.Verb = report.MayApply
 			followers = append(followers, a)
 		default:

@@ -43,10 +43,13 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) error 
 	})
 	lockedProducer := res.ledger.blockedBy(res.ledger.locked)
 	waitingProducer := res.ledger.blockedBy(func(name string, s observed.Status) bool { return res.ledger.waitingDependency(name, s) != "" })
+	removedProducer := res.ledger.blockedBy(res.ledger.withdrawn)
 	gone := maps.Clone(res.ledger.destroyed)
 	for i := range units {
 		r := &units[i]
-		res.explain(r, idleUnit{stoppedProducer: failedProducer[r.Unit], leasedProducer: lockedProducer[r.Unit], waitingProducer: waitingProducer[r.Unit]})
+		res.explain(r, idleUnit{stoppedProducer: failedProducer[r.Unit], leasedProducer: lockedProducer[r.Unit], waitingProducer: waitingProducer[r.Unit],
+			removedProducer: removedProducer[r.Unit]})
+		res.explainRestraint(ctx, r)
 		r.Earlier.Deleted = res.ledger.deletedFirst(r.Unit)
 		r.Earlier.Destroyed = res.ledger.destroyedResources(r.Unit)
 	}
@@ -203,6 +206,7 @@ func (res result) emit(units []report.UnitResult) {
 			res.op.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: r.Reason})
 		}
 	}
+	res.emitRestrained(units)
 	res.op.Inspect.ReportUnauthored(units)
 	res.op.Report.PinnedInputs(state, units)
 	res.op.Inspect.ReportInvalid(units)

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/restraint"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -19,7 +20,8 @@ import (
 
 // startReady starts the plans of Units whose transitive producers are planned, up to the parallelism limit.
 func (p *planning) startReady(ctx context.Context) error {
-	if err := p.tracker.Update(p.units(), p.stateOf); err != nil {
+	stateOf := func(name string) (schedule.State, error) { return p.stateOf(ctx, name) }
+	if err := p.tracker.Update(p.units(), stateOf); err != nil {
 		return err
 	}
 	for begun := true; begun; { // a Unit without a driver run finishes at once and may unblock others
@@ -35,7 +37,7 @@ func (p *planning) startReady(ctx context.Context) error {
 			if err := p.start(ctx, name, status); err != nil {
 				return err
 			}
-			state, err := p.stateOf(name)
+			state, err := stateOf(name)
 			if err != nil {
 				return err
 			}
@@ -47,7 +49,7 @@ func (p *planning) startReady(ctx context.Context) error {
 }
 
 // stateOf returns the scheduling state of a Unit. A Unit blocks its consumers until it is planned.
-func (p *planning) stateOf(name string) (schedule.State, error) {
+func (p *planning) stateOf(ctx context.Context, name string) (schedule.State, error) {
 	if plan := p.known.plans[name]; plan != nil {
 		if plan.running {
 			return schedule.Busy, nil
@@ -66,7 +68,8 @@ func (p *planning) stateOf(name string) (schedule.State, error) {
 		return schedule.Settled, err
 	}
 	runsAlthoughClean := status.Condition == observed.Clean && (p.forces(name) || p.known.rereadReason(name) != nil)
-	if status.Condition == observed.Ready || runsAlthoughClean {
+	starts := status.Condition == observed.Ready && p.verdict(ctx, name) != restraint.Removed
+	if starts || runsAlthoughClean {
 		return schedule.Ready, nil
 	}
 	return schedule.Settled, nil

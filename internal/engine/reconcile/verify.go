@@ -88,9 +88,21 @@ func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Out
 	if err := op.completeVerified(view, run.Units); err != nil {
 		return operation.Outcome{}, err
 	}
+	op.adviseDeletions(ctx, view, run.Units)
 	run, err = WithVerdict(run)
 	op.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run}, err
+}
+
+// adviseDeletions offers to delete the Units that have not passed the check, and whose documents were removed.
+func (op *Operation) adviseDeletions(ctx context.Context, view *environment.View, units []report.UnitResult) {
+	removals := op.Inspect.RemovedFrom(ctx, view, nil)
+	for i, u := range units {
+		if !u.Is(report.Verified) {
+			units[i].DeleteWith = removals.Deletion(ctx, u.Unit)
+		}
+	}
+	op.Inspect.ReportUnauthored(units)
 }
 
 // passUnchecked ends the check of an environment that has nothing deployed.

@@ -118,6 +118,9 @@ func remaining(converged report.Run, checked map[string]report.UnitResult) repor
 			u.Err = ""
 			u.Reason = reason.RepairDestructive.List()
 			checked[u.Unit] = u
+		case u.Reason.Has(reason.RepairHeld):
+			drifted.Reason = drifted.Reason.And(reason.RepairHeld.List())
+			checked[u.Unit] = drifted
 		case u.Is(report.Failed) && drifted.Outcome == report.Drifted:
 			drifted.Reason = reason.RepairFailed.List()
 			drifted.Err, drifted.ErrAt, drifted.ToolErrAt = u.Err, u.ErrAt, u.ToolErrAt

@@ -62,7 +62,7 @@ func (l layout) after(deployment report.Run, repair bool) (phrase.Headline, page
 	steps := func(deployment layout) []string {
 		check := l
 		check.advised = deployment.advised
-		return slices.Concat(deployment.nextSteps(), check.driftSteps())
+		return slices.Concat(deployment.nextSteps(), check.driftSteps(), check.deletionSteps())
 	}
 	sections := slices.Concat(
 		[]section{risks, first.errors(deployed, false), l.errors(checked, false), first.table(deployed), l.table(checked), l.approvals(deployed),
@@ -101,9 +101,9 @@ func (f DriftFacts) age(u report.UnitResult) string {
 	}
 }
 
-// driftSteps says how to repair the drift, or to keep it.
+// driftSteps says how to repair the drift, or to keep it. A Unit whose document was removed is to be deleted instead.
 func (l layout) driftSteps() (steps []string) {
-	drifted := report.Named(l.run, report.Drifted)
+	drifted := report.Matching(l.run, func(u report.UnitResult) bool { return u.Is(report.Drifted) && u.DeleteWith == nil })
 	if len(report.Named(l.run, report.Failed)) > 0 {
 		steps = append(steps, "Fix the cause of the error, or "+link("run the job again", l.FullText)+".")
 	}

@@ -2,7 +2,6 @@ package markdown
 
 import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -43,11 +42,7 @@ func ServiceRollbacks(rollbacks []report.ServiceRollback, othersWait bool, o Opt
 	}
 	s := section{name: "rollback"}
 	for _, r := range rollbacks {
-		rollback := remedy.Remedy{Operation: remedy.Rollback, Environment: r.Environment, Units: r.Units, Revision: r.Revision,
-			Reason: "failed deployment", Converges: true}
-		if r.Units == nil {
-			rollback.Services = []string{r.Service}
-		}
+		rollback := r.Remedy()
 		form := wording.Capitalize(o.inForm(prose, rollback)) + ", or run:"
 		if line := o.commandBlock(rollback.Form(), ""); line != "" {
 			form += line + "\n\nWith the environment's credentials, you can also run:"

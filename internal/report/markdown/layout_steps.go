@@ -165,6 +165,7 @@ func (l layout) deploymentSteps() (steps []string) {
 	switch {
 	case needsFix || failedAsAWhole:
 		steps = append(steps, l.fixStep(unfinished))
+		steps = append(steps, l.retrySteps()...)
 		if l.run.Operation == report.OpRollback && l.Workflow.Run.Operation() == form.Rollback { // its job has named the revision
 			steps = append(steps, "To finish this rollback in a new run, "+l.repeating()+".")
 		}

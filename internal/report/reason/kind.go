@@ -68,6 +68,8 @@ const (
 	ProducerUnconfirmed
 	ProducerLeased
 	ProducerWaits
+	ProducerRemoved
+	FailedEarlier
 	DependencyWaits
 	AwaitsMerge
 	NowWaits
@@ -181,5 +183,6 @@ const (
 	NotSelected
 	AppliedBeforeCheck
 	RepairFailed
+	RepairHeld
 	RepairDestructive
 )

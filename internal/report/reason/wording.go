@@ -81,6 +81,8 @@ var wordings = map[Kind]wording{
 		page: "waits for $unit, which another run has locked"},
 	ProducerWaits: {text: "its producer $unit waits for a dependency",
 		page: "waits for $unit, which waits for another Unit"},
+	ProducerRemoved: {text: "waits for $unit, whose document was removed"},
+	FailedEarlier:   {text: "its deployment failed in an earlier run, and this run does not repeat it"},
 	DependencyWaits: {text: "its dependency $unit waits for its new document"},
 	AwaitsMerge: {text: "its new desired state waits for the merge of $from into $to",
 		forge: "its change waits for the merge of $from into $to",
@@ -217,6 +219,7 @@ var wordings = map[Kind]wording{
 	NotSelected:        {text: "not selected"},
 	AppliedBeforeCheck: {text: "it was applied before this check", page: "it was deployed before this check"},
 	RepairFailed:       {text: "the repair failed"},
+	RepairHeld:         {text: "no repair changes it while it is on hold"},
 	RepairDestructive: {text: "its pending update is destructive; converge without repair-drift to apply it",
 		page: "its pending update is destructive; to deploy it, run `converge` without `repair-drift`"},
 }

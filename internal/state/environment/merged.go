@@ -39,6 +39,17 @@ func (v *View) AddedSince(ctx context.Context, revision, unit string) bool {
 	return fork == nil || !fork.hasDocument(unit)
 }
 
+// HadDocument reports whether a source commit, which it may fetch, has the document of a Unit or of its Stack in the environment's
+// directories. An unreadable commit has none.
+func (v *View) HadDocument(ctx context.Context, revision, unit string) bool {
+	commit, err := v.repository.Store.SourceSnapshot(ctx, revision)
+	if err != nil {
+		return false
+	}
+	then, _, err := v.repository.lastValid(ctx, commit, v.Environment)
+	return err == nil && then != nil && then.hasDocument(unit)
+}
+
 // hasDocument reports whether the environment's own directories have the document of a Unit or of its Stack.
 func (s *Scope) hasDocument(unit string) bool {
 	dir, name := authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment), unit

@@ -1,0 +1,106 @@
+package converge
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/restraint"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// newRestraint returns the rules of the source's request. They keep its documents, even if a hold later sets those aside.
+func (s *source) newRestraint(ctx context.Context, op *Operation) *restraint.Rules {
+	r := restraint.Request{Trigger: s.request.Trigger, Selects: s.selection.Limited() || len(s.request.Files) > 0,
+		Approved: op.Drivers.Runner.Review.ApprovedUnits(), Released: s.request.Mandate.Units}
+	if s.mode == documents {
+		r.Documents, r.Whole = s.applier.Documents(), s.request.WholeEnvironment()
+	}
+	return restraint.New(ctx, op.Inspect, s.view, r)
+}
+
+// verdict says whether the run starts a Unit of a view.
+func (s *source) verdict(ctx context.Context, view *environment.View, name string) (restraint.Verdict, error) {
+	return s.restraint.Decide(ctx, view, name, slices.Contains(s.request.Drifted, name))
+}
+
+// verdictsOn returns the verdicts on the Units of a preview.
+func (s *source) verdictsOn(ctx context.Context, p preview) map[string]restraint.Verdict {
+	view, verdicts := p.view.WithState(p.next.State), map[string]restraint.Verdict{}
+	for _, name := range p.next.Covered() {
+		verdicts[name], _ = s.verdict(ctx, view, name) // an error is reported when the run reaches the Unit
+	}
+	return verdicts
+}
+
+// updateVerdict asks again whether a Unit may start. The ledger's own record decides about a Unit that has had a task.
+func (l *ledger) updateVerdict(name string) error {
+	delete(l.restrained, name)
+	if l.records[name] != nil {
+		return nil
+	}
+	verdict, err := l.decide(name)
+	if errors.Is(err, context.Canceled) { // nothing starts any more, and the result must still list the Units
+		return nil
+	}
+	if verdict != restraint.Start {
+		l.restrained[name] = verdict
+		l.tracker.Touch(name) // a producer may run, or a hold may end, while this Unit stays the same
+	}
+	return err
+}
+
+// withdrawn reports whether a ready Unit does not start because its document was removed.
+func (l *ledger) withdrawn(name string, status observed.Status) bool {
+	return status.Condition == observed.Ready && l.restrained[name] == restraint.Removed
+}
+
+// explainRestraint adds the verdict on a Unit to its result. For a failure, it adds that of the next push or schedule.
+func (res result) explainRestraint(ctx context.Context, r *report.UnitResult) {
+	//exhaustive:enforce
+	switch res.ledger.restrained[r.Unit] {
+	case restraint.Start:
+		if r.FailedToApply() {
+			r.Retry = res.nextRetry(ctx, r.Unit)
+		}
+	case restraint.Removed:
+		r.Outcome, r.Reason = report.Unchanged, reason.DocumentRemoved.List()
+		r.DeleteWith = res.source.restraint.Deletion(ctx, r.Unit)
+	case restraint.Failed:
+		r.Retry = report.RetryOnRequest
+		if !r.Is(report.Failed) { // the error of its next document is more useful
+			r.Reason = reason.FailedEarlier.List()
+			r.Fail(r.Reason.String())
+		}
+	case restraint.Held:
+		r.Reason = r.Reason.And(reason.RepairHeld.List())
+	}
+}
+
+// nextRetry says whether later runs repeat a failed deployment. In a promoted environment that also depends on their Mandate.
+func (res result) nextRetry(ctx context.Context, name string) report.Retry {
+	switch verdict, err := res.source.restraint.NextRoutine().Decide(ctx, res.view, name, false); {
+	case err != nil, ctx.Err() != nil:
+		return report.RetryUnknown
+	case verdict != restraint.Start:
+		return report.RetryOnRequest
+	case res.op.Inspect.IsPromoted(res.view), !needsDriver(res.view.State, name):
+		return report.RetryUnknown
+	}
+	return report.RetryRoutinely
+}
+
+// emitRestrained logs the Units that the run has left because of an earlier failure or a hold.
+func (res result) emitRestrained(units []report.UnitResult) {
+	for _, r := range units {
+		switch {
+		case r.FailedEarlier():
+			res.op.Report.Emit(report.UnitState{Unit: r.Unit, State: r.State, Reason: r.Reason, Details: r.LastFailure.Notes()})
+		case r.Reason.Has(reason.RepairHeld):
+			res.op.Report.Emit(report.Notef("HELD", "%s: %s", r.Unit, reason.RepairHeld.List()))
+		}
+	}
+}

@@ -1,0 +1,148 @@
+// Package restraint keeps a run from undoing a person's decision: a revert, a hold, or a rollback with the native tool
+// (docs/spec/attempts.md, "Retries").
+//
+// A converge asks Rules.Decide about each Unit that it could start, and so do its predictions. The answer is about the Unit's present
+// document. The Unit stays in the run's selection, so its fix is deployed, and its consumers and the later stages wait for it.
+package restraint
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Verdict says whether a run starts a Unit, or why not.
+type Verdict int
+
+// The verdicts.
+const (
+	Start   Verdict = iota
+	Removed         // its document was removed; the run passes
+	Failed          // an earlier run failed to deploy the same document; the run fails
+	Held            // it has drifted while it is on hold
+)
+
+// A Trigger is the occasion of a run.
+type Trigger int
+
+// The triggers.
+const (
+	Manual  Trigger = iota // a command, a manual run, or any event but a push and a schedule
+	Routine                // a push or a schedule
+	Rerun                  // a job that a user has started again
+)
+
+// A Request has the facts of a run that the rules depend on.
+type Request struct {
+	Trigger Trigger
+	// Selects is set if the run names Units, Stacks, files or a partition.
+	Selects bool
+	// Approved are the Units of its approval codes, and Released those of the promotion or rollback that it deploys.
+	Approved, Released []string
+	// Documents are those that it applies, or nil. Whole is set if they are all documents of the environment.
+	Documents *builder.Documents
+	Whole     bool
+}
+
+// retriesFailures reports whether a person has asked for all pending work. An approval asks only for its own Units.
+func (r Request) retriesFailures() bool {
+	return r.Trigger == Rerun || (r.Trigger == Manual && len(r.Approved) == 0)
+}
+
+// Rules decide for one run. They are not safe for concurrent use.
+type Rules struct {
+	request  Request
+	removals *inspect.Removals
+	store    *gitstate.Store
+	leases   func() ([]leases.Lease, error)
+}
+
+// New returns the Rules of a run that starts on a view. They read nothing until a Unit has failed or drifted.
+func New(ctx context.Context, reader *inspect.Reader, view *environment.View, r Request) *Rules {
+	var all *builder.Documents
+	if r.Whole {
+		all = r.Documents
+	}
+	return &Rules{request: r, removals: reader.RemovedFrom(ctx, view, all), store: reader.Environments.Store,
+		leases: sync.OnceValues(func() ([]leases.Lease, error) {
+			return reader.Runner.Leases.Own(ctx, view.Scope, view.Desired, view.Observed)
+		})}
+}
+
+// NextRoutine returns the Rules of the push or schedule that follows the run.
+func (r Rules) NextRoutine() *Rules {
+	r.request = Request{Trigger: Routine, Documents: r.request.Documents, Whole: r.request.Whole}
+	return &r
+}
+
+// Deletion returns the remedy for the verdict Removed.
+func (r Rules) Deletion(ctx context.Context, name string) *remedy.Remedy {
+	return r.removals.Deletion(ctx, name)
+}
+
+// Decide returns the verdict on a Unit of a view. drifted is set if the run is to repair the Unit. A Unit without an apply to run, such as
+// one that is marked for deletion, gets Start.
+func (r Rules) Decide(ctx context.Context, view *environment.View, name string, drifted bool) (Verdict, error) {
+	status, err := view.State.Status(name)
+	switch {
+	case err != nil:
+		return Start, err
+	case status.Condition == observed.Clean && drifted:
+		return r.onRepair(ctx, view, name), nil
+	case status.Condition != observed.Ready:
+		return Start, nil
+	}
+	verdict, err := r.onRetry(ctx, view, name)
+	if verdict == Start || err != nil {
+		return Start, err
+	}
+	// The recovery of an unsaved state is more urgent. Its lease stops the task, which reports how to recover.
+	held, err := r.leases()
+	if slices.ContainsFunc(held, func(l leases.Lease) bool { return l.QualifiedName == name && l.IsKept() }) {
+		return Start, nil
+	}
+	return verdict, err
+}
+
+func (r Rules) onRepair(ctx context.Context, view *environment.View, name string) Verdict {
+	switch {
+	case r.isRemoved(ctx, name):
+		return Removed
+	case view.Origins().Hold(name).Frozen():
+		return Held
+	}
+	return Start
+}
+
+func (r Rules) onRetry(ctx context.Context, view *environment.View, name string) (Verdict, error) {
+	attempt, err := view.State.Attempt(name)
+	if attempt == nil || err != nil {
+		return Start, err
+	}
+	isRequested := slices.Contains(r.request.Approved, name) || slices.Contains(r.request.Released, name)
+	switch {
+	case isRequested, view.Origins().Hold(name).RolledBack:
+		return Start, nil
+	case !r.request.Selects && r.isRemoved(ctx, name):
+		return Removed, nil
+	case r.request.retriesFailures():
+		return Start, nil
+	}
+	if waits, err := r.waitsAfterFailure(ctx, view, view.State.Unit(name), attempt); !waits || err != nil {
+		return Start, err
+	}
+	return Failed, nil
+}
+
+func (r Rules) isRemoved(ctx context.Context, name string) bool {
+	isGiven := r.request.Documents != nil && r.request.Documents.Defines(name)
+	return !isGiven && r.removals.Has(ctx, name)
+}
