@@ -12,8 +12,9 @@ type container struct {
 	corev1.ContainerStatus
 	pod *corev1.Pod
 	// keepsRunning is false for the containers of Jobs, and for init containers other than sidecars.
-	keepsRunning      bool
-	hasReadinessProbe bool
+	keepsRunning bool
+	// writesData is set if the container can write to a volume that outlasts its pod.
+	writesData bool
 }
 
 // A containerID identifies a container across its restarts.
@@ -42,7 +43,7 @@ func containersOf(pods ...*corev1.Pod) (all []container) {
 				restartsAlways = *spec.RestartPolicy == corev1.ContainerRestartPolicyAlways
 			}
 			all = append(all, container{ContainerStatus: status, pod: pod, keepsRunning: restartsAlways && !runsToCompletion(pod),
-				hasReadinessProbe: spec.ReadinessProbe != nil})
+				writesData: writesData(pod, spec)})
 		}
 	}
 	return all

@@ -32,14 +32,17 @@ type Verdict struct {
 
 func (v *Verdict) Error() string { return v.text }
 
-// hookNotes says what becomes of the hooks that have not ended.
+// hookNotes says what becomes of the hooks that have not succeeded.
 func hookNotes(hooks []workload) (notes []string) {
 	for _, w := range hooks {
-		if w.live == nil || w.isDone() || w.hasFailed() {
+		if w.live == nil || w.isDone() {
 			continue
 		}
 		switch hook := (manifest.Object{ID: w.id, Content: w.live}); {
 		case hook.HasPolicy(manifest.OnFailure): // the driver deletes it now
+		case w.hasFailed() && hook.HasPolicy(manifest.BeforeCreation):
+		case w.hasFailed():
+			notes = append(notes, w.id.String()+" stays and blocks the next run, so "+replaceHookAdvice)
 		case hook.HasPolicy(manifest.BeforeCreation):
 			notes = append(notes, w.id.String()+" may still be running, and a new run replaces it")
 		default:

@@ -35,6 +35,8 @@ type logs struct {
 type excerpt struct {
 	run           runID
 	subject, text string
+	// isOld is set if the container had failed before the release.
+	isOld bool
 }
 
 func newLogs(s server, out *printer, lines int, public bool) *logs {
@@ -44,7 +46,7 @@ func newLogs(s server, out *printer, lines int, public bool) *logs {
 
 // follow reads the log of a workload's crashed container, if it has one.
 func (l *logs) follow(ctx context.Context, w workload) {
-	err := l.fetch(ctx, w.id, failingContainer(w))
+	err := l.fetch(ctx, w, failingContainer(w))
 	if cluster.IsDenied(err) { // other errors may pass
 		l.noteOmission(w.id, err)
 	}
@@ -55,7 +57,7 @@ func (l *logs) follow(ctx context.Context, w workload) {
 
 // finish prints the last lines of a workload after its wait has failed. culprit is the container that failed it, or nil.
 func (l *logs) finish(ctx context.Context, w workload, culprit *container) {
-	err := l.fetch(ctx, w.id, cmp.Or(culprit, failingContainer(w), first(w.containers(), container.isUnfinished)))
+	err := l.fetch(ctx, w, cmp.Or(culprit, failingContainer(w), first(w.containers(), container.isUnfinished)))
 	l.print(w.id)
 	if err != nil && l.printed[w.id] == "" {
 		l.noteOmission(w.id, err)
@@ -74,7 +76,7 @@ func first(containers []container, matches func(container) bool) *container {
 }
 
 // fetch makes a container's log the latest excerpt of its workload. Of a restarted container, it reads the run that has crashed. c may be nil.
-func (l *logs) fetch(ctx context.Context, id manifest.ID, c *container) error {
+func (l *logs) fetch(ctx context.Context, w workload, c *container) error {
 	if c == nil || l.lines == 0 {
 		return nil
 	}
@@ -86,7 +88,7 @@ func (l *logs) fetch(ctx context.Context, id manifest.ID, c *container) error {
 	if previous {
 		run.restarts--
 	}
-	if l.latest[id].run == run {
+	if l.latest[w.id].run == run {
 		return nil
 	}
 	masker, err := maskerOf(ctx, l.server, c.pod)
@@ -97,7 +99,7 @@ func (l *logs) fetch(ctx context.Context, id manifest.ID, c *container) error {
 	if err != nil {
 		return err
 	}
-	l.latest[id] = excerpt{run: run, subject: c.subject(), text: strings.TrimRight(masker.String(text), "\r\n")}
+	l.latest[w.id] = excerpt{run: run, subject: c.subject(), text: strings.TrimRight(masker.String(text), "\r\n"), isOld: w.failedEarlier()}
 	return nil
 }
 
@@ -127,7 +129,11 @@ func (l *logs) print(id manifest.ID) {
 		return
 	}
 	l.printed[id] = e.text
-	l.out.log("LOG     the last lines of " + e.subject + ":")
+	heading := "LOG     the last lines of " + e.subject
+	if e.isOld {
+		heading += ", from an earlier run"
+	}
+	l.out.log(heading + ":")
 	for line := range strings.FieldsFuncSeq(e.text, func(r rune) bool { return r == '\n' || r == '\r' }) {
 		l.out.log("LOG     > " + line)
 	}

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // A replacer deletes the broken pods that keep a StatefulSet from deploying their fix. It is the only part of this package that writes.
@@ -22,11 +23,14 @@ type replacer struct {
 	tried map[string]bool
 }
 
-// unblock deletes at most one pod of a workload, and reports whether it did.
+// unblock deletes at most one pod of a workload, and reports whether it has done so or is about to.
 func (r *replacer) unblock(ctx context.Context, w workload) bool {
 	pod := nextToReplace(w)
-	if pod == nil || r.tried[podName(pod)] || !r.isBroken(ctx, pod) {
+	if pod == nil || r.tried[podName(pod)] || !r.mayDelete(ctx, w, pod) {
 		return false
+	}
+	if r.setPartition(ctx, w) {
+		return true
 	}
 	unchanged := &metav1.Preconditions{UID: &pod.UID, ResourceVersion: &pod.ResourceVersion}
 	switch err := r.server.deletePod(ctx, pod, metav1.DeleteOptions{Preconditions: unchanged}); {
@@ -42,6 +46,23 @@ func (r *replacer) unblock(ctx context.Context, w workload) bool {
 		r.out.once(fmt.Sprintf("NOTE    could not delete %s: %v", podName(pod), err))
 	}
 	return false
+}
+
+// setPartition gives a StatefulSet without rollingUpdate the partition 0. Its controller would otherwise create a deleted pod with the
+// old revision again. It reports whether the deletion must wait for a later reading, in which the controller has seen the field.
+func (r *replacer) setPartition(ctx context.Context, w workload) bool {
+	if manifest.ValueAt(w.live.Object, "/spec/updateStrategy/rollingUpdate") != nil {
+		return false
+	}
+	const patch = `{"metadata": {"resourceVersion": %q}, "spec": {"updateStrategy": {"rollingUpdate": {"partition": 0}}}}`
+	switch err := r.server.patch(ctx, w.id, fmt.Appendf(nil, patch, w.live.GetResourceVersion())); {
+	case err == nil:
+		r.out.once(fmt.Sprintf("NOTE    set rollingUpdate.partition to 0 in %s, so that a deleted pod gets the new revision", w.id))
+	case !apierrors.IsConflict(err): // the deletion alone helps if the pod is above those of the current revision
+		r.out.once(fmt.Sprintf("NOTE    could not set rollingUpdate.partition in %s: %v", w.id, err))
+		return false
+	}
+	return true
 }
 
 // nextToReplace returns the blocking pod that the controller would create again at once, or nil. There is none while a pod is terminating
@@ -73,6 +94,21 @@ func nextToReplace(w workload) *corev1.Pod {
 		}
 	}
 	return nil
+}
+
+// mayDelete reports whether a blocking pod has no work to lose. The current revision is the last one that was completely rolled out, so a
+// pod of another one belongs to a failed release.
+func (r *replacer) mayDelete(ctx context.Context, w workload, pod *corev1.Pod) bool {
+	isOfFailedRelease := pod.Labels[appsv1.StatefulSetRevisionLabel] != manifest.String(w.live, "status", "currentRevision")
+	if isOfFailedRelease {
+		return !mayBeConvertingData(pod)
+	}
+	return r.isBroken(ctx, pod)
+}
+
+// mayBeConvertingData reports whether a pod looks like a database that upgrades its files before it gets ready.
+func mayBeConvertingData(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(containersOf(pod), func(c container) bool { return c.isUnfinished() && c.writesData })
 }
 
 // isBroken reports whether a pod crashes, cannot start or cannot be scheduled. A container that runs without being ready may be a database

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -24,10 +26,12 @@ import (
 
 // A replay is a server that answers from a recording of test/pods, by the clock of a synctest bubble. The last states stay.
 type replay struct {
+	// mu guards states against patch.
+	mu     sync.Mutex
 	states []state
 	// zero is the time at which the recording began.
 	zero time.Time
-	// fails has the errors of requests, by resource, or by "log", "delete" or a kind.
+	// fails has the errors of requests, by resource, or by "log", "delete", "patch" or a kind.
 	fails map[string]error
 	// log replaces the log of all containers, if it is set.
 	log       string
@@ -70,6 +74,8 @@ func isDeclared(object *unstructured.Unstructured) bool { return len(object.GetO
 
 // objectsAt returns the objects that exist at a time of the recording and match a filter, sorted by address.
 func (r *replay) objectsAt(at time.Duration, matches func(*unstructured.Unstructured) bool) (objects []*unstructured.Unstructured) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	latest := map[string]state{}
 	for _, s := range r.states {
 		if s.at <= at {
@@ -125,6 +131,31 @@ func (r *replay) podLog(_ context.Context, pod *corev1.Pod, o *corev1.PodLogOpti
 func (r *replay) deletePod(_ context.Context, _ *corev1.Pod, o metav1.DeleteOptions) error {
 	r.deletions = append(r.deletions, o)
 	return r.fails["delete"]
+}
+
+// patch adds the patched state, which the controller observes a second later. It merges only the fields of spec.updateStrategy.
+func (r *replay) patch(ctx context.Context, id manifest.ID, patch []byte) error {
+	var fields map[string]any
+	live, err := r.Get(ctx, id)
+	if err := errors.Join(err, json.Unmarshal(patch, &fields), r.fails["patch"]); err != nil {
+		return err
+	}
+	if manifest.ValueAt(fields, "/metadata/resourceVersion") != live.GetResourceVersion() {
+		return errors.New("the patch has no precondition")
+	}
+	strategyOf := func(object map[string]any) map[string]any {
+		strategy, _ := manifest.ValueAt(object, "/spec/updateStrategy").(map[string]any)
+		return strategy
+	}
+	patched := live.DeepCopy()
+	maps.Copy(strategyOf(patched.Object), strategyOf(fields))
+	patched.SetGeneration(live.GetGeneration() + 1)
+	observed := patched.DeepCopy()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	now := time.Since(r.zero)
+	r.states = append(r.states, state{at: now, object: patched}, state{at: now + time.Second, object: observed})
+	return unstructured.SetNestedField(observed.Object, observed.GetGeneration(), "status", "observedGeneration")
 }
 
 // driverWait stands in for a driver's wait. It fails when Helm's would: for a failed workload, and for a StatefulSet with a crash loop.

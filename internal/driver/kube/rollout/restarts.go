@@ -42,11 +42,17 @@ func (r *restarts) update(awaited, all []workload) *Verdict {
 }
 
 // count adds the restarts since the last reading, if they counted then or do now. Workloads that crash together also start together.
+//
+// A container that is failing at the first reading keeps its earlier restarts, because the kubelet's back-off already spreads new ones
+// over minutes. It gets at least one more try.
 func (r *restarts) count(w workload, counts bool) {
 	countedBefore, wasRead := r.counting[w.id]
 	r.counting[w.id] = counts
 	for _, c := range containersOf(w.pods...) {
-		if wasRead && (counts || countedBefore) {
+		switch {
+		case !wasRead && c.isFailing():
+			r.counted[c.id()] = min(int(c.RestartCount), r.limit-1)
+		case wasRead && (counts || countedBefore):
 			r.counted[c.id()] += int(c.RestartCount) - r.seen[c.id()]
 		}
 		r.seen[c.id()] = int(c.RestartCount)

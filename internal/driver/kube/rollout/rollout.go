@@ -20,7 +20,8 @@ import (
 // A Release is one deployment of a Unit.
 type Release struct {
 	Rules driver.RolloutRules
-	// Objects are those that the Unit declares, without hooks. Before has the live ones as they were before the first write.
+	// Objects are those that the Unit declares, without hooks. Before has the live ones and the leftovers of hooks, as they were before the
+	// first write.
 	Objects []manifest.ID
 	Before  []*unstructured.Unstructured
 	// Log prints a line in the Unit's log, and Warn adds a warning to its result. Both must redact the secrets that the driver knows.

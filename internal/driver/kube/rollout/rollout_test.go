@@ -105,6 +105,10 @@ func repeatedWhen(matches func(container) bool) func(*situation) {
 	}
 }
 
+func crashedAfter(restarts int32) func(container) bool {
+	return func(c container) bool { return c.hasCrashed() && c.RestartCount == restarts }
+}
+
 // setting changes a field in all states of a kind.
 func setting(kind, path string, value any) func(*situation) {
 	return func(s *situation) {
@@ -141,12 +145,13 @@ func TestStableSeconds(t *testing.T) {
 	only := &resource.Rollout{StableSeconds: 10}
 	unchanged := func(s *situation) { s.zero = time.Now().Add(time.Millisecond) }
 	runRows(t, map[string]row{
-		"a worker that exits":      {"worker-exits", only, nil, list(unstable, "!LOG")},
-		"without a policy":         {"worker-exits", nil, nil, list(succeeds)},
-		"without the key":          {"worker-exits", allZero, nil, list(succeeds)},
-		"another condition":        {"worker-exits", only, func(s *situation) { s.wait.For = Condition }, list(succeeds)},
-		"a paused Deployment":      {"worker-exits", only, setting("Deployment", "spec.paused", true), list(succeeds)},
-		"a worker that ran before": {"worker-exits", only, unchanged, list(succeeds, "took 0s")},
+		"a worker that exits":                   {"worker-exits", only, nil, list(unstable, "!LOG")},
+		"a service that exits once it is ready": {"crashes-once-ready", &resource.Rollout{StableSeconds: 30}, nil, list("result: .*did not run for 30s")},
+		"without a policy":                      {"worker-exits", nil, nil, list(succeeds)},
+		"without the key":                       {"worker-exits", allZero, nil, list(succeeds)},
+		"another condition":                     {"worker-exits", only, func(s *situation) { s.wait.For = Condition }, list(succeeds)},
+		"a paused Deployment":                   {"worker-exits", only, setting("Deployment", "spec.paused", true), list(succeeds)},
+		"a worker that ran before":              {"worker-exits", only, unchanged, list(succeeds, "took 0s")},
 		"a second run between two crashes": {"worker-exits", only, func(s *situation) {
 			repeatedWhen(func(c container) bool { return c.isRunning() && c.RestartCount > 0 })(s)
 			s.wait.Timeout = 10 * time.Second
@@ -160,16 +165,21 @@ func TestStableSeconds(t *testing.T) {
 
 func TestRestarts(t *testing.T) {
 	runRows(t, map[string]row{
-		"a crash loop":             {"crash-loop", generated, nil, list(`result: Pod shop/web-\S+ container app: .*exit code 1.*exited again after 4 restarts`, "in run 5")},
-		"one restart too few":      {"crash-loop", &resource.Rollout{Restarts: 5}, nil, list(timesOut)},
-		"without the key":          {"crash-loop", allZero, nil, list(timesOut)},
-		"without a policy":         {"crash-loop", nil, nil, list(`result: Pod shop/web-\S+ container app: .*see kubectl logs.*the time is over`, "!LOG")},
-		"a new workload":           {"crash-loop", impatient, func(s *situation) { s.release.Before = nil }, list(timesOut)},
-		"restarts before the wait": {"crash-loop", generated, repeatedWhen(func(c container) bool { return c.RestartCount == 2 }), list(timesOut)},
-		"a worker that was ready":  {"worker-exits", impatient, nil, list("after 2 restarts")},
-		"exit code 0":              {"daemon-ends", impatient, nil, list("result: .*Completed, exit code 0.*DaemonSet shop/agent exited again")},
-		"an init container":        {"init-container-crashes", impatient, nil, list("container schema of Deployment shop/web exited again")},
-		"two workloads":            {"two-crash", impatient, nil, list("after 2 restarts")},
+		"a crash loop":                           {"crash-loop", generated, nil, list(`result: Pod shop/web-\S+ container app: .*exit code 1.*exited again after 4 restarts`, "in run 5")},
+		"one restart too few":                    {"crash-loop", &resource.Rollout{Restarts: 5}, nil, list(timesOut)},
+		"without the key":                        {"crash-loop", allZero, nil, list(timesOut)},
+		"without a policy":                       {"crash-loop", nil, nil, list(`result: Pod shop/web-\S+ container app: .*see kubectl logs.*the time is over`, "!LOG")},
+		"a new workload":                         {"crash-loop", impatient, func(s *situation) { s.release.Before = nil }, list(timesOut)},
+		"a second run":                           {"crash-loop", generated, repeatedWhen(crashedAfter(2)), list("after 4 restarts", "in run 5")},
+		"a second run beyond the limit":          {"crash-loop", impatient, repeatedWhen(crashedAfter(3)), list("after 2 restarts", "in run 5")},
+		"a second run that recovers":             {"statefulset-starts-late", &resource.Rollout{Restarts: 1}, repeatedWhen(crashedAfter(1)), list(succeeds)},
+		"a second run while the database starts": {"database-upgrade", impatient, repeatedWhen(crashedAfter(2)), list(succeeds)},
+		"earlier restarts of a ready container": {"worker-exits", impatient,
+			repeatedWhen(func(c container) bool { return c.Ready && c.RestartCount == 1 }), list("result: .*did not run for", "!exited again")},
+		"a worker that was ready": {"worker-exits", impatient, nil, list("after 2 restarts")},
+		"exit code 0":             {"daemon-ends", impatient, nil, list("result: .*Completed, exit code 0.*DaemonSet shop/agent exited again")},
+		"an init container":       {"init-container-crashes", impatient, nil, list("container schema of Deployment shop/web exited again")},
+		"two workloads":           {"two-crash", impatient, nil, list("after 2 restarts")},
 		"a database of another Unit": {"database-upgrade", impatient, func(s *situation) {
 			s.release.Objects, s.wait.Objects = s.release.Objects[:1], s.wait.Objects[:1]
 		}, list("after 2 restarts")},
@@ -249,10 +259,29 @@ func TestHooks(t *testing.T) {
 		}
 	}
 	runRows(t, map[string]row{
-		"timed out":                 {"job-deletes-its-pod", nil, hook("", time.Second), list("Job shop/migrate may still be running, and a new run replaces it")},
-		"never replaced":            {"job-deletes-its-pod", nil, hook("hook-succeeded", time.Second), list("may still be running\n")},
-		"deleted after its failure": {"job-deletes-its-pod", nil, hook("hook-failed", time.Second), list(timesOut, "!may still be")},
-		"failed":                    {"job-deletes-its-pod", generated, hook("", 0), list(givesUp, "> output of app", "!may still be")},
+		"timed out":                  {"job-deletes-its-pod", nil, hook("", time.Second), list("Job shop/migrate may still be running, and a new run replaces it")},
+		"never replaced":             {"job-deletes-its-pod", nil, hook("hook-succeeded", time.Second), list("may still be running\n")},
+		"deleted after its failure":  {"job-deletes-its-pod", nil, hook("hook-failed", time.Second), list(timesOut, "!may still be")},
+		"failed":                     {"job-deletes-its-pod", generated, hook("", 0), list(givesUp, "> output of app", "!may still be", "!before-hook-creation")},
+		"failed, and never replaced": {"job-deletes-its-pod", nil, hook("hook-succeeded", 0), list("result: .*Job shop/migrate .*add before-hook-creation")},
+		"failed, and deleted":        {"job-deletes-its-pod", nil, hook("hook-failed", 0), list(givesUp, "!before-hook-creation")},
+	})
+}
+
+func TestEarlierFailureOfAJob(t *testing.T) {
+	again := func(s *situation) {
+		time.Sleep(time.Hour)
+		s.release.Before = s.objects(isDeclared)
+	}
+	runRows(t, map[string]row{
+		"its own run":      {"job-fails", generated, nil, list(givesUp, "> output of app", "!earlier run")},
+		"a later run":      {"job-fails", generated, again, list("result: Job shop/migrate failed in an earlier run", "LOG .*from an earlier run:")},
+		"without a policy": {"job-fails", nil, again, list("result: Job shop/migrate failed in an earlier run")},
+		"its replacement": {"job-fails", generated, func(s *situation) {
+			again(s)
+			s.release.Before[0] = s.release.Before[0].DeepCopy()
+			s.release.Before[0].SetUID("deleted")
+		}, list(givesUp, "!earlier run")},
 	})
 }
 
@@ -263,10 +292,22 @@ func TestBlockingPodIsDeleted(t *testing.T) {
 	)
 	changed := apierrors.NewConflict(podType.GroupResource(), "db-1", nil)
 	runRows(t, map[string]row{
-		"once":               {blocked, allZero, nil, list("deleted Pod shop/db-1", "\n1 deletions")},
+		"once":               {blocked, allZero, nil, list("deleted Pod shop/db-1", "\n1 deletions", "!partition")},
 		"without a policy":   {blocked, nil, nil, list("\n0 deletions")},
 		"of another Unit":    {blocked, allZero, func(s *situation) { s.release.Objects = nil }, list(advice, "\n0 deletions")},
 		"without the right":  {blocked, allZero, failing("delete", kubetest.ErrDenied), list(advice, "permission to delete Pods", "took (4m5|5m)", "\n1 deletions")},
 		"a pod that changes": {blocked, allZero, failing("delete", changed), list("!deleted Pod", `\n\d\d+ deletions`)},
+
+		"a pod that never gets ready": {"statefulset-never-ready", allZero, nil, list("deleted Pod shop/db-0", "\n1 deletions")},
+		"one of the current revision": {"statefulset-never-ready", allZero, func(s *situation) {
+			setting("StatefulSet", "status.currentRevision", "deployed")(s)
+			setting("Pod", "metadata.labels.controller-revision-hash", "deployed")(s)
+		}, list("kubectl delete pod", "\n0 deletions")},
+		"one that can write its data": {"database-converts", allZero, nil, list("kubectl delete pod", "\n0 deletions")},
+
+		"without a partition":             {"statefulset-without-partition", allZero, nil, list("(?s)partition to 0.*deleted Pod shop/db-0", "\n1 deletions")},
+		"a refused partition":             {"statefulset-without-partition", allZero, failing("patch", kubetest.ErrPolicy), list("could not set", "\n1 deletions")},
+		"a StatefulSet that changes":      {"statefulset-without-partition", allZero, failing("patch", changed), list("\n0 deletions")},
+		"no partition without a deletion": {"statefulset-without-partition", nil, nil, list("!partition", "\n0 deletions")},
 	})
 }

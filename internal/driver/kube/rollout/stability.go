@@ -19,7 +19,7 @@ func (u uptimes) update(all []workload) {
 	}
 }
 
-// verdict returns nil if a workload is ready, and its new containers without a readiness probe have run for the period.
+// verdict returns nil if a workload is ready, and its new containers have run for the period.
 func (u uptimes) verdict(w workload, period time.Duration) *Verdict {
 	if w.err != nil {
 		return &Verdict{workload: w.id, text: fmt.Sprintf("the pods of %s could not be read: %v", w.id, w.err)}
@@ -32,7 +32,7 @@ func (u uptimes) verdict(w workload, period time.Duration) *Verdict {
 		// A restarted container counts as new. Otherwise a failed release would pass when it is repeated between two crashes.
 		isNew := !ranBefore || c.RestartCount > 0
 		isStable := c.isRunning() && time.Since(u[c.run()]) >= period
-		if isNew && c.keepsRunning && !c.hasReadinessProbe && !isStable {
+		if isNew && c.keepsRunning && !isStable {
 			return &Verdict{workload: w.id, culprit: &c,
 				text: fmt.Sprintf("container %s of %s did not run for %s without a restart (policy.rollout.stableSeconds)", c.Name, w.id, period)}
 		}

@@ -216,7 +216,7 @@ func (w *watch) explain(ctx context.Context, err error) *Failure {
 			w.logs.finish(ctx, of, nil)
 		}
 	}
-	failure := &Failure{Err: err, causes: w.findings.summary(awaited, w.logs.shown)}
+	failure := &Failure{Err: err, causes: append(earlierFailures(awaited), w.findings.summary(awaited, w.logs.shown)...)}
 	if w.wait.For == Hook {
 		failure.notes = hookNotes(awaited)
 	}
