@@ -32,6 +32,8 @@ type effect struct {
 	shared bool
 	// foreign marks an existing object that does not belong to the release yet.
 	foreign bool
+	// wasHook marks such an object if a hook of this release has created it.
+	wasHook bool
 	// formerOwner is set for such an object if it has the annotations of another release.
 	formerOwner deployers.Owner
 	// conflict is the error of an apply that does not force conflicts.
@@ -90,6 +92,7 @@ func (c *comparer) findEffects(ctx context.Context) error {
 		}
 	}
 	if err == nil {
+		c.keepConvertedHooks(all)
 		all, err = c.withLosses(ctx, all)
 	}
 	c.intent.effects = nil
@@ -122,6 +125,7 @@ func (c *comparer) findEffects(ctx context.Context) error {
 		c.intent.conflicts = cluster.Join(conflicts)
 	}
 	c.noteJobs(ctx)
+	c.findLeftoverHooks(ctx)
 	return err
 }
 

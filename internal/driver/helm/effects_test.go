@@ -40,7 +40,7 @@ func TestEffectsBetweenManifests(t *testing.T) {
 		"hooks of the step": {deployed: a, next: a + hookOf("Pod", "both", "pre-upgrade,post-upgrade", "") + hookOf("Pod", "first", "pre-install", "") + hookOf("Pod", "test", "test", ""),
 			want: []string{"create Pod shop/both"}, text: []string{"pre-upgrade and post-upgrade hook"}},
 		"an object becomes a hook": {deployed: a + manifestOf("Pod", "name: b", ""), next: a + hookOf("Pod", "b", "pre-upgrade", ""),
-			want: []string{"create Pod shop/b", "destroy Pod shop/b"}},
+			want: []string{"create Pod shop/b"}},
 		"a Namespace": {deployed: a + team, next: a, want: []string{"destroy Namespace team"}, text: []string{"with all its objects; its claims could not be listed"}},
 		"a kept claim in a deleted Namespace": {deployed: a + team + annotated(claimKind, "b, namespace: team", keep) + annotated(claimKind, "c", keep), next: a,
 			want: []string{"destroy Namespace team", "forget PersistentVolumeClaim shop/c"}, text: []string{"#   with PersistentVolumeClaim team/b"}},

@@ -54,7 +54,8 @@ func (o *operation) findForeign(ctx context.Context, in *intent) ([]manifest.ID,
 // newlyTaken returns the live objects that are new to the release. It leaves out the takeovers, which need an approval anyway.
 func (in *intent) newlyTaken() (taken []*unstructured.Unstructured) {
 	for _, e := range in.effects {
-		if e.foreign && !e.shared && !e.formerOwner.Unmanaged() {
+		isNew := e.foreign && !e.wasHook
+		if isNew && !e.shared && !e.formerOwner.Unmanaged() {
 			taken = append(taken, e.live)
 		}
 	}

@@ -46,6 +46,8 @@ type intent struct {
 	effects   []effect
 	// running are the live objects that the step's manifests describe, without hooks.
 	running []*unstructured.Unstructured
+	// leftovers are the live Jobs and Pods that keep hooks of the step from running.
+	leftovers []*unstructured.Unstructured
 	// unready are the custom resources that the step does not wait for. See effect.staysUnready.
 	unready []manifest.ID
 	// conflicts are the field manager conflicts that would fail the step midway, including those of objects that it does not

@@ -41,6 +41,9 @@ func (c *comparer) checkForeign(e *effect) (err error) {
 	if !e.foreign {
 		return nil
 	}
+	if e.wasHook = c.wasOwnHook(e); e.wasHook {
+		return nil
+	}
 	if _, found := c.spec.otherRelease(e.live); found {
 		if e.formerOwner, err = c.deployers.OwnerOf(e.live); err != nil {
 			return err

@@ -81,6 +81,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	o.warnAboutAdoption(in)
 	o.warnAboutForeignReleases(in)
 	o.warnAboutUnready(in)
+	o.warnAboutStaleVariables(in)
 	o.passOnWarnings()
 	var alternatives []diff.Change // changes that the reviewed plan permits besides those that it shows
 	if newCluster && in.step != install {

@@ -23,6 +23,7 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	o.warnAboutAdoption(in)
 	o.warnAboutForeignReleases(in)
 	o.warnAboutUnready(in)
+	o.warnAboutStaleVariables(in)
 	err = o.execute(ctx, in, in.changes(o.liveRelease, o.out.secrets))
 	o.passOnWarnings()
 	if err != nil {

@@ -78,7 +78,7 @@ func (o *operation) newWatcher(in *intent) *rollout.Watcher {
 	for _, obj := range in.rendering.objects {
 		ids = append(ids, obj.ID)
 	}
-	return rollout.NewWatcher(o.cluster, rollout.Release{Rules: o.unit.Rollout, Objects: ids, Before: in.running,
+	return rollout.NewWatcher(o.cluster, rollout.Release{Rules: o.unit.Rollout, Objects: ids, Before: slices.Concat(in.running, in.leftovers),
 		Log:  func(line string) { o.out.log("%s", o.out.secrets.redactError(line)) },
 		Warn: func(text string) { o.out.warn("%s", o.out.secrets.redactError(text)) }})
 }

@@ -38,6 +38,8 @@ type writer struct {
 	first bool
 	// left are the objects that Helm must not see, because they belong to another release or Unit.
 	left map[manifest.Key]bool
+	// converted are the objects that Helm must not prune, because they have become pre hooks of the step.
+	converted []manifest.Key
 	// clashing are the fields of other managers that the preview has found to be incompatible with each object's manifest. The write
 	// removes them; if the Unit may not do so, the step does not run.
 	clashing map[manifest.Key][]fieldpath.Path

@@ -24,6 +24,11 @@ func Repeats(hook, deployed manifest.Object) bool {
 		!slices.ContainsFunc(deletePolicies, differs)
 }
 
+// AfterSuccess returns the deletion of a hook's object by the policy hook-succeeded.
+func AfterSuccess(hook manifest.ID) diff.Change {
+	return diff.Change{ID: hook, Action: diff.Destroy, Notes: []string{"after the hook has run, because of its policy " + string(manifest.OnSuccess)}}
+}
+
 // ByHook returns the change with which the delete policy of a hook removes its live object, which may be nil. The action is Replace if
 // the object is deleted before the hook runs, Destroy if afterwards, and None if no data is lost.
 func ByHook(hook manifest.Object, live *unstructured.Unstructured) diff.Change {
@@ -36,8 +41,7 @@ func ByHook(hook manifest.Object, live *unstructured.Unstructured) diff.Change {
 	case hook.HasPolicy(manifest.BeforeCreation):
 		change.Action = diff.Replace
 	case hook.HasPolicy(manifest.OnSuccess):
-		change.Action = diff.Destroy
-		change.Notes = []string{"after the hook has run, because of its policy " + string(manifest.OnSuccess)}
+		return AfterSuccess(hook.ID)
 	case hook.HasPolicy(manifest.OnFailure):
 		change.Action = diff.Destroy
 		change.Notes = []string{"if the hook fails, because of its policy " + string(manifest.OnFailure)}
