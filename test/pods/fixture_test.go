@@ -90,10 +90,23 @@ func (n *namespace) fill(text string) string {
 	return strings.ReplaceAll(text, "SHARED", "/run/"+n.name)
 }
 
+// shared returns the path of a file that pods have in /shared.
+func (n *namespace) shared(name string) string { return n.fill("SHARED/" + name) }
+
+// awaitPod waits until a JSONPath template prints a text for a pod.
+func (n *namespace) awaitPod(name, template, want string) {
+	hosttest.Await(n.t, want+" in the pod "+name, func() bool {
+		time.Sleep(time.Second) // each check starts a process
+		return strings.Contains(n.tool("kubectl", "", "get", "pod", name, "--ignore-not-found", "--output", "jsonpath="+template), want)
+	})
+}
+
 // A project is a repository with the Unit app of one kind. Its namespace is that of the environment dev.
 type project struct {
 	*namespace
 	kind, dir, remote string
+	// settings are further fields of the Unit's delivery, or of its spec if it is a HelmRelease.
+	settings string
 }
 
 func forEachKind(t *testing.T, test func(*testing.T, *project)) {
@@ -118,9 +131,9 @@ func (p *project) write(name, text string) {
 func (p *project) environment(name string, in *namespace, fields string) {
 	dir := "deployment/environments/" + name
 	p.write(dir+"/environment.yaml", fmt.Sprintf("apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: %s}\nspec: {changeGate: none, %s}\n", name, fields))
-	spec := "materialize: {type: plain}, delivery: {mode: direct, kubeContext: admin, prune: true, waitForWorkloads: true, namespace: " + in.name + "}"
+	spec := "materialize: {type: plain}, delivery: {mode: direct, kubeContext: admin, prune: true, waitForWorkloads: true, namespace: " + in.name + ", " + p.settings + "}"
 	if p.kind == releaseKind {
-		spec = "releaseName: app, cluster: {kubeContext: admin}, waitForJobs: true, namespace: " + in.name
+		spec = "releaseName: app, cluster: {kubeContext: admin}, waitForJobs: true, namespace: " + in.name + ", " + p.settings
 	}
 	p.write(dir+"/units/app.yaml", fmt.Sprintf("apiVersion: unit.gitopsctr.io/v1\nkind: %s\nmetadata: {name: app}\nspec: {source: {path: app}, %s}\n", p.kind, spec))
 }

@@ -1,6 +1,9 @@
 package pods
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 const (
 	// serves is the script of a container that passes probed.
@@ -9,10 +12,12 @@ const (
 	probed  = "readinessProbe: {httpGet: {port: 80}, periodSeconds: 2, timeoutSeconds: 10}"
 )
 
-// container returns a container that runs a shell script, with further fields.
+// container returns a container that runs a shell script, with further fields. It mounts /shared if the script uses that.
 func container(name, script, fields string) string {
-	return fmt.Sprintf("{name: %s, image: 'node.test/busybox:1', command: [sh, -c, %q], volumeMounts: [{name: shared, mountPath: /shared}], %s}",
-		name, script, fields)
+	if strings.Contains(script, "/shared") {
+		fields = "volumeMounts: [{name: shared, mountPath: /shared}], " + fields
+	}
+	return fmt.Sprintf("{name: %s, image: 'node.test/busybox:1', command: [sh, -c, %q], %s}", name, script, fields)
 }
 
 // running returns the fields of a pod with one container.

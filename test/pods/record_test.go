@@ -46,6 +46,9 @@ func record(n *namespace, name string, s scenario) {
 		apply(s.bad)
 		time.Sleep(time.Minute) // for its crash loop and its progress deadline
 	}
+	if s.then != nil {
+		s.then(n)
+	}
 	client, err := dynamic.NewForConfig(n.config)
 	check(n.t, err)
 	ctx, stop := context.WithCancel(n.t.Context())
@@ -132,7 +135,7 @@ func (r *recorder) add(event watch.EventType, object *unstructured.Unstructured)
 var irrelevant = strings.Fields(`allocatedResources blockOwnerDeletion containerID dnsPolicy enableServiceLinks failureThreshold generateName hostIP
 	hostIPs image imageID imagePullPolicy lastProbeTime lastTransitionTime managedFields nodeName podIP podIPs preemptionPolicy priority qosClass
 	resources resourceVersion revisionHistoryLimit schedulerName securityContext successThreshold terminationGracePeriodSeconds
-	terminationMessagePath terminationMessagePolicy tolerations volumeMounts volumes affinity httpGet message startedAt finishedAt`)
+	terminationMessagePath terminationMessagePolicy tolerations affinity httpGet message startedAt finishedAt`)
 
 func trim(value any) {
 	switch v := value.(type) {

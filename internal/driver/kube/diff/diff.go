@@ -38,6 +38,8 @@ type Change struct {
 	Before, After *unstructured.Unstructured
 	// Hook is set if the object is created as a Helm hook.
 	Hook bool
+	// Retry is set if the object is replaced only because it has failed. The review of its creation allows that.
+	Retry bool
 	// Incidental is set if the adoption of the object displaces no other deployer. An Import then needs no review.
 	Incidental bool
 	// Notes explain the action.

@@ -71,6 +71,9 @@ func (d *Delivery) planHooks(phase manifest.Phase) []hookRun {
 		if d.hookLosesData(o, phase) {
 			change.Action = diff.Replace
 		}
+		if err := rollout.CheckLeftover(o, d.applier.applied[o.Key()]); err != nil {
+			d.out.warn("%v", err)
+		}
 		runs = append(runs, hookRun{Change: change, object: o, phase: phase})
 	}
 	return runs
@@ -135,7 +138,7 @@ func (r *hookRunner) runHook(ctx context.Context, h hookRun) error {
 	r.out.log("running the %s hook %s", h.phase, h.ID)
 	live, err := r.applier.apply(ctx, h.object, false)
 	if err != nil {
-		return err
+		return rollout.ExplainHookError(h.object, err)
 	}
 	r.out.changed(h.Resource())
 	switch {

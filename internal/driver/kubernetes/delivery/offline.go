@@ -74,6 +74,7 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 	if !d.spec.External() {
 		changes = loss.WithoutCluster(ctx, changes)
 	}
+	d.warnAboutStaleVariables(next, changes)
 	return d.propose(ctx, changes)
 }
 

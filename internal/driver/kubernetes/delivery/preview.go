@@ -216,10 +216,7 @@ func (v *previewer) dryRunUpdate(ctx context.Context, w *write, mode purpose) (m
 // previewReplace plans to delete an object and create it again, because an immutable field changes. It returns immutable, the
 // error of the update, if the object is irreplaceable, protected or shared with another Unit.
 func (v *previewer) previewReplace(ctx context.Context, w *write, immutable error) error {
-	if irreplaceable(w.ID) || manifest.Protection(w.live) != "" || manifest.Protection(w.After) != "" {
-		return immutable
-	}
-	if len(v.peers.declaring(ctx, w.Key())) > 0 || v.peers.foreignUnit(w.live, w.takeover.From...) != "" {
+	if !v.mayReplace(ctx, w) {
 		return immutable
 	}
 	if err := v.cluster.ValidateNew(ctx, w.object); err != nil && !w.readOnly {
@@ -229,6 +226,14 @@ func (v *previewer) previewReplace(ctx context.Context, w *write, immutable erro
 	w.takeover = managed.Takeover{}
 	w.Notes = append(w.Notes, "an immutable field changes, and delivery.recreate is true")
 	return nil
+}
+
+// mayReplace reports whether delivery.recreate applies to a live object.
+func (v *previewer) mayReplace(ctx context.Context, w *write) bool {
+	if irreplaceable(w.ID) || manifest.Protection(w.live) != "" || manifest.Protection(w.After) != "" {
+		return false
+	}
+	return len(v.peers.declaring(ctx, w.Key())) == 0 && v.peers.foreignUnit(w.live, w.takeover.From...) == ""
 }
 
 // applyError explains a failed apply or dry run.

@@ -52,11 +52,13 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 		return nil, err
 	}
 	if mode != forVerify {
+		d.planFailedJobs(ctx, set)
 		if d.found, err = d.survey(ctx, set); err != nil {
 			return nil, err
 		}
 		d.planReleaseHooks(set)
 		d.warnAboutUnadopted(set)
+		d.warnAboutStaleVariables(d.payload.objects, set.changes())
 	}
 	if err := d.previewer.judgeDryRuns(ctx, set, mode); err != nil || mode == forVerify {
 		return set, err

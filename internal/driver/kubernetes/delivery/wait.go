@@ -40,6 +40,8 @@ type waiter struct {
 	out     *transcript
 	// waiting is called when a wait begins.
 	waiting func()
+	// reruns has the remedy for each Job that had failed before the release.
+	reruns map[manifest.Key]string
 	// watcher is set by Delivery.begin.
 	watcher *rollout.Watcher
 }
@@ -126,7 +128,7 @@ func (w *waiter) poll(ctx context.Context, g goal, start time.Time) error {
 	case err != nil && ctx.Err() != nil:
 		return &driver.Error{Op: op, Err: context.Cause(ctx)}
 	case errors.Is(err, errFailed):
-		return &driver.Error{Op: op, Pointer: g.pointer, Detail: "it has failed: " + state, Fix: g.fix}
+		return &driver.Error{Op: op, Pointer: g.pointer, Detail: "it has failed: " + state, Fix: cmp.Or(w.reruns[g.id.Key()], g.fix)}
 	case errors.Is(err, errNotYet):
 		return &driver.Error{Op: op, Pointer: g.pointer, Detail: fmt.Sprintf("not within %s: %s", g.timeout, state), Fix: g.fix}
 	}

@@ -41,6 +41,8 @@ func (d *Delivery) newWatcher() *rollout.Watcher {
 		Warn: func(text string) { d.out.warn("%s", text) }}
 	for _, o := range d.payload.objects {
 		release.Objects = append(release.Objects, o.ID)
+	}
+	for _, o := range d.payload.all() {
 		if live := d.applier.applied[o.Key()]; live != nil {
 			release.Before = append(release.Before, live)
 		}

@@ -1,0 +1,60 @@
+package delivery
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
+)
+
+// planFailedJobs replaces the failed Jobs that a release is to run again, and warns about the others. A Job runs only once, so applying
+// its unchanged manifest starts nothing.
+func (d *Delivery) planFailedJobs(ctx context.Context, set *changeSet) {
+	d.waiter.reruns = map[manifest.Key]string{}
+	for _, w := range set.writes {
+		if !w.keepsFailedJob() {
+			continue
+		}
+		if advice := d.rerunAdvice(ctx, w); advice != "" {
+			d.out.warn("%s has failed, and this run does not start it again; %s", w.ID, advice)
+			d.waiter.reruns[w.Key()] = advice
+			continue
+		}
+		w.Change = diff.Change{ID: w.ID, Action: diff.Replace, Before: w.live, After: w.object.Body(), Retry: true,
+			Notes: []string{"it has failed, and delivery.recreate is true"}}
+		w.needed = true
+		w.takeover = managed.Takeover{}
+		w.conflict = nil
+	}
+}
+
+// keepsFailedJob reports whether a valid write would leave a failed Job in place.
+func (w *write) keepsFailedJob() bool {
+	if !w.IsJob() || !failed(w.live) {
+		return false
+	}
+	return w.dryRunErr == nil && w.Action != diff.Replace && !terminating(w.live)
+}
+
+// rerunAdvice says how to run a failed Job again. It returns "" if this release does so.
+func (d *Delivery) rerunAdvice(ctx context.Context, w *write) string {
+	switch mode := d.unit.Mode; {
+	case !d.previewer.mayReplace(ctx, w):
+		return "to run it again, rename it, because a protected or shared Job is never recreated"
+	case !d.spec.Delivery.Recreate:
+		return "to run it again, set delivery.recreate to true"
+	case mode.Preserve, d.isDeployed(w) && !mode.Reapply:
+		return "to run it again, use " + d.unit.Remedy(remedy.Reapply).CommandOrForm()
+	}
+	return ""
+}
+
+// isDeployed reports whether the last successful run had these manifests and this live object. After a failed rollback, only the
+// manifests are the same.
+func (d *Delivery) isDeployed(w *write) bool {
+	recorded := d.history.owned[w.Key()].uid
+	sameObject := recorded == "" || recorded == string(w.live.GetUID())
+	return sameObject && d.history.digest == d.spec.Materialization.Digest
+}
