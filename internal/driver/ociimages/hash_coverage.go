@@ -42,15 +42,19 @@ func (c hashCoverage) missedFiles(files buildFiles, inputs dockerfile.Inputs) (m
 			missed = append(missed, file+" itself")
 		}
 	}
+	var patterns []dockerfile.Operand
 	for _, copied := range inputs.Sources {
 		text := fmt.Sprintf("%s (line %d)", cmp.Or(copied.Text, "the whole repository"), copied.Line)
-		if !c.covers(copied.Text) && !slices.Contains(missed, text) {
+		switch covered := c.covers(copied.Text); {
+		case !covered && !slices.Contains(missed, text):
 			missed = append(missed, text)
+		case covered && hasWildcard(copied.Text): // it may also match other files than the inputs
+			patterns = append(patterns, copied)
 		}
 	}
-	for _, computed := range inputs.ComputedSources {
-		if names := c.missedMatches(computed.Text, inputs); len(names) > 0 {
-			missed = append(missed, fmt.Sprintf("%s (line %d)", wording.Some(names, 3), computed.Line))
+	for _, pattern := range append(patterns, inputs.ComputedSources...) {
+		if names := c.missedMatches(pattern.Text, inputs); len(names) > 0 {
+			missed = append(missed, fmt.Sprintf("%s (line %d)", wording.Some(names, 3), pattern.Line))
 		}
 	}
 	return missed
