@@ -28,6 +28,8 @@ type Checkout struct {
 	Differences func() []string
 	// ExternalInputs returns a hash of the files that the Unit uses outside source.inputs, or "" if there are none.
 	ExternalInputs func(ctx context.Context) (string, error)
+	// LinkTargets returns a hash of the further files that symbolic links in the inputs lead to, or "" if there are none.
+	LinkTargets func(ctx context.Context) (string, error)
 	// Incidental adds to FileUsage.Incidental the paths that only the run reveals.
 	Incidental func(paths []string)
 }

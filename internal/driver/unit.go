@@ -44,6 +44,8 @@ type Unit struct {
 
 	// Env overrides the job's environment for every tool and API client of this Unit.
 	Env Overrides
+	// Undeclared, if set, reports that no Unit of the environment sets a variable, or reads it from the job as a secret.
+	Undeclared func(variable string) bool
 	// Secrets holds the values of the spec's secret sources.
 	Secrets Secrets
 	// Sops decrypts SOPS files. Drivers use it through Decrypt.

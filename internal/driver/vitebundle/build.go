@@ -90,7 +90,7 @@ func (s *session) checkNode(ctx context.Context) error {
 // because Vite would put them into the bundle. Those that the Unit declares are passed.
 func (s *session) command(dir, tool string, args ...string) driver.Command {
 	o := s.driver.options
-	env := slices.DeleteFunc(slices.Clone(o.Env), func(entry string) bool { return strings.HasPrefix(entry, "VITE_") })
+	env := slices.DeleteFunc(slices.Clone(o.Env), func(entry string) bool { return strings.HasPrefix(entry, withheldPrefix) })
 	return driver.Command{
 		Name: tool + " " + strings.Join(args, " "), Path: tool, Args: args, Dir: filepath.Join(s.unit.Checkout.Dir, dir),
 		Env: append(s.unit.Env.Apply(env), "GITOPSCTR_SOURCE_REVISION="+s.spec.Source.Revision),

@@ -18,6 +18,7 @@ type session struct {
 	access *registry.Session
 	// replaces is the digest that the tag had before a rebuild, or "".
 	replaces string
+	warnings []string
 }
 
 func (d *Driver) open(u driver.Unit, spec spec) *session {
@@ -29,6 +30,12 @@ func (s *session) logf(format string, args ...any) {
 	_, _ = fmt.Fprintln(s.unit.Log, s.access.Redact(fmt.Sprintf(format, args...))) // a full log must not stop the work
 }
 
+// warn logs a warning, and keeps it for the result.
+func (s *session) warn(text string) {
+	s.warnings = append(s.warnings, text)
+	s.logf("%s", driver.WarningPrefix+text)
+}
+
 // logText logs text line by line, and returns it redacted.
 func (s *session) logText(text string) string {
 	for line := range strings.Lines(text) {
@@ -37,15 +44,17 @@ func (s *session) logText(text string) string {
 	return s.access.Redact(text)
 }
 
-// lookup logs in and returns the digest of the Unit's tag, or "".
+// lookup logs in, settles the Unit's tag and returns its digest, or "".
 func (s *session) lookup(ctx context.Context) (digest string, err error) {
 	r := s.spec.Repository
 	if err := s.access.LogInTo(ctx, r, func(line string) { s.logf("%s", line) }); err != nil {
 		return "", err
 	}
-	if digest, err = s.access.Head(ctx, r, s.spec.Tag); err != nil {
+	tag, digest, err := s.findTag(ctx)
+	if err != nil {
 		return "", err
 	}
+	s.spec.Tag = tag
 	s.logf("LOOKUP  %s: %s", r.Tagged(s.spec.Tag), cmp.Or(digest, "absent"))
 	return digest, nil
 }

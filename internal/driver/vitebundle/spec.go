@@ -30,9 +30,9 @@ type spec struct {
 		Credentials registry.CredentialProvider `json:"credentialProvider"`
 	} `json:"publish"`
 
-	// Tag and Repository locate the bundle. parseSpec sets them.
-	Tag        string
-	Repository registry.Repository
+	// Tag and Repository locate the bundle. parseSpec sets them. FormerTag is Tag without tagSuffix.
+	Tag, FormerTag string
+	Repository     registry.Repository
 }
 
 // frontend is the content of the Artifact "frontend", from which other Units read the bundle's address.
@@ -46,7 +46,7 @@ type frontend struct {
 // parseSpec decodes and validates the spec of a desired Unit, and computes the bundle's tag.
 func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 	s = document.As[spec](u.Spec)
-	s.Tag, err = registry.InputTag(ctx, u, s.Source)
+	s.FormerTag, err = registry.InputTag(ctx, u, s.Source)
 	switch {
 	case err != nil:
 		return s, err
@@ -54,6 +54,11 @@ func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 		return s, driver.Invalid("/source/path", fmt.Sprintf("%q is outside the repository", s.Source.Path),
 			"give the directory of package.json, relative to the root of the repository")
 	}
+	suffix, err := tagSuffix(ctx, u)
+	if err != nil {
+		return s, err
+	}
+	s.Tag = s.FormerTag + suffix
 	err = s.check()
 	return s, err
 }

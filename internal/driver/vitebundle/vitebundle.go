@@ -1,8 +1,8 @@
 // Package vitebundle is the driver of ViteOciBundle Units. It builds a static site with its own tools and pushes it to a registry
 // (docs/spec/drivers.md, section 3.2).
 //
-// The tag is derived from the input hash and acts as a cache key. One bundle serves every environment, so the build does not inherit
-// the job's VITE_* variables.
+// The tag is derived from the input hash and acts as a cache key. Environments normally share a bundle, so the build does not
+// inherit the job's VITE_* variables.
 package vitebundle
 
 import (
@@ -75,21 +75,24 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, err
 	}
 	s := d.open(u, spec)
-	name := spec.Repository.Tagged(spec.Tag)
+	s.warnAboutVariables()
 	digest, err := s.lookup(ctx)
+	name := spec.Repository.Tagged(s.spec.Tag)
 	if ctx.Err() != nil {
 		return driver.Plan{}, &driver.Error{Op: "plan the bundle", Err: context.Cause(ctx)}
 	}
 	if digest != "" {
-		return driver.Plan{Text: s.logText(fmt.Sprintf("The bundle is published already: nothing to build.\n  keep %s, which is %s\n", name, digest))}, nil
+		text := fmt.Sprintf("The bundle is published already: nothing to build.\n  keep %s, which is %s\n", name, digest)
+		return driver.Plan{Text: s.logText(text), Warnings: s.warnings}, nil
 	}
 	text := fmt.Sprintf("Would build %s:\n  push %s", spec.describeBuild(), name)
 	if err != nil {
 		text += fmt.Sprintf(", unless it exists: it could not be looked up (%s)", err)
 	}
 	plan := driver.Plan{
-		Changes: driver.Changes{Create: 1, Publication: driver.BuildBundle, Resources: []driver.ResourceChange{{Address: name, Action: "create"}}},
-		Text:    s.logText(text + "\n"),
+		Changes:  driver.Changes{Create: 1, Publication: driver.BuildBundle, Resources: []driver.ResourceChange{{Address: name, Action: "create"}}},
+		Text:     s.logText(text + "\n"),
+		Warnings: s.warnings,
 	}
 	if !d.options.PlanBuild {
 		return plan, nil
@@ -99,12 +102,12 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		warning = driver.SkippedBuild(missing...)
 	}
 	if warning != "" {
-		plan.Warnings = []string{warning}
-		s.logf("%s", driver.WarningPrefix+warning)
+		s.warn(warning)
+		plan.Warnings = s.warnings
 		return plan, nil
 	}
 	if _, err := s.build(ctx); err != nil {
-		return driver.Plan{FailsAnyway: true}, err
+		return driver.Plan{FailsAnyway: true, Warnings: s.warnings}, err
 	}
 	return plan, nil
 }
@@ -119,6 +122,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		return driver.Result{}, err
 	}
 	s := d.open(u, spec)
+	s.warnAboutVariables()
 	digest, err := s.lookupForPush(ctx)
 	if err != nil {
 		return driver.Result{}, err
@@ -135,7 +139,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		name := spec.Repository.Tagged(spec.Tag)
 		changes = driver.Changes{Create: 1, Publication: driver.BuildBundle, Resources: []driver.ResourceChange{{Address: name, Action: "create"}}}
 		if digest, err = s.publish(ctx); err != nil {
-			return driver.Result{}, err
+			return driver.Result{Warnings: s.warnings}, err
 		}
 	}
 	if err := s.beginChange(ctx); err != nil {
@@ -151,7 +155,8 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	var artifact frontend
 	artifact.Bundle.URI = spec.Repository.At(digest)
 	artifact.Bundle.ArtifactType = bundle.ArtifactType
-	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"frontend": document.From(artifact)}, Changes: changes}, nil
+	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"frontend": document.From(artifact)}, Changes: changes,
+		Warnings: s.warnings}, nil
 }
 
 // Destroy retains the bundles, because they may still be in use.

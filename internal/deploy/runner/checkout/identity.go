@@ -25,14 +25,35 @@ func (s *Sources) externalInputs(ctx context.Context, u *resource.Unit) (string,
 	if src := u.Source(); src.Inputs == nil && index.IsLink(src.Path) { // the input hash covers only the link's text
 		parts = append(parts, driver.Part{Path: src.Path})
 	}
+	return hashOf(index, parts), nil
+}
+
+// linkTargets implements driver.Checkout.LinkTargets for a desired Unit.
+func (s *Sources) linkTargets(ctx context.Context, u *resource.Unit) (string, error) {
+	src := u.Source()
+	index, err := s.Index(ctx, src.Revision)
+	if err != nil {
+		return "", err
+	}
+	var parts []driver.Part
+	for _, target := range index.LinksOut(src) {
+		if target != path.Clean(src.Path) { // externalInputs has that one
+			parts = append(parts, driver.Part{Path: target})
+		}
+	}
+	return hashOf(index, parts), nil
+}
+
+// hashOf returns a hash of the paths and contents of some parts, or "" if there are none.
+func hashOf(index *source.Index, parts []driver.Part) string {
 	if len(parts) == 0 {
-		return "", nil
+		return ""
 	}
 	var ids strings.Builder
 	for _, part := range parts {
 		_, _ = fmt.Fprintf(&ids, "%s %s\n", part.Path, index.ID(part.Path)) // never fails
 	}
-	return document.SHA256Hex([]byte(ids.String())), nil
+	return document.SHA256Hex([]byte(ids.String()))
 }
 
 // SameInputs reports whether two Units are known to have the same input files and external inputs.

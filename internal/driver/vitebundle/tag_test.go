@@ -1,0 +1,81 @@
+package vitebundle_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/vitebundle"
+)
+
+// A variant is a Unit of the fixture, with the inputs that its input hash lacks.
+type variant struct{ environment, secret, links string }
+
+func (f *fixture) variant(v variant) driver.Unit {
+	u := f.unit()
+	u.Environment = v.environment
+	u.Checkout.LinkTargets = func(context.Context) (string, error) { return v.links, nil }
+	if v.secret != "" {
+		u.Spec = u.Spec.With("secretEnv", f.with("{"+v.secret+": SOURCE}").Spec)
+	}
+	return u
+}
+
+// builds reconciles a Unit, and reports whether that ran npm.
+func (f *fixture) builds(u driver.Unit) (driver.Result, bool) {
+	f.t.Helper()
+	before := f.calls()
+	result, err := vitebundle.New(f.options).Reconcile(f.t.Context(), u)
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return result, f.calls() != before
+}
+
+func TestUnitsThatShareABundle(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		first, second variant
+		share         bool
+	}{
+		"a secret of Vite":                 {variant{"dev", "VITE_API", ""}, variant{"prod", "VITE_API", ""}, false},
+		"one of React":                     {variant{"dev", "REACT_APP_API", ""}, variant{"prod", "REACT_APP_API", ""}, false},
+		"one of Next.js":                   {variant{"dev", "NEXT_PUBLIC_API", ""}, variant{"prod", "NEXT_PUBLIC_API", ""}, false},
+		"the same environment":             {variant{"dev", "VITE_API", ""}, variant{"dev", "VITE_API", ""}, true},
+		"a token":                          {variant{"dev", "", ""}, variant{"prod", "NPM_TOKEN", ""}, true},
+		"equal link targets":               {variant{"dev", "", "one"}, variant{"prod", "", "one"}, true},
+		"a changed link target":            {variant{"dev", "", "one"}, variant{"dev", "", "two"}, false},
+		"the former tag without a Receipt": {variant{}, variant{"prod", "VITE_API", ""}, false},
+	} {
+		f := newFixture(t)
+		f.builds(f.variant(c.first))
+		if _, built := f.builds(f.variant(c.second)); built == c.share {
+			t.Errorf("%s: want a second build %t, got %t", name, !c.share, built)
+		}
+	}
+}
+
+func TestDeployedDocumentKeepsItsFormerTag(t *testing.T) {
+	t.Parallel()
+	for _, v := range []variant{{"prod", "VITE_API", ""}, {"prod", "", "one"}} {
+		f := newFixture(t)
+		f.uri()
+		former := f.recorded
+		wantUnchanged := func(when string) {
+			drift, err := vitebundle.New(f.options).Verify(t.Context(), f.variant(v))
+			if result, built := f.builds(f.variant(v)); err != nil || drift.Drifted || result.Changes.Any() {
+				t.Errorf("%v, %s: want no drift and no change, got %v, %q, built: %t", v, when, err, drift.Text, built)
+			}
+		}
+		wantUnchanged("after the upgrade")
+
+		f.write("web/built/index.html", "corrected")
+		u := f.variant(v)
+		u.Mode = driver.Mode{Rebuild: true, AcceptNewResult: true}
+		rebuilt, _ := f.builds(u)
+		f.recorded = rebuilt.Artifacts
+		wantUnchanged("after its rebuild")
+		f.recorded = former
+		wantUnchanged("in another environment with the former bundle")
+	}
+}
