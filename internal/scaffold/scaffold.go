@@ -146,7 +146,7 @@ func (e Environment) YAML() string {
     maxRunning: 10
     # wait keeps pushes and schedules from deploying a failed release again; a re-run or a manual run still does. retry lets them.
     afterFailure: wait
-    # A new container without a readiness probe must stay up for stableSeconds, and a crash loop fails after this many restarts.
+    # A new container must stay up for stableSeconds, and a crash loop fails after this many restarts.
     # logLines prints the end of a failing container's log. The pod's Secrets are redacted, but a log can have other secrets.
     rollout: {stableSeconds: 10, restarts: 4, logLines: 20}
     # named releases, holds and rolls back each service by itself: a Stack, or a Unit with its own images and tests.

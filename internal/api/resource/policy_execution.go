@@ -53,7 +53,7 @@ func executionFields() []shape.Field {
 			"Maximum number of Units that run at once, including those that only wait for a cloud or a cluster. "+
 				"The default and the lowest effective value is the number of CPUs."),
 		shape.Added("rollout", shape.Object(rollout,
-			shape.Omitted("stableSeconds", shape.Count(), "How long a new container without a readiness probe must run without a restart."),
+			shape.Omitted("stableSeconds", shape.Count(), "How long a new container must run without a restart."),
 			shape.Omitted("restarts", shape.Count(), "Number of restarts after which a new container that exits again fails the deployment."),
 			shape.Omitted("logLines", shape.Count(), "Number of last lines of a failing container that the job's log shows."),
 		), rollout),
