@@ -224,6 +224,9 @@ func (s *shop) tearDown() {
 		check(s.t, os.RemoveAll(filepath.Join(s.clone, "deployment/environments", dir)))
 	}
 	s.replace("deployment/environments/production/environment.yaml", "destroy: approve", "destroy: allow")
+	for _, name := range []string{"production", "shared"} {
+		s.replace("deployment/environments/"+name+"/environment.yaml", "    reviewedPlan: deletions\n", "")
+	}
 	s.push("Close the shop")
 	deploy := s.review("not authored any more")
 	s.job(0, "delete removed -e production --yes")

@@ -9,3 +9,6 @@ spec:
     services: named
     adoption: review
     equalInputs: carry
+    maxRunning: 10
+    afterFailure: wait
+    rollout: {stableSeconds: 10, restarts: 4, logLines: 20}

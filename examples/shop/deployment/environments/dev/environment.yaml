@@ -9,3 +9,7 @@ spec:
     equalInputs: carry
     services: named
     adoption: review
+    disposable: [Job, ConfigMap, aws_ecs_task_definition]
+    maxRunning: 10
+    afterFailure: wait
+    rollout: {stableSeconds: 10, restarts: 4, logLines: 20}

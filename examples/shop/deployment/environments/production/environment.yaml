@@ -11,3 +11,7 @@ spec:
     equalInputs: carry
     services: named
     adoption: review
+    reviewedPlan: deletions
+    maxRunning: 10
+    afterFailure: wait
+    rollout: {stableSeconds: 10, restarts: 4, logLines: 20}
