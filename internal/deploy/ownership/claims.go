@@ -7,6 +7,7 @@ package ownership
 import (
 	"context"
 	"fmt"
+	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -142,7 +143,11 @@ func teardownAdvice(deleted, other *Claimant) advice {
 func renameAdvice(renamed, earlier *Claimant) advice {
 	text := fmt.Sprintf("add movedFrom: %s to the spec of %s", earlier.Unit, renamed.Unit)
 	cancel := remedy.Remedy{Operation: remedy.CancelDelete}.About(earlier.Environment, earlier.Unit, earlier.UID)
-	if from, to := resource.StackOf(earlier.Unit), resource.StackOf(renamed.Unit); from != "" && to != "" && from != to {
+	switch from, to := resource.StackOf(earlier.Unit), resource.StackOf(renamed.Unit); {
+	case from == "" || to == "":
+	case from == to: // every Stack of the template would claim a qualified name
+		text = fmt.Sprintf("add movedFrom: %s to the spec of %s in the template", path.Base(earlier.Unit), path.Base(renamed.Unit))
+	default:
 		text = fmt.Sprintf("add movedFrom: %s to the spec of the Stack %s", from, to)
 		cancel = earlier.remedy(remedy.CancelDelete)
 	}
