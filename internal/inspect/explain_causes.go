@@ -27,20 +27,9 @@ func causes(prior, current *resource.Unit, read references.Record, filesChanged 
 		out.Add(reason.ExternalInputChanged.With(name))
 	}
 	before, after := prior.ResolvedInputs(), current.ResolvedInputs()
-	if names := before.Receipts().ChangedIn(after.Receipts()); len(names) > 0 {
-		out.Add(reason.NewResults.Naming(names...))
-	}
-	own, imported := before.Artifacts().ChangedIn(after.Artifacts()), before.ImportedArtifacts().ChangedIn(after.ImportedArtifacts())
-	for _, names := range [][]string{own, imported} {
-		if len(names) > 0 {
-			out.Add(reason.NewArtifacts.Naming(names...))
-		}
-	}
-	if keys := before.Promotions().ChangedIn(after.Promotions()); len(keys) > 0 {
-		out.Add(reason.NewPromotionInputs.Naming(keys...))
-	}
+	promoted := out.AddInputChanges(before, after)
 	onlyValues := !document.Equal(before.Node(), after.Node()) && read.SameSettings(prior.Spec, current.Spec, read)
-	if !onlyValues && !document.Equal(resource.SpecValues(prior.Spec), resource.SpecValues(current.Spec)) {
+	if !promoted && !onlyValues && !document.Equal(resource.SpecSettings(prior.Spec), resource.SpecSettings(current.Spec)) {
 		out.Add(reason.SpecChanged.List())
 	}
 	switch {

@@ -22,7 +22,7 @@ func (s *summary) setPosition(ctx context.Context, r *report.UnitResult, d *desi
 	if u := s.known.current(r.Unit); u != nil {
 		old = u.Spec
 	}
-	pointer := firstDifference("", resource.SpecValues(old), resource.SpecValues(spec))
+	pointer := firstDifference("", resource.SpecSettings(old), resource.SpecSettings(spec))
 	filesChanged := d.Causes.Has(reason.FilesChanged, reason.ExternalInputChanged)
 	if pointer == "" && filesChanged {
 		pointer = "/source"

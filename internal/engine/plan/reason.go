@@ -16,12 +16,15 @@ import (
 func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d *desired.Decision, spec *document.Node) {
 	old := s.known.current(r.Unit)
 	hasDocument := d.Declaration != nil && d.Declaration.Unit != nil
-	if old == nil || !hasDocument || r.Teardown() {
+	// A proposed candidate has no documents. Its causes name everything but external inputs, such as a shared module.
+	if mayKnowMore := hasDocument || d.Causes.Has(reason.ContentChanged); old == nil || !mayKnowMore || r.Teardown() {
 		return
 	}
 	var own []string
-	for _, f := range d.Declaration.Unit.Spec.Without("source").Fields() {
-		own = append(own, editedFields(f.Key, old.Spec.Get(f.Key), spec.Get(f.Key), f.Value)...)
+	if hasDocument {
+		for _, f := range d.Declaration.Unit.Spec.Without("source").Fields() {
+			own = append(own, editedFields(f.Key, old.Spec.Get(f.Key), spec.Get(f.Key), f.Value)...)
+		}
 	}
 	edited := s.withChangedFiles(ctx, r.Unit, own)
 	if len(edited) == 0 {
@@ -32,7 +35,7 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 		return
 	}
 	others := slices.DeleteFunc(slices.Clone(reason.List(d.Causes)), func(cause reason.Reason) bool {
-		return cause.Kind == reason.SpecChanged || cause.Kind == reason.FilesChanged || edited.Equal(reason.List{cause})
+		return reason.List{cause}.Has(reason.SpecChanged, reason.FilesChanged, reason.ContentChanged) || edited.Equal(reason.List{cause})
 	})
 	r.Reason = slices.Concat(edited, others, r.Reason[1:])
 }

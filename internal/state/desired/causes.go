@@ -27,6 +27,22 @@ func (c Causes) Reason() reason.List {
 	return reason.Changes.Quoting(reason.List(c))
 }
 
+// AddInputChanges adds the references of a Unit that have new evidence, and reports whether a promotion has brought some. No record says
+// which fields those fill, so a changed field then proves no edit of the settings.
+func (c *Causes) AddInputChanges(before, after resource.ResolvedInputs) (promoted bool) {
+	add := func(kind reason.Kind, names []string) {
+		if len(names) > 0 {
+			c.Add(kind.Naming(names...))
+		}
+	}
+	imported, values := before.ImportedArtifacts().ChangedIn(after.ImportedArtifacts()), before.Promotions().ChangedIn(after.Promotions())
+	add(reason.NewResults, before.Receipts().ChangedIn(after.Receipts()))
+	add(reason.NewArtifacts, before.Artifacts().ChangedIn(after.Artifacts()))
+	add(reason.NewArtifacts, imported)
+	add(reason.NewPromotionInputs, values)
+	return len(imported)+len(values) > 0
+}
+
 // addSpecChanges adds the differences between a Unit's current document, which may be nil, and its new spec. onlyValues reports
 // that the settings of the two are equal, apart from the values of references.
 func (c *Causes) addSpecChanges(current *observed.Unit, spec *document.Node, onlyValues bool) {
@@ -35,14 +51,9 @@ func (c *Causes) addSpecChanges(current *observed.Unit, spec *document.Node, onl
 		return
 	}
 	oldInputs, newInputs := current.ResolvedInputs(), resource.ResolvedInputsOf(spec)
-	if changed := oldInputs.Receipts().ChangedIn(newInputs.Receipts()); len(changed) > 0 {
-		c.Add(reason.NewResults.Naming(changed...))
-	}
-	if changed := oldInputs.Artifacts().ChangedIn(newInputs.Artifacts()); len(changed) > 0 {
-		c.Add(reason.NewArtifacts.Naming(changed...))
-	}
-	explained := onlyValues && len(*c) > 0
-	if !explained && !document.Equal(resource.SpecValues(current.Spec), resource.SpecValues(spec)) {
+	promoted := c.AddInputChanges(oldInputs, newInputs)
+	explained := promoted || (onlyValues && len(*c) > 0)
+	if !explained && !document.Equal(resource.SpecSettings(current.Spec), resource.SpecSettings(spec)) {
 		if document.Equal(oldInputs.Node(), newInputs.Node()) {
 			// No reference brought a new value, so the author edited the spec. The input hash covers the spec, so a new hash no
 			// longer shows that a file changed.
