@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -100,11 +101,23 @@ func (u *UnitResult) Fail(message string) {
 	}
 }
 
-// FailWith is Fail for an error, whose place in a document it keeps.
+// FailWith is Fail for an error, whose place in a document or another file it keeps.
 func (u *UnitResult) FailWith(err error) {
 	u.Fail(err.Error())
 	u.ErrAt = Problems(err)[0].Position
+	if located, ok := errors.AsType[*ToolError](err); ok {
+		u.ToolErrAt = located.At
+	}
 }
+
+// A ToolError is the error of a tool, with the place in the repository that its text names. At is the zero value if it names none.
+type ToolError struct {
+	Err error
+	At  Position
+}
+
+func (e *ToolError) Error() string { return e.Err.Error() }
+func (e *ToolError) Unwrap() error { return e.Err }
 
 // Progress is the work that a run had done on a Unit before its final outcome.
 type Progress struct {

@@ -4,21 +4,28 @@ import (
 	"context"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // locate returns the place in the repository that an error or a warning of a Unit's tool names, or the zero value.
 func (w *Session) locate(ctx context.Context, t Task, message string) report.Position {
-	src := t.Unit.Source()
+	return locateIn(ctx, w.checkouts, t.Unit.Source(), message)
+}
+
+// locateIn is locate for the files of a source, which may be nil.
+func locateIn(ctx context.Context, sources *checkout.Sources, src *resource.Source, message string) report.Position {
 	if src == nil {
 		return report.Position{}
 	}
 	return diagnosticPosition(message, src.Path, func(name string) (string, bool) {
-		index, err := w.checkouts.Index(ctx, src.Revision)
+		index, err := sources.Index(ctx, src.Revision)
 		if err != nil {
 			return "", false // the message is reported without its place
 		}
@@ -47,6 +54,21 @@ func diagnosticPosition(message, dir string, resolve func(string) (string, bool)
 		}
 		if file, exists := resolve(name); exists {
 			line, _ := strconv.Atoi(match[2]) // it has at most nine digits
+			return report.Position{File: file, Line: line}
+		}
+	}
+	return templatePosition(message, dir, resolve)
+}
+
+// helmPosition matches a template in an error of Helm, after the name of its chart. The line of a YAML error is one of the rendered text,
+// so such an error has only the file.
+var helmPosition = lazyregexp.New(`(?:^|[\s(])[\w.-]+/((?:charts/[\w.-]+/)*templates/[^\s:"()]+):(\d{1,9})?`)
+
+// templatePosition is diagnosticPosition for Helm. An error names an included template after its caller, so the last position counts.
+func templatePosition(message, dir string, resolve func(string) (string, bool)) report.Position {
+	for _, match := range slices.Backward(helmPosition.FindAllStringSubmatch(message, -1)) {
+		if file, exists := resolve(path.Join(dir, match[1])); exists {
+			line, _ := strconv.Atoi(match[2]) // 0 without one
 			return report.Position{File: file, Line: line}
 		}
 	}

@@ -29,3 +29,22 @@ func TestDiagnosticIsInAFileOfTheRepository(t *testing.T) {
 		}
 	}
 }
+
+func TestHelmErrorIsInATemplateOfTheRepository(t *testing.T) {
+	t.Parallel()
+	const page, helpers, subchart = "chart/templates/a.yaml", "chart/templates/_helpers.tpl", "chart/charts/db/templates/b.yaml"
+	resolve := func(name string) (string, bool) { return name, name == page || name == helpers || name == subchart }
+	const call = "shop/templates/a.yaml:4:16\n  executing \"shop/templates/a.yaml\" at <include>:\n    error calling include:\n"
+	for message, want := range map[string]report.Position{
+		"parse error at (shop/templates/a.yaml:3): unexpected EOF":     {File: page, Line: 3},
+		"execution error at (shop/charts/db/templates/b.yaml:2:5): no": {File: subchart, Line: 2},
+		"YAML parse error on shop/templates/a.yaml: yaml: line 9: bad": {File: page},
+		call + "shop/templates/_helpers.tpl:7:1":                       {File: helpers, Line: 7},
+		call + "shop/charts/common/templates/_helpers.tpl:7:1":         {File: page, Line: 4},
+		"parse error at (shop/charts/redis/templates/a.yaml:3): bad":   {},
+	} {
+		if got := diagnosticPosition(message, "chart", resolve); got != want {
+			t.Errorf("%q: want %v, got %v", message, want, got)
+		}
+	}
+}

@@ -54,7 +54,7 @@ func (r *Renderer) Materialize(ctx context.Context, request desired.Rendering) (
 	}
 	payload, err := r.render(ctx, request)
 	if err != nil {
-		err = renderError(request, err)
+		err = renderError(request, &report.ToolError{Err: err, At: locateIn(ctx, r.sources, request.Source, err.Error())})
 		r.last[request.Unit] = rendered{spec: request.Spec, err: err}
 		return desired.Payload{}, err
 	}
