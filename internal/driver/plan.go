@@ -95,20 +95,24 @@ func (c Changes) NotableExternal() []ResourceChange {
 // WithoutRoutine returns a copy of the changes that neither lists nor counts the removals and replacements of an ordinary release:
 // those that are Routine or Regenerated. Pages warn of the others.
 func (c Changes) WithoutRoutine() Changes {
+	rest := c.WithoutLosses(ResourceChange.isRoutine)
+	rest.Destroy = min(rest.Destroy, c.Destroy-c.Superseded) // a large site does not list all its files
+	rest.Superseded = 0
+	return rest
+}
+
+// WithoutLosses returns a copy of the changes that neither lists nor counts the matching destroyed, replaced and forgotten resources.
+func (c Changes) WithoutLosses(matches func(ResourceChange) bool) Changes {
 	all := c.Resources
 	c.Resources = nil
-	routine := map[string]int{}
+	counters := map[string]*int{"destroy": &c.Destroy, "replace": &c.Replace, "forget": &c.Forget}
 	for _, r := range all {
-		if r.isRoutine() {
-			routine[r.Action]++
+		if counter := counters[r.Action]; counter != nil && matches(r) {
+			*counter--
 		} else {
 			c.Resources = append(c.Resources, r)
 		}
 	}
-	c.Destroy -= max(routine["destroy"], c.Superseded) // a large site does not list all its files
-	c.Replace -= routine["replace"]
-	c.Forget -= routine["forget"]
-	c.Superseded = 0
 	return c
 }
 
@@ -171,9 +175,16 @@ type ResourceChange struct {
 	Hook bool `json:"hook,omitempty"`
 	// Incidental is set for an entry of Changes.External that explains nothing in the plan, such as a counter that the provider computes.
 	Incidental bool `json:"incidental,omitempty"`
+	// Site is set in the plan of a pull request, if the driver is a ChangeLocator.
+	Site *Site `json:"-"`
 }
 
 func (r ResourceChange) isRoutine() bool { return r.Routine || r.Regenerated }
+
+// IsLoss reports whether pages warn of the change.
+func (r ResourceChange) IsLoss() bool {
+	return slices.Contains([]string{"destroy", "replace", "forget"}, r.Action) && !r.isRoutine()
+}
 
 // DataMark follows the address of a loss that holds data, in every list of losses.
 const DataMark = "holds data"

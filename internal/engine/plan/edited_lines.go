@@ -28,7 +28,7 @@ func markEdited(results []report.UnitResult, base, head source.Tree) {
 	}
 	for i := range results {
 		switch r := &results[i]; {
-		case !r.Is(report.Planned, report.Waiting):
+		case !r.Is(report.Planned, report.Waiting), r.Unrelated():
 		case slices.Contains(edits(r.Position.File), r.Position.Line):
 			r.Edited = true
 		case len(edits(r.Document)) > 0:

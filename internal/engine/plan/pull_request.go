@@ -25,9 +25,6 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 	if err != nil {
 		return nil, err
 	}
-	if edited.base != nil {
-		markEdited(results, edited.base.Documents().Snapshot, p.applier.Documents().Snapshot)
-	}
 	reached := p.newReach(ctx, edited)
 	for _, r := range afterLift {
 		r.Forecast.Unrelated = !reached.includes(r.Unit)
@@ -49,6 +46,10 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 			affected := slices.DeleteFunc(graph.Line([]string{r.Unit}), func(name string) bool { return !reached.includes(name) })
 			p.judgeFailure(r, graph, affected)
 		}
+	}
+	if edited.base != nil {
+		markEdited(results, edited.base.Documents().Snapshot, p.applier.Documents().Snapshot)
+		p.locateChanges(ctx, results, edited.base.Documents().Revision)
 	}
 	return p.lagOf(ctx, edited).correct(run, report.UnitResult.Unrelated, p.op.Report), nil
 }

@@ -29,10 +29,13 @@ const (
 	maxTitle            = 255
 )
 
-// Annotations returns the annotations for a run's problems and Units, errors first (docs/spec/events.md, "Annotations"). If a level exceeds
-// AnnotationsPerLevel, its first annotation summarizes all of them.
+// Annotations returns the annotations for a run's problems and Units, errors first and then losses (docs/spec/events.md, "Annotations").
+// If a level exceeds AnnotationsPerLevel, its first annotation summarizes all of them.
 func Annotations(run report.Run) []Annotation {
-	remarks := slices.Concat(overview(run), problemRemarks(run), failureRemarks(run), outcomeRemarks(run))
+	outcomes := outcomeRemarks(run)
+	losses := slices.DeleteFunc(slices.Clone(outcomes), func(r remark) bool { return !r.isLoss })
+	others := slices.DeleteFunc(outcomes, func(r remark) bool { return r.isLoss })
+	remarks := slices.Concat(overview(run), losses, problemRemarks(run), failureRemarks(run), others)
 	levels := []report.Severity{report.Error, report.Warning, report.Notice}
 	if run.Operation == report.OpPlan && run.Result == report.RunFailed {
 		levels = levels[:2]
@@ -53,6 +56,9 @@ type remark struct {
 	prefix, one, many string
 	message           string
 	at                report.Position
+	// block is the start of the block of code that the remark is about, or the zero value.
+	block  report.Position
+	isLoss bool
 }
 
 // namedUnits limits the Units in a title.
@@ -111,7 +117,11 @@ func overview(run report.Run) []remark {
 // same line. The message omits the Unit, file and line, which the title and the position show.
 func problemRemarks(run report.Run) (remarks []remark) {
 	prefixes := map[report.Severity]string{report.Error: "Error in ", report.Warning: "Warning for ", report.Notice: "Note on "}
+	losing := slices.DeleteFunc(slices.Clone(run.Units), func(u report.UnitResult) bool { return !hasLossRemark(u) })
 	for _, p := range phrase.Problems(run) {
+		if phrase.IsLossApproval(p, losing) {
+			continue
+		}
 		message := phrase.Fields(report.Problem{Position: report.Position{Pointer: p.Position.Pointer}, Message: p.Message, Fix: p.Fix}.String())
 		i := slices.IndexFunc(remarks, func(r remark) bool { return r.level == p.Severity && r.message == message && r.at == p.Position })
 		if i < 0 {

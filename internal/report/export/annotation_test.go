@@ -55,6 +55,18 @@ func TestAnnotationsOfAPlan(t *testing.T) {
 		u.FailWith(&document.Error{File: name + ".yaml", Line: line, Column: 3, Pointer: pointer, Message: message})
 		return u
 	}
+	at := func(action, address string, start, edit int) driver.ResourceChange {
+		return driver.ResourceChange{Address: address, Action: action, Site: &driver.Site{File: "m.tf", Start: start, Edit: edit}}
+	}
+	located := func(name string, destroyed int, changes ...driver.ResourceChange) report.UnitResult {
+		return unit(name, true, driver.Changes{Destroy: destroyed, Update: len(changes) - destroyed, Resources: changes})
+	}
+	guarded := func(u report.UnitResult) report.UnitResult {
+		u.AddWarning(report.Quote("deprecated"))
+		u.AddWarning(report.Explain("it needs an approval").Requiring(report.Approval{Losses: []string{"disk.data"}, Advice: []string{"Revert it."}}))
+		return u
+	}
+	const approval, deprecation = " That will need an approval. Revert it.", "warning modules/main.tf:4 Warning for a: deprecated"
 	for name, c := range map[string]struct {
 		units    []report.UnitResult
 		problems []report.Problem
@@ -71,6 +83,20 @@ func TestAnnotationsOfAPlan(t *testing.T) {
 		"a destruction without an edit": {units: []report.UnitResult{unit("b", false, destroy)},
 			want: []string{"warning :0 b in dev loses resources: b destroys disk.data.",
 				"notice :0 Plan for dev: 1 Unit changes, and 1 resource is destroyed"}},
+		"a shared block": {units: []report.UnitResult{located("a", 0, at("update", "x.y[0]", 1, 2), at("update", "x.y[1]", 1, 2), at("update", "x.z", 7, 0)),
+			located("b", 1, at("destroy", "x.y[0]", 1, 3))},
+			want: []string{"warning m.tf:3 b in dev loses resources: b destroys x.y[0].\na updates x.y[0] and x.y[1].",
+				"notice :0 Plan for dev: 2 Units change, and 1 resource is destroyed"}},
+		"no edited block": {units: []report.UnitResult{located("a", 0, at("update", "x.y", 1, 0))},
+			want: []string{"notice :0 Plan for dev: 1 Unit changes", "notice modules/main.tf:4 a in dev will run: a will update 1 resource"}},
+		"a guarded block and a removed one": {units: []report.UnitResult{guarded(located("a", 2, at("destroy", "disk.data", 5, 0),
+			driver.ResourceChange{Address: "x.y", Action: "destroy", Site: &driver.Site{}}))},
+			want: []string{"warning m.tf:5 a in dev loses resources: a destroys disk.data." + approval, "warning :0 a in dev loses resources: a destroys x.y.",
+				deprecation, "notice :0 Plan for dev: 1 Unit changes, and 2 resources are destroyed"}},
+		"a guarded loss of a chart": {units: []report.UnitResult{guarded(unit("a", false, destroy))},
+			problems: []report.Problem{{Severity: report.Warning, Unit: "a", Message: "incomplete"}},
+			want: []string{"warning :0 a in dev loses resources: a destroys disk.data." + approval, "warning :0 Warning for a: incomplete",
+				deprecation, "notice :0 Plan for dev: 1 Unit changes, and 1 resource is destroyed"}},
 		"a shared warning": {units: []report.UnitResult{warned("a"), warned("b")},
 			want: []string{"warning modules/main.tf:4 Warning for a and b: deprecated", "notice :0 Plan for dev: no changes"}},
 		"a mistake in a shared module": {units: []report.UnitResult{inModule("a"), inModule("b"), unit("c", true, update)},

@@ -91,25 +91,35 @@ func locate(u report.UnitResult) (at report.Position, message string) {
 	return cmp.Or(u.ToolErrAt, u.Position), cmp.Or(u.Failure(), "failed")
 }
 
-// outcomeRemarks returns the warnings and notices for the Units that have not failed. The Units on one line share a remark.
+// outcomeRemarks returns the warnings and notices for the Units that have not failed. The Units on one line, or in one block, share a remark.
 func outcomeRemarks(run report.Run) (remarks []remark) {
 	for _, u := range run.Units {
-		r, ok := unitRemark(u)
-		if !ok || isCovered(r.level, u.Unit, run.Problems) {
-			continue
-		}
-		r.units = []string{u.Unit}
-		i := slices.IndexFunc(remarks, func(other remark) bool { return onSameLine(other.at, r.at) })
-		switch {
-		case i < 0:
-			remarks = append(remarks, r)
-		case r.level == report.Warning && remarks[i].level == report.Notice:
-			remarks[i] = r.with(remarks[i])
-		default:
-			remarks[i] = remarks[i].with(r)
+		for _, r := range remarksOn(u, run.Problems) {
+			r.units = []string{u.Unit}
+			i := slices.IndexFunc(remarks, func(other remark) bool { return onSameLine(other.at, r.at) || onSameLine(other.block, r.block) })
+			switch {
+			case i < 0:
+				remarks = append(remarks, r)
+			case r.level == report.Warning && remarks[i].level == report.Notice:
+				remarks[i] = r.with(remarks[i])
+			default:
+				remarks[i] = remarks[i].with(r)
+			}
 		}
 	}
 	return remarks
+}
+
+// remarksOn returns the remarks on the changed resources of a Unit, or else the one on the whole Unit.
+func remarksOn(u report.UnitResult, problems []report.Problem) []remark {
+	if remarks := blockRemarks(u); remarks != nil {
+		return remarks
+	}
+	r, needed := unitRemark(u)
+	if redundant := !r.isLoss && isCovered(r.level, u.Unit, problems); redundant || !needed {
+		return nil
+	}
+	return []remark{r}
 }
 
 // with adds the Units and the message of another remark, which must not have a higher level.
@@ -118,6 +128,7 @@ func (r remark) with(other remark) remark {
 		r.units = slices.Concat(r.units, other.units)
 	}
 	r.message += "\n" + other.message
+	r.block = cmp.Or(r.block, other.block)
 	return r
 }
 
@@ -127,9 +138,6 @@ func isCovered(level report.Severity, unit string, problems []report.Problem) bo
 		return p.Unit == unit && (p.Severity == level || p.Severity == report.Warning)
 	})
 }
-
-// namedLosses limits the addresses in the warning about one Unit.
-const namedLosses = 10
 
 // unitRemark returns the remark on a Unit's outcome or plan, and false if it needs none.
 func unitRemark(u report.UnitResult) (remark, bool) {
@@ -144,8 +152,8 @@ func unitRemark(u report.UnitResult) (remark, bool) {
 			message: explained("A repair of " + u.Unit + " would " + phrase.Will(u))}, true
 	case treatment == recoveryWarning:
 		return remark{level: report.Warning, one: "needs recovery", many: "need recovery", message: u.Unit + ": " + u.Reason.String(), at: u.Position}, true
-	case isPlan && phrase.IsDestructive(u):
-		r := remark{level: report.Warning, one: "loses resources", many: "lose resources", message: words.Losses(u, namedLosses)}
+	case hasLossRemark(u):
+		r := lossRemark(words.Losses(u, namedResources) + approvalText(u))
 		if u.Teardown() {
 			r.one, r.many = "will be deleted", "will be deleted"
 		}

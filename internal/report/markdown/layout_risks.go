@@ -17,14 +17,13 @@ const lostAddresses = 20
 
 // caution returns the warning about the losses of some Units, and about the approvals that those will need.
 func (l layout) caution(units []report.UnitResult) string {
-	var remedies []string
-	var all []string
+	var remedies, all []string
 	names := map[string][]string{} // Units with the same remedy share a paragraph
 	for _, p := range phrase.Notices(l.run) {
 		if !phrase.IsLossApproval(p, units) {
 			continue
 		}
-		text := approvalAdvice(p.Explanation)
+		text := prose.ApprovalAdvice(p.Explanation)
 		if names[text] == nil {
 			remedies = append(remedies, text)
 		}
@@ -42,17 +41,6 @@ func (l layout) caution(units []report.UnitResult) string {
 		approvals = paragraph(all, " The log has the remedies.")
 	}
 	return l.losses(units) + approvals
-}
-
-// approvalAdvice returns the sentences that follow the need for an approval.
-func approvalAdvice(e *report.Explanation) (text string) {
-	for _, sentence := range e.Approval.Advice {
-		text += " " + strings.TrimSuffix(logText(sentence), ".") + "."
-	}
-	for _, advice := range e.Advice {
-		text += " " + wording.Capitalize(prose.Clause(advice)) + "."
-	}
-	return text
 }
 
 // losses returns the warning about destroyed, replaced and forgotten resources. It belongs to the head of the page, which is never

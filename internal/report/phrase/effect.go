@@ -191,6 +191,32 @@ func (s Style) taskLosses(u report.UnitResult, addresses int) string {
 	return strings.Join(sentences, " ")
 }
 
+// Effect says in whole sentences what a planned Unit does to some of its resources. It names at most a number of addresses for each action.
+func (s Style) Effect(u report.UnitResult, changes []driver.ResourceChange, addresses int) string {
+	var sentences []string
+	subject, verb := s.name(u.Unit), lossVerb(u)
+	for _, a := range actions {
+		all := slices.DeleteFunc(driver.DataFirst(changes), func(r driver.ResourceChange) bool { return r.Action != a.name })
+		if len(all) > 0 {
+			sentences = append(sentences, subject+" "+verb(a)+" "+s.lost(all[:min(addresses, len(all))], len(all), " changes")+".")
+			subject = "It"
+		}
+	}
+	return strings.Join(sentences, " ")
+}
+
+// ApprovalAdvice returns the remedies of a LossApproval as sentences, each after a space.
+func (s Style) ApprovalAdvice(e *report.Explanation) (text string) {
+	const longestSentence = 2000
+	for _, sentence := range e.Approval.Advice {
+		text += " " + strings.TrimSuffix(s.Text(clip(sentence, longestSentence)), ".") + "."
+	}
+	for _, advice := range e.Advice {
+		text += " " + wording.Capitalize(s.Clause(advice)) + "."
+	}
+	return text
+}
+
 // lossVerb chooses the form of a verb that says how certain the Unit's losses are.
 func lossVerb(u report.UnitResult) func(action) string {
 	return func(a action) string {

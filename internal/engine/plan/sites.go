@@ -1,0 +1,47 @@
+package plan
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// locateChanges gives each changed resource of a pull request its Site, if its driver can find that. base is the commit that the pull
+// request started from. The sites only place annotations, so an unreadable commit is no error.
+func (p *planning) locateChanges(ctx context.Context, results []report.UnitResult, base string) {
+	before, err := p.op.Inspect.Analyzer.Index(ctx, base)
+	if err != nil {
+		return
+	}
+	after, err := p.op.Inspect.Analyzer.Index(ctx, p.applier.Documents().Revision)
+	if err != nil {
+		return
+	}
+	finders := map[string]driver.SiteFinder{}
+	for kind, d := range p.op.Drivers.Runner.Drivers {
+		if locator, ok := d.(driver.ChangeLocator); ok {
+			finders[kind] = locator.Sites(before.FileSystem(), after.FileSystem())
+		}
+	}
+	for i, r := range results {
+		find := finders[r.Kind]
+		if find == nil || !p.runsPullRequestFiles(r) {
+			continue
+		}
+		changes := slices.Clone(r.Changes.Resources)
+		for j, change := range changes {
+			changes[j].Site = find(p.known.next.Unit(r.Unit).Spec, change)
+		}
+		results[i].Changes.Resources = changes
+	}
+}
+
+// runsPullRequestFiles reports whether the pull request deploys a Unit from its own files, and not from those of a pinned commit.
+func (p *planning) runsPullRequestFiles(r report.UnitResult) bool {
+	d := p.known.decision(r.Unit)
+	deploys := r.Outcome == report.Planned && !r.Teardown() && !r.Unrelated()
+	isDeclared := d != nil && d.Declaration != nil && p.known.next.Unit(r.Unit) != nil
+	return deploys && isDeclared && d.Declaration.SourceRevision() == ""
+}
