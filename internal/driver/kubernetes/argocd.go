@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
@@ -76,35 +78,69 @@ func sameManifests(ctx context.Context, u driver.Unit, revision string) (bool, e
 	return u.SameAt(ctx, revision)
 }
 
+// qualifiedName names the Application in messages and for the argocd command.
+func (o *observer) qualifiedName() string { return o.namespace + "/" + o.name }
+
+// observedRevision returns the revision in the Unit's last Receipt if that is for the same manifests, and otherwise "".
+func observedRevision(ctx context.Context, u driver.Unit) string {
+	last := document.As[config.Result](u.Previous.Result).Observed
+	if last == nil {
+		return ""
+	}
+	if same, err := sameManifests(ctx, u, last.DesiredRevision); err != nil || !same { // it is safe to take them for new ones
+		return ""
+	}
+	return last.DesiredRevision
+}
+
 // observe waits until Argo CD has delivered the Unit's manifests, and returns the result for the Receipt.
 func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, error) {
+	revision := observedRevision(ctx, u)
+	if revision == "" {
+		// Publishing has begun the deployment, so the last Receipt must not count again after a failure and its rollback.
+		if err := u.BeginChange(ctx, driver.Change{Step: "wait for Argo CD"}); err != nil {
+			return driver.Result{}, err
+		}
+		revision = u.DesiredRevision
+	}
 	o, err := d.observer(u)
 	if err != nil {
 		return driver.Result{}, err
 	}
-	op := "wait for the Application " + o.namespace + "/" + o.name
-	err = o.until(ctx, u, op, func(a *application) (bool, error) {
-		progress, err := a.progress(ctx, u)
-		if failure := progress.failure(); failure != "" {
-			return false, &driver.Error{Op: op, Detail: failure + ": " + a.state(u), Fix: "fix the cause; the manifests are published"}
-		}
-		return progress == delivered, err
-	})
+	warnings, err := o.awaitDelivery(ctx, u)
 	if err != nil {
 		return driver.Result{}, err
 	}
-	observed := &config.Observed{Application: o.name, DesiredRevision: u.DesiredRevision, SyncStatus: "Synced", HealthStatus: "Healthy"}
-	// Unchanged manifests keep the revision of the previous result. If the comparison fails, the new revision is correct too.
-	if last := document.As[config.Result](u.Previous.Result).Observed; last != nil {
-		if same, err := sameManifests(ctx, u, last.DesiredRevision); err == nil && same {
-			observed.DesiredRevision = last.DesiredRevision
-		}
-	}
-	return driver.Result{Result: document.From(config.Result{Observed: observed})}, nil
+	observed := &config.Observed{Application: o.name, DesiredRevision: revision, SyncStatus: "Synced", HealthStatus: "Healthy"}
+	return driver.Result{Result: document.From(config.Result{Observed: observed}), Warnings: warnings}, nil
 }
 
-// until polls the Application until done returns true, and logs changes of its state.
-func (o *observer) until(ctx context.Context, u driver.Unit, op string, done func(*application) (bool, error)) error {
+// awaitDelivery waits until the Application has delivered the Unit's manifests or failed to.
+func (o *observer) awaitDelivery(ctx context.Context, u driver.Unit) (warnings []string, err error) {
+	name := o.qualifiedName()
+	op := "wait for the Application " + name
+	advise := func(a *application) string {
+		return cmp.Or(a.obstacle(ctx, u, name), findCause(name)+", or raise timeoutSeconds")
+	}
+	err = o.until(ctx, u, op, advise, func(a *application) (bool, error) {
+		at, err := a.progress(ctx, u)
+		switch {
+		case at == partlyRead:
+			return false, &driver.Error{Op: op, Detail: at.failure(), Fix: advise(a)}
+		case at.failure() != "":
+			return false, &driver.Error{Op: op, Detail: at.failure() + ": " + a.state(u), Fix: "fix the cause; the manifests are published"}
+		case at == unpruned:
+			warnings = []string{a.Status.Resources.list("Argo CD has not pruned ", argoObject.isUnpruned) +
+				"; drift checks report such objects until they are deleted, for example by syncPolicy.automated.prune"}
+		}
+		return at == delivered || at == unpruned, err
+	})
+	return warnings, err
+}
+
+// until polls the Application until done returns true, and logs changes of its state. advise returns the remedy after a timeout.
+func (o *observer) until(ctx context.Context, u driver.Unit, op string, advise func(*application) string,
+	done func(*application) (bool, error)) error {
 	u.Waiting()
 	begun := time.Now()
 	logged := ""
@@ -133,7 +169,7 @@ func (o *observer) until(ctx context.Context, u driver.Unit, op string, done fun
 		if time.Since(begun) >= o.timeout {
 			return &driver.Error{Op: op, Pointer: "/delivery/observer/timeoutSeconds",
 				Detail: fmt.Sprintf("not within %s: %s", o.timeout, state),
-				Fix:    "check that the Application tracks the path " + payloadPath(u) + " of the desired branch, or raise timeoutSeconds"}
+				Fix:    advise(app)}
 		}
 		select {
 		case <-ctx.Done():
@@ -156,10 +192,11 @@ func (d *Driver) verifyApplication(ctx context.Context, u driver.Unit) (driver.D
 	if progress, err := app.progress(ctx, u); progress == delivered || err != nil {
 		return driver.Drift{}, err
 	}
-	text := "The Application " + o.name + " has not delivered the manifests: " + app.state(u) + "\n"
+	text := "The Application " + o.name + " has not delivered the manifests: " + app.state(u) + "\n" +
+		wording.Capitalize(app.driftRemedy(ctx, u, o.qualifiedName())) + "\n"
 	_, _ = fmt.Fprint(u.Log, text)
 	return driver.Drift{Drifted: true, Text: text,
-		Changes: driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: "Application " + o.namespace + "/" + o.name, Action: "update"}}}}, nil
+		Changes: driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: "Application " + o.qualifiedName(), Action: "update"}}}}, nil
 }
 
 // awaitDeletion waits until an operator or another controller has deleted the Application.
@@ -168,8 +205,9 @@ func (d *Driver) awaitDeletion(ctx context.Context, u driver.Unit) (*document.No
 	if err != nil {
 		return nil, err
 	}
-	op := "wait until the Application " + o.namespace + "/" + o.name + " is deleted"
-	if err := o.until(ctx, u, op, func(a *application) (bool, error) { return a == nil, nil }); err != nil {
+	op := "wait until the Application " + o.qualifiedName() + " is deleted"
+	advise := func(*application) string { return "delete the Application, and run again" }
+	if err := o.until(ctx, u, op, advise, func(a *application) (bool, error) { return a == nil, nil }); err != nil {
 		return nil, err
 	}
 	return document.NewMap(document.NewField("application", document.NewString(o.name)),

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -20,7 +21,10 @@ import (
 // Argo CD reports two activities, which may be at different commits. It compares the cluster with a commit (Status.Sync), and it
 // syncs, that is applies, a commit (Status.OperationState).
 type application struct {
-	Spec *argoSources `json:"spec"`
+	Spec *struct {
+		argoSources
+		SyncPolicy syncPolicy `json:"syncPolicy"`
+	} `json:"spec"`
 	// Operation is set while a sync is requested or running.
 	Operation *struct{} `json:"operation"`
 	Status    struct {
@@ -31,10 +35,8 @@ type application struct {
 			ComparedTo argoSources `json:"comparedTo"`
 		} `json:"sync"`
 		// Health leaves out hooks.
-		Health struct {
-			Status  string `json:"status"`
-			Message string `json:"message"`
-		} `json:"health"`
+		Health     argoHealth  `json:"health"`
+		Resources  argoObjects `json:"resources"`
 		Conditions []struct {
 			Type    string `json:"type"`
 			Message string `json:"message"`
@@ -56,9 +58,33 @@ type syncOperation struct {
 			DryRun bool `json:"dryRun"`
 		} `json:"sync"`
 	} `json:"operation"`
-	SyncResult argoRevisions `json:"syncResult"`
-	FinishedAt time.Time     `json:"finishedAt"`
+	SyncResult struct {
+		argoRevisions
+		Resources argoObjects `json:"resources"`
+	} `json:"syncResult"`
+	FinishedAt time.Time `json:"finishedAt"`
 }
+
+// revisionOf returns the commit of a source that the operation applies, or "".
+func (o syncOperation) revisionOf(source int) string {
+	if o.Operation.Sync.DryRun {
+		return ""
+	}
+	return cmp.Or(ofSource(o.SyncResult.all(), source), ofSource(o.Operation.Sync.all(), source))
+}
+
+type syncPolicy struct {
+	Automated *struct {
+		Enabled *bool `json:"enabled"`
+		Prune   bool  `json:"prune"`
+	} `json:"automated"`
+}
+
+func (p syncPolicy) isAutomatic() bool {
+	return p.Automated != nil && (p.Automated.Enabled == nil || *p.Automated.Enabled)
+}
+
+func (p syncPolicy) prunes() bool { return p.isAutomatic() && p.Automated.Prune }
 
 // argoSources are the sources of an Application. Argo CD ignores Source if there are Sources.
 type argoSources struct {
@@ -129,11 +155,15 @@ const (
 	delivered
 	syncFailed
 	degraded
+	// unpruned is delivered, except that objects of earlier manifests remain. Argo CD does not prune by default.
+	unpruned
+	// partlyRead means that the Application has a skippedFile.
+	partlyRead
 )
 
 // failure describes a state that waiting will not change, or returns "".
 func (p progress) failure() string {
-	return map[progress]string{syncFailed: "its sync has failed", degraded: "it is degraded"}[p]
+	return map[progress]string{syncFailed: "its sync has failed", degraded: "it is degraded", partlyRead: "it reads no subdirectories"}[p]
 }
 
 // progress returns how far Argo CD has got with the Unit's manifests. Argo CD may be at any commit of the desired branch that has
@@ -159,13 +189,15 @@ func (a *application) progressOf(ctx context.Context, u driver.Unit, source int)
 	if ours, err := sameManifests(ctx, u, compared); err != nil || !ours {
 		return pending, err
 	}
-	attempted := cmp.Or(ofSource(last.SyncResult.all(), source), ofSource(last.Operation.Sync.all(), source))
-	if last.Operation.Sync.DryRun {
-		attempted = ""
+	if a.skippedFile(u) != "" {
+		return partlyRead, nil
 	}
+	attempted := last.revisionOf(source)
 	// If it is out of sync and the last sync was for another commit, a new sync is still to come, and its result decides.
 	synced := status.Sync.Status == "Synced"
-	if !synced && attempted != compared {
+	onlyUnpruned := status.Sync.Status == "OutOfSync" && status.Resources.onlyNeedPruning()
+	needsNoSync := synced || (onlyUnpruned && !a.Spec.SyncPolicy.prunes())
+	if !needsNoSync && attempted != compared {
 		return pending, nil
 	}
 	if last.Phase == "Failed" || last.Phase == "Error" {
@@ -183,6 +215,8 @@ func (a *application) progressOf(ctx context.Context, u driver.Unit, source int)
 		return degraded, nil
 	case status.Health.Status == "Healthy" && synced:
 		return delivered, nil
+	case status.Health.Status == "Healthy" && onlyUnpruned:
+		return unpruned, nil
 	}
 	return pending, nil
 }
@@ -208,7 +242,7 @@ func (a *application) sourcesOf(u driver.Unit) (indexes []int) {
 	for i, source := range a.Spec.all() {
 		dir := path.Clean(source.Path)
 		// A kustomization or plugin elsewhere on the branch can refer to any directory.
-		tool := ofSource(oneOrMany(a.Status.SourceType, a.Status.SourceTypes), i)
+		tool := a.toolOf(i)
 		builds := (tool == "Kustomize" || tool == "Plugin") && !strings.HasPrefix(dir, resource.MaterializedPath+"/")
 		recursesIntoPayload := source.Directory.Recurse && within(payloadPath(u), dir)
 		if builds || within(dir, payloadPath(u)) || recursesIntoPayload {
@@ -218,32 +252,25 @@ func (a *application) sourcesOf(u driver.Unit) (indexes []int) {
 	return indexes
 }
 
-// state summarizes the Application in one line.
-func (a *application) state(u driver.Unit) string {
-	if a == nil {
-		return "it does not exist"
+// skippedFile returns a file of the payload that the Application certainly does not read, because it is in a subdirectory, or "".
+func (a *application) skippedFile(u driver.Unit) string {
+	including := a.sourcesOf(u)
+	if len(including) != 1 {
+		return ""
 	}
-	sources := a.sourcesOf(u)
-	if len(sources) == 0 {
-		var paths []string
-		for _, source := range a.Spec.all() {
-			paths = append(paths, source.Path)
+	source := a.Spec.all()[including[0]]
+	if a.toolOf(including[0]) != "Directory" || path.Clean(source.Path) != payloadPath(u) || source.Directory.Recurse {
+		return ""
+	}
+	for _, name := range slices.Sorted(maps.Keys(u.Payload)) {
+		if strings.Contains(name, "/") {
+			return name
 		}
-		return fmt.Sprintf("it deploys the paths %q, not %s", paths, payloadPath(u))
 	}
-	orUnknown := func(text string) string { return cmp.Or(text, "not known yet") }
-	text := fmt.Sprintf("sync %s, health %s, at revision %s", orUnknown(a.Status.Sync.Status), orUnknown(a.Status.Health.Status),
-		orUnknown(ofSource(a.Status.Sync.all(), sources[0])))
-	if last := a.Status.OperationState; last.Phase != "" && last.Phase != "Succeeded" {
-		text += strings.TrimSuffix("; sync operation "+last.Phase+": "+last.Message, ": ")
-	} else if a.syncing() {
-		text += "; a sync is requested"
-	}
-	if a.Status.Health.Message != "" {
-		text += "; " + a.Status.Health.Message
-	}
-	for _, c := range a.Status.Conditions {
-		text += "; " + c.Type + ": " + c.Message
-	}
-	return text
+	return ""
+}
+
+// toolOf returns the type of a source, such as "Directory", or "" if Argo CD has not reported it yet.
+func (a *application) toolOf(source int) string {
+	return ofSource(oneOrMany(a.Status.SourceType, a.Status.SourceTypes), source)
 }

@@ -92,7 +92,8 @@ func (d *Driver) overAPI(name, app, namespace string) (func(context.Context) (*a
 				Fix: "log in again with argocd login, or set ARGOCD_AUTH_TOKEN to a valid token"}
 		case http.StatusForbidden: // also for a missing Application
 			return nil, &driver.Error{Op: op, Detail: "the server answered " + status,
-				Fix: "check that the Application exists and that the account may get it"}
+				Fix: "check that the Application exists and that the account may get it; " +
+					"a teardown needs access: kubernetes, because a deleted Application gets this answer too"}
 		}
 		return nil, &driver.Error{Op: op, Detail: "the server answered " + status, Fix: "check the server and run again"}
 	}, nil

@@ -41,7 +41,7 @@ func TestWaitForAnApplicationEndsAtItsTimeout(t *testing.T) {
 			polls++
 			return nil, nil
 		}}
-		err := o.until(t.Context(), observed(t, io.Discard), "wait", func(*application) (bool, error) { return polls == 3, nil })
+		err := o.until(t.Context(), observed(t, io.Discard), "wait", func(*application) string { return "" }, func(*application) (bool, error) { return polls == 3, nil })
 		if !strings.HasPrefix(fmt.Sprint(err), want) {
 			t.Errorf("timeout %s: want %s, got %v", timeout, want, err)
 		}

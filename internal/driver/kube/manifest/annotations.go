@@ -135,6 +135,18 @@ func Protection(o metav1.Object) string {
 	return ""
 }
 
+// ArgoCDKeeps reports whether a sync of Argo CD leaves an object that is no longer in the manifests. It ignores Helm's annotation.
+func ArgoCDKeeps(o metav1.Object) bool {
+	options := o.GetAnnotations()["argocd.argoproj.io/sync-options"]
+	return listed(options, "Prune=false") || listed(options, "Prune=confirm")
+}
+
+// FluxKeeps is ArgoCDKeeps for a Kustomization of Flux.
+func FluxKeeps(o metav1.Object) bool {
+	const key = "kustomize.toolkit.fluxcd.io/prune"
+	return listed(o.GetAnnotations()[key], "disabled") || listed(o.GetLabels()[key], "disabled")
+}
+
 // listed reports whether a comma-separated list contains a value, ignoring case and spaces.
 func listed(list, value string) bool {
 	return slices.ContainsFunc(strings.Split(list, ","), func(item string) bool { return strings.EqualFold(strings.TrimSpace(item), value) })
