@@ -28,15 +28,24 @@ func tagSuffix(ctx context.Context, u driver.Unit) (string, error) {
 	return "-" + document.SHA256Hex([]byte(inputs))[:16], nil
 }
 
-// findTag returns the Unit's tag and its digest, which is "" if it is absent. A document that an older release has deployed keeps the tag
-// without the suffix while that has the recorded digest. A rebuild leaves that tag alone, because other environments may share it.
+// findTag returns the Unit's tag and its digest, which is "" if it is absent.
+//
+// Older releases used the tag without the suffix. A deployed document keeps it while it has the recorded digest. A rollback has no
+// Receipt for its document, and takes it rather than build, because its consumers return to the bundle that they had. A rebuild leaves
+// that tag alone, because other environments may share it.
 func (s *session) findTag(ctx context.Context) (tag, digest string, err error) {
-	recorded := s.recordedDigest()
-	if recorded != "" && s.spec.FormerTag != s.spec.Tag && !s.unit.Mode.Rebuild {
-		if digest, err = s.access.Head(ctx, s.spec.Repository, s.spec.FormerTag); err != nil || digest == recorded {
-			return s.spec.FormerTag, digest, err
-		}
-	}
 	digest, err = s.access.Head(ctx, s.spec.Repository, s.spec.Tag)
-	return s.spec.Tag, digest, err
+	if err != nil || s.spec.FormerTag == s.spec.Tag || s.unit.Mode.Rebuild {
+		return s.spec.Tag, digest, err
+	}
+	former, err := s.access.Head(ctx, s.spec.Repository, s.spec.FormerTag)
+	if err != nil || former == "" {
+		return s.spec.Tag, digest, err
+	}
+	recorded := s.recordedDigest()
+	restores := s.unit.Mode.RolledBack && recorded == "" && digest == ""
+	if former == recorded || restores {
+		return s.spec.FormerTag, former, nil
+	}
+	return s.spec.Tag, digest, nil
 }

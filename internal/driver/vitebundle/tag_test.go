@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/vitebundle"
 )
@@ -51,6 +52,28 @@ func TestUnitsThatShareABundle(t *testing.T) {
 		f.builds(f.variant(c.first))
 		if _, built := f.builds(f.variant(c.second)); built == c.share {
 			t.Errorf("%s: want a second build %t, got %t", name, !c.share, built)
+		}
+	}
+}
+
+func TestRollbackBuildsOnlyWithoutEitherTag(t *testing.T) {
+	t.Parallel()
+	prod := variant{"prod", "VITE_API", ""}
+	for name, published := range map[string][]variant{"neither": nil, "the former tag": {{}}, "both": {{}, prod}} {
+		f := newFixture(t)
+		var last driver.Result
+		for _, v := range published {
+			f.write("web/built/index.html", "for "+v.environment)
+			last, _ = f.builds(f.variant(v))
+		}
+		u := f.variant(prod)
+		u.Mode.RolledBack = true
+		got, built := f.builds(u)
+		if built != (published == nil) {
+			t.Errorf("%s: want a build %t, got %t", name, !built, built)
+		}
+		if !built && !document.Equal(last.Artifacts["frontend"], got.Artifacts["frontend"]) {
+			t.Errorf("%s: the rollback took another bundle than the last one", name)
 		}
 	}
 }
