@@ -44,7 +44,11 @@ func (g *Guard) Check(ctx context.Context, unit string, action report.Action, cl
 		}
 	}
 	me := &Claimant{Environment: g.scope.Environment, Unit: unit, Claim: claim}
-	other, err := Conflict(ctx, me, g.rivals(me, predecessors, teardown))
+	rivals, err := g.rivals(ctx, me, predecessors, teardown)
+	if err != nil {
+		return fmt.Errorf("check the ownership of %s: %w", claim.Shown, err)
+	}
+	other, err := Conflict(ctx, me, rivals)
 	if err != nil {
 		return err
 	}
@@ -62,20 +66,21 @@ func (g *Guard) Check(ctx context.Context, unit string, action report.Action, cl
 
 // rivals returns the Units that seem to have the same claim as me, without its predecessors. For a teardown, it omits the Units that are
 // being deleted too, and adds those of the worktree's documents.
-func (g *Guard) rivals(me *Claimant, predecessors []string, teardown bool) []*Claimant {
+func (g *Guard) rivals(ctx context.Context, me *Claimant, predecessors []string, teardown bool) ([]*Claimant, error) {
 	others := slices.DeleteFunc(slices.Clone(g.known[me.Claim.Key]), func(o *Claimant) bool {
 		return o.Environment == me.Environment && slices.Contains(predecessors, o.Unit)
 	})
 	if !teardown {
-		return others
+		return others, nil
 	}
 	others = slices.DeleteFunc(others, func(o *Claimant) bool { return o.Deleting })
-	for _, o := range g.analyzer.authoredHere(g.scope) {
+	authored, err := g.analyzer.authoredHere(ctx, g.scope)
+	for _, o := range authored {
 		if o.Claim.Key == me.Claim.Key {
 			others = append(others, o)
 		}
 	}
-	return others
+	return others, err
 }
 
 // refusal returns the error for the Unit me, whose claim belongs to other.

@@ -48,6 +48,14 @@ func (u AuthoredUnit) QualifiedName() string {
 	return u.Stack.Name + "/" + u.Name
 }
 
+// DeclaredIn returns the file of the direct Unit, or of its Stack.
+func (u AuthoredUnit) DeclaredIn() string {
+	if u.Stack == nil {
+		return u.File
+	}
+	return u.Stack.File
+}
+
 // Read returns the Units and Stacks of an environment.
 func (r AuthoredReader) Read(env *resource.Environment) Authored {
 	units, unitErr := authored.Decode(r.Tree, authored.UnitsOf(r.Project.EnvironmentsPath, env.Name), resource.DecodeAuthoredUnit)

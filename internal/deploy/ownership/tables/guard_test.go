@@ -64,6 +64,7 @@ var claimSteps = map[string]enginetest.Step{
 }
 
 func TestClaimAtRunTime(t *testing.T) {
+	const takeOver = "set dev/shop spec.overrides {api: {terraform: {backend: {path: /state/dev/db}}}}"
 	enginetest.Table{
 		Steps: claimSteps,
 		Given: "claim-at-run-time; unit dev/db; deploy dev",
@@ -97,6 +98,21 @@ func TestClaimAtRunTime(t *testing.T) {
 			Blocks: "converge -e dev --authored=false --yes",
 			Says:   "nothing was destroyed. If db was renamed, add movedFrom: db to the spec of data, and remove its deletion mark with gitopsctr delete unit…--cancel",
 			Allows: "remove dev/data; converge -e dev --authored=false --yes; live dev/db none",
+		}, {
+			Name:   "a teardown of a state that a Stack of the worktree has",
+			Given:  "delete unit db -e dev --yes; remove dev/db; stack dev/shop; " + takeOver,
+			Blocks: "converge -e dev --authored=false --yes",
+			Says:   "stacks/shop.yaml…nothing was destroyed. If db was renamed, add movedFrom: db to the spec of shop/api",
+			Allows: "unset dev/shop spec.overrides; converge -e dev --authored=false --yes; live dev/db none",
+		}, {
+			Name: "the same with a template that only the desired branch has",
+			Given: `stack dev/blog; stack dev/shop; copy template library/service.yaml
+				set template spec {source: {fromGit: {repository: ., revision: main, path: library/service.yaml}}}; deploy dev
+				delete unit db -e dev --yes; remove dev/db; ` + takeOver,
+			Blocks: "converge -e dev --authored=false --yes",
+			Says:   "nothing was destroyed. If db was renamed",
+			Allows: `set dev/shop spec.overrides {}; delete stack blog -e dev --yes; converge -e dev --authored=false --yes
+				live dev/db none; live dev/blog/api none`,
 		}, {
 			Name: "a teardown of a state that a desired Unit keeps",
 			Given: `share dev/app; var dev/app size 1; push; apply -e dev --authored; delete unit app -e dev --yes
