@@ -23,17 +23,27 @@ func (r *Reader) AfterLift(ctx context.Context, view *environment.View) *report.
 	return resumeByPush(view, r.outlookOf(ctx, view, nil))
 }
 
-// AfterLiftOf is AfterLift for a lift that has freed some Units, or all if freed is nil. Its promotion releases no other service.
+// AfterLiftOf is AfterLift for a lift that has freed some Units, or all if freed is nil. In a promoted environment, its next step
+// releases no other service.
 func (r *Reader) AfterLiftOf(ctx context.Context, view *environment.View, freed []string) *report.Resumption {
 	resumption := r.AfterLift(ctx, view)
-	promotes := resumption != nil && resumption.Next != nil && resumption.Next.Operation == remedy.Promote
-	policy, err := view.Rules.Policy()
-	canSelect := err == nil && policy.Proven() && view.Independent()
-	if freed == nil || !promotes || !canSelect {
+	if hasNext := resumption != nil && resumption.Next != nil; freed == nil || !hasNext || !r.IsPromoted(view) {
 		return resumption
 	}
 	graph := selection.OfState(view.State)
 	services := graph.WholeServices(freed)
+	if resumption.Next.Operation == remedy.Converge {
+		resumption.Next = nil
+		if hasPublishedWork(view, services) {
+			resumption.Next = convergeOf(view, services)
+		}
+		return resumption
+	}
+	policy, err := view.Rules.Policy()
+	canSelect := err == nil && policy.Proven() && view.Independent()
+	if !canSelect {
+		return resumption
+	}
 	own := slices.DeleteFunc(slices.Clone(resumption.Changes), func(name string) bool { return !slices.Contains(services, name) })
 	isSelective := len(resumption.Next.Covered) > 0
 	switch {
@@ -43,16 +53,25 @@ func (r *Reader) AfterLiftOf(ctx context.Context, view *environment.View, freed 
 		named := selection.NamedServices(view.State).Select(graph.WholeServices(own))
 		resumption.Next.Services, resumption.Next.Units, resumption.Next.Covered = named.Services, named.Units, nil
 		isFrozen := slices.ContainsFunc(view.Holds, func(h holds.Hold) bool { return h.All }) // it may end before the promotion starts
-		resumption.Next.Entire = len(own) == len(resumption.Changes) && !isFrozen
+		resumption.Next.Entire = len(own) == len(resumption.Changes) && !isFrozen && !hasPublishedWork(view, unitsBesides(view, services))
 	}
 	return resumption
 }
 
-// AfterRecovery returns the converge that continues the work of unlocked Units, or nil if a hold would stop it.
-func (r *Reader) AfterRecovery(ctx context.Context, view *environment.View) *remedy.Remedy {
+// AfterRecovery returns the converge that continues the work of some unlocked Units, or nil if a hold would stop it.
+func (r *Reader) AfterRecovery(ctx context.Context, view *environment.View, unlocked []string) *remedy.Remedy {
 	isPromoted, hasHolds := r.IsPromoted(view), len(view.Holds) > 0
-	if (isPromoted || hasHolds) && hasPublishedWork(view) { // a promotion or a rollback is unfinished
-		return &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment, Resumes: true}
+	if (isPromoted || hasHolds) && hasPublishedWork(view, view.State.Names()) { // a promotion or a rollback is unfinished
+		next := &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+		if isPromoted {
+			unlocked = slices.DeleteFunc(slices.Clone(unlocked), func(name string) bool { return view.State.Unit(name) == nil })
+			if len(unlocked) == 0 {
+				return nil
+			}
+			next = convergeOf(view, selection.OfState(view.State).WholeServices(unlocked))
+		}
+		next.Resumes = true
+		return next
 	}
 	if hasHolds && !isPromoted { // a hold stops only documents, which the converge of a promotion target does not read
 		if resumption := r.AfterLift(ctx, view); resumption != nil {
@@ -60,6 +79,21 @@ func (r *Reader) AfterRecovery(ctx context.Context, view *environment.View) *rem
 		}
 	}
 	return &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+}
+
+// convergeOf returns the converge of some whole services in a promoted environment. Without a selection, it would also deploy the
+// releases that other teams have cancelled.
+func convergeOf(view *environment.View, units []string) *remedy.Remedy {
+	named := selection.NamedServices(view.State).Select(units)
+	next := &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+	if len(unitsBesides(view, units)) > 0 {
+		next.Services, next.Units, next.Covered = named.Services, named.Units, units
+	}
+	return next
+}
+
+func unitsBesides(view *environment.View, units []string) []string {
+	return slices.DeleteFunc(slices.Clone(view.State.Names()), func(name string) bool { return slices.Contains(units, name) })
 }
 
 func resumeByPush(view *environment.View, o outlook) *report.Resumption {
@@ -73,7 +107,7 @@ func resumeByPush(view *environment.View, o outlook) *report.Resumption {
 		next.Next = o.applying.Refusal.Others
 	case len(next.Changes) > 0, len(next.Held) == 0:
 		next.Next = &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
-		next.OnlyLaterStages = len(next.Changes) == 0 && !hasPublishedWork(view)
+		next.OnlyLaterStages = len(next.Changes) == 0 && !hasPublishedWork(view, view.State.Names())
 	}
 	return next
 }
@@ -85,7 +119,7 @@ func resumeByPromotion(view *environment.View, o outlook) *report.Resumption {
 	}
 	next := &report.Resumption{Environment: view.Environment, Source: p.Source, Changes: changedUnits(p.Changes),
 		Held: stoppedAt(o.promoting, p.Held), Unclean: p.Unclean, Refused: p.Error != ""}
-	if next.Next = promotionOf(view, o); next.Next == nil && hasPublishedWork(view) {
+	if next.Next = promotionOf(view, o); next.Next == nil && hasPublishedWork(view, view.State.Names()) {
 		next.Next = &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
 	}
 	return next
@@ -110,9 +144,9 @@ func promotionOf(view *environment.View, o outlook) *remedy.Remedy {
 	return &promotion
 }
 
-// hasPublishedWork reports whether the desired state has a Unit that is not deployed with its current inputs.
-func hasPublishedWork(view *environment.View) bool {
-	return slices.ContainsFunc(view.State.Names(), func(name string) bool {
+// hasPublishedWork reports whether one of some desired Units is not deployed with its current inputs.
+func hasPublishedWork(view *environment.View, units []string) bool {
+	return slices.ContainsFunc(units, func(name string) bool {
 		status, _ := view.State.Status(name) // a Unit with invalid evidence does not run
 		return status.Condition == observed.Ready || status.Condition == observed.Wait
 	})

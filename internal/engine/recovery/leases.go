@@ -161,7 +161,11 @@ func (op *Operation) nextAfter(ctx context.Context, view *environment.View, run 
 	if run.Result != report.RunPublished {
 		return nil
 	}
-	return op.Inspect.AfterRecovery(ctx, view)
+	unlocked := slices.Clone(run.Focus)
+	for _, u := range run.Units {
+		unlocked = append(unlocked, u.Unit)
+	}
+	return op.Inspect.AfterRecovery(ctx, view, unlocked)
 }
 
 // recoverLease releases one lease if the run that took it has finished, and returns the Unit's result.
