@@ -69,13 +69,16 @@ func (s instanceSet) sharedParents() map[string]string {
 
 // namedPath returns the part of the instance's path from which its name is made. That is the whole path, except for a Terragrunt unit
 // that runs in place. Terragrunt layouts are deep, so the leading directories that all units of the environment share are dropped, up
-// to the one that names the environment: aws/prod/eu/vpc becomes eu/vpc. parent is the directory that these units share.
+// to the last that names the environment: aws/prod/eu/vpc becomes eu/vpc. parent is the directory that these units share.
 func (in *instance) namedPath(parent string) string {
-	switch elements := strings.Split(parent, "/"); {
+	switch {
 	case !in.inPlace() || parent == "" || in.home == ".":
 		return in.home
-	case slices.Contains(elements, in.dirEnvironment):
-		return relative(path.Join(elements[:slices.Index(elements, in.dirEnvironment)+1]...), in.home)
+	case slices.Contains(strings.Split(parent, "/"), in.dirEnvironment):
+		for path.Base(parent) != in.dirEnvironment { // an account may have that name too
+			parent = path.Dir(parent)
+		}
+		return relative(parent, in.home)
 	case in.selector != "" && in.dirEnvironment == "":
 		return relative(parent, in.home)
 	}

@@ -53,6 +53,11 @@ func TestTerragruntStacks(t *testing.T) {
 			files: withTemplate(files{"live/" + stackFile: block("unit", "dev", template, "") + block("unit", "prod", template, "")}),
 			units: list(local("dev/shop", ".terragrunt-stack/dev", ""), local("prod/shop", ".terragrunt-stack/prod", "")),
 		},
+		"an account with the name of its environment": {
+			files: withTemplate(files{"non-prod/eu/dev/shop/" + stackFile: block("unit", "db", template, ""),
+				"prod/eu/prod/shop/" + stackFile: block("unit", "db", template, "")}),
+			units: list(local("dev/shop-db", ".terragrunt-stack/db", ""), local("prod/shop-db", ".terragrunt-stack/db", "")),
+		},
 		"a long name loses whole directories": {
 			files: withTemplate(files{"non-prod/us-east-1/stateful-lambda-service/" + stackFile: block("unit", "roles/lambda-iam-role-to-dynamodb", template, "")}),
 			units: list(local("non-prod/stateful-lambda-service-roles-lambda-iam-role-to-dynamodb", ".terragrunt-stack/roles/lambda-iam-role-to-dynamodb", "")),
