@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -59,6 +60,8 @@ type Offer struct {
 	// Promoted reports whether a field of a Unit has a value of a promotion. It is nil if none has.
 	Promoted func(unit, field string) bool
 	Files    Files
+	// Settings returns the own setting files of a Unit with some inputs. It is nil if none has any.
+	Settings func(unit string, files inputs.Unit) inputs.Settings
 	// Hotfix is set only for a hotfix. New files of a release may be the fix for the withdrawn ones, but a hotfix is meant to change
 	// the files that the Unit runs, so it must not contain the withdrawn edits.
 	Hotfix Edits
@@ -137,7 +140,7 @@ func (u undoing) returned(ctx context.Context) Return {
 	sameFiles := u.hasFiles(ctx, u.next)
 	r.Whole = sameFiles
 	filesReturn := sameFiles && !u.hasFiles(ctx, u.restored) && !u.hasFiles(ctx, u.current)
-	r.Content = filesReturn || u.carriesEdits(ctx)
+	r.Content = filesReturn || u.codeReturns(ctx) || u.carriesEdits(ctx)
 	for _, field := range u.undoneFields() {
 		switch {
 		case !sameField(field, u.withdrawn, u.next):
@@ -156,6 +159,22 @@ func (u undoing) returned(ctx context.Context) Return {
 // hasFiles reports whether a version is known to have the withdrawn files.
 func (u undoing) hasFiles(ctx context.Context, v Version) bool {
 	return v.Exists() && u.compare.sameFiles(ctx, u.withdrawn, v)
+}
+
+// codeReturns reports whether the withdrawn files return, apart from the Unit's own setting files. An edit of those fixes no code.
+func (u undoing) codeReturns(ctx context.Context) bool {
+	if u.Settings == nil || u.withdrawn.Source == nil || u.next.Source == nil {
+		return false
+	}
+	settings := u.Settings(u.unit, inputs.OfSpec(u.compare.Environment, u.next.Kind, u.next.Spec))
+	hasCode := func(v Version) bool {
+		if v.Source == nil {
+			return false
+		}
+		files, err := u.compare.changedFiles(ctx, u.withdrawn, v)
+		return err == nil && settings.Cover(files)
+	}
+	return hasCode(u.next) && !hasCode(u.restored) && !hasCode(u.current)
 }
 
 // carriesEdits reports whether a hotfix has the withdrawn edit of a file, and the Unit does not have it yet. A commit that cannot be read

@@ -23,6 +23,33 @@ func (c *Comparer) WithoutOwnSettings(ctx context.Context, files []string, a, b 
 	return slices.DeleteFunc(slices.Clone(files), func(file string) bool { return ofA[file] != ofB[file] }), nil
 }
 
+// OwnSettings returns the setting files of a Unit that none of its counterparts names, with their link targets. It returns none if the
+// Unit's revision cannot be read.
+func (c *Comparer) OwnSettings(ctx context.Context, u Unit, counterparts ...Unit) Settings {
+	if len(c.namedBy(u)) == 0 {
+		return nil
+	}
+	tree, err := c.analyzer.Index(ctx, u.Source.Revision)
+	if err != nil {
+		return nil
+	}
+	own := c.settingFiles(u, tree)
+	for _, other := range counterparts {
+		for file := range c.settingFiles(other, tree) {
+			delete(own, file)
+		}
+	}
+	return own
+}
+
+// Settings is a set of var, backend and values files.
+type Settings map[string]bool
+
+// Cover reports whether all of some files are in the set.
+func (s Settings) Cover(files []string) bool {
+	return !slices.ContainsFunc(files, func(file string) bool { return !s[file] })
+}
+
 // settingFiles returns the paths of a Unit's setting files and of their link targets.
 func (c *Comparer) settingFiles(u Unit, tree *source.Index) map[string]bool {
 	files := map[string]bool{}

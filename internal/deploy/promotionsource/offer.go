@@ -14,6 +14,8 @@ type Offer struct {
 	Unit string
 	// Inputs are its files, at the promoted commit. Their Source is nil if it has none.
 	Inputs inputs.Unit
+	// Settings are its own setting files, which do not count.
+	Settings inputs.Settings
 	// Reads are the values and Artifacts that it takes from the promotion From.
 	Reads []desired.PromotedRead
 	From  *desired.Promotion
@@ -27,7 +29,11 @@ func (t *Tracer) Exceeds(ctx context.Context, files *inputs.Comparer, o Offer, s
 		if u := s.State.Unit(o.Unit); revision == "" && u != nil {
 			revision = u.SourceRevision()
 		}
-		return revision != "" && files.Same(ctx, o.Inputs, revision, o.Inputs.Source.Revision)
+		if revision == "" {
+			return false
+		}
+		changed, err := files.Changed(ctx, o.Inputs, revision, o.Inputs.Source.Revision)
+		return err == nil && o.Settings.Cover(changed)
 	}
 	if o.Inputs.Source != nil && !slices.ContainsFunc(states, gaveFiles) {
 		return true, nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -40,7 +41,8 @@ func (l *Lifted) frees(unit string) bool { return slices.Contains(l.units, unit)
 func (op *Operation) ComebacksAfter(ctx context.Context, view *environment.View, l *Lifted, c *desired.Candidate) ([]Comeback, error) {
 	files := op.Builder.NewComparer()
 	past := history.New(op.Environments.Store, view.State, view.Cache)
-	returns, err := past.Returning(ctx, l.rollbacks, history.Offer{Candidate: c, Includes: l.frees, Files: files})
+	returns, err := past.Returning(ctx, l.rollbacks, history.Offer{Candidate: c, Includes: l.frees, Files: files,
+		Settings: func(_ string, u inputs.Unit) inputs.Settings { return files.OwnSettings(ctx, u) }})
 	return Comebacks(view.Environment, returns), err
 }
 

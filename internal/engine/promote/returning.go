@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -35,7 +36,8 @@ func (in *incoming) findReturns(ctx context.Context) ([]history.Return, *desired
 // returnsOf returns the parts of some rollbacks that a candidate of the promotion would undo.
 func (in *incoming) returnsOf(ctx context.Context, rollbacks []holds.Rollback, candidate *desired.Candidate) ([]history.Return, error) {
 	offer := history.Offer{Candidate: candidate, Files: in.files, Promoted: in.isPromoted,
-		Includes: func(unit string) bool { return in.units[unit] != nil }}
+		Includes: func(unit string) bool { return in.units[unit] != nil },
+		Settings: func(unit string, files inputs.Unit) inputs.Settings { return in.ownSettings(ctx, unit, files) }}
 	hotfix, err := in.isHotfix(ctx)
 	if err != nil {
 		return nil, err
@@ -44,6 +46,15 @@ func (in *incoming) returnsOf(ctx context.Context, rollbacks []holds.Rollback, c
 		offer.Hotfix = in.op.Sources
 	}
 	return history.New(in.op.Environments.Store, in.view.State, in.view.Cache).Returning(ctx, rollbacks, offer)
+}
+
+// ownSettings returns the setting files of a Unit that the source does not test.
+func (in *incoming) ownSettings(ctx context.Context, name string, files inputs.Unit) inputs.Settings {
+	theirs := in.theirs.State.Counterpart(observed.PairingOf(name, files.Kind, files.Spec))
+	if theirs == nil || theirs.Source() == nil {
+		return in.files.OwnSettings(ctx, files)
+	}
+	return in.files.OwnSettings(ctx, files, inputs.OfDesired(in.theirs.Environment, theirs.Unit))
 }
 
 // isPromoted reports whether a field of a released Unit takes its value from the source, or from a build.
@@ -116,6 +127,7 @@ func (r *readiness) bringsMore(ctx context.Context, service selection.Service, r
 		if d.Unit.Source() != nil {
 			revision := cmp.Or(r.in.release.Units[name].Revision, d.SourceRevision(), r.in.envs.revision)
 			offer.Inputs = inputs.OfAuthored(r.in.view.Environment, d.Unit).At(revision)
+			offer.Settings = r.in.ownSettings(ctx, name, offer.Inputs)
 		}
 		if more, err := r.in.tracer.Exceeds(ctx, r.in.files, offer, withdrawn, r.in.ours); more || err != nil {
 			return more, err
