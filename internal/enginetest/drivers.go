@@ -33,6 +33,9 @@ func newSimulator(c *cloud) simulator {
 const statePrefix = "/state/"
 
 func stateOf(u driver.Unit) string {
+	if u.Spec.Get("terraform").Has("terragrunt") { // its document has no backend
+		return u.Environment + "/" + u.QualifiedName
+	}
 	return strings.TrimPrefix(u.Spec.Path("terraform", "backend", "path").Str(), statePrefix)
 }
 

@@ -66,6 +66,8 @@ type Promotion struct {
 	// recorded neither.
 	Proven  bool               `json:"proven,omitempty"`
 	Content map[string]Content `json:"content,omitzero"`
+	// Rules is the version of the rules that chose the Content. It is 0 in the plans of releases up to cd6c0e60.
+	Rules int `json:"rules,omitempty"`
 	// Digest is that of the plan's ID. Only the plans of the generated workflow have it.
 	Digest string `json:"digest,omitempty"`
 }

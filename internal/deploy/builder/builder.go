@@ -148,6 +148,8 @@ type Promoting struct {
 	Replaces []string
 	// Pinned is set if the commit of the documents is that of a hotfix or a reviewed plan, and not just the one that is checked out.
 	Pinned bool
+	// FormerRules is set to repeat a candidate or plan of a release up to cd6c0e60.
+	FormerRules bool
 }
 
 // Predictions are the results that a plan expects from Units that have not run yet. A build uses them in place of Receipts.

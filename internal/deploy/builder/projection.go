@@ -68,6 +68,7 @@ func (e Expansion) project(ctx context.Context, view *environment.View, leftOut 
 		SourceLost: func(unit, declared string) (bool, error) { return e.sourceLost(ctx, unit, declared) },
 		Within:     func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
 		MoveUnits:  b.Request.MoveUnits, PromotedSources: e.promotedUnits != nil,
+		MovesRemoteSources: b.Promoting != nil && b.Promoting.FormerRules,
 	}
 	// A build without documents projects the frozen Units too. buildFrozen then keeps them from changing.
 	if !docs.FromDesiredState {

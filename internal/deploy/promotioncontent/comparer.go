@@ -197,7 +197,7 @@ func (c *comparer) sourceRuns(ctx context.Context, has []promotionsource.Files, 
 	}
 	for _, f := range has {
 		for _, other := range ran {
-			if resource.SourceKeyOf(f.Inputs.Kind, f.Inputs.Source) != resource.SourceKeyOf(other.Inputs.Kind, other.Inputs.Source) {
+			if !c.correspond(f.Inputs, other.Inputs) {
 				continue
 			}
 			if differing, err := c.files.NotRun(ctx, f.Inputs, f.Revision(), other.Inputs); err != nil || len(differing) > 0 {
@@ -206,6 +206,12 @@ func (c *comparer) sourceRuns(ctx context.Context, has []promotionsource.Files, 
 		}
 	}
 	return true, nil
+}
+
+// correspond reports whether two sources may be those of counterparts, whatever their names are.
+func (c *comparer) correspond(a, b inputs.Unit) bool {
+	return resource.SourceKeyOf(a.Kind, a.Source) == resource.SourceKeyOf(b.Kind, b.Source) ||
+		c.pairing("", a.Kind, a.Spec).CommonEnding(c.pairing("", b.Kind, b.Spec)) > 0
 }
 
 // runningVersion returns the source commit of the given files as a Unit of the target has them deployed, either as its own source or

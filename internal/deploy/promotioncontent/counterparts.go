@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -40,22 +41,27 @@ func (c *comparer) findCounterpart(ctx context.Context, u *unit) (pending string
 	}
 	// A Unit that only the documents have wins if it is closer than the deployed one.
 	var candidates []observed.Pairing
-	found := c.source.Counterpart(c.pairing(u.Declaration))
+	ours := c.pairing(name, u.Unit.Kind, u.Unit.Spec)
+	found := c.source.Counterpart(ours)
 	if found != nil {
 		candidates = append(candidates, found.Pairing())
 	}
 	for _, other := range slices.Sorted(maps.Keys(authored)) {
-		candidates = append(candidates, c.pairing(authored[other]))
+		candidates = append(candidates, c.pairing(other, authored[other].Unit.Kind, authored[other].Unit.Spec))
 	}
-	if closest := c.pairing(u.Declaration).Closest(candidates); len(closest) > 0 && (found == nil || closest[0] != found.Name) {
+	if closest := ours.Closest(candidates); len(closest) > 0 && (found == nil || closest[0] != found.Name) {
 		return c.notDeployed(closest[0])
 	}
 	u.counterpart = found
 	return ""
 }
 
-func (c *comparer) pairing(d *desired.Declaration) observed.Pairing {
-	return observed.PairingOf(d.Name(), d.Unit.Kind, d.Unit.Spec)
+// pairing returns the Pairing of a Unit under the rules of the request.
+func (c *comparer) pairing(name, kind string, spec *document.Node) observed.Pairing {
+	if c.FormerRules {
+		return observed.PairingOf(name, kind, spec).WithoutEnding()
+	}
+	return observed.PairingOf(name, kind, spec)
 }
 
 func (c *comparer) notDeployed(name string) string {

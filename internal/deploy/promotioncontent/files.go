@@ -1,6 +1,7 @@
 package promotioncontent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +31,7 @@ func (d *draft) chooseProvenFiles(ctx context.Context, u *unit, pending string) 
 }
 
 // takeProvenFiles chooses a commit at which the shared files are those that the counterpart runs. It tries the commit of the
-// documents, then the Unit's current commit, and then the counterpart's.
+// documents, the last edit of the Unit's own files, its current commit, and then the counterpart's.
 func (d *draft) takeProvenFiles(ctx context.Context, u *unit) error {
 	u.choice.Revision = d.requestedRevision(u)
 	unproven, err := d.unprovenFiles(ctx, u, u.choice.Revision)
@@ -42,15 +43,55 @@ func (d *draft) takeProvenFiles(ctx context.Context, u *unit) error {
 		return err
 	}
 	// Only a Unit whose counterpart has files can have unproven ones, so the counterpart is not nil here.
-	u.choice.Revision = d.currentRevision(ctx, u)
-	if stays, err := d.canStayAt(ctx, u, u.choice.Revision); err != nil || stays {
+	current := d.currentRevision(ctx, u)
+	edit, err := d.provenOwnEdit(ctx, u, current)
+	if err != nil {
 		return err
 	}
-	u.choice.Revision = u.counterpart.Source().Revision
+	u.choice.Revision = current
+	if stays, err := d.canStayAt(ctx, u, current, edit); err != nil || stays {
+		return err
+	}
+	u.choice.Revision = cmp.Or(edit, u.counterpart.Source().Revision)
 	if !d.files.Exist(ctx, u.Unit.Source(), u.choice.Revision) {
 		u.skipped = fmt.Sprintf("%s runs commit %s, which does not have all of its inputs", d.From.Environment, report.Abbreviate(u.choice.Revision))
 	}
 	return nil
+}
+
+// provenOwnEdit returns the last first-parent commit after the counterpart's that changed a Unit's own files, such as prod.tfvars. It
+// returns "" unless that commit has the shared files that the counterpart runs. current is the Unit's commit, or "".
+func (d *draft) provenOwnEdit(ctx context.Context, u *unit, current string) (edit string, _ error) {
+	if d.FormerRules {
+		return "", nil
+	}
+	given, tested := d.requestedRevision(u), u.counterpart.Source().Revision
+	var own []string
+	for _, from := range []string{tested, cmp.Or(current, tested)} { // a restored file differs only from the current one
+		changed, err := d.files.Changed(ctx, d.inputsOf(u), from, given)
+		if err != nil {
+			return "", err
+		}
+		shared, err := d.sharedChanges(ctx, u, from, given)
+		if err != nil {
+			return "", err
+		}
+		own = union(own, without(changed, shared))
+	}
+	if len(own) == 0 {
+		return "", nil
+	}
+	err := d.reader.Store.Changes(ctx, given, own, []string{tested}, func(c gitstate.LogEntry) (bool, error) {
+		edit = c.Revision
+		return false, nil
+	})
+	if err != nil || edit == "" || !d.files.Exist(ctx, u.Unit.Source(), edit) {
+		return "", err
+	}
+	if unproven, err := d.unprovenFiles(ctx, u, edit); err != nil || len(unproven) > 0 {
+		return "", err
+	}
+	return edit, nil
 }
 
 // lostCounterpart explains an error of unprovenFiles if the commit of the Unit's counterpart no longer exists, and so proves nothing.
@@ -66,13 +107,18 @@ func (d *draft) lostCounterpart(ctx context.Context, u *unit, err error) string 
 	return fmt.Sprintf("%s runs commit %s, which no longer exists", d.From.Environment, report.Abbreviate(revision))
 }
 
-// canStayAt reports whether a Unit would gain nothing by moving from its current commit, which may be "", to its counterpart's.
-func (d *draft) canStayAt(ctx context.Context, u *unit, current string) (bool, error) {
+// canStayAt reports whether a Unit would gain nothing by moving from its current commit, which may be "", to the result of provenOwnEdit
+// or else to its counterpart's.
+func (d *draft) canStayAt(ctx context.Context, u *unit, current, edit string) (bool, error) {
 	if current == "" || !d.files.Exist(ctx, u.Unit.Source(), current) {
 		return false, nil
 	}
 	if unproven, err := d.unprovenFiles(ctx, u, current); err != nil || len(unproven) > 0 {
 		return false, err
+	}
+	if edit != "" {
+		hasEdit, err := d.reader.Store.History.IsAncestor(ctx, edit, current)
+		return hasEdit || d.files.Same(ctx, d.inputsOf(u), current, edit), err
 	}
 	behind, err := d.behindCounterpart(ctx, u, current)
 	return !behind, err

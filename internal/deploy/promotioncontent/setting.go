@@ -125,8 +125,8 @@ func (s *setting) takeOwnFiles(ctx context.Context, u *unit, has string, pending
 		return err
 	}
 	own := without(differing, shared)
-	edited, err := s.files.Changed(ctx, s.inputsOf(u), cmp.Or(base, has), given)
-	if err != nil || len(common(own, edited)) == 0 {
+	edited, err := s.editedFiles(ctx, u, own, cmp.Or(base, has), has)
+	if err != nil || len(edited) == 0 {
 		return err
 	}
 	if err := s.checkOwnHotfix(ctx, u, own, cmp.Or(base, has), has); err != nil {
@@ -144,12 +144,45 @@ func (s *setting) takeOwnFiles(ctx context.Context, u *unit, has string, pending
 	if err != nil {
 		return err
 	}
-	if found == "" {
-		return s.strand(ctx, u, common(own, edited), shared, base)
+	older, err := s.goesBack(ctx, found, has)
+	if err != nil {
+		return err
+	}
+	if found == "" || older {
+		return s.strand(ctx, u, edited, shared, base)
 	}
 	u.choice.Revision = found
 	u.newFiles = true
 	return nil
+}
+
+// editedFiles returns those of some own files that the request has edited since the fork point base. They all differ from those at has,
+// so a hotfix has changed any that is as it was at base. The request has restored such a file if its history has the edit of that hotfix.
+func (s *setting) editedFiles(ctx context.Context, u *unit, own []string, base, has string) ([]string, error) {
+	given := s.requestedRevision(u)
+	changed, err := s.files.Changed(ctx, s.inputsOf(u), base, given)
+	edited := common(own, changed)
+	if err != nil || s.FormerRules {
+		return edited, err
+	}
+	for _, file := range without(own, changed) {
+		unmerged, err := s.promotions.Unmerged(ctx, s.promotions.Documents(has, []string{file}), given)
+		if err != nil {
+			return nil, err
+		}
+		if unmerged == "" {
+			edited = union(edited, []string{file})
+		}
+	}
+	return edited, nil
+}
+
+// goesBack reports whether the commit found, which may be "", would be refused for being older than has.
+func (s *setting) goesBack(ctx context.Context, found, has string) (bool, error) {
+	if found == "" || s.FormerRules || s.Trial.Request.AllowOlderSource {
+		return false, nil
+	}
+	return s.reader.Store.History.IsAncestor(ctx, found, has)
 }
 
 // checkOwnHotfix refuses a setting that would undo a hotfix of the files that only the target uses.

@@ -35,11 +35,19 @@ func (e *StrandedError) Unwrap() (errs []error) {
 // A strandedEdit has the Units that one remedy serves.
 type strandedEdit struct {
 	// has and given are the commits of their files in the target and in the request.
-	has, given string
-	// coupled is set if a commit has changed both the own and the shared files.
-	coupled            bool
+	has, given         string
+	coupling           coupling
 	units, own, shared []string
 }
+
+// A coupling says which of the commits that edited the own files have changed shared files too.
+type coupling int
+
+const (
+	uncoupled coupling = iota
+	partlyCoupled
+	coupled
+)
 
 // strand records that no commit has the edited own files of a Unit together with its present shared ones. base is the fork point of its files.
 func (s *setting) strand(ctx context.Context, u *unit, own, shared []string, base string) error {
@@ -47,15 +55,12 @@ func (s *setting) strand(ctx context.Context, u *unit, own, shared []string, bas
 	if !s.filesSuffice(ctx, u, e) {
 		return s.noCommitError(e, base)
 	}
-	coupled, err := s.changedTogether(ctx, e)
+	e, err := s.withCoupling(ctx, e)
 	if err != nil {
 		return err
 	}
-	if len(coupled) > 0 {
-		e.coupled, e.shared = true, coupled
-	}
 	for i, other := range s.stranded {
-		if other.has == e.has && other.given == e.given && other.coupled == e.coupled {
+		if other.has == e.has && other.given == e.given && other.coupling == e.coupling {
 			e.units, e.own, e.shared = union(other.units, e.units), union(other.own, e.own), union(other.shared, e.shared)
 			s.stranded[i] = e
 			return nil
@@ -89,13 +94,22 @@ func (s *setting) noCommitError(e strandedEdit, base string) error {
 		wording.Some(e.own, 3), wording.Some(e.shared, 3), s.Target.Environment, advice)
 }
 
-// changedTogether returns the shared files that the merges of an edit have changed too.
-func (s *setting) changedTogether(ctx context.Context, e strandedEdit) (files []string, err error) {
-	err = s.reader.Store.Changes(ctx, e.given, e.own, []string{e.has}, func(c gitstate.LogEntry) (bool, error) {
-		files = union(files, common(c.Paths, e.shared))
+// withCoupling returns an edit with its coupling. If it has one, its shared files are only those that its merges have changed too.
+func (s *setting) withCoupling(ctx context.Context, e strandedEdit) (strandedEdit, error) {
+	var together []string
+	kind := coupled
+	err := s.reader.Store.Changes(ctx, e.given, e.own, []string{e.has}, func(c gitstate.LogEntry) (bool, error) {
+		files := common(c.Paths, e.shared)
+		if len(files) == 0 {
+			kind = partlyCoupled
+		}
+		together = union(together, files)
 		return true, nil
 	})
-	return files, err
+	if len(together) > 0 {
+		e.coupling, e.shared = kind, together
+	}
+	return e, err
 }
 
 func (s *setting) strandedError() error {
@@ -108,8 +122,16 @@ func (s *setting) strandedError() error {
 
 func (s *setting) explain(e strandedEdit) *report.Explanation {
 	promotion := remedy.Remedy{Operation: remedy.Promote, Environment: s.Target.Environment, Units: e.units, Converges: true}
-	if e.coupled {
+	if e.coupling != uncoupled {
 		promotion.Source, promotion.WithSetting = s.From.Environment, true
+	}
+	if e.coupling == partlyCoupled { // a copy of the whole file would bring the other edit too
+		return report.Explain("the edit of %s waits, because another edit there may depend on unreleased changes to %s",
+			report.Names(e.own), report.Names(e.shared)).
+			Advising("to deploy it alone, repeat it on a branch from commit `%s`, and promote that as a hotfix", report.Abbreviate(e.has)).
+			Offering(promotion)
+	}
+	if e.coupling == coupled {
 		return report.Explain("the edit of %s waits, because it may depend on unreleased changes to %s in the same merge",
 			report.Names(e.own), report.Names(e.shared)).Offering(promotion)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// With one Stack per customer, the source has no Unit of the same name, but several with the same kind and directory. The first is the
+// With one Stack per customer, the source has no Unit of the same name, but several that are equally close. The first is the
 // counterpart and supplies the content. The others are voters: each can veto that content (docs/spec/proven-promotions.md, "Vetoes").
 
 // A Veto says that a Unit of the source has failed with some content, or was rolled back from it.
@@ -115,6 +115,8 @@ type poll struct {
 // A ballot is the content that a counterpart supplies.
 type ballot struct {
 	counterpart *observed.Unit
+	// receiver finds the voters.
+	receiver observed.Pairing
 	// fields are the pointers into its spec that the target reads with fromPromotion.
 	fields []string
 }
@@ -124,13 +126,13 @@ func (p *poll) ask(ctx context.Context, u *unit, counterpart *observed.Unit) (_ 
 	if counterpart == nil || counterpart.Name == u.Name() {
 		return Veto{}, nil
 	}
-	b := ballot{counterpart: counterpart}
+	b := ballot{counterpart: counterpart, receiver: p.pairing(u.Name(), u.Unit.Kind, u.Unit.Spec)}
 	for _, read := range u.PromotedReads(func(string) bool { return true }) {
 		if read.Unit == counterpart.Name && read.Artifact == "" {
 			b.fields = append(b.fields, read.Pointer)
 		}
 	}
-	key := counterpart.Name + " " + strings.Join(b.fields, " ")
+	key := counterpart.Name + " " + resource.AppliedPath(u.Unit.Spec) + " " + strings.Join(b.fields, " ")
 	veto, known := p.results[key]
 	if !known {
 		veto, err = p.count(ctx, b)
@@ -141,9 +143,8 @@ func (p *poll) ask(ctx context.Context, u *unit, counterpart *observed.Unit) (_ 
 }
 
 func (p *poll) count(ctx context.Context, b ballot) (Veto, error) {
-	for _, name := range p.source.Names() {
-		voter := p.deployed(name)
-		if voter == nil || name == b.counterpart.Name || voter.SourceKey() != b.counterpart.SourceKey() {
+	for _, voter := range p.source.Counterparts(b.receiver) {
+		if voter.Name == b.counterpart.Name {
 			continue
 		}
 		if veto, err := p.vote(ctx, b, voter); veto.Unit != "" || err != nil {

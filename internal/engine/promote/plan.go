@@ -143,7 +143,7 @@ func (pl planner) planned(lift holds.Lift, leftOut selection.Exclusions) *change
 		planned.SourceHead = source.Head
 	}
 	if p.content.release != nil {
-		planned.Fork = p.content.release.Fork
+		planned.Fork, planned.Rules = p.content.release.Fork, contentRules
 	}
 	return planned
 }

@@ -17,15 +17,18 @@ import (
 // A plan pins the commits of the source and of the specification. The content that a promotion chooses from them also depends on the
 // target's state, its policy and the release of gitopsctr. So the plan records that choice, and its publication compares it.
 
+// contentRules is the value of changeset.Promotion.Rules in new plans.
+const contentRules = 1
+
 // plannedVariant returns the rules by which the release that wrote a plan chose its content.
 func plannedVariant(plan *changeset.Record) Variant {
 	switch {
 	case plan.Holds == nil:
-		return Variant{Settings: promotioncontent.SharedSettings}
+		return Variant{Settings: promotioncontent.SharedSettings, FormerRules: true}
 	case plan.Promotion.Content == nil:
-		return Variant{Settings: promotioncontent.PairedSettings}
+		return Variant{Settings: promotioncontent.PairedSettings, FormerRules: true}
 	}
-	return Variant{KeepsNewerRecords: true}
+	return Variant{KeepsNewerRecords: true, FormerRules: plan.Promotion.Rules == 0}
 }
 
 // chosenCommits returns the commits that a proven promotion has chosen for each released Unit. It is empty under another policy.

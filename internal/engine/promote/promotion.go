@@ -94,7 +94,7 @@ func promoting(o order, envs environments, c content) *builder.Promoting {
 		From: &desired.Promotion{Environment: record.Environment,
 			Tree: source.Desired, DesiredRef: record.DesiredRef, DesiredRevision: record.DesiredRevision,
 			Observed: observed.Plane{Ref: record.ObservedRef, Revision: record.ObservedRevision, Tree: source.Observed}},
-		Pinned: o.kind() == hotfix || o.basis == reviewed,
+		Pinned: o.kind() == hotfix || o.basis == reviewed, FormerRules: o.variant.FormerRules,
 	}
 	if c.release != nil {
 		p.Proven = &promotionrecord.Record{Selection: o.selection, Units: c.release.Promoted(*record)}

@@ -75,6 +75,8 @@ type Variant struct {
 	KeepsNewerRecords bool
 	// Settings is the rule of the release that made the promotion.
 	Settings promotioncontent.SettingsRule
+	// FormerRules is set if a release up to cd6c0e60 made it.
+	FormerRules bool
 }
 
 // isLegacy reports whether a release up to d40b0358 made the promotion.
@@ -83,15 +85,19 @@ func (v Variant) isLegacy() bool { return v.Settings != promotioncontent.OwnSett
 // VariantsOf returns the variants that a promotion may have been made in, the usual one first.
 func VariantsOf(selection resource.PromotionSelection) []Variant {
 	var variants []Variant
-	for _, rule := range []promotioncontent.SettingsRule{promotioncontent.OwnSettings, promotioncontent.PairedSettings, promotioncontent.SharedSettings} {
-		variants = append(variants, Variant{Settings: rule})
+	for _, v := range []Variant{
+		{},
+		{KeepsNewerRecords: true},
+		{FormerRules: true},
+		{FormerRules: true, KeepsNewerRecords: true},
+		{FormerRules: true, Settings: promotioncontent.PairedSettings},
+		{FormerRules: true, Settings: promotioncontent.SharedSettings},
+	} {
+		variants = append(variants, v)
 		if selection.Hotfix {
-			variants = append(variants, Variant{Settings: rule, LateHotfix: true})
+			v.LateHotfix = true
+			variants = append(variants, v)
 		}
-	}
-	variants = append(variants, Variant{KeepsNewerRecords: true})
-	if selection.Hotfix {
-		variants = append(variants, Variant{KeepsNewerRecords: true, LateHotfix: true})
 	}
 	return variants
 }

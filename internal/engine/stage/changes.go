@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -111,19 +112,27 @@ func (c *check) checkCounterpart(ctx context.Context, own *release, ch change, t
 }
 
 // counterparts returns the Unit of an earlier stage with the same name. If there is none, it returns those that the job's environment
-// lacks and that have the same kind and the same source directory or, without one, the same producers in other environments.
+// lacks and that are closest by their sources or, without one, have the same kind and the same producers in other environments.
 func counterparts(ch change, own, theirs *release) []releasedUnit {
 	if i := slices.IndexFunc(theirs.units, func(u releasedUnit) bool { return u.name == ch.name }); i >= 0 {
 		return theirs.units[i : i+1]
 	}
-	return slices.DeleteFunc(slices.Clone(theirs.units), func(u releasedUnit) bool {
-		if !ch.resembles(u) {
+	free := slices.DeleteFunc(slices.Clone(theirs.units), func(u releasedUnit) bool {
+		if !ch.resembles(u) && ch.pairing().CommonEnding(u.pairing()) == 0 {
 			return true
 		}
 		_, taken := own.find(u.current)
 		return taken
 	})
+	var pairings []observed.Pairing
+	for _, u := range free {
+		pairings = append(pairings, u.pairing())
+	}
+	closest := ch.pairing().Closest(pairings)
+	return slices.DeleteFunc(free, func(u releasedUnit) bool { return !ch.resembles(u) && !slices.Contains(closest, u.name) })
 }
+
+func (u releasedUnit) pairing() observed.Pairing { return observed.PairingOf(u.name, u.Kind, u.Spec) }
 
 func (u releasedUnit) resembles(other releasedUnit) bool {
 	if resource.SourceKeyOf(u.Kind, u.Source) != resource.SourceKeyOf(other.Kind, other.Source) {

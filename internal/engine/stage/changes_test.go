@@ -16,6 +16,7 @@ func TestCounterparts(t *testing.T) {
 		{"the name comes first", "db=sql", "a=sql db=other", "db"},
 		{"then all with the kind and directory", "db=sql/", "a=tf:sql b=./sql c=sql d=other e", "b c"},
 		{"but none that the job's environment has too", "db=sql b=sql", "b=sql c=sql", "c"},
+		{"then the Terragrunt Units with the longest common ending", "db=tg:prod/eu/db", "a=tg:dev/us/db b=tg:dev/eu/db c=tf:eu/db", "b"},
 		{"without a source, the same producers in other environments", "db<build:app", "a<build:app b<build:web c d=sql<build:app", "a"},
 		{"without those, none", "db<net", "a<net b", ""},
 	} {

@@ -92,7 +92,7 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 		}
 		if (outdated && p.staysOutdated(e, name)) || slices.Contains(p.Frozen, name) {
 			retained[u.Name] = true
-			mayStayBound := p.PromotedSources && !outdated && !e.asked
+			mayStayBound := p.PromotedSources && !outdated && !e.asked && !p.followsNewCommit(e, e.before, u)
 			p.out.staysBound[name] = mayStayBound && !changesSpec(e.before, u)
 			continue
 		}
@@ -159,12 +159,19 @@ func changesSpec(before *document.Node, u stack.Unit) bool {
 	return !document.Equal(previous, u.Spec)
 }
 
+// followsNewCommit reports whether the template has a new commit, from which an expanded Unit would take its files.
+func (p *projector) followsNewCommit(e *expansion, before *document.Node, u stack.Unit) bool {
+	_, _, moves := templateMove(before, u)
+	isRemote := e.template.sourceContext.Get("repository").Str() != "." && !p.MovesRemoteSources
+	return moves && (isRemote || !p.PromotedSources)
+}
+
 // changesFiles reports whether the template's new commit changes the files of the expansion's Unit i.
 func (p *projector) changesFiles(e *expansion, before *document.Node, i int) (bool, error) {
-	from, to, moves := templateMove(before, e.units[i])
-	if !moves || p.PromotedSources {
+	if !p.followsNewCommit(e, before, e.units[i]) {
 		return false, nil
 	}
+	from, to, _ := templateMove(before, e.units[i])
 	return p.SourceChanged(&Declaration{File: e.template.content.File, Unit: e.authored[i].unit}, from, to)
 }
 

@@ -1,6 +1,11 @@
 package observed
 
 import (
+	"math"
+	"path"
+	"slices"
+	"strings"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
@@ -10,6 +15,8 @@ import (
 type Pairing struct {
 	name string
 	key  resource.SourceKey
+	// ending has the directories in the path of a Terragrunt Unit, last first. It is nil for other Units.
+	ending []string
 }
 
 // PairingOf returns the Pairing of an authored or desired Unit.
@@ -18,14 +25,32 @@ func PairingOf(name, kind string, spec *document.Node) Pairing {
 	if dir := spec.Path("source", "path"); dir != nil {
 		p.key = resource.SourceKeyOf(kind, &resource.Source{Path: dir.Str()})
 	}
+	if !spec.Path("terraform", "terragrunt").IsNull() {
+		p.ending = strings.Split(path.Clean(resource.AppliedPath(spec)), "/")
+		slices.Reverse(p.ending)
+	}
 	return p
+}
+
+// WithoutEnding returns the Pairing of releases up to cd6c0e60, which had no rule for Terragrunt.
+func (p Pairing) WithoutEnding() Pairing {
+	p.ending = nil
+	return p
+}
+
+// CommonEnding counts the last directories that the paths of two Terragrunt Units have in common. It is 0 for other Units.
+func (p Pairing) CommonEnding(other Pairing) (n int) {
+	for n < min(len(p.ending), len(other.ending)) && p.ending[n] == other.ending[n] {
+		n++
+	}
+	return n
 }
 
 // Pairing returns the Pairing of the Unit.
 func (u *Unit) Pairing() Pairing { return PairingOf(u.Name, u.Kind, u.Spec) }
 
 // Closest returns the names of the counterparts among some Units, in their order: those with the same name, or else those with the same
-// kind and source directory.
+// kind and source directory, or else those with the longest CommonEnding.
 func (p Pairing) Closest(others []Pairing) (names []string) {
 	best := 1
 	for _, other := range others {
@@ -43,11 +68,11 @@ func (p Pairing) Closest(others []Pairing) (names []string) {
 func (p Pairing) rank(other Pairing) int {
 	switch {
 	case p.name == other.name:
-		return 2
+		return math.MaxInt
 	case p.key == other.key && p.key.Dir != "":
-		return 1
+		return math.MaxInt - 1
 	}
-	return 0
+	return p.CommonEnding(other)
 }
 
 // Counterparts returns the closest Units that are not being deleted, sorted by name. A promotion takes its content from the first.

@@ -12,6 +12,10 @@ func TestCounterpart(t *testing.T) {
 		{"the name comes first", "db=sql", "a=sql db=other", "db"},
 		{"then the first with the kind and directory", "db=sql/", "a=tf:sql b=./sql c=sql", "b"},
 		{"a Unit that is being deleted does not count", "db=sql", "a=sql! db=sql!", ""},
+		{"then the Terragrunt Unit with the longest common ending", "db=tg:prod/eu/db", "a=tg:dev/us/db b=tg:dev/eu/db/ c=tg:qa/eu/db", "b"},
+		{"that is at least a whole directory", "db=tg:prod/db", "a=tg:prod/mydb b=tg:prod/db/users", ""},
+		{"and both run Terragrunt", "db=tg:prod/db", "a=tf:dev/db", ""},
+		{"plain Terraform has no such rule", "db=tf:prod/db", "a=tf:dev/db b=tg:dev/db", ""},
 		{"without a source, only the name counts", "db", "a", ""},
 		{"another directory does not", "db=sql", "a=other b", ""},
 	} {

@@ -26,6 +26,14 @@ func TestWaitingSettingFinishesNoOtherRelease(t *testing.T) {
 			Says:    "the reviewed plan is outdated…a later promotion of app is unfinished",
 			Allows:  release + "; live prod/app v2 size=2",
 		}, {
+			Name: "a hotfix of its document, and a failed release of its service",
+			Given: "checkout fix HEAD; var prod/app size 3; push; checkout main; " +
+				"promote -e prod --hotfix fix --service app --plan --out plan.json; " +
+				"release app v2; deploy dev; break prod/app; ! " + release + "; mend prod/app",
+			Refuses: reviewed,
+			Says:    "the reviewed plan is outdated…a later promotion of app is unfinished",
+			Allows:  release + "; " + release + " --hotfix fix; live prod/app v2 size=3",
+		}, {
 			Name:     "a finished release of its service",
 			Given:    plan + "release app v2; deploy dev; " + release,
 			Succeeds: reviewed,

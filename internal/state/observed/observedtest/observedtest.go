@@ -20,6 +20,7 @@ import (
 //	db       a Command without a source
 //	db=dir   a Command with that source directory
 //	db=tf:x  a Terraform Unit with the source directory x
+//	db=tg:x  the same, run by Terragrunt
 //	db=dir!  a Unit that is marked for deletion
 func State(t *testing.T, units string) *observed.State {
 	t.Helper()
@@ -51,6 +52,10 @@ func Unit(t *testing.T, word string) *resource.Unit {
 	dir, isTerraform := strings.CutPrefix(dir, "tf:")
 	if isTerraform {
 		kind, spec = "Terraform", "terraform: {backend: {path: state}, variables: {}, observeOutputs: []}"
+	}
+	dir, isTerragrunt := strings.CutPrefix(dir, "tg:")
+	if isTerragrunt {
+		kind, spec = "Terraform", "terraform: {backend: {}, variables: {}, observeOutputs: [], terragrunt: {}}"
 	}
 	if dir != "" {
 		spec += fmt.Sprintf(", source: {path: %q, revision: %s}", dir, strings.Repeat("a", 40))
