@@ -17,6 +17,10 @@ var moves = []struct {
 	{"failed or cancelled release", 4, func(c *company) { c.releaseShop(c.anyFault()) }},
 	{"release of the database", 2, (*company).releaseDatabase},
 	{"setting", 5, (*company).changeSetting},
+	{"setting after a rollback", 1, (*company).changeSettingAfterRollback},
+	{"release that is only a setting", 1, (*company).withdrawSetting},
+	{"restored setting", 1, (*company).restoreSetting},
+	{"unmerged hotfix", 1, (*company).keepUnmergedHotfix},
 	{"waiting siblings", 3, (*company).planSiblings},
 	{"promotion of all that is ready", 2, func(c *company) { c.waitOrApprove(c.promote(c.anyTarget())) }},
 	{"release of a plan that was read", 3, (*company).releaseReadPlan},
@@ -88,18 +92,12 @@ func (c *company) changeSetting() {
 		c.merge()
 	}
 	region, shop := anyOf(c, regions...), anyOf(c, shops...)
-	c.newest++
-	c.settings++
-	c.T.Logf("  merge setting %d of %s in %s", c.newest, shop, region)
-	c.Do("zone " + region + "/" + shop + " " + versionName(c.newest) + "; push")
-	c.ledger.EditSetting(region, shop, c.newest)
-	c.runUnattended("push", ledger.Request{})
+	c.mergeSetting(region, shop, c.nextVersion())
 	if c.chance(2) {
 		c.waitOrApprove(c.promote(c.anyTarget(), shop))
 		return
 	}
-	form := formOf("promote", "environment="+anyOf(c, region, regionStage), "service="+shop, "from="+source+"@last")
-	c.waitOrApprove(c.start(form, func(environment string, _ bool) ledger.Request { return c.ledger.Settings(environment, shop) }))
+	c.waitOrApprove(c.promoteSettings(anyOf(c, region, regionStage), shop))
 }
 
 func (c *company) releaseDatabase() {

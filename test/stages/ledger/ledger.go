@@ -53,7 +53,7 @@ type place struct{ environment, service string }
 
 type withdrawal struct {
 	place
-	version Version
+	version, restored Version
 }
 
 // An entry has the version that people want in one place, and what its drivers have done.
@@ -154,9 +154,9 @@ func (l *Ledger) release(at place, v Version) {
 func (l *Ledger) restore(at place, v Version) {
 	e := l.entries[at]
 	withdrawn := e.version
-	l.withdrawals = append(l.withdrawals, withdrawal{at, withdrawn})
+	l.withdrawals = append(l.withdrawals, withdrawal{at, withdrawn, v})
 	for len(e.standing) > 0 && e.standing[len(e.standing)-1] != v {
-		l.withdrawals = append(l.withdrawals, withdrawal{at, e.standing[len(e.standing)-1]})
+		l.withdrawals = append(l.withdrawals, withdrawal{at, e.standing[len(e.standing)-1], v})
 		e.standing = e.standing[:len(e.standing)-1]
 	}
 	l.release(at, v)

@@ -237,7 +237,7 @@ func (p plan) obstacleOf(service string) obstacle {
 		return obstacle{reason: "has got another version"}
 	case now.version != v && now.running() != then.running:
 		return obstacle{reason: "has since deployed an unfinished version"}
-	case v < now.version, now.version == Deleted:
+	case v < now.withoutReverted(), now.version == Deleted:
 		return obstacle{reason: "would go back"}
 	case p.awaitsProducer(p.environment, service, p.versions):
 		return obstacle{reason: "waits for its producer"}
@@ -265,9 +265,15 @@ func (l *Ledger) awaitsProducer(environment, service string, covered map[string]
 	return producer != "" && !isCovered && !l.at(environment, producer).isFinished()
 }
 
-// wasWithdrawn reports whether one of the withdrawals from an index on has taken a version from a place.
+// wasWithdrawn reports whether one of the withdrawals from an index on has taken a version from a place. Another setting does not make
+// withdrawn shared files a new version.
 func (l *Ledger) wasWithdrawn(from int, at place, v Version) bool {
-	return slices.Contains(l.withdrawals[from:], withdrawal{at, v})
+	e := l.entries[at]
+	shared := e.sharedOf(v)
+	return slices.ContainsFunc(l.withdrawals[from:], func(w withdrawal) bool {
+		tookFiles := e.sharedOf(w.version) == shared && e.sharedOf(w.restored) != shared && e.sharedOf(e.version) != shared
+		return w.place == at && (w.version == v || tookFiles)
+	})
 }
 
 func (l *Ledger) withProducers(services []string) []string {
