@@ -42,8 +42,8 @@ func (w *Session) Policy() review.Policy { return w.policy }
 func (w *Session) reviewed(t Task, call driverCall) driverCall {
 	policy := w.policy
 	call = w.advisingPromotion(t, call)
-	policyReadsPlan := policy.Active() || len(policy.Disposable) > 0
-	needsPlan := policyReadsPlan || t.Preserve || t.awaitsReview || t.Shown != nil || t.subject().Unadopted() || w.reviewsAdoption(t)
+	taskChecksPlan := t.Preserve || t.awaitsReview || t.Shown != nil
+	needsPlan := policy.Active() || taskChecksPlan || w.mayAdopt(t)
 	if t.action == report.Verify || !needsPlan {
 		return call
 	}
@@ -91,6 +91,9 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 		return outcome, err
 	}
 }
+
+// mayAdopt reports whether the plan of a task is compared with resources that another tool has deployed.
+func (w *Session) mayAdopt(t Task) bool { return t.subject().Unadopted() || w.reviewsAdoption(t) }
 
 // keepPlan records a successful plan. In a promotion, it also finds the approval that the deployment will need.
 func (w *Session) keepPlan(ctx context.Context, t Task, p driver.Proposal) error {
