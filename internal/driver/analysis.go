@@ -59,6 +59,8 @@ type Analysis struct {
 	DeclaresString func(pointer string) bool
 	// DeclaresOutput reports whether the source declares an output. It is nil unless all of them are known.
 	DeclaresOutput func(name string) bool
+	// SkipsRollback reports whether Reconcile runs nothing for a deployed Unit that a rollback has restored, given its Previous.State.
+	SkipsRollback func(state string) bool
 	// Version names the packaged version that the Unit deploys, such as a chart's, given the tree of its source revision.
 	Version func(source fs.FS) string
 	// StateLocation returns a string that is equal for equal state locations, given the files in source.path.

@@ -29,6 +29,12 @@ type Effect struct {
 	Recreated bool
 }
 
+// Skipped returns the effect on a restored Unit whose commands do not run for a rollback, so that it keeps its release.
+func (e Effect) Skipped() Effect {
+	e.Action, e.Reason, e.Release = EffectSkip, reason.SkipsRollback.List(), ReleaseName{}
+	return e
+}
+
 // An EffectAction names an Effect.
 type EffectAction string
 
@@ -38,6 +44,7 @@ const (
 	EffectDeploy          EffectAction = "deploy"
 	EffectDeployWhenReady EffectAction = "deploy when its inputs are ready"
 	EffectDeployIfChanged EffectAction = "deploy if its inputs change"
+	EffectSkip            EffectAction = "skip"
 	EffectPropose         EffectAction = "propose"
 	EffectFail            EffectAction = "fails"
 	EffectTearDown        EffectAction = "destroy"

@@ -47,7 +47,7 @@ func (*Driver) Capabilities() driver.Capabilities {
 func (*Driver) Analyze(subject driver.Subject) driver.Analysis {
 	s := document.As[spec](subject.Spec)
 	analysis := driver.Analysis{Errors: s.validate(), Warnings: s.Commands.shellWarnings(), Unverifiable: s.Commands.Verify == "", FreshFiles: true,
-		HarmlessTeardown: s.Commands.Destroy == ""}
+		HarmlessTeardown: s.Commands.Destroy == "", SkipsRollback: s.optsOutOfRollback}
 	if analysis.HarmlessTeardown {
 		analysis.Retention = "nothing is removed, because it has no destroy command"
 	}

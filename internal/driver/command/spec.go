@@ -91,11 +91,14 @@ func (s spec) unknownVariables(u driver.Unit) (unknown []string) {
 // document from before that setting was added. The recorded state then still shows that the commands must not run.
 const skipRollbackState = "rollbackPolicy=skip"
 
-// skipsRollback reports whether a rollback has restored the Unit and its commands must not run. Either the restored document or
-// the last deployment may ask for that.
+// skipsRollback reports whether a rollback has restored the Unit and its commands must not run.
 func (s spec) skipsRollback(u driver.Unit) bool {
-	optsOut := s.RollbackPolicy == skipRollback || u.Previous.State == skipRollbackState
-	return u.Mode.RolledBack && u.Previous.Result != nil && optsOut
+	return u.Mode.RolledBack && u.Previous.Result != nil && s.optsOutOfRollback(u.Previous.State)
+}
+
+// optsOutOfRollback reports whether the restored document, or the state of the last deployment, has "rollbackPolicy: skip".
+func (s spec) optsOutOfRollback(state string) bool {
+	return s.RollbackPolicy == skipRollback || state == skipRollbackState
 }
 
 // state returns driver.Result.State for a run of the apply command.

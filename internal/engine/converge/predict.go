@@ -175,6 +175,8 @@ func (p *prediction) effectOn(next preview, u report.UnitResult, acts map[string
 		e.Recreated = len(own) > 1 || slices.Contains(next.blocking, u.Unit)
 	case u.Is(report.Failed):
 		e.Action, e.Reason = report.EffectFail, reason.Text(u.Err)
+	case len(own) > 0 && p.op.Drivers.Runner.SkipsRollback(next.view, u.Unit):
+		e = e.Skipped()
 	case len(own) > 0 && own[0].Verb == report.WillApply:
 		e.Action, e.Reason = report.EffectDeploy, own[0].Reason
 	case p.source.proposes() && (d.Changed || getsDocument):

@@ -41,6 +41,9 @@ func (s *steps) preview(ctx context.Context, view *environment.View, d draft) *r
 		if u.From != u.Release && u.From.String() == u.Release.String() { // one version with other files
 			u.From, u.Release = u.From.Commit(), u.Release.Commit()
 		}
+		if action == report.EffectDeploy && s.op.Runner.SkipsRollback(d.after, name) {
+			u.Effect = u.Skipped()
+		}
 		p.Units = append(p.Units, u)
 	}
 	if s.request.ForStage {

@@ -58,6 +58,7 @@ const (
 	OutputsWillChange
 	RerunsAfter
 	MayRerunAfter
+	SkipsRollback
 	InputsWillChange
 
 	// Waits for other Units, and for a review.

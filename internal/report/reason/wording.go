@@ -46,7 +46,7 @@ var wordings = map[Kind]wording{
 	NewArtifacts: {text: "upstream artifacts changed: $names", plain: "new artifacts from $names",
 		page: "new build outputs from $names"},
 	NewPromotionInputs: {text: "reviewed promotion inputs changed: $names", page: "promoted values changed: $names"},
-	ContentChanged:     {text: "desired unit content changed", forge: "its settings changed"},
+	ContentChanged:     {text: "desired unit content changed", forge: "its files or settings changed"},
 	EditedInTrial:      {text: "its files or settings changed"},
 	ReachedInTrial:     {text: "a Unit that it depends on changed"},
 	Edited:             {text: "$names changed"},
@@ -69,6 +69,7 @@ var wordings = map[Kind]wording{
 	OutputsWillChange: {text: "outputs of $unit will change"},
 	RerunsAfter:       {text: "it reruns after $unit"},
 	MayRerunAfter:     {text: "it reruns if $unit changes"},
+	SkipsRollback:     {text: "rollbackPolicy is skip", page: "its `rollbackPolicy` is `skip`"},
 	InputsWillChange:  {text: "its inputs will change"},
 
 	Unresolved:        {text: "$wait"},
