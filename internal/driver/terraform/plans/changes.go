@@ -31,6 +31,9 @@ func (p *Plan) add(r *tfjson.ResourceChange) {
 		c.Update++
 	case "replace":
 		c.Replace++
+		if hasUnknownTrigger(r) {
+			p.unknownTriggers++
+		}
 	case "destroy":
 		c.Destroy++
 	case "forget":

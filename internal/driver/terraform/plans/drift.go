@@ -13,7 +13,7 @@ import (
 )
 
 // Drifted reports whether a resource or a known output would change. Reading a data source again is not drift, and neither is writing a
-// temporary file again.
+// temporary file again, or a trigger that only becomes unknown.
 func (p *Plan) Drifted() bool {
 	if lasting := p.LastingChanges(); lasting.ChangesResources() || (p.Origin == FromText && lasting.Any()) {
 		return true
@@ -26,10 +26,11 @@ func (p *Plan) Drifted() bool {
 	return false
 }
 
-// LastingChanges returns Changes with counts that leave out the files of MarkTemporaryFiles.
+// LastingChanges returns Changes with counts that leave out what every plan has: the files of MarkTemporaryFiles, and unknown triggers.
 func (p *Plan) LastingChanges() driver.Changes {
 	lasting := p.Changes
 	lasting.Create -= p.temporaryFiles
+	lasting.Replace -= p.unknownTriggers
 	return lasting
 }
 

@@ -34,6 +34,31 @@ func TestExternalChangeIsNotableIfThePlanUndoesIt(t *testing.T) {
 	}
 }
 
+func TestUnknownTriggerIsNoDrift(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		kind, forcedBy, before, after, unknown string
+		drifted                                bool
+	}{
+		"an entry of a map":     {"null_resource", "triggers", `{"at": "1", "b": "x"}`, `{"b": "x"}`, `{"at": true}`, false},
+		"an item of a list":     {"terraform_data", "triggers_replace", `["1", "x"]`, `[null, "x"]`, `[true, false]`, false},
+		"the whole trigger":     {"terraform_data", "triggers_replace", `"1"`, `null`, `true`, false},
+		"a known trigger":       {"terraform_data", "triggers_replace", `"1"`, `"2"`, `false`, true},
+		"another entry changes": {"null_resource", "triggers", `{"at": "1", "b": "x"}`, `{"b": "y"}`, `{"at": true}`, true},
+		"another entry is new":  {"null_resource", "triggers", `{"at": "1"}`, `{"b": "y"}`, `{"at": true}`, true},
+		"another item is lost":  {"terraform_data", "triggers_replace", `["1", "x"]`, `[null]`, `[true]`, true},
+		"a real resource":       {"aws_api_gateway_deployment", "triggers", `{"at": "1"}`, `{}`, `{"at": true}`, true},
+		"a tainted resource":    {"null_resource", "", `"1"`, `"1"`, `false`, true},
+	} {
+		p := planWithFields(t, fmt.Sprintf(`"resource_changes": [{"address": "a.b", "type": %q, "change": {"actions": ["delete", "create"],
+			"replace_paths": [[%[2]q]], "before": {"id": "1", %[2]q: %[3]s}, "after": {%[2]q: %[4]s}, "after_unknown": {"id": true, %[2]q: %[5]s}}}]`,
+			c.kind, c.forcedBy, c.before, c.after, c.unknown), nil)
+		if p.Drifted() != c.drifted || p.Changes.Replace != 1 {
+			t.Errorf("%s: want drift %t and one replacement, got %t and %+v", name, c.drifted, p.Drifted(), p.Changes)
+		}
+	}
+}
+
 func TestFileInTheCheckoutIsNoDrift(t *testing.T) {
 	t.Parallel()
 	checkout := t.TempDir()
