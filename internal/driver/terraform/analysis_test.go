@@ -59,7 +59,7 @@ func TestAnalyzeFaults(t *testing.T) {
 			map[string]string{"app/main.tf": backend + `variable "a" {}` + "\n" + `output "b" { value = 1 }`}, `{backend: {address: "http://x/a"}, variables: {a: 1}, observeOutputs: [b]}`, nil, nil,
 		},
 		"nothing is written": {map[string]string{"app/main.tf": backend}, `{}`, nil, []string{
-			"/terraform/backend: is missing", "/terraform/variables: is missing", "/terraform/observeOutputs: is missing",
+			"/terraform/backend: is missing",
 		}},
 		"undeclared names": {
 			map[string]string{"app/main.tf": backend + `variable "node_count" {}`, "app/more.tf.json": `{"output": {"url": {"value": 1}}}`},

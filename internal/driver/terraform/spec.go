@@ -94,10 +94,8 @@ func missingFields(n *document.Node) (errs []*driver.Error) {
 		}
 		return len(errs) == 0
 	}
-	if require("/terraform", "add terraform with backend, variables and observeOutputs") {
+	if require("/terraform", "add terraform with its backend") {
 		require("/terraform/backend", "write the backend's settings, or {} for those of the source")
-		require("/terraform/variables", "write the variables, or {} for none")
-		require("/terraform/observeOutputs", "list the outputs that the Receipt records, or [] for none")
 	}
 	return errs
 }

@@ -211,8 +211,6 @@ func TestSpecsThatCannotRun(t *testing.T) {
 		"no such directory":       {"source: {path: absent}\nterraform: " + terraformSpec, "/source/path"},
 		"no terraform":            {"source: {path: infra}\nterraform: null", "/terraform"},
 		"no backend":              {"source: {path: infra}\nterraform: {backend: null, variables: {}, observeOutputs: []}", "/terraform/backend"},
-		"no variables":            {"source: {path: infra}\nterraform: {backend: {}, variables: null, observeOutputs: []}", "/terraform/variables"},
-		"no outputs":              {"source: {path: infra}\nterraform: {backend: {}, variables: {}, observeOutputs: null}", "/terraform/observeOutputs"},
 		"a null backend setting":  {"source: {path: infra}\nterraform: {backend: {a/b: null}, variables: {}, observeOutputs: []}", "/terraform/backend/a~1b"},
 		"a check of nothing":      {"source: {path: infra}\nterraform: {backend: {}, variables: {}, observeOutputs: [a], checks: [{type: http, urlOutput: a}, {type: http, urlOutput: b}]}", "/terraform/checks/1/urlOutput"},
 		"a check of another sort": {"source: {path: infra}\nterraform: {backend: {}, variables: {}, observeOutputs: [a], checks: [{type: tcp, urlOutput: a}]}", "/terraform/checks/0/type"},

@@ -46,10 +46,11 @@ func TestNewStack(t *testing.T) {
 			Allows:  "apply-all --partition a",
 		}, {
 			Name:    "a Unit without a field that its desired document needs",
-			Given:   "unset template spec.unitTemplates.web.spec.terraform.observeOutputs; unset template spec.unitTemplates.web.spec.terraform.variables.input; push",
+			Given:   "copy template whole; unset template spec.unitTemplates.web.spec.terraform.backend; unset template spec.unitTemplates.web.spec.terraform.variables.input; push",
 			Refuses: "converge -e dev --yes",
-			Says:    "deployment/stack-templates/service.yaml:…: /spec/unitTemplates/web/spec/terraform/observeOutputs: is missing…¶",
-			Allows:  "set template spec.unitTemplates.web.spec.terraform.observeOutputs []; deploy dev; live dev/shop/web v1",
+			Says:    "deployment/stack-templates/service.yaml:…: /spec/unitTemplates/web/spec/terraform/backend: is missing…¶",
+			Allows: `copy whole deployment/stack-templates/service.yaml; unset template spec.unitTemplates.web.spec.terraform.observeOutputs
+				unset template spec.unitTemplates.web.spec.terraform.variables; deploy dev; live dev/shop/web v1`,
 		}},
 	}.Run(t)
 }
