@@ -140,6 +140,10 @@ func (op *Operation) propose(ctx context.Context, r InitRequest) (InitResult, er
 		return result, err
 	}
 	result.Notes = append(result.Notes, referenceEdits(result.Files, inventories)...)
+	if own := op.ownWorkflows(r); len(own) > 0 {
+		r.Workflow = ""
+		result.Notes = append(result.Notes, scaffold.Note{Places: own, Text: noteOwnWorkflow})
+	}
 	if slices.ContainsFunc(result.Files, WrittenFile.isNewUnit) && len(proposal.DeployingJobs) > 0 {
 		note := scaffold.Note{Places: proposal.DeployingJobs, Text: adopt.NoteDeployingJob}
 		if r.Workflow == "" {

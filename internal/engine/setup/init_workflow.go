@@ -21,6 +21,20 @@ import (
 
 var defaultLayout = scaffold.Layout{EnvironmentsPath: "deployment/environments", StackTemplatesPath: "deployment/stack-templates"}
 
+const noteOwnWorkflow = "runs gitopsctr, so init writes no second workflow. To switch to the generated one, remove that job and run gitopsctr create workflow"
+
+// ownWorkflows returns the team's workflows that run gitopsctr, if Init would otherwise add the generated one beside them.
+func (op *Operation) ownWorkflows(r InitRequest) []string {
+	action, err := parseAction(r.Action)
+	if r.Workflow == "" || err != nil { // addWorkflow reports the error
+		return nil
+	}
+	if _, err := op.Work.ReadFile(op.workflowPath(r.Workflow)); !errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return workflowfile.FilesWith(action, op.Work, r.Workflow, op.Work.Home())
+}
+
 // addWorkflow adds a new workflow to the result. If the file exists, it is listed as kept. sources are the promotion sources of the
 // proposed environments.
 func (op *Operation) addWorkflow(ctx context.Context, result *InitResult, r InitRequest, proposal adopt.Proposal, sources map[string][]string) error {

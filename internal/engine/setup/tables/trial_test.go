@@ -11,6 +11,36 @@ const (
 	printEnvironment    = "cat deployment/environments/production/environment.yaml; "
 )
 
+func TestInitBesideAnOwnWorkflow(t *testing.T) {
+	const (
+		own       = ".github/workflows/deploy.yml"
+		generated = ".github/workflows/gitopsctr.yml"
+	)
+	withStep := func(step string) string { return "write " + own + " jobs: {deploy: {steps: [" + step + "]}}; push" }
+	enginetest.Table{
+		Steps: worktreeSteps,
+		Given: repositoryWithARoot,
+		Rows: []enginetest.Row{{
+			Name:      "it writes no second one",
+			Given:     withStep("{uses: acme/gitopsctr@v1}"),
+			LeavesOut: "init",
+			Says:      own + ": runs gitopsctr…gitopsctr create workflow",
+			Then:      "omits " + generated + "; " + printEnvironment,
+			Allows:    "create workflow; cat " + generated + "; init; omits runs gitopsctr",
+		}, {
+			Name:     "another Action",
+			Given:    withStep("{uses: actions/checkout@v7}"),
+			Succeeds: "init",
+			Then:     "cat " + generated,
+		}, {
+			Name:     "the workflow of another Project",
+			Given:    withStep("{uses: acme/gitopsctr@v1, with: {working-directory: other}}"),
+			Succeeds: "init",
+			Then:     "cat " + generated,
+		}},
+	}.Run(t)
+}
+
 func TestInitBesideAnOldWorkflow(t *testing.T) {
 	const old = ".github/workflows/terraform.yml"
 	enginetest.Table{
