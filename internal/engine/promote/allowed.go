@@ -41,7 +41,10 @@ func defaultSource(o order, tree *authored.Tree, view *environment.View) (string
 			return sources[0], nil
 		}
 	}
-	e := report.Explain("name the source with %s; `%s` allows: %s", report.Option("from-environment"), o.To, wording.OrNone(allowed))
+	e := report.Explain("name the source with %s; `%s` allows: %s", report.Option("from-environment"), o.To, wording.List(allowed))
+	if len(allowed) == 0 {
+		e = report.Explain("`%s` allows no promotion until its Environment names a source in `spec.promotion.allowedSources`", o.To)
+	}
 	if targets := promotedFrom(tree, view.Project, view.Configuration); len(targets) > 0 {
 		e = e.Advising("%s names the target; to promote from `%s`, set it to %s", report.Option("environment"), o.To, wording.Either(targets))
 	}

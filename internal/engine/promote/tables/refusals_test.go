@@ -26,6 +26,14 @@ func TestPromotionRequest(t *testing.T) {
 			Says:    "name the source with --from-environment…prod allows: dev, qa",
 			Allows:  "promote -e prod --from-environment dev",
 		}, {
+			Name:    "an environment without sources",
+			Given:   "unset prod spec.promotion; push",
+			Refuses: "promote -e prod",
+			Exit:    cli.ExitUsage,
+			Says:    "spec.promotion.allowedSources",
+			Then:    "omits --from-environment",
+			Allows:  "set prod spec.promotion {allowedSources: [dev]}; push; promote -e prod --converge --yes; live prod/app v1",
+		}, {
 			Name:    "the source in place of the target",
 			Refuses: "promote -e dev",
 			Exit:    cli.ExitUsage,
