@@ -57,7 +57,7 @@ func (s *step) commentsEnabled(req Request) bool { return req.CommentMode != "of
 
 // warnOfComment warns if a comment was not posted. Forks and Dependabot are expected to have a read-only token, so that is only logged.
 func (b *batch) warnOfComment(err error, consequence string) {
-	readOnly := b.event.Origin().Fork || b.gh.Getenv("GITHUB_ACTOR") == "dependabot[bot]"
+	readOnly := b.event.Origin().Fork || b.byDependabot()
 	if readOnly && errors.Is(err, notify.ErrMayNotComment) {
 		b.note(err.Error())
 		return

@@ -48,6 +48,9 @@ func (b *batch) runRequest(ctx context.Context, req Request, ops Operations) int
 	}
 
 	run.Problems = append(run.Problems, b.planWarnings(req, done)...)
+	if err != nil || run.Result == report.RunFailed {
+		run.Problems = append(run.Problems, b.dependabotWarnings(req)...)
+	}
 	b.all.Problems = report.MergeProblems(b.all.Problems, run.Problems)
 	if req.Operation == params.Converge { // it has the final state of the Units that the step has published
 		b.all.Units = nil
