@@ -23,7 +23,7 @@ type Remedy struct {
 	Entire bool
 	// Selectable lets a page limit a remedy without a selection to the services that the page is about.
 	Selectable bool
-	// Approval has the approval codes of a Converge or a Promote, separated by commas, or is "".
+	// Approval has the approval codes of a Converge, a Promote or the command of a Reapply, separated by commas, or is "".
 	Approval string
 	// Source is the environment to promote from, or "" for the only one. Converges makes the command deploy a promotion or rollback too.
 	Source    string
@@ -165,7 +165,7 @@ func (r Remedy) Command() string {
 	case DestroyFirst:
 		return reconcile
 	case Reapply:
-		return reconcile + " --reapply"
+		return reconcile + " --reapply" + listFlag("approve", strings.Fields(r.Approval))
 	case AcceptResult:
 		return reconcile + " --reapply --accept-new-result"
 	case Rebuild:

@@ -198,7 +198,8 @@ func (l layout) deploymentSteps() (steps []string) {
 // and first say how to keep it.
 func (l layout) blockedSteps(u report.UnitResult) []string {
 	words, run := l.approvingRun()
-	name, approve := codeSpan(u.Unit), ", "+l.recorded(words+" "+codeSpan(u.NeededApproval), run.With(form.Approve, u.NeededApproval))+"."
+	name, approve := codeSpan(u.Unit), ", "+l.recorded(words+" "+codeSpan(u.NeededApproval), run.With(form.Approve, u.NeededApproval))
+	approve += l.approvingCommand(u) + "."
 	switch {
 	case u.Action == report.Destroy:
 		return slices.Concat([]string{"Decide whether " + name + " may be destroyed."}, l.remedySteps(u), []string{"To destroy " + name + approve})
@@ -209,6 +210,20 @@ func (l layout) blockedSteps(u report.UnitResult) []string {
 		return append(l.lossDecision(u, "lose the data of "+prose.Names(u.GuardedData, 5), "it"), "To delete that data and deploy "+name+approve)
 	}
 	return []string{"To deploy the blocked changes of " + name + approve}
+}
+
+// approvingCommand returns the clause that offers a command in place of the manual run, which a team's own workflow may lack. It is ""
+// in the generated workflow.
+func (l layout) approvingCommand(u report.UnitResult) string {
+	if l.Workflow.Generated {
+		return ""
+	}
+	r := remedy.Remedy{Operation: remedy.Converge, Environment: l.run.Environment, Approval: u.NeededApproval,
+		Resumes: l.run.Operation != report.OpConverge} // the documents would undo a rollback or a deletion
+	if l.run.Operation == report.OpReconcile && u.Action != report.Destroy {
+		r.Operation, r.Name = remedy.Reapply, u.Unit
+	}
+	return ", or " + l.advising(prose).Run(r)
 }
 
 // resumeStep says how to deploy the work that a hold or a lock had stopped.
@@ -363,6 +378,9 @@ func (l layout) teardownApproval() section {
 // environment, because the form refuses an approval for all stages, which is its default.
 func (l layout) approvingRun() (words string, run form.Run) {
 	words, run = "start a manual run", l.approvingEntries()
+	if !l.Workflow.Generated && run.Operation() == form.Converge { // a step does that by default, and names its own environment
+		return words + " with `approve` set to", run
+	}
 	if l.Workflow.Generated {
 		words = link(words, l.Workflow.URL)
 	}

@@ -30,11 +30,15 @@ var steps = map[string]enginetest.Step{
 	"pushed": job("push", "1"), "night": job("schedule", "1"), "rerun": job("push", "2"), "manual": job("workflow_dispatch", "1"),
 	"route":          enginetest.Macro("night passes operation=route environment= fail-on= source-branch=main"),
 	"merge-proposal": func(w *enginetest.World, _ string) { w.Do("branch desired/dev " + w.JobOutput("candidate-ref")) },
-	// follow runs the first printed command that has a subcommand.
-	"follow": func(w *enginetest.World, subcommand string) {
+	// follow runs the first printed command that has a subcommand. It must succeed, unless "fails" comes next.
+	"follow": func(w *enginetest.World, args string) {
+		subcommand, fails := strings.CutSuffix(args, " fails")
 		command := regexp.MustCompile("`gitopsctr (" + subcommand + " [^`]+)`").FindStringSubmatch(w.Output())
 		if command == nil {
 			w.T.Fatalf("want the command %s in:\n%s", subcommand, w.Output())
+		}
+		if fails {
+			command[1] = "! " + command[1]
 		}
 		w.Do(strings.ReplaceAll(command[1], "'failed deployment'", "failed") + " --yes")
 	},
@@ -152,6 +156,10 @@ func TestFailedRelease(t *testing.T) {
 			Given: "set dev spec.policy.destroy approve; var dev/other disk 1; deploy dev; unset dev/other spec.terraform.variables.disk; " +
 				"release app v2; break dev/app; push; ! " + converge + "; mend dev/app",
 			Succeeds: "manual fails approve=${code}", Then: "ran dev/other",
+		}, {
+			Name:     "so does the command on its page",
+			Given:    "set dev spec.policy.destroy approve; var dev/other disk 1; deploy dev; unset dev/other spec.terraform.variables.disk; " + failed,
+			Succeeds: "follow converge fails", Then: "ran dev/other",
 		}, {
 			Name: "a teardown goes on", Given: "release other v2; break dev/other; push; pushed fails; remove dev/other; push; delete unit -e dev --name other --yes; pushed fails; mend dev/other",
 			Succeeds: "night passes", Then: "live dev/other none",
