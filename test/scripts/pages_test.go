@@ -11,7 +11,6 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"golang.org/x/tools/txtar"
-	"sigs.k8s.io/yaml"
 )
 
 // root is the project's directory, where the pages are.
@@ -145,45 +144,6 @@ func cmdExamples(ts *testscript.TestScript, neg bool, args []string) {
 			ts.Fatalf("no example of gitopsctr %s has %q", args[0], name)
 		}
 	}
-}
-
-// cmdStep runs the step of a page's workflow that uses the Action, as the runner starts it: its inputs are variables. A second
-// argument selects an environment of the job's matrix.
-func cmdStep(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) == 0 || len(args) > 2 {
-		ts.Fatalf("usage: step PAGE [ENVIRONMENT]")
-	}
-	data, err := os.ReadFile(filepath.Join(ts.Getenv("PROJECT"), filepath.FromSlash(args[0])))
-	ts.Check(err)
-	for _, m := range fenced.FindAllStringSubmatch(string(data), -1) {
-		var workflow struct {
-			Jobs map[string]struct {
-				Steps []struct {
-					Uses string            `json:"uses"`
-					With map[string]string `json:"with"`
-				} `json:"steps"`
-			} `json:"jobs"`
-		}
-		if m[2] != "yaml" || yaml.Unmarshal([]byte(m[3]), &workflow) != nil {
-			continue
-		}
-		for _, job := range workflow.Jobs {
-			for _, step := range job.Steps {
-				if !strings.HasPrefix(step.Uses, "gitopsctr/gitopsctr") {
-					continue
-				}
-				for name, value := range step.With {
-					if value == "${{ matrix.environment }}" && len(args) == 2 {
-						value = args[1]
-					}
-					ts.Setenv("INPUT_"+strings.ToUpper(name), value)
-				}
-				ts.Check(ts.Exec("gitopsctr", "action"))
-				return
-			}
-		}
-	}
-	ts.Fatalf("%s has no workflow with a step that uses the Action", args[0])
 }
 
 // cmdPaste writes a block into a file.
