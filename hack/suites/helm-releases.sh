@@ -41,4 +41,4 @@ if [ -z "$charts" ]; then
 fi
 
 compile_tests ./test/kube # before the servers compete for the processors
-GITOPSCTR_TESTS=full GITOPSCTR_TEST_CHARTS=$charts bash hack/with-cluster.sh go test ./test/kube -count=1 -timeout 80m -v -run TestReleasesAsHelm "${@:2}"
+GITOPSCTR_TESTS=full GITOPSCTR_TEST_CHARTS=$charts bash hack/with-cluster.sh go test ./test/kube -count=1 -timeout 80m -v -run 'TestReleasesAsHelm|TestPlansOfPublicCharts' "${@:2}"

@@ -39,6 +39,8 @@ type Capabilities struct {
 	ListsLosses bool
 	// Replaces reports that Plan and Reconcile honor Mode.Replace.
 	Replaces bool
+	// ReadsPending reports that Plan needs Upstream.Pending, for which the documents of other environments are built.
+	ReadsPending bool
 	// Claims reports that an Analysis may have a Claim.
 	Claims bool
 	// Stateful reports that the tool keeps a state, which Mode.Rebuild allows to be empty.
@@ -62,6 +64,12 @@ type Destroyer interface {
 // A DestroyPlanner previews Destroy without side effects.
 type DestroyPlanner interface {
 	PlanTeardown(ctx context.Context, u Unit) (Plan, error)
+}
+
+// A RenderingJudge is a Materializer that can tell whether the failure of a rendering with assumed values is final.
+type RenderingJudge interface {
+	// MayRenderLater reports whether the real values may remove an error of Materialize. The Unit has only Spec, Guessed and MadeUp.
+	MayRenderLater(u Unit, err error) bool
 }
 
 // A Materializer renders files that are published with a Unit's desired document.

@@ -16,7 +16,7 @@ type Ownership struct {
 	Peers []Peer
 	// Deleted reports whether the environment has a tombstone for a Unit of this kind and qualified name.
 	Deleted func(name string) bool
-	// Pending are Units of any kind whose effects are still to come: new ones that wait and, in a plan, this Unit's producers.
+	// Pending are Units of any kind whose effects are still to come: new ones that wait and, in a plan, Upstream.Pending.
 	Pending []string
 }
 

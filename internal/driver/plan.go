@@ -35,6 +35,9 @@ type Upstream struct {
 	States []PlannedState
 	// ShowUnknown asks for a plan in which their unknown values stay unknown, instead of taking their last values.
 	ShowUnknown bool
+	// Pending names the producers, in any environment, that are deployed before the Unit and do more than build an artifact. It is set only for
+	// a driver with Capabilities.ReadsPending.
+	Pending []string
 }
 
 // Changes counts the resources that a plan touches and lists them, destroys and replacements first. Its tags are part of the JSON report.

@@ -103,7 +103,7 @@ type Unit struct {
 	// Guessed lists the JSON Pointers in Spec whose real values are known only after an apply. They hold placeholders, last values or
 	// dryFallbacks.
 	Guessed []string
-	// MadeUp lists those of Guessed that their producers have never had.
+	// MadeUp lists the values with a Guessed part that was absent, null or empty in their producer's last result.
 	MadeUp []string
 	// Upstream holds the planned states of the Unit's producers.
 	Upstream Upstream

@@ -108,12 +108,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (result driver.Ownershi
 			}
 		}
 	}
-	if t.Preview != nil {
-		result.Pending = slices.DeleteFunc(self.Producers(), func(name string) bool {
-			status, err := state.Status(name)
-			return err == nil && status.Condition == observed.Clean
-		})
-	}
+	result.Pending = slices.Clone(t.preview().Upstream.Pending)
 	// A new Unit that waits for values has no desired document yet, but it may be about to take objects over.
 	for _, name := range state.Blocks.Units() {
 		if state.Unit(name) != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
 )
 
 // plan previews reconcile. Without access to the cluster, as is common in pull requests, it compares two renderings of the chart
@@ -105,7 +106,8 @@ func (o *operation) checkAgainstCluster(ctx context.Context, in *intent) error {
 	if in.conflicts != nil {
 		return in.conflicts
 	}
-	if err := o.comparer(in).validate(ctx); err != nil {
+	validator := planValidator{comparer: o.comparer(in), schemas: precheck.NewSchemas(o.cluster), pending: o.unit.Upstream.Pending}
+	if err := validator.validate(ctx); err != nil {
 		return err
 	}
 	o.comparer(in).warnAboutCRDs(ctx)

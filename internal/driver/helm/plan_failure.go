@@ -33,16 +33,19 @@ func (e malformedError) Unwrap() error { return e.error }
 // judgeRendering decides about the error of a chart in a plan. Helm's errors have no types, so it reads their text.
 func (o *operation) judgeRendering(ctx context.Context, in *intent, failure error) verdict {
 	says := func(text string) bool { return strings.Contains(failure.Error(), text) }
+	cause := chart.Failure(failure.Error())
 	var mayRenderLater bool
 	switch {
 	case errors.Is(failure, errLastDeployment):
 		return excused
-	case in.target != nil, says("parse error at ("), says("parse error in ("):
+	case in.target != nil, cause.IsSyntaxError():
 		return broken
-	case in.values.madeUp, anyBelow(o.unit.Guessed, "/chart"):
+	case in.values.madeUp, anyBelow(o.unit.Guessed, "/chart"), cause.IsInGuessedValue(o.unit.Spec, "/values", o.unit.Guessed):
 		mayRenderLater = true
 	case says("values don't meet the specifications of the schema"):
 		return broken
+	case cause.IsNilValue():
+		mayRenderLater = o.rendersAsUpgrade(ctx, in)
 	case o.cluster == nil, o.awaitsProducer(ctx, in):
 		mayRenderLater = says("chart requires kubeVersion") || in.readsCluster() || o.rendersAsUpgrade(ctx, in)
 	}

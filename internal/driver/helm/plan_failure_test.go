@@ -51,13 +51,15 @@ func TestPlanOfAChartThatFails(t *testing.T) {
 		files     files
 		excusedBy []gap
 	}{
-		"a syntax error":      {chart: readsSecret + "{{ end }}"},
-		"a nil pointer":       {chart: nilPointer, excusedBy: byValue},
-		"a required value":    {chart: `{{ required "set size" .Values.size }}`, excusedBy: byValue},
-		"lookup in a comment": {chart: "# {{ .Release.Name }} needs a DNS lookup first\n" + nilPointer, excusedBy: byValue},
-		"lookup":              {chart: readsSecret, excusedBy: byCluster},
-		"a missing API":       {chart: `{{ if not (.Capabilities.APIVersions.Has "example.test/v1") }}{{ fail "no type" }}{{ end }}`, excusedBy: byCluster},
-		"kubeVersion":         {files: files{"Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0, kubeVersion: <1.20.0}"}, excusedBy: byCluster},
+		"a syntax error":                  {chart: readsSecret + "{{ end }}"},
+		"a nil pointer":                   {chart: nilPointer, excusedBy: byValue},
+		"a nil pointer, beside lookup":    {chart: nilPointer + readsSecret, excusedBy: byValue},
+		"a nil pointer at $, in a helper": {chart: `{{ define "a" }}{{ $.Values.cache.size }}{{ end }}{{ include "a" . }}` + readsSecret, excusedBy: byValue},
+		"a required value":                {chart: `{{ required "set size" .Values.size }}`, excusedBy: byValue},
+		"lookup in a comment":             {chart: "# {{ .Release.Name }} needs a DNS lookup first\n{{ fail `no` }}", excusedBy: byValue},
+		"lookup":                          {chart: readsSecret, excusedBy: byCluster},
+		"a missing API":                   {chart: `{{ if not (.Capabilities.APIVersions.Has "example.test/v1") }}{{ fail "no type" }}{{ end }}`, excusedBy: byCluster},
+		"kubeVersion":                     {files: files{"Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0, kubeVersion: <1.20.0}"}, excusedBy: byCluster},
 		"lookup in a dependency": {excusedBy: byCluster, files: files{
 			"charts/base/Chart.yaml": "{apiVersion: v2, name: base, version: 1.0.0}", "charts/base/templates/a.yaml": readsSecret}},
 		"lookup in a file":        {chart: `{{ tpl (.Files.Get "a.conf") . }}`, files: files{"a.conf": readsSecret}, excusedBy: byCluster},
@@ -92,7 +94,7 @@ func TestPlanFailsOnlyForItsOwnChart(t *testing.T) {
 		"a last value that is refused":  {chart: usesX, files: wantsDigest, fields: last, unit: with(guessing), want: []string{"error:", "dryFallback"}},
 		"an excused installation":       {chart: nilPointer, fields: placeholder, want: []string{"review: create Release", "!inexact"}},
 		"an excused upgrade":            {given: given(first), chart: nilPointer, fields: placeholder, want: []string{"inexact: the chart cannot be rendered yet"}},
-		"an unknown kind":               {chart: database, fields: last, unit: with(guessing), want: []string{"review: create Release"}},
+		"an unknown kind":               {chart: database, fields: last, unit: with(guessing), want: wantFailure},
 		"an unknown kind, offline":      {given: given(unreachable), chart: database, want: []string{"review: create Release"}},
 		"the last deployment":           {given: given(first, unreachable), chart: aTwo, unit: with(lostSource), want: wantExcuse},
 		"a check of installations":      {given: given(first, unreachable), chart: `{{ if .Release.IsInstall }}{{ fail "no password" }}{{ end }}`, want: wantExcuse},

@@ -22,34 +22,6 @@ import (
 // This file sends the changed objects as dry runs, to find those that the server refuses. Helm applies the other objects all the same,
 // which would leave old code with new settings. A deployment repeats the plan's check, because many plans may not send dry runs.
 
-// validate fails a plan if the server rejects an object as invalid. A rejection is only a warning if a new CRD, a hook or a value that
-// is still unknown may remove its cause. So is a forbidden object, because the deployment may have other rights than the plan.
-func (c *comparer) validate(ctx context.Context) error {
-	hasHooks := len(c.intent.rendering.hooksOf(c.intent.step)) > 0
-	return cluster.Each(ctx, c.intent.writes(), func(e *effect) error {
-		w, err := c.tryWrite(ctx, e)
-		hookMayDelete := hasHooks && cluster.IsImmutable(err)
-		mayBecomeValid := len(e.next.unknown) > 0 || c.schemaMayChange(e) || hookMayDelete
-		switch {
-		case err == nil:
-		case cluster.IsNamespaceMissing(err) && c.spec.CreateNamespace, cluster.IsMissingPrerequisite(err) && c.changesCRDs():
-			// The step creates the Namespace or the CRD first.
-		case forbidden.Is(e.ID, err) && !c.staysRefused(e, err): // the step removes the cause first
-		case cluster.IsDenied(err):
-			c.out.warn("the objects were not validated, because these credentials cannot send dry runs")
-		case cluster.StaysInvalid(e.ID, err) && !c.intent.values.madeUp:
-			return malformedError{c.refusal(ctx, e, w, err)}
-		case cluster.IsInvalid(err) && !mayBecomeValid:
-			return c.refusal(ctx, e, w, err)
-		case forbidden.Is(e.ID, err):
-			c.out.warn("the deployment will probably fail: %v", c.refusal(ctx, e, w, err))
-		default:
-			c.out.warn("the dry run of %s failed: %v", e, c.namePortHolder(ctx, err))
-		}
-		return nil
-	})
-}
-
 // validateDeployment stops a deployment that replaces running objects if the server is certain to refuse one of its writes.
 //
 // The denial by a webhook or policy is only a warning, because that may be the chart's own, which the step upgrades. So is any refusal in

@@ -10,12 +10,14 @@ import (
 
 func TestPredictedPathOfAGeneratedUnit(t *testing.T) {
 	t.Parallel()
-	spec, err := document.DecodeLenient("spec.json", []byte(`{"source": {"path": "dev"}, "terraform": {"terragrunt": {"unit": ".terragrunt-stack/db"}}}`))
+	spec, err := document.DecodeLenient("spec.json", []byte(`{"source": {"path": "dev", "revision": "abc"}, "terraform": {"terragrunt": {"unit": ".terragrunt-stack/db"}}}`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	predicted := withAppliedPath(nil, &resource.Unit{Kind: "Terraform", Spec: spec}, driver.Plan{})
-	if want, got := "dev/.terragrunt-stack/db", predicted.Path("applied", "path").Str(); got != want {
-		t.Errorf("want %q, got %q", want, got)
+	u := &resource.Unit{Kind: "Terraform", Spec: spec}
+	for _, predicted := range []*document.Node{withAppliedPath(nil, u, driver.Plan{}), predict(u, driver.Plan{}, nil)} {
+		if want, got := "dev/.terragrunt-stack/db", predicted.Path("applied", "path").Str(); got != want {
+			t.Errorf("want %q, got %q", want, got)
+		}
 	}
 }

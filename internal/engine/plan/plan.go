@@ -181,6 +181,8 @@ type planning struct {
 	unassumable bool
 	// callers identifies the nested plans that lead to this one, so that environments which read each other do not recurse forever.
 	callers []string
+	// others caches planningOf.
+	others map[string]*planning
 	// ran lists the Units whose drivers were called.
 	ran []string
 	// declined is the refusal with which a converge would stop, or nil.
@@ -198,7 +200,7 @@ type planning struct {
 
 func (op *Operation) newPlanning(s *environment.Scope, r Request, a *apply.Applier, view *environment.View) *planning {
 	return &planning{
-		op: op, scope: s, request: r, applier: a, view: view,
+		op: op, scope: s, request: r, applier: a, view: view, others: map[string]*planning{},
 		known: &forecast{view: view, drivers: op.Drivers.Runner.Drivers, static: r.Static, plans: map[string]*unitPlan{},
 			predicted: map[string]*document.Node{}, states: map[string]driver.PlannedState{}, external: map[string]externalProducer{},
 			externalImpacts: map[string]impact{}},

@@ -72,7 +72,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		r.FailWith(d.Err)
 	}
 	if d != nil && d.DraftErr != nil {
-		r.FailWith(d.DraftErr)
+		s.known.judgeDraft(r, d)
 	}
 	if f.Teardown {
 		current := s.known.current(r.Unit)

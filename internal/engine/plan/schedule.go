@@ -113,6 +113,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		return err
 	}
 	t.Preview.Upstream = p.known.upstream(p.units(), name)
+	t.Preview.Upstream.Pending = p.pendingProducers(ctx, t.Unit)
 	t.Preview.Unknown = p.known.unknownValues(name)
 	t.Preview.Guessed, t.Preview.MadeUp = p.known.guessedValues(name)
 	t.Preview.ChangingOutputs = p.known.changingOutputs(name)
@@ -197,7 +198,7 @@ func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docume
 	recordsRevision := resource.CheckResultPointer(u.Kind, nil, "/applied/sourceRevision") == nil
 	if revision := u.Spec.Path("source", "revision"); recordsRevision && !plan.Changes.Any() && !revision.IsNull() {
 		return result.With("applied", document.NewMap(document.NewField("sourceRevision", revision),
-			document.NewField("path", u.Spec.Path("source", "path"))))
+			document.NewField("path", document.NewString(resource.AppliedPath(u.Spec)))))
 	}
 	if len(outputs.Fields()) == 0 {
 		return nil

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -146,26 +145,6 @@ func (k *forecast) unknownValues(name string) []string {
 		pointers = append(pointers, k.plannedCommits(d.Declaration.Unit)...)
 	}
 	return pointers
-}
-
-// guessedValues returns the places in a Unit's spec that have a dryFallback or an assumed value, and those of them that have no last value.
-func (k *forecast) guessedValues(name string) (guessed, madeUp []string) {
-	d := k.decision(name)
-	if d == nil {
-		return nil, nil
-	}
-	refs := slices.Clone(d.Fallbacks)
-	for _, wait := range d.Assumed {
-		refs = append(refs, wait.Reference)
-	}
-	a := assumption{k}
-	for _, ref := range refs {
-		guessed = append(guessed, ref.At)
-		if !a.survives(ref.Unit) || a.last(ref) == nil {
-			madeUp = append(madeUp, ref.At)
-		}
-	}
-	return guessed, madeUp
 }
 
 // leavesUnknown reports whether a Unit with assumed values is planned with unknown ones, and not with their last values.

@@ -2,7 +2,9 @@ package reconcile
 
 import (
 	"context"
+	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -13,18 +15,25 @@ import (
 
 // withFallbacks returns a view in which a waiting Unit is resolved with its dryFallback values. It returns the given view if the
 // Unit has none, or still waits. The result is for plans only.
-func (op *Operation) withFallbacks(ctx context.Context, view *environment.View, unit string) (*environment.View, error) {
+// awaited are the producers of those values.
+func (op *Operation) withFallbacks(ctx context.Context, view *environment.View, unit string) (_ *environment.View, awaited []string, _ error) {
 	c, err := op.dryCandidate(ctx, view, unit)
 	if err != nil {
 		op.Report.Emit(report.Notef("WARN", "%s: %s", unit, "cannot look for a dryFallback: "+err.Error()))
-		return view, ctx.Err()
+		return view, nil, ctx.Err()
 	}
 	d, _ := c.Decision(unit)
 	if len(d.Fallbacks) == 0 || d.Reason != "" {
-		return view, nil
+		return view, nil, nil
 	}
 	op.Report.Fallbacks(d)
-	return view.After(c)
+	for _, ref := range d.Fallbacks {
+		if ref.Kind == expression.FromReceipt && !slices.Contains(awaited, ref.Unit) {
+			awaited = append(awaited, ref.Unit)
+		}
+	}
+	next, err := view.After(c)
+	return next, awaited, err
 }
 
 // dryCandidate builds a candidate in which a Unit's missing values are replaced by their dryFallback. That needs the Unit's

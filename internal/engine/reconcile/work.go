@@ -58,11 +58,12 @@ func (op *Operation) noWork(result report.UnitResult, state report.State, why re
 func (op *Operation) selectDeployment(ctx context.Context, view *environment.View, r Request, head string) (work, error) {
 	var preview *runner.Preview
 	if r.Plan && view.State.Blocks[r.Unit] != "" { // a waiting Unit can be planned if its references have dryFallback values
-		next, err := op.withFallbacks(ctx, view, r.Unit)
+		next, awaited, err := op.withFallbacks(ctx, view, r.Unit)
 		if err != nil {
 			return work{}, err
 		}
 		preview = &runner.Preview{RolledBack: view.Origins().Hold(r.Unit).RolledBack}
+		preview.Upstream.Pending = awaited
 		view = next
 	}
 	status, err := view.State.Status(r.Unit)

@@ -56,7 +56,7 @@ type Decision struct {
 	Assumed []*expression.Unavailable
 	// Draft is the spec with placeholders, for a Unit that waits even with assumed values.
 	Draft *document.Node
-	// DraftErr says why a waiting Unit cannot be rendered with the last values of its producers. It fails only a plan.
+	// DraftErr says why a waiting Unit cannot be rendered with assumed values. It can fail only a plan.
 	DraftErr error
 	// Next is the spec with which a marked Unit will be recreated, or nil if it is unknown.
 	Next *document.Node

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -90,8 +89,7 @@ func (r *resolver) materialization(ctx context.Context, in *unitInput, spec, inp
 	}
 	payload, err := r.Materializer.Materialize(ctx,
 		Rendering{Unit: in.name, Kind: kind.Kind, Spec: desired, Source: in.source, Proposed: r.Predictions.Payloads})
-	hasPlaceholder := len(in.assumed) > 0 && len(expression.Placeholders(spec)) > 0 // a valid chart may refuse it; see assume
-	if err != nil && ctx.Err() == nil && in.blocked == "" && !hasPlaceholder {
+	if err != nil && ctx.Err() == nil && in.blocked == "" {
 		if errors.As(err, new(*document.Error)) {
 			err = in.doc.Placed(in.locate(err))
 		}

@@ -72,6 +72,8 @@ type versionError struct {
 func (e *versionError) Error() string { return e.err.Error() }
 func (e *versionError) Unwrap() error { return e.err }
 
+var undecodable = lazyregexp.New(`failed to create typed patch object|quantities must match|illegal base64 data`)
+
 // IsInvalid reports whether the server rejected the content of a manifest.
 func IsInvalid(err error) bool {
 	if apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsRequestEntityTooLargeError(err) {
@@ -82,7 +84,7 @@ func IsInvalid(err error) bool {
 	}
 	// These rejections have no status code of their own. A schema violation even has status 500.
 	message := statusOf(err).Message
-	violatesSchema := strings.Contains(message, "failed to create typed patch object")
+	violatesSchema := undecodable.MatchString(message)
 	return violatesSchema || strings.Contains(message, "denied the request") || strings.Contains(message, "violates PodSecurity")
 }
 
@@ -92,9 +94,9 @@ func IsAlwaysInvalid(id manifest.ID, err error) bool {
 }
 
 // StaysInvalid reports whether an object that was rejected with a producer's last value will also be rejected with its next one. A change
-// to an immutable field does not count, because that value may be part of the object's name.
-func StaysInvalid(id manifest.ID, err error) bool {
-	return IsAlwaysInvalid(id, err) && !IsImmutable(err)
+// to an immutable field does not count, because that value may be part of the object's name. The caller rules out that its CRD changes.
+func StaysInvalid(err error) bool {
+	return meta.IsNoMatchError(err) || (IsMalformed(err) && !IsImmutable(err))
 }
 
 // IsMalformed reports whether the server rejected a manifest for its own content. That excludes rejections that depend on the rest of

@@ -19,13 +19,13 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
 
@@ -116,8 +116,7 @@ const plannedOffline = "it was planned without access to the cluster"
 // rejected the manifests, or if there is no published payload to compare with.
 func (d *Delivery) planWithoutCluster(ctx context.Context, cause error) (driver.Plan, error) {
 	if rejected, ok := errors.AsType[*rejectedError](cause); ok {
-		madeUp := len(d.unit.MadeUp) > 0 || len(expression.Placeholders(d.unit.Spec)) > 0
-		return driver.Plan{FailsAnyway: rejected.malformed && !madeUp}, cause
+		return driver.Plan{FailsAnyway: rejected.malformed && !d.hasMadeUpValues()}, cause
 	}
 	if d.unit.Published == nil || ctx.Err() != nil {
 		return driver.Plan{}, cause
@@ -181,6 +180,7 @@ func (d *Delivery) attach(ctx context.Context, identity cluster.Identity) {
 	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out, waiting: d.unit.Waiting}
 	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.Mode, d.versions())
 	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, rolledBack: d.unit.Mode.RolledBack, arbiter: arbiter,
+		schemas: precheck.NewSchemas(c), madeUp: d.hasMadeUpValues(), pending: d.unit.Upstream.Pending,
 		adoptsAgain: managed.AdoptsAgain(ctx, d.unit), payload: d.payload, history: d.history, peers: d.peers, out: d.out}
 	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, waiter: d.waiter, out: d.out,
 		applied: map[manifest.Key]*unstructured.Unstructured{}}

@@ -3,7 +3,6 @@ package delivery
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -39,6 +39,11 @@ type previewer struct {
 	history     *history
 	peers       *peers
 	out         *transcript
+
+	// The remaining fields serve plans. See Delivery.hasMadeUpValues and driver.Upstream.Pending.
+	schemas *precheck.Schemas
+	madeUp  bool
+	pending []string
 }
 
 // A write is the planned apply of one object.
@@ -98,7 +103,9 @@ func (v *previewer) preview(ctx context.Context, w *write, mode purpose) error {
 	case mode != forVerify:
 		// Validate the new object. The dry run is forced, in case another Unit has created the object since it was read.
 		_, err := v.cluster.Apply(ctx, body, metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
-		if w.readOnly = mode == forPlan && cluster.IsDenied(err); !w.readOnly {
+		if w.readOnly = mode == forPlan && cluster.IsDenied(err); w.readOnly {
+			w.dryRunErr = v.precheck(o, nil, nil)
+		} else {
 			w.dryRunErr = v.validateElsewhere(ctx, o, err)
 		}
 	}
@@ -126,11 +133,9 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 	if w.IsCRD() && serverAnswered && v.leaveDefinition(w, result, mode) {
 		return nil
 	}
-	if w.readOnly && v.spec.Delivery.Recreate && changesJobTemplate(w.live, result.Object) {
-		w.Action, w.Before = diff.Update, w.live
-		return v.previewReplace(ctx, w, errors.New("the template of a Job is immutable"))
-	}
-	if clash := v.arbiter.FindClash(ctx, w.object.Body(), w.live, w.takeover, err); clash != nil {
+	if w.readOnly {
+		err = v.precheck(w.object, w.live, result.Object)
+	} else if clash := v.arbiter.FindClash(ctx, w.object.Body(), w.live, w.takeover, err); clash != nil {
 		w.takeover.Fields = append(w.takeover.Fields, clash.Fields...)
 		result.Object = clash.Object
 		result.Conflicts = append(result.Conflicts, clash.Conflicts...)

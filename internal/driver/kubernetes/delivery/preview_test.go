@@ -133,8 +133,18 @@ func TestFailedDryRuns(t *testing.T) {
 		"no right to write":           {given: failing("try", kubetest.ErrDenied), next: a, fails: "compare ConfigMap a"},
 		"no right in a plan": {deployed: a, given: failing("try", kubetest.ErrDenied), next: changed("a") + app, run: plan,
 			plan: "update ConfigMap a; create ConfigMap app", says: "cannot send dry runs"},
-		"and a missing type": {given: failing("try", kubetest.ErrDenied), next: a + thing("t"), run: plan, plan: "create ConfigMap a; create Thing t",
-			says: "the deployment may fail"},
+		"and a missing type": {given: failing("try", kubetest.ErrDenied), next: a + thing("t"), run: plan, fails: "add the CustomResourceDefinition"},
+		"and a type that a peer defines": {next: a + thing("t"), run: plan, plan: "create ConfigMap a; create Thing t", says: unchecked,
+			given: func(f *fixture) {
+				f.Fail("try", kubetest.ErrDenied)
+				f.peer("db", things, "")
+			}},
+		"and a wrong type": {given: failing("try", kubetest.ErrDenied), next: object("v1", "ConfigMap", "a", "data: {x: 1}"), run: plan, fails: "of type string"},
+		"that may be made up": {next: object("v1", "ConfigMap", "a", "data: {x: 1}"), run: plan, plan: "create ConfigMap a", says: "its real values",
+			given: func(f *fixture) {
+				f.Fail("try", kubetest.ErrDenied)
+				f.unit.MadeUp = []string{"/materialize/values/x"}
+			}},
 		"a schema that the server has yet to load": {deployed: things, next: definition("", "") + thing("t"), plan: "update " + crd + "; create Thing t",
 			writes: "apply " + crd + "; apply Thing t", given: func(f *fixture) {
 				f.On("try apply Thing", once(func() error { return kubetest.ErrInvalid }))

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/forbidden"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
 )
 
 // A rejectedError lists the manifests that the server refuses.
@@ -41,7 +42,6 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 		}
 	}
 	var rejections []error
-	malformed := false
 	for _, w := range set.writes {
 		w.redefined = redefined[w.Key().GroupKind]
 		switch {
@@ -55,15 +55,14 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 		}
 		if rejection := v.judgeDryRun(ctx, set, w, relabelled[w.Namespace], mode); rejection != nil {
 			rejections = append(rejections, rejection)
-			malformed = malformed || cluster.StaysInvalid(w.ID, w.dryRunErr)
 		}
 	}
 	if slices.ContainsFunc(set.writes, func(w *write) bool { return w.readOnly }) {
-		v.warnAboutReadOnly(rejections)
-		return nil
+		v.out.warn("%s", precheck.Warning)
 	}
-	if err := cluster.Join(append(rejections, v.validateHooks(ctx, set, redefined, mode)...)); err != nil {
-		return &rejectedError{error: err, malformed: malformed}
+	rejections = append(rejections, v.validateHooks(ctx, set, redefined, mode)...)
+	if err := cluster.Join(rejections); err != nil {
+		return &rejectedError{error: err, malformed: slices.ContainsFunc(rejections, cluster.StaysInvalid)}
 	}
 	return nil
 }
@@ -82,6 +81,10 @@ func (v *previewer) judgeDryRun(ctx context.Context, set *changeSet, w *write, r
 	}
 	if needsPrerequisite {
 		w.Notes = append(w.Notes, "not checked: its Namespace or CustomResourceDefinition must be applied first")
+		return nil
+	}
+	if v.awaitsDefinition(w.ID, w.dryRunErr) {
+		w.Notes = append(w.Notes, "not checked")
 		return nil
 	}
 	if mode == forVerify && len(w.irreversible) > 0 { // it is drift, and must not hide the drift of other objects
@@ -115,6 +118,15 @@ func (v *previewer) judgeDryRun(ctx context.Context, set *changeSet, w *write, r
 	return nil
 }
 
+// awaitsDefinition reports whether a pending producer may end the refusal of an object by changing its CRD, and warns if so.
+func (v *previewer) awaitsDefinition(id manifest.ID, err error) bool {
+	awaits := len(v.pending) > 0 && cluster.DependsOnDefinition(id, err)
+	if awaits {
+		v.out.warn("%s: %v", cluster.AwaitsDefinition(id, v.pending), err)
+	}
+	return awaits
+}
+
 // staysForbidden reports whether the server forbids an object, and none of the changes removes the cause. That does not stop a rollback,
 // which should restore as much as it can.
 func (v *previewer) staysForbidden(o manifest.Object, err error, changes []diff.Change) bool {
@@ -127,7 +139,7 @@ func (v *previewer) prerequisiteComes(ctx context.Context, w *write) bool {
 	if cluster.IsNamespaceMissing(w.dryRunErr) {
 		return v.namespaceComes(ctx, w.Namespace)
 	}
-	return v.peerChangesCRD(ctx, w.Key().GroupKind)
+	return v.peerChangesCRD(ctx, w.Key().GroupKind, w.dryRunErr)
 }
 
 // namespaceComes reports whether this Unit or another one declares a Namespace, or creates it with delivery.createNamespace.
@@ -146,18 +158,21 @@ func (v *previewer) namespaceComes(ctx context.Context, name string) bool {
 }
 
 // peerChangesCRD reports whether another Unit will create or change the CRD of a type. A CRD that cannot be read or previewed
-// counts as unchanged.
-func (v *previewer) peerChangesCRD(ctx context.Context, kind schema.GroupKind) bool {
+// counts as unchanged, unless the refusal of the object shows that the cluster lacks its type and the credentials may not preview it.
+func (v *previewer) peerChangesCRD(ctx context.Context, kind schema.GroupKind, refusal error) bool {
 	for _, p := range v.peers.all {
 		crd, found := p.definition(kind)
 		if !found || !v.peers.locate(ctx, p).here {
 			continue
 		}
-		before, err := v.cluster.Get(ctx, crd.ID)
+		after, err := v.cluster.Apply(cluster.IgnoreWarnings(ctx), crd.Body(), metav1.ApplyOptions{FieldManager: p.manager, Force: true, DryRun: dryRun})
+		if cluster.IsDenied(err) && meta.IsNoMatchError(refusal) {
+			return true
+		}
 		if err != nil {
 			continue
 		}
-		after, err := v.cluster.Apply(cluster.IgnoreWarnings(ctx), crd.Body(), metav1.ApplyOptions{FieldManager: p.manager, Force: true, DryRun: dryRun})
+		before, err := v.cluster.Get(ctx, crd.ID)
 		if err != nil {
 			continue
 		}
@@ -173,8 +188,12 @@ func (v *previewer) peerChangesCRD(ctx context.Context, kind schema.GroupKind) b
 func (v *previewer) validateHooks(ctx context.Context, set *changeSet, redefined map[schema.GroupKind]bool, mode purpose) (rejections []error) {
 	for _, h := range slices.Concat(set.preHooks, set.postHooks) {
 		err := v.validateElsewhere(ctx, h.object, v.cluster.ValidateNew(ctx, h.object))
+		if mode == forPlan && cluster.IsDenied(err) {
+			v.out.warn("%s", precheck.Warning)
+			err = v.precheck(h.object, nil, nil)
+		}
 		failsPlan := mode == forPlan && cluster.IsInvalid(err) && !redefined[h.Key().GroupKind]
-		if failsPlan || cluster.IsAlwaysInvalid(h.ID, err) {
+		if (failsPlan && !v.awaitsDefinition(h.ID, err)) || cluster.IsAlwaysInvalid(h.ID, err) {
 			rejections = append(rejections, applyError(v.spec, h.ID, err))
 		}
 	}

@@ -1,0 +1,69 @@
+package helm
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
+)
+
+func TestRefusalsInAPlan(t *testing.T) {
+	pending := with(func(u *driver.Unit) { u.Upstream.Pending = []string{"operator"} })
+	awaits := []string{"was not checked, because the deployment of operator"}
+	newField := given(applied("operator", definition("v1")), failing("try apply", kubetest.ErrInvalid))
+	number := manifestOf("ConfigMap", "name: a", "data: {x: 1}")
+	set := func(service string) string {
+		return manifestOf("apps/v1 StatefulSet", "name: db", "spec: {serviceName: "+service+"}")
+	}
+	hook := hookOf("Pod", "clean", "pre-upgrade", "")
+	runScenarios(t, planning, map[string]scenario{
+		"an unknown kind":                  {chart: database, want: wantFailure},
+		"that a producer may bring":        {chart: database, unit: pending, want: awaits},
+		"that crds/ has":                   {chart: database, files: files{"crds/a.yaml": definition("v1")}, want: []string{"!WARN"}},
+		"that a template defines":          {chart: definition("v1") + database, want: wantFailure},
+		"a malformed custom resource":      {given: newField, chart: database, want: wantFailure},
+		"that a producer may redefine":     {given: newField, chart: database, unit: pending, want: awaits},
+		"a built-in one, beside that":      {given: newField, chart: aOne, unit: pending, want: wantFailure},
+		"a wrong type, read-only":          {given: given(readOnly), chart: number, want: wantFailure},
+		"a wrong type, with Helm 3":        {given: given(deployed(aOne, ""), clientSide, readOnly), chart: number, want: wantFailure},
+		"a wrong type, in a new namespace": {chart: number, fields: "namespace: team, createNamespace: true", want: wantFailure},
+		"a wrong type, with a placeholder": {given: given(readOnly), chart: number, fields: "values: {x: " + expression.Placeholder + "}",
+			want: []string{"not checked with its real values"}},
+		"an immutable field, read-only": {given: given(deployed(set("a"), ""), readOnly), chart: set("b"), want: []string{"error:", "spec.serviceName"}},
+		"that a hook may delete":        {given: given(deployed(set("a"), ""), readOnly), chart: set("b") + hook, want: []string{"WARN", "immutable"}},
+	})
+}
+
+// The plan relies on this when it refuses such a kind.
+func TestHelmNeedsAllKindsBeforeItWrites(t *testing.T) {
+	refused := []string{"error:", `no matches for kind "Database"`, "!wrote:"}
+	runScenarios(t, deploying, map[string]scenario{
+		"a definition in a template": {chart: definition("v1") + database, want: refused},
+		"a pre hook":                 {given: given(deployed(aOne, "")), chart: database + hookOf("ConfigMap", "h", "pre-upgrade", ""), want: refused},
+	})
+}
+
+func TestErrorInAGuessedValue(t *testing.T) {
+	const newKey = "{{ .Values.x.mail.id }}"
+	guessed := func(pointer, chart string, more files, want []string) scenario {
+		return scenario{chart: chart, files: more, fields: "values: {x: {orders: {id: a}}}", want: want,
+			unit: with(func(u *driver.Unit) { u.Guessed = []string{"/values" + pointer} })}
+	}
+	dependency := func(name string) files {
+		return files{"charts/" + name + "/Chart.yaml": "{apiVersion: v2, name: " + name + ", version: 1.0.0}",
+			"charts/" + name + "/templates/a.yaml": "{{ .Values.orders.dead.id }}"}
+	}
+	runScenarios(t, planning, map[string]scenario{
+		"a new key":                 guessed("/x", newKey, nil, wantExcuse),
+		"the plan knows the keys":   guessed("/x/orders/id", newKey, nil, wantFailure),
+		"another value":             guessed("/x", "{{ $.Values.xy.size }}", nil, wantFailure),
+		"a relative path":           guessed("/x", "{{ with .Values.x }}{{ .mail.id }}{{ end }}", nil, wantExcuse),
+		"a required key":            guessed("/x", `{{ required "no queue" .Values.x.mail }}`, nil, wantExcuse),
+		"a missing template":        guessed("/x", `{{ include "gone" . }}`, nil, wantFailure),
+		"a key of the schema":       guessed("/x", "", files{"values.schema.json": `{"properties": {"x": {"required": ["mail"]}}}`}, wantExcuse),
+		"another key of the schema": guessed("/x", "", files{"values.schema.json": `{"required": ["size"]}`}, wantFailure),
+		"a dependency's value":      guessed("/x/orders", "", dependency("x"), wantExcuse),
+		"another dependency":        guessed("/x/orders", "", dependency("db"), wantFailure),
+	})
+}

@@ -1,0 +1,109 @@
+// Package precheck stands in for the dry run of an object that a plan cannot send, mostly because its credentials may only read. It finds the
+// two commonest refusals of built-in kinds: a manifest that does not fit the schema, and a change to an immutable field.
+//
+// Its errors have the form of the server's, so that the drivers judge them as they judge a dry run. An object without an error may still be
+// invalid: the package knows neither the rules for values nor admission policies.
+package precheck
+
+import (
+	"sync"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/openapi"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+)
+
+// Warning is the warning of a plan whose credentials cannot send dry runs.
+const Warning = "the objects were not validated by the server, because these credentials cannot send dry runs"
+
+// Schemas caches the OpenAPI schemas of a cluster, which every user may read. It is safe for concurrent use.
+type Schemas struct {
+	cluster *cluster.Cluster
+
+	mu      sync.Mutex
+	byGroup map[schema.GroupVersion]managedfields.TypeConverter
+}
+
+// NewSchemas returns the Schemas of a cluster, without reading any.
+func NewSchemas(c *cluster.Cluster) *Schemas {
+	return &Schemas{cluster: c, byGroup: map[schema.GroupVersion]managedfields.TypeConverter{}}
+}
+
+// quotedValue matches the part of a schema error that has the value, which may be a secret.
+var quotedValue = lazyregexp.New(`, got .*`)
+
+// Check returns the error with which a server-side apply refuses the fields of a manifest, or nil. If the server's schema cannot be read,
+// it checks only the Types.
+func (s *Schemas) Check(body *unstructured.Unstructured) error {
+	kind := body.GroupVersionKind()
+	if !scheme.Scheme.Recognizes(kind) {
+		return nil
+	}
+	if converter := s.converter(kind.GroupVersion()); converter != nil {
+		if _, err := converter.ObjectToTyped(body); err != nil {
+			return apierrors.NewBadRequest(quotedValue.ReplaceAllString(err.Error(), ""))
+		}
+	}
+	return Types(body)
+}
+
+// Types returns the error for a value of the wrong type, or nil. A client-side apply refuses only those, and drops unknown fields.
+func Types(body *unstructured.Unstructured) error {
+	if !scheme.Scheme.Recognizes(body.GroupVersionKind()) {
+		return nil
+	}
+	typed, err := scheme.Scheme.New(body.GroupVersionKind())
+	if err != nil {
+		return err
+	}
+	text, err := body.MarshalJSON()
+	if err != nil {
+		return err
+	}
+	if err := json.Unmarshal(text, typed); err != nil {
+		return apierrors.NewBadRequest(err.Error())
+	}
+	return nil
+}
+
+// converter returns the schemas of one API version, or nil.
+func (s *Schemas) converter(version schema.GroupVersion) managedfields.TypeConverter {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if _, known := s.byGroup[version]; !known {
+		s.byGroup[version] = s.download(version)
+	}
+	return s.byGroup[version]
+}
+
+func (s *Schemas) download(version schema.GroupVersion) managedfields.TypeConverter {
+	discovery, err := s.cluster.ToDiscoveryClient()
+	if err != nil {
+		return nil
+	}
+	path := "apis/" + version.String()
+	if version.Group == "" {
+		path = "api/" + version.Version
+	}
+	all, err := discovery.OpenAPIV3().Paths()
+	if err != nil || all[path] == nil {
+		return nil
+	}
+	converter, err := openapi.NewTypeConverter(documents{path: all[path]}, false)
+	if err != nil {
+		return nil
+	}
+	return converter
+}
+
+// documents is an openapi.Client with some of a server's documents. All of them take many megabytes.
+type documents map[string]openapi.GroupVersion
+
+func (d documents) Paths() (map[string]openapi.GroupVersion, error) { return d, nil }
