@@ -44,6 +44,8 @@ type effect struct {
 	indirect bool
 	// deferred marks an object that an earlier step has removed from the release, but kept for a Job.
 	deferred bool
+	// finishedJob marks a Job that has deleted itself. That is no drift, but Helm creates it again with the repair of any other object.
+	finishedJob bool
 	// clash is set if the manifest cannot be merged with some fields of other managers.
 	clash *managed.Clash
 	// unadopted are the GitOps tools that keep fields of the object although its manifest has them.
@@ -120,6 +122,9 @@ func (c *comparer) findEffects(ctx context.Context) error {
 		}
 		conflicts = append(conflicts, e.conflict)
 		c.intent.unadopted.Add(e.ID, e.unadopted)
+	}
+	if !slices.ContainsFunc(c.intent.effects, func(e effect) bool { return !e.finishedJob }) {
+		c.intent.effects = nil
 	}
 	if !c.intent.idle() {
 		c.intent.conflicts = cluster.Join(conflicts)
@@ -220,10 +225,10 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 		e.compareHook()
 		return nil
 	case e.live == nil:
-		// A Job that deleted itself after finishing has not drifted.
-		finishedJob := c.intent.step == restore && manifest.SelfDeleting(e.next.Content)
-		if !finishedJob {
-			e.Change = diff.Between(e.ID, nil, e.next.Body())
+		e.Change = diff.Between(e.ID, nil, e.next.Body())
+		if c.intent.step == restore && manifest.SelfDeleting(e.next.Content) {
+			e.finishedJob = true
+			e.Notes = append(e.Notes, "finished earlier, and runs again")
 		}
 		return nil
 	case e.shared && (e.IsNamespace() || !c.replacesDefinition(e)):
