@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A Verdict says whether a run starts a Unit, or why not.
@@ -52,9 +53,13 @@ type Request struct {
 	Whole     bool
 }
 
-// retriesFailures reports whether a person has asked for all pending work. An approval asks only for its own Units.
-func (r Request) retriesFailures() bool {
-	return r.Trigger == Rerun || (r.Trigger == Manual && len(r.Approved) == 0)
+// retries reports whether a person has asked to repeat the failure of a Unit that has no approval code in the run. An approval asks for no
+// other team's release. Its re-run also repeats the consumers of its Units, which its first attempt has started.
+func (r Request) retries(state *observed.State, name string) bool {
+	if len(r.Approved) == 0 {
+		return r.Trigger != Routine
+	}
+	return r.Trigger == Rerun && slices.Contains(selection.OfState(state).Deployment(r.Approved), name)
 }
 
 // Rules decide for one run. They are not safe for concurrent use.
@@ -133,7 +138,7 @@ func (r Rules) onRetry(ctx context.Context, view *environment.View, name string)
 		return Start, nil
 	case !r.request.Selects && r.isRemoved(ctx, name):
 		return Removed, nil
-	case r.request.retriesFailures():
+	case r.request.retries(view.State, name):
 		return Start, nil
 	}
 	if waits, err := r.waitsAfterFailure(ctx, view, view.State.Unit(name), attempt); !waits || err != nil {

@@ -28,6 +28,7 @@ func job(event, attempt string) enginetest.Step {
 
 var steps = map[string]enginetest.Step{
 	"pushed": job("push", "1"), "night": job("schedule", "1"), "rerun": job("push", "2"), "manual": job("workflow_dispatch", "1"),
+	"rerun-manual": job("workflow_dispatch", "2"), "check": job("merge_group", "1"),
 	"route":          enginetest.Macro("night passes operation=route environment= fail-on= source-branch=main"),
 	"merge-proposal": func(w *enginetest.World, _ string) { w.Do("branch desired/dev " + w.JobOutput("candidate-ref")) },
 	// follow runs the first printed command that has a subcommand. It must succeed, unless "fails" comes next.
@@ -122,6 +123,14 @@ func TestFailedRelease(t *testing.T) {
 			Skips: "night fails repair-drift=true", Prints: "failed: `app`",
 			Allows: converge + "; ran dev/app dev/web",
 		}, {
+			Name: "the night still checks the other Units", Given: failed + "; drift dev/other manual",
+			Succeeds: "night fails", Prints: "failed: `app`…1 Unit differs from Git",
+			Then: "night fails repair-drift=true; ran dev/other; live dev/other v1",
+		}, {
+			Name: "the check of another change says that its merge leaves it", Given: failed + "; checkout topic main; release other v2; push",
+			Succeeds: "check passes", Prints: "merge does not deploy this Unit",
+			Then: "release app v3; push; check passes; omits merge does not deploy this Unit",
+		}, {
 			Name: "a fix is deployed", Given: failed + "; release app v3; push",
 			Succeeds: "pushed passes", Then: "live dev/web v1 input=v3",
 		}, {
@@ -155,7 +164,12 @@ func TestFailedRelease(t *testing.T) {
 			Name: "an approval retries only its Units",
 			Given: "set dev spec.policy.destroy approve; var dev/other disk 1; deploy dev; unset dev/other spec.terraform.variables.disk; " +
 				"release app v2; break dev/app; push; ! " + converge + "; mend dev/app",
-			Succeeds: "manual fails approve=${code}", Then: "ran dev/other",
+			Succeeds: "manual fails approve=${code}", Then: "ran dev/other; rerun-manual fails approve=${code}; ran none",
+		}, {
+			Name: "its re-run also retries their consumers",
+			Given: "set dev spec.policy.destroy approve; var dev/db disk 1; deploy dev; unset dev/db spec.terraform.variables.disk; " +
+				"release db v2; push; ! " + converge + "; break dev/app; manual fails approve=${code}; mend dev/app",
+			Succeeds: "rerun-manual passes approve=${code}", Then: "live dev/app v1 input=v2",
 		}, {
 			Name:     "so does the command on its page",
 			Given:    "set dev spec.policy.destroy approve; var dev/other disk 1; deploy dev; unset dev/other spec.terraform.variables.disk; " + failed,
