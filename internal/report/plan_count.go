@@ -62,7 +62,7 @@ func CountPlan(run Run) PlanCount {
 		case u.Outcome == Planned && u.Changes.Any():
 			c.Change++
 			c.ApproximateChange += approximate
-		case u.Outcome == Planned && u.Approximate():
+		case u.Outcome == Planned && u.Approximate(), u.MayPublish():
 			c.May++
 		case u.Outcome == Planned:
 			c.Run++

@@ -78,6 +78,8 @@ type UnitResult struct {
 	Template string
 	// Release names the release that the Unit deploys. It is set only in the Action, and after a deployment only if the release is new.
 	Release ReleaseName
+	// Delivery is set if another controller deploys the Unit.
+	Delivery Delivery
 	// Restored is set by a rollback for the Units that it has restored. Its hold refuses their documents.
 	Restored bool
 	// Forecast is set only in plans.

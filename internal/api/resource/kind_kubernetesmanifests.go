@@ -48,8 +48,7 @@ var kubernetesManifests = UnitKind{
 	},
 	materializes: true,
 	publishedOnly: func(spec *document.Node) bool {
-		delivery := spec.Get("delivery")
-		return delivery.Get("mode").Str() == "external" && delivery.Get("observer").IsNull()
+		return hasExternalDelivery(spec) && spec.Path("delivery", "observer").IsNull()
 	},
 	checkResult: func(spec *document.Node, pointer string, tokens []string) error {
 		result := "applied"
@@ -197,4 +196,8 @@ func argoFields(access, doc string) []shape.Field {
 		shape.Required("application", shape.AnyText, "Name of the Application."),
 		shape.Required("applicationNamespace", shape.AnyText, "Namespace of the Application."),
 	}
+}
+
+func hasExternalDelivery(spec *document.Node) bool {
+	return spec.Path("delivery", "mode").Str() == "external"
 }

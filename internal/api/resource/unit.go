@@ -82,6 +82,10 @@ func (u *Unit) Reconciles() bool {
 	return kind.Reconciles(u.Spec)
 }
 
+// DeliveredExternally reports whether another controller, such as Argo CD, deploys the Unit's payload as soon as it is published. A driver
+// at most observes that, so no dependency or review can stop it.
+func (u *Unit) DeliveredExternally() bool { return hasExternalDelivery(u.Spec) }
+
 // Source returns the source of the Unit, nil for one without.
 func (u *Unit) Source() *Source { return document.As[*Source](u.Spec.Get("source")) }
 

@@ -64,6 +64,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	}
 	result.listEndpoints(ctx, e, req)
 	e.OfferCancellations(ctx, &result.Run)
+	e.Inspect.MarkPublished(ctx, &result.Run, req.DesiredAtStart)
 	e.Inspect.NameDeployed(ctx, &result.Run)
 	result.Outcome, err = e.Redact(result.Outcome, err)
 	if req.Operation == params.Status && err == nil {

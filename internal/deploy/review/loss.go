@@ -134,6 +134,8 @@ func (r *Reviewer) destructive(p driver.Proposal) *objection {
 func (r *Reviewer) guarded(s Subject, p driver.Proposal) loss {
 	all := lossOf(p)
 	switch {
+	case s.Unit.DeliveredExternally(): // its deployment is never reviewed, so its plan must promise no approval
+		return loss{}
 	case r.policy.ForbidDestroy, s.withdraws():
 		return all
 	case r.policy.Destroy == resource.DestroyApprove:

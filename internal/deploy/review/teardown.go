@@ -21,6 +21,9 @@ func effectsOf(teardown driver.Proposal) []changeset.Resource {
 
 // TeardownCode returns the code that approves the teardown of a marked Unit, or "" if the policy cannot block it.
 func (r *Reviewer) TeardownCode(ctx context.Context, s Subject, p driver.Proposal) (string, error) {
+	if s.Unit.DeliveredExternally() {
+		return "", nil
+	}
 	p.Resources = effectsOf(p)
 	forbidden := !r.guarded(s, p).isEmpty()
 	if !forbidden && s.FailedCheck == nil && !r.reviewCanBlock(ctx, s, p) {

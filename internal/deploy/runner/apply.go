@@ -31,6 +31,7 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dri
 		}
 		return callReport{changes: evidence.Changes, text: evidence.Text, warnings: evidence.Warnings}, failure
 	})
+	result.Delivery.Observed = t.Unit.DeliveredExternally()
 	if result.Outcome == "" {
 		result.Outcome = report.Applied
 	}

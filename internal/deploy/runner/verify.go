@@ -24,6 +24,7 @@ func (w *Session) verify(ctx context.Context, t Task) report.UnitResult {
 		drift, err = verifier.Verify(ctx, u)
 		return callReport{changes: drift.Changes, text: drift.Text, warnings: drift.Warnings}, err
 	})
+	result.Delivery.Observed = t.Unit.DeliveredExternally()
 	changed, text := changedOutputs(t.receipt, drift.Outputs)
 	switch {
 	case result.Outcome != "": // the call failed

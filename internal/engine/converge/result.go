@@ -60,6 +60,7 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) error 
 	}
 	run.Units = slices.AppendSeq(units, maps.Values(gone))
 	slices.SortFunc(run.Units, func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) })
+	res.explainDeliveries(ctx, run)
 	if !failed {
 		run.Result = report.ResultOf(report.OpConverge, units)
 	}

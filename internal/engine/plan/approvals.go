@@ -23,7 +23,9 @@ func (s *summary) approvalWarnings(units []report.UnitResult, order []string, re
 	}
 	a := approvals{known: s.known, reviewedLater: reviewedLater, reasons: map[string]string{}}
 	for _, name := range order {
-		if a.reasons[name] = a.reason(results[name]); a.reasons[name] != "" {
+		u := s.known.next.Unit(name)
+		isReviewed := u == nil || !u.DeliveredExternally()
+		if a.reasons[name] = a.reason(results[name]); a.reasons[name] != "" && isReviewed {
 			warning := report.Explain("the plan of this Unit is incomplete, so a change that it does not show will need approval").
 				Quoting(a.reasons[name]).UnitProblem(report.Warning, name)
 			s.report.Emit(warning)

@@ -20,7 +20,7 @@ func (r Rules) waitsAfterFailure(ctx context.Context, view *environment.View, u 
 		return false, err
 	}
 	waits := policy.AfterFailure == resource.AfterFailureWait || len(view.Origins().Hold(u.Name).Manual) > 0
-	if !waits || !isFailedRelease(u, attempt) {
+	if !waits || !isFailedRelease(u, attempt) || u.DeliveredExternally() { // an observer installs nothing
 		return false, nil
 	}
 	ran, err := r.producerRanSince(ctx, view, u, attempt)

@@ -55,6 +55,8 @@ func (t *Terminal) briefRemainder(run report.Run) {
 		changes := u.Forecast != nil && (u.Outcome == report.Planned || u.Forecast.Changed) && !u.Is(report.Restamped)
 		why := u.Reason.Plain(t.brief.stopped)
 		switch {
+		case u.OnlyPublished():
+			t.briefPublished(u)
 		case shown == u.Outcome.General():
 		case u.Is(report.Failed):
 			t.briefUnit(u)
@@ -77,6 +79,15 @@ func (t *Terminal) briefRemainder(run report.Run) {
 	for _, why := range reasons {
 		t.sayOf(many(waiting[why]), "WAIT", why)
 	}
+}
+
+// briefPublished writes the result of a Unit that another controller deploys.
+func (t *Terminal) briefPublished(u report.UnitResult) {
+	word := "DONE"
+	if u.Delivery.FailedDependency != "" || u.State == report.Ready {
+		word = "WARN"
+	}
+	t.sayOf(u.Unit, word, u.DescribePublication(func(name string) string { return name }))
 }
 
 // verdict returns the text of the RESULT line. Unlike that of a log it lists no drivers, because each has a line above.

@@ -111,6 +111,8 @@ func accomplished(r report.UnitResult) string {
 		done = "ran"
 	case r.Outcome == report.Destroyed:
 		done = "deleted"
+	case r.Delivery.Observed:
+		done = "deployed"
 	}
 	if r.Approver != "" {
 		done += ", approved by " + r.Approver

@@ -202,6 +202,9 @@ func unitFinished(r report.UnitResult, why string) Line {
 			spans: []span{{text, "SUCCEEDED: "}, {entity, r.Unit}, {text, " (" + done + ", " + report.Duration(r.Duration) + ")"}}}
 	case report.Applied, report.PartlyApplied, report.Planned:
 		done := r.Changes.String()
+		if r.Delivery.Observed {
+			done = "deployed"
+		}
 		if r.Approximate() {
 			done += " with last values"
 		}

@@ -96,6 +96,7 @@ func overview(run report.Run) []remark {
 	}
 	add("first destroyed", report.Matching(run, func(u report.UnitResult) bool { return u.Earlier.Deleted }))
 	add("applied", report.Matching(run, report.UnitResult.WasApplied))
+	add("published", report.Matching(run, report.UnitResult.OnlyPublished))
 	add("destroyed", report.Named(run, report.Destroyed))
 	r := remark{level: report.Notice, one: "changed"}
 	if len(parts) == 0 {

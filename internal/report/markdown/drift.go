@@ -103,9 +103,18 @@ func (f DriftFacts) age(u report.UnitResult) string {
 
 // driftSteps says how to repair the drift, or to keep it. A Unit whose document was removed is to be deleted instead.
 func (l layout) driftSteps() (steps []string) {
-	drifted := report.Matching(l.run, func(u report.UnitResult) bool { return u.Is(report.Drifted) && u.DeleteWith == nil })
+	needsRepair := func(u report.UnitResult) bool { return u.Is(report.Drifted) && u.DeleteWith == nil }
+	drifted := report.Matching(l.run, func(u report.UnitResult) bool { return needsRepair(u) && !u.Delivery.Observed })
+	unsynced := report.Matching(l.run, func(u report.UnitResult) bool { return needsRepair(u) && u.Delivery.Observed })
 	if len(report.Named(l.run, report.Failed)) > 0 {
 		steps = append(steps, "Fix the cause of the error, or "+link("run the job again", l.FullText)+".")
+	}
+	if len(unsynced) > 0 {
+		applications := "its Application"
+		if len(unsynced) > 1 {
+			applications = "their Applications"
+		}
+		steps = append(steps, "To repair "+prose.Names(unsynced, 5)+", sync "+applications+" in Argo CD.")
 	}
 	if len(drifted) == 0 {
 		return steps

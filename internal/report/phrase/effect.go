@@ -79,6 +79,8 @@ func Will(u report.UnitResult) string {
 		return "be deleted and recreated"
 	case futures[group] != "":
 		return futures[group]
+	case u.Delivery.Observed && u.Is(report.Drifted):
+		return "only wait for a sync"
 	case HidesEffects(u):
 		return "run; effects not shown"
 	case IsScript(u):
@@ -112,8 +114,12 @@ func (s Style) Result(u report.UnitResult, group Group) string {
 	switch {
 	case results[group] != "":
 		return results[group]
+	case group == Published, group == Unobserved:
+		return u.DescribePublication(s.name)
 	case !u.Is(report.Applied):
 		return s.Text(u.Label())
+	case u.Delivery.Observed:
+		return "deployed"
 	case IsScript(u):
 		return "ran"
 	case !u.Changes.Any():

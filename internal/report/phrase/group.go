@@ -34,6 +34,8 @@ const (
 	// Only deployments have these.
 	Applied
 	AppliedEarlier // it does not run, but another run may have changed it since the merge
+	Published      // another controller deploys its new manifests
+	Unobserved     // like Published, but its observer has yet to run
 	Recreated
 	NotDeployed
 	FailedEarlier // in a status, its last run has failed
@@ -109,6 +111,12 @@ func (g Grouping) Of(u report.UnitResult) Group {
 	switch {
 	case g.Subject == DriftCheck:
 		return groups.check
+	case g.Subject == Plan && u.MayPublish():
+		return MayChange
+	case u.OnlyPublished() && u.State == report.Ready:
+		return Unobserved
+	case u.OnlyPublished() && !isRecreated(u):
+		return Published
 	case group == Failing, group == Blocked, group == Skipped, group == Deleted:
 		return group
 	case u.Teardown():

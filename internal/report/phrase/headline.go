@@ -193,6 +193,7 @@ func accomplished(run report.Run) (c clauses) {
 	grouping := GroupingOf(run)
 	n := grouping.census(run.Units)
 	c.count(n[Applied], "Unit was deployed", "Units were deployed")
+	c.count(n[Published], "Unit was published", "Units were published")
 	c.count(n[Deleted], "Unit was deleted", "Units were deleted")
 	c.count(n[Recreated], "Unit was deleted and recreated", "Units were deleted and recreated")
 	c.count(n[Unlocked], "Unit was unlocked", "Units were unlocked")
@@ -216,6 +217,7 @@ func remaining(run report.Run) (c clauses) {
 	c.count(n[FailedEarlier], "Unit failed earlier", "Units failed earlier")
 	c.count(n[NeedsRecovery], "Unit needs recovery", "Units need recovery")
 	c.count(n[Waits], "Unit waits", "Units wait")
+	c.count(n[Unobserved], "Unit was published, but is not checked yet", "Units were published, but are not checked yet")
 	c.count(n[NotDeployed]+n[Skipped], "Unit is not deployed yet", "Units are not deployed yet")
 	return c
 }

@@ -59,7 +59,7 @@ func IsDeployed(u report.UnitResult) bool {
 
 // IsIdle reports whether the Unit's tool runs, or has run, and is known to change nothing.
 func IsIdle(u report.UnitResult) bool {
-	if u.Changes.Any() || u.Changes.Unrefreshed {
+	if u.Changes.Any() || u.Changes.Unrefreshed || u.Delivery.Observed {
 		return false
 	}
 	if u.Outcome == report.Applied {

@@ -26,6 +26,8 @@ var notProse = []*lazyregexp.Regexp{
 	lazyregexp.New(`(?m)^(?:- \*\*Error:\*\* .*\n)+(\n|-|\z)`),
 	lazyregexp.New("<!--.*?-->|<code>.*?</code>|``+ .*? ``+|``.*?``|`[^`\n]*`"),
 	lazyregexp.New(`\[[^\]\n]*\]\([^)\s]*\)|<https?://\S+>`),
+	// the result of a Unit that another controller deploys
+	lazyregexp.New(`(Unit was|Units were|\|) published`),
 	// Terraform's own phrase
 	lazyregexp.New(`known after apply`),
 	// the message of a tool or a check, in the row of its Unit
