@@ -22,7 +22,8 @@ func (d *Delivery) planFailedJobs(ctx context.Context, set *changeSet) {
 			d.waiter.reruns[w.Key()] = advice
 			continue
 		}
-		w.Change = diff.Change{ID: w.ID, Action: diff.Replace, Before: w.live, After: w.object.Body(), Retry: true,
+		update := w.Change // unlike the manifest, its result has the server's defaults, so a plan shows only real differences
+		w.Change = diff.Change{ID: w.ID, Action: diff.Replace, Before: w.live, After: w.object.Body(), Retry: true, Shown: &update,
 			Notes: []string{"it has failed, and delivery.recreate is true"}}
 		w.needed = true
 		w.takeover = managed.Takeover{}

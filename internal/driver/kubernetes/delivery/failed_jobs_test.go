@@ -33,7 +33,11 @@ func TestFailedJob(t *testing.T) {
 				f.t.Errorf("want a replacement that the review of its creation allows, got %v", resources)
 			}
 		}},
-		"its plan":        {settings: recreate, given: failure, next: migration, run: plan, plan: replaces, says: "it has failed"},
+		"its plan": {settings: recreate, given: failure, next: migration, run: plan, plan: replaces, says: "it has failed"},
+		"its defaults": {settings: recreate, next: migration, run: plan, plan: replaces, omits: "parallelism", given: func(f *fixture) {
+			failure(f)
+			f.Edit("server", object("batch/v1", "Job", "j", "spec: {parallelism: 1}"))
+		}},
 		"a complete Job":  {settings: recreate, given: attempted(migration, "Complete", reapply), next: migration},
 		"a protected Job": {settings: recreate, given: attempted(named("j"+kept), "Failed", ordinary), next: named("j" + kept), says: "rename it"},
 		"without recreate": {settings: "waitForWorkloads: true", given: failure, next: migration,
