@@ -109,14 +109,18 @@ type project struct {
 	settings string
 }
 
+func newProject(t *testing.T, kind string) *project {
+	p := &project{namespace: newNamespace(t), kind: kind, dir: filepath.Join(t.TempDir(), "shop"), remote: gittest.Bare(t)}
+	p.write("gitopsctr.yaml", "apiVersion: gitopsctr.io/v1\nkind: Project\nmetadata: {name: shop}\nspec: {effectLease: null}\n")
+	gittest.Clone(t, p.dir, p.remote)
+	return p
+}
+
 func forEachKind(t *testing.T, test func(*testing.T, *project)) {
 	for _, kind := range []string{manifestsKind, releaseKind} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			p := &project{namespace: newNamespace(t), kind: kind, dir: filepath.Join(t.TempDir(), "shop"), remote: gittest.Bare(t)}
-			p.write("gitopsctr.yaml", "apiVersion: gitopsctr.io/v1\nkind: Project\nmetadata: {name: shop}\nspec: {effectLease: null}\n")
-			gittest.Clone(t, p.dir, p.remote)
-			test(t, p)
+			test(t, newProject(t, kind))
 		})
 	}
 }

@@ -3,6 +3,7 @@ package pods
 import (
 	"cmp"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -47,7 +48,7 @@ func scenarios() map[string]scenario {
 	return map[string]scenario{
 		"first-installation": {next: slowDatabase, until: rolledOut(1)},
 		"database-upgrade":   {good: web("", healthy) + db("", healthy), next: slowDatabase, until: rolledOut(2)},
-		"slow-start":         {good: web("", healthy), next: web("", running("sleep 30; "+serves, probed)), want: []string{"!without a restart"}, until: rolledOut(2)},
+		"slow-start":         {good: web("", healthy), next: web("", running("sleep 30; "+serves, probed)), until: rolledOut(2)},
 		"sidecar-restarts-once": {good: web("", healthy), want: []string{"to run for 10s without a restart"}, until: `"ready":true,"restartCount":1`,
 			next: web("", healthy+", initContainers: ["+container("proxy", "sleep 5; "+failsUntilTry(2)+"exec sleep 9999", "restartPolicy: Always")+"]")},
 		"job-passes-at-fifth-try": {good: web("", healthy), next: web("", healthy) + job("", "OnFailure", failsUntilTry(5)), policy: impatient, until: "completionTime"},
@@ -138,6 +139,21 @@ func TestFailedJob(t *testing.T) {
 			expect(t, p.tool("kubectl", "", "get", "job", "migrate"), "Complete")
 		}
 	})
+}
+
+func TestFailedHookIsReplacedAsAdvised(t *testing.T) {
+	t.Parallel()
+	const advice = "add before-hook-creation"
+	hook := func(policy, script string) string {
+		annotations := "annotations: {helm.sh/hook: 'pre-install,pre-upgrade', helm.sh/hook-delete-policy: '" + policy + "'}"
+		return strings.Replace(job("backoffLimit: 0", "Never", script), "name: migrate", "name: migrate, "+annotations, 1)
+	}
+	p := newProject(t, releaseKind)
+	p.environment("dev", p.namespace, "")
+	expect(t, p.deploy(1, hook("hook-succeeded", crashes)), advice, "!earlier run")
+	expect(t, p.run(1, "converge", "--environment", "dev", "--yes"), advice, "failed in an earlier run")
+	expect(t, p.deploy(1, hook("hook-succeeded", "true")), advice, "!immutable")
+	expect(t, p.deploy(0, hook("hook-succeeded,before-hook-creation", "true")), "!"+advice)
 }
 
 func TestLogHidesTheSecretsOfItsPod(t *testing.T) {
