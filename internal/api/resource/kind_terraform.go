@@ -94,6 +94,9 @@ func terraformSettings(variables *shape.Shape) *shape.Shape {
 	)
 }
 
+// RunsTerragrunt reports whether a Unit's spec runs its tool through Terragrunt.
+func RunsTerragrunt(spec *document.Node) bool { return !spec.Path("terraform", "terragrunt").IsNull() }
+
 // AppliedPath returns the directory that a Unit's spec deploys, which a Terraform Receipt records as applied.path. It is
 // source.path, except for a unit that a Terragrunt stack generates.
 func AppliedPath(spec *document.Node) string {

@@ -25,7 +25,7 @@ func PairingOf(name, kind string, spec *document.Node) Pairing {
 	if dir := spec.Path("source", "path"); dir != nil {
 		p.key = resource.SourceKeyOf(kind, &resource.Source{Path: dir.Str()})
 	}
-	if !spec.Path("terraform", "terragrunt").IsNull() {
+	if resource.RunsTerragrunt(spec) {
 		p.ending = strings.Split(path.Clean(resource.AppliedPath(spec)), "/")
 		slices.Reverse(p.ending)
 	}
