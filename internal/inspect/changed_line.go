@@ -9,35 +9,32 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// ChangedLine returns a function that finds the first changed file and line in a Unit's source between the revisions before and now, so
-// that a plan can point to it. The file is "" if the location is unknown, or if files were only removed. The function caches the
-// revisions that it reads, and gives up on new ones after a few.
-func (r *Reader) ChangedLine(s *environment.Scope) func(ctx context.Context, before, now string, u *resource.Unit) (file string, line int) {
+// A SourceChange is the first changed line in the input files of a Unit. It is the zero value if that is unknown, or if files were only removed.
+type SourceChange struct {
+	File string
+	Line int
+	// Several reports that another input file has changed too, or was removed.
+	Several bool
+}
+
+// ChangedLine returns a function that finds the SourceChange of a Unit between the revisions before and now, so that a plan can point to
+// it. The function caches the revisions that it reads, and gives up on new ones after a few.
+func (r *Reader) ChangedLine(s *environment.Scope) func(ctx context.Context, before, now string, u *resource.Unit) SourceChange {
 	const most = 5 // limits the revisions that are read, because each may cost a fetch
 	files, read := r.comparer().WithForeignSettings(), map[string]bool{}
-	return func(ctx context.Context, before, now string, u *resource.Unit) (string, int) {
+	return func(ctx context.Context, before, now string, u *resource.Unit) SourceChange {
 		if u.Source() == nil || (!read[before] && len(read) > most) {
-			return "", 0
+			return SourceChange{}
 		}
 		read[before], read[now] = true, true
 		changed, _ := files.Changed(ctx, inputs.OfDesired(s.Environment, u), before, now) // none after an error
 		for _, file := range changed {
 			if content, err := r.content(ctx, now, file); err == nil {
 				old, _ := r.content(ctx, before, file) // none for a new file
-				return file, firstDifferentLine(old, content)
+				return SourceChange{File: file, Line: firstDifferentLine(old, content), Several: len(changed) > 1}
 			}
 		}
-		return "", 0
-	}
-}
-
-// SeveralInputsChanged returns a function that reports whether more than one input file of a Unit differs between two revisions. Unlike
-// ChangedLine, it includes removed files. It returns true if a revision cannot be read.
-func (r *Reader) SeveralInputsChanged(s *environment.Scope) func(ctx context.Context, before, now string, u *resource.Unit) bool {
-	files := r.comparer().WithForeignSettings() // ChangedLine may have chosen one
-	return func(ctx context.Context, before, now string, u *resource.Unit) bool {
-		changed, err := files.Changed(ctx, inputs.OfDesired(s.Environment, u), before, now)
-		return err != nil || len(changed) > 1
+		return SourceChange{}
 	}
 }
 

@@ -94,8 +94,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 
 func (p *planning) newSummary() *summary {
 	return &summary{known: p.known, applier: p.applier, report: p.op.Report, teardowns: p.teardowns, certain: cmp.Or(p.certainNext, p.known.next),
-		unverified: p.proposed != nil && p.proposed.unverified, changedLine: p.op.Inspect.ChangedLine(p.scope),
-		severalChanged: p.op.Inspect.SeveralInputsChanged(p.scope)}
+		unverified: p.proposed != nil && p.proposed.unverified, changedLine: p.op.Inspect.ChangedLine(p.scope)}
 }
 
 // results combines the candidate's decisions with the plans of the selected Units.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -27,7 +28,7 @@ func (s *summary) setPosition(ctx context.Context, r *report.UnitResult, d *desi
 	if pointer == "" && filesChanged {
 		pointer = "/source"
 		if at := s.changedSource(ctx, r.Unit); at.File != "" {
-			r.Position = at
+			r.Position = report.Position{File: at.File, Line: at.Line}
 			return
 		}
 	}
@@ -41,16 +42,15 @@ func (s *summary) setPosition(ctx context.Context, r *report.UnitResult, d *desi
 }
 
 // changedSource returns the first changed line in a Unit's source files, or the zero value if it is unknown.
-func (s *summary) changedSource(ctx context.Context, name string) report.Position {
+func (s *summary) changedSource(ctx context.Context, name string) inspect.SourceChange {
 	old, next := s.known.current(name), s.known.next.Unit(name)
 	if old == nil || next == nil {
-		return report.Position{}
+		return inspect.SourceChange{}
 	}
 	if old.Source() == nil || next.Source() == nil {
-		return report.Position{}
+		return inspect.SourceChange{}
 	}
-	file, line := s.changedLine(ctx, old.Source().Revision, next.Source().Revision, next.Unit)
-	return report.Position{File: file, Line: line}
+	return s.changedLine(ctx, old.Source().Revision, next.Source().Revision, next.Unit)
 }
 
 // firstDifference returns the pointer of the first field of next that differs from old.

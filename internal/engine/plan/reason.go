@@ -44,13 +44,12 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 // changed. Of several, the first may be one that the Unit never reads, such as the var file of another environment.
 func (s *summary) withChangedFiles(ctx context.Context, name string, edited []string) reason.List {
 	var unnamed reason.List
-	old, next := s.known.current(name), s.known.next.Unit(name)
-	switch file := s.changedSource(ctx, name).File; {
-	case file == "":
-	case s.severalChanged(ctx, old.Source().Revision, next.Source().Revision, next.Unit):
+	switch change := s.changedSource(ctx, name); {
+	case change.File == "":
+	case change.Several:
 		unnamed = reason.FilesChanged.List()
 	default:
-		edited = append(edited, file)
+		edited = append(edited, change.File)
 	}
 	if len(edited) == 0 {
 		return unnamed
