@@ -121,7 +121,7 @@ func rowRank(u report.UnitResult) int {
 func arrange(units []report.UnitResult) []report.UnitResult {
 	var changing graph.Graph
 	for _, u := range units {
-		if !u.Is(report.Unchanged) {
+		if !u.Is(report.Unchanged) || u.OnlyPublished() || u.MayPublish() {
 			changing.Add(u.Unit, u.Producers...)
 		}
 	}

@@ -83,6 +83,9 @@ func TestPagesOfAnExternalDelivery(t *testing.T) {
 			Name: "a release", Given: release,
 			Succeeds: "job", Prints: "succeeded: 1 Unit was published…| published |", Then: "job; prints nothing to do",
 		}, {
+			Name: "its row follows that of its dependency", Given: "manifests dev/api; set dev/api spec.dependsOn [migrate]; " + both,
+			Succeeds: "job", Prints: "`modules/migrate` | updated…`modules/api` | published",
+		}, {
 			Name: "JSON keeps its outcome", Given: release,
 			Succeeds: "converge -e dev --yes --output json", Prints: `"web"…"outcome": "unchanged"`,
 		}, {
