@@ -27,7 +27,8 @@ func (r *Reader) AfterLift(ctx context.Context, view *environment.View) *report.
 // releases no other service.
 func (r *Reader) AfterLiftOf(ctx context.Context, view *environment.View, freed []string) *report.Resumption {
 	resumption := r.AfterLift(ctx, view)
-	if hasNext := resumption != nil && resumption.Next != nil; freed == nil || !hasNext || !r.IsPromoted(view) {
+	hasNext := resumption != nil && resumption.Next != nil
+	if freed == nil || !hasNext || !r.IsPromoted(view) {
 		return resumption
 	}
 	graph := selection.OfState(view.State)

@@ -31,7 +31,7 @@ func (v *validation) checkCoverage(selected []string, isAdded func(file string) 
 
 // DependencyGaps returns the Terragrunt dependencies that the Units of a deployment's environment do not follow.
 func DependencyGaps(d Deployment) []adopt.DependencyGap {
-	if !slices.ContainsFunc(d.Specs, adopt.UsesTerragrunt) {
+	if !slices.ContainsFunc(d.Specs, resource.RunsTerragrunt) {
 		return nil
 	}
 	if c, applies := d.validation().coverage(); applies {

@@ -11,7 +11,8 @@ import (
 // wait. A dependency that the Unit also reads from does delay the publication.
 func (s *summary) unorderedDeliveries(run report.Run) (warnings []report.Problem) {
 	changing := report.Matching(run, func(u report.UnitResult) bool {
-		return !u.Teardown() && (u.Changes.Any() || u.Approximate() || u.Unplanned())
+		mayChange := u.Changes.Any() || u.Approximate() || u.Unplanned()
+		return mayChange && !u.Teardown()
 	})
 	for _, r := range report.OwnChanges(run).Units {
 		u := s.known.next.Unit(r.Unit)

@@ -17,7 +17,8 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 	old := s.known.current(r.Unit)
 	hasDocument := d.Declaration != nil && d.Declaration.Unit != nil
 	// A proposed candidate has no documents. Its causes name everything but external inputs, such as a shared module.
-	if mayKnowMore := hasDocument || d.Causes.Has(reason.ContentChanged); old == nil || !mayKnowMore || r.Teardown() {
+	mayKnowMore := hasDocument || d.Causes.Has(reason.ContentChanged)
+	if old == nil || !mayKnowMore || r.Teardown() {
 		return
 	}
 	var own []string

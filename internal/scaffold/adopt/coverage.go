@@ -146,9 +146,6 @@ func (c Coverage) configurationIn(dir string) (files []string) {
 	return files
 }
 
-// UsesTerragrunt reports whether a spec is that of a Terragrunt Unit.
-func UsesTerragrunt(spec *document.Node) bool { return !spec.Path("terraform", "terragrunt").IsNull() }
-
 // dirOf returns the directory that a Unit deploys, with links resolved, or "" if it has no source.
 func (c Coverage) dirOf(spec *document.Node) string {
 	dir := resource.AppliedPath(spec)
@@ -192,7 +189,7 @@ func (c Coverage) deployedDirs() (deployed, withoutTerragrunt map[string]bool) {
 	for _, spec := range specs {
 		dir := c.dirOf(spec)
 		deployed[dir] = true
-		if dir != "" && spec.Has("terraform") && !UsesTerragrunt(spec) {
+		if dir != "" && spec.Has("terraform") && !resource.RunsTerragrunt(spec) {
 			withoutTerragrunt[dir] = true
 		}
 	}

@@ -145,7 +145,7 @@ func (u CoveredUnit) instance(repo *repository, dir string) *instance {
 		workspace: cmp.Or(settings.Get("workspace").Str(), env.Get("TF_WORKSPACE").Str(), defaultWorkspace)}
 	in.varFiles = in.resolve(settings.Get("varFiles").Strs())
 	in.backendFiles = in.resolve(settings.Get("backendFiles").Strs())
-	if UsesTerragrunt(spec) {
+	if resource.RunsTerragrunt(spec) {
 		configuration, err := u.readTerragrunt(repo.terragruntReader, dir)
 		if err != nil {
 			return nil // if the configuration is really invalid, Terragrunt reports that when it runs

@@ -36,7 +36,7 @@ func (c Coverage) terragruntGaps(finder *rootFinder, byDir map[string][]CoveredU
 func (c Coverage) terragruntUnits(finder *rootFinder, environments []string) iter.Seq2[CoveredUnit, *terragrunt.Unit] {
 	return func(yield func(CoveredUnit, *terragrunt.Unit) bool) {
 		for _, u := range c.Units {
-			if !slices.Contains(environments, u.Environment) || !UsesTerragrunt(u.Unit.Spec) || !u.Unit.Spec.Path("source", "revision").IsNull() {
+			if !slices.Contains(environments, u.Environment) || !resource.RunsTerragrunt(u.Unit.Spec) || !u.Unit.Spec.Path("source", "revision").IsNull() {
 				continue
 			}
 			configuration, err := u.readTerragrunt(finder.terragruntReader, c.dirOf(u.Unit.Spec))

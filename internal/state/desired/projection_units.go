@@ -92,7 +92,8 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 		}
 		if (outdated && p.staysOutdated(e, name)) || slices.Contains(p.Frozen, name) {
 			retained[u.Name] = true
-			mayStayBound := p.PromotedSources && !outdated && !e.asked && !p.followsNewCommit(e, e.before, u)
+			keepsFiles := p.PromotedSources && !p.followsNewCommit(e, e.before, u)
+			mayStayBound := keepsFiles && !outdated && !e.asked
 			p.out.staysBound[name] = mayStayBound && !changesSpec(e.before, u)
 			continue
 		}

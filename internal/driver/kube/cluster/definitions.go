@@ -12,7 +12,8 @@ import (
 // a malformed custom resource.
 func DependsOnDefinition(id manifest.ID, err error) bool {
 	isCustom := !scheme.Scheme.IsGroupRegistered(id.GVK().Group) && !id.IsCRD()
-	return (meta.IsNoMatchError(err) && !IsInvalid(err)) || (isCustom && IsMalformed(err))
+	unknownKind := meta.IsNoMatchError(err) && !IsInvalid(err)
+	return unknownKind || (isCustom && IsMalformed(err))
 }
 
 // AwaitsDefinition returns the warning for such an object in a plan whose Unit has pending producers.
