@@ -12,16 +12,19 @@ import (
 // the error says the same.
 func Problems(run report.Run) []report.Problem {
 	failedAt := map[string]report.Position{}
+	errs := map[string]bool{} // a warning of the validation names no Unit
 	for _, u := range run.Units {
 		if at, _, found := DocumentError(u); found {
 			failedAt[u.Unit] = at
+			errs[u.Err] = true
 		}
 	}
 	return slices.DeleteFunc(report.AllProblems(run), func(p report.Problem) bool {
 		at, failed := failedAt[p.Unit]
 		onFailedLine := failed && p.Position.File == at.File && p.Position.Line == at.Line
 		warnsOfField := p.Severity == report.Warning && p.Position.Pointer != ""
-		return onFailedLine && warnsOfField
+		repeatsError := p.Severity == report.Warning && errs[p.String()]
+		return repeatsError || (onFailedLine && warnsOfField)
 	})
 }
 

@@ -29,7 +29,7 @@ func TestNewTerragruntDependency(t *testing.T) {
 			Given:   topic + reads,
 			Refuses: plan,
 			Prints:  "FAILED: app",
-			Then:    "check-fork main; stdout ::error …file=deployment/environments/dev/units/app.yaml…" + line + "…exit 1",
+			Then:    "check-fork main; stdout ::error …file=deployment/environments/dev/units/app.yaml…" + line + "…exit 1; omits ::warning",
 			Allows:  "set dev/app spec.inputs {" + line + "}; push; " + plan + "; " + quiet,
 		}, {
 			Name:    "a branch removes the reference",
