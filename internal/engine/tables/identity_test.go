@@ -12,7 +12,10 @@ import (
 
 // The tests in this file put every consumer of a version against every kind of edit (docs/spec/releases.md).
 
-const foreignSetting = "foreign setting"
+const (
+	ownSetting     = "own setting"
+	foreignSetting = "foreign setting"
+)
 
 // editKinds have a step that takes the new content.
 var editKinds = []struct {
@@ -22,7 +25,7 @@ var editKinds = []struct {
 	{"own file", "release app", true},
 	{"shared module", "release shared", true},
 	{"link target", "release linked", true},
-	{"own setting", "zone prod/app", true},
+	{ownSetting, "zone prod/app", true},
 	{foreignSetting, "zone dev/app", false},
 	{"unrelated commit", "write README", false},
 }
@@ -40,6 +43,8 @@ var versionConsumers = []struct {
 	promoted                   bool
 	// hashes is set for a token that contains the input hash, so that those of earlier releases stay valid.
 	hashes bool
+	// seeksFix is set if the consumer asks whether withdrawn code was fixed, which no setting does.
+	seeksFix bool
 }{
 	{name: "run", given: "EDIT v3; ship", differs: "ran prod/app", same: "ran none"},
 	{name: "plan", given: "EDIT v3; push; plan -e prod", differs: "prints 1 to change", same: "omits 1 to change"},
@@ -52,7 +57,8 @@ var versionConsumers = []struct {
 		differs: "omits reverted", same: "prints reverted"},
 	{name: "a named release", given: "EDIT v3; tag skipped; release app v4; ship",
 		differs: "unchanged ! " + restore + "skipped", same: restore + "skipped; " + runsSecond},
-	{name: "a lift", given: restore + "previous; EDIT v3; push; lift-hold -e prod", differs: "omits rolled back", same: "prints rolled back"},
+	{name: "a lift", seeksFix: true,
+		given: restore + "previous; EDIT v3; push; lift-hold -e prod", differs: "omits rolled back", same: "prints rolled back"},
 	{name: "a promotion", promoted: true, given: "EDIT v3; deploy dev; promote -e prod --unit web --converge --yes",
 		differs: "prints app is promoted too; prints BRINGS", same: "omits app is promoted too; omits BRINGS; ran none"},
 	{name: "an approval code", hashes: true,
@@ -77,7 +83,14 @@ func TestVersionHasOneIdentity(t *testing.T) {
 	for _, consumer := range versionConsumers {
 		for _, edit := range editKinds {
 			row := enginetest.Row{Name: consumer.name + "/" + edit.name, Succeeds: strings.ReplaceAll(consumer.given, "EDIT", edit.step), Then: consumer.same}
-			if edit.isNewVersion || (consumer.hashes && edit.name == foreignSetting) {
+			differs := edit.isNewVersion
+			switch edit.name {
+			case ownSetting:
+				differs = !consumer.seeksFix
+			case foreignSetting:
+				differs = consumer.hashes
+			}
+			if differs {
 				row.Then = consumer.differs
 			}
 			table := byPromotion[consumer.promoted]
