@@ -69,7 +69,7 @@ func (m *matcher) sourceOf(ctx context.Context, v version) (*history.State, erro
 
 // sharedChanges returns the files that a Unit shares with its counterpart, and has in another version than the release.
 func (m *matcher) sharedChanges(ctx context.Context, at *history.State, u *observed.Unit, source *history.State) ([]string, error) {
-	theirs := source.State.Counterpart(u.Pairing())
+	theirs := source.Counterpart(u.Pairing())
 	if theirs == nil || theirs.Source() == nil || u.Source() == nil {
 		return nil, nil
 	}
