@@ -41,13 +41,12 @@ step_e2e() { bash hack/suites/e2e.sh -v; }
 step_forge() { bash hack/suites/gitea.sh -v; }
 
 # The quick tests of the packages in which goroutines share state. The detector compiles all dependencies again, so the drivers that
-# import the Kubernetes, Helm or BuildKit libraries get it only in the step race-all.
+# import the Kubernetes, Helm or BuildKit libraries get it only in the step race-all. The tests of the runner's other packages
+# start no goroutine; those of the engine run that code concurrently.
 step_race() {
-    local runner
-    mapfile -t runner < <(go list -e -find ./internal/deploy/runner/... | grep -v '/tables$') # those run one Unit at a time
     use_memory_for_temporary_files
     GITOPSCTR_TESTS='' bash hack/test.sh --race \
-        ./internal/base/{outfile,parallel,pause} ./internal/cmd/action "${runner[@]}" ./internal/driver \
+        ./internal/base/parallel ./internal/cmd/action ./internal/deploy/runner{,/checkout} ./internal/driver \
         ./internal/driver/terraform/schemacache ./internal/engine ./internal/forge ./internal/git/transport \
         ./internal/project/{authored,source} ./internal/report ./internal/state/observed
 }

@@ -21,8 +21,7 @@ func TestProgramFitsOtherSystems(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
 	for _, system := range []string{"windows", "darwin"} {
-		t.Run(system, func(t *testing.T) {
-			t.Parallel()
+		t.Run(system, func(t *testing.T) { // not parallel: together they reach GOMEMLIMIT, and mostly collect garbage
 			const own = "github.com/gitopsctr/gitopsctr"
 			root, err := os.Getwd()
 			if err != nil {
