@@ -90,9 +90,6 @@ func newBuiltinEstate(b *testing.B, program string, modules int, producers map[i
 		"TG_TF_PATH=" + tool, "TG_NON_INTERACTIVE=true", "GITOPSCTR_TERRAFORM=" + tool,
 		"GODEBUG=" + os.Getenv("GODEBUG"), // cpu.sha=off makes all programs hash without the processor's SHA instructions
 	}
-	if limit := os.Getenv("TG_PARALLELISM"); limit != "" {
-		e.env = append(e.env, "TG_PARALLELISM="+limit)
-	}
 	e.run(e.clone, nil, program, "create", "environment", "dev", "--force")
 	for i := range e.modules {
 		variables := "{}"
