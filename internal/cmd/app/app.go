@@ -40,5 +40,11 @@ func RunWith(std *cli.IO) int {
 	ctx, stop := cancelOnSignal(context.Background())
 	defer stop()
 	keepPrivate(std)
-	return cli.Run(ctx, std, os.Args[1:], OpenEngine, runAction)
+	return Execute(ctx, std, os.Args[1:])
+}
+
+// Execute runs one command line with the real drivers, and returns its exit code. It takes its streams, variables and directory from
+// s and changes no setting of the process, so a test can run several commands at once without starting the program for each.
+func Execute(ctx context.Context, s *cli.IO, args []string) int {
+	return cli.Run(ctx, s, args, OpenEngine, runAction)
 }
