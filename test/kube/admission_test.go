@@ -31,6 +31,7 @@ func bindingTo(kind, name string) string {
 func TestWarningsOfTheServer(t *testing.T) {
 	const password, podSecurity = "canary-password", "the server warns about Deployment NS/web: would violate PodSecurity"
 	forEachKind(t, func(t *testing.T, s *subject) {
+		s.inProcess = false
 		deployer := s.asDeployer()
 		s.set(web("one", "", "")+login(password), noWait)
 		s.lacks(deployer.converge(0), "the server warns")

@@ -71,6 +71,7 @@ func TestExistingUnitAppliesWhatAReaderHasReviewed(t *testing.T) {
 
 func TestExistingUnitNeedsApprovalForSecretData(t *testing.T) {
 	forEachMigration(t, nativeMigrations, func(s *subject, tool previousTool) {
+		s.inProcess = false
 		file := s.planFile()
 		s.deployWith(tool, login("first-password"))
 		s.setExisting(login("second-password"))

@@ -173,10 +173,10 @@ func (c *cluster) edit(kind schema.GroupVersionResource, name, patch string) {
 	check(c.t, err)
 }
 
-// kubectlApply runs the real kubectl apply.
+// kubectlApply runs the real kubectl apply. Its validation would download the schemas of all kinds again after each new CRD.
 func (c *cluster) kubectlApply(manifests string, flags ...string) {
 	c.t.Helper()
-	c.tool("kubectl", c.fill(manifests), append([]string{"apply", "--filename", "-"}, flags...)...)
+	c.tool("kubectl", c.fill(manifests), append([]string{"apply", "--validate=false", "--filename", "-"}, flags...)...)
 }
 
 func (c *cluster) helm(args ...string) {
@@ -187,7 +187,7 @@ func (c *cluster) helm(args ...string) {
 func (c *cluster) tool(name, stdin string, args ...string) {
 	c.t.Helper()
 	command := exec.CommandContext(c.t.Context(), hosttest.Tool(c.t, name), args...)
-	command.Env = []string{"KUBECONFIG=" + c.kubeconfig, "HOME=" + filepath.Dir(c.kubeconfig)}
+	command.Env = []string{"KUBECONFIG=" + c.kubeconfig, "HOME=" + filepath.Dir(c.kubeconfig), hosttest.LazyGC, hosttest.OneProcessor()}
 	command.Stdin = strings.NewReader(stdin)
 	if out, err := command.CombinedOutput(); err != nil {
 		c.t.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, out)

@@ -15,7 +15,9 @@ type migration struct {
 func forEachMigration(t *testing.T, migrations []migration, scenario func(*subject, previousTool)) {
 	t.Parallel()
 	for _, m := range migrations {
-		t.Run(m.from.name+" to "+m.kind, func(t *testing.T) { scenario(&subject{repository: newRepository(t), kind: m.kind}, m.from) })
+		t.Run(m.from.name+" to "+m.kind, func(t *testing.T) {
+			scenario(&subject{repository: newInProcessRepository(t), kind: m.kind}, m.from)
+		})
 	}
 }
 

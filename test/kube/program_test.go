@@ -18,8 +18,8 @@ import (
 const asProgram = "GITOPSCTR_TEST_AS_PROGRAM"
 
 func TestMain(m *testing.M) {
+	gittest.InstallShortcut()
 	if os.Getenv(asProgram) == "1" || len(os.Args) == 2 && os.Args[1] == kubernetes.RenderArgument {
-		gittest.InstallShortcut()
 		hosttest.RunUnitsConcurrently()
 		os.Exit(app.Main())
 	}

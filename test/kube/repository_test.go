@@ -5,10 +5,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -16,11 +19,22 @@ import (
 type repository struct {
 	*cluster
 	dir, remote string
+	// inProcess runs commands in the test's process, because starting the program is a third of their cost. A test that searches
+	// the output for a secret must not set it, since it would miss the lines that a library writes to standard error.
+	inProcess bool
 }
 
 func newRepository(t *testing.T) *repository {
 	t.Helper()
 	return repositoryOn(newCluster(t))
+}
+
+// newInProcessRepository returns a repository with inProcess set.
+func newInProcessRepository(t *testing.T) *repository {
+	t.Helper()
+	r := newRepository(t)
+	r.inProcess = true
+	return r
 }
 
 func repositoryOn(c *cluster) *repository {
@@ -115,13 +129,19 @@ func (r *repository) runWith(variables []string, want int, args ...string) strin
 // execute runs the program, and returns its output and exit code.
 func (r *repository) execute(variables []string, args ...string) (output string, code int) {
 	r.t.Helper()
+	env := append(os.Environ(), "KUBECONFIG="+r.kubeconfig, "HOME="+r.t.TempDir(), "GITHUB_ACTIONS=", "NO_COLOR=1",
+		"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test", hosttest.LazyGC, hosttest.OneProcessor())
+	env = append(env, variables...)
+	if r.inProcess {
+		var out transcript
+		streams := &cli.IO{In: strings.NewReader(""), Out: &out, Err: &out, Environ: env, Getwd: func() (string, error) { return r.dir, nil }}
+		code = app.Execute(r.t.Context(), streams, args)
+		return out.String(), code
+	}
 	program, err := os.Executable()
 	check(r.t, err)
 	command := exec.CommandContext(r.t.Context(), program, args...)
-	command.Dir = r.dir
-	command.Env = append(os.Environ(), asProgram+"=1", "KUBECONFIG="+r.kubeconfig, "HOME="+r.t.TempDir(), "GITHUB_ACTIONS=", "NO_COLOR=1",
-		"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test", hosttest.LazyGC, hosttest.OneProcessor())
-	command.Env = append(command.Env, variables...)
+	command.Dir, command.Env = r.dir, slices.Concat(env, []string{asProgram + "=1"})
 	out, err := command.CombinedOutput()
 	if code = command.ProcessState.ExitCode(); code < 0 {
 		r.t.Fatalf("gitopsctr %s: %v\n%s", strings.Join(args, " "), err, out)
@@ -140,7 +160,8 @@ func (r *repository) shell(line string) string {
 	r.t.Helper()
 	command := exec.CommandContext(r.t.Context(), "sh", "-c", r.fill(line))
 	command.Dir = r.dir
-	command.Env = []string{"PATH=" + os.Getenv("PATH"), "KUBECONFIG=" + r.kubeconfig, "HOME=" + filepath.Dir(r.kubeconfig)}
+	command.Env = []string{"PATH=" + os.Getenv("PATH"), "KUBECONFIG=" + r.kubeconfig, "HOME=" + filepath.Dir(r.kubeconfig),
+		hosttest.LazyGC, hosttest.OneProcessor()}
 	out, err := command.CombinedOutput()
 	if err != nil {
 		r.t.Fatalf("%s: %v\n%s", line, err, out)

@@ -56,6 +56,7 @@ func failureOf(log string) string {
 
 func TestFailedRolloutShowsItsCause(t *testing.T) {
 	forEachKind(t, func(_ *testing.T, s *subject) {
+		s.inProcess = false
 		s.failPods()
 		s.deploy(web("old", "", ""))
 		s.awaitCrashes(1)
