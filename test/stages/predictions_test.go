@@ -305,7 +305,7 @@ func (r *reader) repeatedJob() {
 	}
 	latest := r.run
 	r.run, r.attempt = run, 2
-	r.start("job", merge, "test", nil)
+	r.start(merge, "test", nil)
 	r.run = latest
 }
 

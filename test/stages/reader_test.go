@@ -118,10 +118,10 @@ func (r *reader) promote(fields ...string) []string {
 	before := r.deployments("partner")
 	form := append([]string{"operation=promote", "environment=partner"}, fields...)
 	r.newRun()
-	next := r.start("job", "main", "plan-promotion", form)
+	next := r.start("main", "plan-promotion", form)
 	plan := r.page
 	if next != 0 {
-		r.start("job", "main", "partner", form)
+		r.start("main", "partner", form)
 	}
 	changed := r.changedSince("partner", before)
 	if waiting := r.unpromoted(); len(fields)+len(changed) == 0 && len(waiting) > 0 && r.page.Succeeded() {

@@ -109,9 +109,9 @@ func (m *team) promote(fails bool) {
 	m.release("web/app")
 	m.newRun()
 	form := []string{"operation=promote", "environment=partner"}
-	m.start("job", "main", "plan-promotion", form)
+	m.start("main", "plan-promotion", form)
 	m.breakIf(fails, "partner", "web/app")
-	m.start("job", "main", "partner", form)
+	m.start("main", "partner", form)
 	m.retryIf(fails)
 	m.want("^### ✅ Promotion to `partner` succeeded")
 	if got := m.live("partner", "web"); got != m.live("test", "web") {
@@ -297,6 +297,6 @@ func (m *team) scheduledRun(fails bool) {
 	if fails {
 		m.schedule()
 	}
-	m.schedule("REPAIR=true")
+	m.schedule("INPUT_REPAIR-DRIFT=true")
 	m.want("^### ✅ Drift in `test` was repaired")
 }

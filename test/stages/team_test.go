@@ -58,7 +58,7 @@ func openTeam(t *testing.T, seed uint64, additions ...string) *team {
 	t.Helper()
 	m := &team{world: newWorld(t, seed%2 == 0, append([]string{"reports.txtar"}, additions...)...), random: rand.New(rand.NewPCG(seed, 0)), github: forgetest.New(t)}
 	m.check(os.Rename(filepath.Join(m.clone, "tool"), filepath.Join(m.dir, "tool")))
-	for _, environment := range jobs[1:] { // it needs only the scripts of the project pipeline
+	for _, environment := range jobs[1:] { // it has environments of its own
 		m.check(os.RemoveAll(filepath.Join(m.clone, "deployment/environments", environment)))
 	}
 	return m
@@ -78,7 +78,7 @@ func (m *team) release(unit string) {
 	m.commit(serviceOf(unit), m.newVersion())
 	m.newRun()
 	for next := 1; next != 0; {
-		next = m.start("job", "main", teamJobs[next], nil)
+		next = m.start("main", teamJobs[next], nil)
 	}
 }
 
@@ -108,24 +108,6 @@ func (m *team) tamper(unit string) {
 	gittest.Write(m.t, filepath.Join(m.dir, log), m.read(log)+tampered+"\n")
 }
 
-// start runs a job of the present run with further variables, and returns the index of the job that it starts.
-func (m *team) start(script, commit, name string, form []string, env ...string) int {
-	stages := "test live"
-	if m.allStages || slices.Contains(form, "environment=partner") {
-		stages += " partner"
-	}
-	m.lastJob = func() int {
-		m.env = append([]string{"STAGES=" + stages, "GITOPSCTR_OMITTED=partner", "GITHUB_WORKSPACE=" + m.clone,
-			"GITHUB_SERVER_URL=" + m.github.URL, "GITHUB_API_URL=" + m.github.URL, "GITHUB_REPOSITORY=" + forgetest.Repository,
-			"GITHUB_ACTOR=operator", "TOKEN=job-token", fmt.Sprint("GITHUB_RUN_ID=", m.run), fmt.Sprint("GITHUB_RUN_ATTEMPT=", m.attempt)}, env...)
-		comments, before := m.outcomes(name), m.deployments(name)
-		next, _ := m.runScript(script, commit, name, form...)
-		m.checkOutcomes(name, comments, before)
-		return next
-	}
-	return m.lastJob()
-}
-
 func (m *team) newRun() {
 	m.run++
 	m.attempt = 1
@@ -139,14 +121,14 @@ var (
 // workflow runs all jobs of a push to main, or of a manual run with a form.
 func (m *team) workflow(form ...string) {
 	m.newRun()
-	next := m.start("job", "main", "route", form)
+	next := m.start("main", "route", form)
 	if slices.Contains(form, "operation=promote") || slices.Contains(form, "operation=plan-promotion") {
-		next = m.start("job", "main", "plan-promotion", form)
+		next = m.start("main", "plan-promotion", form)
 	}
-	previewed := "PREVIEWED=" + last(previewedRevision.FindStringSubmatch(m.read("output")))
-	effects := "EFFECTS=" + last(previewedEffects.FindStringSubmatch(m.read("output")))
+	previewed := "INPUT_ROLLBACK-REVISION=" + last(previewedRevision.FindStringSubmatch(m.read("output")))
+	effects := "INPUT_PREVIEWED-EFFECTS=" + last(previewedEffects.FindStringSubmatch(m.read("output")))
 	for next != 0 {
-		next = m.start("job", "main", teamJobs[next], form, previewed, effects)
+		next = m.start("main", teamJobs[next], form, previewed, effects)
 	}
 }
 
@@ -195,7 +177,7 @@ func (m *team) schedule(env ...string) {
 	m.newRun()
 	gittest.Write(m.t, filepath.Join(m.dir, "event.json"), `{"repository": {"default_branch": "main"}}`)
 	issues, before := m.github.Issues(), m.deployments("test")
-	m.start("check", "main", "test", nil, append(env, "GITHUB_EVENT_NAME=schedule", "GITHUB_REF=refs/heads/main", "DRIFT_ISSUE=true")...)
+	m.startWithEvent("main", "test", append(env, "GITHUB_EVENT_NAME=schedule", "GITHUB_REF=refs/heads/main", "INPUT_DRIFT-ISSUE=true")...)
 	for _, issue := range m.github.Issues() {
 		if slices.ContainsFunc(issues, func(earlier forgetest.Issue) bool { return reflect.DeepEqual(earlier, issue) }) {
 			continue
@@ -205,7 +187,7 @@ func (m *team) schedule(env ...string) {
 			m.falsehood(page, "the issue is about an input of the job")
 		}
 		var repaired []string
-		if slices.Contains(env, "REPAIR=true") {
+		if slices.Contains(env, "INPUT_REPAIR-DRIFT=true") {
 			repaired = m.changedSince("test", before)
 		}
 		m.checkUnits(page, "test", repaired)
@@ -235,7 +217,7 @@ func (m *team) plan(p pullRequest, environments ...string) {
 		"head": {"ref": "topic", "sha": %q, "repo": {"full_name": %q}}, "base": {"ref": "main", "repo": {"full_name": %[3]q}}}}`,
 		p.number, p.commit, forgetest.Repository))
 	for _, environment := range environments {
-		m.start("check", p.commit, environment, nil, "GITHUB_EVENT_NAME=pull_request", fmt.Sprintf("GITHUB_REF=refs/pull/%d/merge", p.number))
+		m.startWithEvent(p.commit, environment, "GITHUB_EVENT_NAME=pull_request", fmt.Sprintf("GITHUB_REF=refs/pull/%d/merge", p.number))
 		p.plans[environment] = m.page
 	}
 }

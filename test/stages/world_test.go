@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -16,13 +17,14 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
 func TestMain(m *testing.M) {
+	gittest.InstallShortcut()
 	testscript.Main(m, map[string]func(){"gitopsctr": func() {
-		gittest.InstallShortcut()
 		hosttest.RunUnitsConcurrently()
 		os.Exit(app.Run())
 	}})
@@ -91,53 +93,70 @@ var (
 	annotation = regexp.MustCompile(`(?m)^::(error|warning).*`)
 )
 
-// job runs one job of a push or a manual run, and returns the index of the job that it starts, or 0.
+// job runs one job of a push or a manual run in a shallow checkout, and returns the index of the job that it starts, or 0.
 func (w *world) job(commit, name string, form ...string) (next int, succeeded bool) {
-	return w.runScript("job", commit, name, form...)
+	return w.checkJob(commit, name, form, func() (string, int) {
+		c := w.command("sh", append([]string{"job", commit, name}, form...)...)
+		c.Env = append(c.Env, w.env...)
+		out, err := c.CombinedOutput()
+		if !errors.As(err, new(*exec.ExitError)) {
+			w.check(err)
+		}
+		return string(out), c.ProcessState.ExitCode()
+	})
 }
 
-// runScript runs a job with a script of the project, and checks its reports.
-func (w *world) runScript(script, commit, name string, form ...string) (next int, succeeded bool) {
+// checkJob runs a job, and compares its reports with the live state.
+func (w *world) checkJob(commit, name string, form []string, run func() (log string, exit int)) (next int, succeeded bool) {
 	before := w.deployments(name)
 	asAnnounced := w.announced.job == w.identify(commit, name, form)
-	c := w.command("sh", append([]string{script, commit, name}, form...)...)
-	c.Env = append(c.Env, w.env...)
-	out, err := c.CombinedOutput()
-	w.log = string(out)
-	if code := c.ProcessState.ExitCode(); code != 0 && code != 1 {
-		w.t.Fatalf("%s: %v\n%s", name, err, out)
+	log, exit := run()
+	if exit != cli.ExitOK && exit != cli.ExitFailure {
+		w.t.Fatalf("%s: exit %d\n%s", name, exit, log)
 	}
-	if match := nextOutput.FindStringSubmatch(w.read("output")); match != nil && err == nil {
+	w.log, succeeded = log, exit == cli.ExitOK
+	if match := nextOutput.FindStringSubmatch(w.read("output")); match != nil && succeeded {
 		next, _ = strconv.Atoi(match[1]) // the pattern admits only a digit
 	}
-	w.t.Logf("  %.7s %s %v: exit %d, next %d %.200s", commit, name, form, c.ProcessState.ExitCode(), next, annotation.Find(out))
-	w.checkReports(name, before, err == nil)
+	w.t.Logf("  %.7s %s %v: exit %d, next %d %.200s", commit, name, form, exit, next, annotation.FindString(log))
+	w.checkReports(name, before, succeeded)
 	if asAnnounced {
 		w.checkAnnouncement(w.announced.page, name, before)
 	}
 	w.announce(commit, form)
-	return next, err == nil
+	return next, succeeded
+}
+
+// environ returns the variables of every command.
+func (w *world) environ() []string {
+	return []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + w.dir, "WORK=" + w.dir, "REMOTE=" + w.remote,
+		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR"), "CHECKPOINT_DISABLE=1", hosttest.LazyGC, hosttest.OneProcessor()}
 }
 
 // command returns a process that runs in the clone.
 func (w *world) command(name string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(w.t.Context(), name, args...)
-	c.Dir = w.clone
-	c.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + w.dir, "WORK=" + w.dir, "REMOTE=" + w.remote,
-		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR"), "CHECKPOINT_DISABLE=1", hosttest.LazyGC, hosttest.OneProcessor()}
+	c.Dir, c.Env = w.clone, w.environ()
 	return c
+}
+
+// execute runs gitopsctr in the clone with further variables. It uses the test's process, because starting the program is a large
+// part of the cost of a command.
+func (w *world) execute(env []string, args ...string) (stdout, stderr string, exit int) {
+	var out, log strings.Builder
+	exit = app.Execute(w.t.Context(), &cli.IO{In: strings.NewReader(""), Out: &out, Err: &log,
+		Environ: slices.Concat(w.environ(), []string{"RUNNER_TEMP=" + w.dir}, env),
+		Getwd:   func() (string, error) { return w.clone, nil }}, args)
+	return out.String(), log.String(), exit
 }
 
 // cli runs a command of gitopsctr that must succeed, and returns its standard output.
 func (w *world) cli(args ...string) string {
-	var stderr strings.Builder
-	c := w.command("gitopsctr", args...)
-	c.Stderr = &stderr
-	out, err := c.Output()
-	if err != nil {
-		w.t.Fatalf("%v: %v\n%s", args, err, &stderr)
+	stdout, stderr, exit := w.execute(nil, args...)
+	if exit != cli.ExitOK {
+		w.t.Fatalf("%v: exit %d\n%s", args, exit, stderr)
 	}
-	return string(out)
+	return stdout
 }
 
 func (w *world) check(err error) {
