@@ -23,6 +23,8 @@ type lab struct {
 	env []string
 	// credentials holds the variables that the jobs of a GitHub environment get.
 	credentials map[string][]string
+	// inProcess runs the Action's steps in the test's process, to save the start of the program for each.
+	inProcess bool
 }
 
 // gitConfig turns off automatic maintenance, which starts a process after each commit and fetch, and compression and fsync.

@@ -67,8 +67,8 @@ func TestMain(m *testing.M) {
 	if code, ok := relay.Forward(os.Args, os.Environ(), os.Stdout, os.Stderr); ok { // testscript would shorten os.Args[0]
 		os.Exit(code)
 	}
+	gittest.InstallShortcut()
 	testscript.Main(m, map[string]func(){current: func() {
-		gittest.InstallShortcut()
 		hosttest.RunUnitsConcurrently()
 		os.Exit(app.Run())
 	}})

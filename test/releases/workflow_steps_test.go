@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 )
 
 // runSteps runs the steps of a job, and returns its outputs and whether it passed. Like the runner, it omits empty outputs.
@@ -70,7 +73,7 @@ func (r *workflowRun) runStep(step workflowStep, values contexts, env []string) 
 		for name, declared := range step.currentAction(r.t).Inputs {
 			env = append(env, "INPUT_"+strings.ToUpper(name)+"="+values.expand(r.t, cmp.Or(step.With[name], declared.Default)))
 		}
-		return r.runLogged("workspace", env, current, "action")
+		return r.runAction(env)
 	case uses == "actions/checkout":
 		r.shell(checkout, env...)
 	case uses == "actions/upload-artifact":
@@ -95,6 +98,19 @@ func (r *workflowRun) runLogged(dir string, env []string, program string, args .
 	stdout, stderr, code := r.runIn(dir, env, program, args...)
 	r.log.WriteString(stdout + stderr)
 	return code == 0
+}
+
+// runAction runs the Action in the workspace. A lab with inProcess does not start the program for it.
+func (r *workflowRun) runAction(env []string) bool {
+	if !r.inProcess {
+		return r.runLogged("workspace", env, current, "action")
+	}
+	var stdout, stderr strings.Builder
+	code := app.Execute(r.t.Context(), &cli.IO{In: strings.NewReader(""), Out: &stdout, Err: &stderr,
+		Environ: slices.Concat(r.env, []string{"RUNNER_TEMP=" + r.path("tmp")}, env),
+		Getwd:   func() (string, error) { return r.path("workspace"), nil }}, []string{"action"})
+	r.log.WriteString(stdout.String() + stderr.String())
+	return code == cli.ExitOK
 }
 
 // An artifact holds the contents of files by their names.

@@ -160,6 +160,7 @@ func testWorkflow(t *testing.T, release string) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			l := restored.copy(t)
+			l.inProcess = true
 			for _, run := range runs {
 				l.wantRun(run)
 			}
