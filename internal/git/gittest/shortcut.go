@@ -111,13 +111,10 @@ func advertiseDirectory(dir, capabilities string) (*packp.AdvRefs, error) {
 			return errNeedsGit
 		}
 		refs.References[name] = plumbing.NewHash(id)
-		switch ref := plumbing.ReferenceName(name); {
-		case ref.IsBranch():
+		if plumbing.ReferenceName(name).IsBranch() {
 			return nil
-		case ref.IsTag():
-			return peel(dir, refs, name)
 		}
-		return errNeedsGit
+		return peel(dir, refs, name)
 	})
 	if err != nil {
 		return nil, err

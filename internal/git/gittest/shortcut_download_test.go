@@ -42,7 +42,7 @@ func TestShortcutDownloadsWhatGitSends(t *testing.T) {
 	Run(t, clone, "tag", "light", "main~")
 	Run(t, clone, "tag", "--message=tag", "annotated", "side")
 	Run(t, clone, "tag", "--message=tag", "nested", "annotated")
-	Run(t, clone, "push", "--quiet", "--tags", "origin", "main", "side")
+	Run(t, clone, "push", "--quiet", "--tags", "origin", "main", "side", "side:refs/pull/7/merge")
 	commit("b/file", "unpushed")
 	ids := func(revisions string) (ids []plumbing.Hash) {
 		for id := range strings.FieldsSeq(Run(t, clone, append([]string{"rev-parse"}, strings.Fields(revisions)...)...)) {

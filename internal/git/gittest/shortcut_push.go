@@ -25,7 +25,7 @@ func pushToDirectory(dir string, request *packp.ReferenceUpdateRequest) (*packp.
 		return nil, err
 	}
 	for _, command := range request.Commands {
-		if command.New.IsZero() || !isConnected(dir, pushed, command.New) {
+		if !isAcceptable(dir, pushed, command) {
 			return nil, errNeedsGit
 		}
 	}
@@ -39,8 +39,7 @@ func pushToDirectory(dir string, request *packp.ReferenceUpdateRequest) (*packp.
 	}
 	report := &packp.ReportStatus{UnpackStatus: "ok"}
 	for _, command := range request.Commands {
-		ref := filepath.Join(dir, command.Name.String())
-		if err := os.Rename(ref+lockSuffix, ref); err != nil {
+		if err := commitRef(dir, command); err != nil {
 			return nil, err
 		}
 		report.CommandStatuses = append(report.CommandStatuses, &packp.CommandStatus{ReferenceName: command.Name, Status: "ok"})
@@ -63,6 +62,14 @@ func unpack(request *packp.ReferenceUpdateRequest) (*memory.Storage, error) {
 		return nil, errNeedsGit
 	}
 	return objects, nil
+}
+
+// isAcceptable reports whether Git accepts a command, provided that its ref has not moved. It refuses to delete the default branch.
+func isAcceptable(dir string, pushed *memory.Storage, command *packp.Command) bool {
+	if command.New.IsZero() {
+		return !command.Old.IsZero() && readLine(dir, "HEAD") != "ref: "+command.Name.String()
+	}
+	return isConnected(dir, pushed, command.New)
 }
 
 // isConnected reports whether an object, and all that it refers to, are in the push or are loose objects of the repository.
@@ -119,6 +126,15 @@ func lockRef(dir string, command *packp.Command) bool {
 	}
 	_ = os.Remove(lock.Name())
 	return false
+}
+
+// commitRef moves or deletes a locked ref, and releases its lock.
+func commitRef(dir string, command *packp.Command) error {
+	ref := filepath.Join(dir, command.Name.String())
+	if command.New.IsZero() {
+		return errors.Join(os.Remove(ref), os.Remove(ref+lockSuffix))
+	}
+	return os.Rename(ref+lockSuffix, ref)
 }
 
 // isAt reports whether the file of a ref has the ID. The zero ID stands for a missing ref.

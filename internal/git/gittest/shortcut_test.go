@@ -21,15 +21,19 @@ func TestShortcutLeavesRefusalsToGit(t *testing.T) {
 		Commit(t, clone, text)
 	}
 	first, second := Run(t, clone, "rev-parse", "HEAD^"), Run(t, clone, "rev-parse", "HEAD")
+	known := Run(t, clone, "rev-parse", "HEAD^^{tree}") // for a deletion, Git ignores an old value that the remote lacks
 	complete := Raw(t, clone, "rev-list", "--objects", "HEAD^..HEAD")
 
 	for _, row := range []struct {
 		name, branch, old, objects string
 		file                       string // is added to the remote, as a program that fails
-		accepted                   bool
+		deletes, accepted          bool
 	}{
 		{name: "an update", branch: "main", old: first, objects: complete, accepted: true},
 		{name: "a new branch", branch: "a/b", objects: complete, accepted: true},
+		{name: "a deletion", branch: "side", old: first, deletes: true, accepted: true},
+		{name: "a deletion of a branch that has moved", branch: "side", old: known, deletes: true},
+		{name: "a deletion of the default branch", branch: "main", old: first, deletes: true},
 		{name: "a branch that has moved", branch: "main", objects: complete},
 		{name: "a branch below another", branch: "main/b", objects: complete},
 		{name: "a commit without its tree", branch: "main", old: first, objects: second + "\n"},
@@ -39,7 +43,8 @@ func TestShortcutLeavesRefusalsToGit(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
 			remote := Bare(t)
-			Run(t, clone, "push", "--quiet", remote, first+":refs/heads/main")
+			Run(t, clone, "push", "--quiet", remote, first+":refs/heads/main", first+":refs/heads/side")
+			before := Run(t, remote, "for-each-ref")
 			if row.file != "" {
 				Program(t, filepath.Join(remote, row.file), "#!/bin/sh\nexit 1\n")
 			}
@@ -59,11 +64,18 @@ func TestShortcutLeavesRefusalsToGit(t *testing.T) {
 			request.Commands = []*packp.Command{
 				{Name: plumbing.NewBranchReferenceName(row.branch), Old: plumbing.NewHash(row.old), New: plumbing.NewHash(second)},
 			}
+			want := second
+			if row.deletes {
+				request.Commands[0].New, request.Packfile, want = plumbing.ZeroHash, nil, ""
+			}
 
 			_, err = session.ReceivePack(t.Context(), request)
-			moved := strings.Contains(Run(t, remote, "for-each-ref"), second)
-			if (err == nil) != row.accepted || moved != row.accepted {
-				t.Errorf("want accepted %t, got moved %t and error %v", row.accepted, moved, err)
+			after := Run(t, remote, "for-each-ref")
+			if (err == nil) != row.accepted || (after != before) != row.accepted {
+				t.Errorf("want accepted %t, got the error %v and the refs:\n%s", row.accepted, err, after)
+			}
+			if got := Run(t, remote, "for-each-ref", "--format=%(objectname)", "refs/heads/"+row.branch); row.accepted && got != want {
+				t.Errorf("want %s at %q, got %q", row.branch, want, got)
 			}
 			own, isOwn := session.(*shortcutSession)
 			if usedGit := !isOwn || own.native != nil; usedGit == row.accepted {
