@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -325,19 +326,20 @@ func TestEnvironmentReads(t *testing.T) {
 	}
 }
 
-// listPackages asks the go command for the packages of the module that have code.
+// packageList runs go list once for all tests. With -e, it also lists the imports of a package that does not compile.
+var packageList = sync.OnceValues(func() ([]byte, error) {
+	cmd := exec.Command("go", "list", "-e", "-json=ImportPath,Dir,Imports,GoFiles", "./...")
+	cmd.Dir, cmd.Stderr = filepath.Join("..", ".."), os.Stderr
+	return cmd.Output()
+})
+
+// listPackages returns the packages of the module that have code.
 func listPackages(t *testing.T) []goPackage {
 	t.Helper()
-	root := filepath.Join("..", "..")
-	readFolders(t, root)
-	// A package that does not compile is the compiler's business (-e); here it still has imports.
-	cmd := exec.CommandContext(t.Context(), "go", "list", "-e", "-json=ImportPath,Dir,Imports,GoFiles", "./...")
-	cmd.Dir = root
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
+	readFolders(t, filepath.Join("..", ".."))
+	out, err := packageList()
 	if err != nil {
-		t.Fatalf("go list: %v\n%s", err, &stderr)
+		t.Fatalf("go list: %v", err)
 	}
 	var packages []goPackage
 	for d := json.NewDecoder(bytes.NewReader(out)); ; {

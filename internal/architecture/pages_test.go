@@ -64,13 +64,13 @@ func TestTroubleshootingKnowsOurWords(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	said := ""
+	var sources strings.Builder
 	err = fs.WalkDir(root, "internal", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 			return err
 		}
 		text, err := fs.ReadFile(root, path)
-		said += string(text)
+		sources.Write(text)
 		return err
 	})
 	if err != nil {
@@ -82,7 +82,7 @@ func TestTroubleshootingKnowsOurWords(t *testing.T) {
 	}
 	for _, m := range messages {
 		for part := range strings.SplitSeq(m[1], "…") {
-			if part = strings.TrimSpace(part); !strings.Contains(said, strings.TrimSuffix(part, ":")) {
+			if part = strings.TrimSpace(part); !strings.Contains(sources.String(), strings.TrimSuffix(part, ":")) {
 				t.Errorf("docs/guides/troubleshooting.md explains %q, which the program does not say", part)
 			}
 		}

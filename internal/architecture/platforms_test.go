@@ -7,7 +7,9 @@ import (
 	"go/parser"
 	"go/token"
 	"os"
+	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"golang.org/x/tools/go/packages"
@@ -15,47 +17,37 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
-// TestProgramFitsOtherSystems: the command line is released for Windows and macOS as well. Types are checked from source, and of what
-// others wrote only the declarations, since a build for each of them takes minutes on a machine that has none yet. The race detector finds nothing here and makes it slow.
+// TestProgramFitsOtherSystems checks the types of the program for Windows and macOS, for which it is released too. It reads the
+// source, because a build for each of them takes minutes. The race detector finds nothing here and makes it slow.
 func TestProgramFitsOtherSystems(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
+	root, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, sources := token.NewFileSet(), &sourceCache{root: root}
 	for _, system := range []string{"windows", "darwin"} {
 		t.Run(system, func(t *testing.T) { // not parallel: together they reach GOMEMLIMIT, and mostly collect garbage
-			const own = "github.com/gitopsctr/gitopsctr"
-			root, err := os.Getwd()
-			if err != nil {
-				t.Fatal(err)
-			}
-			root = strings.TrimSuffix(root, "/internal/architecture")
 			loaded, err := packages.Load(&packages.Config{
-				Mode:    packages.NeedName | packages.NeedCompiledGoFiles | packages.NeedImports | packages.NeedDeps | packages.NeedTypes,
-				Context: t.Context(),
-				Dir:     root,
-				Env:     append(os.Environ(), "GOOS="+system, "CGO_ENABLED=0", "GOFLAGS=-mod=readonly"),
-				ParseFile: func(set *token.FileSet, name string, text []byte) (*ast.File, error) {
-					file, err := parser.ParseFile(set, name, text, parser.SkipObjectResolution)
-					if file != nil && !strings.HasPrefix(name, root+"/") {
-						for _, d := range file.Decls {
-							if f, ok := d.(*ast.FuncDecl); ok {
-								f.Body = nil
-							}
-						}
-					}
-					return file, err
-				},
+				Mode:      packages.NeedName | packages.NeedCompiledGoFiles | packages.NeedImports | packages.NeedDeps | packages.NeedTypes,
+				Context:   t.Context(),
+				Dir:       root,
+				Env:       append(os.Environ(), "GOOS="+system, "CGO_ENABLED=0", "GOFLAGS=-mod=readonly"),
+				Fset:      files,
+				ParseFile: sources.parse,
 			}, ".")
 			if err != nil {
 				t.Fatal(err)
 			}
 			seen := 0
 			packages.Visit(loaded, nil, func(p *packages.Package) {
-				if !strings.HasPrefix(p.PkgPath, own) {
+				if !strings.HasPrefix(p.PkgPath, "github.com/gitopsctr/gitopsctr") {
 					return
 				}
 				seen++
-				for _, fault := range p.Errors {
-					t.Error(fault)
+				for _, err := range p.Errors {
+					t.Error(err)
 				}
 			})
 			if seen < 40 {
@@ -63,4 +55,31 @@ func TestProgramFitsOtherSystems(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A sourceCache parses each file once for all systems. It is safe for concurrent use.
+type sourceCache struct {
+	root   string
+	parsed sync.Map
+}
+
+// parse returns the syntax of a file. Outside the root it leaves out the bodies of functions, whose errors are not ours.
+func (c *sourceCache) parse(set *token.FileSet, name string, text []byte) (*ast.File, error) {
+	cached, _ := c.parsed.Load(name)
+	if file, ok := cached.(*ast.File); ok {
+		return file, nil
+	}
+	file, err := parser.ParseFile(set, name, text, parser.SkipObjectResolution)
+	if err != nil {
+		return file, err
+	}
+	if !strings.HasPrefix(name, c.root+"/") {
+		for _, declaration := range file.Decls {
+			if function, ok := declaration.(*ast.FuncDecl); ok {
+				function.Body = nil
+			}
+		}
+	}
+	c.parsed.Store(name, file)
+	return file, nil
 }
