@@ -20,8 +20,7 @@ cd "$(dirname "$0")/.."
 [ "$(uname)" != Darwin ] || export TMPDIR=/private/tmp
 
 # The race detector needs cgo. With cgo, Kustomize's support for Go plugins, which is never enabled, makes every link slow.
-# It also compiles everything again, which is faster without the data for debuggers.
-race=(-race -gcflags=all=-dwarf=false -tags kustomize_disable_go_plugin_support)
+race=(-race -tags kustomize_disable_go_plugin_support)
 
 # Tests that need another tool are skipped, also in CI, unless the caller has installed all tools with tools_for_test.
 test_with_tofu() {
@@ -74,7 +73,7 @@ case ${1:-} in
 '')
     packages=$(readme_packages)
     # shellcheck disable=SC2086 # one word for each package
-    test_with_tofu -tags light $packages
+    GOFLAGS=$readme_flags test_with_tofu -tags light $packages
     ;;
 --cover) cover "${@:2}" ;;
 --all) test_all "${@:2}" ;;

@@ -26,7 +26,7 @@ TERRAFORM_VERSION=1.15.5
 TERRAGRUNT_VERSION=1.0.6
 VERSITYGW_VERSION=v1.8.0
 
-# As in README's build and in releases, so that they share compiled packages. With cgo, Kustomize's plugin support keeps the linker
+# As in README's build and in releases. With cgo, Kustomize's plugin support keeps the linker
 # from removing unused code.
 export CGO_ENABLED=0
 
@@ -34,24 +34,9 @@ export CGO_ENABLED=0
 GOFLAGS=$(go env GOFLAGS)
 [[ $GOFLAGS == *-vet=* ]] || GOFLAGS+=" -vet=off"
 
-# The largest libraries that the light build leaves out. Tests run little of their code, and they compile a third faster without inlining
-# and the data for debuggers. Releases keep the defaults.
-large_libraries=(github.com/{aws,go-openapi,google/certificate-transparency-go,google/gnostic-models,prometheus,sigstore,tetratelabs}
-    go.opentelemetry.io helm.sh oras.land k8s.io/{api,apiextensions-apiserver,apimachinery,cli-runtime,kube-openapi,kubectl}
-    k8s.io/client-go/{applyconfigurations,discovery,informers,kubernetes,listers,rest,tools} sigs.k8s.io/{controller-runtime,kustomize})
-
-# large_library_flags: prints their flags, with patterns for their directories in the module cache. Go compiles a pattern of import paths
-# again for every dependency of every test, which would add half a minute to each run of all packages. A pattern of directories must be
-# a relative path, so it starts with enough parents to reach the root from any directory.
-large_library_flags() {
-    local cache library
-    cache=$(printf '../%.0s' {1..24})$(go env GOMODCACHE)
-    for library in "${large_libraries[@]/client-go/client-go@...}"; do
-        printf " '-gcflags=%s=-dwarf=false -l'" "$cache/$library/..." "$cache/$library@..."
-    done
-}
-
-[[ $GOFLAGS == *-gcflags=* ]] || GOFLAGS+=$(large_library_flags)
+# Tests compile and link faster without the data for debuggers. README's two commands keep it, so that they share compiled packages.
+readme_flags=$GOFLAGS
+[[ $GOFLAGS == *-gcflags=* ]] || GOFLAGS+=" -gcflags=all=-dwarf=false"
 export GOFLAGS
 
 # Most processes here are short Go programs, such as the compiler and terraform, that spend much of their time collecting garbage.

@@ -1,10 +1,14 @@
 package architecture
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // heavyLibraries are most of the complete build. README's two commands compile none of them.
@@ -49,12 +53,18 @@ func TestLightBuildHasNoHeavyLibrary(t *testing.T) {
 }
 
 // README's two commands share compiled packages only while their flags are the same.
-func TestCompilerFlagsOfTestsSpareTheLightBuild(t *testing.T) {
+func TestCompilerFlagsOfTestsSpareReadme(t *testing.T) {
 	t.Parallel()
-	libraries := printedBy(t, "tools.sh", `echo "${large_libraries[@]}"`)
-	for _, importPath := range goList(t, "-deps", ".") {
-		if slices.ContainsFunc(libraries, func(library string) bool { return below(importPath, library) }) {
-			t.Errorf("the light build has %s; take it out of large_libraries in hack/lib/tools.sh", importPath)
+	readScript(t, "hack/test.sh") // so that the go command runs the test again when they change
+	readScript(t, "hack/lib/tools.sh")
+	tools := t.TempDir()
+	gittest.Program(t, filepath.Join(tools, "go"), "#!/bin/sh\n[ \"$1\" != test ] || echo \"go $* $GOFLAGS\"\n")
+	gittest.Program(t, filepath.Join(tools, "terraform"), "#!/bin/sh\n")
+	env := []string{"PATH=" + tools + ":" + os.Getenv("PATH"), "GOFLAGS="}
+	for command, wantFlags := range map[string]bool{"hack/test.sh": false, "hack/test.sh ./internal/engine": true} {
+		out, err := runIn(t, "../..", env, strings.Fields("bash "+command)...)
+		if err != nil || !strings.Contains(out, "go test") || strings.Contains(out, "-gcflags") != wantFlags {
+			t.Errorf("%s: want go test, with compiler flags: %t; got %v:\n%s", command, wantFlags, err, out)
 		}
 	}
 }
