@@ -9,8 +9,15 @@ cd "$(dirname "$0")/.."
 
 tools_for_lint
 
-# Cached findings have absolute paths. If another clone wrote them and is gone, their nolint comments cannot be read.
-export GOLANGCI_LINT_CACHE=${GOLANGCI_LINT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/golangci-lint$PWD}
+# All clones share one cache, because analyzing the dependencies takes minutes. But a cached finding has the absolute path of its file,
+# in which the linter looks for nolint comments. So the entries that name another clone are removed.
+export GOLANGCI_LINT_CACHE=${GOLANGCI_LINT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/gitopsctr/lint}
+clones=$GOLANGCI_LINT_CACHE.clones
+mkdir -p "$GOLANGCI_LINT_CACHE"
+grep -qsxF "$PWD/" "$clones" || echo "$PWD/" >>"$clones"
+if others=$(grep -vxF "$PWD/" "$clones"); then
+    { grep -rlF --null "$others" "$GOLANGCI_LINT_CACHE" || true; } | xargs -0 rm -f
+fi
 
 unformatted=$(gofmt -l .)
 if [ -n "$unformatted" ]; then
