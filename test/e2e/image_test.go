@@ -57,7 +57,7 @@ var buildImage = sync.OnceValue(func() error {
 	return nil
 })
 
-// TestOlderBuildsAreRemoved checks that the builds of earlier commits, about 3 GB each, do not fill the disk.
+// TestOlderBuildsAreRemoved checks that the builds of earlier commits do not fill the disk.
 func TestOlderBuildsAreRemoved(t *testing.T) {
 	build := func() { runCommand(t, "", "bash", projectRoot+"/hack/image/with-build-cache.sh", "true") }
 	build()
