@@ -173,10 +173,10 @@ func (c *cluster) edit(kind schema.GroupVersionResource, name, patch string) {
 	check(c.t, err)
 }
 
-// kubectlApply runs the real kubectl apply. Its validation would download the schemas of all kinds again after each new CRD.
+// kubectlApply runs the real kubectl apply.
 func (c *cluster) kubectlApply(manifests string, flags ...string) {
 	c.t.Helper()
-	c.tool("kubectl", c.fill(manifests), append([]string{"apply", "--validate=false", "--filename", "-"}, flags...)...)
+	c.tool("kubectl", c.fill(manifests), append([]string{"apply", "--filename", "-"}, flags...)...)
 }
 
 func (c *cluster) helm(args ...string) {
