@@ -44,7 +44,7 @@ func RunWith(std *cli.IO) int {
 }
 
 // Execute runs one command line with the real drivers, and returns its exit code. It takes its streams, variables and directory from
-// s and changes no setting of the process, so a test can run several commands at once without starting the program for each.
+// s, so a test can run several commands at once. Unlike RunWith, it neither protects the process nor cancels ctx on a signal.
 func Execute(ctx context.Context, s *cli.IO, args []string) int {
 	return cli.Run(ctx, s, args, OpenEngine, runAction)
 }
