@@ -20,7 +20,8 @@ const edition = cli.Light
 
 // applicationDrivers returns stand-ins for the drivers and the registry client that only the complete build has.
 func applicationDrivers(s *cli.IO, _ cli.Settings, _, _ string, _ *driver.Masker) ([]driver.Driver, runner.Images, error) {
-	remedy := "install the complete build: " + installCommand()
+	_, thisFile, _, _ := runtime.Caller(0)
+	remedy := "install the complete build: " + installCommand(thisFile)
 	var omitted []driver.Driver
 	for _, kind := range []string{"FrontendS3Cloudfront", "HelmRelease", "KubernetesManifests", "OciImages", "ViteOciBundle"} {
 		omitted = append(omitted, driver.Omitted{UnitKind: kind, Remedy: remedy})
@@ -28,10 +29,9 @@ func applicationDrivers(s *cli.IO, _ cli.Settings, _, _ string, _ *driver.Masker
 	return omitted, noRegistry{remedy: remedy, requiresSignatures: strings.TrimSpace(s.Getenv(requireVariable)) != ""}, nil
 }
 
-// installCommand returns the command that installs the complete build from the source of this one. It works in any directory,
-// unless the source is gone or the build has trimmed its path.
-func installCommand() string {
-	_, file, _, _ := runtime.Caller(0)
+// installCommand returns the command that installs the complete build from the clone that has file, a file of this package. It works
+// in any directory, unless the clone is gone or the build has trimmed the path.
+func installCommand(file string) string {
 	source := filepath.Join(filepath.Dir(file), "..", "..", "..")
 	if _, err := os.Stat(filepath.Join(source, "go.mod")); err != nil || !filepath.IsAbs(source) {
 		return "in a clone of gitopsctr, run CGO_ENABLED=0 go install ."
