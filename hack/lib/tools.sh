@@ -34,9 +34,11 @@ export CGO_ENABLED=0
 GOFLAGS=$(go env GOFLAGS)
 [[ $GOFLAGS == *-vet=* ]] || GOFLAGS+=" -vet=off"
 
-# Tests compile and link faster without the data for debuggers. README's two commands keep it, so that they share compiled packages.
+# Tests compile and link faster without the data for debuggers, and all clones share compiled packages that do not name their directory.
+# README's two commands keep Go's defaults, so that they share compiled packages with each other.
 readme_flags=$GOFLAGS
 [[ $GOFLAGS == *-gcflags=* ]] || GOFLAGS+=" -gcflags=all=-dwarf=false"
+[[ $GOFLAGS == *-trimpath* ]] || GOFLAGS+=" -trimpath"
 export GOFLAGS
 
 # Most processes here are short Go programs, such as the compiler and terraform, that spend much of their time collecting garbage.

@@ -63,7 +63,8 @@ func TestCompilerFlagsOfTestsSpareReadme(t *testing.T) {
 	env := []string{"PATH=" + tools + ":" + os.Getenv("PATH"), "GOFLAGS="}
 	for command, wantFlags := range map[string]bool{"hack/test.sh": false, "hack/test.sh ./internal/engine": true} {
 		out, err := runIn(t, "../..", env, strings.Fields("bash "+command)...)
-		if err != nil || !strings.Contains(out, "go test") || strings.Contains(out, "-gcflags") != wantFlags {
+		hasWantedFlags := strings.Contains(out, "-gcflags") == wantFlags && strings.Contains(out, "-trimpath") == wantFlags
+		if err != nil || !strings.Contains(out, "go test") || !hasWantedFlags {
 			t.Errorf("%s: want go test, with compiler flags: %t; got %v:\n%s", command, wantFlags, err, out)
 		}
 	}
