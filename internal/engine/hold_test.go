@@ -94,8 +94,7 @@ func (s *site) gate() {
 
 func (s *site) push() {
 	if gittest.Run(s.t, s.clone, "status", "--porcelain") != "" {
-		gittest.Commit(s.t, s.clone, "change")
-		gittest.Run(s.t, s.clone, "push", "--quiet", "origin", "HEAD:main")
+		gittest.CommitAndPush(s.t, s.clone, "change")
 	}
 }
 

@@ -88,8 +88,7 @@ func (s *system) writeUnit(name, value string) {
 func (s *system) publish(value string) string {
 	s.t.Helper()
 	s.writeUnit("net", value)
-	gittest.Commit(s.t, s.clone, value)
-	gittest.Run(s.t, s.clone, "push", "--quiet", "origin", "HEAD:main")
+	gittest.CommitAndPush(s.t, s.clone, value)
 	return s.must(s.open().Apply(s.t.Context(), documents)).Publication.Revision
 }
 

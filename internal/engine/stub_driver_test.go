@@ -82,8 +82,7 @@ func (c chain) write(t *testing.T, value string) {
 		gittest.Write(t, filepath.Join(c.clone, "deployment/environments/dev/units", u[0]+".yaml"), fmt.Sprintf(
 			"apiVersion: unit.gitopsctr.io/v1\nkind: Terraform\nmetadata: {name: %s}\nspec:\n  source: {path: module}\n  terraform: {backend: {path: /nowhere/%[1]s}, variables: {value: %s}, observeOutputs: [url]}\n", u[0], u[1]))
 	}
-	gittest.Commit(t, c.clone, value)
-	gittest.Run(t, c.clone, "push", "--quiet", "origin", "HEAD:main")
+	gittest.CommitAndPush(t, c.clone, value)
 }
 
 // open is an engine on the clone as one run has it.

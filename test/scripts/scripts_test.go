@@ -180,7 +180,8 @@ func cmdRepository(ts *testscript.TestScript, neg bool, args []string) {
 	git(ts, dir, "remote", "add", "origin", ts.Getenv("REMOTE"))
 	git(ts, dir, "add", "--all")
 	git(ts, dir, "commit", "--quiet", "--message=first")
-	git(ts, dir, "push", "--quiet", "--set-upstream", "origin", "main")
+	pushMain(ts, dir)
+	git(ts, dir, "branch", "--quiet", "--set-upstream-to=origin/main")
 }
 
 // cmdPush commits everything in the named clone and pushes it.
@@ -191,7 +192,16 @@ func cmdPush(ts *testscript.TestScript, neg bool, args []string) {
 	dir := ts.MkAbs(args[0])
 	git(ts, dir, "add", "--all")
 	git(ts, dir, "commit", "--quiet", "--message="+args[1])
-	git(ts, dir, "push", "--quiet", "origin", "HEAD:main")
+	pushMain(ts, dir)
+}
+
+// pushMain pushes HEAD to main, with the shortcut if the script's gitopsctr has it.
+func pushMain(ts *testscript.TestScript, dir string) {
+	if ts.Getenv(shortcutVariable) == "" {
+		git(ts, dir, "push", "--quiet", "origin", "HEAD:main")
+		return
+	}
+	ts.Check(gittest.PushMain(dir))
 }
 
 // cmdRefs writes the remote's branches and their commits into a file.

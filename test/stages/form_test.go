@@ -181,8 +181,7 @@ func (w *world) remove(documents ...string) {
 	for _, name := range documents {
 		gittest.Run(w.t, w.clone, "rm", "deployment/environments/lab/"+name+".yaml")
 	}
-	gittest.Commit(w.t, w.clone, "Remove documents")
-	gittest.Run(w.t, w.clone, "push", "--quiet", "origin", "main")
+	gittest.CommitAndPush(w.t, w.clone, "Remove documents")
 }
 
 // publish applies the documents of lab without deploying them.

@@ -225,8 +225,7 @@ func (m *team) plan(p pullRequest, environments ...string) {
 // merge merges a pull request, and runs the workflow.
 func (m *team) merge(p pullRequest) {
 	m.git("merge", "--quiet", "--squash", p.commit)
-	gittest.Commit(m.t, m.clone, fmt.Sprint("Merge ", p.number))
-	m.git("push", "--quiet", "origin", "main")
+	gittest.CommitAndPush(m.t, m.clone, fmt.Sprint("Merge ", p.number))
 	m.github.AddIssue(forgetest.Issue{Number: p.number, State: "closed", Head: "topic", HeadSHA: p.commit, Base: "main",
 		Merged: m.git("rev-parse", "HEAD"), MergedAt: time.Now().Format(time.RFC3339)})
 	for _, environment := range teamJobs[1:] {

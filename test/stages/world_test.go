@@ -81,8 +81,7 @@ func newWorld(t *testing.T, independent bool, additions ...string) *world {
 // commit pushes a version of a service, and returns the commit.
 func (w *world) commit(service, version string) string {
 	gittest.Write(w.t, filepath.Join(w.clone, service, "version"), version+"\n")
-	gittest.Commit(w.t, w.clone, service+" "+version)
-	gittest.Run(w.t, w.clone, "push", "--quiet", "origin", "main")
+	gittest.CommitAndPush(w.t, w.clone, service+" "+version)
 	commit := gittest.Run(w.t, w.clone, "rev-parse", "HEAD")
 	w.t.Logf("push %.7s: %s %s", commit, service, version)
 	return commit

@@ -79,6 +79,16 @@ func isConnected(dir string, pushed *memory.Storage, id plumbing.Hash) bool {
 		_, err := os.Stat(loosePath(dir, id))
 		return err == nil
 	}
+	for _, link := range linksOf(o) {
+		if !isConnected(dir, pushed, link) {
+			return false
+		}
+	}
+	return true
+}
+
+// linksOf returns the objects that a commit or a tree refers to.
+func linksOf(o object.Object) []plumbing.Hash {
 	var links []plumbing.Hash
 	switch o := o.(type) {
 	case *object.Commit:
@@ -88,12 +98,7 @@ func isConnected(dir string, pushed *memory.Storage, id plumbing.Hash) bool {
 			links = append(links, entry.Hash)
 		}
 	}
-	for _, link := range links {
-		if !isConnected(dir, pushed, link) {
-			return false
-		}
-	}
-	return true
+	return links
 }
 
 // lockRefs locks the refs of all commands, or of none.
