@@ -31,7 +31,7 @@ func bindingTo(kind, name string) string {
 func TestWarningsOfTheServer(t *testing.T) {
 	const password, podSecurity = "canary-password", "the server warns about Deployment NS/web: would violate PodSecurity"
 	forEachKind(t, func(t *testing.T, s *subject) {
-		s.inProcess = false
+		s.ownProcess = true
 		deployer := s.asDeployer()
 		s.set(web("one", "", "")+login(password), noWait)
 		s.lacks(deployer.converge(0), "the server warns")
@@ -53,7 +53,7 @@ func TestWarningsOfTheServer(t *testing.T) {
 				}
 			}
 			s.contains(out, `container "***"`)
-			s.lacks(out, password)
+			s.hides(out, password)
 		}
 	})
 }

@@ -77,7 +77,7 @@ type item struct {
 const claimKind = "PersistentVolumeClaim"
 
 func newWarehouse(t *testing.T, seed int) *warehouse {
-	w := &warehouse{repository: newInProcessRepository(t), random: rand.New(rand.NewPCG(uint64(seed), 0)), approved: map[types.UID]bool{}}
+	w := &warehouse{repository: newRepository(t), random: rand.New(rand.NewPCG(uint64(seed), 0)), approved: map[types.UID]bool{}}
 	w.store = new(*w.cluster)
 	w.store.namespace += "-store"
 	w.releaseClaims()

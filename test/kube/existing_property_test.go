@@ -26,7 +26,7 @@ func TestFirstDeploymentChangesNothing(t *testing.T) {
 		g := guards[seed%len(guards)]
 		t.Run(fmt.Sprintf("%d %s to %s %+v", seed, old.command, old.kind, g), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(uint64(seed), 0))
-			r := newInProcessRepository(t)
+			r := newRepository(t)
 			settings := shopSettings{}
 			for _, name := range settingNames {
 				settings[name] = 2 + random.IntN(50)

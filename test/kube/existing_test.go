@@ -71,14 +71,14 @@ func TestExistingUnitAppliesWhatAReaderHasReviewed(t *testing.T) {
 
 func TestExistingUnitNeedsApprovalForSecretData(t *testing.T) {
 	forEachMigration(t, nativeMigrations, func(s *subject, tool previousTool) {
-		s.inProcess = false
+		s.ownProcess = true
 		file := s.planFile()
 		s.deployWith(tool, login("first-password"))
 		s.setExisting(login("second-password"))
 		s.contains(s.preview(0, "--out", file), "unless it is approved")
 		blocked := s.converge(1, "--reviewed", file)
 		s.contains(blocked, "update Secret NS/login: data/password")
-		s.lacks(blocked, "first-password", "second-password", "generates")
+		s.hides(blocked, "first-password", "second-password", "generates")
 		s.contains(s.secretValue("login", "password"), "first-password")
 		s.approve(blocked, "--reviewed", file)
 		s.contains(s.secretValue("login", "password"), "second-password")

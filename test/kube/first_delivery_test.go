@@ -136,12 +136,13 @@ func TestReleaseWithRecordsInAnotherNamespace(t *testing.T) {
 
 func TestFirstPlanNamesMissingValues(t *testing.T) {
 	r := newRepository(t)
+	r.ownProcess = true
 	r.shopChart(configMap("a", "x: '{{ .Values.db.password }}'"))
 	r.shell("helm install shop chart -n NS --set db.password=canary-password,db.host=a,hosts={a}")
 	r.shop("wait: false, values: {db: {host: b}}")
 	plan := r.reviewed()
 	r.contains(plan, "the Unit lacks: db.password, hosts")
-	r.lacks(plan, "canary-password")
+	r.hides(plan, "canary-password")
 	r.contains(r.shell(r.printed(plan, `helm get values .* --revision \d+`)), "canary-password")
 	r.shop("wait: false, values: {db: {}}")
 	r.lacks(r.preview(0), "helm get values")

@@ -16,7 +16,7 @@ func forEachMigration(t *testing.T, migrations []migration, scenario func(*subje
 	t.Parallel()
 	for _, m := range migrations {
 		t.Run(m.from.name+" to "+m.kind, func(t *testing.T) {
-			scenario(&subject{repository: newInProcessRepository(t), kind: m.kind}, m.from)
+			scenario(&subject{repository: newRepository(t), kind: m.kind}, m.from)
 		})
 	}
 }

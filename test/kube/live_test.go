@@ -30,7 +30,7 @@ type subject struct {
 func forEachKind(t *testing.T, scenario func(*testing.T, *subject)) {
 	t.Parallel()
 	for _, kind := range []string{manifestsKind, releaseKind, helm3Kind} {
-		t.Run(kind, func(t *testing.T) { scenario(t, &subject{repository: newInProcessRepository(t), kind: kind}) })
+		t.Run(kind, func(t *testing.T) { scenario(t, &subject{repository: newRepository(t), kind: kind}) })
 	}
 }
 

@@ -55,6 +55,7 @@ output "token" {
 
 func TestOneRunCreatesAClusterAndDeploysToIt(t *testing.T) {
 	r := newRepository(t)
+	r.ownProcess = true
 	state, plugin := filepath.Join(t.TempDir(), "cluster.tfstate"), filepath.Join(t.TempDir(), "login")
 	gittest.Program(t, plugin, "#!/bin/sh\n"+
 		`printf '{"apiVersion": "client.authentication.k8s.io/v1beta1", "kind": "ExecCredential", "status": {"token": "token-%s-%s"}}' "$1" "$NUMBER"`)
@@ -91,5 +92,5 @@ func TestOneRunCreatesAClusterAndDeploysToIt(t *testing.T) {
 	out += r.reviewed()
 	r.wantOnly(deployments)
 	r.wantStatuses("")
-	r.lacks(out+r.everythingInGit(), clusterToken)
+	r.hides(out+r.everythingInGit(), clusterToken)
 }

@@ -31,7 +31,7 @@ type lockedDown struct {
 
 func newLockedDown(t *testing.T, kind string) *lockedDown {
 	t.Helper()
-	r := newInProcessRepository(t)
+	r := newRepository(t)
 	const environment = "apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: "
 	r.write("deployment/environments/dev/environment.yaml", environment+"dev}\nspec: {policy: {reviewedPlan: require}}\n")
 	r.write("deployment/environments/prod/environment.yaml",

@@ -62,7 +62,7 @@ func TestPlanPredictsItsDeployment(t *testing.T) {
 				if kind == helm3Kind {
 					hosttest.Full(t)
 				}
-				p := &predictor{repository: newInProcessRepository(t), kind: kind}
+				p := &predictor{repository: newRepository(t), kind: kind}
 				p.install()
 				for i, row := range predictions() {
 					if pending {

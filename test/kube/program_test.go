@@ -31,7 +31,7 @@ func TestExample(t *testing.T) {
 	c := newCluster(t)
 	clone, remote := filepath.Join(t.TempDir(), "shop"), gittest.Bare(t)
 	check(t, os.CopyFS(clone, os.DirFS("testdata/image-and-chart")))
-	run := (&repository{cluster: c, dir: clone}).run
+	run := (&repository{cluster: c, dir: clone, ownProcess: true}).run
 	gittest.Clone(t, clone, remote)
 	run(0, "validate")
 
@@ -48,8 +48,7 @@ func TestExample(t *testing.T) {
 	check(t, os.Remove(filepath.Join(clone, "deployment/environments/dev/units/images.yaml")))
 	push := func(message string) {
 		t.Helper()
-		gittest.Commit(t, clone, message)
-		gittest.Run(t, clone, "push", "--quiet", "origin", "HEAD:refs/heads/main")
+		gittest.CommitAndPush(t, clone, message)
 	}
 	push("A shop")
 	if out := run(0, "plan", "--environment", "dev", "--source-revision", "HEAD"); !strings.Contains(out, "image: registry.example.com/acme/shop:1") {

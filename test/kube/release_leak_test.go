@@ -32,6 +32,7 @@ func (r *repository) writeEncrypted(name, text string, flags ...string) {
 // A secret is planted through each source. It reaches the cluster, and nothing that the Action or a plan leaves behind.
 func TestReleaseLeaksNoSecret(t *testing.T) {
 	r := repositoryOn(connect(t))
+	r.ownProcess = true
 	state, left := filepath.Join(t.TempDir(), "db.tfstate"), t.TempDir()
 	r.write("db/main.tf", "terraform {\n  backend \"local\" {}\n}\n"+
 		"output \"password\" {\n  value = join(\"-\", [\"planted\", \"output\"])\n  sensitive = true\n}\n")
@@ -67,7 +68,7 @@ func TestReleaseLeaksNoSecret(t *testing.T) {
 
 	objects := gittest.Run(t, r.remote, "cat-file", "--batch-all-objects", "--batch")
 	// The last three are "planted-" at each offset in base64.
-	r.lacks(logs+objects+filesBelow(t, left)+filesBelow(t, r.dir), "planted-", "cGxhbnRlZC", "BsYW50ZWQt", "wbGFudGVkL")
+	r.hides(logs+objects+filesBelow(t, left)+filesBelow(t, r.dir), "planted-", "cGxhbnRlZC", "BsYW50ZWQt", "wbGFudGVkL")
 }
 
 func filesBelow(t *testing.T, dir string) string {

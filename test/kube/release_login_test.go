@@ -31,6 +31,7 @@ func servePrivately(t *testing.T, handler http.Handler) string {
 
 func TestPrivateCharts(t *testing.T) {
 	r := newRepository(t)
+	r.ownProcess = true
 	r.writeEncrypted("login/token.yaml", "token: "+chartPassword+"\n")
 	charts, home := r.serveCharts("shop"), t.TempDir()
 	web, oci := servePrivately(t, charts.Config.Handler), servePrivately(t, registry.New(registry.Logger(log.New(io.Discard, "", 0))))
@@ -68,5 +69,5 @@ func TestPrivateCharts(t *testing.T) {
 	declare("registry-login", published("oci://"+oci+"/charts")+", env: {HELM_CONFIG_HOME: '"+home+"'}")
 	out += r.reviewed()
 	r.wantOnly(configMaps, "dependency", "http", "oci", "registry-login", "repo-add")
-	r.lacks(out+r.everythingInGit(), chartPassword)
+	r.hides(out+r.everythingInGit(), chartPassword)
 }

@@ -17,6 +17,7 @@ func TestReleaseSecretValues(t *testing.T) {
 	const first, second = "first-canary-4711", "second-canary-0815"
 	t.Setenv("HIDDEN", first)
 	r := repositoryOn(connect(t))
+	r.ownProcess = true
 	r.shopChart(doc("apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {password: '{{ .Values.auth.password }}'}") +
 		configMap("app", "x: '"+tagValue+"', url: 'db://user:{{ .Values.auth.password }}@host', hash: '{{ sha256sum .Values.auth.password }}', "+
 			"basic: '{{ print \"user:\" .Values.auth.password | b64enc }}'"))
@@ -48,7 +49,7 @@ func TestReleaseSecretValues(t *testing.T) {
 	deploy()
 	for _, secret := range []string{first, second} {
 		encode := base64.StdEncoding.EncodeToString
-		r.lacks(seen+r.everythingInGit(), secret, encode([]byte(secret)), encode([]byte("user:"+secret)), document.SHA256Hex([]byte(secret)))
+		r.hides(seen+r.everythingInGit(), secret, encode([]byte(secret)), encode([]byte("user:"+secret)), document.SHA256Hex([]byte(secret)))
 	}
 }
 
@@ -62,11 +63,12 @@ func TestReleaseThatParsesItsSecret(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := repositoryOn(connect(t))
+			r.ownProcess = true
 			r.shopChart(template)
 			r.shop("secretValues: {/login: HIDDEN}")
 			plan, hash := r.reviewed(), document.SHA256Hex([]byte(password))
 			r.contains(r.value("app", "x"), hash)
-			r.lacks(plan+r.everythingInGit(), password, hash)
+			r.hides(plan+r.everythingInGit(), password, hash)
 			r.contains(plan, "data: '*** (after)'")
 		})
 	}
@@ -76,6 +78,7 @@ func TestReleaseWithEncryptedValues(t *testing.T) {
 	const secret = "sops-canary-4711"
 	t.Setenv("TEAM_AGE", ageKey)
 	r := repositoryOn(connect(t))
+	r.ownProcess = true
 	r.shopChart(configMap("app", "x: '"+tagValue+"', hash: '{{ sha256sum .Values.password }}', metadata: '{{ hasKey .Values \"sops\" }}'"))
 	r.writeEncrypted("secrets.yaml", "tag: readable\npassword: "+secret+"\n", "--encrypted-regex", "password")
 	r.shop("valuesFiles: [../secrets.yaml]")
@@ -85,12 +88,13 @@ func TestReleaseWithEncryptedValues(t *testing.T) {
 	plan, hash := r.reviewed(), document.SHA256Hex([]byte(secret))
 	r.contains(plan, "x: readable")
 	r.contains(r.value("app", "hash")+" "+r.value("app", "metadata"), hash+" false")
-	r.lacks(plan+r.everythingInGit(), secret, hash)
+	r.hides(plan+r.everythingInGit(), secret, hash)
 }
 
 func TestReleaseHidesWhatLookupReads(t *testing.T) {
 	const password, pin = "lookup-canary-4711", "q7z9"
 	r := newRepository(t)
+	r.ownProcess = true
 	r.kubectlApply(bare("Secret", "name: db, namespace: NS") + "stringData: {password: " + password + ", pin: " + pin + "}\n")
 	read := `{{ $db := (lookup "v1" "Secret" .Release.Namespace "db").data }}` + "\n"
 	r.shopChart(read + configMap("app", "x: '"+tagValue+"', url: 'db://{{ b64dec $db.password }}@host', pin: '{{ b64dec $db.pin }}', loud: '{{ b64dec $db.password | upper }}'"))
@@ -107,18 +111,19 @@ func TestReleaseHidesWhatLookupReads(t *testing.T) {
 	r.shopChart(tagged("app"))
 	seen += r.reviewed()
 	r.contains(seen, "-  url: '*** (before)'")
-	r.lacks(seen+r.everythingInGit(), password, strings.ToUpper(password), pin)
+	r.hides(seen+r.everythingInGit(), password, strings.ToUpper(password), pin)
 }
 
 func TestTakeoverHidesEarlierValues(t *testing.T) {
 	const password = "earlier-canary"
 	r := newRepository(t)
+	r.ownProcess = true
 	r.shopChart(configMap("app", "x: '"+tagValue+"', zone: '{{ .Values.zone }}', url: 'db://{{ .Values.login }}@host'"))
 	r.helm("install", "shop", filepath.Join(r.dir, "chart"), "--set", "tag=version-one,zone=eu-north,login="+password)
 	r.shop("values: {tag: version-two, zone: eu-north}")
 	plan := r.reviewed()
 	r.contains(plan, "-  url: db://***@host", "-  x: version-one", "zone: eu-north")
-	r.lacks(plan, password)
+	r.hides(plan, password)
 	r.contains(r.value("app", "url"), "db://@host")
 }
 

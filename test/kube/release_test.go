@@ -37,6 +37,7 @@ var generating = doc("apiVersion: v1\nkind: Secret\nmetadata: {name: db}\ndata:\
 
 func TestReleaseLifecycleUnderReview(t *testing.T) {
 	r := newRepository(t)
+	r.ownProcess = true
 	r.runNode()
 	hooks := hookMap("backup", "pre-upgrade") + hookMap("schema", "pre-upgrade") + "data: {schema: '" + tagValue + "'}\n"
 	r.shopChart(generating + hooks + web(tagValue, "", "") + bare("ConfigMap", "name: kept, annotations: {helm.sh/resource-policy: keep}"))
@@ -60,7 +61,7 @@ func TestReleaseLifecycleUnderReview(t *testing.T) {
 	r.get(configMaps, "rolled-back")
 	r.wantStatuses("superseded superseded deployed")
 	r.run(0, "verify", "--environment", "dev")
-	r.lacks(out+r.everythingInGit(), password)
+	r.hides(out+r.everythingInGit(), password)
 
 	r.run(0, "lift-hold", "--environment", "dev")
 	r.drop("app")

@@ -19,22 +19,14 @@ import (
 type repository struct {
 	*cluster
 	dir, remote string
-	// inProcess runs commands in the test's process, because starting the program is a third of their cost. A test that searches
-	// the output for a secret must not set it, since it would miss the lines that a library writes to standard error.
-	inProcess bool
+	// ownProcess starts the program for each command, which is a third of a command's cost. Without it, the output lacks the lines
+	// that a library writes to standard error.
+	ownProcess bool
 }
 
 func newRepository(t *testing.T) *repository {
 	t.Helper()
 	return repositoryOn(newCluster(t))
-}
-
-// newInProcessRepository returns a repository with inProcess set.
-func newInProcessRepository(t *testing.T) *repository {
-	t.Helper()
-	r := newRepository(t)
-	r.inProcess = true
-	return r
 }
 
 func repositoryOn(c *cluster) *repository {
@@ -83,8 +75,7 @@ func (r *repository) drop(name string) { check(r.t, os.Remove(filepath.Join(r.di
 func (r *repository) push() {
 	r.t.Helper()
 	if strings.TrimSpace(gittest.Run(r.t, r.dir, "status", "--porcelain")) != "" {
-		gittest.Commit(r.t, r.dir, "Change the Units")
-		gittest.Run(r.t, r.dir, "push", "--quiet", "origin", "HEAD:refs/heads/main")
+		gittest.CommitAndPush(r.t, r.dir, "Change the Units")
 	}
 }
 
@@ -132,7 +123,7 @@ func (r *repository) execute(variables []string, args ...string) (output string,
 	env := append(os.Environ(), "KUBECONFIG="+r.kubeconfig, "HOME="+r.t.TempDir(), "GITHUB_ACTIONS=", "NO_COLOR=1",
 		"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test", hosttest.LazyGC, hosttest.OneProcessor())
 	env = append(env, variables...)
-	if r.inProcess {
+	if !r.ownProcess && len(variables) == 0 { // libraries read the variables of the process
 		var out transcript
 		streams := &cli.IO{In: strings.NewReader(""), Out: &out, Err: &out, Environ: env, Getwd: func() (string, error) { return r.dir, nil }}
 		code = app.Execute(r.t.Context(), streams, args)
@@ -147,6 +138,15 @@ func (r *repository) execute(variables []string, args ...string) (output string,
 		r.t.Fatalf("gitopsctr %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
 	return string(out), code
+}
+
+// hides checks that the output of commands has none of the secrets.
+func (r *repository) hides(output string, secrets ...string) {
+	r.t.Helper()
+	if !r.ownProcess {
+		r.t.Fatal("set ownProcess, because a library may write a secret to standard error")
+	}
+	r.lacks(output, secrets...)
 }
 
 // copyFiles copies a directory into the repository.

@@ -16,6 +16,7 @@ func TestRolloutPolicy(t *testing.T) {
 	for _, kind := range []string{manifestsKind, releaseKind} {
 		t.Run(kind, func(t *testing.T) {
 			s := &subject{repository: newRepository(t), kind: kind}
+			s.ownProcess = true
 			s.write("deployment/environments/dev/environment.yaml", "apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: dev}\n"+
 				"spec: {changeGate: none, policy: {rollout: {stableSeconds: 1, restarts: 4, logLines: 20}}}\n")
 			withLogs := []string{"KUBECONFIG=" + s.servingLogs(line)}
@@ -33,7 +34,7 @@ func TestRolloutPolicy(t *testing.T) {
 			out := fail()
 			s.contains(out, "LOG     > "+line)
 			s.contains(failureOf(out), ": Pod NS/web-0, container web: CrashLoopBackOff") // directly after the operation
-			s.lacks(failureOf(out)+s.everythingInGit()+fail("CI_PROJECT_VISIBILITY=public"), line)
+			s.hides(failureOf(out)+s.everythingInGit()+fail("CI_PROJECT_VISIBILITY=public"), line)
 
 			s.set(statefulSet("fix"), setting{manifests: "waitForWorkloads: true"})
 			s.contains(s.converge(0), "deleted Pod NS/web-0")

@@ -56,7 +56,7 @@ func failureOf(log string) string {
 
 func TestFailedRolloutShowsItsCause(t *testing.T) {
 	forEachKind(t, func(_ *testing.T, s *subject) {
-		s.inProcess = false
+		s.ownProcess = true
 		s.failPods()
 		s.deploy(web("old", "", ""))
 		s.awaitCrashes(1)
@@ -68,7 +68,7 @@ func TestFailedRolloutShowsItsCause(t *testing.T) {
 		s.contains(out, "CAUSE   Pod NS/web-")
 		s.contains(failureOf(out), "CrashLoopBackOff", "OOMKilled, exit code 137", "Unhealthy: example.test/web:new",
 			"kubectl logs --namespace NS web-", "--container web --previous")
-		s.lacks(out, "web:old", "a line of its log")
+		s.hides(out, "web:old", "a line of its log")
 	})
 }
 
