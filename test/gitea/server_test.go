@@ -123,6 +123,9 @@ INSTALL_LOCK = true
 DISABLE_REGISTRATION = true
 [actions]
 ENABLED = true
+[oauth2]
+; The default algorithm would generate a large RSA key for each server.
+JWT_SIGNING_ALGORITHM = HS256
 [mailer]
 ENABLED = false
 [log]
