@@ -46,7 +46,7 @@ func (l *lab) load(snapshot *txtar.Archive) {
 	l.importBranches(snapshot)
 	l.git("fetch", "--quiet", "--tags")
 	l.git("reset", "--quiet", "--hard", "origin/main")
-	// The marks stay in the clone, because gittest's shortcut does not serve a remote with tags.
+	// The marks are only in the clone, as when the scenario was recorded.
 	check(l.t, os.RemoveAll(l.path("remote/refs/tags")))
 
 	for _, file := range snapshot.Files {
