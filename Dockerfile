@@ -3,7 +3,7 @@
 #
 #   docker build --build-arg VERSION=v1.2.3 -t gitopsctr .
 #
-# The end-to-end tests add compiled packages to the image of the stage go, with the SOURCE_DIR and the GOFLAGS that they were compiled with.
+# The end-to-end tests add compiled packages to the image of the stage go, with the GOFLAGS that they were compiled with.
 ARG BUILD_IMAGE=go
 
 # Dependabot updates only an image that a FROM line names. Scripts and tests find these three by their stages.
@@ -14,7 +14,7 @@ FROM ghcr.io/opentofu/opentofu:1.12.7-minimal AS tofu
 
 FROM ${BUILD_IMAGE} AS modules
 ENV CGO_ENABLED=0
-WORKDIR ${SOURCE_DIR:-/src}
+WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 
@@ -26,7 +26,7 @@ RUN go list -buildvcs=false -deps -f '{{if and .Module (not .Module.Main)}}{{.Im
 
 FROM modules AS build
 COPY --from=imports /imports /imports
-# Without -trimpath, which would make a build cache from outside useless. The paths here are the same in every build.
+# The paths here are the same in every build, so a release needs no -trimpath.
 RUN xargs go build </imports
 COPY *.go ./
 COPY examples examples

@@ -20,7 +20,7 @@ dependency_archives=$(sed -n "s|^dependency $cache/||p" <<<"$packages" | sort -u
 
 # Each image has the label with a checksum of its content.
 dependency_content=$(cksum <<<"$go_image $(cat go.mod) $dependency_archives" | tr ' ' -)
-content=$(cksum <<<"$dependency_content $PWD $own_archives" | tr ' ' -)
+content=$(cksum <<<"$dependency_content $own_archives" | tr ' ' -)
 
 content_of() { docker image inspect --format "{{index .Config.Labels \"$label\"}}" "$1" 2>/dev/null; }
 
@@ -48,18 +48,16 @@ remove_images() {
     remove_earlier_builds
 }
 
-# The directory and the flags of a package are part of its key in the cache.
+# The flags of a package are part of its key in the cache. With -trimpath, its directory is not.
 if [ "$(content_of "$dependency_image")" != "$dependency_content" ]; then
     remove_images "$BUILD_IMAGE" "$dependency_image"
-    add_archives "$go_image" "$dependency_archives" "$dependency_image" --change "LABEL $label=unfinished" \
-        --change 'ENV GOCACHE=/opt' --change "ENV GOMODCACHE=$(go env GOMODCACHE)"
+    add_archives "$go_image" "$dependency_archives" "$dependency_image" --change "LABEL $label=unfinished" --change 'ENV GOCACHE=/opt'
     docker build --quiet --force-rm --target modules --build-arg "BUILD_IMAGE=$dependency_image" \
         --label "$label=$dependency_content" --tag "$dependency_image" . >/dev/null
 fi
 if [ "$(content_of "$BUILD_IMAGE")" != "$content" ]; then
     remove_images "$BUILD_IMAGE"
-    add_archives "$dependency_image" "$own_archives" "$BUILD_IMAGE" --change "LABEL $label=$content" \
-        --change "ENV SOURCE_DIR=\"$PWD\"" --change "ENV GOFLAGS=\"$GOFLAGS\""
+    add_archives "$dependency_image" "$own_archives" "$BUILD_IMAGE" --change "LABEL $label=$content" --change "ENV GOFLAGS=\"$GOFLAGS\""
 fi
 
 "$@"
