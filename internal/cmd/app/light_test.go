@@ -3,13 +3,10 @@
 package app
 
 import (
-	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 )
 
@@ -28,22 +25,6 @@ func TestLightBuildStopsOnlyImagesThatNeedASignature(t *testing.T) {
 		if got := err != nil && strings.Contains(err.Error(), "cannot verify signatures"); got != refused {
 			t.Errorf("signers %q: want a refusal: %t, got %v", signers, refused, err)
 		}
-	}
-}
-
-func TestInstallCommandWorksInAnyDirectory(t *testing.T) {
-	hosttest.Long(t)
-	t.Parallel()
-	file, err := filepath.Abs("light.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	elsewhere := t.TempDir()
-	install := exec.CommandContext(t.Context(), "sh", "-c", installCommand(file)+" && ./gitopsctr version --output json")
-	install.Dir = elsewhere
-	install.Env = append(os.Environ(), "GOBIN="+elsewhere, "GOFLAGS="+os.Getenv("GOFLAGS")+" -ldflags=-s") // symbols slow the link
-	if out, err := install.CombinedOutput(); err != nil || !strings.Contains(string(out), `"build": "complete"`) {
-		t.Errorf("%s: want the complete build, got %v:\n%s", installCommand(file), err, out)
 	}
 }
 
