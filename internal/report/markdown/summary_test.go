@@ -70,14 +70,12 @@ func TestSummaryKeepsToItsLimit(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	outcomes := []report.Outcome{report.Failed, report.Applied, report.Planned, report.Waiting, report.Unchanged, report.Destroyed, report.Drifted}
 	text := func(limit int) string { return strings.Repeat("é`<\n", random.IntN(limit)) }
-	// The search for the cause ends at an error line. Without one, it would take most of this test's time.
-	failure := func(limit int) string { return text(5) + "Error: first\nError: second\n" + text(limit) }
 	for range 30 {
 		run := report.Run{Operation: "converge", Environment: "dev"}
 		for i := range random.IntN(300) {
 			outcome := outcomes[random.IntN(len(outcomes))]
 			run.Units = append(run.Units, report.UnitResult{
-				Unit: fmt.Sprintf("unit-%03d", i), Outcome: outcome, Action: report.Apply, Reason: reason.Parse(text(300)), Err: failure(2_000), PlanText: text(2_000),
+				Unit: fmt.Sprintf("unit-%03d", i), Outcome: outcome, Action: report.Apply, Reason: reason.Parse(text(300)), Err: text(2_000), PlanText: text(2_000),
 				Receipt: "units/u/receipt.yaml", ReceiptRevision: reporttest.RevA,
 			})
 			run.Problems = append(run.Problems, report.Problem{Severity: report.Error, Message: text(200)})
