@@ -110,6 +110,7 @@ func TestUpgradeHookReplacesASecretOnlyInAnAdoption(t *testing.T) {
 
 func TestReleaseWithRecordsInAnotherNamespace(t *testing.T) {
 	r := newRepository(t)
+	r.ownProcess = true // a library may write the unwanted text too
 	r.shopChart(generatedKey("pre-install") + bare("ConfigMap", "name: a, labels: {helm.toolkit.fluxcd.io/namespace: NS-flux}"))
 	r.shell("helm install NS chart -n NS && kubectl create namespace NS-flux && " +
 		"kubectl -n NS get secret -l owner=helm -o yaml | sed 's/namespace: NS$/&-flux/' | kubectl create -f - && kubectl -n NS delete secret -l owner=helm")

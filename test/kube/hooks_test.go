@@ -144,6 +144,7 @@ func TestReleaseNamespace(t *testing.T) {
 // The manual shows these two Units as the replacement of a hook.
 func TestMigrationAsAUnitOfItsOwn(t *testing.T) {
 	r := newRepository(t)
+	r.ownProcess = true // a library may write the unwanted text too
 	r.runNode()
 	const warning = "its annotation argocd.argoproj.io/hook: PreSync has no effect"
 	hooked := job("migrate", "one", "argocd.argoproj.io/hook: PreSync", "")

@@ -12,6 +12,7 @@ func TestRepeatedVariableOfAdoptedRelease(t *testing.T) {
 		return web("one", "", "env: [{name: QUEUE, value: default}, {name: PORT, value: http}"+override+"]")
 	}
 	s := &subject{repository: newRepository(t), kind: helm3Kind}
+	s.ownProcess = true // a library may write the unwanted text too
 	s.set(manifests(", {name: QUEUE, value: override}"), noWait)
 	s.contains(s.reviewed(), warning)
 
@@ -43,6 +44,7 @@ func TestFluxReleaseThatIsStoredElsewhere(t *testing.T) {
 
 func TestPlanWarnsAboutReleaseInAnotherNamespace(t *testing.T) {
 	r := newRepository(t)
+	r.ownProcess = true // a library may write the unwanted text too
 	other := repositoryOn(connect(t))
 	unit := func(r *repository, name string) {
 		r.shopChart(configMap("a", ""))

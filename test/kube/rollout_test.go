@@ -129,6 +129,7 @@ func TestOldPodThatBlocksAStatefulSetIsNamed(t *testing.T) {
 
 func TestRolloutWithoutPermissionToReadPods(t *testing.T) {
 	r := newRepository(t)
+	r.ownProcess = true // a library may write the unwanted text too
 	r.runNode()
 	limited := r.asReader()
 	r.tool("kubectl", "", "create", "role", "deploy", "--verb=create,patch", "--resource=deployments", "--namespace", r.namespace)
