@@ -37,11 +37,16 @@ func CommitAndPush(t testing.TB, clone, message string) {
 
 // linkHead moves the origin's main to a clone's HEAD. It fails unless main is the first parent, or both are missing.
 func linkHead(gitDir string) error {
-	remote, isServed := plainOrigin(gitDir)
-	if !isServed {
+	remote, err := originOf(gitDir)
+	if err != nil {
+		return err
+	}
+	cloneHasHook := readLine(gitDir, "hooks/pre-push") != ""
+	if cloneHasHook || !isPlain(remote) || !hasOnlyLooseObjects(remote) {
 		return errNeedsGit
 	}
-	update := &packp.Command{Name: plumbing.Main, New: plumbing.NewHash(readLine(gitDir, strings.TrimPrefix(readLine(gitDir, "HEAD"), "ref: ")))}
+	branch := strings.TrimPrefix(readLine(gitDir, "HEAD"), "ref: ")
+	update := &packp.Command{Name: plumbing.Main, New: plumbing.NewHash(readLine(gitDir, branch))}
 	o, err := looseObjects(gitDir)(update.New)
 	if err != nil {
 		return err
@@ -64,20 +69,22 @@ func linkHead(gitDir string) error {
 		os.WriteFile(tracking, []byte(update.New.String()+"\n"), 0o644))
 }
 
-// plainOrigin returns the directory of a clone's origin, and whether neither repository has a setting or a hook that affects a push.
-func plainOrigin(gitDir string) (string, bool) {
+// originOf returns the directory of a clone's origin. It fails unless that has one absolute path, and the clone tracks all its branches.
+func originOf(gitDir string) (string, error) {
 	settings, err := config.ReadConfig(strings.NewReader(readLine(gitDir, "config")))
 	if err != nil {
-		return "", false
+		return "", err
 	}
-	origin := settings.Remotes["origin"]
-	if origin == nil || len(origin.URLs) != 1 || len(settings.URLs) > 0 { // go-git counts a push URL among URLs
-		return "", false
+	origin, rewritesURLs := settings.Remotes["origin"], len(settings.URLs) > 0
+	if origin == nil || rewritesURLs {
+		return "", errNeedsGit
 	}
-	hasHook := readLine(gitDir, "hooks/pre-push") != ""
+	hasOnePath := len(origin.URLs) == 1 && filepath.IsAbs(origin.URLs[0]) // go-git counts a push URL among URLs
 	tracksAll := len(origin.Fetch) == 1 && origin.Fetch[0].IsWildcard()
-	remote := origin.URLs[0]
-	return remote, !hasHook && tracksAll && filepath.IsAbs(remote) && isPlain(remote) && hasOnlyLooseObjects(remote)
+	if !hasOnePath || !tracksAll {
+		return "", errNeedsGit
+	}
+	return origin.URLs[0], nil
 }
 
 // linkMissing gives a repository an object and all that it refers to, as hard links to the loose objects of another.
