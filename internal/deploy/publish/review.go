@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -140,15 +141,15 @@ func reviewHint(remote string, onGitLab bool, pr forge.PullRequest) string {
 			repo = server.Host + "/" + repository
 		}
 		return fmt.Sprintf("open a pull request from %s into %s: %s/%s/compare/%s...%s?expand=1 or gh pr create --repo %s --head %s --base %s --title %s --body ''",
-			pr.Head, pr.Base, server.Origin, repository, escapeRef(pr.Base), escapeRef(pr.Head), shellQuote(repo),
-			shellQuote(pr.Head), shellQuote(pr.Base), shellQuote(pr.Title))
+			pr.Head, pr.Base, server.Origin, repository, escapeRef(pr.Base), escapeRef(pr.Head), wording.ShellWord(repo),
+			wording.ShellWord(pr.Head), wording.ShellWord(pr.Base), wording.ShellWord(pr.Title))
 	case ok && onGitLab:
 		return fmt.Sprintf("open a merge request from %s into %s: glab mr create --repo %s --source-branch %s --target-branch %s --title %s --description ''",
-			pr.Head, pr.Base, shellQuote(repository), shellQuote(pr.Head), shellQuote(pr.Base), shellQuote(pr.Title))
+			pr.Head, pr.Base, wording.ShellWord(repository), wording.ShellWord(pr.Head), wording.ShellWord(pr.Base), wording.ShellWord(pr.Title))
 	}
 	// A merge command would push without a review, so none is offered.
 	return fmt.Sprintf("open a pull request from %s into %s on the forge, titled %s, and merge it there once it is reviewed; to look at it: git fetch origin %s && git show FETCH_HEAD",
-		pr.Head, pr.Base, shellQuote(pr.Title), shellQuote("refs/heads/"+pr.Head))
+		pr.Head, pr.Base, wording.ShellWord(pr.Title), wording.ShellWord("refs/heads/"+pr.Head))
 }
 
 func escapeRef(ref string) string {
@@ -157,15 +158,6 @@ func escapeRef(ref string) string {
 		parts[i] = url.PathEscape(parts[i])
 	}
 	return strings.Join(parts, "/")
-}
-
-// shellQuote quotes s as one word for a POSIX shell.
-func shellQuote(s string) string {
-	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:@%+=,"
-	if s != "" && strings.Trim(s, safe) == "" {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
 // FirstLine returns text up to its first newline.
