@@ -80,11 +80,13 @@ func withSortedDependencies(units *document.Node) *document.Node {
 
 // An InputFile is a file that enters a digest: a source file of a Unit, a file that a Unit has rendered, or a file of a candidate.
 type InputFile struct {
-	// Path is relative and uses "/".
+	// Path is relative and uses "/". That of a source file starts at source.path if the Unit has inputs, and otherwise at the root of the
+	// repository.
 	Path string
-	// Mode is "100644", "100755" or "120000". Candidates have no modes.
+	// Mode is "100644", "100755", "120000" or "160000". Candidates have no modes.
 	Mode string
-	// SHA256 is the hash of the content, 64 hexadecimal digits without prefix.
+	// SHA256 is the hash of the content, 64 hexadecimal digits without prefix. The content of a symbolic link is its text, and that of a
+	// submodule is its commit ID.
 	SHA256 string
 }
 

@@ -175,7 +175,7 @@ func TestDiskIsTheTreeThatWasCheckedOut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	hashes := func(tree Tree) []InputFile {
+	hashes := func(tree Tree) []resource.InputFile {
 		x, err := NewIndex(tree)
 		if err != nil {
 			t.Fatal(err)

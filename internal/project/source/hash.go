@@ -7,18 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-)
 
-// An InputFile is one entry of the input hash (docs/spec/apply-references.md, section 3.3 step 1).
-type InputFile struct {
-	// Path is relative to source.path when the Unit has inputs, else to the root of the repository.
-	Path string
-	// Mode is "100644", "100755", "120000" or "160000".
-	Mode string
-	// SHA256 is the lower-case hex digest of the content, without prefix. The content of a symbolic link is its text,
-	// and that of a submodule is its commit ID.
-	SHA256 string
-}
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
 
 // A Hasher hashes files and caches the digests, because Units share files. The zero value is ready for concurrent use.
 type Hasher struct {
@@ -33,8 +24,8 @@ type cachedDigest struct {
 }
 
 // Hash returns the entries of the input hash for the result of Select, in the same order.
-func (h *Hasher) Hash(ctx context.Context, x *Index, inputs []Input) ([]InputFile, error) {
-	files := make([]InputFile, 0, len(inputs))
+func (h *Hasher) Hash(ctx context.Context, x *Index, inputs []Input) ([]resource.InputFile, error) {
+	files := make([]resource.InputFile, 0, len(inputs))
 	for _, in := range inputs {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -46,7 +37,7 @@ func (h *Hasher) Hash(ctx context.Context, x *Index, inputs []Input) ([]InputFil
 		if err != nil {
 			return nil, fmt.Errorf("hash %s: %w", in.File.Path, err)
 		}
-		files = append(files, InputFile{Path: in.Path, Mode: hashMode(in.File.Mode), SHA256: digest})
+		files = append(files, resource.InputFile{Path: in.Path, Mode: hashMode(in.File.Mode), SHA256: digest})
 	}
 	return files, nil
 }

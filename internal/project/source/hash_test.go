@@ -62,9 +62,9 @@ func TestHashVectors(t *testing.T) {
 		if err := json.Unmarshal([]byte(c.Bytes), &preimage); err != nil {
 			t.Fatal(err)
 		}
-		want := []InputFile{}
+		want := []resource.InputFile{}
 		for _, f := range preimage.Files {
-			want = append(want, InputFile{Path: f.Path, Mode: f.Mode, SHA256: f.ContentHash})
+			want = append(want, resource.InputFile{Path: f.Path, Mode: f.Mode, SHA256: f.ContentHash})
 		}
 		var patterns []string
 		if c.Spec.Source.Inputs != nil {
@@ -99,7 +99,7 @@ func TestHashOfLinkIsOfItsText(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []InputFile{{Path: "l", Mode: "120000", SHA256: "2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881"}} // printf x | sha256sum
+	want := []resource.InputFile{{Path: "l", Mode: "120000", SHA256: "2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881"}} // printf x | sha256sum
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

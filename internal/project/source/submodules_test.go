@@ -62,7 +62,7 @@ func TestSubmoduleIsHashedByItsCommit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []InputFile{{Path: "/library", Mode: "160000", SHA256: "fb526cd4ad0ec978c1a9e78f7c0728711139978424d618eb228be59e21188970"}}
+	want := []resource.InputFile{{Path: "/library", Mode: "160000", SHA256: "fb526cd4ad0ec978c1a9e78f7c0728711139978424d618eb228be59e21188970"}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -138,7 +138,7 @@ func (s *Source) inputHash(ctx context.Context, in *unitInput) (string, error) {
 		return "", in.sourceError(err)
 	}
 	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
-	in.hash = resource.InputHash(kind, normal, inputFiles(files))
+	in.hash = resource.InputHash(kind, normal, files)
 	return in.hash, nil
 }
 
@@ -204,13 +204,4 @@ func retirement(u *observed.Unit, environment string) string {
 		return retire + "remove its document too"
 	}
 	return retire + "remove its document too" + orRun + deletion.Command()
-}
-
-// inputFiles turns the hashed files into the entries of the input hash.
-func inputFiles(files []source.InputFile) []resource.InputFile {
-	out := make([]resource.InputFile, len(files))
-	for i, f := range files {
-		out[i] = resource.InputFile{Path: f.Path, Mode: f.Mode, SHA256: f.SHA256}
-	}
-	return out
 }

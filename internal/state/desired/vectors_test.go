@@ -108,8 +108,8 @@ func TestInputHashVectors(t *testing.T) {
 			files, err := (&source.Hasher{}).Hash(t.Context(), index, selected)
 			check(t, err)
 			kind, _ := resource.UnitKindOf(u.Kind)
-			hash := resource.InputHash(kind, normal, inputFiles(files))
-			preimage := document.CanonicalJSON(resource.InputIdentity(kind, normal, inputFiles(files)))
+			hash := resource.InputHash(kind, normal, files)
+			preimage := document.CanonicalJSON(resource.InputIdentity(kind, normal, files))
 			if diff := cmp.Diff(c.Get("bytes").Str(), string(preimage)); diff != "" {
 				t.Errorf("pre-image (-want +got):\n%s", diff)
 			}
