@@ -49,6 +49,14 @@ func (n *Node) Find(match func(*Node) bool) (pointers []string) {
 	return pointers
 }
 
+// Keys returns the keys of a mapping in document order. Any other node has none.
+func (n *Node) Keys() (keys []string) {
+	for _, f := range n.Fields() {
+		keys = append(keys, f.Key)
+	}
+	return keys
+}
+
 // ChangedKeys returns the keys whose values differ between two mappings, sorted.
 func ChangedKeys(a, b *Node) (keys []string) {
 	for _, f := range slices.Concat(a.Fields(), b.Fields()) {

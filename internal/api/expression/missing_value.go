@@ -53,12 +53,9 @@ func (e *missingValueError) fix() string {
 		return "that mapping is empty"
 	}
 	const most = 12
-	var keys []string
-	for _, f := range at.Fields()[:min(len(at.Fields()), most)] {
-		keys = append(keys, f.Key)
-	}
-	if len(at.Fields()) > most {
-		keys = append(keys, "…")
+	keys := at.Keys()
+	if len(keys) > most {
+		keys = append(keys[:most], "…")
 	}
 	return "available keys: " + strings.Join(keys, ", ")
 }

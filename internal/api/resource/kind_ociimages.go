@@ -62,10 +62,7 @@ func checkImageTarget(spec *document.Node, pointer string, tokens []string) erro
 	if tokens[0] != "images" {
 		return nil
 	}
-	var targets []string
-	for _, target := range spec.Path("publish", "targets").Fields() {
-		targets = append(targets, target.Key)
-	}
+	targets := spec.Path("publish", "targets").Keys()
 	return declared(pointer, tokens, sortedSet(targets), "the Unit has no such target; its targets are")
 }
 

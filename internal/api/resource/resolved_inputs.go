@@ -86,12 +86,7 @@ func (f Fingerprints) All() iter.Seq2[string, string] {
 }
 
 // Keys returns the keys, in stored order.
-func (f Fingerprints) Keys() (keys []string) {
-	for key := range f.All() {
-		keys = append(keys, key)
-	}
-	return keys
-}
+func (f Fingerprints) Keys() []string { return f.node.Keys() }
 
 // ChangedIn returns the keys that another table lacks, adds or gives another fingerprint, sorted.
 func (f Fingerprints) ChangedIn(other Fingerprints) []string {

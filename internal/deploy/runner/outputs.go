@@ -80,12 +80,8 @@ func (r outputReading) read(ctx context.Context, source resource.OutputSource) (
 	if value := outputs.Get(source.Name); !value.IsNull() {
 		return secrets.Output{Value: value}, nil
 	}
-	var names []string
-	for _, f := range outputs.Fields() {
-		names = append(names, f.Key)
-	}
 	return secrets.Output{}, missingOutputError(fmt.Sprintf("Unit %s has no output %q, or it is null; its outputs are: %s",
-		source.Producer(), source.Name, wording.OrNone(names)))
+		source.Producer(), source.Name, wording.OrNone(outputs.Keys())))
 }
 
 // stateOutputs are the outputs of one deployment. They are kept for the session, so that many consumers cost one tool run.

@@ -131,7 +131,7 @@ func inTree(tree fs.FS, name string) string {
 // Secret settings are omitted and returned by name.
 func backendSettings(config *document.Node) (settings *document.Node, secret []string) {
 	settings = document.NewMap()
-	for _, name := range fieldNames(config) {
+	for _, name := range config.Keys() {
 		value := config.Get(name)
 		switch {
 		case value.IsNull(), terragruntOnly[name]:
@@ -171,7 +171,7 @@ var terragruntOnly = map[string]bool{
 func (l linker) linkRendered(in *instance) {
 	rendered := in.rendered.document
 	var paths []string
-	for _, name := range fieldNames(renderedField(rendered, "dependency")) {
+	for _, name := range renderedField(rendered, "dependency").Keys() {
 		paths = append(paths, renderedField(rendered, "dependency", name).Get("config_path").Str())
 	}
 	if list := renderedField(rendered, "dependencies"); !list.IsNull() && list.Kind == document.List { // rendered with metadata
@@ -199,14 +199,4 @@ func (s instanceSet) terragruntUnitAt(from *instance, dir string) *instance {
 		dir = path.Join(from.home, filepath.ToSlash(dir))
 	}
 	return cmp.Or(from.closest(s.instancesAt(dir))...)
-}
-
-func fieldNames(n *document.Node) (names []string) {
-	if n.IsNull() {
-		return nil
-	}
-	for _, f := range n.Fields() {
-		names = append(names, f.Key)
-	}
-	return names
 }

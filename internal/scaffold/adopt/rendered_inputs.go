@@ -33,7 +33,7 @@ func (l linker) readRenderedInputs(in *instance) {
 	expressions := map[string]map[string]config.Expression{} // by file, then by input
 	overriding := in.values()                                // Terragrunt passes inputs as TF_VAR_, so var files and --var win
 	inputs := renderedField(in.rendered.document, "inputs")
-	for _, name := range fieldNames(inputs) {
+	for _, name := range inputs.Keys() {
 		declared, ok := in.module.Variable(name)
 		if _, overridden := overriding[name]; !ok || overridden {
 			continue
@@ -89,7 +89,7 @@ func (r *inputReader) value(e config.Expression, value *document.Node) *document
 // mergedOutput returns an expression for an input that has none of its own. Such an input may come from merging all outputs of a
 // dependency, so the expression refers to each dependency that has an output of this name.
 func (r *inputReader) mergedOutput(input string) (e config.Expression) {
-	for _, name := range fieldNames(renderedField(r.unit.rendered.document, "dependency")) {
+	for _, name := range renderedField(r.unit.rendered.document, "dependency").Keys() {
 		if producer := r.dependency(name); producer != nil {
 			if _, declared := producer.module.Output(input); declared {
 				e.References = append(e.References, []string{"dependency", name, "outputs", input})

@@ -36,7 +36,7 @@ func (in *instance) reportLosses() {
 	rendered := in.rendered.document
 	in.reportGeneratedFiles()
 	for _, kind := range []string{"extra_arguments", "before_hook", "after_hook", "error_hook"} {
-		for _, name := range fieldNames(renderedField(rendered, "terraform").Get(kind)) {
+		for _, name := range renderedField(rendered, "terraform").Get(kind).Keys() {
 			in.remarks.Add(noteTerragruntHook, in.place(kind+" "+name))
 		}
 	}
@@ -77,7 +77,7 @@ func isSet(n *document.Node) bool {
 
 // reportGeneratedFiles notes the files of generate blocks that the module lacks, or has with other contents.
 func (in *instance) reportGeneratedFiles() {
-	for _, name := range fieldNames(renderedField(in.rendered.document, "generate")) {
+	for _, name := range renderedField(in.rendered.document, "generate").Keys() {
 		block := renderedField(in.rendered.document, "generate", name)
 		file := path.Join(in.dir, block.Get("path").Str())
 		switch data, err := in.tree.ReadFile(file); {

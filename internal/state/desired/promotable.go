@@ -45,10 +45,7 @@ func describeMissingKey(value *document.Node, err error) string {
 	if at == nil || at.Kind != document.Map {
 		return err.Error()
 	}
-	var keys []string
-	for _, f := range at.Fields() {
-		keys = append(keys, f.Key)
-	}
+	keys := at.Keys()
 	if near := wording.Nearest(problem.Token, keys); near != "" {
 		keys = append([]string{near}, slices.DeleteFunc(keys, func(key string) bool { return key == near })...)
 	}
