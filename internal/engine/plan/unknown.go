@@ -109,9 +109,6 @@ func fillPlaceholders(value, from *document.Node) *document.Node {
 }
 
 func partOf(n *document.Node, pointer string) *document.Node {
-	if n == nil {
-		return nil
-	}
 	part, _ := n.At(pointer) // nil if there is none
 	return part
 }
