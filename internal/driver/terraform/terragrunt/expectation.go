@@ -65,9 +65,6 @@ func (e *expectation) substitute(output, pointer string) (SubstituteKind, *docum
 }
 
 func partOf(value *document.Node, pointer string) *document.Node {
-	if value.IsNull() {
-		return nil
-	}
 	if found, err := value.At(pointer); err == nil && !found.IsNull() {
 		return found
 	}
