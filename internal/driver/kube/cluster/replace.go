@@ -3,12 +3,12 @@ package cluster
 import (
 	"context"
 	"encoding/json"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -22,11 +22,11 @@ func (c *Cluster) DryRunReplace(ctx context.Context, live, next *unstructured.Un
 	operations := []patchOperation{{Op: "copy", From: version, Path: parked}}
 	for name := range live.Object {
 		if _, stays := next.Object[name]; !stays { // add it first, because the removal of a missing field is an error
-			operations = append(operations, patchOperation{Op: "add", Path: pointerTo(name), Value: ""}, patchOperation{Op: "remove", Path: pointerTo(name)})
+			operations = append(operations, patchOperation{Op: "add", Path: "/" + document.PointerToken(name), Value: ""}, patchOperation{Op: "remove", Path: "/" + document.PointerToken(name)})
 		}
 	}
 	for name, value := range next.Object {
-		operations = append(operations, patchOperation{Op: "add", Path: pointerTo(name), Value: value})
+		operations = append(operations, patchOperation{Op: "add", Path: "/" + document.PointerToken(name), Value: value})
 	}
 	patch, err := json.Marshal(append(operations, patchOperation{Op: "move", From: parked, Path: version}))
 	if err != nil {
@@ -45,9 +45,4 @@ type patchOperation struct {
 	From  string `json:"from,omitempty"`
 	Path  string `json:"path"`
 	Value any    `json:"value"`
-}
-
-// pointerTo returns the JSON Pointer of a top-level field.
-func pointerTo(name string) string {
-	return "/" + strings.NewReplacer("~", "~0", "/", "~1").Replace(name)
 }
