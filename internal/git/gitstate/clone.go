@@ -13,6 +13,8 @@ import (
 
 	"github.com/go-git/go-git/v5/config"
 	"github.com/go-git/go-git/v5/plumbing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
 // A Clone is the user's clone, which is only ever read. The exported methods treat a nil Clone as empty.
@@ -145,12 +147,7 @@ func (c *Clone) addObjectDir(dir string, depth int) error {
 	return nil
 }
 
-func absoluteFrom(base, path string) string {
-	if filepath.IsAbs(path) {
-		return filepath.Clean(path)
-	}
-	return filepath.Join(base, path)
-}
+func absoluteFrom(base, path string) string { return filepath.Clean(platform.Absolute(base, path)) }
 
 // remoteURL returns a remote's URL with insteadOf rules applied. Without Git, only the clone's own configuration is read.
 func (c *Clone) remoteURL(ctx context.Context, name string) (string, error) {

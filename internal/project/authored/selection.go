@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
 // A Selection names the documents of a request (docs/spec/apply-references.md, section 2.1).
@@ -109,10 +110,7 @@ func (s *selector) expand() (out []selected, ownOnly bool, err error) {
 
 // argument resolves one --file value, which is a file or a directory. It returns its location and the documents there.
 func (s *selector) argument(arg string) (selected, []selected, error) {
-	absolute := arg
-	if !filepath.IsAbs(arg) {
-		absolute = filepath.Join(s.Directory, arg)
-	}
+	absolute := platform.Absolute(s.Directory, arg)
 	at, err := s.place(arg, filepath.Clean(absolute))
 	if err != nil {
 		return at, nil, err
