@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -171,10 +172,8 @@ func (o *observer) until(ctx context.Context, u driver.Unit, op string, advise f
 				Detail: fmt.Sprintf("not within %s: %s", o.timeout, state),
 				Fix:    advise(app)}
 		}
-		select {
-		case <-ctx.Done():
-			return &driver.Error{Op: op, Err: context.Cause(ctx)}
-		case <-time.After(o.every):
+		if err := pause.For(ctx, o.every); err != nil {
+			return &driver.Error{Op: op, Err: err}
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
@@ -77,10 +78,8 @@ func Acquire(ctx context.Context, dir, name string, onWait func()) (locked *os.F
 			waited = true
 			onWait()
 		}
-		select {
-		case <-ctx.Done():
-			return nil, false, context.Cause(ctx)
-		case <-time.After(pollInterval):
+		if err := pause.For(ctx, pollInterval); err != nil {
+			return nil, false, err
 		}
 	}
 }
