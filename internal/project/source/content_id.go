@@ -1,9 +1,9 @@
 package source
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
 // missing is the ID of a missing path.
@@ -60,8 +60,7 @@ func (x *Index) directoryID(e *entry, follow bool) string {
 		}
 		list = fmt.Appendf(list, "%o %s\x00%s\x00", child.file.Mode, child.name, below)
 	}
-	sum := sha256.Sum256(list)
-	return "tree " + hex.EncodeToString(sum[:])
+	return "tree " + document.SHA256Hex(list)
 }
 
 func (x *Index) linkID(e *entry) string {

@@ -2,12 +2,11 @@ package source
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -44,7 +43,7 @@ func (h *Hasher) Hash(ctx context.Context, x *Index, inputs []Input) ([]resource
 
 func (h *Hasher) digest(t Tree, f File) (string, error) {
 	if f.Mode == ModeSubmodule {
-		return hexDigest([]byte(f.Blob)), nil
+		return document.SHA256Hex([]byte(f.Blob)), nil
 	}
 	if f.Blob == "" {
 		return readDigest(t, f.Path)
@@ -80,12 +79,7 @@ func readDigest(t Tree, path string) (string, error) {
 	if isPointer(data) {
 		return "", ErrLFS
 	}
-	return hexDigest(data), nil
-}
-
-func hexDigest(data []byte) string {
-	sum := sha256.Sum256(data)
-	return hex.EncodeToString(sum[:])
+	return document.SHA256Hex(data), nil
 }
 
 // hashMode normalizes a mode for the input hash. Any execute bit counts.
