@@ -37,18 +37,12 @@ func (d *Disk) list(path string, e fs.DirEntry, err error) error {
 	if err != nil {
 		return err
 	}
-	f := File{Path: path, Mode: ModeFile}
 	switch mode := info.Mode(); {
 	case mode.IsDir():
-		f.Mode = ModeDir
-	case mode&fs.ModeSymlink != 0:
-		f.Mode = ModeSymlink
-	case !mode.IsRegular():
-		return nil
-	case mode&0o111 != 0:
-		f.Mode = ModeExecutable
+		d.files = append(d.files, File{Path: path, Mode: ModeDir})
+	case mode.IsRegular(), mode&fs.ModeSymlink != 0:
+		d.files = append(d.files, File{Path: path, Mode: modeOf(mode)})
 	}
-	d.files = append(d.files, f)
 	return nil
 }
 
