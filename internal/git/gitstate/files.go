@@ -236,6 +236,9 @@ func (d *dirEntry) IsDir() bool                { return d.entry.dir != nil }
 func (d *dirEntry) Type() fs.FileMode          { return fileMode(d.entry).Type() }
 func (d *dirEntry) Info() (fs.FileInfo, error) { return d.files.info(d.path, d.entry) }
 
+// FileInfo returns the description of a file that has neither a size nor a time.
+func FileInfo(name string, mode fs.FileMode) fs.FileInfo { return fileInfo{name: name, mode: mode} }
+
 // OpenFile returns a file that is read from memory.
 func OpenFile(info fs.FileInfo, data []byte) fs.File { return &openFile{info, bytes.NewReader(data)} }
 

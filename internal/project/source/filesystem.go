@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io/fs"
 	"path"
-	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -33,7 +32,7 @@ func (f FileSystem) Open(name string) (fs.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	info := entryInfo{e, path.Base(name)}
+	info := gitstate.FileInfo(path.Base(name), e.fileMode())
 	if e.dir() {
 		entries, err := f.ReadDir(name)
 		return gitstate.OpenDirectory(info, entries), err
@@ -66,7 +65,7 @@ func (f FileSystem) ReadDir(name string) ([]fs.DirEntry, error) {
 	out := make([]fs.DirEntry, 0, len(e.children))
 	for _, child := range e.children {
 		if target, err := f.index.follow(child.entry); err == nil && target != nil {
-			out = append(out, fs.FileInfoToDirEntry(entryInfo{target, child.name}))
+			out = append(out, fs.FileInfoToDirEntry(gitstate.FileInfo(child.name, target.fileMode())))
 		}
 	}
 	return out, nil
@@ -83,24 +82,15 @@ func (f FileSystem) entry(op, name string) (*entry, error) {
 	return e, nil
 }
 
-type entryInfo struct {
-	*entry
-	name string
-}
-
-func (i entryInfo) Name() string { return i.name }
-func (i entryInfo) Size() int64  { return 0 }
-func (i entryInfo) Mode() fs.FileMode {
-	switch {
-	case i.dir():
+// fileMode returns the mode of an entry that is not a link.
+func (e *entry) fileMode() fs.FileMode {
+	switch e.file.Mode {
+	case ModeDir:
 		return fs.ModeDir | 0o755
-	case i.file.Mode == ModeSubmodule:
+	case ModeSubmodule:
 		return fs.ModeIrregular
-	case i.file.Mode == ModeExecutable:
+	case ModeExecutable:
 		return 0o755
 	}
 	return 0o644
 }
-func (i entryInfo) ModTime() time.Time { return time.Time{} }
-func (i entryInfo) IsDir() bool        { return i.dir() }
-func (i entryInfo) Sys() any           { return nil }
