@@ -109,9 +109,12 @@ func filesNode(files []InputFile, order func(a, b InputFile) int) *document.Node
 
 func byPath(a, b InputFile) int { return strings.Compare(a.Path, b.Path) }
 
-// bySegments orders paths segment by segment: a/b before a-b.
-func bySegments(a, b InputFile) int {
-	return slices.Compare(strings.Split(a.Path, "/"), strings.Split(b.Path, "/"))
+func bySegments(a, b InputFile) int { return ComparePaths(a.Path, b.Path) }
+
+// ComparePaths orders paths segment by segment, so that "a/b" comes before "a-b". It is the order of a materialized payload's digest
+// (docs/spec/apply-references.md, section 8); input hashes use the plain order of strings instead.
+func ComparePaths(a, b string) int {
+	return slices.Compare(strings.Split(a, "/"), strings.Split(b, "/"))
 }
 
 // MaterializationDigest returns the digest of the files that a Unit has rendered (docs/spec/apply-references.md, section 8).

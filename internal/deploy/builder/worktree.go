@@ -162,7 +162,7 @@ func untracked(work, committed *authored.Tree, dir string) []string {
 		return nil // reported when they are read
 	}
 	return slices.DeleteFunc(present, func(file string) bool {
-		_, found := slices.BinarySearchFunc(tracked, file, source.ComparePaths)
+		_, found := slices.BinarySearchFunc(tracked, file, resource.ComparePaths)
 		return found
 	})
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
 // IsDocument reports whether a name ends in .yaml, .yml or .json, ignoring case (docs/spec/apply-references.md, section 2.1).
@@ -58,8 +57,8 @@ func List(t *Tree, at string) (Listing, error) {
 	}
 	l := lister{tree: t, root: at}
 	l.directory(at, nil)
-	slices.SortFunc(l.Documents, source.ComparePaths)
-	slices.SortFunc(l.Skipped, source.ComparePaths)
+	slices.SortFunc(l.Documents, resource.ComparePaths)
+	slices.SortFunc(l.Skipped, resource.ComparePaths)
 	return l.Listing, errors.Join(l.errs...)
 }
 

@@ -3,10 +3,7 @@
 // A Unit's inputs are selected from one immutable Tree. Symbolic links are never followed out of it.
 package source
 
-import (
-	"cmp"
-	"strings"
-)
+import "strings"
 
 // Modes of files, as git writes them.
 const (
@@ -37,23 +34,6 @@ type Tree interface {
 	// ReadFile returns the content of a listed file; the content of a symbolic link is its text. It must be safe for
 	// concurrent use.
 	ReadFile(path string) ([]byte, error)
-}
-
-// ComparePaths orders paths component by component, so that "a/b" comes before "a-b". It is the order of a materialized
-// payload's digest (docs/spec/apply-references.md, section 8); input hashes use the plain order of strings instead.
-func ComparePaths(a, b string) int {
-	for i := range min(len(a), len(b)) {
-		switch x, y := a[i], b[i]; {
-		case x == y:
-		case x == '/':
-			return -1
-		case y == '/':
-			return 1
-		default:
-			return cmp.Compare(x, y)
-		}
-	}
-	return cmp.Compare(len(a), len(b))
 }
 
 // validTreePath reports whether a path is safe to check out: relative, clean and outside .git, whose hooks tools would run.

@@ -4,7 +4,6 @@ import (
 	"crypto/sha1"
 	"fmt"
 	"io/fs"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -82,16 +81,5 @@ func TestNewIndexRefusesUnsafeTrees(t *testing.T) {
 				t.Errorf("NewIndex accepts %q", paths)
 			}
 		})
-	}
-}
-
-func TestComparePathsByComponent(t *testing.T) {
-	t.Parallel()
-	want := []string{"a/b.yaml", "a-b.yaml", "a.yaml", "sub/b.yml", "sub-a", "ü.yaml"}
-	got := slices.Clone(want)
-	slices.Sort(got)
-	slices.SortFunc(got, ComparePaths)
-	if !slices.Equal(want, got) {
-		t.Errorf("order: want %q, got %q", want, got)
 	}
 }

@@ -16,8 +16,8 @@ import (
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
 // maxObjects limits the size of a Unit, because every object is listed in its desired document and in every Receipt.
@@ -26,7 +26,7 @@ const maxObjects = 10_000
 // Read parses a payload in file order. A List is replaced by its items.
 func Read(files map[string][]byte) (Objects, error) {
 	var found Objects
-	for _, name := range slices.SortedFunc(maps.Keys(files), source.ComparePaths) {
+	for _, name := range slices.SortedFunc(maps.Keys(files), resource.ComparePaths) {
 		in, err := readFile(name, files[name])
 		if err != nil {
 			return nil, err
