@@ -57,17 +57,6 @@ func decode(file string, data []byte, lenient bool) (n *Node, err error) {
 	return n, nil
 }
 
-// withArticle names a kind with its article.
-func withArticle(k Kind) string {
-	switch k {
-	case Null:
-		return k.String()
-	case Int:
-		return "an " + k.String()
-	}
-	return "a " + k.String()
-}
-
 // fieldBuilder collects the fields of a mapping in document order.
 type fieldBuilder struct {
 	fields []Field

@@ -28,7 +28,7 @@ func decodeJSON(file string, data []byte, lenient bool) (*Node, error) {
 	}
 	if n.Kind != Map {
 		return nil, &Error{File: file, Line: n.Line, Column: n.Column,
-			Message: fmt.Sprintf("a document must be a mapping, not %s", withArticle(n.Kind))}
+			Message: fmt.Sprintf("a document must be a mapping, not %s", n.Kind.WithArticle())}
 	}
 	return n, nil
 }

@@ -41,7 +41,7 @@ func convertYAML(file string, root *yaml.Node, lenient bool) (*Node, error) {
 		return nil, err
 	}
 	if n.Kind != Map {
-		return nil, d.fail(root, fmt.Sprintf("a document must be a mapping, not %s", withArticle(n.Kind)), "")
+		return nil, d.fail(root, fmt.Sprintf("a document must be a mapping, not %s", n.Kind.WithArticle()), "")
 	}
 	if d.aliased > 0 && height(n, 0) > maxDepth {
 		return nil, d.fail(root, fmt.Sprintf("values nest deeper than %d levels through aliases", maxDepth), "")

@@ -76,12 +76,12 @@ func (d *yamlDecoder) merge(y *yaml.Node) ([]Field, error) {
 	var fields []Field
 	for i := len(n.Items()) - 1; i >= 0; i-- {
 		if n.Items()[i].Kind != Map {
-			return nil, d.fail(y, fmt.Sprintf("a merge key needs mappings, not %s", withArticle(n.Items()[i].Kind)), "")
+			return nil, d.fail(y, fmt.Sprintf("a merge key needs mappings, not %s", n.Items()[i].Kind.WithArticle()), "")
 		}
 		fields = append(fields, n.Items()[i].Fields()...)
 	}
 	if n.Kind != List {
-		return nil, d.fail(y, fmt.Sprintf("a merge key needs a mapping or a list of mappings, not %s", withArticle(n.Kind)), "")
+		return nil, d.fail(y, fmt.Sprintf("a merge key needs a mapping or a list of mappings, not %s", n.Kind.WithArticle()), "")
 	}
 	return fields, nil
 }

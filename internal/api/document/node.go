@@ -29,6 +29,17 @@ func (k Kind) String() string {
 	return [...]string{"null", "boolean", "integer", "number", "string", "list", "mapping"}[k]
 }
 
+// WithArticle is like String, with the indefinite article for all kinds but null.
+func (k Kind) WithArticle() string {
+	switch k {
+	case Null:
+		return k.String()
+	case Int:
+		return "an " + k.String()
+	}
+	return "a " + k.String()
+}
+
 // A Node is a JSON value with key order and source position. It is built with Append and Add, and immutable afterwards: other
 // methods return copies that share the unchanged parts.
 type Node struct {

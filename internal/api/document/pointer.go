@@ -95,7 +95,7 @@ func (n *Node) step(token string) (*Node, string) {
 		}
 		return n.Items()[i], ""
 	}
-	return nil, fmt.Sprintf("cannot step into %s", withArticle(n.Kind))
+	return nil, fmt.Sprintf("cannot step into %s", n.Kind.WithArticle())
 }
 
 // arrayIndex parses a list index: digits without a leading zero. An index that overflows becomes the largest int.

@@ -271,7 +271,7 @@ func (c *Checker) want(s *Shape, n *document.Node, ok bool) bool {
 		if s.Kind == TextKind && unquoted && validIfQuoted {
 			fix = "put it in quotes"
 		}
-		c.AddError(n, "must be "+s.expects()+", not "+article(n.Kind), fix)
+		c.AddError(n, "must be "+s.expects()+", not "+n.Kind.WithArticle(), fix)
 	}
 	return ok
 }

@@ -3,7 +3,6 @@ package shape
 import (
 	"strconv"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -39,16 +38,6 @@ func (s *Shape) expects() string {
 		}
 	}
 	return "a mapping"
-}
-
-func article(k document.Kind) string {
-	switch k {
-	case document.Null:
-		return "null"
-	case document.Int:
-		return "an integer"
-	}
-	return "a " + k.String()
 }
 
 // OrQuoted lists quoted alternatives.
