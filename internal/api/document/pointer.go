@@ -86,7 +86,7 @@ func (n *Node) step(token string) (*Node, string) {
 		}
 		return nil, "no such key"
 	case n.Kind == List:
-		i, ok := arrayIndex(token)
+		i, ok := ListIndex(token)
 		switch {
 		case !ok:
 			return nil, "not a list index (0, 1, 2, …)"
@@ -98,8 +98,8 @@ func (n *Node) step(token string) (*Node, string) {
 	return nil, fmt.Sprintf("cannot step into %s", n.Kind.WithArticle())
 }
 
-// arrayIndex parses a list index: digits without a leading zero. An index that overflows becomes the largest int.
-func arrayIndex(token string) (int, bool) {
+// ListIndex parses the token of a list index: digits without a leading zero. An index that overflows becomes the largest int.
+func ListIndex(token string) (int, bool) {
 	leadingZero := len(token) > 1 && token[0] == '0'
 	if token == "" || leadingZero || span(token, isDigit) < len(token) {
 		return 0, false

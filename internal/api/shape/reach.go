@@ -43,7 +43,7 @@ func (s *Shape) step(token string) (below []*Shape, known []string) {
 	case TableKind:
 		return []*Shape{s.Elem}, nil
 	case ListKind:
-		if isIndex(token) {
+		if _, isIndex := document.ListIndex(token); isIndex {
 			return []*Shape{s.Elem}, nil
 		}
 		return nil, []string{"0"}
@@ -67,12 +67,4 @@ func nothingThere(known []string) string {
 	}
 	slices.Sort(known)
 	return "is not there; available keys: " + strings.Join(slices.Compact(known), ", ")
-}
-
-// isIndex reports whether a reference token can be a list index.
-func isIndex(token string) bool {
-	if token == "" || (len(token) > 1 && token[0] == '0') {
-		return false
-	}
-	return !strings.ContainsFunc(token, func(r rune) bool { return r < '0' || r > '9' })
 }
