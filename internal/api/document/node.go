@@ -173,6 +173,14 @@ func NewMap(fields ...Field) *Node { return &Node{Kind: Map, parts: &parts{field
 // NewField returns a field without a position.
 func NewField(key string, value *Node) Field { return Field{Key: key, Value: value} }
 
+// Position returns Line and Column, or 0, 0 for nil.
+func (n *Node) Position() (line, column int32) {
+	if n == nil {
+		return 0, 0
+	}
+	return n.Line, n.Column
+}
+
 // IsNull reports whether n is absent (nil) or null.
 func (n *Node) IsNull() bool { return n == nil || n.Kind == Null }
 

@@ -110,10 +110,7 @@ func ListIndex(token string) (int, bool) {
 
 // Locate returns the position of the deepest existing key or list item along a JSON Pointer, or 0, 0 if none has one.
 func (n *Node) Locate(pointer string) (line, column int32) {
-	if n == nil {
-		return 0, 0
-	}
-	line, column = n.Line, n.Column
+	line, column = n.Position()
 	tokens, err := ParsePointer(pointer)
 	if err != nil {
 		return line, column

@@ -263,11 +263,8 @@ func childToken(n *document.Node, i int) string {
 
 // errorAt returns an error at the position of n, which may be nil. at is its JSON Pointer below spec.
 func errorAt(at string, n *document.Node, message, fix string) *document.Error {
-	e := &document.Error{Pointer: "/spec" + at, Message: message, Fix: fix}
-	if n != nil {
-		e.Line, e.Column = n.Line, n.Column
-	}
-	return e
+	line, column := n.Position()
+	return &document.Error{Line: line, Column: column, Pointer: "/spec" + at, Message: message, Fix: fix}
 }
 
 // orElse returns n if it has a source position, and otherwise other.

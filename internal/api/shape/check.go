@@ -284,10 +284,7 @@ func (c *Checker) Out() { c.Path = c.Path[:len(c.Path)-1] }
 
 // AddError adds an error at the position of a node, which may be nil.
 func (c *Checker) AddError(n *document.Node, message, fix string) {
-	var line, column int32
-	if n != nil {
-		line, column = n.Line, n.Column
-	}
+	line, column := n.Position()
 	c.Add(line, column, message, fix)
 }
 

@@ -193,12 +193,8 @@ func (l *errorList) add(n *document.Node, pointer, message, fix string) {
 
 // in adds an error of another file.
 func (l *errorList) in(file string, n *document.Node, pointer, message, fix string) {
-	e := &document.Error{File: file, Pointer: pointer, Message: message, Fix: fix}
-	if n != nil {
-		e.Line = n.Line
-		e.Column = n.Column
-	}
-	l.all = append(l.all, e)
+	line, column := n.Position()
+	l.all = append(l.all, &document.Error{File: file, Line: line, Column: column, Pointer: pointer, Message: message, Fix: fix})
 }
 
 func (l *errorList) err() error {
