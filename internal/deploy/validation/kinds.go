@@ -42,9 +42,4 @@ func CheckBuiltIn(drivers driver.Registry, file string, n *document.Node) error 
 }
 
 // KindPosition returns the position of a document's kind, or zeros.
-func KindPosition(n *document.Node) (line, column int32) {
-	if kind := n.Get("kind"); kind != nil {
-		return kind.Line, kind.Column
-	}
-	return 0, 0
-}
+func KindPosition(n *document.Node) (line, column int32) { return n.Get("kind").Position() }
