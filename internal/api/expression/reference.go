@@ -170,9 +170,6 @@ func Parse(at string, n *document.Node) (*Reference, error) {
 
 // referenceKind returns the first reference key of n, or "" for plain data.
 func referenceKind(n *document.Node) Kind {
-	if n == nil || n.Kind != document.Map {
-		return ""
-	}
 	for i := range n.Fields() {
 		if key := n.Fields()[i].Key; strings.HasPrefix(key, "from") && fieldsOf[Kind(key)] != nil {
 			return Kind(key)

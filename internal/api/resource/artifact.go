@@ -170,9 +170,6 @@ func MediaType(kind, path string) string {
 }
 
 func descriptorsOf(n *document.Node) []ArtifactDescriptor {
-	if n.IsNull() {
-		return nil
-	}
 	var all []ArtifactDescriptor
 	for _, f := range n.Fields() {
 		v := f.Value

@@ -67,9 +67,6 @@ func ProjectionContextDigest(record *document.Node) string {
 // list.
 func withSortedDependencies(units *document.Node) *document.Node {
 	out := document.NewMap()
-	if units == nil {
-		return out
-	}
 	for _, f := range units.Fields() {
 		dependsOn := f.Value.Get("dependsOn").Strs()
 		slices.Sort(dependsOn)
@@ -157,16 +154,12 @@ func (c CandidateIdentity) ID() string {
 	for i, f := range c.Files {
 		files[i] = InputFile{Path: f.Path, SHA256: f.SHA256}
 	}
-	context := c.Context
-	if context == nil {
-		context = document.NewNull()
-	}
 	return document.SHA256Hex(document.CanonicalJSON(document.NewMap(
 		document.NewField("candidateIdVersion", document.NewInt(1)),
 		document.NewField("operation", document.NewString(c.Operation)),
 		document.NewField("environment", document.NewString(c.Environment)),
 		document.NewField("targetRef", document.NewString(c.TargetRef)),
 		document.NewField("targetRevision", document.NewString(c.TargetRevision)),
-		document.NewField("context", context),
+		document.NewField("context", c.Context),
 		document.NewField("files", filesNode(files, byPath)))))[:12]
 }

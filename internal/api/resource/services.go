@@ -18,7 +18,6 @@ func DecodeServicesRecord(data []byte) (*ServicesRecord, error) {
 
 // Encode writes the file.
 func (r ServicesRecord) Encode() ([]byte, error) {
-	r.LeftOut = append([]string{}, r.LeftOut...)
 	return encodeRecord("IndependentServices", r)
 }
 

@@ -22,9 +22,6 @@ func IsReferenceKey(key string) bool {
 
 // HasReferenceKey reports whether the node is meant as a reference expression.
 func HasReferenceKey(n *document.Node) bool {
-	if n == nil || n.Kind != document.Map {
-		return false
-	}
 	return slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return IsReferenceKey(f.Key) })
 }
 
@@ -77,7 +74,7 @@ func (c *Checker) bindings(s *Shape, n *document.Node) {
 // misspeltReference returns the reference key that a mapping probably misspells, or "". Without this check, a misspelt reference would
 // be deployed as plain data.
 func misspeltReference(n *document.Node) string {
-	if n == nil || n.Kind != document.Map || len(n.Fields()) != 1 {
+	if len(n.Fields()) != 1 {
 		return ""
 	}
 	if value := n.Fields()[0].Value; value == nil || value.Kind != document.Map {

@@ -71,9 +71,6 @@ var qualifiedKinds = []expression.Kind{expression.FromReceipt, expression.FromAr
 // qualify rewrites the references to the Stack's own Units from NAME to STACK/NAME. References to another environment stay
 // unchanged.
 func qualify(n *document.Node, stack string, own []Unit) *document.Node {
-	if n == nil {
-		return nil
-	}
 	for _, kind := range qualifiedKinds {
 		target := n.Get(string(kind))
 		if target == nil {
