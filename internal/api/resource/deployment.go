@@ -1,8 +1,6 @@
 package resource
 
 import (
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -20,24 +18,24 @@ func DeploymentPath(qualified string) string { return DeploymentsPath + "/" + qu
 type Deployment struct {
 	// UID is the UID of the Unit. It distinguishes the record from one that an older release left behind when it deleted an earlier Unit
 	// of the same name.
-	UID string
+	UID string `json:"uid"`
 	// OutputGeneration counts the runs that changed outputs which the Receipt does not record, such as secrets. Consumers compare it to
 	// notice such a change.
-	OutputGeneration int64
+	OutputGeneration int64 `json:"outputGeneration"`
 	// ChangeGeneration counts the runs after the first that changed something. Units that name this one in rerunAfter compare it.
-	ChangeGeneration int64
+	ChangeGeneration int64 `json:"changeGeneration"`
 	// InputGenerations are the output generations of the Unit's producers when its driver started.
-	InputGenerations Generations
+	InputGenerations Generations `json:"inputGenerations"`
 	// State describes the tool's own state, in the driver's format.
-	State string
+	State string `json:"state"`
 	// Deferred is the reason why part of the work was postponed, or "".
-	Deferred string
+	Deferred string `json:"deferred"`
 	// Repaired lists the earlier versions of the Unit's results that were replaced only by drift repairs, as Receipt blob IDs and
 	// generation numbers. Any other run empties the list. It shows whether a consumer is out of date only because of a repair
 	// (docs/spec/policy.md).
-	Repaired []string
+	Repaired []string `json:"repaired,omitzero"`
 	// CheckoutVersion identifies how the source files were checked out for the run.
-	CheckoutVersion CheckoutVersion
+	CheckoutVersion CheckoutVersion `json:"checkoutVersion,omitzero"`
 	// Rerun is the last successful run that kept the Unit's Receipt, or the zero value. The Receipt may have been replaced since.
 	Rerun RunStamp
 }
@@ -87,39 +85,17 @@ func DecodeDeployment(file string, data []byte) (Deployment, error) {
 	if err != nil {
 		return Deployment{}, err
 	}
-	d := Deployment{UID: n.Get("uid").Str(), State: n.Get("state").Str(), Deferred: n.Get("deferred").Str(), InputGenerations: Generations{}}
-	d.Repaired = n.Get("repaired").Strs()
+	d := document.As[Deployment](n)
 	d.Rerun = RunStamp{Time: n.Get("rerunTime").Str(), URL: n.Get("rerunUrl").Str()}
-	// The shape check has ensured that these fields are integers or absent.
-	d.OutputGeneration, _ = n.Get("outputGeneration").Int64()
-	d.ChangeGeneration, _ = n.Get("changeGeneration").Int64()
-	version, _ := n.Get("checkoutVersion").Int64()
-	d.CheckoutVersion = CheckoutVersion(version)
-	for _, f := range n.Get("inputGenerations").Fields() {
-		d.InputGenerations[f.Key], _ = f.Value.Int64()
-	}
 	return d, nil
 }
 
 // Encode returns the content of the record's file.
 func (d Deployment) Encode() ([]byte, error) {
-	inputs := document.NewMap()
-	for _, producer := range slices.Sorted(maps.Keys(d.InputGenerations)) {
-		inputs.Add(document.NewField(producer, document.NewInt(d.InputGenerations[producer])))
+	if len(d.Repaired) == 0 {
+		d.Repaired = nil
 	}
-	fields := []document.Field{schemaOne, controlKind("UnitDeployment"),
-		document.NewField("uid", document.NewString(d.UID)),
-		document.NewField("outputGeneration", document.NewInt(d.OutputGeneration)),
-		document.NewField("changeGeneration", document.NewInt(d.ChangeGeneration)),
-		document.NewField("inputGenerations", inputs),
-		document.NewField("state", document.NewString(d.State)),
-		document.NewField("deferred", document.NewString(d.Deferred))}
-	if len(d.Repaired) > 0 {
-		fields = append(fields, document.NewField("repaired", document.NewStrings(d.Repaired)))
-	}
-	if d.CheckoutVersion != FirstCheckout {
-		fields = append(fields, document.NewField("checkoutVersion", document.NewInt(int64(d.CheckoutVersion))))
-	}
+	fields := append([]document.Field{schemaOne, controlKind("UnitDeployment")}, document.From(d).Fields()...)
 	if d.Rerun != (RunStamp{}) {
 		fields = append(fields, document.NewField("rerunTime", document.NewString(d.Rerun.Time)),
 			document.NewField("rerunUrl", document.NewString(d.Rerun.URL)))
