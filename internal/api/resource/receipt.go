@@ -42,28 +42,19 @@ type Subject struct {
 // A Controller is the status.controller that this implementation writes.
 type Controller struct {
 	// Version is that of the program, Revision the commit of the source that ran it.
-	Version, Revision string
-	ObservedAt        time.Time
+	Version    string    `json:"version"`
+	Revision   string    `json:"revision"`
+	ObservedAt time.Time `json:"observed_at"`
 	// WorkflowURL is the CI run, "" outside of CI.
-	WorkflowURL string
+	WorkflowURL string `json:"workflow_url,omitzero"`
 	// Lease is the token of the effect lease that the run held, or "". It proves that the run which took the lease has ended.
-	Lease string
+	Lease string `json:"lease,omitzero"`
 }
 
 // Node returns the written form.
 func (c Controller) Node() *document.Node {
-	fields := []document.Field{
-		document.NewField("version", document.NewString(c.Version)),
-		document.NewField("revision", document.NewString(c.Revision)),
-		document.NewField("observed_at", document.NewString(c.ObservedAt.UTC().Format("2006-01-02T15:04:05Z"))),
-	}
-	if c.WorkflowURL != "" {
-		fields = append(fields, document.NewField("workflow_url", document.NewString(c.WorkflowURL)))
-	}
-	if c.Lease != "" {
-		fields = append(fields, document.NewField("lease", document.NewString(c.Lease)))
-	}
-	return document.NewMap(fields...)
+	c.ObservedAt = c.ObservedAt.UTC()
+	return document.From(c)
 }
 
 // DecodeReceipt reads a Receipt. It returns all problems as document.Errors.

@@ -120,35 +120,19 @@ type Source struct {
 	// Revision is the commit. An authored source has one only if a StackTemplate pins it.
 	Revision string `json:"revision"`
 	// DriverVersion and InputHash are set only in a desired Unit, and may be absent there.
-	DriverVersion int64  `json:"driverVersion"`
-	InputHash     string `json:"inputHash"`
+	DriverVersion int64  `json:"driverVersion" document:"nullzero"`
+	InputHash     string `json:"inputHash" document:"nullzero"`
 	// Inputs are the authored globs; nil means the whole path, an empty list no files.
-	Inputs []string `json:"inputs"`
+	Inputs []string `json:"inputs" document:"nullzero"`
 	// ExtraInputs are globs relative to the repository root.
 	ExtraInputs []string `json:"extraInputs"`
 }
 
 // Node returns the written form, null for nil.
 func (s *Source) Node() *document.Node {
-	if s == nil {
-		return document.NewNull()
-	}
-	version := document.NewNull()
-	if s.DriverVersion != 0 {
-		version = document.NewInt(s.DriverVersion)
-	}
-	inputs := document.NewNull()
-	if s.Inputs != nil {
-		inputs = document.NewStrings(s.Inputs)
-	}
-	n := document.NewMap(
-		document.NewField("path", document.NewString(s.Path)),
-		document.NewField("revision", document.NewString(s.Revision)),
-		document.NewField("driverVersion", version),
-		document.NewField("inputHash", document.TextOrNull(s.InputHash)),
-		document.NewField("inputs", inputs))
-	if len(s.ExtraInputs) > 0 {
-		n.Add(document.NewField("extraInputs", document.NewStrings(s.ExtraInputs)))
+	n := document.From(s)
+	if s != nil && len(s.ExtraInputs) == 0 {
+		return n.Without("extraInputs")
 	}
 	return n
 }
