@@ -91,7 +91,7 @@ func (u *AuthoredUnit) Substitute(resolved map[string]*document.Node) *document.
 	spec := u.Spec
 	for _, place := range u.templatePlaces() {
 		if value, ok := resolved[place.pointer()]; ok && !place.node(u.Spec).IsNull() {
-			spec = replaced(spec, place.path, value)
+			spec = spec.WithAt(place.pointer(), value)
 		}
 	}
 	return spec

@@ -134,14 +134,6 @@ func (t templatePlace) node(spec *document.Node) *document.Node {
 
 func (t templatePlace) pointer() string { return "/" + strings.Join(t.path, "/") }
 
-// replaced returns a copy of n in which the value at a path of keys is replaced. The path must exist.
-func replaced(n *document.Node, path []string, value *document.Node) *document.Node {
-	if len(path) == 0 {
-		return value
-	}
-	return n.With(path[0], replaced(n.Get(path[0]), path[1:], value))
-}
-
 // declared checks that the second token of a pointer, such as id in /outputs/id, is one of the names that a producer's spec lists.
 // otherwise is the start of the error message.
 func declared(pointer string, tokens, names []string, otherwise string) error {
