@@ -15,10 +15,8 @@ func CheckResultPointer(kind string, spec *document.Node, pointer string) error 
 	if err := shapesOf(kind).result.CheckPointer(pointer); err != nil {
 		return err
 	}
-	if k := unitKindOf(kind); k != nil {
-		return checkDeclared(k.checkResult, spec, pointer)
-	}
-	return nil
+	k, _ := UnitKindOf(kind)
+	return checkDeclared(k.checkResult, spec, pointer)
 }
 
 // CheckArtifactPointer is CheckResultPointer for an artifact.
@@ -33,10 +31,8 @@ func CheckArtifactPointer(gvk GVK, kind string, spec *document.Node, pointer str
 	if err := artifact.CheckPointer(pointer); err != nil {
 		return err
 	}
-	if k := unitKindOf(kind); k != nil {
-		return checkDeclared(k.checkArtifact, spec, pointer)
-	}
-	return nil
+	k, _ := UnitKindOf(kind)
+	return checkDeclared(k.checkArtifact, spec, pointer)
 }
 
 // checkDeclared runs a kind's own check of a pointer, unless there is no check or spec, or the pointer is empty.

@@ -80,10 +80,8 @@ func (u *AuthoredUnit) Templates() []Template {
 }
 
 func (u *AuthoredUnit) templatePlaces() []templatePlace {
-	if k := unitKindOf(u.Kind); k != nil {
-		return k.templates
-	}
-	return nil
+	kind, _ := UnitKindOf(u.Kind)
+	return kind.templates
 }
 
 // Substitute returns the spec with the templates replaced by their resolved values, by Template.Pointer.
