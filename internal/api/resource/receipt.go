@@ -182,12 +182,7 @@ func (r *Receipt) SemanticResult() *document.Node {
 
 // anyReceiptShape is the shape of Receipts in general; unitDocuments has those of each kind.
 var anyReceiptShape = receiptDocument("The record of a successful deployment of one version of a Unit.",
-	shape.Object("The Unit.",
-		shape.Required("apiVersion", shape.OneOf(UnitAPI), "API version of the Unit."),
-		shape.Required("kind", shape.OneOf(UnitKinds()...), "Kind of the Unit."),
-		shape.Required("name", shape.Text(localName), "Local name of the Unit."),
-		shape.Required("qualifiedName", shape.Text(qualifiedName), "NAME, or STACK/NAME.")),
-	shape.AnyObject, shape.Table("Artifacts by name.", nil, descriptorShape))
+	UnitKinds(), shape.AnyObject, shape.Table("Artifacts by name.", nil, descriptorShape))
 
 // receiptShape returns the shape of the Receipts of one Unit kind. result is the shape of its driver's result.
 func receiptShape(subject GVK, result *shape.Shape) *shape.Shape {
@@ -197,16 +192,16 @@ func receiptShape(subject GVK, result *shape.Shape) *shape.Shape {
 		artifacts.Fields = append(artifacts.Fields, shape.Required(name, descriptorOf(kind.Artifacts[name]), "Where the artifact is."))
 	}
 	return receiptDocument("The record of a successful deployment of one "+subject.Kind+" Unit.",
-		shape.Object("The Unit.",
-			shape.Required("apiVersion", shape.OneOf(subject.APIVersion), "API version of the Unit."),
-			shape.Required("kind", shape.OneOf(subject.Kind), "Kind of the Unit."),
-			shape.Required("name", shape.Text(localName), "Local name of the Unit."),
-			shape.Required("qualifiedName", shape.Text(qualifiedName), "NAME, or STACK/NAME.")),
-		result, artifacts)
+		[]string{subject.Kind}, result, artifacts)
 }
 
-// receiptDocument returns the shape of a whole Receipt, given the shapes of the parts that depend on the Unit's kind.
-func receiptDocument(doc string, subject, result, artifacts *shape.Shape) *shape.Shape {
+// receiptDocument returns the shape of a whole Receipt, given the kinds that it is for and the shapes that depend on them.
+func receiptDocument(doc string, kinds []string, result, artifacts *shape.Shape) *shape.Shape {
+	subject := shape.Object("The Unit.",
+		shape.Required("apiVersion", shape.OneOf(UnitAPI), "API version of the Unit."),
+		shape.Required("kind", shape.OneOf(kinds...), "Kind of the Unit."),
+		shape.Required("name", shape.Text(localName), "Local name of the Unit."),
+		shape.Required("qualifiedName", shape.Text(qualifiedName), "NAME, or STACK/NAME."))
 	published := shape.Omitted("artifacts", shape.OrNull(artifacts), "Artifacts by name; absent when the kind has none.")
 	if artifacts.Kind == shape.ObjectKind && len(artifacts.Fields) > 0 {
 		published = shape.Required("artifacts", artifacts, "Artifacts by name.")
