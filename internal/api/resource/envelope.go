@@ -75,10 +75,7 @@ func kindOf(file string, n *document.Node, api string, kinds []string) (string, 
 
 // errorAt returns an error located at the field with the given path.
 func errorAt(file string, n *document.Node, message, fix string, keys ...string) error {
-	c := shape.Checker{File: file}
-	for _, k := range keys {
-		c.In(k)
-	}
+	c := shape.Checker{File: file, Path: keys}
 	c.AddError(n.Path(keys...), message, fix)
 	return c.Err()
 }

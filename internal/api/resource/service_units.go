@@ -100,10 +100,7 @@ func serviceUnitsOf(n *document.Node) ServiceUnits {
 
 // checkServiceUnits refuses a Unit that is in two services, one of which may be its Stack. keys is the path of the field in n.
 func checkServiceUnits(file string, n *document.Node, keys ...string) error {
-	c := shape.Checker{File: file}
-	for _, key := range keys {
-		c.In(key)
-	}
+	c := shape.Checker{File: file, Path: slices.Clone(keys)}
 	serviceOf := map[string]string{}
 	for _, service := range n.Path(keys...).Fields() {
 		c.In(service.Key)
