@@ -1,7 +1,6 @@
 package gitstate
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -142,13 +141,8 @@ func (c *Clone) listFiles(ctx context.Context) ([]string, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	var paths []string
-	for p := range bytes.SplitSeq(out, []byte{0}) {
-		// A trailing slash marks a nested repository.
-		if len(p) > 0 && p[len(p)-1] != '/' {
-			paths = append(paths, string(p))
-		}
-	}
+	// A trailing slash marks a nested repository.
+	paths := slices.DeleteFunc(splitNames(out), func(p string) bool { return strings.HasSuffix(p, "/") })
 	slices.Sort(paths)
 	return slices.Compact(paths), nil
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"strings"
 )
 
 // Modified returns the sorted files below dirs that differ from HEAD. known is false if Git cannot be used. It runs "git
@@ -36,11 +37,7 @@ func (c *Clone) Modified(ctx context.Context, dirs []string) (files []string, kn
 		if err != nil {
 			return nil, false
 		}
-		for name := range bytes.SplitSeq(out, []byte{0}) {
-			if len(name) > 0 {
-				files = append(files, string(name))
-			}
-		}
+		files = append(files, splitNames(out)...)
 	}
 	slices.Sort(files)
 	return files, true
@@ -56,13 +53,14 @@ func (c *Clone) Uncommitted(ctx context.Context, dirs []string) []string {
 	if err != nil {
 		return files
 	}
-	for name := range bytes.SplitSeq(out, []byte{0}) {
-		if len(name) > 0 {
-			files = append(files, string(name))
-		}
-	}
+	files = append(files, splitNames(out)...)
 	slices.Sort(files)
 	return slices.Compact(files)
+}
+
+// splitNames returns the names in the output of a Git command with -z.
+func splitNames(out []byte) []string {
+	return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })
 }
 
 // withPaths appends literal pathspecs to a Git command.
