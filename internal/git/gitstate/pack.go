@@ -70,11 +70,7 @@ func (c *collector) history(id plumbing.Hash) error {
 // parentTree returns the tree of the first parent that is stored, or nil. The objects of that tree need not be sent.
 func (c *collector) parentTree(parents []plumbing.Hash) *tree {
 	for _, id := range parents {
-		commit, err := c.objects.commit(id)
-		if err != nil {
-			continue
-		}
-		if t, err := c.objects.tree(commit.TreeHash); err == nil {
+		if t, err := c.objects.rootTree(id); err == nil {
 			return t
 		}
 	}

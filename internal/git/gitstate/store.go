@@ -208,10 +208,8 @@ func (s *Store) LastWith(names ...string) (commit *Snapshot, file string) {
 		return nil, ""
 	}
 	for range maxLastWith {
-		if !s.objects.hasSnapshot(id) {
-			break
-		}
-		if commit, err = s.objects.snapshot(id); err != nil {
+		commit, stored := s.Stored(id.String())
+		if !stored {
 			break
 		}
 		for _, name := range names {
