@@ -71,11 +71,8 @@ func (d *jsonDecoder) escape() (rune, error) {
 func (d *jsonDecoder) codeUnit() (rune, error) {
 	d.pos++
 	digits := d.data[d.pos:min(d.pos+4, len(d.data))]
-	if len(digits) < 4 || strings.Trim(digits, "0123456789abcdefABCDEF") != "" {
-		return 0, d.unexpected("four hexadecimal digits")
-	}
 	value, err := strconv.ParseUint(digits, 16, 32)
-	if err != nil {
+	if err != nil || len(digits) < 4 {
 		return 0, d.unexpected("four hexadecimal digits")
 	}
 	d.pos += 4

@@ -20,12 +20,7 @@ func (n *Node) With(key string, value *Node) *Node {
 
 // Without returns a copy of the mapping n without the field key.
 func (n *Node) Without(key string) *Node {
-	fields := make([]Field, 0, len(n.Fields()))
-	for _, f := range n.Fields() {
-		if f.Key != key {
-			fields = append(fields, f)
-		}
-	}
+	fields := slices.DeleteFunc(slices.Clone(n.Fields()), func(f Field) bool { return f.Key == key })
 	return n.with(parts{fields: fields})
 }
 

@@ -99,11 +99,8 @@ var versionDirective = lazyregexp.New(`^%YAML +1\.[0-9]+`)
 // normalizeVersion rewrites a %YAML 1.x directive before the first content to 1.1, which the parser accepts. It pads the directive with
 // spaces, so that positions do not change.
 func normalizeVersion(data []byte) []byte {
-	for at := 0; at < len(data); {
-		line := data[at:]
-		if end := bytes.IndexByte(line, '\n'); end >= 0 {
-			line = line[:end+1]
-		}
+	at := 0
+	for line := range bytes.Lines(data) {
 		text := bytes.TrimLeft(line, " ")
 		isContent := len(bytes.TrimSpace(text)) > 0 && text[0] != '#' && line[0] != '%'
 		if isContent {

@@ -39,10 +39,8 @@ func (r *Reference) normal(typed bool) (*document.Node, error) {
 			continue
 		}
 		field := document.NewField(name, document.NewString(text[name]))
-		for _, authored := range r.Node.Get(string(r.Kind)).Fields() {
-			if authored.Key == name {
-				field.Line, field.Column = authored.Line, authored.Column
-			}
+		if authored := r.Node.Get(string(r.Kind)).Field(name); authored != nil {
+			field.Line, field.Column = authored.Line, authored.Column
 		}
 		target.Add(field)
 	}

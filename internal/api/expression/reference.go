@@ -6,6 +6,7 @@
 package expression
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -101,9 +102,7 @@ func (r *Reference) Origin(consumer, below string) string {
 	unit := r.Unit
 	pointer := r.Pointer
 	if r.Kind == FromPromotion {
-		if unit == "" {
-			unit = consumer
-		}
+		unit = cmp.Or(unit, consumer)
 		if !r.HasPointer {
 			pointer = r.At
 		}

@@ -100,9 +100,7 @@ func (l Log) trace() resources {
 			r.moves = append(r.moves, stepMove{m, position, s.Rollback})
 			arrived[m.To] = r
 		}
-		for address, r := range arrived {
-			known[address] = r
-		}
+		maps.Copy(known, arrived)
 		for _, address := range s.Created {
 			if known.isFormer(address) {
 				delete(known, address)

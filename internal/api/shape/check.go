@@ -172,13 +172,9 @@ func (c *Checker) list(s *Shape, n *document.Node) {
 	for i, item := range n.Items() {
 		c.In(strconv.Itoa(i))
 		c.Check(s.Elem, item)
-		if s.Unique {
-			for _, earlier := range n.Items()[:i] {
-				if document.Equal(earlier, item) {
-					c.AddError(item, "is listed twice", "remove one of the two")
-					break
-				}
-			}
+		isSame := func(earlier *document.Node) bool { return document.Equal(earlier, item) }
+		if s.Unique && slices.ContainsFunc(n.Items()[:i], isSame) {
+			c.AddError(item, "is listed twice", "remove one of the two")
 		}
 		c.Out()
 	}
