@@ -8,6 +8,7 @@ import (
 	"embed"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -20,14 +21,7 @@ var files embed.FS
 
 // Names lists the schemas in code point order: "<apiVersion>/<Kind>" or "<apiVersion>/<Kind>/<profile>", for example
 // "unit.gitopsctr.io/v1/Terraform/authored".
-func Names() []string {
-	var names []string
-	for name := range index() {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
-}
+func Names() []string { return slices.Sorted(maps.Keys(index())) }
 
 // Outputs returns the schemas of --output json by name. They are not generated; tests check them against the real output.
 func Outputs() map[string][]byte {
