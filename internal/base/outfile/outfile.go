@@ -6,6 +6,7 @@
 package outfile
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -216,10 +217,7 @@ func checkoutOf(path string, trees []string) string {
 			break
 		}
 	}
-	if outermostTree != "" {
-		return outermostTree
-	}
-	return nearestClone
+	return cmp.Or(outermostTree, nearestClone)
 }
 
 // withoutLinks checks that every component of a path is a directory.

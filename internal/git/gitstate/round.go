@@ -1,6 +1,7 @@
 package gitstate
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -26,10 +27,7 @@ const separateFiles = 4096
 
 // newRound starts a round for a number of updates on the branch ref, which may be missing from heads.
 func newRound(committer *Committer, heads map[string]*Snapshot, ref string, updates int) *round {
-	base := heads[ref]
-	if base == nil {
-		base = EmptySnapshot()
-	}
+	base := cmp.Or(heads[ref], EmptySnapshot())
 	sharing := updates > 1 && base.root.count() >= separateFiles/updates
 	return &round{committer: committer, heads: heads, base: base, head: base, sharing: sharing}
 }

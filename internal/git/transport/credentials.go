@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"slices"
@@ -104,9 +105,7 @@ type authenticator struct {
 func newAuthenticator(
 	rawURL string, ep *transport.Endpoint, c Credentials, git GitCommand, r *redactor, timeout time.Duration,
 ) *authenticator {
-	if c.TokenUser == "" {
-		c.TokenUser = "x-access-token"
-	}
+	c.TokenUser = cmp.Or(c.TokenUser, "x-access-token")
 	r.add(c.TokenUser, c.Token)
 	r.add("", c.SSHKeyPassphrase)
 	a := &authenticator{endpoint: ep, credentials: c, git: git, redactor: r, timeout: timeout}

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -47,10 +48,7 @@ func RepositoryIdentity(address, root, home string) (string, error) {
 	case u.Hostname() == "":
 		return "", errors.New("names no host")
 	}
-	path := strings.TrimRight(u.EscapedPath(), "/")
-	if path == "" {
-		path = "/"
-	}
+	path := cmp.Or(strings.TrimRight(u.EscapedPath(), "/"), "/")
 	return scheme + "://" + strings.ToLower(u.Host) + path, nil
 }
 

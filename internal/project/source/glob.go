@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -189,9 +190,5 @@ func (g *globber) directory(at cursor) (*entry, error) {
 }
 
 func (g *globber) emit(at cursor) {
-	path := at.path
-	if path == "" {
-		path = "."
-	}
-	g.found = append(g.found, Match{Path: path, File: at.entry.file, entry: at.entry})
+	g.found = append(g.found, Match{Path: cmp.Or(at.path, "."), File: at.entry.file, entry: at.entry})
 }
