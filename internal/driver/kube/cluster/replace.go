@@ -22,7 +22,8 @@ func (c *Cluster) DryRunReplace(ctx context.Context, live, next *unstructured.Un
 	operations := []patchOperation{{Op: "copy", From: version, Path: parked}}
 	for name := range live.Object {
 		if _, stays := next.Object[name]; !stays { // add it first, because the removal of a missing field is an error
-			operations = append(operations, patchOperation{Op: "add", Path: "/" + document.PointerToken(name), Value: ""}, patchOperation{Op: "remove", Path: "/" + document.PointerToken(name)})
+			path := "/" + document.PointerToken(name)
+			operations = append(operations, patchOperation{Op: "add", Path: path, Value: ""}, patchOperation{Op: "remove", Path: path})
 		}
 	}
 	for name, value := range next.Object {
