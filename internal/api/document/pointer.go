@@ -137,14 +137,20 @@ func (n *Node) WithAt(pointer string, value *Node) *Node {
 	}
 	token, _, _ := strings.Cut(pointer[1:], "/")
 	out, _ := n.Rewritten(func(i int, child *Node) (*Node, error) { // never fails
-		isKey := n.Kind == Map && PointerToken(n.Fields()[i].Key) == token
-		isIndex := n.Kind == List && strconv.Itoa(i) == token
-		if isKey || isIndex {
+		if n.ChildToken(i) == token {
 			return child.WithAt(pointer[1+len(token):], value), nil
 		}
 		return child, nil
 	})
 	return out
+}
+
+// ChildToken returns the JSON Pointer token of the i-th child of a list or mapping.
+func (n *Node) ChildToken(i int) string {
+	if n.Kind == Map {
+		return PointerToken(n.Fields()[i].Key)
+	}
+	return strconv.Itoa(i)
 }
 
 // PointerToken escapes one reference token of a JSON Pointer (RFC 6901).

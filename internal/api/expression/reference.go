@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -244,17 +243,9 @@ func walk(at []string, n *document.Node, visit func(*Reference) error) error {
 		return visit(ref)
 	}
 	_, err := n.Rewritten(func(i int, child *document.Node) (*document.Node, error) {
-		return child, walk(append(at, childToken(n, i)), child, visit)
+		return child, walk(append(at, n.ChildToken(i)), child, visit)
 	})
 	return err
-}
-
-// childToken returns the JSON Pointer token of a node's i-th child.
-func childToken(n *document.Node, i int) string {
-	if n.Kind == document.Map {
-		return document.PointerToken(n.Fields()[i].Key)
-	}
-	return strconv.Itoa(i)
 }
 
 // errorAt returns an error at the position of n, which may be nil. at is its JSON Pointer below spec.

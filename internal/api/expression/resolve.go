@@ -78,7 +78,7 @@ func (r *resolver) template(at []string, n *document.Node) (*document.Node, erro
 		return r.reference(pointer, ref)
 	}
 	return n.Rewritten(func(i int, child *document.Node) (*document.Node, error) {
-		return r.template(append(at, childToken(n, i)), child)
+		return r.template(append(at, n.ChildToken(i)), child)
 	})
 }
 

@@ -3,7 +3,6 @@ package stack
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -33,10 +32,7 @@ func (s *substitution) node(at string, n *document.Node) *document.Node {
 		return s.text(at, n)
 	}
 	n, _ = n.Rewritten(func(i int, child *document.Node) (*document.Node, error) {
-		if n.Kind == document.List {
-			return s.node(at+"/"+strconv.Itoa(i), child), nil
-		}
-		return s.node(at+"/"+document.PointerToken(n.Fields()[i].Key), child), nil
+		return s.node(at+"/"+n.ChildToken(i), child), nil
 	})
 	return s.keys(at, n)
 }
