@@ -35,7 +35,7 @@ func locateError(invalid *Error, text []byte) *Error {
 	case !strings.HasSuffix(invalid.Message, noKey):
 		return invalid
 	}
-	if line := firstBroken(lines, invalid); line > reported {
+	if line := firstBroken(lines, len(text), invalid); line > reported {
 		invalid.Message += fmt.Sprintf(": this line does not continue the %s above it", collection)
 		invalid.Fix = "correct its indentation"
 		invalid.Line = int32(line)
@@ -75,13 +75,9 @@ func locateAlias(invalid *Error, lines [][]byte, name string) *Error {
 }
 
 // firstBroken returns the number of the line that causes the error. It finds that line by bisection, as the end of the shortest prefix of
-// the document that fails with the same message. It returns 0 if the document is too large.
-func firstBroken(lines [][]byte, invalid *Error) int {
-	total := 0
-	for _, line := range lines {
-		total += len(line)
-	}
-	if total > bisectLimit {
+// the document that fails with the same message. It returns 0 if size, the length of the document, is too large.
+func firstBroken(lines [][]byte, size int, invalid *Error) int {
+	if size > bisectLimit {
 		return 0
 	}
 	_, message, _ := strings.Cut(invalid.Message, "not valid YAML: ")
