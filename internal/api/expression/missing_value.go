@@ -18,8 +18,7 @@ type MissingValue struct {
 // valueAt follows a pointer into evidence.
 func valueAt(n *document.Node, pointer string) (*document.Node, error) {
 	value, err := n.At(pointer)
-	var problem *document.PointerError
-	if errors.As(err, &problem) {
+	if problem, ok := errors.AsType[*document.PointerError](err); ok {
 		return nil, &missingValueError{PointerError: problem, in: n}
 	}
 	return value, err

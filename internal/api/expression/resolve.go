@@ -137,8 +137,7 @@ func resolveError(at string, ref *Reference, err error) error {
 	}
 	message := strings.ReplaceAll(err.Error(), "\n", "; ")
 	fix := ""
-	var missing *missingValueError
-	if errors.As(err, &missing) {
+	if missing, ok := errors.AsType[*missingValueError](err); ok {
 		fix = missing.fix()
 	}
 	return errorAt(at, ref.Node, fmt.Sprintf("%s cannot be resolved: %s", ref, message), fix)

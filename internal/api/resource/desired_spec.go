@@ -37,8 +37,7 @@ func BuildDesiredSpec(kind string, authored *document.Node, source *Source, reso
 		out.Add(document.NewField(f.Name, value))
 	}
 	if err := shape.Check("", "/spec", desired, out); err != nil {
-		var errs document.Errors
-		if errors.As(err, &errs) {
+		if errs, ok := errors.AsType[document.Errors](err); ok {
 			for _, failure := range errs {
 				failure.Line, failure.Column = 0, 0
 			}

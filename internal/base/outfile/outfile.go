@@ -185,8 +185,7 @@ func (op operation) run(path string, trees []string) (err error) {
 	}
 	defer func() { err = errors.Join(err, root.Close()) }()
 	err = op.below(root, rel)
-	var link *LinkError
-	if errors.As(err, &link) {
+	if link, ok := errors.AsType[*LinkError](err); ok {
 		link.Path = path
 		link.At = filepath.Join(base, link.At)
 	}

@@ -17,13 +17,11 @@ func classify(err error, detail string) Kind {
 	var netError net.Error
 	var status *githttp.Err
 	var command *commandError
-	var unexpected *plumbing.UnexpectedError
-	if errors.As(err, &unexpected) { // does not unwrap by itself
+	if unexpected, ok := errors.AsType[*plumbing.UnexpectedError](err); ok { // does not unwrap by itself
 		err = errors.Join(err, unexpected.Err)
 	}
 	text := strings.ToLower(detail)
-	var refused *responseError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*responseError](err); ok {
 		switch {
 		case refused.response.status == http.StatusTooManyRequests,
 			refused.response.status == http.StatusForbidden && (refused.response.after > 0 || strings.Contains(text, "rate limit")):

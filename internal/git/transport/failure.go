@@ -74,8 +74,7 @@ func (r *Remote) pushError(ctx context.Context, ref string, err error, output st
 
 // requestedWait returns the wait that the server asked for, or 0.
 func requestedWait(err error) time.Duration {
-	var refused *responseError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*responseError](err); ok {
 		return refused.response.after
 	}
 	return 0
@@ -92,8 +91,7 @@ func unreachable(err error) string {
 		return fmt.Sprintf("cannot connect to %s: its name cannot be looked up: %s", lookup.Name, lookup.Err)
 	case errors.As(err, &op) && op.Op == "dial" && op.Addr != nil:
 		why := op.Err
-		var call *os.SyscallError
-		if errors.As(op.Err, &call) {
+		if call, ok := errors.AsType[*os.SyscallError](op.Err); ok {
 			why = call.Err
 		}
 		return fmt.Sprintf("cannot connect to %s: %v", op.Addr, why)

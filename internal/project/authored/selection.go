@@ -49,8 +49,7 @@ type selected struct {
 
 // placed returns an error from reading the file with the file's display path in it.
 func (f selected) placed(err error) error {
-	var invalid *document.Error
-	if errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[*document.Error](err); ok {
 		shown := *invalid
 		shown.File = f.shown
 		return &shown

@@ -262,8 +262,7 @@ func (s *selection) sorted() []Input {
 // inputError attributes an error to a pattern, keeping its file.
 func inputError(pattern string, err error) *InputError {
 	out := &InputError{Index: NoIndex, Pattern: pattern, Err: err}
-	var inner *InputError
-	if errors.As(err, &inner) {
+	if inner, ok := errors.AsType[*InputError](err); ok {
 		out.File = inner.File
 		out.Err = inner.Err
 	}
@@ -272,8 +271,7 @@ func inputError(pattern string, err error) *InputError {
 
 // atIndex sets the Index of an *InputError, and returns err.
 func atIndex(err error, index int) error {
-	var e *InputError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*InputError](err); ok {
 		e.Index = index
 	}
 	return err
