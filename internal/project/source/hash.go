@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -82,15 +83,5 @@ func readDigest(t Tree, path string) (string, error) {
 	return document.SHA256Hex(data), nil
 }
 
-// hashMode normalizes a mode for the input hash. Any execute bit counts.
-func hashMode(mode uint32) string {
-	switch {
-	case mode == ModeSymlink:
-		return "120000"
-	case mode == ModeSubmodule:
-		return "160000"
-	case mode&0o111 != 0:
-		return "100755"
-	}
-	return "100644"
-}
+// hashMode writes a mode for the input hash, in octal. A Tree has normalized it: any execute bit gives ModeExecutable.
+func hashMode(mode uint32) string { return strconv.FormatUint(uint64(mode), 8) }
