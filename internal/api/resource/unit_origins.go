@@ -16,6 +16,12 @@ type Origin struct {
 	Shallow bool
 }
 
+// ErrorAt returns an error at a JSON Pointer below the Unit's spec. For a Stack's Unit, it points into the StackTemplate.
+func (u *AuthoredUnit) ErrorAt(pointer, message, fix string) *document.Error {
+	line, column := u.Spec.Locate(pointer)
+	return &document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + pointer, Message: message, Fix: fix}
+}
+
 // LocateErrors rewrites the errors of a Stack's Unit so that they point into the StackTemplate and name the origins of the invalid values.
 // For other Units it returns err unchanged.
 func (u *AuthoredUnit) LocateErrors(err error) error {

@@ -28,7 +28,7 @@ func (e Expansion) runnable(d *desired.Declaration, marked bool) error {
 	if broken := e.analysis.byUnit[d.Name()].Broken; broken != nil && !marked {
 		return ownership.ErrorsAt(d.Unit, driver.Analysis{Errors: []*driver.Error{broken}})
 	}
-	return validation.CheckDriver(e.builder.reader.Drivers, d.File, d.Unit)
+	return validation.CheckDriver(e.builder.reader.Drivers, d.Unit)
 }
 
 // checkBuiltIn refuses the first declaration whose driver is not part of this build.

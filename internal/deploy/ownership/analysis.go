@@ -24,9 +24,7 @@ func ErrorsAt(u *resource.AuthoredUnit, analysis driver.Analysis) error {
 				Message: fmt.Sprintf("has %d more errors like these", len(analysis.Errors)-i), Fix: "correct these first"})
 			break
 		}
-		line, column := u.Spec.Locate(f.Pointer)
-		errs = append(errs, &document.Error{File: u.File, Line: line, Column: column,
-			Pointer: u.At + "/spec" + f.Pointer, Message: f.Detail, Fix: f.Fix})
+		errs = append(errs, u.ErrorAt(f.Pointer, f.Detail, f.Fix))
 	}
 	return u.LocateErrors(errors.Join(errs...))
 }

@@ -88,9 +88,7 @@ func ConflictError(claimant, other *Claimant) error {
 	if claimant.Authored == nil {
 		return &SharedError{Unit: claimant.Unit, Environment: claimant.Environment, Shown: claimant.Claim.Shown, Other: other.String(), advice: fix}
 	}
-	line, column := claimant.Authored.Spec.Locate(claimant.Claim.Pointer)
-	finding := &document.Error{File: claimant.Authored.File, Line: line, Column: column,
-		Pointer: claimant.Authored.At + "/spec" + claimant.Claim.Pointer, Message: message, Fix: fix.text}
+	finding := claimant.Authored.ErrorAt(claimant.Claim.Pointer, message, fix.text)
 	if len(fix.remedies) == 0 {
 		return finding
 	}

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -30,10 +29,9 @@ func (v *validation) checkBaseImages(env string, own *unitGraph) {
 			if publisher.environment != env {
 				shown += " of " + publisher.environment
 			}
-			line, column := u.Spec.Locate(base.Pointer)
-			v.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + base.Pointer,
-				Message: fmt.Sprintf("%s is published by Unit %s, but without a reference this image keeps the old base", base.Shown, shown),
-				Fix:     base.Follow(resource.LocalName(publisher.unit), publisher.reference(env, name))})
+			v.problems.warn(u.ErrorAt(base.Pointer,
+				fmt.Sprintf("%s is published by Unit %s, but without a reference this image keeps the old base", base.Shown, shown),
+				base.Follow(resource.LocalName(publisher.unit), publisher.reference(env, name))))
 		}
 	}
 }

@@ -75,5 +75,5 @@ func (v *validation) checkUnit(file string, n *document.Node) (*resource.Authore
 // checkDeployable checks a Unit against its driver and its source.
 func (v *validation) checkDeployable(u *resource.AuthoredUnit) error {
 	v.checkPlaceholders(u)
-	return errors.Join(CheckDriver(v.drivers, u.File, u), v.analyzer.check(u), v.sources.check(u))
+	return errors.Join(CheckDriver(v.drivers, u), v.analyzer.check(u), v.sources.check(u))
 }

@@ -3,13 +3,12 @@ package validation
 import (
 	"errors"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // CheckDriver returns an error for a value of a spec that would otherwise fail only when the driver runs.
-func CheckDriver(drivers driver.Registry, file string, u *resource.AuthoredUnit) error {
+func CheckDriver(drivers driver.Registry, u *resource.AuthoredUnit) error {
 	err := driver.CheckOverrides(resource.SettingsOf(u.Spec))
 	if err == nil {
 		err = drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Invalid
@@ -18,6 +17,5 @@ func CheckDriver(drivers driver.Registry, file string, u *resource.AuthoredUnit)
 	if !errors.As(err, &problem) {
 		return err
 	}
-	line, column := u.Spec.Locate(problem.Pointer)
-	return &document.Error{File: file, Line: line, Column: column, Pointer: "/spec" + problem.Pointer, Message: problem.Detail, Fix: problem.Fix}
+	return u.ErrorAt(problem.Pointer, problem.Detail, problem.Fix)
 }

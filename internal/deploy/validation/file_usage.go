@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -14,10 +13,6 @@ import (
 
 // checkFileUsage warns about files that a Unit's source reads but that are not its inputs, so that their changes would not be deployed.
 func (c *sourceChecker) checkFileUsage(u *resource.AuthoredUnit, analysis driver.Analysis, tree *source.Index) {
-	warn := func(message, fix string) {
-		line, column := u.Spec.Locate("/source/path")
-		c.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
-	}
 	usage := analysis.Files()
 	if len(usage.Reads) == 0 {
 		return
@@ -28,8 +23,9 @@ func (c *sourceChecker) checkFileUsage(u *resource.AuthoredUnit, analysis driver
 			return slices.ContainsFunc(tracked, func(p string) bool { return p == "." || strings.HasPrefix(file+"/", p+"/") })
 		})
 		if len(outside) > 0 {
-			warn(fmt.Sprintf("%s reads %s, but changes there do not redeploy the Unit", read.Location, wording.Some(outside, 3)),
-				"add the files to source.extraInputs")
+			c.problems.warn(u.ErrorAt("/source/path",
+				fmt.Sprintf("%s reads %s, but changes there do not redeploy the Unit", read.Location, wording.Some(outside, 3)),
+				"add the files to source.extraInputs"))
 		}
 	}
 }
@@ -41,7 +37,7 @@ func (c *sourceChecker) checkMissingFiles(u *resource.AuthoredUnit, analysis dri
 		return
 	}
 	if missing := analysis.MissingFiles(); missing != nil {
-		c.problems.warn(warningAt(u, missing.Pointer, missing.Detail, missing.Fix))
+		c.problems.warn(u.ErrorAt(missing.Pointer, missing.Detail, missing.Fix))
 	}
 }
 

@@ -10,6 +10,6 @@ import (
 // checkPlaceholders warns about the example values that create unit wrote, and that the user has not replaced yet.
 func (v *validation) checkPlaceholders(u *resource.AuthoredUnit) {
 	for _, p := range placeholder.Find(u) {
-		v.problems.warn(warningAt(u, p.Pointer, fmt.Sprintf("%q is a placeholder from gitopsctr create", p.Text), "replace it with "+p.Meaning))
+		v.problems.warn(u.ErrorAt(p.Pointer, fmt.Sprintf("%q is a placeholder from gitopsctr create", p.Text), "replace it with "+p.Meaning))
 	}
 }

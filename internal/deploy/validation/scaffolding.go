@@ -55,8 +55,7 @@ func (u CoveredUnit) ExternalName() string { return resource.ExternalName(u.Envi
 
 // Warning returns a warning at the Unit's source.path.
 func (u CoveredUnit) Warning(message, fix string) *document.Error {
-	line, column := u.Unit.Spec.Locate("/source/path")
-	return &document.Error{File: u.Unit.File, Line: line, Column: column, Pointer: u.Unit.At + "/spec/source/path", Message: message, Fix: fix}
+	return u.Unit.ErrorAt("/source/path", message, fix)
 }
 
 // A Gap is a part of the repository that the documents do not cover.

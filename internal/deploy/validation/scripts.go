@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -15,10 +14,6 @@ import (
 
 // checkScripts warns about files that a Unit's shell commands start, if they are not executable or have CRLF line endings.
 func (c *sourceChecker) checkScripts(u *resource.AuthoredUnit, tree *source.Index) {
-	warn := func(message, fix string) {
-		line, column := u.Spec.Locate("/source/path")
-		c.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
-	}
 	scripts := resource.SettingsOf(u.Spec).Prepare
 	if lister, ok := c.drivers[u.Kind].(driver.ProgramLister); ok {
 		scripts = slices.Concat(scripts, lister.Programs(driver.Subject{Spec: u.Spec, Tree: tree.FileSystem()}).Scripts)
@@ -34,13 +29,13 @@ func (c *sourceChecker) checkScripts(u *resource.AuthoredUnit, tree *source.Inde
 			}
 			seen[started] = true
 			if file, _ := tree.Entry(name); file.Mode == source.ModeFile && !started.byShell && !changesModes {
-				warn("a command starts "+name+", which is not executable", "run chmod +x on it, or git add --chmod=+x")
+				c.problems.warn(u.ErrorAt("/source/path", "a command starts "+name+", which is not executable", "run chmod +x on it, or git add --chmod=+x"))
 			}
 			first, _, _ := bytes.Cut(data, []byte("\n"))
 			convertedByGit := tree.Attributes().Of(name).Builtin != ""
 			isScript := started.byShell || bytes.HasPrefix(first, []byte("#!"))
 			if isScript && bytes.HasSuffix(first, []byte("\r")) && !convertedByGit {
-				warn("a command starts "+name+", which has CRLF line endings", "commit it with LF line endings")
+				c.problems.warn(u.ErrorAt("/source/path", "a command starts "+name+", which has CRLF line endings", "commit it with LF line endings"))
 			}
 		}
 	}

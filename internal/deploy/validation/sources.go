@@ -78,9 +78,7 @@ func (c *sourceChecker) inputError(u *resource.AuthoredUnit, err error) error {
 	}
 	for _, fatal := range []error{source.ErrLFS, source.ErrSubmodule, source.ErrNotUTF8, source.ErrLeavesTree, source.ErrTooBroad} {
 		if errors.Is(problem, fatal) {
-			pointer := "/spec" + problem.Pointer()
-			line, column := u.Spec.Locate(problem.Pointer())
-			return &document.Error{File: u.File, Line: line, Column: column, Pointer: pointer, Message: problem.Error()}
+			return u.ErrorAt(problem.Pointer(), problem.Error(), "")
 		}
 	}
 	return nil
@@ -99,9 +97,7 @@ func (c *sourceChecker) missingSource(u *resource.AuthoredUnit, problem *source.
 			fix = fmt.Sprintf("did you mean %q?", meant)
 		}
 	}
-	line, column := u.Spec.Locate(at)
-	return &document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + at,
-		Message: what + ", and the Unit cannot be applied without it", Fix: fix}
+	return u.ErrorAt(at, what+", and the Unit cannot be applied without it", fix)
 }
 
 // nearestDirectory corrects each misspelt part of a path. It returns "" if that leads to no directory.

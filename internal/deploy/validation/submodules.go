@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -27,11 +26,10 @@ func (c *sourceChecker) checkSubmodules(u *resource.AuthoredUnit, analysis drive
 		handled.Add(submodule)
 		dir, _ := tree.Real(src.Path)
 		fromUnit, _ := filepath.Rel(dir, submodule) // both are relative to the root
-		line, column := u.Spec.Locate("/source/path")
-		c.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path",
-			Message: fmt.Sprintf("the module %s is in the Git submodule %s, which is not an input, so its updates are not deployed", module, submodule),
-			Fix: fmt.Sprintf("add %q to source.extraInputs, and fetch it in spec.prepare: git submodule update --init %s",
-				submodule, wording.ShellWord(filepath.ToSlash(fromUnit)))})
+		c.problems.warn(u.ErrorAt("/source/path",
+			fmt.Sprintf("the module %s is in the Git submodule %s, which is not an input, so its updates are not deployed", module, submodule),
+			fmt.Sprintf("add %q to source.extraInputs, and fetch it in spec.prepare: git submodule update --init %s",
+				submodule, wording.ShellWord(filepath.ToSlash(fromUnit)))))
 	}
 }
 

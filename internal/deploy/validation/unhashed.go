@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -39,9 +38,8 @@ func (c *sourceChecker) checkExcludedFiles(u *resource.AuthoredUnit, analysis dr
 		return
 	}
 	kind, _ := resource.UnitKindOf(u.Kind)
-	line, column := u.Spec.Locate("/source/inputs")
-	c.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/inputs",
-		Message: fmt.Sprintf("%s reads %s in %s, but source.inputs excludes it, so changes are not deployed",
+	c.problems.warn(u.ErrorAt("/source/inputs",
+		fmt.Sprintf("%s reads %s in %s, but source.inputs excludes it, so changes are not deployed",
 			kind.Driver, wording.Some(left, 5), s.Path),
-		Fix: "add it to the inputs, or remove source.inputs to include all files"})
+		"add it to the inputs, or remove source.inputs to include all files"))
 }

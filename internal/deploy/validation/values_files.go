@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"path"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
@@ -25,15 +24,9 @@ func (c *sourceChecker) checkValuesFiles(u *resource.AuthoredUnit, tree *source.
 			if _, exists := tree.Real(file); exists || isRefused || stack.HasExpression(name) {
 				continue
 			}
-			c.problems.warn(warningAt(u, fmt.Sprintf("%s/%d", list, i),
+			c.problems.warn(u.ErrorAt(fmt.Sprintf("%s/%d", list, i),
 				fmt.Sprintf("there is no values file %q, and the Unit cannot be deployed without it", file),
 				"write its path relative to source.path, and check that Git does not ignore it"))
 		}
 	}
-}
-
-// warningAt returns a finding at a JSON Pointer below a Unit's spec.
-func warningAt(u *resource.AuthoredUnit, pointer, message, fix string) *document.Error {
-	line, column := u.Spec.Locate(pointer)
-	return &document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + pointer, Message: message, Fix: fix}
 }

@@ -39,8 +39,7 @@ func firstSecretUses(units map[string]*resource.AuthoredUnit) map[string]documen
 		u := units[name]
 		for _, use := range resource.SecretsOf(u.Kind, u.Spec) {
 			if _, known := uses[use.Variable]; use.Variable != "" && !known {
-				line, column := u.Spec.Locate(use.At)
-				uses[use.Variable] = document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + use.At}
+				uses[use.Variable] = *u.ErrorAt(use.At, "", "")
 			}
 		}
 	}
