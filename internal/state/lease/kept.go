@@ -2,6 +2,7 @@ package lease
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -42,7 +43,7 @@ func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string, s
 			return nil, err
 		}
 		change := removal("Keep effect lease for "+l.QualifiedName, l.QualifiedName)
-		change.Edits = withoutPath(change.Edits, kept.Path())
+		change.Edits = slices.DeleteFunc(change.Edits, func(e gitstate.Edit) bool { return e.Path == kept.Path() })
 		change.Edits = append(change.Edits, gitstate.Edit{Path: kept.Path(), Content: data})
 		return []gitstate.Change{change}, nil
 	})
@@ -66,14 +67,4 @@ func UnsavedState(l *resource.EffectLease) (state driver.UnsavedState, ok bool) 
 		return driver.UnsavedState{}, false
 	}
 	return driver.UnsavedState{Digest: m[1], Workspace: m[2]}, true
-}
-
-func withoutPath(edits []gitstate.Edit, path string) []gitstate.Edit {
-	var out []gitstate.Edit
-	for _, e := range edits {
-		if e.Path != path {
-			out = append(out, e)
-		}
-	}
-	return out
 }

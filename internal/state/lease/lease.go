@@ -6,10 +6,9 @@ package lease
 import (
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -64,10 +63,7 @@ func (e *LockedError) Error() string {
 // Acquire creates the lease or returns a *LockedError. Concurrent claims are pushed together. After any other error the lease may exist, so
 // call Release.
 func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, error) {
-	token, err := newToken()
-	if err != nil {
-		return nil, err
-	}
+	token := newToken()
 	fresh := &resource.EffectLease{
 		Name: resource.LocalName(c.Unit), QualifiedName: c.Unit, UID: c.UID, Token: token, Owner: s.owner,
 		DesiredRevision: c.DesiredRevision, Snapshot: c.Snapshot,
@@ -129,13 +125,10 @@ func (c Claim) ended(existing *resource.EffectLease) (bool, error) {
 }
 
 // newToken returns "lease-" followed by the SHA-256 of 32 random bytes (docs/spec/reconcile.md, section 6.2).
-func newToken() (string, error) {
+func newToken() string {
 	var seed [32]byte
-	if _, err := rand.Read(seed[:]); err != nil {
-		return "", fmt.Errorf("make a lease token: %w", err)
-	}
-	sum := sha256.Sum256(seed[:])
-	return "lease-" + hex.EncodeToString(sum[:]), nil
+	_, _ = rand.Read(seed[:]) // never fails
+	return "lease-" + document.SHA256Hex(seed[:])
 }
 
 // mark returns the edit that writes the file which identifies a lease branch.

@@ -1,6 +1,7 @@
 package lease
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -22,14 +23,7 @@ type Owner struct {
 
 // String returns the written form, for example "9001-2-runnerhost-77".
 func (o Owner) String() string {
-	run, attempt := o.Run, o.Attempt
-	if run == "" {
-		run = localRun
-	}
-	if attempt == "" {
-		attempt = "1"
-	}
-	return fmt.Sprintf("%s-%s-%s-%d", run, attempt, o.Host, o.PID)
+	return fmt.Sprintf("%s-%s-%s-%d", cmp.Or(o.Run, localRun), cmp.Or(o.Attempt, "1"), o.Host, o.PID)
 }
 
 // ParseOwner parses the result of Owner.String. It returns false for any other text, which is still a valid owner of a lease.
