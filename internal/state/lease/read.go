@@ -8,15 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// A Tree is the content of one commit.
-type Tree interface {
-	Files(prefix string) []gitstate.File
-	ReadFile(path string) ([]byte, error)
-	Blob(path string) (id string, ok bool)
-}
-
 // Find returns the lease of a Unit, or nil.
-func Find(tree Tree, unit string) (*resource.EffectLease, error) {
+func Find(tree *gitstate.Snapshot, unit string) (*resource.EffectLease, error) {
 	path, err := representation(tree, resource.LeasesPath+"/"+unit)
 	if err != nil || path == "" {
 		return nil, err
@@ -25,7 +18,7 @@ func Find(tree Tree, unit string) (*resource.EffectLease, error) {
 }
 
 // All returns the leases sorted by path. An unreadable lease is an error, because it may protect any Unit.
-func All(tree Tree) ([]*resource.EffectLease, error) {
+func All(tree *gitstate.Snapshot) ([]*resource.EffectLease, error) {
 	var paths []string
 	for _, f := range tree.Files(resource.LeasesPath) {
 		paths = append(paths, f.Path)
@@ -50,7 +43,7 @@ func All(tree Tree) ([]*resource.EffectLease, error) {
 }
 
 // read decodes the lease file at path, and checks that it names the given Unit.
-func read(tree Tree, path, unit string) (*resource.EffectLease, error) {
+func read(tree *gitstate.Snapshot, path, unit string) (*resource.EffectLease, error) {
 	data, err := tree.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -68,7 +61,7 @@ func read(tree Tree, path, unit string) (*resource.EffectLease, error) {
 
 // SnapshotOf describes a Unit of the desired branch as leases record it; every field is "" for a Unit that is not there
 // (docs/spec/reconcile.md, section 6.2).
-func SnapshotOf(tree Tree, unit string) (*resource.LeaseSnapshot, error) {
+func SnapshotOf(tree *gitstate.Snapshot, unit string) (*resource.LeaseSnapshot, error) {
 	snapshot := &resource.LeaseSnapshot{}
 	path, err := representation(tree, resource.UnitsPath+"/"+unit)
 	if err != nil {
@@ -87,24 +80,19 @@ func SnapshotOf(tree Tree, unit string) (*resource.LeaseSnapshot, error) {
 		snapshot.UnitPath = path
 		snapshot.GVK = u.GVK()
 		snapshot.Driver = kind.Driver
-		snapshot.UnitBlob, _ = tree.Blob(path)
-		if source := u.Source(); source != nil {
-			snapshot.SourceRevision = source.Revision
-		}
+		snapshot.UnitBlob = tree.BlobID(path)
+		snapshot.SourceRevision = u.SourceRevision()
 	}
 	if snapshot.CleanupPath, err = representation(tree, resource.CleanupPath+"/"+unit); err != nil {
 		return nil, err
 	}
 	if snapshot.CleanupPath != "" {
-		snapshot.CleanupBlob, _ = tree.Blob(snapshot.CleanupPath)
+		snapshot.CleanupBlob = tree.BlobID(snapshot.CleanupPath)
 	}
 	return snapshot, nil
 }
 
 // representation returns the path of the document with the given stem in whichever format exists, or "".
-func representation(tree Tree, stem string) (string, error) {
-	return resource.Representation(stem, func(path string) bool {
-		_, ok := tree.Blob(path)
-		return ok
-	})
+func representation(tree *gitstate.Snapshot, stem string) (string, error) {
+	return resource.Representation(stem, func(path string) bool { return tree.BlobID(path) != "" })
 }
