@@ -19,7 +19,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -65,10 +64,10 @@ func Required(environment string, state *observed.State) ([]Pin, error) {
 		stackPath := []string{root.TemplateName(), root.TemplateUID(), "stacks",
 			root.Metadata.Name, root.Metadata.UID}
 		var revisions []string // usually one for all Units
-		for _, f := range fields(root.ProjectedUnits()) {
+		for _, f := range root.ProjectedUnits().Fields() {
 			revisions = append(revisions, f.Value.Path("spec", "source", "revision").Str())
 		}
-		for _, f := range fields(root.ActiveUnits()) {
+		for _, f := range root.Bindings() {
 			if u := state.Unit(root.Metadata.Name + "/" + f.Key); u != nil {
 				revisions = append(revisions, u.SourceRevision())
 			}
@@ -78,20 +77,7 @@ func Required(environment string, state *observed.State) ([]Pin, error) {
 			need(revision, stackPath...)
 		}
 	}
-	out := make([]Pin, 0, len(needed))
-	for _, pin := range needed {
-		out = append(out, pin)
-	}
-	slices.SortFunc(out, func(a, b Pin) int { return strings.Compare(a.Name, b.Name) })
-	return out, nil
-}
-
-// fields returns the fields of a node, which may be nil.
-func fields(n *document.Node) []document.Field {
-	if n == nil {
-		return nil
-	}
-	return n.Fields()
+	return slices.SortedFunc(maps.Values(needed), func(a, b Pin) int { return strings.Compare(a.Name, b.Name) }), nil
 }
 
 // inEnvironment reports whether the named pin belongs to the environment.
