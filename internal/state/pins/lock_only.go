@@ -75,11 +75,7 @@ func (k *Keeper) tidyLock(ctx context.Context, refs map[string]string, required 
 	if err != nil || len(unneeded)+len(finished) == 0 {
 		return err
 	}
-	var deletions []gitstate.RefUpdate
-	for _, ref := range slices.Concat(unneeded, finished) {
-		deletions = append(deletions, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
-	}
-	return ignoreRace(k.update(ctx, refs, required, nil, deletions))
+	return ignoreRace(k.update(ctx, refs, required, nil, slices.Concat(unneeded, finished)))
 }
 
 // updateLock replaces the lock of the desired branch, unless it already records and retains the sources of the desired head.

@@ -59,11 +59,7 @@ func (k *Keeper) Tidy(ctx context.Context, head string, required []Pin) error {
 	if err != nil || len(updates)+len(unneeded) == 0 {
 		return err
 	}
-	var deletions []gitstate.RefUpdate
-	for _, ref := range unneeded {
-		deletions = append(deletions, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
-	}
-	return ignoreRace(k.update(ctx, refs, required, updates, deletions))
+	return ignoreRace(k.update(ctx, refs, required, updates, unneeded))
 }
 
 // deletionsPerPush keeps a push, with its checks of the desired branch and the lock, within GitHub's suggested five refs.
@@ -72,8 +68,12 @@ const deletionsPerPush = 3
 // update creates and deletes refs, provided that the desired branch and its lock have not moved. If the repository rejects
 // the single push, a retaining lock replaces the new pins, and the deletions follow in small pushes.
 func (k *Keeper) update(
-	ctx context.Context, refs map[string]string, required []Pin, creations, deletions []gitstate.RefUpdate,
+	ctx context.Context, refs map[string]string, required []Pin, creations []gitstate.RefUpdate, unneeded []string,
 ) error {
+	var deletions []gitstate.RefUpdate
+	for _, ref := range unneeded {
+		deletions = append(deletions, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
+	}
 	push := func(updates []gitstate.RefUpdate) error {
 		updates = append(slices.Clone(updates), assertHead(k.Desired, refs[k.Desired]))
 		if lock := LockRef(k.Desired); refs[lock] != "" {
