@@ -9,7 +9,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -64,7 +63,7 @@ func (r *Reader) readConsumers(ctx context.Context, s *environment.Scope, view *
 	for _, commit := range slices.Sorted(maps.Keys(byCommit)) {
 		q.Authored = true
 		q.SourceRevision = commit
-		b, err := r.readPromoted(ctx, *s, view, q, byCommit[commit])
+		b, err := r.readPromoted(ctx, s, view, q, byCommit[commit])
 		if err != nil {
 			return nil, fmt.Errorf("read the promoted documents at commit %.12s: %w", commit, err)
 		}
@@ -103,31 +102,18 @@ func directConsumers(view *environment.View, partition string) []string {
 // readPromoted reads the documents at the request's commit, and returns a Builder for those of the named Units that run their document of
 // this commit. The other Units may have been left out of the promotion, or rolled back since. To tell them apart, it builds a trial
 // candidate and compares that with the desired state.
-func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *environment.View, q Request, names []string) (*Builder, error) {
-	commit, err := r.Store.SourceSnapshot(ctx, q.SourceRevision)
+func (r *Reader) readPromoted(ctx context.Context, s *environment.Scope, view *environment.View, q Request, names []string) (*Builder, error) {
+	then, err := r.ReadVersion(ctx, s, q)
 	if err != nil {
-		return nil, err
-	}
-	tree := authored.Follow(commit).Of(r.Work.Home())
-	if s.Project, err = environment.LoadProject(tree); err != nil {
 		return nil, err
 	}
 	// fromEnvironment reads the Environment as it was promoted. Only the change gate is the present one.
-	then, _, err := environment.Load(tree, s.Project, s.Environment)
-	if err != nil {
-		return nil, err
-	}
-	then.ChangeGate = s.Configuration.ChangeGate
-	s.Configuration = then
-	documents, err := r.Read(ctx, &s, q)
-	if err != nil {
-		return nil, err
-	}
+	then.scope.Configuration.ChangeGate = s.Configuration.ChangeGate
 	q.Authored = false
-	documents = documents.published()
+	documents := then.Documents.published()
 	documents.context = nil
 	documents.followed = view.Promotions().PromotedID()
-	trial := r.New(&s, q, documents.Restrict(names), nil)
+	trial := r.New(then.scope, q, documents.Restrict(names), nil)
 	built, err := trial.buildCandidate(ctx, view, Predictions{}, Result{})
 	if err != nil {
 		return nil, err

@@ -19,6 +19,8 @@ import (
 type Version struct {
 	Documents   *Documents
 	Environment *resource.Environment
+	// scope has the Project and the Environment of the commit.
+	scope *environment.Scope
 }
 
 // ReadVersion reads the documents of a request with the Project and the Environment of its source revision, a full commit ID.
@@ -39,7 +41,7 @@ func (r *Reader) ReadVersion(ctx context.Context, s *environment.Scope, request 
 	if err != nil {
 		return nil, err
 	}
-	return &Version{Documents: documents, Environment: then.Configuration}, nil
+	return &Version{Documents: documents, Environment: then.Configuration, scope: &then}, nil
 }
 
 // versionAt returns the documents of the request at a commit, or nil if they cannot be read there.
