@@ -2,9 +2,8 @@ package builder
 
 import (
 	"context"
-	"errors"
 
-	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // An ancestry compares the source commit of a run with other commits.
@@ -34,7 +33,7 @@ func (a ancestry) isOlderThan(ctx context.Context, other string) (bool, error) {
 func (a ancestry) contains(ctx context.Context, other string) (bool, error) {
 	if _, known := a.known[other]; !known {
 		within, err := a.reader.Store.History.IsAncestor(ctx, other, a.revision)
-		if err != nil && (errors.As(err, new(*transport.FetchError)) || ctx.Err() != nil) {
+		if err != nil && (environment.IsReadFailure(err) || ctx.Err() != nil) {
 			return false, err
 		}
 		a.known[other] = err == nil && within
@@ -48,8 +47,7 @@ func (r *Reader) precedes(ctx context.Context, ours, other string) (bool, error)
 		return false, nil
 	}
 	newer, err := r.Store.History.IsAncestor(ctx, ours, other)
-	var unreachable *transport.FetchError
-	if errors.As(err, &unreachable) || ctx.Err() != nil {
+	if environment.IsReadFailure(err) || ctx.Err() != nil {
 		return false, err
 	}
 	return err == nil && newer, nil

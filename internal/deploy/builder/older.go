@@ -190,13 +190,10 @@ func (k ageCheck) findNewer(ctx context.Context) (*OlderError, error) {
 	units := k.affectedUnits()
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		u := k.view.State.Unit(name)
-		if u == nil || u.Source() == nil {
+		if u == nil || k.view.State.Roots.SourceRepository(u) != "." {
 			continue
 		}
-		revision := u.Source().Revision
-		if revision == "" || k.view.State.Roots.SourceRepository(u) != "." {
-			continue
-		}
+		revision := u.SourceRevision()
 		if newer, err := k.builder.ancestry.isOlderThan(ctx, revision); newer || err != nil {
 			stale.Unit = name
 			stale.Theirs = revision

@@ -102,11 +102,6 @@ func projectionKey(view *environment.View) (string, error) {
 		spec := document.NewMap(document.NewField("identity", root.ProjectionIdentity()),
 			document.NewField("contentDigest", root.Spec.Get("contentDigest")),
 			document.NewField("sourceContext", root.SourceContext()), document.NewField("metadata", root.Metadata.Node()))
-		for i, f := range spec.Fields() {
-			if f.Value == nil {
-				spec.Fields()[i].Value = document.NewNull()
-			}
-		}
 		all.Add(document.NewField(key.String(), spec))
 	}
 	return document.Digest(all), nil

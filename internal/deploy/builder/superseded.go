@@ -58,17 +58,16 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, buil
 		if u == nil || (before != nil && before.Blob == u.Blob) {
 			continue
 		}
-		src := u.Source()
-		if src == nil || view.State.Roots.SourceRepository(u) != "." {
+		if view.State.Roots.SourceRepository(u) != "." {
 			continue
 		}
-		newer, err := built.builder.ancestry.isOlderThan(ctx, src.Revision)
+		newer, err := built.builder.ancestry.isOlderThan(ctx, u.SourceRevision())
 		if err != nil {
 			return err
 		}
 		if newer {
 			refusal.Unit = name
-			refusal.Theirs = src.Revision
+			refusal.Theirs = u.SourceRevision()
 			return refusal
 		}
 	}
