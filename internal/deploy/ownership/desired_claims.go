@@ -118,16 +118,9 @@ func (s *Analyzer) desiredBranches(scope *environment.Scope, except string) (map
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range names {
-		if name == except || name == scope.Environment {
-			continue
-		}
-		env, _, err := environment.Load(tree, scope.Project, name)
-		if err != nil {
-			continue // reported by runs on that environment
-		}
-		if refs, err := scope.Project.Refs(env, resource.RefOverrides{}); err == nil && refs.Desired != scope.Refs.Desired {
-			environments[refs.Desired] = name
+	for _, ref := range environment.ConfiguredRefs(tree, scope.Project, names) { // runs on an invalid environment report it
+		if ref.Role == resource.DesiredRole && ref.Environment != scope.Environment && ref.Ref != scope.Refs.Desired {
+			environments[ref.Ref] = ref.Environment
 		}
 	}
 	return environments, nil

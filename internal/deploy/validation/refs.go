@@ -21,8 +21,7 @@ type refChecker struct {
 
 // check checks that an environment's branches are well formed, have one purpose each and are not source branches.
 func (c *refChecker) check(ctx context.Context, env *resource.Environment) error {
-	refs, err := c.project.Refs(env, resource.RefOverrides{})
-	if err != nil {
+	if _, err := c.project.Refs(env, resource.RefOverrides{}); err != nil {
 		return &document.Error{File: env.File, Pointer: "/spec/refs", Message: err.Error()}
 	}
 	if c.configured == nil {
@@ -33,17 +32,9 @@ func (c *refChecker) check(ctx context.Context, env *resource.Environment) error
 		c.configured = append(environment.ConfiguredRefs(c.tree, c.project, names),
 			environment.NeighbourRefs(c.tree)...)
 	}
-	own := []environment.RoleRef{{Environment: env.Name, Role: resource.DesiredRole, Ref: refs.Desired},
-		{Environment: env.Name, Role: resource.ObservedRole, Ref: refs.Observed}}
-	lease, err := c.project.LeaseRef(env.Name)
-	if err != nil {
+	if _, err := c.project.LeaseRef(env.Name); err != nil {
 		return &document.Error{File: c.project.File, Pointer: "/spec/effectLease/store/branch/ref", Message: err.Error()}
 	}
-	if lease != "" {
-		own = append(own, environment.RoleRef{Environment: env.Name, Role: resource.LeaseRole, Ref: lease})
-	}
-	if ref, fixed := environment.FixedCandidate(c.project, env, ""); fixed {
-		own = append(own, environment.RoleRef{Environment: env.Name, Role: resource.CandidateRole, Ref: ref})
-	}
+	own := environment.ConfiguredRefs(c.tree, c.project, []string{env.Name})
 	return environment.Placed(c.repository.CheckRefs(ctx, own, c.configured), c.project, env)
 }
