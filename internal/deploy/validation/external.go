@@ -73,13 +73,10 @@ func (v *validation) externalDependencies(own string) (all *graph.Graph, externa
 		if all.Has(queue[0]) || g.units[unit] == nil {
 			continue
 		}
-		producers := desired.ExternalProducers(g.units[unit])
-		for _, producer := range producers {
+		for _, producer := range desired.ExternalProducers(g.units[unit]) {
 			external = append(external, graph.Edge{Consumer: queue[0], Producer: producer})
 		}
-		for _, local := range append(desired.Producers(g.units[unit]), g.dependsOn[unit]...) {
-			producers = append(producers, resource.ExternalName(from, local))
-		}
+		producers := Inventory{&resource.Environment{Name: from}, g.units, g.dependsOn}.Producers(unit)
 		all.Add(queue[0], producers...)
 		queue = append(queue, producers...)
 	}

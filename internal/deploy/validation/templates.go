@@ -14,7 +14,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // A templateChecker checks StackTemplates, and finds the template that a Stack names. A template is external if its spec.source says
@@ -87,8 +86,9 @@ func (c *templateChecker) templateOf(environment string, s *resource.AuthoredRoo
 	name := s.Spec.Get("template")
 	file, err := authored.FindTemplate(c.tree, c.layout.templateDirs(environment), name.Str())
 	if file == "" {
-		c.warnStack(s, "/spec/template", name, fmt.Sprintf("the StackTemplate %q is not in %s", name.Str(), c.layout.templatesPath),
-			c.missingTemplateFix(environment, name.Str()))
+		c.problems.warn(&document.Error{File: s.File, Line: name.Line, Column: name.Column, Pointer: "/spec/template",
+			Message: fmt.Sprintf("the StackTemplate %q is not in %s", name.Str(), c.layout.templatesPath),
+			Fix:     c.missingTemplateFix(environment, name.Str())})
 	}
 	if err != nil || file == "" {
 		return nil
@@ -112,15 +112,6 @@ func (c *templateChecker) readTemplate(file string) *stack.Template {
 	}
 	content, _ := stack.NewTemplate(file, template.Name, template.Spec)
 	return content
-}
-
-// warnStack reports a warning at a node of a Stack's document. The node may be nil.
-func (c *templateChecker) warnStack(s *resource.AuthoredRoot, pointer string, at *document.Node, message, fix string) {
-	position := report.Position{File: s.File, Pointer: pointer}
-	if at != nil {
-		position.Line, position.Column = int(at.Line), int(at.Column)
-	}
-	c.problems.add(report.Problem{Severity: report.Warning, Position: position, Message: message, Fix: fix})
 }
 
 // missingTemplateFix suggests a template of a similar name, or one in a directory that is not read.

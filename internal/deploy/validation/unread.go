@@ -11,11 +11,10 @@ import (
 func (v *validation) checkUnread(dir string, environments []string) {
 	read := map[string]bool{}
 	for _, name := range environments {
-		read[authored.UnitsOf(v.project.EnvironmentsPath, name)] = true
-		read[authored.StacksOf(v.project.EnvironmentsPath, name)] = true
-		read[v.layout.templateDirs(name)[0]] = true
+		for _, collection := range v.project.Collections(name) {
+			read[collection] = true
+		}
 	}
-	read[path.Clean(v.project.StackTemplatesPath)] = true
 	eachLikelyDocument(v.tree, dir, read, func(file, kind string) {
 		if v.decoded[file] == nil && !v.layout.isConfiguration(file, kind, environments) {
 			v.problems.warn(&document.Error{File: file, Line: 1, Column: 1,
