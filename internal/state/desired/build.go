@@ -50,7 +50,7 @@ type Input struct {
 	// FinishesDeletions is set if the caller also carries out deletions. A declaration for a Unit that is marked for deletion then
 	// waits until the Unit is gone. Otherwise it is an error.
 	FinishesDeletions bool
-	// Runnable, if set, returns an error if the replacement of a Unit could not run. It is called before the old Unit is deleted.
+	// Runnable returns an error if the replacement of a Unit could not run. It is called before the old Unit is deleted.
 	// marked is true if the old Unit is already marked for deletion.
 	Runnable func(d *Declaration, marked bool) error
 	// Dry is set for a preview. An unavailable reference then takes its dryFallback, and a lost source revision is handled by the

@@ -108,6 +108,7 @@ func (s setting) input(t testing.TB) Input {
 		State: state(t, s.desired, s.observed), Promotion: s.promotion, Partition: s.partition, Dry: s.dry,
 		Source: Source{Tree: index, Revision: orElse(s.revision, revision), Hasher: &source.Hasher{},
 			Usable: func(context.Context, string, string) (bool, error) { return true, nil }},
+		Runnable: alwaysRunnable,
 	}
 	for _, file := range slices.Sorted(maps.Keys(s.authored)) {
 		in.Declarations = append(in.Declarations, authoredDocument(t, file, s.authored[file]))
@@ -223,3 +224,5 @@ func orElse(text, other string) string {
 func replaceAll(text string, pairs ...string) string {
 	return strings.NewReplacer(pairs...).Replace(text)
 }
+
+func alwaysRunnable(*Declaration, bool) error { return nil }

@@ -64,7 +64,7 @@ type ProjectionInput struct {
 	Promotion func(document *document.Node) (*Promotion, error)
 	// SourceChanged reports whether a declaration's source differs between two commits.
 	SourceChanged func(d *Declaration, from, to string) (bool, error)
-	// SourceLost, if set, reports whether the files of a Unit with the declared source commit no longer exist.
+	// SourceLost reports whether the files of a Unit with the declared source commit no longer exist.
 	SourceLost func(unit, declared string) (bool, error)
 	// Within reports whether a commit is in the history of another.
 	Within func(revision, of string) (bool, error)

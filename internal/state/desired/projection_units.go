@@ -117,9 +117,6 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 // retainLost adds to retained the existing Units outside the request whose source commit is lost. They cannot be built again, which must
 // not stop the request. changed are the Units that the new projection changes.
 func (p *projector) retainLost(e *expansion, retained map[string]bool, changed []string) error {
-	if p.SourceLost == nil {
-		return nil
-	}
 	for i, u := range e.units {
 		name := e.metadata.Name + "/" + u.Name
 		if retained[u.Name] || !p.mayRetain(e, i) {

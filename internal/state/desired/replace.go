@@ -69,9 +69,6 @@ func (r *resolver) checkCreatable(in *unitInput, current *observed.Unit) error {
 	if _, err := r.metadata(in, current); err != nil {
 		return err
 	}
-	if r.Runnable == nil {
-		return nil
-	}
 	return r.Runnable(in.doc, current != nil && current.Metadata.Deletion != nil)
 }
 

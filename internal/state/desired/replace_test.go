@@ -149,7 +149,7 @@ func TestReplacementIsRefused(t *testing.T) {
 					s.desired = after(s.build(t), s.desired)
 					s.authored["net.yaml"] = old
 				}
-				probe := Input{Partition: "p"}
+				probe := Input{Partition: "p", Runnable: alwaysRunnable}
 				tt.change(&s, &probe)
 				in := s.input(t)
 				in.Runnable, in.Partition, in.FinishesDeletions = probe.Runnable, probe.Partition, true

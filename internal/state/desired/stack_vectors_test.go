@@ -27,6 +27,7 @@ func newLab(t *testing.T, tree string) lab {
 	check(t, err)
 	l := lab{desired: vectorPlane(t, "e-stacks/"+tree+"/desired")}
 	l.projection = ProjectionInput{Project: project, Environment: "lab", State: state(t, l.desired, nil),
+		SourceLost:    func(string, string) (bool, error) { return false, nil },
 		Within:        func(string, string) (bool, error) { return true, nil },
 		SourceChanged: func(*Declaration, string, string) (bool, error) { return true, nil }}
 	for path, text := range l.desired {
@@ -48,7 +49,8 @@ func (l lab) build(t *testing.T, p *Projection) *Candidate {
 	check(t, err)
 	c, err := Build(t.Context(), Input{Project: l.projection.Project, Environment: environment, Declarations: p.Declarations, Projection: p, State: l.projection.State,
 		Source: Source{Tree: index, At: func(context.Context, string) (*source.Index, error) { return index, nil }, Hasher: &source.Hasher{},
-			Usable: func(context.Context, string, string) (bool, error) { return true, nil }}})
+			Usable: func(context.Context, string, string) (bool, error) { return true, nil }},
+		Runnable: alwaysRunnable})
 	check(t, err)
 	return c
 }
