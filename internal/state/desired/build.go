@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -159,11 +160,7 @@ func (o *outcome) keepAttachments(state *observed.State) {
 // collect adds the outcomes to the candidate in the order of their names. If a direct Unit has the name of a Stack, their
 // payload paths overlap, and this order lets the Stack's Units win.
 func (c *Candidate) collect(units outcomes) {
-	sorted := make([]*outcome, 0, len(units))
-	for _, o := range units {
-		sorted = append(sorted, o)
-	}
-	slices.SortFunc(sorted, func(x, y *outcome) int { return strings.Compare(x.Unit, y.Unit) })
+	sorted := slices.SortedFunc(maps.Values(units), func(x, y *outcome) int { return strings.Compare(x.Unit, y.Unit) })
 	c.Decisions = make([]Decision, len(sorted))
 	for i, o := range sorted {
 		c.Decisions[i] = o.Decision
@@ -183,7 +180,6 @@ func (c *Candidate) collect(units outcomes) {
 // admit validates the documents and indexes them by name (docs/spec/apply-references.md, section 2.3).
 func admit(declarations []Declaration) (map[string]*unitInput, error) {
 	inputs := make(map[string]*unitInput, len(declarations))
-	var names []string
 	var errs []error
 	for i := range declarations {
 		d := &declarations[i]
@@ -195,10 +191,8 @@ func admit(declarations []Declaration) (map[string]*unitInput, error) {
 			continue
 		}
 		inputs[name] = newUnitInput(d)
-		names = append(names, name)
 	}
-	slices.Sort(names)
-	for _, name := range names {
+	for _, name := range slices.Sorted(maps.Keys(inputs)) {
 		errs = append(errs, checkDeclaration(inputs[name].doc, inputs))
 	}
 	return inputs, errors.Join(errs...)

@@ -130,13 +130,13 @@ func Project(in ProjectionInput) (*Projection, error) {
 	}
 	p.dropLeftOut()
 	for i := range p.Templates {
-		p.addError(p.registerTemplate(&p.Templates[i]))
+		p.errs = append(p.errs, p.registerTemplate(&p.Templates[i]))
 	}
 	if err := errors.Join(p.errs...); err != nil {
 		return nil, err
 	}
 	for i := range p.Templates {
-		p.addError(p.recordAcquisition(&p.Templates[i]))
+		p.errs = append(p.errs, p.recordAcquisition(&p.Templates[i]))
 	}
 	p.chooseStacks()
 	p.expandAll()
@@ -144,13 +144,13 @@ func Project(in ProjectionInput) (*Projection, error) {
 		return nil, err
 	}
 	for i := range p.Templates {
-		p.addError(p.writeTemplate(&p.Templates[i]))
+		p.errs = append(p.errs, p.writeTemplate(&p.Templates[i]))
 	}
 	for _, e := range p.expansions {
 		if e.err == nil {
 			e.err = p.project(e)
 		}
-		p.addError(e.err)
+		p.errs = append(p.errs, e.err)
 	}
 	slices.SortFunc(p.out.stacks, func(a, b *projectedStack) int {
 		return strings.Compare(a.resource.Metadata.Name, b.resource.Metadata.Name)
@@ -166,13 +166,6 @@ func Project(in ProjectionInput) (*Projection, error) {
 		p.out.files[stack.ContextPath(record.Get("digest").Str())] = newFile(data)
 	}
 	return p.out, nil
-}
-
-// addError collects an error unless it is nil.
-func (p *projector) addError(err error) {
-	if err != nil {
-		p.errs = append(p.errs, err)
-	}
 }
 
 // rootPath returns the file of a Stack or StackTemplate in a format.

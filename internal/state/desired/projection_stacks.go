@@ -19,7 +19,7 @@ func (p *projector) chooseStacks() {
 	for i := range p.Stacks {
 		s := &p.Stacks[i]
 		if other := asked[s.Name]; other != nil {
-			p.addError(fmt.Errorf("%s: the Stack %q is given twice; the other document is %s", s.File, s.Name, other.File))
+			p.errs = append(p.errs, fmt.Errorf("%s: the Stack %q is given twice; the other document is %s", s.File, s.Name, other.File))
 		}
 		asked[s.Name] = s
 		p.out.given[observed.StackKey(s.Name)] = true
