@@ -142,5 +142,5 @@ func (r *Repository) externalReads(head *gitstate.Snapshot) ([]graph.Edge, error
 
 // HasUnit reports whether a desired commit, which may be nil, has a Unit.
 func HasUnit(tree *gitstate.Snapshot, name string) bool {
-	return slices.ContainsFunc(resource.Representations(resource.UnitsPath+"/"+name), func(path string) bool { return hasFile(orEmpty(tree), path) })
+	return slices.ContainsFunc(resource.Representations(resource.UnitsPath+"/"+name), func(path string) bool { return orEmpty(tree).BlobID(path) != "" })
 }

@@ -1,6 +1,7 @@
 package environment
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -115,10 +116,7 @@ func (v *View) provenRevisions() ([]string, error) {
 		}
 	}
 	slices.SortStableFunc(proofs, func(a, b proof) int {
-		if byCommit := mentions[b.revision] - mentions[a.revision]; byCommit != 0 {
-			return byCommit
-		}
-		return strings.Compare(b.at, a.at)
+		return cmp.Or(cmp.Compare(mentions[b.revision], mentions[a.revision]), cmp.Compare(b.at, a.at))
 	})
 	var out []string
 	known := map[string]bool{}

@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
@@ -144,7 +143,7 @@ func (r *Repository) notCheckedOut(ctx context.Context, missing *missingEnvironm
 		return nil
 	}
 	for _, file := range resource.Representations(missing.stem) {
-		if hasFile(tree, file) {
+		if tree.BlobID(file) != "" {
 			return &document.Error{File: file,
 				Message: "is in the commit, but not in the checkout, and configuration is read from the checkout",
 				Fix:     "add it to the sparse checkout (git sparse-checkout add, or disable), or restore the file"}
@@ -163,11 +162,6 @@ func DidYouMean(name string, known []string) string {
 
 // maxListed limits the names in a message.
 const maxListed = 10
-
-func hasFile(tree *gitstate.Snapshot, path string) bool {
-	_, ok := tree.Blob(path)
-	return ok
-}
 
 // LoadTemplate returns the document of a StackTemplate that an environment uses, or nil if the tree has none.
 func LoadTemplate(tree *authored.Tree, p Project, env, name string) (*resource.AuthoredRoot, error) {

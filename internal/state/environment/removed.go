@@ -163,7 +163,7 @@ func (r *Repository) restoreFromPin(ctx context.Context, state *observed.State, 
 			continue
 		}
 		for _, file := range files {
-			if hasFile(tree, file) {
+			if tree.BlobID(file) != "" {
 				return fmt.Sprintf("git fetch %s %s && git checkout %s -- %s", r.Remote, source.Revision, source.Revision, file), file
 			}
 		}

@@ -23,7 +23,7 @@ func (r *Repository) UnitAt(ctx context.Context, revision, name string) *resourc
 // ReceiptIn returns a Unit's Receipt at an observed commit, or nil. If it exists in two formats, the first is used.
 func ReceiptIn(commit *gitstate.Snapshot, name string) (*resource.Receipt, error) {
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
-		if !hasFile(commit, path) {
+		if commit.BlobID(path) == "" {
 			continue
 		}
 		data, err := commit.ReadFile(path)

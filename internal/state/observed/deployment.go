@@ -116,7 +116,7 @@ func (s *State) deploymentVersion(name string) int64 {
 	if u == nil {
 		return 0
 	}
-	if kind, _ := resource.UnitKindOf(u.Kind); !kind.Reconciles(u.Spec) {
+	if !u.Reconciles() {
 		return versionNumber(u, "payload "+u.PayloadDigest())
 	}
 	receipt, _ := s.Receipt(name) // its own status reports an invalid one

@@ -3,8 +3,6 @@ package observed
 import (
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // FormerConsumers returns the desired Units that still run with the values of a producer, although their desired documents no longer
@@ -25,9 +23,8 @@ func (s *State) FormerConsumers(producer string) []string {
 func (s *State) indexPendingReaders() {
 	s.pendingReaders = map[string][]string{}
 	for name, u := range s.units {
-		kind, _ := resource.UnitKindOf(u.Kind)
 		receipt, _ := s.LastReceipt(name) // the Unit's status reports an invalid one
-		if receipt == nil || receipt.UnitBlob == u.Blob || !kind.Reconciles(u.Spec) {
+		if receipt == nil || receipt.UnitBlob == u.Blob || !u.Reconciles() {
 			continue
 		}
 		for _, producer := range receipt.producers() {

@@ -6,6 +6,7 @@
 package observed
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -116,12 +117,7 @@ func (s *State) loadUnits() error {
 	}
 	errs := make([]error, len(units))
 	parallel.Each(len(units), func(i int) { errs[i] = units[i].load(s.Desired.Tree, s.cache) })
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return cmp.Or(errs...)
 }
 
 // load decodes the file at u.Path into u. cache may be nil.

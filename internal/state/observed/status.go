@@ -74,7 +74,7 @@ func (s *State) classify(name string) (Status, error) {
 	if err := s.Desired.CheckPayload(u); err != nil {
 		return Status{}, err
 	}
-	if kind, _ := resource.UnitKindOf(u.Kind); !kind.Reconciles(u.Spec) {
+	if !u.Reconciles() {
 		return status(Materialized, reason.DeliveredExternally.List())
 	}
 	receipt, err := s.Receipt(name)

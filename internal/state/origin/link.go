@@ -97,9 +97,8 @@ func (s Set) takesAddress(ctx context.Context, u *observed.Unit, ref *expression
 // rollbackDeployed reports whether a rolled-back Unit has run its restored document.
 func (s Set) rollbackDeployed(ctx context.Context, u *observed.Unit) bool {
 	deployed, _ := s.state.Deployed(u.Name, u.Blob) // the Unit's status reports an invalid Receipt
-	kind, _ := resource.UnitKindOf(u.Kind)
 	// A Unit that is only published has nothing to deploy. One that has already taken a value was deployed before that.
-	return deployed || !kind.Reconciles(u.Spec) || s.tookSharedValue(ctx, u)
+	return deployed || !u.Reconciles() || s.tookSharedValue(ctx, u)
 }
 
 // rollbacksKept reports whether every rollback of a Unit left some recorded fields unchanged. It is false if there are none.

@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"context"
 	"sync"
 
@@ -70,12 +71,8 @@ func (s Set) Of(unit string) (Origin, error) {
 	}
 	last := promotions.Unit(unit)
 	o := Origin{Document: last.Promotion.SpecificationRevision, Files: last.Revision, Promotion: last.Promotion, Unproven: last.Unproven}
-	u := s.state.Unit(unit)
-	if u == nil {
-		return o, nil
-	}
-	if o.Files == "" && u.Source() != nil {
-		o.Files = u.Source().Revision
+	if u := s.state.Unit(unit); u != nil {
+		o.Files = cmp.Or(o.Files, u.SourceRevision())
 	}
 	return o, nil
 }
