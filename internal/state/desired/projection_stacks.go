@@ -110,24 +110,16 @@ func (p *projector) metadata(file, kind, name, partition string) (resource.Metad
 	errorAt := func(message, fix string) error {
 		return &document.Error{File: file, Pointer: "/metadata/name", Message: message, Fix: fix}
 	}
-	if root := p.roots.Get(kind, name); root != nil {
-		m := root.Metadata
-		switch {
-		case m.Deletion != nil:
-			return m, p.offerCancellation(errorAt(fmt.Sprintf("%s %q is being deleted", kind, name), p.finishFirst()), kind, m)
-		case partition == "" || m.Partition() == partition:
-			return m, nil
-		case m.Partition() != "":
-			return m, errorAt(fmt.Sprintf("%s %q belongs to partition %q, not %q", kind, name, m.Partition(), partition),
-				"apply it with its own partition, or delete it there first")
-		}
-		return m.WithLabel(resource.PartitionLabel, partition), nil
+	root := p.roots.Get(kind, name)
+	if root == nil {
+		uid := resource.RootUID(kind, name, p.SourceRevision, p.State.Desired.FinalizedRootUIDs(kind, name))
+		return inPartition(partition, kind, resource.Metadata{Name: name, UID: uid}, errorAt)
 	}
-	m := resource.Metadata{Name: name, UID: resource.RootUID(kind, name, p.SourceRevision, p.State.Desired.FinalizedRootUIDs(kind, name))}
-	if partition != "" {
-		m = m.WithLabel(resource.PartitionLabel, partition)
+	m := root.Metadata
+	if m.Deletion != nil {
+		return m, p.offerCancellation(errorAt(fmt.Sprintf("%s %q is being deleted", kind, name), p.finishFirst()), kind, m)
 	}
-	return m, nil
+	return inPartition(partition, kind, m, errorAt)
 }
 
 // offerCancellation adds the remedy that keeps a marked Stack to an error. A StackTemplate is kept together with its Stack.

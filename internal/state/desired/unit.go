@@ -264,33 +264,35 @@ func (r *resolver) causes(in *unitInput, current *observed.Unit, spec *document.
 // metadata returns the current identity of a Unit, or a new one (docs/spec/apply-references.md, section 7). A Stack's Units have no
 // partition label.
 func (r *resolver) metadata(in *unitInput, current *observed.Unit) (resource.Metadata, error) {
-	if current != nil {
-		m := current.Metadata
-		if in.doc.Owner != nil || r.Partition == "" || m.Partition() == r.Partition {
-			return m, nil
-		}
-		if m.Partition() != "" {
-			return m, in.errorAt("/metadata/name",
-				fmt.Sprintf("Unit %q belongs to partition %q, not %q", in.name, m.Partition(), r.Partition),
-				"apply it with its own partition, or delete it there first")
-		}
-		return m.WithLabel(resource.PartitionLabel, r.Partition), nil
-	}
 	m := resource.Metadata{Name: in.doc.LocalName(), Owner: in.doc.Owner}
-	if o := in.doc.Owner; o != nil {
-		m.UID = r.State.Desired.OwnedUID(o, m.Name)
-		return m, nil
-	}
-	if in.doc.Unit == nil {
+	switch {
+	case current != nil:
+		m = current.Metadata
+	case in.doc.Owner != nil:
+		m.UID = r.State.Desired.OwnedUID(in.doc.Owner, m.Name)
+	case in.doc.Unit == nil:
 		m.UID = resource.DocumentUID(in.doc.Node)
-	} else {
+	default:
 		m.UID = resource.UnitProvenance{Kind: in.doc.Kind(), Name: m.Name, Source: in.source, SourceRevision: r.Source.Revision,
 			FinalizedUIDs: r.State.Desired.FinalizedUIDs(in.doc.Kind(), in.name)}.UID()
 	}
-	if r.Partition != "" {
-		m = m.WithLabel(resource.PartitionLabel, r.Partition)
+	if in.doc.Owner != nil {
+		return m, nil
 	}
-	return m, nil
+	return inPartition(r.Partition, "Unit", m, func(message, fix string) error { return in.errorAt("/metadata/name", message, fix) })
+}
+
+// inPartition returns the metadata of a resource that is applied with a partition, which may be "". It refuses a member of another
+// partition, with an error from errorAt.
+func inPartition(partition, kind string, m resource.Metadata, errorAt func(message, fix string) error) (resource.Metadata, error) {
+	switch {
+	case partition == "" || m.Partition() == partition:
+		return m, nil
+	case m.Partition() != "":
+		return m, errorAt(fmt.Sprintf("%s %q belongs to partition %q, not %q", kind, m.Name, m.Partition(), partition),
+			"apply it with its own partition, or delete it there first")
+	}
+	return m.WithLabel(resource.PartitionLabel, partition), nil
 }
 
 // writeCanonical writes a Unit that was given in desired form. It refuses the fields that only gitopsctr may set.
