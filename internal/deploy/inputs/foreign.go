@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -142,9 +141,8 @@ func (c *Comparer) uses(u Unit, tree *source.Index, file string) bool {
 	for _, target := range tree.LinkTargets(u.Source.Path) { // terraform.tfvars may be a link to dev.tfvars
 		used[target] = true
 	}
-	subject := driver.Subject{Environment: u.Environment, Run: u.Environment, Spec: u.Spec, Tree: tree.FileSystem()}
-	for _, read := range c.drivers.Analyze(u.Kind, subject).Files().Reads {
-		for _, match := range read.Matches(subject.Tree) {
+	for _, read := range u.analyze(c.drivers, tree.FileSystem()).Files().Reads {
+		for _, match := range read.Matches(tree.FileSystem()) {
 			used[match] = true
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
@@ -27,7 +26,7 @@ func NewForeignEdits(files *Comparer) *ForeignEdits {
 // cannot be read.
 func (f *ForeignEdits) Only(ctx context.Context, u Unit, from, to string) bool {
 	// A prepare command may read any file.
-	if u.Spec.Has("prepare") || f.analyze(u, nil).Ignores == nil {
+	if u.Spec.Has("prepare") || u.analyze(f.files.drivers, nil).Ignores == nil {
 		return false
 	}
 	f.mu.Lock()
@@ -46,10 +45,6 @@ func (f *ForeignEdits) Only(ctx context.Context, u Unit, from, to string) bool {
 	return slices.Equal(remaining[0], remaining[1]) && f.allNamed(ctx, u, changed, from, to)
 }
 
-func (f *ForeignEdits) analyze(u Unit, tree driver.Tree) driver.Analysis {
-	return f.files.drivers.Analyze(u.Kind, driver.Subject{Environment: u.Environment, Run: u.Environment, Spec: u.Spec, Tree: tree})
-}
-
 // inputsWithout returns the files of a Unit's input hash at a commit, apart from some. unread is false if the Unit may read one of those.
 func (f *ForeignEdits) inputsWithout(ctx context.Context, u Unit, revision string, files []string) (_ []source.Input, unread bool) {
 	tree, err := f.files.analyzer.Index(ctx, revision)
@@ -60,7 +55,7 @@ func (f *ForeignEdits) inputsWithout(ctx context.Context, u Unit, revision strin
 	if err != nil {
 		return nil, false
 	}
-	ignores := f.analyze(u, tree.FileSystem()).Ignores
+	ignores := u.analyze(f.files.drivers, tree.FileSystem()).Ignores
 	for _, file := range files {
 		isExtra := slices.ContainsFunc(selected, func(in source.Input) bool { return in.Extra && in.File.Path == file })
 		if isExtra || ignores == nil || !ignores(file) || f.files.uses(u, tree, file) {

@@ -48,6 +48,11 @@ func (u Unit) At(revision string) Unit {
 	return u
 }
 
+// analyze runs the driver's static analysis of the Unit. Without a tree, it reads only the spec.
+func (u Unit) analyze(drivers driver.Registry, tree driver.Tree) driver.Analysis {
+	return drivers.Analyze(u.Kind, driver.Subject{Environment: u.Environment, Run: u.Environment, Spec: u.Spec, Tree: tree})
+}
+
 // A Comparer compares the inputs of Units between commits. It caches the differences of each pair of commits, and is not
 // safe for concurrent use.
 type Comparer struct {
@@ -167,8 +172,7 @@ func differs(part driver.Part, a, b *source.Index) bool {
 }
 
 func external(drivers driver.Registry, u Unit, tree *source.Index) []driver.Part {
-	subject := driver.Subject{Environment: u.Environment, Run: u.Environment, Spec: u.Spec, Tree: tree.FileSystem()}
-	parts := drivers.Analyze(u.Kind, subject).ExternalInputs()
+	parts := u.analyze(drivers, tree.FileSystem()).ExternalInputs()
 	for _, target := range tree.LinksOut(u.Source) {
 		parts = append(parts, driver.Part{Path: target, Name: "link target " + target})
 	}

@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
@@ -64,8 +63,7 @@ func (c *Comparer) settingFiles(u Unit, tree *source.Index) map[string]bool {
 
 // namedBy returns the paths of the setting files in a Unit's spec.
 func (c *Comparer) namedBy(u Unit) (files []string) {
-	subject := driver.Subject{Environment: u.Environment, Run: u.Environment, Spec: u.Spec}
-	for _, name := range c.drivers.Analyze(u.Kind, subject).SettingFiles {
+	for _, name := range u.analyze(c.drivers, nil).SettingFiles {
 		files = append(files, path.Join(u.Source.Path, name))
 	}
 	return files
