@@ -16,14 +16,12 @@ import (
 // candidates answers gitopsctr get candidates for one environment. If an environment has a change gate, a change of its desired state
 // is pushed to a candidate branch, and takes effect when its pull request is merged. Each item is one such branch, with its pull
 // request and the step that it waits for.
-func (g *getter) candidates(ctx context.Context, t getTarget) (List, error) {
-	desired := g.heads[t.refs.Desired]
+func (g *getter) candidates(ctx context.Context, t *environment.Scope) (List, error) {
+	desired := g.heads[t.Refs.Desired]
 	if desired == nil {
 		return List{}, nil
 	}
-	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project,
-		Configuration: t.environment, Refs: t.refs}
-	all, err := publish.Candidates(ctx, g.reader.Environments.Store, s, desired)
+	all, err := publish.Candidates(ctx, g.reader.Environments.Store, t, desired)
 	if err != nil {
 		return List{}, err
 	}
@@ -39,7 +37,7 @@ func (g *getter) candidates(ctx context.Context, t getTarget) (List, error) {
 			open = append(open, c.Ref)
 		}
 	}
-	reviews, err := g.reviews(ctx, t.refs.Desired, open)
+	reviews, err := g.reviews(ctx, t.Refs.Desired, open)
 	if err != nil {
 		list.Notes = append(list.Notes, report.Note{Word: "REVIEW", Text: "pull requests are not shown: " + err.Error()})
 	}
@@ -48,14 +46,14 @@ func (g *getter) candidates(ctx context.Context, t getTarget) (List, error) {
 		if one, ok := reviews[c.Ref]; ok {
 			review = &one
 		}
-		waitsFor := waitsFor(c, t.refs.Desired, review, reviews != nil)
+		waitsFor := waitsFor(c, t.Refs.Desired, review, reviews != nil)
 		address := "-"
 		if review != nil {
 			address = review.URL
 		}
 		name := shortName(c.Ref)
 		list.Items = append(list.Items, Item{
-			Family: CandidateFamily, Environment: t.environment.Name, Plane: "candidate", Ref: c.Ref, Revision: c.Revision,
+			Family: CandidateFamily, Environment: t.Environment, Plane: "candidate", Ref: c.Ref, Revision: c.Revision,
 			Name: name, Type: "candidate",
 			Cells: []string{name, c.Subject, strings.Join(c.Units, ","), string(c.Standing), waitsFor, address},
 			Document: document.NewMap(document.NewField("branch", document.NewString(c.Ref)),

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -100,19 +99,14 @@ type getter struct {
 	Query
 	reader  *Reader
 	project environment.Project
-	targets []getTarget
+	// targets are the environments that the query reads. They have no leases.
+	targets []*environment.Scope
 	heads   map[string]*gitstate.Snapshot
 	list    List
 	// noArtifacts is set if the requested Receipt exists and has no artifacts.
 	noArtifacts bool
 	// forgeErr is the forge's first error, which applies to all environments.
 	forgeErr error
-}
-
-// A getTarget is an environment that the query reads, with its refs.
-type getTarget struct {
-	environment *resource.Environment
-	refs        resource.Refs
 }
 
 // open loads the named Environments into g.targets. If several is set, an invalid one is added to the list's errors instead of failing
@@ -133,16 +127,16 @@ func (g *getter) open(names []string, several bool) error {
 }
 
 // loadTarget reads an Environment and determines its refs.
-func (g *getter) loadTarget(name string) (getTarget, error) {
+func (g *getter) loadTarget(name string) (*environment.Scope, error) {
 	env, _, err := environment.Load(g.reader.Environments.Work, g.project, name)
 	if err != nil {
-		return getTarget{}, err
+		return nil, err
 	}
 	refs, err := g.project.Refs(env, g.overrides())
 	if err != nil {
-		return getTarget{}, err
+		return nil, err
 	}
-	return getTarget{env, refs}, nil
+	return &environment.Scope{Target: environment.Target{Environment: env.Name}, Project: g.project, Configuration: env, Refs: refs}, nil
 }
 
 // collect runs the query on each environment and adds the results to g.list.
@@ -157,7 +151,7 @@ func (g *getter) collect(ctx context.Context) error {
 			return err
 		}
 		if g.OfEnvironments() {
-			g.list.Add(g.Authored(t.environment, scan))
+			g.list.Add(g.Authored(t.Configuration, scan))
 			continue
 		}
 		if g.Family() == CandidateFamily {
@@ -176,11 +170,9 @@ func (g *getter) collect(ctx context.Context) error {
 }
 
 // collectDocuments adds the matching documents on one environment's branches to g.list.
-func (g *getter) collectDocuments(ctx context.Context, t getTarget, scan *observed.Scan) error {
+func (g *getter) collectDocuments(ctx context.Context, t *environment.Scope, scan *observed.Scan) error {
 	if g.ReadsDesired() && g.DesiredRevision == "" {
-		s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project,
-			Configuration: t.environment, Refs: t.refs}
-		if err := g.reader.Environments.CheckLost(ctx, s, g.heads); err != nil {
+		if err := g.reader.Environments.CheckLost(ctx, t, g.heads); err != nil {
 			g.list.Add(List{Errors: []error{err}})
 		}
 	}
@@ -189,7 +181,7 @@ func (g *getter) collectDocuments(ctx context.Context, t getTarget, scan *observ
 	if query.Lease, err = g.leaseStates(ctx, t); err != nil {
 		return err
 	}
-	list, err := query.Collect(t.environment.Name, scan)
+	list, err := query.Collect(t.Environment, scan)
 	if err != nil {
 		return err
 	}
@@ -204,22 +196,22 @@ func (g *getter) collectDocuments(ctx context.Context, t getTarget, scan *observ
 
 // leaseStates returns the function for Query.Lease. It returns nil unless the output is a table of the current Units, and the leases
 // can be read.
-func (g *getter) leaseStates(ctx context.Context, t getTarget) (func(unit string) (word, reason string), error) {
-	desired := g.heads[t.refs.Desired]
+func (g *getter) leaseStates(ctx context.Context, t *environment.Scope) (func(unit string) (word, reason string), error) {
+	desired := g.heads[t.Refs.Desired]
 	showsCurrentUnits := g.ShowsUnitStates() && g.DesiredRevision == "" && desired != nil
 	if !showsCurrentUnits || g.reader.Runner == nil || g.reader.Environments.Offline {
 		return nil, nil
 	}
-	leases, err := g.reader.Environments.OpenLeases(g.project, t.environment.Name, t.refs)
+	leases, err := g.reader.Environments.OpenLeases(g.project, t.Environment, t.Refs)
 	if err != nil {
 		return nil, nil //nolint:nilerr // commands that take leases report an invalid lease branch
 	}
-	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project,
-		Configuration: t.environment, Refs: t.refs, Leases: leases}
+	s := new(*t)
+	s.Leases = leases
 	if s = g.reader.Environments.WithLeasesInForce(ctx, s); s.Leases == nil {
 		return nil, nil
 	}
-	observed := g.heads[t.refs.Observed]
+	observed := g.heads[t.Refs.Observed]
 	if observed == nil {
 		observed = gitstate.EmptySnapshot()
 	}
@@ -237,7 +229,7 @@ func (g *getter) notFound(ctx context.Context, where string) error {
 	all.list = List{}
 	if g.OfEnvironments() {
 		for _, t := range g.targets {
-			all.list.Add(all.Authored(t.environment, nil))
+			all.list.Add(all.Authored(t.Configuration, nil))
 		}
 	} else if err := all.collect(ctx); err != nil {
 		return err

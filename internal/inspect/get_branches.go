@@ -27,10 +27,10 @@ func (g *getter) fetch(ctx context.Context) error {
 	var refs []string
 	for _, t := range g.targets {
 		if g.ReadsDesired() {
-			refs = append(refs, t.refs.Desired)
+			refs = append(refs, t.Refs.Desired)
 		}
 		if g.ReadsObserved() {
-			refs = append(refs, t.refs.Observed)
+			refs = append(refs, t.Refs.Observed)
 		}
 	}
 	var err error
@@ -39,15 +39,15 @@ func (g *getter) fetch(ctx context.Context) error {
 }
 
 // scan reads the documents on the desired and observed branches of one environment. It returns nil if the query needs neither branch.
-func (g *getter) scan(ctx context.Context, t getTarget) (*observed.Scan, error) {
+func (g *getter) scan(ctx context.Context, t *environment.Scope) (*observed.Scan, error) {
 	if !g.ReadsDesired() && !g.ReadsObserved() {
 		return nil, nil
 	}
-	desired, err := g.plane(ctx, t, g.ReadsDesired(), t.refs.Desired, g.DesiredRef != "", g.DesiredRevision)
+	desired, err := g.plane(ctx, t, g.ReadsDesired(), t.Refs.Desired, g.DesiredRef != "", g.DesiredRevision)
 	if err != nil {
 		return nil, err
 	}
-	seen, err := g.plane(ctx, t, g.ReadsObserved(), t.refs.Observed, g.ObservedRef != "", g.ObservedRevision)
+	seen, err := g.plane(ctx, t, g.ReadsObserved(), t.Refs.Observed, g.ObservedRef != "", g.ObservedRevision)
 	if err != nil {
 		return nil, err
 	}
@@ -55,20 +55,20 @@ func (g *getter) scan(ctx context.Context, t getTarget) (*observed.Scan, error) 
 	if !g.ReadsObserved() || g.ObservedRevision != "" || g.DesiredRevision != "" {
 		return scan, nil
 	}
-	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project}
-	scan.State, err = g.reader.Environments.CheckInputs(ctx, s, scan.State, g.heads[t.refs.Desired])
+	s := &environment.Scope{Target: t.Target, Project: g.project}
+	scan.State, err = g.reader.Environments.CheckInputs(ctx, s, scan.State, g.heads[t.Refs.Desired])
 	return scan, err
 }
 
 // plane returns one branch of an environment at its head, or at revision if that is set. If read is false, the query does not need the
 // branch, and the result is empty. named reports that the user gave the ref with a flag. A missing branch is an error if the user gave
 // its ref or a revision, and otherwise counts as empty.
-func (g *getter) plane(ctx context.Context, t getTarget, read bool, ref string, named bool, revision string) (observed.Plane, error) {
+func (g *getter) plane(ctx context.Context, t *environment.Scope, read bool, ref string, named bool, revision string) (observed.Plane, error) {
 	snapshot := g.heads[ref]
 	// Offline, a missing branch may exist on the remote, which is an error. But if the clone has the desired branch, it is assumed
 	// to lack the observed one only because nothing has been deployed yet.
 	notFetched := g.reader.Environments.NotFetched(ref, snapshot)
-	if ref == t.refs.Observed && g.heads[t.refs.Desired] != nil && !named {
+	if ref == t.Refs.Observed && g.heads[t.Refs.Desired] != nil && !named {
 		notFetched = nil
 	}
 	switch {
