@@ -10,13 +10,13 @@ import (
 )
 
 // Collect runs the query on one environment. v holds the documents of the environment's desired and observed branches. A branch that
-// the query does not need may be empty there.
-func (q *Query) Collect(environment string, v *observed.Scan) (List, error) {
+// the query does not need may be empty there. leases are those that the rows show, by Unit.
+func (q *Query) Collect(environment string, v *observed.Scan, leases map[string]LockedUnit) (List, error) {
 	chosen, err := selected(q.Selector)
 	if err != nil {
 		return List{}, err
 	}
-	c := &collector{Query: q, environment: environment, scan: v}
+	c := &collector{Query: q, environment: environment, scan: v, leases: leases}
 	if q.ReadsObserved() {
 		v.ReadReceipts()
 	}
@@ -40,6 +40,7 @@ type collector struct {
 	*Query
 	environment string
 	scan        *observed.Scan
+	leases      map[string]LockedUnit
 	list        List
 }
 

@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -176,17 +177,16 @@ func (g *getter) collectDocuments(ctx context.Context, t *environment.Scope, sca
 			g.list.Add(List{Errors: []error{err}})
 		}
 	}
-	query := g.Query
-	var err error
-	if query.Lease, err = g.leaseStates(ctx, t); err != nil {
-		return err
-	}
-	list, err := query.Collect(t.Environment, scan)
+	leases, err := g.shownLeases(ctx, t)
 	if err != nil {
 		return err
 	}
-	if query.Artifacts && len(list.Items)+len(list.Errors) == 0 {
-		if r, err := scan.Receipt(query.Name); err == nil && r != nil {
+	list, err := g.Collect(t.Environment, scan, leases)
+	if err != nil {
+		return err
+	}
+	if g.Artifacts && len(list.Items)+len(list.Errors) == 0 {
+		if r, err := scan.Receipt(g.Name); err == nil && r != nil {
 			g.noArtifacts = true
 		}
 	}
@@ -194,12 +194,12 @@ func (g *getter) collectDocuments(ctx context.Context, t *environment.Scope, sca
 	return nil
 }
 
-// leaseStates returns the function for Query.Lease. It returns nil unless the output is a table of the current Units, and the leases
-// can be read.
-func (g *getter) leaseStates(ctx context.Context, t *environment.Scope) (func(unit string) (word, reason string), error) {
+// shownLeases returns the leases of an environment by Unit. It returns nil unless the output is a table of the current Units, and the
+// leases can be read.
+func (g *getter) shownLeases(ctx context.Context, t *environment.Scope) (map[string]LockedUnit, error) {
 	desired := g.heads[t.Refs.Desired]
 	showsCurrentUnits := g.ShowsUnitStates() && g.DesiredRevision == "" && desired != nil
-	if !showsCurrentUnits || g.reader.Runner == nil || g.reader.Environments.Offline {
+	if !showsCurrentUnits || g.reader.Environments.Offline {
 		return nil, nil
 	}
 	leases, err := g.reader.Environments.OpenLeases(g.project, t.Environment, t.Refs)
@@ -211,11 +211,7 @@ func (g *getter) leaseStates(ctx context.Context, t *environment.Scope) (func(un
 	if s = g.reader.Environments.WithLeasesInForce(ctx, s); s.Leases == nil {
 		return nil, nil
 	}
-	observed := g.heads[t.Refs.Observed]
-	if observed == nil {
-		observed = gitstate.EmptySnapshot()
-	}
-	return g.reader.leaseLookup(ctx, s, desired, observed)
+	return g.reader.Leases(ctx, s, desired, cmp.Or(g.heads[t.Refs.Observed], gitstate.EmptySnapshot()))
 }
 
 // notFound returns the error for an unknown name. It repeats the query without the name, to suggest existing ones.

@@ -61,22 +61,10 @@ func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, held lea
 	return out
 }
 
-// leaseLookup returns a function that looks up the status word and the reason for a Unit's lease. The word is RUNNING while the
-// holder may be active, LEASED once it has ended, and "" without a lease.
-func (r *Reader) leaseLookup(ctx context.Context, s *environment.Scope, desired,
-	observed *gitstate.Snapshot) (func(unit string) (word, why string), error) {
-	held, err := r.Leases(ctx, s, desired, observed)
-	if err != nil {
-		return nil, err
+// word returns the state that get shows for the Unit: RUNNING while the holder may be active, and LEASED once it has ended.
+func (l LockedUnit) word() string {
+	if l.Report.Over {
+		return "LEASED"
 	}
-	return func(unit string) (word, why string) {
-		h, ok := held[unit]
-		switch {
-		case !ok:
-			return "", ""
-		case h.Report.Over:
-			return "LEASED", h.Reason.String()
-		}
-		return "RUNNING", h.Reason.String()
-	}, nil
+	return "RUNNING"
 }

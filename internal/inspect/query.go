@@ -64,8 +64,6 @@ type Query struct {
 	Artifacts bool
 	// Labels keep the documents that have all of them.
 	Labels map[string]string
-	// Lease, if set, returns the status word and the reason to show for a Unit that has a lease, and "" for any other Unit.
-	Lease func(unit string) (word, reason string)
 }
 
 // ShowsUnitStates reports whether the output is a table that includes Units, and so shows their states.

@@ -13,7 +13,7 @@ import (
 // A Reader inspects the environments of one checkout. It reads each branch at most once and writes nothing.
 type Reader struct {
 	Environments *environment.Repository
-	// Runner provides lease holders and drivers. It may be nil.
+	// Runner provides lease holders and drivers.
 	Runner *runner.Executor
 	// Analyzer indexes source commits, and shares them with the rest of the run.
 	Analyzer *ownership.Analyzer

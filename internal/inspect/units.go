@@ -23,11 +23,9 @@ func (c *collector) unit(u *observed.Unit) {
 			c.addErrors(err)
 			condition = invalid
 			reason = firstLine(err)
-		} else if c.Lease != nil {
-			if word, why := c.Lease(u.Name); word != "" {
-				condition = word
-				reason = why
-			}
+		} else if lease, leased := c.leases[u.Name]; leased {
+			condition = lease.word()
+			reason = lease.Reason.String()
 		}
 		return []string{u.Name, u.Kind, c.partition(u.Metadata), shortRevision(u.Blob), string(state.Observation), condition, reason}
 	})
