@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -12,15 +13,11 @@ import (
 // Collect runs the query on one environment. v holds the documents of the environment's desired and observed branches. A branch that
 // the query does not need may be empty there. leases are those that the rows show, by Unit.
 func (q *Query) Collect(environment string, v *observed.Scan, leases map[string]LockedUnit) (List, error) {
-	chosen, err := selected(q.Selector)
-	if err != nil {
-		return List{}, err
-	}
 	c := &collector{Query: q, environment: environment, scan: v, leases: leases}
 	if q.ReadsObserved() {
 		v.ReadReceipts()
 	}
-	for _, f := range chosen {
+	for _, f := range q.chosen() {
 		c.family(f)
 	}
 	for _, failure := range v.Errors() {
@@ -60,16 +57,10 @@ func (c *collector) wants(failure observed.ScanError) bool {
 	if c.Producer != "" && failure.Name != c.Producer && !strings.HasPrefix(failure.Name, c.Producer+"/") {
 		return false
 	}
-	chosen, err := selected(c.Selector)
-	if err != nil {
-		return false
+	if failure.Family == "" {
+		return c.ReadsObserved()
 	}
-	for _, f := range chosen {
-		if f == failure.Family || (failure.Family == "" && readsObserved(f, c.rows())) {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(c.chosen(), failure.Family)
 }
 
 // family adds the matching items of one family to the list.

@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -66,13 +67,15 @@ type Query struct {
 	Labels map[string]string
 }
 
+// chosen returns the families of the selector. An unknown selector has none; Check reports it.
+func (q *Query) chosen() []Family {
+	chosen, _ := selected(q.Selector)
+	return chosen
+}
+
 // ShowsUnitStates reports whether the output is a table that includes Units, and so shows their states.
 func (q *Query) ShowsUnitStates() bool {
-	chosen, err := selected(q.Selector)
-	if err != nil {
-		return false // Check reports an unknown selector
-	}
-	return q.rows() && slices.Contains(chosen, observed.UnitFamily)
+	return q.rows() && slices.Contains(q.chosen(), observed.UnitFamily)
 }
 
 // rows reports whether the answer is a table.
@@ -166,25 +169,11 @@ func (q *Query) ReadsDesired() bool { return q.reads(readsDesired) }
 func (q *Query) ReadsObserved() bool { return q.reads(readsObserved) }
 
 func (q *Query) reads(plane func(Family, bool) bool) bool {
-	chosen, err := selected(q.Selector)
-	if err != nil {
-		return false
-	}
-	for _, f := range chosen {
-		if plane(f, q.rows()) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(q.chosen(), func(f Family) bool { return plane(f, q.rows()) })
 }
 
 // Family is the family that is asked for; the first one for "all".
-func (q *Query) Family() Family {
-	if chosen, err := selected(q.Selector); err == nil {
-		return chosen[0]
-	}
-	return ""
-}
+func (q *Query) Family() Family { return cmp.Or(q.chosen()...) }
 
 // OfEnvironments reports whether the Environments themselves are asked for.
 func (q *Query) OfEnvironments() bool {

@@ -19,11 +19,7 @@ func (q *Query) checkSort() error {
 		return fmt.Errorf("--sort-by orders rows: use it with -o table or wide")
 	}
 	var known []string
-	chosen, err := selected(q.Selector)
-	if err != nil {
-		return err
-	}
-	for _, f := range chosen {
+	for _, f := range q.chosen() {
 		known = append(known, columns(f, q.Output == Wide)...)
 	}
 	if !slices.Contains(known, strings.ToUpper(q.SortBy)) {
