@@ -101,23 +101,27 @@ func (c *collector) family(f Family) {
 }
 
 // named reports whether the query selects that name.
-func (c *collector) named(name string) bool { return c.Name == "" || c.Name == name }
+func (q *Query) named(name string) bool { return q.Name == "" || q.Name == name }
+
+// acceptsLabels reports whether the labels of a document include all that the query asks for.
+func (q *Query) acceptsLabels(labels []resource.Label) bool {
+	for key, value := range q.Labels {
+		if !slices.Contains(labels, resource.Label{Key: key, Value: value}) {
+			return false
+		}
+	}
+	return true
+}
 
 // add appends an item to the list if its labels match the query. It fills in the item's location, and its document or row
 // as the output requires. cells is called only for a table.
 func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label, cells func() []string) {
+	if !c.acceptsLabels(labels) {
+		return
+	}
 	item.Environment = c.environment
 	item.Ref = plane.Ref
 	item.Revision = plane.Revision
-	item.Labels = map[string]string{}
-	for _, l := range labels {
-		item.Labels[l.Key] = l.Value
-	}
-	for key, value := range c.Labels {
-		if got, ok := item.Labels[key]; !ok || got != value {
-			return
-		}
-	}
 	if c.documents() {
 		n, err := readStored(plane.Tree, item.Path)
 		if err != nil {

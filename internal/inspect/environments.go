@@ -11,20 +11,16 @@ import (
 // Authored answers gitopsctr get environments for one Environment document of the working tree. scan holds the environment's branches,
 // which only a table needs. It is nil for other outputs.
 func (q *Query) Authored(env *resource.Environment, scan *observed.Scan) List {
-	if q.Name != "" && q.Name != env.Name {
+	var labels []resource.Label
+	for _, f := range env.Document.Path("metadata", "labels").Fields() {
+		labels = append(labels, resource.Label{Key: f.Key, Value: f.Value.Str()})
+	}
+	if !q.named(env.Name) || !q.acceptsLabels(labels) {
 		return List{}
 	}
 	item := Item{
 		Family: EnvironmentFamily, Plane: "source", Path: env.File, Name: env.Name, Type: resource.CoreAPI + "/Environment",
-		Document: env.Document, Labels: map[string]string{},
-	}
-	for _, f := range env.Document.Path("metadata", "labels").Fields() {
-		item.Labels[f.Key] = f.Value.Str()
-	}
-	for key, value := range q.Labels {
-		if got, ok := item.Labels[key]; !ok || got != value {
-			return List{}
-		}
+		Document: env.Document,
 	}
 	list := List{}
 	if scan != nil {

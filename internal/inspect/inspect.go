@@ -23,8 +23,6 @@ type Item struct {
 	Plane, Ref, Revision, Path string
 	// Name is the qualified name, Type "apiVersion/Kind".
 	Name, Type string
-	// Labels are those of the document's metadata.
-	Labels map[string]string
 	// Document is the persisted document, nil when only rows were asked for.
 	Document *document.Node
 	// Cells are the row, nil when only documents were asked for.
