@@ -22,7 +22,7 @@ func (q *Query) Collect(environment string, v *observed.Scan, leases map[string]
 	}
 	for _, failure := range v.Errors() {
 		if c.wants(failure) {
-			c.addErrors(failure.Err)
+			c.list.addError(failure.Err)
 		}
 	}
 	if q.ofReceipt() {
@@ -39,12 +39,6 @@ type collector struct {
 	scan        *observed.Scan
 	leases      map[string]LockedUnit
 	list        List
-}
-
-func (c *collector) addErrors(err error) {
-	if err != nil {
-		c.list.Add(List{Errors: []error{err}})
-	}
 }
 
 // wants reports whether an unreadable document matters to the query, so that its error must be reported. That is so if the query
@@ -125,7 +119,7 @@ func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label
 	if c.documents() {
 		n, err := readStored(plane.Tree, item.Path)
 		if err != nil {
-			c.addErrors(fmt.Errorf("read %s: %w", plane.Ref, err))
+			c.list.addError(fmt.Errorf("read %s: %w", plane.Ref, err))
 			return
 		}
 		item.Document = n
@@ -148,7 +142,7 @@ func readStored(tree observed.Tree, path string) (*document.Node, error) {
 // partition is the PARTITION cell of a resource.
 func (c *collector) partition(m resource.Metadata) string {
 	p, err := c.scan.Partition(m)
-	c.addErrors(err)
+	c.list.addError(err)
 	return orDash(p)
 }
 

@@ -25,12 +25,10 @@ func (q *Query) Authored(env *resource.Environment, scan *observed.Scan) List {
 	list := List{}
 	if scan != nil {
 		for _, failure := range scan.Errors() {
-			list.Add(List{Errors: []error{failure.Err}})
+			list.addError(failure.Err)
 		}
 		cells, err := environmentCells(env.Name, scan)
-		if err != nil {
-			list.Add(List{Errors: []error{err}})
-		}
+		list.addError(err)
 		if len(list.Errors) > 0 {
 			cells[len(cells)-1] = invalid
 		}

@@ -119,7 +119,7 @@ func (g *getter) open(names []string, several bool) error {
 			if !several {
 				return err
 			}
-			g.list.Add(List{Errors: []error{err}})
+			g.list.addError(err)
 			continue
 		}
 		g.targets = append(g.targets, target)
@@ -145,7 +145,7 @@ func (g *getter) collect(ctx context.Context) error {
 	for _, t := range g.targets {
 		scan, err := g.scan(ctx, t)
 		if missing := (*environment.NotFetchedError)(nil); errors.As(err, &missing) && len(g.targets) > 1 {
-			g.list.Add(List{Errors: []error{err}})
+			g.list.addError(err)
 			continue
 		}
 		if err != nil {
@@ -173,9 +173,7 @@ func (g *getter) collect(ctx context.Context) error {
 // collectDocuments adds the matching documents on one environment's branches to g.list.
 func (g *getter) collectDocuments(ctx context.Context, t *environment.Scope, scan *observed.Scan) error {
 	if g.ReadsDesired() && g.DesiredRevision == "" {
-		if err := g.reader.Environments.CheckLost(ctx, t, g.heads); err != nil {
-			g.list.Add(List{Errors: []error{err}})
-		}
+		g.list.addError(g.reader.Environments.CheckLost(ctx, t, g.heads))
 	}
 	leases, err := g.shownLeases(ctx, t)
 	if err != nil {

@@ -51,10 +51,15 @@ func (l *List) Add(other List) {
 		}
 	}
 	for _, failure := range other.Errors {
-		known := func(e error) bool { return e.Error() == failure.Error() }
-		if !slices.ContainsFunc(l.Errors, known) {
-			l.Errors = append(l.Errors, failure)
-		}
+		l.addError(failure)
+	}
+}
+
+// addError adds an error, unless it is nil or the list has one with the same text.
+func (l *List) addError(err error) {
+	known := func(e error) bool { return e.Error() == err.Error() }
+	if err != nil && !slices.ContainsFunc(l.Errors, known) {
+		l.Errors = append(l.Errors, err)
 	}
 }
 

@@ -19,10 +19,10 @@ func (c *collector) stack(s *observed.Root) {
 	item := Item{Family: observed.StackFamily, Plane: "desired", Path: s.Path, Name: s.Name, Type: resource.CoreAPI + "/Stack"}
 	c.add(c.scan.Desired, item, s.Metadata.Labels, func() []string {
 		_, err := c.scan.TemplateOf(s)
-		c.addErrors(err)
+		c.list.addError(err)
 		observation, err := c.scan.StackObservation(s)
 		if err != nil {
-			c.addErrors(err)
+			c.list.addError(err)
 			observation = invalid
 		}
 		template := orDash(s.TemplateName())

@@ -13,14 +13,14 @@ const invalid = "INVALID"
 
 // unit adds a desired Unit to the result of gitopsctr get. If the Unit has a lease, its row shows that in place of its condition.
 func (c *collector) unit(u *observed.Unit) {
-	c.addErrors(c.scan.CheckAddress(u))
+	c.list.addError(c.scan.CheckAddress(u))
 	item := Item{Family: observed.UnitFamily, Plane: "desired", Path: u.Path, Name: u.Name, Type: u.GVK().String()}
 	c.add(c.scan.Desired, item, u.Metadata.Labels, func() []string {
 		state, err := c.scan.UnitState(u.Name)
 		condition := string(state.Condition)
 		reason := state.Reason.String()
 		if err != nil {
-			c.addErrors(err)
+			c.list.addError(err)
 			condition = invalid
 			reason = firstLine(err)
 		} else if lease, leased := c.leases[u.Name]; leased {
@@ -39,11 +39,11 @@ func firstLine(err error) string {
 func (c *collector) receipt(name string) {
 	r, err := c.scan.Receipt(name)
 	if err != nil {
-		c.addErrors(err)
+		c.list.addError(err)
 		return
 	}
 	observation, err := c.scan.Observation(name)
-	c.addErrors(err)
+	c.list.addError(err)
 	item := Item{Family: observed.ReceiptFamily, Plane: "observed", Path: r.Path, Name: name, Type: resource.CoreAPI + "/Receipt"}
 	c.add(c.scan.Observed, item, nil, func() []string {
 		return []string{name, r.Subject.Kind, c.partitionOf(name), string(observation), fmt.Sprint(len(r.Artifacts))}
@@ -65,7 +65,7 @@ func (c *collector) artifacts() {
 	for _, failure := range errs {
 		ofNamedProducer := c.Name != "" && strings.HasPrefix(c.Name, failure.Name+"/")
 		if c.wants(failure) || ofNamedProducer {
-			c.addErrors(failure.Err)
+			c.list.addError(failure.Err)
 		}
 	}
 	for i := range files {
