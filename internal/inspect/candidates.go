@@ -3,6 +3,7 @@ package inspect
 import (
 	"context"
 	"errors"
+	"path"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -29,7 +30,7 @@ func (g *getter) candidates(ctx context.Context, t *environment.Scope) (List, er
 	var found []publish.Candidate
 	var open []string
 	for _, c := range all {
-		if g.Name != "" && g.Name != shortName(c.Ref) && g.Name != c.Ref {
+		if g.Name != "" && g.Name != path.Base(c.Ref) && g.Name != c.Ref {
 			continue
 		}
 		found = append(found, c)
@@ -51,7 +52,7 @@ func (g *getter) candidates(ctx context.Context, t *environment.Scope) (List, er
 		if review != nil {
 			address = review.URL
 		}
-		name := shortName(c.Ref)
+		name := path.Base(c.Ref)
 		list.Items = append(list.Items, Item{
 			Family: CandidateFamily, Environment: t.Environment, Plane: "candidate", Ref: c.Ref, Revision: c.Revision,
 			Name: name, Type: "candidate",
@@ -66,9 +67,6 @@ func (g *getter) candidates(ctx context.Context, t *environment.Scope) (List, er
 	}
 	return list, nil
 }
-
-// shortName returns the last segment of a branch name.
-func shortName(ref string) string { return ref[strings.LastIndexByte(ref, '/')+1:] }
 
 // reviews returns the pull requests of the open candidates, by branch. It returns nil without asking the forge if no candidate is open,
 // or if only names are printed. After the forge has failed once, it returns that error for all further environments.

@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -146,12 +147,7 @@ func (c *collector) partition(m resource.Metadata) string {
 	return orDash(p)
 }
 
-func orDash(s string) string {
-	if s == "" {
-		return "-"
-	}
-	return s
-}
+func orDash(s string) string { return cmp.Or(s, "-") }
 
 // shortRevision and shortDigest abbreviate IDs (docs/spec/inspection.md, section 3.2).
 func shortRevision(s string) string { return orDash(s[:min(12, len(s))]) }

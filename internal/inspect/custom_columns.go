@@ -3,6 +3,7 @@ package inspect
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"reflect"
 	"strings"
 
@@ -57,9 +58,7 @@ func (q *Query) customTable(list List) ([]byte, error) {
 		value, _ := plain(list.Items[i].node()).(map[string]any)
 		if document, ok := value["document"].(map[string]any); ok {
 			delete(value, "document")
-			for name, member := range document {
-				value[name] = member
-			}
+			maps.Copy(value, document)
 		}
 		var row []string
 		for _, c := range columns {

@@ -17,7 +17,7 @@ func differingCommits(views map[string]*environment.View) (commits []string) {
 	for _, view := range views {
 		for _, name := range view.State.Names() {
 			u := view.State.Unit(name)
-			revision := pinnedRevision(u.Unit)
+			revision := u.SourceRevision()
 			if view.State.Roots.SourceRepository(u) == "." && revision != "" && !slices.Contains(byUnit[name], revision) {
 				byUnit[name] = append(byUnit[name], revision)
 			}

@@ -22,14 +22,13 @@ const maxLinesPerKind = 5
 // 6). It omits data that it cannot read, such as a missing commit.
 type explainer struct {
 	reader  *Reader
-	scope   *environment.Scope
 	view    *environment.View
 	verbose bool
 	files   *inputs.Comparer
 }
 
 func (r *Reader) newExplainer(view *environment.View, verbose bool) *explainer {
-	return &explainer{reader: r, scope: view.Scope, view: view, verbose: verbose, files: r.comparer().WithForeignSettings()}
+	return &explainer{reader: r, view: view, verbose: verbose, files: r.comparer().WithForeignSettings()}
 }
 
 // explain returns the lines that status prints below a Unit: why it is ready and, if verbose, its template.
@@ -66,8 +65,8 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 	if prior == nil {
 		return []report.Note{{Word: "CAUSE", Text: "no prior desired unit is available for comparison", Routine: true}}, nil
 	}
-	before := pinnedRevision(prior)
-	now := pinnedRevision(current.Unit)
+	before := prior.SourceRevision()
+	now := current.SourceRevision()
 	notes := []report.Note{
 		{Word: "LAST", Text: "desired " + x.described(ctx, receipt.DesiredRevision) + "; source " + x.described(ctx, before), Routine: true},
 		{Word: "CURRENT", Text: "desired " + x.described(ctx, x.view.Desired.Revision()) + "; source " + x.described(ctx, now), Routine: true},
@@ -78,7 +77,7 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 	}
 	d := difference.Between(deployed, difference.Stored(x.view.State, current))
 	if before != "" && now != "" {
-		d.Files = x.files.Difference(ctx, inputs.OfDesired(x.scope.Environment, current.Unit), before, now)
+		d.Files = x.files.Difference(ctx, inputs.OfDesired(x.view.Environment, current.Unit), before, now)
 	}
 	files := d.Files.All
 	notes = append(notes, x.causeLines(d.Causes().Or(reason.ContentChanged.List()))...)
@@ -133,11 +132,4 @@ func (x *explainer) described(ctx context.Context, revision string) string {
 		text += " (" + snapshot.Subject() + ")"
 	}
 	return text
-}
-
-func pinnedRevision(u *resource.Unit) string {
-	if s := u.Source(); s != nil {
-		return s.Revision
-	}
-	return ""
 }

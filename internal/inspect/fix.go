@@ -99,7 +99,7 @@ func (a *adviser) editsSinceWithdrawal(ctx context.Context, u *observed.Unit) []
 	}
 	files := a.reader.comparer()
 	unit := inputs.Unit{Environment: a.view.Environment, Kind: withdrawn.Kind, Spec: withdrawn.Spec, Source: withdrawn.Source()}
-	if files.Same(ctx, unit, pinnedRevision(u.Unit), head) {
+	if files.Same(ctx, unit, u.SourceRevision(), head) {
 		return nil
 	}
 	return files.EditsUpTo(ctx, unit, head)

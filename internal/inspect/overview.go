@@ -59,7 +59,7 @@ func (r *Reader) deployedCommits(state *observed.State) (commits []string) {
 			commits = append(commits, receipt.DesiredRevision)
 		}
 		if r.versionReader(u.Unit) != nil && state.Roots.SourceRepository(u) == "." {
-			commits = append(commits, pinnedRevision(u.Unit))
+			commits = append(commits, u.SourceRevision())
 		}
 	}
 	return commits

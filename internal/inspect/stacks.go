@@ -45,12 +45,7 @@ func (c *collector) stack(s *observed.Root) {
 
 // sortedFields returns the fields of a mapping in code point order, and none for null.
 func sortedFields(n *document.Node) []document.Field {
-	if n.IsNull() {
-		return nil
-	}
-	out := slices.Clone(n.Fields())
-	slices.SortFunc(out, func(a, b document.Field) int { return strings.Compare(a.Key, b.Key) })
-	return out
+	return slices.SortedFunc(slices.Values(n.Fields()), func(a, b document.Field) int { return strings.Compare(a.Key, b.Key) })
 }
 
 // structuralCell returns the STRUCTURAL cell of a Stack: the digests of its structural projection, and its declared Units.

@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,7 +18,7 @@ func (c *collector) template(t *observed.Root) {
 	c.add(c.scan.Desired, item, t.Metadata.Labels, func() []string {
 		digest := t.ContentDigest()
 		parameters := fmt.Sprint(len(t.Spec.Get("parameters").Items()))
-		units := fmt.Sprint(len(sortedFields(t.Spec.Get("unitTemplates"))))
+		units := fmt.Sprint(len(t.Spec.Get("unitTemplates").Fields()))
 		partition := c.partition(t.Metadata)
 		references := c.references(t)
 		state := observed.Lifecycle(t.Metadata)
@@ -58,20 +59,11 @@ func acquisition(a *document.Node) string {
 	requested := a.Get("requestedSource")
 	resolved := a.Get("resolvedSource")
 	digest := orDash(a.Get("documentDigest").Str())
-	mode := firstKey(requested)
-	if mode == "" {
-		mode = firstKey(resolved)
-	}
-	switch mode {
+	switch cmp.Or(firstKey(requested), firstKey(resolved)) {
 	case "fromGit":
 		asked := requested.Get("fromGit")
 		got := resolved.Get("fromGit")
-		either := func(key string) string {
-			if s := got.Get(key).Str(); s != "" {
-				return s
-			}
-			return orDash(asked.Get(key).Str())
-		}
+		either := func(key string) string { return orDash(cmp.Or(got.Get(key).Str(), asked.Get(key).Str())) }
 		return fmt.Sprintf("git(repository=%s;requested=%s;resolved=%s;path=%s;document=%s)", withoutCredentials(either("repository")),
 			orDash(asked.Get("revision").Str()), orDash(got.Get("revision").Str()), either("path"), digest)
 	case "fromPromotion":

@@ -47,7 +47,7 @@ func (b *board) deployment(ctx context.Context, u *observed.Unit, condition obse
 	if d.Images == nil {
 		d.Images = r.imagesOfSpec(deployed.Spec)
 	}
-	d.SourceRevision = pinnedRevision(deployed)
+	d.SourceRevision = deployed.SourceRevision()
 	label := imagesLabel(d.Images)
 	if version := r.versionReader(deployed); version != nil {
 		if source := r.commit(ctx, d.SourceRevision); source != nil {
