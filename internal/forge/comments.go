@@ -3,6 +3,7 @@ package forge
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"net/url"
 
 	"github.com/google/go-github/v88/github"
@@ -32,25 +33,17 @@ func (r *Repository) Comments(ctx context.Context, number int) ([]Comment, error
 
 // CreateComment adds a comment. After a server error, it may still have been created.
 func (r *Repository) CreateComment(ctx context.Context, number int, body string) (Comment, error) {
-	var c *github.IssueComment
-	err := r.do(ctx, fmt.Sprintf("comment on #%d", number), once, func() (resp *github.Response, err error) {
-		c, resp, err = r.client.Issues.CreateComment(ctx, r.owner, r.name, number, &github.IssueComment{Body: &body})
-		return resp, err
-	})
-	if err != nil {
-		return Comment{}, err
-	}
-	return commentOf(c), nil
+	return r.writeComment(ctx, fmt.Sprintf("comment on #%d", number), http.MethodPost, fmt.Sprintf("issues/%d/comments", number), body)
 }
 
 // UpdateComment replaces the text of a comment.
 func (r *Repository) UpdateComment(ctx context.Context, id int64, body string) (Comment, error) {
+	return r.writeComment(ctx, "update the comment", http.MethodPatch, fmt.Sprintf("issues/comments/%d", id), body)
+}
+
+func (r *Repository) writeComment(ctx context.Context, op, method, path, body string) (Comment, error) {
 	var c *github.IssueComment
-	err := r.do(ctx, "update the comment", retryable, func() (resp *github.Response, err error) {
-		c, resp, err = r.client.Issues.EditComment(ctx, r.owner, r.name, id, &github.IssueComment{Body: &body})
-		return resp, err
-	})
-	if err != nil {
+	if _, err := r.request(ctx, op, method, path, &github.IssueComment{Body: &body}, &c); err != nil {
 		return Comment{}, err
 	}
 	return commentOf(c), nil
@@ -58,9 +51,8 @@ func (r *Repository) UpdateComment(ctx context.Context, id int64, body string) (
 
 // DeleteComment removes a comment.
 func (r *Repository) DeleteComment(ctx context.Context, id int64) error {
-	return r.do(ctx, "delete the comment", retryable, func() (*github.Response, error) {
-		return r.client.Issues.DeleteComment(ctx, r.owner, r.name, id)
-	})
+	_, err := r.request(ctx, "delete the comment", http.MethodDelete, fmt.Sprintf("issues/comments/%d", id), nil, nil)
+	return err
 }
 
 func commentOf(c *github.IssueComment) Comment {

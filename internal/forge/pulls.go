@@ -3,6 +3,7 @@ package forge
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"net/url"
 
 	"github.com/google/go-github/v88/github"
@@ -29,11 +30,7 @@ type Proposal struct {
 
 // PullRequest returns the origin and state of a pull request.
 func (r *Repository) PullRequest(ctx context.Context, number int) (Proposal, error) {
-	var found *github.PullRequest
-	err := r.do(ctx, fmt.Sprintf("read pull request #%d", number), retryable, func() (resp *github.Response, err error) {
-		found, resp, err = r.client.PullRequests.Get(ctx, r.owner, r.name, number)
-		return resp, err
-	})
+	found, err := r.readPullRequest(ctx, number)
 	if err != nil {
 		return Proposal{}, err
 	}
@@ -47,6 +44,11 @@ func (r *Repository) PullRequest(ctx context.Context, number int) (Proposal, err
 		p.HeadRef = ""
 	}
 	return p, nil
+}
+
+func (r *Repository) readPullRequest(ctx context.Context, number int) (found *github.PullRequest, err error) {
+	_, err = r.get(ctx, fmt.Sprintf("read pull request #%d", number), fmt.Sprintf("pulls/%d", number), &found)
+	return found, err
 }
 
 // FindPullRequest returns the open pull request of two branches of this repository, or nil.
@@ -103,11 +105,8 @@ func (r *Repository) EnsurePullRequest(ctx context.Context, p PullRequest) (addr
 // CreatePullRequest opens a pull request. ErrInvalid may mean that there is one already.
 func (r *Repository) CreatePullRequest(ctx context.Context, p PullRequest) (*PullRequest, error) {
 	var created *github.PullRequest
-	err := r.do(ctx, fmt.Sprintf("open a pull request from %s to %s", p.Head, p.Base), once, func() (resp *github.Response, err error) {
-		created, resp, err = r.client.PullRequests.Create(ctx, r.owner, r.name,
-			&github.NewPullRequest{Title: &p.Title, Head: &p.Head, Base: &p.Base, Body: &p.Body})
-		return resp, err
-	})
+	_, err := r.request(ctx, fmt.Sprintf("open a pull request from %s to %s", p.Head, p.Base), http.MethodPost, "pulls",
+		&github.NewPullRequest{Title: &p.Title, Head: &p.Head, Base: &p.Base, Body: &p.Body}, &created)
 	if err != nil {
 		return nil, err
 	}

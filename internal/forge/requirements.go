@@ -66,11 +66,7 @@ func (r *Repository) checkRules(ctx context.Context, sha string, rules *branchRu
 
 // checkMergeable asks GitHub whether a pull request can be merged, and records the checks that may block it.
 func (r *Repository) checkMergeable(ctx context.Context, pull *github.PullRequest, review *Review) {
-	var details *github.PullRequest
-	err := r.do(ctx, fmt.Sprintf("read pull request #%d", pull.GetNumber()), retryable, func() (resp *github.Response, err error) {
-		details, resp, err = r.client.PullRequests.Get(ctx, r.owner, r.name, pull.GetNumber())
-		return resp, err
-	})
+	details, err := r.readPullRequest(ctx, pull.GetNumber())
 	switch state := details.GetMergeableState(); {
 	case err != nil || state == "" || state == "unknown": // still being computed
 		review.Unknown = true

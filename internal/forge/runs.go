@@ -53,11 +53,8 @@ func (r *Repository) WorkflowRun(ctx context.Context, run int64, attempt int) (R
 // ranOnGitHub reports whether every job of an attempt is known to have used a GitHub-hosted runner.
 func (r *Repository) ranOnGitHub(ctx context.Context, run int64, attempt int) bool {
 	var jobs *github.Jobs
-	err := r.do(ctx, "read the jobs of a workflow run", retryable, func() (resp *github.Response, err error) {
-		jobs, resp, err = r.client.Actions.ListWorkflowJobsAttempt(ctx, r.owner, r.name, run, int64(attempt),
-			&github.ListOptions{PerPage: pageSize})
-		return resp, err
-	})
+	path := fmt.Sprintf("actions/runs/%d/attempts/%d/jobs?per_page=%d", run, attempt, pageSize)
+	_, err := r.get(ctx, "read the jobs of a workflow run", path, &jobs)
 	if err != nil || jobs.GetTotalCount() == 0 || jobs.GetTotalCount() != len(jobs.Jobs) {
 		return false
 	}
