@@ -26,13 +26,8 @@ type Options struct {
 	Repository string
 	// Token is sent to the API's host only; "" is anonymous.
 	Token string
-	// Transport defaults to http.DefaultTransport.
-	Transport http.RoundTripper
 	// Sleep waits between retries; nil uses the real clock.
 	Sleep func(context.Context, time.Duration) error
-	// MaxWait is the longest single wait for a rate limit; the default is a minute. If the forge asks for a longer wait, the
-	// request fails at once.
-	MaxWait time.Duration
 }
 
 // A Repository is an authenticated client for one repository. It is safe for concurrent use.
@@ -44,7 +39,6 @@ type Repository struct {
 	client      *github.Client
 	owner, name string
 	sleep       func(context.Context, time.Duration) error
-	maxWait     time.Duration
 }
 
 const requestTimeout = 30 * time.Second
@@ -60,12 +54,8 @@ func Open(o Options) (*Repository, error) {
 	if owner == "" || name == "" || strings.ContainsAny(name, "/?#") {
 		return nil, fmt.Errorf("the repository (GITHUB_REPOSITORY) must be owner/name, not %q", o.Repository)
 	}
-	transport := o.Transport
-	if transport == nil {
-		transport = http.DefaultTransport
-	}
 	client := &http.Client{
-		Transport: authorized{token: o.Token, host: base.Host, scheme: base.Scheme, next: transport},
+		Transport: authorized{token: o.Token, host: base.Host, scheme: base.Scheme},
 		Timeout:   requestTimeout,
 	}
 	address := base.String()
@@ -75,7 +65,7 @@ func Open(o Options) (*Repository, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the forge: %w", err)
 	}
-	r := &Repository{client: gh, owner: owner, name: name, sleep: o.Sleep, maxWait: cmp.Or(o.MaxWait, time.Minute)}
+	r := &Repository{client: gh, owner: owner, name: name, sleep: o.Sleep}
 	r.Merges = newMerges(r)
 	return r, nil
 }
@@ -89,7 +79,6 @@ func isAPIAddress(u *url.URL) bool {
 // authorized is an HTTP transport that adds the token to requests for one host, and to no others.
 type authorized struct {
 	token, scheme, host string
-	next                http.RoundTripper
 }
 
 func (a authorized) RoundTrip(req *http.Request) (*http.Response, error) {
@@ -97,5 +86,5 @@ func (a authorized) RoundTrip(req *http.Request) (*http.Response, error) {
 		req = req.Clone(req.Context())
 		req.Header.Set("Authorization", "Bearer "+a.token)
 	}
-	return a.next.RoundTrip(req)
+	return http.DefaultTransport.RoundTrip(req)
 }

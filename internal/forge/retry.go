@@ -23,6 +23,9 @@ const (
 // secondaryLimitWait is the minimum that GitHub asks for after a secondary rate limit without Retry-After.
 const secondaryLimitWait = time.Minute
 
+// maxWait is the longest single wait for a rate limit. If the forge asks for a longer wait, the request fails at once.
+const maxWait = time.Minute
+
 // do sends a request and retries it after a rate limit. If repeat is retryable, it also retries after an outage. Requests that create
 // something pass once instead, because they may have succeeded despite the error; the caller has to check that.
 func (r *Repository) do(ctx context.Context, op string, repeat safety, request func() (*github.Response, error)) error {
@@ -40,7 +43,7 @@ func (r *Repository) do(ctx context.Context, op string, repeat safety, request f
 		switch {
 		case errors.Is(e, ErrLimited):
 			wait := max(rateLimitWait(resp, err), time.Second)
-			if wait <= r.maxWait && retry.CanWait(ctx, wait) {
+			if wait <= maxWait && retry.CanWait(ctx, wait) {
 				return retry.After(e, wait)
 			}
 			e.Wait = wait

@@ -2,27 +2,26 @@ package forge_test
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 )
 
-// versions records the API version of each request.
-type versions map[string]string
-
-func (v versions) RoundTrip(r *http.Request) (*http.Response, error) {
-	v[r.Method+" "+r.URL.Path] = r.Header.Get("X-GitHub-Api-Version")
-	return http.DefaultTransport.RoundTrip(r)
-}
-
 // Version 2026-03-10 drops merge_commit_sha, by which the reviewed plan of a commit is found. An upgrade of go-github may change
 // its default.
 func TestRequestsNameTheAPIVersion(t *testing.T) {
 	t.Parallel()
-	server, sent := forgetest.New(t), versions{}
+	server := forgetest.New(t)
+	sent := map[string]string{} // the API version of each request
+	recorder := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		sent[r.Method+" "+r.URL.Path] = r.Header.Get("X-GitHub-Api-Version")
+		server.ServeHTTP(w, r)
+	}))
+	t.Cleanup(recorder.Close)
 	server.AddIssue(forgetest.Issue{Number: 7, State: "closed", Head: "topic", Base: "main", HeadFullName: forgetest.Repository, Merged: "abc"})
-	r, err := forge.Open(forge.Options{APIURL: server.URL, Repository: forgetest.Repository, Token: "token", Transport: sent})
+	r, err := forge.Open(forge.Options{APIURL: recorder.URL, Repository: forgetest.Repository, Token: "token"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,6 +34,7 @@ func TestRequestsNameTheAPIVersion(t *testing.T) {
 	if _, err := r.CreateComment(t.Context(), 7, "text"); err != nil {
 		t.Fatal(err)
 	}
+	recorder.Close() // it waits for the handlers
 	if len(sent) < 3 {
 		t.Errorf("want at least three requests, got %v", sent)
 	}
