@@ -129,15 +129,7 @@ func (p page) keep(ours func(forge.Comment) bool) page {
 
 // of returns the comments with a key, newest run first.
 func (p page) of(key string) []note {
-	from := slices.IndexFunc(p.notes, func(n note) bool { return n.key == key })
-	if from < 0 {
-		return nil
-	}
-	to := from
-	for to < len(p.notes) && p.notes[to].key == key {
-		to++
-	}
-	return p.notes[from:to:to]
+	return slices.DeleteFunc(slices.Clone(p.notes), func(n note) bool { return n.key != key })
 }
 
 // current returns the newest comment of each key.
