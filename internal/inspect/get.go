@@ -221,11 +221,7 @@ func (g *getter) notFound(ctx context.Context, where string) error {
 	all.Artifacts = false
 	all.Labels = nil
 	all.list = List{}
-	if g.OfEnvironments() {
-		for _, t := range g.targets {
-			all.list.Add(all.Authored(t.Configuration, nil))
-		}
-	} else if err := all.collect(ctx); err != nil {
+	if err := all.collect(ctx); err != nil {
 		return err
 	}
 	return &NotFoundError{Family: g.Family(), Name: g.Name, Where: where, Known: all.list.Names()}
