@@ -153,7 +153,7 @@ func (n Notifier) PostUntrustedPlan(ctx context.Context, owner, branch, head str
 // and a plan of an outdated commit is not posted. A plan with a review record is refused once the pull request is merged.
 func (c *PlanComment) wanted(ctx context.Context, run report.Run) (bool, error) {
 	if c.notifier.OnlyChanges && unaffected(run) {
-		if exists, err := c.thread.Has(ctx, c.notifier.key()); !exists {
+		if status, err := c.thread.ReadStatus(ctx, c.notifier.key()); status.Key == "" {
 			return false, err
 		}
 	}

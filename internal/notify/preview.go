@@ -30,11 +30,11 @@ func (n Notifier) PostPreview(ctx context.Context, p Preview) error {
 	thread := &comments.Thread{Forge: repo, Number: p.PullRequest, Pause: n.Pause}
 	key := n.key() + " preview " + p.Partition
 	if len(p.Endpoints) == 0 {
-		exists, err := thread.Has(ctx, key)
+		status, err := thread.ReadStatus(ctx, key)
 		if denied(err) {
 			return nil
 		}
-		if !exists {
+		if status.Key == "" {
 			return err
 		}
 	}

@@ -70,12 +70,6 @@ func (n note) status() Status {
 	return Status{Key: n.key, Line: n.line, Scope: n.scope, By: n.by, HasOutcome: n.hasOutcome()}
 }
 
-// Has reports whether the pull request has a comment with a key.
-func (t *Thread) Has(ctx context.Context, key string) (bool, error) {
-	page, err := t.read(ctx)
-	return len(page.of(key)) > 0, err
-}
-
 // withOutcome returns a note with the outcome and the newest plan of notes, for the pull request number. Only the outcome is shortened
 // to fit.
 func withOutcome(notes []note, outcome Text, number, limit int) note {
