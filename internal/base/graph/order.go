@@ -36,6 +36,11 @@ func (g *Graph) Closure(targets []string, depth int) ([]string, error) {
 	return spread(targets, depth, g.Producers), nil
 }
 
+// Reachable returns the nodes of start and all that next leads to from them, directly or not, sorted.
+func Reachable(start []string, next func(node string) []string) []string {
+	return spread(start, All, next)
+}
+
 // spread returns the sorted nodes within depth steps of start.
 func spread(start []string, depth int, next func(string) []string) []string {
 	reached := map[string]bool{}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
@@ -48,12 +49,7 @@ func (c coverage) runBefore(u validation.CoveredUnit) []string {
 	for _, other := range c.Units {
 		producers[other.ExternalName()] = other.Producers
 	}
-	found := slices.Clone(u.Producers)
-	for i := 0; i < len(found); i++ {
-		found = append(found, producers[found[i]]...)
-		delete(producers, found[i])
-	}
-	return found
+	return graph.Reachable(u.Producers, func(name string) []string { return producers[name] })
 }
 
 // namesAny reports whether one of the Units has one of the external names.

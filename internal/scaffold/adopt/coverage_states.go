@@ -19,11 +19,10 @@ import (
 // stateReaders finds the Terraform Units that read the state of another Unit without a reference to it. It describes each Unit as an
 // instance, and matches states as Propose does.
 type stateReaders struct {
+	coverage  coverage
 	instances []*instance
 	byState   stateIndex
 	units     map[*instance]validation.CoveredUnit
-	// producers holds CoveredUnit.Producers of all Units, by resource.ExternalName.
-	producers map[string][]string
 }
 
 // remoteStateGaps returns a warning for each state that a Unit of the given environments reads without a reference to its Unit.
@@ -31,9 +30,8 @@ func (c coverage) remoteStateGaps(repo *repository, environments []string) (gaps
 	if !c.hasStateReaders(repo) {
 		return nil
 	}
-	s := stateReaders{units: map[*instance]validation.CoveredUnit{}, producers: map[string][]string{}}
+	s := stateReaders{coverage: c, units: map[*instance]validation.CoveredUnit{}}
 	for _, u := range c.Units {
-		s.producers[u.ExternalName()] = u.Producers
 		if in := instanceOf(u, repo, c.dirOf(u.Unit.Spec)); in != nil {
 			s.instances = append(s.instances, in)
 			s.units[in] = u
@@ -103,16 +101,8 @@ func (s stateReaders) lacksReference(consumer, producer *instance) bool {
 	if follows || consumer == producer {
 		return false
 	}
-	closesCycle := s.reaches(s.units[producer].ExternalName(), u.ExternalName(), map[string]bool{})
+	closesCycle := slices.Contains(s.coverage.runBefore(s.units[producer]), u.ExternalName())
 	return !closesCycle
-}
-
-// reaches reports whether wanted is a direct or indirect producer of a Unit.
-func (s stateReaders) reaches(unit, wanted string, seen map[string]bool) bool {
-	seen[unit] = true
-	return slices.ContainsFunc(s.producers[unit], func(producer string) bool {
-		return producer == wanted || (!seen[producer] && s.reaches(producer, wanted, seen))
-	})
 }
 
 // followedBy returns the producers whose changes make the Unit run again, each in the form of resource.ExternalName. These are the

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
@@ -65,10 +66,7 @@ type Sources map[string][]string
 // also takes the hotfixes of prod.
 func (s Sources) before(target string) []string {
 	return slices.DeleteFunc(slices.Clone(s[target]), func(source string) bool {
-		upstream := []string{source}
-		for i := 0; i < len(upstream); i++ {
-			upstream = append(upstream, slices.DeleteFunc(slices.Clone(s[upstream[i]]), func(name string) bool { return slices.Contains(upstream, name) })...)
-		}
+		upstream := graph.Reachable([]string{source}, func(name string) []string { return s[name] })
 		return slices.Contains(upstream, target)
 	})
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 )
 
 // A test is one of the team's own jobs that a stage waits for. A test between two stages needs special care. Suppose that smoke needs
@@ -122,13 +124,6 @@ func addNeeds(job *yaml.Node, ids []string) {
 
 // ancestors returns the jobs that a job needs, directly or not. In a cycle they include the job itself.
 func ancestors(jobs *yaml.Node, id string) []string {
-	found := scalars(field(jobs, id, "needs"))
-	for i := 0; i < len(found); i++ {
-		for _, need := range scalars(field(jobs, found[i], "needs")) {
-			if !slices.Contains(found, need) {
-				found = append(found, need)
-			}
-		}
-	}
-	return found
+	needsOf := func(id string) []string { return scalars(field(jobs, id, "needs")) }
+	return graph.Reachable(needsOf(id), needsOf)
 }
