@@ -12,7 +12,6 @@ package adopt
 
 import (
 	"cmp"
-	"path"
 	"slices"
 	"strings"
 
@@ -233,20 +232,6 @@ func (a *adoption) proposal() Proposal {
 		p.KubernetesJob = a.hasKubernetesJob()
 	}
 	return p
-}
-
-// Unit proposes the Unit of one directory. It returns false if the directory is not a readable module.
-func Unit(tree config.Tree, dir, environment, name string) (scaffold.TerraformUnit, bool) {
-	r := newRepository(tree).root(path.Clean(dir))
-	if !r.module.Complete {
-		return scaffold.TerraformUnit{}, false
-	}
-	in := &instance{root: r, environment: environment, name: name}
-	if r.tofuDirs[r.dir] {
-		in.tool = openTofuProgram
-	}
-	in.completeVariables()
-	return in.unit(), true
 }
 
 // appendNew appends item unless the list already contains it.

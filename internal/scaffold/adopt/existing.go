@@ -35,10 +35,18 @@ func Existing(environment string, units map[string]*resource.AuthoredUnit) (exis
 // Fit adds the variables and outputs of the module at its source path to a new Terraform Unit. It returns the Unit unchanged if it
 // is of another kind, or if the module is not readable.
 func Fit(tree driver.Tree, u scaffold.Unit) scaffold.Document {
-	if _, exists := tree.Real(path.Clean(u.SourcePath)); u.Kind == "Terraform" && exists {
-		if found, ok := Unit(tree, u.SourcePath, u.Environment, u.Name); ok {
-			return found
-		}
+	dir := path.Clean(u.SourcePath)
+	if _, exists := tree.Real(dir); u.Kind != "Terraform" || !exists {
+		return u
 	}
-	return u
+	r := newRepository(tree).root(dir)
+	if !r.module.Complete {
+		return u
+	}
+	in := &instance{root: r, environment: u.Environment, name: u.Name}
+	if r.tofuDirs[r.dir] {
+		in.tool = openTofuProgram
+	}
+	in.completeVariables()
+	return in.unit()
 }
