@@ -139,11 +139,7 @@ func (as Answers) backendConfigFor(in *instance) []answer {
 // accepts reports whether an answer may set a variable of the instance. The variables of a remote module are unknown, so such an
 // instance accepts any variable from an answer that names a ROOT.
 func (in *instance) accepts(an answer, variable string) bool {
-	if in.declares(variable) {
-		return true
-	}
-	hasRemoteModule := in.inPlace() && in.terragrunt.Module == ""
-	return hasRemoteModule && an.Root != ""
+	return in.declares(variable) || (an.Root != "" && in.mayDeclare(variable))
 }
 
 // overridden reports whether the NAME of a NAME=VALUE answer is also set in a file that a narrower answer names. The narrower answer

@@ -21,7 +21,7 @@ var (
 // the job has.
 type kustomization struct {
 	contents
-	dir, file string
+	dir       string
 	component bool
 	// bases are the directories of the kustomizations that it includes directly, and files its resources and patches.
 	bases, files []string
@@ -65,7 +65,7 @@ func (r *Repository) kustomizationAt(dir string) *kustomization {
 }
 
 func (r *Repository) newKustomization(file string, fields kustomizationFields) *kustomization {
-	k := &kustomization{dir: path.Dir(file), file: file, component: fields.Kind == "Component", ownNamespace: fields.Namespace,
+	k := &kustomization{dir: path.Dir(file), component: fields.Kind == "Component", ownNamespace: fields.Namespace,
 		unsupported: len(fields.HelmCharts) > 0}
 	k.hasSecrets = len(fields.SecretGenerator) > 0
 	for _, entry := range slices.Concat(fields.Resources, fields.Bases, fields.Components) {

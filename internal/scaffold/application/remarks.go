@@ -77,14 +77,12 @@ var helmCommand = lazyregexp.New(`\bhelm +(?:upgrade|install)(?: +(?:--install|-
 
 // installedReleases returns the names of the releases that the CI configurations and scripts install.
 func (p *proposer) installedReleases() map[string]bool {
-	installed := map[string]bool{}
+	var installed []string
 	for _, file := range p.JobFiles {
 		data, _ := fs.ReadFile(p.Repository.tree, file) // an unreadable file confirms nothing
-		for _, match := range helmCommand.FindAllStringSubmatch(strings.ReplaceAll(string(data), "\\\n", " "), -1) {
-			installed[match[1]] = true
-		}
+		installed = append(installed, captures(helmCommand, strings.ReplaceAll(string(data), "\\\n", " "))...)
 	}
-	return installed
+	return setOf(installed)
 }
 
 // compareExisting notes the answers that contradict an existing Unit, which init does not overwrite. dir is the Unit's source.

@@ -109,10 +109,7 @@ func (c chart) match(value imageValue, repository string, builds builds, alone b
 
 // slots returns the images of the manifests. alone reports that the environment has no other source of their form.
 func (c *contents) slots(s source, builds builds, alone bool) (slots []*slot) {
-	containers := map[string][]container{}
-	for _, one := range c.containers {
-		containers[repositoryOf(one.reference)] = append(containers[repositoryOf(one.reference)], one)
-	}
+	containers := groupBy(c.containers, func(one container) string { return repositoryOf(one.reference) })
 	isOnly := alone && len(c.ownImages()) == 1
 	for _, name := range c.imageNames() {
 		if holdsSeveral(containers[name], builds) {
