@@ -40,10 +40,7 @@ func (s Stack) YAML() string {
 	if s.Parameters.IsNull() || len(s.Parameters.Fields()) == 0 {
 		b.WriteString("  parameters: {}\n")
 	} else {
-		b.WriteString("  parameters:\n")
-		for line := range strings.Lines(string(document.InspectionYAML(s.Parameters))) {
-			b.WriteString("    " + line)
-		}
+		b.WriteString("  parameters:\n" + indented("    ", s.Parameters))
 	}
 	b.WriteString("  # A merge patch for the spec of each named Unit.\n  # overrides: {app: {timeout: 1h}}\n")
 	b.WriteString("  # Units of the template to deploy. The default is all.\n")

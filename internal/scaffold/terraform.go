@@ -98,7 +98,7 @@ func (u TerraformUnit) YAML() string {
 	}
 	fmt.Fprintf(&b, "  source:\n    path: %s\n", Scalar(u.SourcePath))
 	if u.Inputs != nil {
-		b.WriteString("    # Files that trigger a run when they change. Nested root modules are left out.\n    inputs: " + flow(u.Inputs) + "\n")
+		b.WriteString("    # Files that trigger a run when they change. Nested root modules are left out.\n    inputs: " + FlowList(u.Inputs) + "\n")
 	}
 	if len(u.ExtraInputs) > 0 {
 		b.WriteString("    # Other files that trigger a run when they change.\n    extraInputs:\n")
@@ -138,7 +138,7 @@ func (u TerraformUnit) YAML() string {
 			b.WriteString("    #   " + line + "\n")
 		}
 	}
-	b.WriteString("    observeOutputs: " + flow(u.Outputs) + "\n")
+	b.WriteString("    observeOutputs: " + FlowList(u.Outputs) + "\n")
 	return b.String()
 }
 
@@ -231,7 +231,7 @@ func writeString(b *strings.Builder, key, value string) {
 
 func writeList(b *strings.Builder, key string, items []string) {
 	if len(items) > 0 {
-		fmt.Fprintf(b, "%s: %s\n", key, flow(items))
+		fmt.Fprintf(b, "%s: %s\n", key, FlowList(items))
 	}
 }
 
@@ -244,8 +244,8 @@ func indented(by string, n *document.Node) string {
 	return b.String()
 }
 
-// flow renders a list on one line.
-func flow(items []string) string {
+// FlowList renders a list on one line.
+func FlowList(items []string) string {
 	quoted := make([]string, len(items))
 	for i, item := range items {
 		quoted[i] = Scalar(item)

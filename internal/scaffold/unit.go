@@ -118,5 +118,5 @@ func (u Unit) source(inputs string) string {
     inputs: %s
     # Files outside path that also count, relative to the repository root:
     # extraInputs: [config/common.yaml]
-`, Scalar(u.SourcePath), flow(patterns))
+`, Scalar(u.SourcePath), FlowList(patterns))
 }

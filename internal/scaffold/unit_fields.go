@@ -46,7 +46,7 @@ func (u Unit) imageOrigin() string {
 func (u Unit) chartValues() string {
 	files := "# valuesFiles: [values-dev.yaml]"
 	if len(u.ValuesFiles) > 0 {
-		files = "valuesFiles: " + flow(u.ValuesFiles)
+		files = "valuesFiles: " + FlowList(u.ValuesFiles)
 	}
 	text := "  " + files + "  # relative to source.path; may be encrypted with SOPS\n  values:"
 	if len(u.ImageValues) == 0 {

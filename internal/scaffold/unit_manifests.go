@@ -41,7 +41,7 @@ const manifestsSpec = `  materialize:
 func (m Manifests) spec(u Unit) string {
 	renderer := "type: kustomize"
 	if m.Paths != nil {
-		renderer = "type: plain\n    paths: " + flow(m.Paths) + "  # relative to source.path"
+		renderer = "type: plain\n    paths: " + FlowList(m.Paths) + "  # relative to source.path"
 	}
 	return fmt.Sprintf(manifestsSpec, renderer+m.imagesField(), u.kubeContext(), Scalar(cmp.Or(u.Namespace, m.Namespace, u.Name)))
 }

@@ -23,13 +23,6 @@ func (op *Operation) sourceEdits(sources map[string][]string) (notes scaffold.No
 	if err != nil {
 		return nil // all Environments are new
 	}
-	list := func(names []string) string {
-		var items []string
-		for _, name := range names {
-			items = append(items, scaffold.FlowItem(name))
-		}
-		return "[" + strings.Join(items, ", ") + "]"
-	}
 	for _, target := range slices.Sorted(maps.Keys(sources)) {
 		env, _, err := environment.Load(op.Work, project, target)
 		if err != nil {
@@ -38,9 +31,9 @@ func (op *Operation) sourceEdits(sources map[string][]string) (notes scaffold.No
 		if len(missingFrom(env.AllowedSources, sources[target])) == 0 {
 			continue
 		}
-		edit := "set spec.promotion.allowedSources to " + list(sources[target])
+		edit := "set spec.promotion.allowedSources to " + scaffold.FlowList(sources[target])
 		if len(env.AllowedSources) > 0 {
-			edit += " in place of " + list(env.AllowedSources)
+			edit += " in place of " + scaffold.FlowList(env.AllowedSources)
 		} else {
 			edit += ", and spec.policy.promote to " + string(resource.PromoteProven)
 		}
