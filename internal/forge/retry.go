@@ -15,10 +15,7 @@ import (
 // safety says whether a request with an unknown result may be retried.
 type safety bool
 
-const (
-	retryable safety = true
-	once      safety = false
-)
+const retryable safety = true
 
 // secondaryLimitWait is the minimum that GitHub asks for after a secondary rate limit without Retry-After.
 const secondaryLimitWait = time.Minute
@@ -27,7 +24,7 @@ const secondaryLimitWait = time.Minute
 const maxWait = time.Minute
 
 // do sends a request and retries it after a rate limit. If repeat is retryable, it also retries after an outage. Requests that create
-// something pass once instead, because they may have succeeded despite the error; the caller has to check that.
+// something are not retryable, because they may have succeeded despite the error; the caller has to check that.
 func (r *Repository) do(ctx context.Context, op string, repeat safety, request func() (*github.Response, error)) error {
 	policy := retry.Policy{Attempts: 4, Delay: time.Second, MaxDelay: 8 * time.Second, Sleep: r.sleep}
 	return policy.Do(ctx, func() error {
