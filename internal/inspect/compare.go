@@ -44,11 +44,8 @@ type side struct {
 
 // Compare returns the differences, sorted by Unit.
 func (r *Reader) Compare(ctx context.Context, q CompareRequest) ([]Difference, error) {
-	view, err := r.Environments.View(ctx, q.Target)
+	view, err := r.desiredView(ctx, q.Target)
 	if err != nil {
-		return nil, err
-	}
-	if err := view.RequireDesired(); err != nil {
 		return nil, err
 	}
 	from, to, err := r.sides(ctx, q, view.Scope, view)
@@ -98,11 +95,8 @@ func diffUnit(unit string, from, to side) Difference {
 func (r *Reader) sides(ctx context.Context, q CompareRequest, s *environment.Scope, view *environment.View) (from, to side, err error) {
 	switch {
 	case q.With != "":
-		there, err := r.Environments.View(ctx, environment.Target{Environment: q.With})
+		there, err := r.desiredView(ctx, environment.Target{Environment: q.With})
 		if err != nil {
-			return from, to, err
-		}
-		if err := there.RequireDesired(); err != nil {
 			return from, to, err
 		}
 		if from, err = desiredSide(there, q.With, portable); err != nil {

@@ -50,11 +50,8 @@ const lastEvents = 5
 
 // Describe returns the details of one Unit.
 func (r *Reader) Describe(ctx context.Context, t environment.Target, name string) (Description, error) {
-	view, err := r.Environments.View(ctx, t)
+	view, err := r.desiredView(ctx, t)
 	if err != nil {
-		return Description{}, err
-	}
-	if err := view.RequireDesired(); err != nil {
 		return Description{}, err
 	}
 	u := view.State.Unit(name)

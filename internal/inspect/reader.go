@@ -26,3 +26,12 @@ type Reader struct {
 	// OmitNames leaves the names of releases empty. Set it for a report that shows none, because a name may cost a fetch.
 	OmitNames bool
 }
+
+// desiredView returns the view of an environment, or an error if it has no desired branch.
+func (r *Reader) desiredView(ctx context.Context, t environment.Target) (*environment.View, error) {
+	view, err := r.Environments.View(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	return view, view.RequireDesired()
+}
