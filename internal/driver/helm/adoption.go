@@ -15,9 +15,7 @@ import (
 // warnAboutUnadopted warns about the objects that Argo CD or Flux will still have fields of. It runs before conflicts fail a step,
 // because it names the remedy for those with these tools.
 func (o *operation) warnAboutUnadopted(in *intent) {
-	for _, warning := range in.unadopted.Warnings(o.unit) {
-		o.out.warn("%s", warning)
-	}
+	o.out.WarnAll(in.unadopted.Warnings(o.unit)...)
 }
 
 // warnAboutAdoption warns about hooks that were written for Argo CD, and about variables that a client-side apply may lose.
@@ -27,7 +25,7 @@ func (o *operation) warnAboutAdoption(in *intent) {
 	}
 	for _, obj := range in.rendering.objects {
 		if warning := obj.IgnoredHookWarning(true); warning != "" {
-			o.out.warn("%s", warning)
+			o.out.Warn("%s", warning)
 		}
 		if o.cluster != nil && !in.writer.serverSide {
 			o.warnAboutRepeatedVariables(obj, in.writer.deployed[obj.Key()])
@@ -44,7 +42,7 @@ func (o *operation) warnAboutRepeatedVariables(next, deployed object) {
 		names = append(names, repeatedVariables(deployed.Content.Object)...)
 	}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		o.out.warn("%s repeats the variable %s, and this release's client-side apply removes all of its entries when one is removed; "+
+		o.out.Warn("%s repeats the variable %s, and this release's client-side apply removes all of its entries when one is removed; "+
 			"set it only once, and after that deployment restore it with %s", next.ID, name, o.unit.Remedy(remedy.Reapply).CommandOrForm())
 	}
 }
@@ -92,7 +90,7 @@ func (o *operation) warnAboutMissingValues(in *intent) {
 		findings = append(findings, "other values for: "+wording.Some(differing, shown))
 	}
 	if len(findings) > 0 {
-		o.out.warn("the live release has %s; to keep them, add them to values or secretValues; "+
+		o.out.Warn("the live release has %s; to keep them, add them to values or secretValues; "+
 			"to see them, run helm get values %s --namespace %s%s --revision %d",
 			strings.Join(findings, ", and "), o.spec.ReleaseName, o.spec.Namespace, o.spec.contextFlag("--kube-context"), current.Version)
 	}

@@ -161,8 +161,6 @@ func (o *operation) checkArchives(ctx context.Context) error {
 		return nil
 	}
 	warnings, err := chart.CheckArchives(ctx, o.unit)
-	for _, warning := range warnings {
-		o.out.warn("%s", warning)
-	}
+	o.out.WarnAll(warnings...)
 	return err
 }

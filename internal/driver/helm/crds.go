@@ -102,7 +102,7 @@ func (c *comparer) replacesDefinition(e *effect) bool {
 		return false
 	}
 	if added, lost := diff.DefinedFields(e.live, next); c.intent.step == install && len(lost) > 0 && len(added) == 0 {
-		c.out.warn("%s stays as it is, because the chart's definition lacks %s", e, wording.Some(lost, 5))
+		c.out.Warn("%s stays as it is, because the chart's definition lacks %s", e, wording.Some(lost, 5))
 		return false
 	}
 	return true
@@ -128,7 +128,7 @@ func (c *comparer) warnAboutCRDs(ctx context.Context) {
 		}
 	}
 	if len(outdated) > 0 {
-		c.out.warn("Helm does not upgrade the crds/ directory, which differs from the cluster for %s; set crds to upgrade to apply it, "+
+		c.out.Warn("Helm does not upgrade the crds/ directory, which differs from the cluster for %s; set crds to upgrade to apply it, "+
 			"or to install to keep the definitions", wording.Some(outdated, 5))
 	}
 }

@@ -112,7 +112,7 @@ func (d *deployer) deferDeletions(ctx context.Context) (map[manifest.Key]inuse.J
 		}
 		e.Action = diff.Forget
 		e.Notes = []string{"it stays, since " + job.Reason()}
-		d.out.warn("%s is no longer declared but stays in the cluster, since %s", e, job.Reason())
+		d.out.Warn("%s is no longer declared but stays in the cluster, since %s", e, job.Reason())
 	}
 	return needed, nil
 }

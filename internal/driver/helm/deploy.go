@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/judge"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
@@ -23,7 +24,7 @@ type deployer struct {
 	*liveRelease
 	intent *intent
 	parser *parser
-	out    *transcript
+	out    *transcript.Transcript
 	// watcher runs the waits, and waiting is called when one begins.
 	watcher *rollout.Watcher
 	waiting func()
@@ -78,7 +79,7 @@ func (d *deployer) deploy(ctx context.Context) error {
 	if d.intent.idle() {
 		return d.claim()
 	}
-	d.out.log("HELM    %s %s to revision %d with the chart %s", d.intent.step, d.spec, d.history.nextRevision(), d.intent.chartID)
+	d.out.Log("HELM    %s %s to revision %d with the chart %s", d.intent.step, d.spec, d.history.nextRevision(), d.intent.chartID)
 	if d.intent.target != nil {
 		return d.rollBack(ctx)
 	}

@@ -58,7 +58,7 @@ func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 	}
 	if err != nil { // Helm may still succeed, for example after a hook or with a new definition
 		if !cluster.IsDenied(err) {
-			c.out.warn("%v", c.judge.Warning(ctx, w.failedWith(e, err)))
+			c.out.Warn("%v", c.judge.Warning(ctx, w.failedWith(e, err)))
 		}
 		c.warnAboutConflicts(e, w)
 		result.Object = c.predict(e, w)
@@ -98,7 +98,7 @@ func (c *comparer) findConflicts(ctx context.Context, e *effect, w write) {
 func (c *comparer) warnAboutConflicts(e *effect, w write) {
 	mayFail := c.intent.writer.serverSide && !c.forces(e) && c.intent.step != restore
 	if mayFail && len(w.Conflicts) > 0 && e.conflict == nil {
-		c.out.warn("the deployment will probably fail: %v", conflictError(e, w.Conflicts))
+		c.out.Warn("the deployment will probably fail: %v", conflictError(e, w.Conflicts))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/judge"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
 // An effect is the change that a step makes to one object. It has up to three states of the object: next, stored and live.
@@ -61,7 +62,7 @@ type comparer struct {
 	*liveRelease
 	intent    *intent
 	parser    *parser
-	out       *transcript
+	out       *transcript.Transcript
 	neighbors *neighbors
 	judge     judge.Judge
 	// rolledBack is set while the Unit deploys a rollback.
@@ -251,7 +252,7 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 	}
 	keepsSize := w.keptSize != ""
 	if keepsSize {
-		c.out.warn("%s", w.keptSize)
+		c.out.Warn("%s", w.keptSize)
 	}
 	isNewToRelease := e.stored == nil
 	takesFields := adopts || e.clash != nil

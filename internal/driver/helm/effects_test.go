@@ -60,7 +60,7 @@ func TestEffectsBetweenManifests(t *testing.T) {
 			in, err := o.decide(t.Context())
 			must(t, err)
 			must(t, o.preview(t.Context(), in))
-			changes := in.changes(o.liveRelease, o.out.secrets)
+			changes := in.changes(o.liveRelease, o.secrets)
 			if difference := cmp.Diff(append([]string{"update Release shop/web (helm.sh)"}, c.want...), actionsOf(changes)); difference != "" {
 				t.Errorf("(-want +got):\n%s", difference)
 			}

@@ -83,7 +83,7 @@ func (o *operation) reviewAdoption(ctx context.Context, in *intent, proposal dri
 	if !takesRelease {
 		changes = diff.Only(changes, foreign)
 	}
-	secrets := o.out.secrets.replacer()
+	secrets := o.secrets.replacer()
 	conceal := func(parts []diff.Change) []diff.Change { // each part belongs to the effect of its index
 		for i, part := range parts {
 			parts[i] = in.effects[i].conceal(part.Edited(func(c *diff.Change) { c.HideRedacted(secrets) }), secrets)
@@ -113,7 +113,7 @@ func (o *operation) planUncompared(ctx context.Context, changes []diff.Change, i
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	plan := o.out.plan(imports)
+	plan := o.out.Plan(imports)
 	plan.Inexact = inexact
 	return plan, o.unit.Reviewer.Review(ctx, proposal)
 }

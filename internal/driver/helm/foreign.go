@@ -79,13 +79,13 @@ func (o *operation) releaseOfSameChart(in *intent) (deployers.Release, bool) {
 func (o *operation) warnAboutForeignReleases(in *intent) {
 	takeovers := o.takeovers(in)
 	if twin, exists := o.releaseOfSameChart(in); exists && len(takeovers) == 0 && !o.expectsApplication() {
-		o.out.warn("this installs a second release of the chart beside %s, which no Unit has; %s", twin, o.continuing(in, twin))
+		o.out.Warn("this installs a second release of the chart beside %s, which no Unit has; %s", twin, o.continuing(in, twin))
 	}
 	if o.unit.ReviewsAdoption {
 		return
 	}
 	for _, t := range takeovers {
-		o.out.warn("this takes %s from %s, which no Unit has; %s", wording.Some(t.Addresses, 5), t.From,
+		o.out.Warn("this takes %s from %s, which no Unit has; %s", wording.Some(t.Addresses, 5), t.From,
 			cmp.Or(t.Remedy, "upgrading or uninstalling that release may delete them; to keep them, deploy them here with the annotation "+
 				"helm.sh/resource-policy: keep, and then remove them from that release by an upgrade"))
 	}

@@ -130,7 +130,7 @@ func run[T any](ctx context.Context, d *Driver, u driver.Unit, do func(*operatio
 	}
 	result, err := do(o, ctx)
 	if failure, ok := errors.AsType[*driver.Error](err); ok {
-		failure.Detail = o.out.secrets.redactError(failure.Detail)
+		failure.Detail = o.secrets.redactError(failure.Detail)
 	}
 	return result, err
 }

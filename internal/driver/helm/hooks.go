@@ -77,7 +77,7 @@ func (c *comparer) deletionsByHook(ctx context.Context, e *effect) ([]diff.Chang
 	}
 	live, err := c.cluster.Get(ctx, e.ID)
 	if cluster.IsDenied(err) {
-		c.out.warn("could not check whether the hook %s deletes a live object: %v", e, err)
+		c.out.Warn("could not check whether the hook %s deletes a live object: %v", e, err)
 		return nil, nil
 	}
 	if err != nil {

@@ -20,7 +20,7 @@ func (c *comparer) findLeftoverHooks(ctx context.Context) {
 		}
 		live, _ := c.cluster.Get(ctx, hook.ID) // without it, only the warning is missing
 		if err := rollout.CheckLeftover(hook.Object, live); err != nil {
-			c.out.warn("%v", err)
+			c.out.Warn("%v", err)
 			c.intent.leftovers = append(c.intent.leftovers, live)
 		}
 	}

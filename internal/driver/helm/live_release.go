@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
 // A liveRelease is the Unit's Helm release in its cluster: the Unit's spec, the connection and the stored revisions. The parts of
@@ -119,12 +120,12 @@ func (s *liveRelease) checkUnfinished(ctx context.Context, u driver.Unit) error 
 }
 
 // failUnfinished records an abandoned revision as failed. Helm refuses every upgrade until then.
-func (s *liveRelease) failUnfinished(out *transcript) error {
+func (s *liveRelease) failUnfinished(out *transcript.Transcript) error {
 	last := s.history.last()
 	if !unfinished(last) {
 		return nil
 	}
-	out.warn("revision %d was left %s by an interrupted run, and is now recorded as failed", last.Version, last.Info.Status)
+	out.Warn("revision %d was left %s by an interrupted run, and is now recorded as failed", last.Version, last.Info.Status)
 	last.SetStatus(status.StatusFailed, "Interrupted while "+last.Info.Status.String())
 	return s.helm.config.Releases.Update(last)
 }

@@ -33,7 +33,7 @@ func (rd *renderer) lookup(vary bool) (func(apiVersion, kind, namespace, name st
 					return value
 				}
 				rd.foundSecret.Store(true)
-				rd.out.secrets.add(minGenerated, string(plain))
+				rd.parser.secrets.add(minGenerated, string(plain))
 				if !vary {
 					return value
 				}

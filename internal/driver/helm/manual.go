@@ -21,7 +21,7 @@ func (o *operation) warnAboutManualRevision(in *intent) {
 	if o.unit.Mode.RolledBack {
 		advice = ""
 	}
-	o.out.warn("revision %d of %s was made outside gitopsctr, as by helm rollback or helm upgrade, and deploying this Unit undoes it%s",
+	o.out.Warn("revision %d of %s was made outside gitopsctr, as by helm rollback or helm upgrade, and deploying this Unit undoes it%s",
 		current.Version, o.spec, advice)
 }
 

@@ -31,7 +31,7 @@ func (c *comparer) checkOwner(e *effect) error {
 	left, err := c.staysWithNewOwner(e)
 	if left {
 		e.left = true
-		c.out.warn("%s stays as it is, since %s has taken it over; remove it from one of them", e, owner)
+		c.out.Warn("%s stays as it is, since %s has taken it over; remove it from one of them", e, owner)
 	}
 	return err
 }
@@ -95,7 +95,7 @@ func (c *comparer) compareRemoval(ctx context.Context, e *effect) error {
 	}
 	if heir != nil {
 		e.leave("it is also part of " + heir.String())
-	} else if reason := c.deployers.ReasonToKeep(ctx, e.live, c.deployers.Neighbors(), c.out.warn); reason != "" {
+	} else if reason := c.deployers.ReasonToKeep(ctx, e.live, c.deployers.Neighbors(), c.out.Warn); reason != "" {
 		e.leave(reason)
 	}
 	return nil

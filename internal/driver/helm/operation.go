@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
 // An operation is one call of the driver for one Unit. A reconcile has four stages, and a plan or a drift check stops after the
@@ -26,7 +27,8 @@ type operation struct {
 	driver *Driver
 	unit   driver.Unit
 
-	out      *transcript
+	out      *transcript.Transcript
+	secrets  *redactor
 	parser   *parser
 	loader   *loader
 	renderer *renderer
@@ -35,9 +37,10 @@ type operation struct {
 
 func newOperation(d *Driver, u driver.Unit) *operation {
 	s := &liveRelease{spec: decodeSpec(u.Spec), self: ownerOf(u.Environment, u.QualifiedName)}
-	out := &transcript{output: u.Log, secrets: &redactor{}}
-	p := &parser{liveRelease: s, secrets: out.secrets}
-	return &operation{liveRelease: s, driver: d, unit: u, out: out, parser: p,
+	secrets := &redactor{}
+	out := &transcript.Transcript{Output: u.Log, RedactError: secrets.redactError}
+	p := &parser{liveRelease: s, secrets: secrets}
+	return &operation{liveRelease: s, driver: d, unit: u, out: out, secrets: secrets, parser: p,
 		loader:   newLoader(u, s.spec, d.charts),
 		renderer: &renderer{liveRelease: s, parser: p, out: out, rolledBack: u.Mode.RolledBack},
 		owners:   &ownerGuard{liveRelease: s, unit: u}}
@@ -151,7 +154,7 @@ func (o *operation) execute(ctx context.Context, in *intent, changes []diff.Chan
 		return err
 	}
 	if in.idle() && o.history.owner() == o.self { // with another owner, the deployer must still label the release as the Unit's
-		o.out.log("HELM    revision %d of %s is up to date", in.target.Version, o.spec)
+		o.out.Log("HELM    revision %d of %s is up to date", in.target.Version, o.spec)
 		return nil
 	}
 	revision := o.history.nextRevision()
@@ -173,7 +176,7 @@ func (o *operation) passOnWarnings() {
 		return
 	}
 	for _, warning := range o.cluster.NewWarnings() {
-		o.out.warn("%s", o.out.secrets.redactError(warning))
+		o.out.Warn("%s", o.secrets.redactError(warning))
 	}
 }
 
@@ -186,7 +189,7 @@ func (o *operation) redactStoredValues(present values) {
 	for _, revision := range o.history.traceable() {
 		o.driver.options.Mask.Add(stringsBelow(revision.Config, slices.Concat(present.secret, secrecyOf(revision).Values))...)
 		if revision.Labels[deployers.UnitLabel] == "" {
-			o.out.secrets.addForeign(revision.Config, present)
+			o.secrets.addForeign(revision.Config, present)
 		}
 	}
 }

@@ -33,9 +33,9 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	case ctx.Err() != nil:
 		return driver.Plan{}, context.Cause(ctx)
 	case err != nil && newCluster && o.isNew():
-		o.out.log("the cluster does not exist yet, so the chart is rendered without lookups")
+		o.out.Log("the cluster does not exist yet, so the chart is rendered without lookups")
 	case err != nil:
-		o.out.warn("the cluster was not asked, so this plan only compares renderings of the chart: %v", err)
+		o.out.Warn("the cluster was not asked, so this plan only compares renderings of the chart: %v", err)
 		inexact = "it was planned without access to the cluster"
 	}
 	outdated := o.checkArchives(ctx)
@@ -43,7 +43,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		return driver.Plan{FailsAnyway: outdated != nil}, err
 	}
 	if err := o.checkUnfinished(ctx, o.unit); err != nil {
-		o.out.warn("%v", err)
+		o.out.Warn("%v", err)
 	}
 	in, err := o.decide(ctx)
 	if err != nil {
@@ -61,13 +61,13 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		if v := o.judgeRendering(ctx, in, err); v != excused {
 			return driver.Plan{FailsAnyway: v == broken}, o.withGuesses(err)
 		}
-		o.out.warn("the chart could not be rendered, so this plan lacks its objects and the deployment may fail:\n%v", err)
+		o.out.Warn("the chart could not be rendered, so this plan lacks its objects and the deployment may fail:\n%v", err)
 		if in.step != install {
 			inexact = "the chart cannot be rendered yet"
 		}
 	case o.expectsApplication() && cluster.IsDenied(err):
-		o.out.warn("this plan cannot show whether the Unit matches what runs: %v", err)
-		return o.planUncompared(ctx, in.changes(o.liveRelease, o.out.secrets), "its credentials cannot read every object")
+		o.out.Warn("this plan cannot show whether the Unit matches what runs: %v", err)
+		return o.planUncompared(ctx, in.changes(o.liveRelease, o.secrets), "its credentials cannot read every object")
 	case err != nil:
 		return driver.Plan{}, err
 	case o.cluster != nil:
@@ -80,14 +80,14 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	o.passOnWarnings()
 	var alternatives []diff.Change // changes that the reviewed plan permits besides those that it shows
 	if newCluster && in.step != install {
-		o.out.warn("its cluster is known only after an apply; if that is replaced, the release is installed in the new one")
+		o.out.Warn("its cluster is known only after an apply; if that is replaced, the release is installed in the new one")
 		alternatives = append(alternatives, in.installation(o.spec))
 	}
-	changes := in.changes(o.liveRelease, o.out.secrets)
+	changes := in.changes(o.liveRelease, o.secrets)
 	if o.expectsApplication() && (o.cluster == nil || in.rendering == nil) {
 		return o.planUncompared(ctx, changes, inexact)
 	}
-	plan := o.out.plan(changes)
+	plan := o.out.Plan(changes)
 	plan.Inexact = inexact
 	return plan, o.review(ctx, in, changes, alternatives...)
 }
@@ -167,7 +167,7 @@ func (o *operation) warnAboutLeftovers(ctx context.Context, in *intent) {
 	last := document.As[result](o.unit.Previous.Result).Release
 	switch former := (deployers.Release{Namespace: last.Namespace, Name: last.Name}); {
 	case o.inOtherCluster(o.unit):
-		o.out.warn("this is not the cluster of the last deployment; if that still exists, %s stays installed there", former)
+		o.out.Warn("this is not the cluster of the last deployment; if that still exists, %s stays installed there", former)
 	case former.Name != "" && former != o.spec.release():
 		o.warnAboutFormerRelease(ctx, in, former)
 	}
@@ -176,7 +176,7 @@ func (o *operation) warnAboutLeftovers(ctx context.Context, in *intent) {
 	}
 	for _, e := range in.effects {
 		if e.regeneratesSecret() {
-			o.out.warn("the chart generates new data for %s at every upgrade; to keep it, set it in secretValues", e)
+			o.out.Warn("the chart generates new data for %s at every upgrade; to keep it, set it in secretValues", e)
 		}
 	}
 }

@@ -15,13 +15,13 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	in, err := o.prepare(ctx)
 	o.passOnWarnings()
 	if err != nil {
-		return driver.Result{Warnings: o.out.warnings}, err
+		return driver.Result{Warnings: o.out.Warnings()}, err
 	}
 	o.warnAboutStep(ctx, in)
-	err = o.execute(ctx, in, in.changes(o.liveRelease, o.out.secrets))
+	err = o.execute(ctx, in, in.changes(o.liveRelease, o.secrets))
 	o.passOnWarnings()
 	if err != nil {
-		return driver.Result{Warnings: o.out.warnings}, err
+		return driver.Result{Warnings: o.out.Warnings()}, err
 	}
 	var recorded result
 	r := &recorded.Release
@@ -30,8 +30,8 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	r.Chart = o.recordedChart(ctx, in)
 	r.Revision = o.recordedRevision(ctx, in)
 	r.AppVersion = in.rendering.revision.Chart.AppVersion()
-	done := diff.Plan(in.changes(o.liveRelease, o.out.secrets)) // the step may have deferred a deletion
-	return driver.Result{Result: document.From(recorded), State: string(o.identity), Changes: done.Changes, Text: done.Text, Warnings: o.out.warnings}, nil
+	done := diff.Plan(in.changes(o.liveRelease, o.secrets)) // the step may have deferred a deletion
+	return driver.Result{Result: document.From(recorded), State: string(o.identity), Changes: done.Changes, Text: done.Text, Warnings: o.out.Warnings()}, nil
 }
 
 // recordedChart returns the chart for the Receipt. The result of a document may have been carried from a chart with other foreign

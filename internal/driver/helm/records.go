@@ -38,7 +38,7 @@ func (o *operation) warnAboutOtherNamespaces(ctx context.Context, in *intent) {
 		releases = o.fluxReleases(in)
 	}
 	for _, records := range slices.Sorted(maps.Keys(releases)) {
-		o.out.warn("this installs a new release in %s, although a release named %s exists in %s; to take that one over, %s",
+		o.out.Warn("this installs a new release in %s, although a release named %s exists in %s; to take that one over, %s",
 			o.spec.Namespace, o.spec.ReleaseName, records, o.spec.takeoverRemedy(records, releases[records]))
 	}
 }

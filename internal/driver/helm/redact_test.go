@@ -40,7 +40,7 @@ func TestValuesOfAReleaseFromBeforeItsTakeoverAreRedacted(t *testing.T) {
 		}
 		o := offline(driver.Unit{Spec: specOf(t, "")}, revision)
 		o.redactStoredValues(values{tree: tree{"url": "https://shop.example.test"}})
-		if got := o.out.secrets.replacer().Replace(text); got != c.want {
+		if got := o.secrets.replacer().Replace(text); got != c.want {
 			t.Errorf("%s: want %q, got %q", name, c.want, got)
 		}
 	}
@@ -99,7 +99,7 @@ func TestPlanHidesWhatDependsOnASecret(t *testing.T) {
 				wantText(t, err.Error(), c.want...)
 				return
 			}
-			wantText(t, diff.Plan(in.changes(o.liveRelease, o.out.secrets)).Text+strings.Join(o.out.warnings, "\n"), c.want...)
+			wantText(t, diff.Plan(in.changes(o.liveRelease, o.secrets)).Text+strings.Join(o.out.Warnings(), "\n"), c.want...)
 		})
 	}
 }
@@ -111,10 +111,10 @@ func TestNameInASecretIsRedactedOnlyForReviews(t *testing.T) {
 	in, err := o.decide(t.Context())
 	must(t, err)
 	must(t, o.preview(t.Context(), in))
-	proposal, err := diff.Proposal(in.changes(o.liveRelease, o.out.secrets))
+	proposal, err := diff.Proposal(in.changes(o.liveRelease, o.secrets))
 	must(t, err)
 	wantText(t, proposal.Text, "x: order-service/***", "user: '***'", "!canary")
-	wantText(t, o.out.secrets.redactError("order-service/canary-password"), "order-service/***")
+	wantText(t, o.secrets.redactError("order-service/canary-password"), "order-service/***")
 	var reviewed strings.Builder
 	must(t, proposal.JSON(t.Context(), &reviewed))
 	wantText(t, reviewed.String(), `"***/***"`)
@@ -128,7 +128,7 @@ func TestRevisionRemembersItsSecrets(t *testing.T) {
 	in, err := first.decide(t.Context())
 	must(t, err)
 	must(t, first.preview(t.Context(), in))
-	wantText(t, first.out.secrets.redactError("invalid: CANARY in ConfigMap"), "!CANARY", "ConfigMap")
+	wantText(t, first.secrets.redactError("invalid: CANARY in ConfigMap"), "!CANARY", "ConfigMap")
 	deployed := revisionOf(1, status.StatusDeployed, in.rendering.revision.Manifest)
 	deployed.Config = in.values.tree
 	must(t, in.rendering.annotate(deployed.Chart, in.values))
@@ -137,8 +137,8 @@ func TestRevisionRemembersItsSecrets(t *testing.T) {
 	in, err = next.decide(t.Context())
 	must(t, err)
 	must(t, next.preview(t.Context(), in))
-	wantText(t, diff.Plan(in.changes(next.liveRelease, next.out.secrets)).Text, "a: update", ": destroy", "!CANARY", "!Canary")
-	wantText(t, next.driver.options.Mask.String("canary")+next.out.secrets.redactError("CANARY"), "!canary", "!CANARY")
+	wantText(t, diff.Plan(in.changes(next.liveRelease, next.secrets)).Text, "a: update", ": destroy", "!CANARY", "!Canary")
+	wantText(t, next.driver.options.Mask.String("canary")+next.secrets.redactError("CANARY"), "!canary", "!CANARY")
 
 	plain := revisionOf(2, status.StatusDeployed, "").Chart
 	must(t, in.rendering.annotate(plain, in.values))
@@ -150,12 +150,13 @@ func TestRevisionRemembersItsSecrets(t *testing.T) {
 func TestWarningsAreRedactedAndPrintedOnce(t *testing.T) {
 	t.Parallel()
 	var log strings.Builder
-	out := transcript{output: &log, secrets: &redactor{}}
-	out.secrets.add(minGenerated, "canary")
+	o := newOperation(New(Options{}), driver.Unit{Spec: specOf(t, ""), Log: &log})
+	out := o.out
+	o.secrets.add(minGenerated, "canary")
 	for range 2 {
-		out.warn("failed: %v", errors.New("bad canary"))
+		out.Warn("failed: %v", errors.New("bad canary"))
 	}
-	if want := "WARN    failed: bad ***\n"; log.String() != want || len(out.warnings) != 1 {
-		t.Errorf("want %q, got %q and %q", want, log.String(), out.warnings)
+	if want := "WARN    failed: bad ***\n"; log.String() != want || len(out.Warnings()) != 1 {
+		t.Errorf("want %q, got %q and %q", want, log.String(), out.Warnings())
 	}
 }

@@ -31,7 +31,7 @@ func (o *operation) warnAboutFormerRelease(ctx context.Context, in *intent, name
 			advice = o.removalAdvice(in, former.spec, uninstallation)
 		}
 	}
-	o.out.warn("%s is no longer managed and stays installed; %s", name, advice)
+	o.out.Warn("%s is no longer managed and stays installed; %s", name, advice)
 }
 
 // removalAdvice says how to get rid of a former release. It never offers helm uninstall while one of the release's objects is needed

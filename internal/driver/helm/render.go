@@ -26,13 +26,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
 // A renderer renders a chart by running Helm's install or upgrade action as a dry run.
 type renderer struct {
 	*liveRelease
 	parser *parser
-	out    *transcript
+	out    *transcript.Transcript
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool
 	// unattended is set for a deployment that has no reviewer to compare it with a plan. Unless it has secret values, it skips the
@@ -91,7 +92,7 @@ func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values
 	}
 	// lookedUp is nil if the chart failed on the altered Secret data. No field is marked then, but the data is still redacted.
 	result.compare(lookedUp, (*object).addSensitive)
-	rd.out.secrets.addDerived(result)
+	rd.parser.secrets.addDerived(result)
 	return result, nil
 }
 
@@ -131,7 +132,7 @@ func (rd *renderer) markSensitive(r, varied *rendering) {
 		}
 	}
 	if len(absent) > 0 && !rd.unattended {
-		rd.out.warn("the content of %s is hidden and is not compared in a review, because the chart parses or checks a secret value; "+
+		rd.out.Warn("the content of %s is hidden and is not compared in a review, because the chart parses or checks a secret value; "+
 			"pass each secret as a value of its own, and encrypt no other settings", wording.Count(len(absent), "object"))
 	}
 }

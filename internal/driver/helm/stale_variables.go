@@ -26,7 +26,5 @@ func (o *operation) warnAboutStaleVariables(in *intent) {
 			changes = append(changes, e.Change)
 		}
 	}
-	for _, warning := range stale.Warnings(o.unit, declared, changes) {
-		o.out.warn("%s", warning)
-	}
+	o.out.WarnAll(stale.Warnings(o.unit, declared, changes)...)
 }

@@ -18,7 +18,7 @@ func (o *operation) teardown(ctx context.Context) (*document.Node, error) {
 	case resource.DeleteManually:
 		return nil, driver.ErrUnsupported
 	case resource.OrphanResources:
-		o.out.log("HELM    %s stays installed", o.spec)
+		o.out.Log("HELM    %s stays installed", o.spec)
 		return teardownDetails(false), nil
 	case resource.DeleteResources: // continues below
 	}
@@ -32,7 +32,7 @@ func (o *operation) teardown(ctx context.Context) (*document.Node, error) {
 	if err := o.checkUnfinished(ctx, o.unit); err != nil {
 		return nil, err
 	}
-	changes := uninstallation.changes(o.liveRelease, o.out.secrets)
+	changes := uninstallation.changes(o.liveRelease, o.secrets)
 	if err := o.execute(ctx, uninstallation, changes); err != nil {
 		return nil, err
 	}
@@ -52,11 +52,11 @@ func (o *operation) previewTeardown(ctx context.Context) (*intent, error) {
 	}
 	current := o.history.owner()
 	if current == (owner{}) {
-		o.out.warn("%s stays installed, because this Unit never deployed it", o.spec)
+		o.out.Warn("%s stays installed, because this Unit never deployed it", o.spec)
 		return nil, nil
 	}
 	if current != o.self {
-		o.out.warn("%s stays installed, because it belongs to %s", o.spec, current)
+		o.out.Warn("%s stays installed, because it belongs to %s", o.spec, current)
 		return nil, nil
 	}
 	successor, err := o.findSuccessor(ctx)
@@ -64,7 +64,7 @@ func (o *operation) previewTeardown(ctx context.Context) (*intent, error) {
 		return nil, err
 	}
 	if successor != nil {
-		o.out.warn("%s stays installed, because Unit %s continues it", o.spec, successor.Name)
+		o.out.Warn("%s stays installed, because Unit %s continues it", o.spec, successor.Name)
 		return nil, nil
 	}
 
@@ -116,27 +116,27 @@ func (o *operation) planTeardown(ctx context.Context) (driver.Plan, error) {
 	case resource.DeleteManually:
 		return driver.Plan{}, driver.ErrUnsupported
 	case resource.OrphanResources:
-		return o.out.plan([]diff.Change{{ID: o.spec.releaseID(), Action: diff.Forget, Notes: []string{"deletionPolicy: orphan"}}}), nil
+		return o.out.Plan([]diff.Change{{ID: o.spec.releaseID(), Action: diff.Forget, Notes: []string{"deletionPolicy: orphan"}}}), nil
 	case resource.DeleteResources: // continues below
 	}
 	uninstallation, err := o.previewTeardownForPlan(ctx)
 	if err != nil || uninstallation == nil {
-		return o.out.plan(nil), err
+		return o.out.Plan(nil), err
 	}
-	changes := uninstallation.changes(o.liveRelease, o.out.secrets)
-	return o.out.plan(changes), o.review(ctx, uninstallation, changes)
+	changes := uninstallation.changes(o.liveRelease, o.secrets)
+	return o.out.Plan(changes), o.review(ctx, uninstallation, changes)
 }
 
 // previewTeardownForPlan connects and calls previewTeardown. If the cluster is inaccessible or the teardown would be postponed, it
 // warns and returns an uninstall step without effects, so that the plan lists only the release.
 func (o *operation) previewTeardownForPlan(ctx context.Context) (*intent, error) {
 	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
-		o.out.warn("the cluster was not asked, so the objects of the release are not listed: %v", err)
+		o.out.Warn("the cluster was not asked, so the objects of the release are not listed: %v", err)
 		return &intent{step: uninstall}, nil
 	}
 	uninstallation, err := o.previewTeardown(ctx)
 	if errors.Is(err, driver.ErrPostponed) {
-		o.out.warn("%v", err)
+		o.out.Warn("%v", err)
 		return &intent{step: uninstall}, nil
 	}
 	return uninstallation, err

@@ -9,7 +9,7 @@ import (
 
 // uninstall deletes the release's objects and its history.
 func (d *deployer) uninstall(ctx context.Context) error {
-	d.out.log("HELM    uninstall %s", d.spec)
+	d.out.Log("HELM    uninstall %s", d.spec)
 	a := action.NewUninstall(d.helm.config)
 	a.Timeout = d.spec.timeout()
 	a.WaitStrategy = d.spec.waitStrategy()

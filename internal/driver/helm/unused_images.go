@@ -16,7 +16,5 @@ func (o *operation) warnAboutImages(in *intent) {
 	for _, hook := range revision.Hooks {
 		manifests = append(manifests, hook.Manifest)
 	}
-	for _, warning := range chart.ImageWarnings(o.spec.Values, strings.Join(manifests, "\n")) {
-		o.out.warn("%s", warning)
-	}
+	o.out.WarnAll(chart.ImageWarnings(o.spec.Values, strings.Join(manifests, "\n"))...)
 }

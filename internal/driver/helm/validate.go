@@ -25,7 +25,7 @@ import (
 func (o *operation) newJudge(in *intent) judge.Judge {
 	return judge.Judge{Cluster: o.cluster, Schemas: precheck.NewSchemas(o.cluster), RolledBack: o.unit.Mode.RolledBack,
 		MadeUp: in.values.madeUp, ClientSide: !in.writer.serverSide, Pending: o.unit.Upstream.Pending, Deployed: maps.Keys(in.writer.deployed),
-		KubeContext: o.spec.Cluster.KubeContext, Explain: explainRefusal, Warn: o.out.warn}
+		KubeContext: o.spec.Cluster.KubeContext, Explain: explainRefusal, Warn: o.out.Warn}
 }
 
 // explainRefusal implements judge.Judge.Explain.
@@ -60,7 +60,7 @@ func (c *comparer) validatePlan(ctx context.Context) error {
 			e.Notes = append(e.Notes, verdict.Unchecked)
 		}
 		if verdict.Warning != nil {
-			c.out.warn("%v", verdict.Warning)
+			c.out.Warn("%v", verdict.Warning)
 		}
 		refusals = append(refusals, verdict.Refusal)
 	}
@@ -78,7 +78,7 @@ func (c *comparer) validateDeployment(ctx context.Context) error {
 		w := c.tryWrite(ctx, e)
 		verdict := c.decide(ctx, e, w)
 		if verdict.Warning != nil && (c.rolledBack || cluster.IsPolicyDenial(w.Err)) {
-			c.out.warn("%v", verdict.Warning)
+			c.out.Warn("%v", verdict.Warning)
 		}
 		if verdict.Refusal == nil || !c.hookMayCure(ctx, e) {
 			return verdict.Refusal
@@ -141,7 +141,7 @@ func (w write) failedWith(e *effect, err error) judge.Write {
 func (c *comparer) tryHook(e *effect) judge.Write {
 	w := judge.Write{ID: e.ID, Body: e.next.Body()}
 	if c.lacksType(e.ID) && !judge.Redefines(c.intent.rawChanges(), e.ID) {
-		c.out.warn("the hook %s was not checked, and fails unless the cluster gets its kind first", e.ID)
+		c.out.Warn("the hook %s was not checked, and fails unless the cluster gets its kind first", e.ID)
 	}
 	w.Err = c.judge.Precheck(w)
 	return w

@@ -79,8 +79,8 @@ func (o *operation) newWatcher(in *intent) *rollout.Watcher {
 		ids = append(ids, obj.ID)
 	}
 	return rollout.NewWatcher(o.cluster, rollout.Release{Rules: o.unit.Rollout, Objects: ids, Before: slices.Concat(in.running, in.leftovers),
-		Log:  func(line string) { o.out.log("%s", o.out.secrets.redactError(line)) },
-		Warn: func(text string) { o.out.warn("%s", o.out.secrets.redactError(text)) }})
+		Log:  func(line string) { o.out.Log("%s", o.secrets.redactError(line)) },
+		Warn: func(text string) { o.out.Warn("%s", o.secrets.redactError(text)) }})
 }
 
 // awaited returns the objects without those that stay unready.
@@ -111,6 +111,6 @@ func (o *operation) warnAboutUnready(in *intent) {
 		return
 	}
 	for _, id := range in.unready {
-		o.out.warn("%s is not ready; the deployment does not change it, and so does not wait for it", id)
+		o.out.Warn("%s is not ready; the deployment does not change it, and so does not wait for it", id)
 	}
 }

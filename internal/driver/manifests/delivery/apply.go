@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/judge"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 )
 
@@ -27,7 +28,8 @@ type applier struct {
 	manager string
 	arbiter *managed.Arbiter
 	waiter  *waiter
-	out     *transcript
+	out     *transcript.Transcript
+	changed func(driver.ResourceChange)
 
 	mu      sync.Mutex
 	applied map[manifest.Key]*unstructured.Unstructured // the latest known state of the declared objects and hooks
@@ -136,8 +138,8 @@ func (a *applier) write(ctx context.Context, w *write) error {
 		return err
 	}
 	if w.Action != diff.None {
-		a.out.log("applied %s", w.ID)
-		a.out.changed(w.Resource())
+		a.out.Log("applied %s", w.ID)
+		a.changed(w.Resource())
 	}
 	return nil
 }

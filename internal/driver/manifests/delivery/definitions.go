@@ -63,7 +63,7 @@ func (v *previewer) leaveDefinition(w *write, result managed.Outcome, mode purpo
 		return false
 	}
 	if mode != forVerify {
-		v.out.warn("%s stays as it is, since %s; to replace it, use kubectl apply --server-side --force-conflicts", w.ID, reason)
+		v.out.Warn("%s stays as it is, since %s; to replace it, use kubectl apply --server-side --force-conflicts", w.ID, reason)
 	}
 	w.Change = diff.Change{ID: w.ID}
 	w.needed = false

@@ -14,11 +14,11 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
@@ -26,6 +26,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/judge"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 )
 
@@ -34,7 +35,7 @@ type Delivery struct {
 	unit    driver.Unit
 	spec    *config.Spec
 	options Options
-	out     *transcript
+	out     *transcript.Transcript
 	payload *payload
 	peers   *peers
 	pruner  *pruner
@@ -67,11 +68,11 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 	spec := config.Decode(u.Spec)
 	registerSecrets(o.Clusters.Mask, all, spec.Delivery.Namespace, formerNames(u))
 	spec.Delivery.ForceConflicts = spec.Delivery.ForceConflicts || u.Mode.Reapply
-	d := &Delivery{unit: u, spec: &spec, options: o, out: &transcript{output: u.Log, changed: u.Changed},
+	d := &Delivery{unit: u, spec: &spec, options: o, out: &transcript.Transcript{Output: u.Log},
 		payload: &payload{spec: &spec, declared: map[manifest.Key]manifest.ID{}},
 		peers:   &peers{unit: u, spec: &spec, options: o, manager: managed.UnitManager(u.Environment, u.QualifiedName)}}
 	d.pruner = &pruner{spec: &spec, manager: d.peers.manager, rolledBack: u.Mode.RolledBack, preserves: u.Mode.Preserve,
-		payload: d.payload, peers: d.peers, out: d.out}
+		payload: d.payload, peers: d.peers, out: d.out, changed: u.Changed}
 	d.payload.objects, d.payload.hooks = split(&spec, all)
 	d.payload.generated = generatedFields(&spec, u.Payload, all)
 	return d, nil
@@ -82,23 +83,23 @@ func (d *Delivery) Reconcile(ctx context.Context) (driver.Result, error) {
 	set, err := d.planRelease(ctx, forApply)
 	d.passOnWarnings()
 	if err != nil {
-		return driver.Result{Warnings: d.out.warnings}, err
+		return driver.Result{Warnings: d.out.Warnings()}, err
 	}
 	err = d.release(ctx, set)
 	d.passOnWarnings()
 	if err != nil {
-		return driver.Result{Warnings: d.out.warnings}, err
+		return driver.Result{Warnings: d.out.Warnings()}, err
 	}
 	applied := &config.Applied{ManifestDigest: d.spec.Materialization.Digest, Inventory: d.spec.Materialization.Metadata.Inventory}
 	done := diff.Plan(set.changes())
-	return driver.Result{Changes: done.Changes, Text: done.Text, Warnings: d.out.warnings, Inventory: d.inventory(set),
+	return driver.Result{Changes: done.Changes, Text: done.Text, Warnings: d.out.Warnings(), Inventory: d.inventory(set),
 		Deferred: deferredWork(set.removals), Result: document.From(config.Result{Applied: applied})}, nil
 }
 
 // Plan previews Reconcile. If the cluster is inaccessible, as is common in pull requests, it compares manifests instead.
 func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
 	if d.clusterMayChange() && d.unit.Previous.Result != nil {
-		d.out.warn("its cluster is known only after an apply; if that is replaced, all objects are created in the new one")
+		d.out.Warn("its cluster is known only after an apply; if that is replaced, all objects are created in the new one")
 	}
 	set, err := d.planRelease(ctx, forPlan)
 	if err != nil {
@@ -127,7 +128,7 @@ func (d *Delivery) planWithoutCluster(ctx context.Context, cause error) (driver.
 	if d.clusterMayChange() && d.unit.Previous.Result == nil { // the cluster does not exist yet, so all objects are new
 		return d.compareManifests(ctx, nil, d.unit.Payload)
 	}
-	d.out.warn("the cluster was not asked, so this is the difference between the manifests only: %v", cause)
+	d.out.Warn("the cluster was not asked, so this is the difference between the manifests only: %v", cause)
 	plan, err := d.PlanOffline(ctx)
 	plan.Inexact = plannedOffline
 	return plan, err
@@ -139,7 +140,7 @@ func (d *Delivery) Verify(ctx context.Context) (driver.Drift, error) {
 	if err != nil {
 		return driver.Drift{}, err
 	}
-	plan := d.report(slices.DeleteFunc(set.changes(), func(c diff.Change) bool { return c.Action == diff.Import }))
+	plan := d.out.Plan(slices.DeleteFunc(set.changes(), func(c diff.Change) bool { return c.Action == diff.Import }))
 	return driver.Drift{Drifted: plan.Changes.Any(), Changes: plan.Changes, Text: plan.Text, Warnings: plan.Warnings}, nil
 }
 
@@ -182,7 +183,7 @@ func (d *Delivery) attach(ctx context.Context, identity cluster.Identity) {
 	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.Mode, versions)
 	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, judge: d.newJudge(), versions: versions,
 		adoptsAgain: managed.AdoptsAgain(ctx, d.unit), history: d.history, peers: d.peers, out: d.out}
-	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, waiter: d.waiter, out: d.out,
+	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, waiter: d.waiter, out: d.out, changed: d.unit.Changed,
 		applied: map[manifest.Key]*unstructured.Unstructured{}}
 	d.hookRunner = &hookRunner{cluster: c, applier: d.applier, waiter: d.waiter, peers: d.peers, out: d.out}
 	d.pruner.cluster = c
@@ -206,7 +207,7 @@ func (d *Delivery) place() {
 	}
 	renderedForOther := d.spec.Helm() && d.spec.Materialize.Namespace != namespace
 	if len(defaulted) > 0 && renderedForOther && d.spec.Delivery.Namespace == "" {
-		d.out.warn("the chart is rendered for namespace %s, but objects without a namespace go to %s (%s); "+
+		d.out.Warn("the chart is rendered for namespace %s, but objects without a namespace go to %s (%s); "+
 			"set delivery.namespace to %[2]s to keep them there, or to %[1]s to create them there instead",
 			d.spec.Materialize.Namespace, namespace, abridge(defaulted))
 	}
@@ -217,17 +218,8 @@ func (d *Delivery) passOnWarnings() {
 	if d.cluster == nil {
 		return
 	}
-	for _, warning := range d.cluster.NewWarnings() {
-		d.out.warn("%s", warning)
-	}
+	d.out.WarnAll(d.cluster.NewWarnings()...)
 }
 
-// report prints a plan to the transcript and returns it.
-func (d *Delivery) report(changes []diff.Change) driver.Plan {
-	plan := diff.Plan(changes)
-	if plan.Text != "" {
-		d.out.log("%s", strings.TrimSuffix(plan.Text, "\n"))
-	}
-	plan.Warnings = d.out.warnings
-	return plan
-}
+// abridge joins the first names of a list and counts the rest.
+func abridge(names []string) string { return wording.Some(names, 20) }

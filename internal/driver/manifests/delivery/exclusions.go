@@ -56,7 +56,7 @@ func (d *Delivery) skips(o manifest.Object) bool { return d.exclusionOf(o, nil).
 func (d *Delivery) warnAboutSkipped(objects manifest.Objects) {
 	for _, o := range objects {
 		if excluded := d.exclusionOf(o, nil); excluded.Never {
-			d.out.warn("%s is skipped, because %s; to deploy it, remove the annotation", o.ID, excluded.Reason())
+			d.out.Warn("%s is skipped, because %s; to deploy it, remove the annotation", o.ID, excluded.Reason())
 		}
 	}
 }
@@ -82,9 +82,9 @@ func (d *Delivery) leavesAlone(o manifest.Object, current *unstructured.Unstruct
 	switch {
 	case !report, d.spec.External():
 	case stays:
-		d.out.warn("%s stays as it is, because %s; to update it, remove the annotation", o.ID, excluded.Reason())
+		d.out.Warn("%s stays as it is, because %s; to update it, remove the annotation", o.ID, excluded.Reason())
 	case own.Excludes() && !excluded.Excludes() && !d.payload.isAwaitedTest(o):
-		d.out.warn("%s", own.Warning(o.ID))
+		d.out.Warn("%s", own.Warning(o.ID))
 	}
 	return stays
 }

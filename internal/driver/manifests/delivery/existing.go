@@ -162,13 +162,13 @@ func (d *Delivery) foreignHooks() (hooks []manifest.ID) {
 
 // planUncompared plans a Unit that is marked as existing, after reading its objects has failed with cause.
 func (d *Delivery) planUncompared(ctx context.Context, cause error) (driver.Plan, error) {
-	d.out.warn("the cluster was not asked, so this plan cannot show whether the Unit matches what runs: %v", cause)
+	d.out.Warn("the cluster was not asked, so this plan cannot show whether the Unit matches what runs: %v", cause)
 	d.warnAboutSkipped(d.payload.objects)
 	imports, proposal, err := diff.Uncompared(diff.Manifests(nil, slices.DeleteFunc(slices.Clone(d.payload.objects), d.skips)))
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	plan := d.report(imports)
+	plan := d.out.Plan(imports)
 	plan.Inexact = plannedOffline
 	return plan, d.unit.Reviewer.Review(ctx, proposal)
 }

@@ -19,7 +19,7 @@ func (d *Delivery) warnOfExternalPruning(changes []diff.Change) error {
 		}
 	}
 	if len(lost) > 0 {
-		d.out.warn("publishing can delete the data of %s, without an approval; to keep an object, first deploy it with the annotation "+
+		d.out.Warn("publishing can delete the data of %s, without an approval; to keep an object, first deploy it with the annotation "+
 			"argocd.argoproj.io/sync-options: Prune=false or kustomize.toolkit.fluxcd.io/prune: disabled", abridge(lost))
 	}
 	return nil

@@ -18,7 +18,7 @@ func (d *Delivery) planFailedJobs(ctx context.Context, set *changeSet) {
 			continue
 		}
 		if advice := d.rerunAdvice(ctx, w); advice != "" {
-			d.out.warn("%s has failed, and this run does not start it again; %s", w.ID, advice)
+			d.out.Warn("%s has failed, and this run does not start it again; %s", w.ID, advice)
 			d.waiter.reruns[w.Key()] = advice
 			continue
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
 // A hookRun is the planned execution of a Helm hook in one phase.
@@ -72,7 +73,7 @@ func (d *Delivery) planHooks(phase manifest.Phase) []hookRun {
 			change.Action = diff.Replace
 		}
 		if err := rollout.CheckLeftover(o, d.applier.applied[o.Key()]); err != nil {
-			d.out.warn("%v", err)
+			d.out.Warn("%v", err)
 		}
 		runs = append(runs, hookRun{Change: change, object: o, phase: phase})
 	}
@@ -99,7 +100,7 @@ type hookRunner struct {
 	applier *applier
 	waiter  *waiter
 	peers   *peers
-	out     *transcript
+	out     *transcript.Transcript
 }
 
 // runHooks runs the hooks of one phase in order. As in Helm, successful hooks are deleted only at the end of the phase,
@@ -135,12 +136,12 @@ func (r *hookRunner) runHook(ctx context.Context, h hookRun) error {
 	if err := r.deleteHook(ctx, h.object, manifest.BeforeCreation); err != nil {
 		return err
 	}
-	r.out.log("running the %s hook %s", h.phase, h.ID)
+	r.out.Log("running the %s hook %s", h.phase, h.ID)
 	live, err := r.applier.apply(ctx, h.object, false)
 	if err != nil {
 		return rollout.ExplainHookError(h.object, err)
 	}
-	r.out.changed(h.Resource())
+	r.applier.changed(h.Resource())
 	switch {
 	case h.IsCRD():
 		return r.waiter.awaitType(ctx, h.ID)
@@ -169,7 +170,7 @@ func (r *hookRunner) deleteHook(ctx context.Context, hook manifest.Object, polic
 	}
 	switch err := r.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); {
 	case cluster.IsDenied(err):
-		r.out.warn("this context may not delete the hook %s (%s), so it is updated in place and a finished Job or Pod does not run again; "+
+		r.out.Warn("this context may not delete the hook %s (%s), so it is updated in place and a finished Job or Pod does not run again; "+
 			"grant the delete permission", hook.ID, policy)
 		return nil
 	case err != nil:

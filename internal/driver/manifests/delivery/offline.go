@@ -9,20 +9,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/loss"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/stale"
 )
 
 // PlanOffline compares the payload with the published one, without contacting a cluster.
 func (d *Delivery) PlanOffline(ctx context.Context) (driver.Plan, error) {
 	if previous := previousDelivery(ctx, d.unit); previous.ClusterName() != "" && !d.spec.External() {
 		if previous.Namespace != d.spec.Delivery.Namespace {
-			d.out.warn("delivery.namespace changes, so objects without a namespace may be created again and the old ones pruned")
+			d.out.Warn("delivery.namespace changes, so objects without a namespace may be created again and the old ones pruned")
 		}
 		if previous.ClusterName() != d.spec.Delivery.ClusterName() {
 			field := "delivery.kubeContext"
 			if d.spec.Delivery.Cluster != nil {
 				field = "delivery.cluster"
 			}
-			d.out.warn("%s changes, so all objects may be created in another cluster", field)
+			d.out.Warn("%s changes, so all objects may be created in another cluster", field)
 		}
 	}
 	return d.compareManifests(ctx, d.unit.Published, d.unit.Payload)
@@ -74,7 +75,7 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 	if !d.spec.External() {
 		changes = loss.WithoutCluster(ctx, changes)
 	}
-	d.warnAboutStaleVariables(next, changes)
+	d.out.WarnAll(stale.Warnings(d.unit, next, changes)...)
 	return d.propose(ctx, changes)
 }
 

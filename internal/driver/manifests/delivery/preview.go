@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/judge"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
@@ -32,7 +33,7 @@ type previewer struct {
 	history     *history
 	versions    managed.History
 	peers       *peers
-	out         *transcript
+	out         *transcript.Transcript
 	judge       judge.Judge
 }
 
@@ -109,7 +110,7 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 	w.object.Content = w.object.Content.DeepCopy()
 	v.arbiter.KeepReplicas(ctx, w.object.Content, w.live, w.takeover)
 	if note := v.arbiter.KeepClaimSize(w.object.Content, w.live, w.takeover, v.history.digest == v.spec.Materialization.Digest); note != "" {
-		v.out.warn("%s", note)
+		v.out.Warn("%s", note)
 	}
 	undone := v.arbiter.ReclaimEdits(ctx, w.object.Body(), w.live, &w.takeover)
 	result, err := v.dryRunUpdate(ctx, w, mode)

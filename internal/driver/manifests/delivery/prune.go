@@ -10,11 +10,13 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/inuse"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 )
 
@@ -33,7 +35,8 @@ type pruner struct {
 	payload   *payload
 	peers     *peers
 	waiter    *waiter
-	out       *transcript
+	out       *transcript.Transcript
+	changed   func(driver.ResourceChange)
 }
 
 // A removal is the plan for a live object that the Unit owns and no longer declares. The object may be deleted or kept.
@@ -204,12 +207,12 @@ func (pr *pruner) remove(ctx context.Context, r *removal, others []*removal) err
 		if err != nil {
 			return err
 		}
-		pr.out.log("deleted %s", r.ID)
-		pr.out.changed(r.Resource())
+		pr.out.Log("deleted %s", r.ID)
+		pr.changed(r.Resource())
 	case r.Action == diff.Move:
-		pr.out.log("%s stays, since %s", r.ID, r.verdict.reason)
+		pr.out.Log("%s stays, since %s", r.ID, r.verdict.reason)
 	case r.Action == diff.Forget:
-		pr.out.warn("%s is no longer declared but stays in the cluster, since %s", r.ID, r.verdict.reason)
+		pr.out.Warn("%s is no longer declared but stays in the cluster, since %s", r.ID, r.verdict.reason)
 	}
 	if r.verdict.shared && pr.spec.Delivery.Prune {
 		return pr.dropFields(ctx, r.ID)

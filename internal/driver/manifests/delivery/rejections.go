@@ -29,7 +29,7 @@ func (d *Delivery) newJudge() judge.Judge {
 	madeUp := len(d.unit.MadeUp) > 0 || len(expression.Placeholders(d.unit.Spec)) > 0
 	return judge.Judge{Cluster: d.cluster, Schemas: precheck.NewSchemas(d.cluster), RolledBack: d.unit.Mode.RolledBack,
 		MadeUp: madeUp, Recreates: d.spec.Delivery.Recreate, Pending: d.unit.Upstream.Pending, Deployed: maps.Keys(d.history.owned),
-		KubeContext: d.spec.Delivery.KubeContext, Warn: d.out.warn,
+		KubeContext: d.spec.Delivery.KubeContext, Warn: d.out.Warn,
 		Explain: func(id manifest.ID, err error) *driver.Error { return applyError(d.spec, id, err) }}
 }
 
@@ -44,7 +44,7 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 		case w.conflict != nil && mode == forApply:
 			rejections = append(rejections, w.conflict)
 		case w.conflict != nil:
-			v.out.warn("%v", w.conflict)
+			v.out.Warn("%v", w.conflict)
 		}
 		switch {
 		case w.dryRunErr == nil:
@@ -76,7 +76,7 @@ func (v *previewer) judgeDryRun(ctx context.Context, set *changeSet, w *write, m
 	}
 	w.Notes = append(w.Notes, verdict.Unchecked)
 	if verdict.Warning != nil {
-		v.out.warn("%v", verdict.Warning)
+		v.out.Warn("%v", verdict.Warning)
 	}
 	return nil
 }
@@ -91,7 +91,7 @@ func (v *previewer) judgeRepair(ctx context.Context, w *write) error {
 		return failure
 	}
 	w.After = managed.Predict(w.object.Body(), w.live, managed.Fields(w.live, v.manager))
-	v.out.warn("a repair would fail: %v", failure) // it must not hide the drift of other objects
+	v.out.Warn("a repair would fail: %v", failure) // it must not hide the drift of other objects
 	return nil
 }
 
@@ -105,7 +105,7 @@ func (v *previewer) judgeHook(ctx context.Context, hook manifest.Object, changes
 	}
 	verdict := v.judge.Decide(ctx, w, changes, judge.Stays)
 	if verdict.Warning != nil {
-		v.out.warn("%v", verdict.Warning)
+		v.out.Warn("%v", verdict.Warning)
 	}
 	return verdict.Refusal
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/stale"
 )
 
 // A purpose says why a release is planned. It decides how much planRelease checks, and which failed dry runs are errors.
@@ -29,7 +30,7 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 	}
 	d.previewer.judge.Planning = mode == forPlan
 	if d.history.elsewhere {
-		d.out.warn("context %s points at a different cluster than the last delivery; the old inventory is not used for pruning here, "+
+		d.out.Warn("context %s points at a different cluster than the last delivery; the old inventory is not used for pruning here, "+
 			"and the objects in the previous cluster stay", d.spec.Delivery.ClusterName())
 	}
 	if mode != forVerify {
@@ -59,7 +60,7 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 		}
 		d.planReleaseHooks(set)
 		d.warnAboutUnadopted(set)
-		d.warnAboutStaleVariables(d.payload.objects, set.changes())
+		d.out.WarnAll(stale.Warnings(d.unit, d.payload.objects, set.changes())...)
 	}
 	if err := d.previewer.judgeDryRuns(ctx, set, mode); err != nil || mode == forVerify {
 		return set, err
@@ -143,7 +144,7 @@ func (d *Delivery) awaitConditions(ctx context.Context, set *changeSet, postHook
 		if err != nil {
 			return err
 		}
-		d.out.log("%s is %s", wanted.Resource, wanted.Condition)
+		d.out.Log("%s is %s", wanted.Resource, wanted.Condition)
 	}
 	return nil
 }

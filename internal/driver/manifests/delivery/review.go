@@ -42,7 +42,7 @@ func (d *Delivery) propose(ctx context.Context, changes []diff.Change) (driver.P
 			return driver.Plan{}, err
 		}
 	}
-	return d.report(changes), d.review(ctx, changes)
+	return d.out.Plan(changes), d.review(ctx, changes)
 }
 
 // markUnknown marks the fields of a planned release that contain one of the Unit's unknown values as known after apply.

@@ -77,7 +77,5 @@ func (d *Delivery) warnAboutUnadopted(set *changeSet) {
 			unadopted.Add(w.ID, managed.Adoptable(managed.GitOpsManagers, w.object.Body(), w.live))
 		}
 	}
-	for _, warning := range unadopted.Warnings(d.unit) {
-		d.out.warn("%s", warning)
-	}
+	d.out.WarnAll(unadopted.Warnings(d.unit)...)
 }

@@ -20,7 +20,7 @@ import (
 func (d *Delivery) Teardown(ctx context.Context) (deleted int, err error) {
 	switch d.spec.Delivery.DeletionPolicy.Or(d.options.DeleteByDefault) {
 	case resource.OrphanResources:
-		d.out.log("the objects stay, since delivery.deletionPolicy is orphan")
+		d.out.Log("the objects stay, since delivery.deletionPolicy is orphan")
 		return 0, nil
 	case resource.DeleteManually:
 		return 0, driver.ErrUnsupported
@@ -53,14 +53,14 @@ func (d *Delivery) PlanTeardown(ctx context.Context) (driver.Plan, error) {
 		return d.planTeardownOffline(ctx)
 	}
 	if d.spec.Delivery.DeletionPolicy.Or(d.options.DeleteByDefault) != resource.DeleteResources {
-		d.out.warn("the Unit has no delivery.deletionPolicy, so its deletion waits unless the run sets GITOPSCTR_DELETE_OBJECTS=true")
+		d.out.Warn("the Unit has no delivery.deletionPolicy, so its deletion waits unless the run sets GITOPSCTR_DELETE_OBJECTS=true")
 	}
 	set, err := d.planTeardown(ctx)
 	if err != nil {
 		if ctx.Err() != nil || errors.As(err, new(*rejectedError)) {
 			return driver.Plan{}, err
 		}
-		d.out.warn("the cluster was not asked, so this lists the manifests only: %v", err)
+		d.out.Warn("the cluster was not asked, so this lists the manifests only: %v", err)
 		return d.planTeardownOffline(ctx)
 	}
 	return d.propose(ctx, set.changes())
@@ -125,7 +125,7 @@ func (d *Delivery) runnable(ctx context.Context, hooks []hookRun) []hookRun {
 		err := d.cluster.ValidateNew(ctx, h.object.Body(), false)
 		gone := cluster.IsNamespaceMissing(err) || apierrors.HasStatusCause(err, "NamespaceTerminating")
 		if gone {
-			d.out.warn("the %s hook %s is skipped, since its Namespace is deleted", h.phase, h.ID)
+			d.out.Warn("the %s hook %s is skipped, since its Namespace is deleted", h.phase, h.ID)
 		}
 		return gone
 	})

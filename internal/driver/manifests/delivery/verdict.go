@@ -118,7 +118,7 @@ func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (ver
 		v.shared = true
 		return v, nil
 	}
-	if reason := pr.peers.deployers.ReasonToKeep(ctx, live, pr.peers.unknownNeighbors(), pr.out.warn); reason != "" {
+	if reason := pr.peers.deployers.ReasonToKeep(ctx, live, pr.peers.unknownNeighbors(), pr.out.Warn); reason != "" {
 		// It stays in the inventory, so that it is still pruned if the other Unit never takes it over.
 		return verdict{action: diff.Move, reason: reason}.deferTo(nil), nil
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
 var (
@@ -37,7 +38,7 @@ const (
 type waiter struct {
 	cluster *cluster.Cluster
 	timeout time.Duration // of each hook, deletion and CRD
-	out     *transcript
+	out     *transcript.Transcript
 	// waiting is called when a wait begins.
 	waiting func()
 	// reruns has the remedy for each Job that had failed before the release.
@@ -114,7 +115,7 @@ func (w *waiter) poll(ctx context.Context, g goal, start time.Time) error {
 		case g.hasFailed(live, time.Since(start)):
 			return errFailed
 		case state != previous || time.Since(logged) > progressEvery:
-			w.out.log("waiting for %s: %s", g.name, state)
+			w.out.Log("waiting for %s: %s", g.name, state)
 			logged = time.Now()
 		}
 		g.known = cmp.Or(live, g.known)
@@ -159,7 +160,7 @@ func (w *waiter) deletedWhileRunning(ctx context.Context, g goal, state *string)
 		}
 		*state = "it was deleted in this state: " + describe(final)
 	case manifest.SelfDeleting(g.known) && ctx.Err() == nil:
-		w.out.warn("%s deleted itself and counts as complete; reading its result needs the permission to watch Jobs", g.id)
+		w.out.Warn("%s deleted itself and counts as complete; reading its result needs the permission to watch Jobs", g.id)
 		return nil
 	}
 	return errFailed

@@ -30,15 +30,15 @@ func (d *Delivery) awaitWorkloads(ctx context.Context) error {
 	if err := d.waiter.await(ctx, rollout.Readiness, goals...); err != nil {
 		return err
 	}
-	d.out.log("all workloads are ready after %s", time.Since(start).Round(time.Second))
+	d.out.Log("all workloads are ready after %s", time.Since(start).Round(time.Second))
 	return nil
 }
 
 // newWatcher returns the Watcher for the waits of a release or teardown. It must be called before the first write.
 func (d *Delivery) newWatcher() *rollout.Watcher {
 	release := rollout.Release{Rules: d.unit.Rollout,
-		Log:  func(line string) { d.out.log("%s", line) },
-		Warn: func(text string) { d.out.warn("%s", text) }}
+		Log:  func(line string) { d.out.Log("%s", line) },
+		Warn: func(text string) { d.out.Warn("%s", text) }}
 	for _, o := range d.payload.objects {
 		release.Objects = append(release.Objects, o.ID)
 	}

@@ -1,0 +1,73 @@
+// Package transcript writes the log of one operation of the Helm or Kubernetes driver, and collects its warnings for the result.
+package transcript
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+)
+
+// A Transcript reports progress and collects warnings. It is safe for concurrent use.
+type Transcript struct {
+	Output io.Writer
+	// RedactError, if set, removes secrets from the errors that a warning quotes.
+	RedactError func(text string) string
+
+	mu       sync.Mutex
+	warnings []string
+}
+
+// Log prints a line.
+func (t *Transcript) Log(format string, args ...any) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.print(fmt.Sprintf(format, args...))
+}
+
+func (t *Transcript) print(line string) {
+	_, _ = fmt.Fprintln(t.Output, line) // a full transcript must not stop the deployment
+}
+
+// Warn adds a warning to the result and to the transcript, once. It redacts the arguments that are errors.
+func (t *Transcript) Warn(format string, args ...any) {
+	for i, arg := range args {
+		if err, ok := arg.(error); ok && t.RedactError != nil {
+			args[i] = t.RedactError(err.Error())
+		}
+	}
+	t.WarnAll(fmt.Sprintf(format, args...))
+}
+
+// WarnAll is Warn for finished texts.
+func (t *Transcript) WarnAll(texts ...string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, text := range texts {
+		if !slices.Contains(t.warnings, text) {
+			t.print(driver.WarningPrefix + text)
+			t.warnings = append(t.warnings, text)
+		}
+	}
+}
+
+// Warnings returns the warnings so far.
+func (t *Transcript) Warnings() []string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.warnings
+}
+
+// Plan prints changes and returns them as a plan.
+func (t *Transcript) Plan(changes []diff.Change) driver.Plan {
+	plan := diff.Plan(changes)
+	if plan.Text != "" {
+		t.Log("%s", strings.TrimSuffix(plan.Text, "\n"))
+	}
+	plan.Warnings = t.Warnings()
+	return plan
+}
