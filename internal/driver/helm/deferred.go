@@ -5,9 +5,7 @@ import (
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
@@ -18,11 +16,7 @@ import (
 // This file defers the deletion of a ConfigMap or Secret that an unfinished Job needs (see package inuse). Helm's new revision no longer
 // has the object, so a label on it records the deletion for a later step.
 
-const (
-	deferredLabel = "gitopsctr.io/deletion-deferred"
-	// labelManager writes that label. An update by Helm's own field manager would count as a client-side apply.
-	labelManager = "gitopsctr"
-)
+const deferredLabel = "gitopsctr.io/deletion-deferred"
 
 // withDeferred adds a removal to the candidates for each object whose deletion an earlier step has deferred. A drift repair deletes
 // nothing, so it leaves them.
@@ -97,6 +91,7 @@ func (c *comparer) noteJobs(ctx context.Context) {
 
 // deferDeletions labels the obsolete objects that Jobs need, changes their effects so that they stay, and returns them.
 func (d *deployer) deferDeletions(ctx context.Context) (map[manifest.Key]inuse.Job, error) {
+	const addLabel = `{"metadata": {"labels": {"` + deferredLabel + `": "true"}}}`
 	needed, err := d.intent.neededByJobs(ctx, d.cluster)
 	if err != nil {
 		return nil, err
@@ -107,7 +102,7 @@ func (d *deployer) deferDeletions(ctx context.Context) (map[manifest.Key]inuse.J
 		if !found || e.Action != diff.Destroy {
 			continue
 		}
-		if err := d.labelAsDeferred(ctx, e.ID); err != nil {
+		if err := d.cluster.Patch(ctx, e.ID, []byte(addLabel)); err != nil && !apierrors.IsNotFound(err) {
 			return nil, cluster.Error("label "+e.String(), err)
 		}
 		e.Action = diff.Forget
@@ -115,17 +110,4 @@ func (d *deployer) deferDeletions(ctx context.Context) (map[manifest.Key]inuse.J
 		d.out.Warn("%s is no longer declared but stays in the cluster, since %s", e, job.Reason())
 	}
 	return needed, nil
-}
-
-func (d *deployer) labelAsDeferred(ctx context.Context, id manifest.ID) error {
-	resource, err := d.cluster.Resource(id)
-	if err != nil {
-		return err
-	}
-	const patch = `{"metadata": {"labels": {"` + deferredLabel + `": "true"}}}`
-	_, err = resource.Patch(ctx, id.Name, types.MergePatchType, []byte(patch), metav1.PatchOptions{FieldManager: labelManager})
-	if apierrors.IsNotFound(err) {
-		return nil
-	}
-	return err
 }

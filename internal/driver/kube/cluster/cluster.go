@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
@@ -103,6 +104,17 @@ func (c *Cluster) Apply(ctx context.Context, body *unstructured.Unstructured, o 
 		return nil, err
 	}
 	return resource.Apply(ctx, body.GetName(), body, o)
+}
+
+// Patch sends a JSON Merge Patch. It has a field manager of its own, so that the Unit's next apply does not remove the fields, and they
+// are no drift. An update by Helm's field manager would also count as a client-side apply.
+func (c *Cluster) Patch(ctx context.Context, id manifest.ID, patch []byte) error {
+	resource, err := c.Resource(id)
+	if err != nil {
+		return err
+	}
+	_, err = resource.Patch(ctx, id.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: "gitopsctr"})
+	return err
 }
 
 // ValidateNew sends a dry run that creates the object, and returns the server's objection. It also works for an existing object,

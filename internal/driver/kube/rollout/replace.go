@@ -55,7 +55,7 @@ func (r *replacer) setPartition(ctx context.Context, w workload) bool {
 		return false
 	}
 	const patch = `{"metadata": {"resourceVersion": %q}, "spec": {"updateStrategy": {"rollingUpdate": {"partition": 0}}}}`
-	switch err := r.server.patch(ctx, w.id, fmt.Appendf(nil, patch, w.live.GetResourceVersion())); {
+	switch err := r.server.Patch(ctx, w.id, fmt.Appendf(nil, patch, w.live.GetResourceVersion())); {
 	case err == nil:
 		r.out.once(fmt.Sprintf("NOTE    set rollingUpdate.partition to 0 in %s, so that a deleted pod gets the new revision", w.id))
 	case !apierrors.IsConflict(err): // the deletion alone helps if the pod is above those of the current revision

@@ -26,7 +26,7 @@ import (
 
 // A replay is a server that answers from a recording of test/pods, by the clock of a synctest bubble. The last states stay.
 type replay struct {
-	// mu guards states against patch.
+	// mu guards states against Patch.
 	mu     sync.Mutex
 	states []state
 	// zero is the time at which the recording began.
@@ -133,8 +133,8 @@ func (r *replay) deletePod(_ context.Context, _ *corev1.Pod, o metav1.DeleteOpti
 	return r.fails["delete"]
 }
 
-// patch adds the patched state, which the controller observes a second later. It merges only the fields of spec.updateStrategy.
-func (r *replay) patch(ctx context.Context, id manifest.ID, patch []byte) error {
+// Patch adds the patched state, which the controller observes a second later. It merges only the fields of spec.updateStrategy.
+func (r *replay) Patch(ctx context.Context, id manifest.ID, patch []byte) error {
 	var fields map[string]any
 	live, err := r.Get(ctx, id)
 	if err := errors.Join(err, json.Unmarshal(patch, &fields), r.fails["patch"]); err != nil {

@@ -7,7 +7,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
@@ -27,8 +26,8 @@ type server interface {
 	list(ctx context.Context, kind schema.GroupVersionResource, namespace string, o metav1.ListOptions) (*unstructured.UnstructuredList, error)
 	podLog(ctx context.Context, pod *corev1.Pod, o *corev1.PodLogOptions) ([]byte, error)
 	deletePod(ctx context.Context, pod *corev1.Pod, o metav1.DeleteOptions) error
-	// patch applies a JSON Merge Patch.
-	patch(ctx context.Context, id manifest.ID, patch []byte) error
+	// Patch applies a JSON Merge Patch.
+	Patch(ctx context.Context, id manifest.ID, patch []byte) error
 }
 
 type apiServer struct{ *cluster.Cluster }
@@ -55,14 +54,4 @@ func (s apiServer) podLog(ctx context.Context, pod *corev1.Pod, o *corev1.PodLog
 
 func (s apiServer) deletePod(ctx context.Context, pod *corev1.Pod, o metav1.DeleteOptions) error {
 	return s.Dynamic.Resource(podType).Namespace(pod.Namespace).Delete(ctx, pod.Name, o)
-}
-
-// patch has a field manager of its own, so that the Unit's next apply does not remove the fields, and they are no drift.
-func (s apiServer) patch(ctx context.Context, id manifest.ID, patch []byte) error {
-	resource, err := s.Resource(id)
-	if err != nil {
-		return err
-	}
-	_, err = resource.Patch(ctx, id.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: "gitopsctr"})
-	return err
 }

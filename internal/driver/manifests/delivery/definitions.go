@@ -11,7 +11,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -123,11 +122,7 @@ func (a *applier) markSuperseded(ctx context.Context, w *write) error {
 	if err != nil {
 		return err
 	}
-	resource, err := a.cluster.Resource(w.ID)
-	if err != nil {
-		return cluster.Error("annotate "+w.String(), err)
-	}
-	if _, err := resource.Patch(ctx, w.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: "gitopsctr"}); err != nil {
+	if err := a.cluster.Patch(ctx, w.ID, patch); err != nil {
 		return cluster.Error("annotate "+w.String(), err)
 	}
 	return nil
