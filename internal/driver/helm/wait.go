@@ -97,8 +97,7 @@ func (e *effect) staysUnready() bool {
 	if !isCustom || e.next == nil || e.stored == nil || e.live == nil || e.left {
 		return false
 	}
-	result, err := kstatus.Compute(e.live)
-	isReady := err == nil && result.Status == kstatus.CurrentStatus
+	isReady := rollout.HasStatus(e.live, kstatus.CurrentStatus)
 	if isReady || e.live.GetDeletionTimestamp() != nil { // one that is being deleted does not stay
 		return false
 	}

@@ -86,6 +86,9 @@ func (i ID) IsSecret() bool { return i.Is("", "Secret") }
 // IsJob reports whether the object is a Job.
 func (i ID) IsJob() bool { return i.Is("batch", "Job") }
 
+// RunsOnce reports whether the object is a Job or Pod. Applying its manifest again starts nothing.
+func (i ID) RunsOnce() bool { return i.IsJob() || i.Is("", "Pod") }
+
 // IsVolume reports whether the object is a persistent volume or a claim for one.
 func (i ID) IsVolume() bool { return i.Is("", "PersistentVolume", "PersistentVolumeClaim") }
 

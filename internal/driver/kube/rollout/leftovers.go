@@ -15,11 +15,9 @@ import (
 
 const replaceHookAdvice = "add " + string(manifest.BeforeCreation) + " to its annotation helm.sh/hook-delete-policy"
 
-func runsOnce(id manifest.ID) bool { return id.IsJob() || id.Is("", "Pod") }
-
 // MayMeetLeftover reports whether a hook is a Job or Pod whose earlier object is not deleted before it runs.
 func MayMeetLeftover(hook manifest.Object) bool {
-	return hook.IsHook() && runsOnce(hook.ID) && !hook.HasPolicy(manifest.BeforeCreation)
+	return hook.IsHook() && hook.RunsOnce() && !hook.HasPolicy(manifest.BeforeCreation)
 }
 
 // CheckLeftover returns an error if the live object of a hook keeps it from running. live may be nil. A complete and unchanged one is
@@ -49,7 +47,7 @@ func leftoverError(hook manifest.ID) error {
 
 // failedEarlier reports whether a Job or Pod had already failed before the release.
 func (w workload) failedEarlier() bool {
-	if !runsOnce(w.id) || w.live == nil || w.before == nil {
+	if !w.id.RunsOnce() || w.live == nil || w.before == nil {
 		return false
 	}
 	return w.before.GetUID() == w.live.GetUID() && workload{id: w.id, live: w.before}.hasFailed()

@@ -163,7 +163,7 @@ func (r *replay) driverWait(ctx context.Context, left time.Duration) error {
 	for deadline := time.Now().Add(left); time.Now().Before(deadline) && ctx.Err() == nil; time.Sleep(499 * time.Millisecond) {
 		failed := r.objects(func(o *unstructured.Unstructured) bool {
 			counts := isDeclared(o) || metav1.GetControllerOf(o).Kind == "StatefulSet"
-			return counts && hasStatus(o, status.FailedStatus)
+			return counts && HasStatus(o, status.FailedStatus)
 		})
 		if len(failed) > 0 {
 			return errors.New("the driver gave up")

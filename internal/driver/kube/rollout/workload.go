@@ -37,24 +37,28 @@ func isDone(live *unstructured.Unstructured) bool {
 	case live.GetKind() == "Pod":
 		return isHealthy(as[corev1.Pod](live.Object))
 	}
-	return hasStatus(live, status.CurrentStatus)
+	return HasStatus(live, status.CurrentStatus)
 }
 
-func hasStatus(live *unstructured.Unstructured, want status.Status) bool {
+// HasStatus reports whether kstatus gives an object a status. live may be nil.
+func HasStatus(live *unstructured.Unstructured, want status.Status) bool {
+	if live == nil {
+		return false
+	}
 	result, err := status.Compute(live)
 	return err == nil && result.Status == want
 }
 
-// hasFailed reports whether Kubernetes has given up on the workload of this release.
-func (w workload) hasFailed() bool {
-	switch {
-	case w.live == nil:
-		return false
-	case w.id.Kind == "Pod":
-		return manifest.String(w.live, "status", "phase") == string(corev1.PodFailed)
+// HasFailed reports whether an object has failed for good, so that further waiting is pointless. live may be nil.
+func HasFailed(live *unstructured.Unstructured) bool {
+	if live != nil && manifest.IDOf(live).Is("", "Pod") { // an unschedulable or restarting Pod may still succeed
+		return manifest.String(live, "status", "phase") == string(corev1.PodFailed)
 	}
-	return hasStatus(w.live, status.FailedStatus) && !w.inheritsFailure()
+	return HasStatus(live, status.FailedStatus)
 }
+
+// hasFailed reports whether Kubernetes has given up on the workload of this release.
+func (w workload) hasFailed() bool { return HasFailed(w.live) && !w.inheritsFailure() }
 
 // inheritsFailure reports whether a Deployment still has the exceeded progress deadline of an earlier spec. Its controller keeps that
 // condition until the new spec has made progress.

@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
@@ -33,7 +34,7 @@ func (d *Delivery) planFailedJobs(ctx context.Context, set *changeSet) {
 
 // keepsFailedJob reports whether a valid write would leave a failed Job in place.
 func (w *write) keepsFailedJob() bool {
-	if !w.IsJob() || !failed(w.live) {
+	if !w.IsJob() || !rollout.HasFailed(w.live) {
 		return false
 	}
 	return w.dryRunErr == nil && w.Action != diff.Replace && !terminating(w.live)

@@ -145,11 +145,11 @@ func (r *hookRunner) runHook(ctx context.Context, h hookRun) error {
 	switch {
 	case h.IsCRD():
 		return r.waiter.awaitType(ctx, h.ID)
-	case !runsToCompletion(h.ID):
+	case !h.RunsOnce():
 		return nil
 	}
 	return r.waiter.await(ctx, rollout.Hook, goal{
-		id: h.ID, name: fmt.Sprintf("the %s hook %s", h.phase, h.ID), known: live, reached: succeeded, failed: failed,
+		id: h.ID, name: fmt.Sprintf("the %s hook %s", h.phase, h.ID), known: live, reached: succeeded, failed: rollout.HasFailed,
 		timeout: r.waiter.timeout,
 		fix:     fmt.Sprintf("see kubectl logs --namespace %s %s/%s; delivery.timeoutSeconds sets the time limit", h.Namespace, strings.ToLower(h.Kind), h.Name),
 	})
@@ -165,7 +165,7 @@ func (r *hookRunner) deleteHook(ctx context.Context, hook manifest.Object, polic
 		return err
 	}
 	// A protected or shared object stays. A Job or Pod is deleted regardless, because it cannot run again otherwise.
-	if !runsToCompletion(hook.ID) && (manifest.Protection(live) != "" || len(r.peers.declaring(ctx, hook.Key())) > 0) {
+	if !hook.RunsOnce() && (manifest.Protection(live) != "" || len(r.peers.declaring(ctx, hook.Key())) > 0) {
 		return nil
 	}
 	switch err := r.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); {
@@ -178,5 +178,3 @@ func (r *hookRunner) deleteHook(ctx context.Context, hook manifest.Object, polic
 	}
 	return r.waiter.awaitGone(ctx, live, r.waiter.timeout)
 }
-
-func runsToCompletion(id manifest.ID) bool { return id.IsJob() || id.Is("", "Pod") }

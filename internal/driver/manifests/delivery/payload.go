@@ -52,7 +52,7 @@ func (p *payload) manifestProtections() map[manifest.Key]string {
 // completion then count too.
 func (p *payload) isAwaitedTest(o manifest.Object) bool {
 	isAwaited := func(hook manifest.Object) bool { return hook.IsHook() && awaits(p.spec, hook.ID) }
-	supports := o.RunsIn("test", "test-success") && !runsToCompletion(o.ID)
+	supports := o.RunsIn("test", "test-success") && !o.RunsOnce()
 	return isAwaited(o) || (supports && slices.ContainsFunc(p.objects, isAwaited))
 }
 
@@ -75,7 +75,7 @@ func split(spec *config.Spec, all manifest.Objects) (regular, hooks manifest.Obj
 	}
 	// An awaited test may need the ServiceAccounts and ConfigMaps among the test hooks.
 	if slices.ContainsFunc(regular, manifest.Object.IsHook) {
-		regular = append(regular, slices.DeleteFunc(tests, func(o manifest.Object) bool { return runsToCompletion(o.ID) })...)
+		regular = append(regular, slices.DeleteFunc(tests, func(o manifest.Object) bool { return o.RunsOnce() })...)
 	}
 	return regular.Distinct(), hooks
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/stale"
 )
 
@@ -139,7 +140,7 @@ func (d *Delivery) awaitConditions(ctx context.Context, set *changeSet, postHook
 		if finished || isPostHook != postHooks {
 			continue
 		}
-		err = d.waiter.await(ctx, wanted.purpose(id), goal{id: id, name: wanted.String(), known: known, reached: wanted.met, failed: failed,
+		err = d.waiter.await(ctx, wanted.purpose(id), goal{id: id, name: wanted.String(), known: known, reached: wanted.met, failed: rollout.HasFailed,
 			pointer: pointer, timeout: time.Duration(wanted.TimeoutSeconds) * time.Second, fix: "fix the cause or raise timeoutSeconds; the manifests are applied"})
 		if err != nil {
 			return err

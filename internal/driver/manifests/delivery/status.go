@@ -41,7 +41,7 @@ func (c condition) lookup(in *cluster.Cluster, pointer string) (manifest.ID, err
 func (c condition) names(id manifest.ID) bool {
 	typeName, name, _ := strings.Cut(strings.ToLower(c.Resource), "/")
 	typeName, _, _ = strings.Cut(typeName, ".")
-	return name == id.Name && runsToCompletion(id) && strings.HasPrefix(strings.ToLower(id.Kind)+"s", typeName)
+	return name == id.Name && id.RunsOnce() && strings.HasPrefix(strings.ToLower(id.Kind)+"s", typeName)
 }
 
 // met reports whether the object has the condition. "Current" works for every kind and follows kstatus.
@@ -57,10 +57,10 @@ func (c condition) met(live *unstructured.Unstructured) bool {
 	case current && id.IsJob(): // kstatus is satisfied as soon as a Job starts
 		return succeeded(live)
 	case current:
-		return has || hasStatus(live, status.CurrentStatus)
+		return has || rollout.HasStatus(live, status.CurrentStatus)
 	case id.Is("apps", "Deployment", "StatefulSet", "DaemonSet") && strings.EqualFold(value, "True"):
 		paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
-		return has && (paused || hasStatus(live, status.CurrentStatus)) // the old pods alone make a Deployment Available
+		return has && (paused || rollout.HasStatus(live, status.CurrentStatus)) // the old pods alone make a Deployment Available
 	}
 	return has
 }
@@ -78,19 +78,6 @@ func (c condition) purpose(id manifest.ID) rollout.Purpose {
 // succeeded reports whether a Job or Pod has completed successfully.
 func succeeded(live *unstructured.Unstructured) bool {
 	return live != nil && (conditionMet(live, "Complete", "True") || manifest.String(live, "status", "phase") == "Succeeded")
-}
-
-// failed reports whether an object has failed for good, so that further waiting is pointless.
-func failed(live *unstructured.Unstructured) bool {
-	if live != nil && manifest.IDOf(live).Is("", "Pod") { // an unschedulable or restarting Pod may still succeed
-		return manifest.String(live, "status", "phase") == "Failed"
-	}
-	return hasStatus(live, status.FailedStatus)
-}
-
-func hasStatus(live *unstructured.Unstructured, want status.Status) bool {
-	result := compute(live)
-	return result != nil && result.Status == want
 }
 
 // conditionMet reports whether an object has a condition for its current generation.
@@ -115,18 +102,6 @@ func conditionMet(live *unstructured.Unstructured, name, value string) bool {
 	return false
 }
 
-// compute returns the kstatus result, or nil if there is none.
-func compute(live *unstructured.Unstructured) *status.Result {
-	if live == nil {
-		return nil
-	}
-	result, err := status.Compute(live)
-	if err != nil {
-		return nil
-	}
-	return result
-}
-
 // describe summarizes the state and conditions of an object in one line.
 func describe(live *unstructured.Unstructured) string {
 	if live == nil {
@@ -136,7 +111,7 @@ func describe(live *unstructured.Unstructured) string {
 		return fmt.Sprintf("it is terminating, with the finalizers %v", live.GetFinalizers())
 	}
 	var parts []string
-	if result := compute(live); result != nil && result.Message != "" {
+	if result, err := status.Compute(live); err == nil && result.Message != "" {
 		parts = append(parts, result.Message)
 	}
 	all, _, _ := unstructured.NestedSlice(live.Object, "status", "conditions")

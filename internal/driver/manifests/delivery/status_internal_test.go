@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 )
 
 // inState returns a live object, or nil for the kind "". Its metadata has generation 2.
@@ -61,8 +62,8 @@ func TestFailuresAndDescriptions(t *testing.T) {
 	} {
 		live := inState(t, c.kind, "", c.fields)
 		got := describe(live)
-		if failed(live) != c.failed || !strings.Contains(got, c.described) || strings.Contains(got, "()") {
-			t.Errorf("%s %s: want failed %t and %q, got %t and %q", c.kind, c.fields, c.failed, c.described, failed(live), got)
+		if rollout.HasFailed(live) != c.failed || !strings.Contains(got, c.described) || strings.Contains(got, "()") {
+			t.Errorf("%s %s: want failed %t and %q, got %t and %q", c.kind, c.fields, c.failed, c.described, rollout.HasFailed(live), got)
 		}
 	}
 }

@@ -65,7 +65,7 @@ func (g goal) hasFailed(live *unstructured.Unstructured, waited time.Duration) b
 	if g.failed == nil || !g.failed(live) {
 		return false
 	}
-	return runsToCompletion(g.id) || waited > settleTime
+	return g.id.RunsOnce() || waited > settleTime
 }
 
 // await waits concurrently for at least one goal, and returns the first error, with the causes for all workloads that are not ready. The
@@ -110,7 +110,7 @@ func (w *waiter) poll(ctx context.Context, g goal, start time.Time) error {
 		previous := state
 		state = describe(live)
 		switch {
-		case live == nil && g.known != nil && runsToCompletion(g.id):
+		case live == nil && g.known != nil && g.id.RunsOnce():
 			return w.deletedWhileRunning(ctx, g, &state)
 		case g.hasFailed(live, time.Since(start)):
 			return errFailed

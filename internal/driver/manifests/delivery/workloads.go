@@ -18,7 +18,7 @@ func (d *Delivery) awaitWorkloads(ctx context.Context) error {
 	for _, o := range d.payload.objects {
 		known := d.applier.applied[o.Key()] // nil for a Job that ran in an earlier release and deleted itself
 		if known != nil && o.IsWorkload() && !rollout.IsSuspended(known) {
-			goals = append(goals, goal{id: o.ID, name: o.String() + " to be ready", known: known, reached: ready, failed: failed,
+			goals = append(goals, goal{id: o.ID, name: o.String() + " to be ready", known: known, reached: ready, failed: rollout.HasFailed,
 				timeout: d.waiter.timeout, pointer: "/delivery/waitForWorkloads",
 				fix: "fix the cause or raise delivery.timeoutSeconds; the manifests are applied"})
 		}
@@ -52,5 +52,5 @@ func (d *Delivery) newWatcher() *rollout.Watcher {
 
 // ready reports whether a workload is rolled out or complete. It excludes a failed Pod, which kstatus counts as current.
 func ready(live *unstructured.Unstructured) bool {
-	return condition{Condition: "Current"}.met(live) && !failed(live)
+	return condition{Condition: "Current"}.met(live) && !rollout.HasFailed(live)
 }
