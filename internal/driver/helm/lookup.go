@@ -26,19 +26,19 @@ func (rd *renderer) lookup(vary bool) (func(apiVersion, kind, namespace, name st
 			if secret["type"] == releaseRecordType {
 				continue
 			}
-			eachLeaf("", secret["data"], func(_ string, value any) any {
+			data, _ := secret["data"].(tree)
+			for key, value := range data {
 				encoded, _ := value.(string)
 				plain, err := base64.StdEncoding.DecodeString(encoded)
 				if err != nil || len(plain) == 0 {
-					return value
+					continue
 				}
 				rd.foundSecret.Store(true)
 				rd.parser.secrets.add(minGenerated, string(plain))
-				if !vary {
-					return value
+				if vary {
+					data[key] = base64.StdEncoding.EncodeToString(bytes.Map(nextOfClass, plain))
 				}
-				return base64.StdEncoding.EncodeToString(bytes.Map(nextOfClass, plain))
-			})
+			}
 		}
 		return found, nil
 	}, nil

@@ -77,11 +77,13 @@ func (r *redactor) addDerived(from *rendering) {
 		if len(obj.sensitive) == 0 || obj.IsCRD() {
 			continue
 		}
-		eachLeaf("", obj.Body().Object, func(pointer string, value any) any {
-			if below(pointer, obj.sensitive) {
+		manifest.Rewrite(obj.Body().Object, func(pointer string, value any) (any, bool) {
+			_, isMap := value.(tree)
+			_, isList := value.([]any)
+			if !isMap && !isList && below(pointer, obj.sensitive) {
 				r.values = append(r.values, fmt.Sprint(value))
 			}
-			return value
+			return value, false
 		})
 	}
 }
@@ -93,15 +95,14 @@ var publicKeys = []string{"tag", "version", "image", "repository"}
 // are those under publicKeys, and those that the Unit's present values contain too.
 func (r *redactor) addForeign(stored tree, present values) {
 	known := strings.Join(stringsBelow(present.tree, []string{""}), "\n")
-	eachLeaf("", stored, func(pointer string, value any) any {
-		if text, ok := value.(string); ok && !slices.Contains(publicKeys, path.Base(pointer)) {
+	manifest.EachString(stored, func(pointer, text string) {
+		if !slices.Contains(publicKeys, path.Base(pointer)) {
 			parts := []string{text}
 			for line := range strings.Lines(text) { // a chart may indent a text of several lines, so each line must match by itself
 				parts = append(parts, strings.TrimSpace(line))
 			}
 			r.add(0, slices.DeleteFunc(parts, func(part string) bool { return strings.Contains(known, part) })...)
 		}
-		return value
 	})
 }
 

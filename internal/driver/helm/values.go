@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // A tree holds Helm values.
@@ -99,11 +100,10 @@ func (l *loader) mergeFile(ctx context.Context, v *values, name string) error {
 	}
 	if !bytes.Equal(plain, data) {
 		delete(stored, "sops")
-		eachLeaf("", stored, func(pointer string, value any) any {
-			if text, _ := value.(string); driver.HasCiphertext([]byte(text)) {
+		manifest.EachString(stored, func(pointer, text string) {
+			if driver.HasCiphertext([]byte(text)) {
 				v.secret = append(v.secret, pointer)
 			}
-			return value
 		})
 		if stored, err = chartloader.LoadValues(bytes.NewReader(plain)); err != nil {
 			return &driver.Error{Detail: "its decrypted content is not a YAML mapping"} // err may quote it
@@ -130,17 +130,17 @@ func (v values) equal(stored tree) bool {
 // Rendering the copy shows which fields depend on them.
 func (v values) varied(pointers []string) tree {
 	other := v.copy()
-	eachLeaf("", other, func(pointer string, value any) any {
+	manifest.Rewrite(other, func(pointer string, value any) (any, bool) {
 		if !below(pointer, pointers) {
-			return value
+			return value, false
 		}
 		switch value := value.(type) {
 		case string:
-			return strings.Map(nextOfClass, value)
+			return strings.Map(nextOfClass, value), true
 		case float64:
-			return value + 1
+			return value + 1, true
 		}
-		return value // booleans stay: they often decide whether an object exists, and a plan cannot show that as unknown
+		return value, false // booleans stay: they often decide whether an object exists, and a plan cannot show that as unknown
 	})
 	return other
 }
@@ -158,11 +158,10 @@ func nextOfClass(r rune) rune {
 
 // stringsBelow returns the strings at and below the pointers.
 func stringsBelow(t tree, pointers []string) (found []string) {
-	eachLeaf("", t, func(pointer string, value any) any {
-		if text, ok := value.(string); ok && below(pointer, pointers) {
+	manifest.EachString(t, func(pointer, text string) {
+		if below(pointer, pointers) {
 			found = append(found, text)
 		}
-		return value
 	})
 	return found
 }
@@ -170,23 +169,6 @@ func stringsBelow(t tree, pointers []string) (found []string) {
 // below reports whether a JSON Pointer equals one of the parents or points inside one.
 func below(pointer string, parents []string) bool {
 	return slices.ContainsFunc(parents, func(parent string) bool { return pointer == parent || strings.HasPrefix(pointer, parent+"/") })
-}
-
-// eachLeaf replaces every scalar by the result of visit.
-func eachLeaf(pointer string, value any, visit func(pointer string, value any) any) any {
-	switch value := value.(type) {
-	case tree:
-		for key := range value {
-			value[key] = eachLeaf(pointer+"/"+document.PointerToken(key), value[key], visit)
-		}
-	case []any:
-		for i := range value {
-			value[i] = eachLeaf(pointer+"/"+strconv.Itoa(i), value[i], visit)
-		}
-	default:
-		return visit(pointer, value)
-	}
-	return value
 }
 
 // setAt sets a value and creates the mappings that lead to it. It reports false if a scalar or the end of a list is in the way.

@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -38,7 +37,7 @@ func checkCiphertext(objects manifest.Objects, external bool) (warnings []string
 		if o.Content.Object["sops"] != nil && (external || !isBuiltIn(o.Content.GroupVersionKind().Group)) {
 			continue // a whole encrypted manifest, which Flux, Argo CD or an operator decrypts
 		}
-		switch values := ciphertextsIn(reflect.ValueOf(o.Content.Object)); {
+		switch values := ciphertextsIn(o); {
 		case slices.ContainsFunc(values, driver.HasBareCiphertext):
 			return nil, &driver.Error{Op: o.Location, Pointer: "/materialize", Fix: ciphertextRemedy,
 				Detail: o.String() + " in " + o.Location + " would get SOPS ciphertext as a value"}
@@ -64,24 +63,16 @@ func isBuiltIn(group string) bool {
 	return !strings.Contains(group, ".") || strings.HasSuffix(group, ".k8s.io")
 }
 
-// ciphertextsIn returns the strings in a part of an object that contain ciphertext, plain or in base64.
-func ciphertextsIn(part reflect.Value) (values [][]byte) {
-	switch part.Kind() {
-	case reflect.Interface:
-		return ciphertextsIn(part.Elem())
-	case reflect.Map, reflect.Slice:
-		for _, child := range part.Seq2() {
-			values = append(values, ciphertextsIn(child)...)
-		}
-	case reflect.String:
-		value, err := base64.StdEncoding.DecodeString(part.String())
+// ciphertextsIn returns the strings in an object that contain ciphertext, plain or in base64.
+func ciphertextsIn(o manifest.Object) (values [][]byte) {
+	manifest.EachString(o.Content.Object, func(_, text string) {
+		value, err := base64.StdEncoding.DecodeString(text)
 		if err != nil {
-			value = []byte(part.String())
+			value = []byte(text)
 		}
 		if driver.HasCiphertext(value) {
 			values = append(values, value)
 		}
-	default:
-	}
+	})
 	return values
 }

@@ -79,11 +79,10 @@ func (c *Change) Redact(secrets *strings.Replacer) {
 // HideRedacted hides the changed strings of which Redact would remove a part, so that they still count as changed.
 func (c *Change) HideRedacted(secrets *strings.Replacer) {
 	hidden := map[string]bool{}
-	rewrite(c.After, func(pointer string, value any) (any, bool) {
-		if text, ok := value.(string); ok && secrets.Replace(text) != text {
+	manifest.EachString(authored(c.After), func(pointer, text string) {
+		if secrets.Replace(text) != text {
 			hidden[pointer] = c.Before == nil || manifest.ValueAt(c.Before.Object, pointer) != text
 		}
-		return value, false
 	})
 	c.Hide(func(pointer string) bool { return hidden[pointer] })
 }

@@ -89,14 +89,13 @@ func settingsOf(job *unstructured.Unstructured) (keys []manifest.Key) {
 		keys = append(keys, manifest.ID{APIVersion: "v1", Kind: kind, Namespace: job.GetNamespace(), Name: name}.Key())
 	}
 	pod, _ := manifest.ValueAt(job.Object, "/spec/template/spec").(map[string]any)
-	manifest.Rewrite(pod, func(pointer string, value any) (any, bool) {
-		switch name, _ := value.(string); {
+	manifest.EachString(pod, func(pointer, name string) {
+		switch {
 		case namesConfigMap.MatchString(pointer):
 			add("ConfigMap", name)
 		case namesSecret.MatchString(pointer):
 			add("Secret", name)
 		}
-		return value, false
 	})
 	return keys
 }

@@ -16,6 +16,16 @@ type Replacer func(pointer string, value any) (any, bool)
 // Rewrite replaces fields of an unstructured object in place.
 func Rewrite(fields map[string]any, replace Replacer) { replace.parts("", fields) }
 
+// EachString calls visit with every string in an unstructured object and its JSON Pointer.
+func EachString(fields map[string]any, visit func(pointer, text string)) {
+	Rewrite(fields, func(pointer string, value any) (any, bool) {
+		if text, ok := value.(string); ok {
+			visit(pointer, text)
+		}
+		return value, false
+	})
+}
+
 func (replace Replacer) parts(pointer string, value any) {
 	switch v := value.(type) {
 	case map[string]any:
