@@ -163,19 +163,7 @@ func compareObjects(ours, theirs []object, mark func(obj, other *object)) (absen
 func counterparts(ours, theirs []object) []*object {
 	sameID := func(x, y object) bool { return x.ID == y.ID }
 	sameTemplate := func(x, y object) bool { return x.Kind == y.Kind && x.Template == y.Template }
-	unmatched := slices.Clone(theirs)
-	found := make([]*object, len(ours))
-	for _, same := range []func(x, y object) bool{sameID, sameTemplate} {
-		for i := range ours {
-			if found[i] != nil {
-				continue
-			}
-			if at := slices.IndexFunc(unmatched, func(obj object) bool { return same(ours[i], obj) }); at >= 0 {
-				found[i] = new(unmatched[at])
-				unmatched = slices.Delete(unmatched, at, at+1)
-			}
-		}
-	}
+	found, _ := diff.Pair(ours, theirs, sameID, sameTemplate)
 	return found
 }
 

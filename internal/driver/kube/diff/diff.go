@@ -105,29 +105,17 @@ func (c Change) Edited(edit func(*Change)) Change {
 // and name, so their API versions may differ. The default namespace is unknown, so a second pass pairs the remaining objects if one
 // of the two has no namespace.
 func Manifests(before, after manifest.Objects) []Change {
-	unmatched := slices.Clone(before)
-	matches := make([]*unstructured.Unstructured, len(after))
-	for _, exact := range []bool{true, false} {
-		for i, o := range after {
-			if matches[i] != nil {
-				continue
-			}
-			at := slices.IndexFunc(unmatched, func(old manifest.Object) bool {
-				if old.Name != o.Name || old.Key().GroupKind != o.Key().GroupKind {
-					return false
-				}
-				usesDefault := old.Namespace == "" || o.Namespace == ""
-				return old.Namespace == o.Namespace || (!exact && usesDefault)
-			})
-			if at >= 0 {
-				matches[i] = unmatched[at].Content
-				unmatched = slices.Delete(unmatched, at, at+1)
-			}
-		}
-	}
+	sameName := func(x, y manifest.Object) bool { return x.Name == y.Name && x.Key().GroupKind == y.Key().GroupKind }
+	inSameNamespace := func(x, y manifest.Object) bool { return sameName(x, y) && x.Namespace == y.Namespace }
+	inDefaultNamespace := func(x, y manifest.Object) bool { return sameName(x, y) && (x.Namespace == "" || y.Namespace == "") }
+	matches, unmatched := Pair(after, before, inSameNamespace, inDefaultNamespace)
 	var changes []Change
 	for i, o := range after {
-		if c := Between(o.ID, matches[i], o.Content); c.Action != None {
+		var old *unstructured.Unstructured
+		if matches[i] != nil {
+			old = matches[i].Content
+		}
+		if c := Between(o.ID, old, o.Content); c.Action != None {
 			changes = append(changes, c)
 		}
 	}
@@ -135,6 +123,25 @@ func Manifests(before, after manifest.Objects) []Change {
 		changes = append(changes, Change{ID: o.ID, Action: Destroy, Before: o.Content})
 	}
 	return changes
+}
+
+// Pair returns the counterpart of each of our objects among theirs, or nil, and those of theirs that remain. Each rule pairs the objects
+// that the earlier rules have left.
+func Pair[T any](ours, theirs []T, rules ...func(x, y T) bool) (found []*T, unmatched []T) {
+	unmatched = slices.Clone(theirs)
+	found = make([]*T, len(ours))
+	for _, same := range rules {
+		for i := range ours {
+			if found[i] != nil {
+				continue
+			}
+			if at := slices.IndexFunc(unmatched, func(other T) bool { return same(ours[i], other) }); at >= 0 {
+				found[i] = new(unmatched[at])
+				unmatched = slices.Delete(unmatched, at, at+1)
+			}
+		}
+	}
+	return found, unmatched
 }
 
 // authored returns a copy of an object without the fields that the server maintains.
