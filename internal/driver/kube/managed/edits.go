@@ -102,14 +102,10 @@ func isKubectl(manager string) bool { return strings.HasPrefix(manager, "kubectl
 func dropped(body *unstructured.Unstructured, edited, own *fieldpath.Set) *fieldpath.Set {
 	shared := edited.Intersection(own)
 	leaves := edited.Leaves()
-	found := fieldpath.NewSet()
-	shared.Difference(Declared(body, shared)).Iterate(func(path fieldpath.Path) {
-		isItem := path[len(path)-1].FieldName == nil
+	found := selectFields(shared.Difference(Declared(body, shared)), func(path fieldpath.Path) bool {
 		parentStays := FieldAt(body.Object, path[:len(path)-1]) != nil
 		isKey := parentStays && leaves.Has(path) && !path.Equals(replicasPath)
-		if isItem || isKey {
-			found.Insert(path.Copy())
-		}
+		return isItem(path) || isKey
 	})
 	// Include the edited fields below each found item, such as its defaults.
 	return edited.Difference(edited.RecursiveDifference(found))

@@ -49,13 +49,9 @@ func toolFields(live *unstructured.Unstructured, tools ...string) *fieldpath.Set
 // placeholders returns those of the fields that body leaves empty for a controller to fill in, and that have been filled in.
 // Adopting one would erase its value.
 func placeholders(body, live *unstructured.Unstructured, fields *fieldpath.Set) *fieldpath.Set {
-	filled := fieldpath.NewSet()
-	Declared(body, fields).Iterate(func(path fieldpath.Path) {
-		if isPlaceholder(body, path) && !sameAt(body, live, path) {
-			filled.Insert(path.Copy())
-		}
+	return selectFields(Declared(body, fields), func(path fieldpath.Path) bool {
+		return isPlaceholder(body, path) && !sameAt(body, live, path)
 	})
-	return filled
 }
 
 // An Adoption is the part of a Takeover in which previous tools lose only some of their fields. The zero value adopts nothing.
@@ -110,12 +106,7 @@ func (a *Arbiter) Adopt(ctx context.Context, manager string, tools []string, bod
 // If they stayed with the tool, a probe that leaves the manifest would remain in the cluster as its default timeouts.
 func (a *Arbiter) defaults(ctx context.Context, live *unstructured.Unstructured, tools []string, wanted *fieldpath.Set) (*fieldpath.Set, error) {
 	// A list item is never a default, so remove each unwanted one as a whole, even if another manager has a field in it.
-	items := fieldpath.NewSet()
-	Fields(live, tools...).Difference(wanted).Iterate(func(path fieldpath.Path) {
-		if path[len(path)-1].FieldName == nil {
-			items.Insert(path.Copy())
-		}
-	})
+	items := selectFields(Fields(live, tools...).Difference(wanted), isItem)
 	keep := wanted.Union(FieldsOfOthers(live, tools)).RecursiveDifference(items)
 	for _, tool := range tools {
 		keep = keep.Union(Fields(live, tool).Intersection(trackingOf(tool)))

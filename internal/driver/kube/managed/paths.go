@@ -108,20 +108,30 @@ func leafPaths(node any, at fieldpath.Path) (paths []fieldpath.Path) {
 	return paths
 }
 
-// Declared returns those of the fields that a manifest sets, even if only to null.
-func Declared(body *unstructured.Unstructured, fields *fieldpath.Set) *fieldpath.Set {
-	declared := fieldpath.NewSet()
+// selectFields returns those of the fields that match.
+func selectFields(fields *fieldpath.Set, matches func(fieldpath.Path) bool) *fieldpath.Set {
+	selected := fieldpath.NewSet()
 	fields.Iterate(func(path fieldpath.Path) {
-		found := FieldAt(body.Object, path) != nil
-		if name := path[len(path)-1].FieldName; name != nil {
-			parent, _ := FieldAt(body.Object, path[:len(path)-1]).(map[string]any)
-			_, found = parent[*name]
-		}
-		if found {
-			declared.Insert(path.Copy())
+		if matches(path) {
+			selected.Insert(path.Copy())
 		}
 	})
-	return declared
+	return selected
+}
+
+// isItem reports whether a path leads to a list item.
+func isItem(path fieldpath.Path) bool { return path[len(path)-1].FieldName == nil }
+
+// Declared returns those of the fields that a manifest sets, even if only to null.
+func Declared(body *unstructured.Unstructured, fields *fieldpath.Set) *fieldpath.Set {
+	return selectFields(fields, func(path fieldpath.Path) bool {
+		if isItem(path) {
+			return FieldAt(body.Object, path) != nil
+		}
+		parent, _ := FieldAt(body.Object, path[:len(path)-1]).(map[string]any)
+		_, found := parent[*path[len(path)-1].FieldName]
+		return found
+	})
 }
 
 // RemoveFields deletes the fields in drop from a JSON value, except those that lead to a field in keep. It modifies maps in place.

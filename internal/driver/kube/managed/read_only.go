@@ -34,12 +34,8 @@ func explicitFields(live *unstructured.Unstructured) *fieldpath.Set {
 	var recorded unstructured.Unstructured
 	text, _ := FieldAt(live.Object, lastApplied).(string)
 	_ = recorded.UnmarshalJSON([]byte(text)) // most objects have none
-	explicit := Declared(&recorded, all)
-	all.Iterate(func(path fieldpath.Path) {
-		if path[len(path)-1].FieldName == nil || path[0].String() == ".data" {
-			explicit.Insert(path.Copy())
-		}
-	})
+	isItemOrData := func(path fieldpath.Path) bool { return isItem(path) || path[0].String() == ".data" }
+	explicit := Declared(&recorded, all).Union(selectFields(all, isItemOrData))
 	for _, entry := range Entries(live) {
 		if entry.Operation == metav1.ManagedFieldsOperationApply {
 			explicit = explicit.Union(FieldsOf(entry))
@@ -51,24 +47,18 @@ func explicitFields(live *unstructured.Unstructured) *fieldpath.Set {
 // Repeated returns those of the fields to which body gives the same value as each of the earlier manifests. Predict can keep their live
 // values, which the server or a webhook may have rewritten. Without an earlier manifest, it returns none.
 func Repeated(body *unstructured.Unstructured, fields *fieldpath.Set, earlier ...*unstructured.Unstructured) *fieldpath.Set {
-	repeated := fieldpath.NewSet()
-	fields.Iterate(func(path fieldpath.Path) {
+	return selectFields(fields, func(path fieldpath.Path) bool {
 		differs := func(other *unstructured.Unstructured) bool { return !sameAt(body, other, path) }
-		if len(earlier) > 0 && !slices.ContainsFunc(earlier, differs) {
-			repeated.Insert(path.Copy())
-		}
+		return len(earlier) > 0 && !slices.ContainsFunc(earlier, differs)
 	})
-	return repeated
 }
 
 // Foresees reports whether a prediction changes every field of live that the actual result changes. Tracking fields do not count, nor
 // do fields without an owner, which the server maintains.
 func Foresees(live, predicted, actual *unstructured.Unstructured) bool {
-	foreseen := true
-	FieldsOfOthers(live, nil).Leaves().Difference(Tracking(live)).Difference(metadataMaps).Iterate(func(path fieldpath.Path) {
-		if !isStatus(path) && !sameAt(live, actual, path) && sameAt(live, predicted, path) {
-			foreseen = false
-		}
+	owned := FieldsOfOthers(live, nil).Leaves().Difference(Tracking(live)).Difference(metadataMaps)
+	missed := selectFields(owned, func(path fieldpath.Path) bool {
+		return !isStatus(path) && !sameAt(live, actual, path) && sameAt(live, predicted, path)
 	})
-	return foreseen
+	return missed.Empty()
 }
