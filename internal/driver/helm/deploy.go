@@ -36,8 +36,7 @@ type deployer struct {
 
 // run performs the step, and then deletes the obsolete objects that Helm has missed.
 func (d *deployer) run(ctx context.Context) error {
-	d.helm.config.KubeClient = writingClient{Client: d.helm.objects, ctx: ctx, liveRelease: d.liveRelease, writer: d.intent.writer,
-		watcher: d.watcher, waiting: d.waiting, unready: d.intent.unready, beforeUpdate: d.afterHooks, deferDeletions: d.deferDeletions}
+	d.helm.config.KubeClient = writingClient{Client: d.helm.objects, deployer: d, ctx: ctx}
 	perform := d.deploy
 	if d.intent.step == uninstall {
 		perform = d.uninstall

@@ -85,7 +85,7 @@ func (o *operation) newWatcher(in *intent) *rollout.Watcher {
 
 // awaited returns the objects without those that stay unready.
 func (w observingWaiter) awaited(objects kube.ResourceList) kube.ResourceList {
-	return objects.Filter(func(info *resource.Info) bool { return !slices.Contains(w.client.unready, w.client.idOf(info)) })
+	return objects.Filter(func(info *resource.Info) bool { return !slices.Contains(w.client.intent.unready, w.client.idOf(info)) })
 }
 
 // staysUnready reports whether the object is a custom resource that is not ready, and that the step changes at most in its metadata, where

@@ -16,25 +16,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/inuse"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 )
 
 // A writingClient is the Kubernetes client that Helm's actions use. It lets a writer adapt each manifest before Helm applies it.
 type writingClient struct {
 	*kube.Client
+	*deployer
 	// ctx is the action's context. It is stored because the methods of Helm's interface take none.
-	ctx         context.Context
-	liveRelease *liveRelease
-	writer      *writer
-	// watcher runs the waits, and waiting is called when one begins.
-	watcher *rollout.Watcher
-	waiting func()
-	// unready are the objects that Helm must not wait for.
-	unready []manifest.ID
-	// beforeUpdate may refuse an Update.
-	beforeUpdate func(context.Context) error
-	// deferDeletions returns the obsolete objects that an Update must keep.
-	deferDeletions func(context.Context) (map[manifest.Key]inuse.Job, error)
+	ctx context.Context
 }
 
 // Build parses manifests as Helm's client does, but skips two kinds of objects. One is a stored object whose type the cluster no
@@ -42,20 +31,20 @@ type writingClient struct {
 // Unit.
 func (c writingClient) Build(manifests io.Reader, validate bool) (kube.ResourceList, error) {
 	objects, err := c.Client.Build(manifests, validate)
-	objects = objects.Filter(func(info *resource.Info) bool { return !c.writer.left[c.idOf(info).Key()] })
+	objects = objects.Filter(func(info *resource.Info) bool { return !c.intent.writer.left[c.idOf(info).Key()] })
 	return objects, utilerrors.FilterOut(err, c.isAboutDroppedType)
 }
 
 // isAboutDroppedType reports whether err says that the cluster lacks a type that only stored manifests use.
 func (c writingClient) isAboutDroppedType(err error) bool {
 	missing, ok := errors.AsType[*meta.NoKindMatchError](err)
-	return ok && slices.ContainsFunc(missing.SearchedVersions, func(v string) bool { return c.writer.dropped[missing.GroupKind.WithVersion(v)] })
+	return ok && slices.ContainsFunc(missing.SearchedVersions, func(v string) bool { return c.intent.writer.dropped[missing.GroupKind.WithVersion(v)] })
 }
 
 // Update prepares the write of each object that exists, and then lets Helm send them. targets are the manifests to apply. originals
 // are those of the earlier revision, from which Helm learns which objects and fields to remove.
 func (c writingClient) Update(originals, targets kube.ResourceList, options ...kube.ClientUpdateOption) (*kube.Result, error) {
-	if err := c.beforeUpdate(c.ctx); err != nil {
+	if err := c.afterHooks(c.ctx); err != nil {
 		return &kube.Result{}, err
 	}
 	replaced := make(kube.ResourceList, len(targets))
@@ -73,13 +62,13 @@ func (c writingClient) Update(originals, targets kube.ResourceList, options ...k
 	if originals, err = c.withoutMoved(originals, targets); err != nil {
 		return &kube.Result{}, err
 	}
-	originals = originals.Filter(func(info *resource.Info) bool { return !slices.Contains(c.writer.converted, c.idOf(info).Key()) })
+	originals = originals.Filter(func(info *resource.Info) bool { return !slices.Contains(c.intent.writer.converted, c.idOf(info).Key()) })
 	for _, original := range replaced {
 		if original != nil { // put it before the stored manifest, because Helm uses the first original of an object
 			originals = append(kube.ResourceList{original}, originals...)
 		}
 	}
-	return c.updateAndPrune(originals, targets, append(options, kube.ClientUpdateOptionThreeWayMergeForUnstructured(!c.writer.serverSide)))
+	return c.updateAndPrune(originals, targets, append(options, kube.ClientUpdateOptionThreeWayMergeForUnstructured(!c.intent.writer.serverSide)))
 }
 
 // updateAndPrune is Helm's Update, except that it deletes obsolete ConfigMaps and Secrets last, and only if no Job needs them. Until the
@@ -107,11 +96,11 @@ func (c writingClient) prepareTarget(target *resource.Info) (original *resource.
 		return nil, fmt.Errorf("Helm has built a %T", target.Object)
 	}
 	obj := manifest.Object{ID: manifest.IDOf(content), Content: content}
-	live, err := c.liveRelease.cluster.Get(c.ctx, obj.ID)
+	live, err := c.cluster.Get(c.ctx, obj.ID)
 	if err != nil || live == nil {
 		return nil, err
 	}
-	w := c.writer.prepare(c.ctx, obj.Body(), live)
+	w := c.intent.writer.prepare(c.ctx, obj.Body(), live)
 	target.Object = w.body
 	if w.original != nil {
 		copied := *target
@@ -121,18 +110,18 @@ func (c writingClient) prepareTarget(target *resource.Info) (original *resource.
 	if !w.takeover.Needed() {
 		return original, nil
 	}
-	return original, w.takeover.Execute(c.ctx, c.liveRelease.cluster, obj.ID)
+	return original, w.takeover.Execute(c.ctx, c.cluster, obj.ID)
 }
 
 // withoutMoved removes the objects that Helm would delete, and that another release has taken over since the preview.
 func (c writingClient) withoutMoved(originals, targets kube.ResourceList) (kube.ResourceList, error) {
 	var moved kube.ResourceList
 	for _, info := range originals.Difference(targets) {
-		live, err := c.liveRelease.cluster.Get(c.ctx, c.idOf(info))
+		live, err := c.cluster.Get(c.ctx, c.idOf(info))
 		if err != nil {
 			return nil, err
 		}
-		if live != nil && c.liveRelease.spec.newOwner(live) != "" {
+		if live != nil && c.spec.newOwner(live) != "" {
 			moved = append(moved, info)
 		}
 	}
@@ -141,5 +130,5 @@ func (c writingClient) withoutMoved(originals, targets kube.ResourceList) (kube.
 
 func (c writingClient) idOf(info *resource.Info) manifest.ID {
 	apiVersion, kind := info.Mapping.GroupVersionKind.ToAPIVersionAndKind()
-	return c.liveRelease.place(manifest.ID{APIVersion: apiVersion, Kind: kind, Namespace: info.Namespace, Name: info.Name})
+	return c.place(manifest.ID{APIVersion: apiVersion, Kind: kind, Namespace: info.Namespace, Name: info.Name})
 }
