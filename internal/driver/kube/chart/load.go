@@ -3,18 +3,40 @@ package chart
 import (
 	"bytes"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"slices"
 
+	"helm.sh/helm/v4/pkg/chart/loader"
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
 )
 
-// Load reads the chart in r.Dir with its dependencies. If some of them must be downloaded first, it returns a *MissingError. The
-// caller then adds their archives to r.Charts and calls Load again.
-func (r Request) Load() (*chart.Chart, error) { return load(r) }
+// Load reads the chart in r.Dir with its dependencies, and applies the checks of "helm template". If some dependencies must be
+// downloaded first, it returns a *MissingError. The caller then adds their archives to r.Charts and calls Load again.
+func (r Request) Load() (*chart.Chart, error) {
+	loaded, err := loader.LoadDir(r.Dir)
+	if err != nil {
+		return nil, err
+	}
+	c, ok := loaded.(*chart.Chart)
+	if !ok {
+		return nil, errors.New("its apiVersion is not v1 or v2")
+	}
+	if kind := c.Metadata.Type; kind != "" && kind != "application" {
+		return nil, fmt.Errorf("it is a %s chart, which can only be a dependency of another one", kind)
+	}
+	missing, err := r.addDependencies(c, []string{r.Dir})
+	if err != nil {
+		return c, err
+	}
+	if len(missing) > 0 {
+		return c, &MissingError{missing}
+	}
+	return c, nil
+}
 
 // LoadArchive reads a packaged chart that is to be installed.
 func LoadArchive(data []byte) (*chart.Chart, error) {

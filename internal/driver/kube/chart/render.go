@@ -10,14 +10,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"text/template"
 
 	"helm.sh/helm/v4/pkg/chart/common"
 	"helm.sh/helm/v4/pkg/chart/common/util"
-	"helm.sh/helm/v4/pkg/chart/loader"
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
@@ -58,7 +56,7 @@ type Variant struct {
 
 // Render returns the manifests of a release: its CRDs, its objects in the order of installation, and its hooks, tests included.
 func Render(ctx context.Context, r Request, v Variant) ([]byte, error) {
-	c, err := load(r)
+	c, err := r.Load()
 	if err != nil {
 		return nil, err
 	}
@@ -105,29 +103,6 @@ func Render(ctx context.Context, r Request, v Variant) ([]byte, error) {
 	return assemble(c, hooks, manifests), nil
 }
 
-// load reads a chart and applies the checks of "helm template".
-func load(r Request) (*chart.Chart, error) {
-	loaded, err := loader.LoadDir(r.Dir)
-	if err != nil {
-		return nil, err
-	}
-	c, ok := loaded.(*chart.Chart)
-	if !ok {
-		return nil, errors.New("its apiVersion is not v1 or v2")
-	}
-	if kind := c.Metadata.Type; kind != "" && kind != "application" {
-		return nil, fmt.Errorf("it is a %s chart, which can only be a dependency of another one", kind)
-	}
-	missing, err := r.addDependencies(c, []string{r.Dir})
-	if err != nil {
-		return c, err
-	}
-	if len(missing) > 0 {
-		return c, &MissingError{missing}
-	}
-	return c, nil
-}
-
 // values merges the values files in order, and then the inline values.
 func (r Request) values() (common.Values, error) {
 	merged := common.Values{}
@@ -147,11 +122,7 @@ func (r Request) values() (common.Values, error) {
 }
 
 func (r Request) readValues(name string) (common.Values, error) {
-	file, err := r.resolve(r.Dir, name)
-	if err != nil {
-		return nil, err
-	}
-	data, err := os.ReadFile(file)
+	data, err := r.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}
