@@ -42,8 +42,6 @@ type client struct {
 	objects *kube.Client
 	// dryRun sends patches as dry runs, and refuses all other writes.
 	dryRun *kube.Client
-	// capabilities returns the cluster's version and API versions, as they are before the action.
-	capabilities func() (*common.Capabilities, error)
 }
 
 // newClient returns a client whose requests end with ctx. Only the requests for Helm's history may continue, for recordGrace.
@@ -65,8 +63,7 @@ func newClient(ctx context.Context, c *cluster.Cluster, namespace string, log io
 	config.KubeClient = objects
 	config.Releases = storage.Init(helmstorage.NewSecrets(core.Secrets(namespace)))
 	config.HookOutputFunc = func(_, _, _ string) io.Writer { return log }
-	return &client{config: config, core: core, objects: objects, dryRun: kube.New(getter{c, namespace, transport.Wrappers(until(ctx), dryRun)}),
-		capabilities: func() (*common.Capabilities, error) { return capabilitiesOf(c) }}, nil
+	return &client{config: config, core: core, objects: objects, dryRun: kube.New(getter{c, namespace, transport.Wrappers(until(ctx), dryRun)})}, nil
 }
 
 // history returns the revisions of a release.
@@ -137,7 +134,7 @@ func build(c *kube.Client, bodies ...*unstructured.Unstructured) (kube.ResourceL
 }
 
 // capabilitiesOf returns the Kubernetes version and the API versions that templates see as .Capabilities. It uses the cluster's
-// cached API discovery.
+// cached API discovery, so they are as before the action.
 func capabilitiesOf(c *cluster.Cluster) (*common.Capabilities, error) {
 	discovery, err := c.ToDiscoveryClient()
 	if err != nil {

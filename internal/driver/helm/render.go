@@ -248,14 +248,7 @@ func (rd *renderer) runDry(ctx context.Context, config *action.Configuration, s 
 // capabilities returns the .Capabilities of the cluster, or the defaults of "helm template" in a plan without a cluster.
 func (rd *renderer) capabilities() (*common.Capabilities, error) {
 	if rd.cluster != nil {
-		return rd.helm.capabilities()
+		return capabilitiesOf(rd.cluster)
 	}
-	version, err := common.ParseKubeVersion(chart.KubeVersion)
-	if err != nil {
-		return nil, err
-	}
-	capabilities := common.DefaultCapabilities.Copy()
-	capabilities.KubeVersion = *version
-	capabilities.APIVersions = slices.Clone(capabilities.APIVersions)
-	return capabilities, nil
+	return chart.Request{}.Capabilities()
 }

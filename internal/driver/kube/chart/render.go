@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"text/template"
 
@@ -70,7 +71,7 @@ func Render(ctx context.Context, r Request, v Variant) ([]byte, error) {
 	if err := chartutil.ProcessDependencies(c, given); err != nil {
 		return nil, fmt.Errorf("its dependencies: %w", err)
 	}
-	capabilities, err := r.capabilities()
+	capabilities, err := r.Capabilities()
 	if err != nil {
 		return nil, err
 	}
@@ -140,14 +141,15 @@ func (r Request) resolve(dir, name string) (string, error) {
 	return target, nil
 }
 
-func (r Request) capabilities() (*common.Capabilities, error) {
+// Capabilities returns the .Capabilities that "helm template" has with the request's flags.
+func (r Request) Capabilities() (*common.Capabilities, error) {
 	version, err := common.ParseKubeVersion(cmp.Or(r.KubeVersion, KubeVersion))
 	if err != nil {
 		return nil, fmt.Errorf("materialize.kubeVersion: %w", err)
 	}
 	c := common.DefaultCapabilities.Copy()
 	c.KubeVersion = *version
-	c.APIVersions = append(c.APIVersions, r.APIVersions...)
+	c.APIVersions = append(slices.Clone(c.APIVersions), r.APIVersions...)
 	return c, nil
 }
 
