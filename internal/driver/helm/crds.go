@@ -90,10 +90,7 @@ func (c *comparer) definitions() []object {
 // and a definition that differs. An installation leaves a definition that would only lose fields, because it is probably newer and
 // in use by another release.
 func (c *comparer) replacesDefinition(e *effect) bool {
-	versions := func(crd *unstructured.Unstructured) any {
-		found, _, _ := unstructured.NestedFieldNoCopy(crd.Object, "spec", "versions")
-		return found
-	}
+	versions := func(crd *unstructured.Unstructured) any { return manifest.ValueAt(crd.Object, "/spec/versions") }
 	next := e.next.Content
 	if c.spec.CRDs != upgradeCRDs || c.rolledBack {
 		return false

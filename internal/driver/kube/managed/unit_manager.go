@@ -1,9 +1,6 @@
 package managed
 
-import (
-	"crypto/sha256"
-	"encoding/hex"
-)
+import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
 // maxManager is the server's limit on the length of a field manager's name.
 const maxManager = 128
@@ -15,6 +12,5 @@ func UnitManager(environment, unit string) string {
 	if len(characters) <= maxManager {
 		return name
 	}
-	sum := sha256.Sum256([]byte(name))
-	return string(characters[:maxManager-17]) + "-" + hex.EncodeToString(sum[:])[:16]
+	return string(characters[:maxManager-17]) + "-" + document.SHA256Hex([]byte(name))[:16]
 }

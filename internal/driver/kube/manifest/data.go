@@ -45,8 +45,7 @@ var configurationGroups = []string{
 }
 
 func hasClaimTemplates(statefulSet *unstructured.Unstructured) bool {
-	field, _, _ := unstructured.NestedFieldNoCopy(statefulSet.Object, "spec", "volumeClaimTemplates")
-	templates, _ := field.([]any)
+	templates, _ := ValueAt(statefulSet.Object, "/spec/volumeClaimTemplates").([]any)
 	return len(templates) > 0
 }
 
