@@ -5,6 +5,8 @@ import (
 	"encoding/base64"
 
 	"helm.sh/helm/v4/pkg/engine"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // lookup returns Helm's template function "lookup", extended to register the data of the Secrets that it finds for redaction. If
@@ -27,18 +29,19 @@ func (rd *renderer) lookup(vary bool) (func(apiVersion, kind, namespace, name st
 				continue
 			}
 			data, _ := secret["data"].(tree)
-			for key, value := range data {
+			manifest.Rewrite(data, func(_ string, value any) (any, bool) {
 				encoded, _ := value.(string)
 				plain, err := base64.StdEncoding.DecodeString(encoded)
 				if err != nil || len(plain) == 0 {
-					continue
+					return value, false
 				}
 				rd.foundSecret.Store(true)
 				rd.parser.secrets.add(minGenerated, string(plain))
-				if vary {
-					data[key] = base64.StdEncoding.EncodeToString(bytes.Map(nextOfClass, plain))
+				if !vary {
+					return value, false
 				}
-			}
+				return base64.StdEncoding.EncodeToString(bytes.Map(nextOfClass, plain)), true
+			})
 		}
 		return found, nil
 	}, nil
