@@ -23,8 +23,8 @@ func newDelete(o *globalOptions) *cobra.Command {
 			return &operation.UsageError{Message: "specify a kind to delete: gitopsctr delete unit, stack, stacktemplate or removed"}
 		},
 	}
-	c.AddCommand(newDeleteUnit(o), newDeleteRoot(o, "stack", "Stack", "a Stack and its Units for deletion"),
-		newDeleteRoot(o, "stacktemplate", "StackTemplate", "a StackTemplate for deletion once no Stack uses it"), newDeleteRemoved(o))
+	c.AddCommand(newDeleteUnit(o), newDeleteNamed(o, "stack", "Stack", "a Stack and its Units for deletion"),
+		newDeleteNamed(o, "stacktemplate", "StackTemplate", "a StackTemplate for deletion once no Stack uses it"), newDeleteRemoved(o))
 	return c
 }
 
@@ -51,8 +51,8 @@ refuses a HEAD that does not contain the deployed commits.`,
 	return c
 }
 
-// newDeleteRoot returns the delete subcommand for a kind without a driver: Stack or StackTemplate.
-func newDeleteRoot(o *globalOptions, use, kind, what string) *cobra.Command {
+// newDeleteNamed returns the subcommand that deletes one resource. kind is Stack or StackTemplate, or "" for a Unit.
+func newDeleteNamed(o *globalOptions, use, kind, what string) *cobra.Command {
 	r := deletion.Request{Kind: kind}
 	var yes bool
 	c := &cobra.Command{
@@ -62,23 +62,23 @@ func newDeleteRoot(o *globalOptions, use, kind, what string) *cobra.Command {
   gitopsctr converge -e dev --yes`, use),
 		Args:              oneName,
 		ValidArgsFunction: o.completeName(use + "s"),
-		RunE:              func(c *cobra.Command, args []string) error { return o.delete(c, args, &r, &yes) },
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := takeName(c, args, &r.Name, "the resource to delete"); err != nil {
+				return err
+			}
+			return o.publishDeletion(c, &r, yes)
+		},
 	}
 	fields := params.DeleteFields(&r)
-	if kind != "Stack" {
+	if kind == "StackTemplate" {
 		delete(fields, "keep-resources")
 	}
-	delete(fields, "torn-down-by-hand")
+	if !r.OfUnit() {
+		delete(fields, "torn-down-by-hand")
+	}
 	o.bind(c, params.Delete, fields)
 	yesFlag(c, &yes)
 	return c
-}
-
-func (o *globalOptions) delete(c *cobra.Command, args []string, r *deletion.Request, yes *bool) error {
-	if err := takeName(c, args, &r.Name, "the resource to delete"); err != nil {
-		return err
-	}
-	return o.publishDeletion(c, r, *yes)
 }
 
 // publishDeletion asks for confirmation and publishes the deletion mark.
@@ -116,12 +116,8 @@ func takeName(c *cobra.Command, args []string, name *string, subject string) err
 }
 
 func newDeleteUnit(o *globalOptions) *cobra.Command {
-	var r deletion.Request
-	var yes bool
-	c := &cobra.Command{
-		Use:   "unit NAME [-e ENVIRONMENT] [--uid UID]",
-		Short: "Mark a Unit for deletion",
-		Long: `Delete unit marks a Unit on the desired branch and freezes its document.
+	c := newDeleteNamed(o, "unit", "", "a Unit for deletion")
+	c.Long = `Delete unit marks a Unit on the desired branch and freezes its document.
 Converge or reconcile destroys its resources once no other Unit depends on it,
 and leaves a tombstone. Remove the Unit's file too: applying it is refused until
 the deletion finishes.
@@ -135,15 +131,9 @@ a newer Unit of the same name. "gitopsctr get unit NAME -o yaml" shows the UID.
 If the driver does not destroy resources, remove them manually and run the
 command again with --torn-down-by-hand.
 
---keep-resources removes the Unit immediately without running its driver.`,
-		Example: `  gitopsctr delete unit app -e dev
+--keep-resources removes the Unit immediately without running its driver.`
+	c.Example = `  gitopsctr delete unit app -e dev
   gitopsctr delete unit web -e dev --torn-down-by-hand
-  gitopsctr delete unit old -e dev --keep-resources`,
-		Args:              oneName,
-		ValidArgsFunction: o.completeName("units"),
-		RunE:              func(c *cobra.Command, args []string) error { return o.delete(c, args, &r, &yes) },
-	}
-	o.bind(c, params.Delete, params.DeleteFields(&r))
-	yesFlag(c, &yes)
+  gitopsctr delete unit old -e dev --keep-resources`
 	return c
 }
