@@ -210,8 +210,8 @@ for each successful deployment.`,
 	}
 	acceptAliases(root)
 	formatHelp(root)
-	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
-		if err := refuseEmptyFlags(c, args); err != nil {
+	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
+		if err := refuseEmptyFlags(c); err != nil {
 			return err
 		}
 		options.warnAboutRepeatedFlags(c)

@@ -42,7 +42,8 @@ Without them the Unit has placeholders, which validate reports. A namespace that
 the manifests name is kept.`,
 		Example: `  gitopsctr create unit network -e dev --kind Terraform --source-path infrastructure/network`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "kind"); err != nil {
+			requireEnvironment(c)
+			if err := require(c, "kind"); err != nil {
 				return err
 			}
 			kind, ok := scaffold.KindOf(kindName)
@@ -97,7 +98,8 @@ func newCreateStack(o *globalOptions) *cobra.Command {
 		Example: `  gitopsctr create stack shop -e dev --template service
   gitopsctr create stack blog -e dev --template service --parameters '{"size": "large"}'`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "template"); err != nil {
+			requireEnvironment(c)
+			if err := require(c, "template"); err != nil {
 				return err
 			}
 			o.started = true

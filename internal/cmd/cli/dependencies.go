@@ -34,9 +34,7 @@ the working tree or the desired branch.`,
   gitopsctr dependencies -e dev --unit app --list --depth 1
   gitopsctr dependencies -e dev --unit shop/web --from desired -o mermaid`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment"); err != nil {
-				return err
-			}
+			requireEnvironment(c)
 			switch {
 			case list:
 				output = "list"

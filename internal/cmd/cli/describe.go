@@ -39,9 +39,7 @@ func newDescribeUnit(o *globalOptions) *cobra.Command {
 			if len(args) == 0 {
 				return usageError(c, c.CommandPath()+" needs the name of a Unit")
 			}
-			if err := require(c, "environment"); err != nil {
-				return err
-			}
+			requireEnvironment(c)
 			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
 				e.Inspect.OmitNames = true
 				d, err := e.Inspect.Describe(ctx, t, args[0])

@@ -33,9 +33,7 @@ always differ.`,
 			return o.completeNames(c, "units"), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := require(c, "environment"); err != nil {
-				return err
-			}
+			requireEnvironment(c)
 			if len(args) > 0 {
 				r.Units = args
 			}

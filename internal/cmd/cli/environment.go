@@ -32,6 +32,9 @@ func (o *globalOptions) defaultEnvironment(c *cobra.Command) error {
 // needsEnvironment is the annotation key that marks a command as requiring an environment.
 const needsEnvironment = "needs-environment"
 
+// requireEnvironment only marks a command, because onlyEnvironment may infer the value once the engine is open.
+func requireEnvironment(c *cobra.Command) { annotate(c, needsEnvironment, "yes") }
+
 // onlyEnvironment selects the project's only environment if the command requires one and none is set.
 func onlyEnvironment(c *cobra.Command, e *engine.Engine) error {
 	f := c.Flags().Lookup("environment")

@@ -37,7 +37,7 @@ func (o *globalOptions) bind(c *cobra.Command, op params.Operation, fields param
 	}
 	c.PreRunE = func(c *cobra.Command, _ []string) error {
 		if op.NeedsEnvironment() {
-			annotate(c, needsEnvironment, "yes")
+			requireEnvironment(c)
 		}
 		splitNameLists(fields)
 		return o.refuse(c, cmp.Or(checkFlags(c, op), o.setFailOn(c, op, failOn)))
@@ -168,14 +168,9 @@ func flagIsSet(c *cobra.Command, name string) bool {
 	return value
 }
 
-// require returns a usage error unless every named flag has a value. For "environment" it only marks the command, because
-// onlyEnvironment may infer the value once the engine is open.
+// require returns a usage error unless every named flag has a value.
 func require(c *cobra.Command, names ...string) error {
 	for _, name := range names {
-		if name == "environment" {
-			annotate(c, needsEnvironment, "yes")
-			continue
-		}
 		if value := c.Flags().Lookup(name).Value.String(); value == "" || value == emptyList {
 			return missingFlag(c, name)
 		}
@@ -195,7 +190,7 @@ var mayBeEmpty = []string{"repository", "terraform", "terraform-version", "opent
 
 // refuseEmptyFlags returns a usage error for the first flag with an empty value, which usually comes from an unset shell variable.
 // Ignoring it could widen the operation: an empty --unit would select all Units.
-func refuseEmptyFlags(c *cobra.Command, _ []string) error {
+func refuseEmptyFlags(c *cobra.Command) error {
 	var empty []string
 	c.Flags().Visit(func(flag *pflag.Flag) {
 		if hasEmptyValue(flag) && !slices.Contains(mayBeEmpty, flag.Name) {

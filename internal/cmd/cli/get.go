@@ -67,9 +67,7 @@ standard error and exits with 1.`,
 			if q.OfEnvironments() && !c.Flags().Changed("environment") {
 				q.Environment = "" // ignore GITOPSCTR_ENVIRONMENT
 			} else if !q.AllEnvironments && !q.OfEnvironments() {
-				if err := require(c, "environment"); err != nil {
-					return err
-				}
+				requireEnvironment(c)
 			}
 			if c.Flags().Changed("watch") && digits.MatchString(q.Name) {
 				return usageError(c, fmt.Sprintf("--watch takes its interval after an equals sign: write --watch=%ss", q.Name))

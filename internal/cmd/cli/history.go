@@ -41,9 +41,7 @@ there too.`,
 		Args:              oneName,
 		ValidArgsFunction: o.completeName("units"),
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := require(c, "environment"); err != nil {
-				return err
-			}
+			requireEnvironment(c)
 			if h.limit < 1 {
 				return usageError(c, fmt.Sprintf("--limit must be 1 or more, not %d", h.limit))
 			}

@@ -91,7 +91,8 @@ Status prints the complete command if the run is known to have ended. "status
 		Example: `  gitopsctr recover effect-lease -e dev --unit app --uid d1-48a879f6a746d722c286255c714e4a62 \
     --token lease-095844698a905fdd774738d8ca5efb88ee2841c2cd1fb97d17d554d1e230fadd --confirm-stopped`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "unit", "uid", "token"); err != nil {
+			requireEnvironment(c)
+			if err := require(c, "unit", "uid", "token"); err != nil {
 				return err
 			}
 			if !stopped {
@@ -124,7 +125,8 @@ With effect leases, the Unit is blocked on every machine. Without them, it is
 blocked only on the machine that ran it, so run this command there.`,
 		Example: `  gitopsctr recover state -e dev --unit app --confirm-dealt-with`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "unit"); err != nil {
+			requireEnvironment(c)
+			if err := require(c, "unit"); err != nil {
 				return err
 			}
 			if !done {

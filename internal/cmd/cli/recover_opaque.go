@@ -23,7 +23,8 @@ is marked for deletion if it was marked before, is missing from the source, or
 has a different kind there.`,
 		Example: `  gitopsctr recover opaque-unit -e dev --unit old --uid d1-48a879f6a746d722c286255c714e4a62 --source-revision HEAD`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "unit", "uid", "source-revision"); err != nil {
+			requireEnvironment(c)
+			if err := require(c, "unit", "uid", "source-revision"); err != nil {
 				return err
 			}
 			return o.publish(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
@@ -51,7 +52,8 @@ leaves a tombstone and records the reason in the commit.`,
 		Example: `  gitopsctr recover finalize-unit -e dev --unit old --uid d1-48a879f6a746d722c286255c714e4a62 --deletion-generation 1 \
     --reason "bucket removed by hand" --confirm-external-cleanup`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "unit", "uid", "deletion-generation", "reason"); err != nil {
+			requireEnvironment(c)
+			if err := require(c, "unit", "uid", "deletion-generation", "reason"); err != nil {
 				return err
 			}
 			if !cleaned {
