@@ -104,8 +104,7 @@ func (o *globalOptions) printDependencies(d inspect.Dependencies, output string)
 		text = d.DOT()
 	default:
 		paint := func(s string) string { return s }
-		isTerminal, isRegular := streamKind(o.io.Out)
-		if console.Colour(o.io.Getenv, isTerminal, isRegular) {
+		if o.colour(o.io.Out) {
 			paint = console.PaintEntity
 		}
 		text = d.Tree(paint)

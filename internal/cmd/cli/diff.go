@@ -75,8 +75,7 @@ always differ.`,
 
 // printDiff prints a unified diff, in colour if that is enabled.
 func (o *globalOptions) printDiff(text string) error {
-	isTerminal, isRegular := streamKind(o.io.Out)
-	if console.Colour(o.io.Getenv, isTerminal, isRegular) {
+	if o.colour(o.io.Out) {
 		text = console.PaintDiff(text)
 	}
 	_, err := io.WriteString(o.io.Out, text)

@@ -20,10 +20,8 @@ func (o *globalOptions) printRevision(revision string) error {
 	if revision == "" || o.structured() {
 		return nil
 	}
-	if _, err := fmt.Fprintln(o.io.Out, revision); err != nil && !readerGone(err) {
-		return err
-	}
-	return nil
+	_, err := fmt.Fprintln(o.io.Out, revision)
+	return ignoreClosedPipe(err)
 }
 
 // runForRevision runs an operation and prints the revision that it returns.

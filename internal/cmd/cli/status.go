@@ -110,9 +110,8 @@ func (o *globalOptions) statusOfAll(c *cobra.Command) error {
 
 // statusScreen describes standard output. Only a terminal has a width, and gets the brief form.
 func (o *globalOptions) statusScreen() console.Screen {
-	isTerminal, isRegular := streamKind(o.io.Out)
-	screen := console.Screen{Colour: console.Colour(o.io.Getenv, isTerminal, isRegular)}
-	if isTerminal {
+	screen := console.Screen{Colour: o.colour(o.io.Out)}
+	if isTerminal, _ := streamKind(o.io.Out); isTerminal {
 		screen.Width, _ = o.screen()
 		screen.Brief = o.live()
 	}
