@@ -54,20 +54,19 @@ changes.`,
 			attempt, _ := strconv.Atoi(o.io.Getenv("GITHUB_RUN_ATTEMPT")) // 0 outside a workflow
 			retries, _ := strconv.Atoi(o.io.Getenv("CI_JOB_RETRY_COUNT")) // 0 outside GitLab, and on its older servers
 			r.Repeated = attempt > 1 || retries > 0
+			var unattended error
 			if converge {
-				return o.publish(c, o.prompt(yes, errNoTerminal), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
-					if err := e.Services.ForRollback(ctx, &r, o.services); err != nil {
-						return operation.Outcome{}, err
-					}
-					outcome, err := e.RollbackAndConverge(ctx, r)
-					return outcome, o.withNamedTargets(err)
-				})
+				unattended = errNoTerminal
 			}
-			return o.publish(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+			return o.publish(c, o.prompt(yes, unattended), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 				if err := e.Services.ForRollback(ctx, &r, o.services); err != nil {
 					return operation.Outcome{}, err
 				}
-				outcome, err := e.Rollback(ctx, r)
+				start := e.Rollback
+				if converge {
+					start = e.RollbackAndConverge
+				}
+				outcome, err := start(ctx, r)
 				if err != nil {
 					return outcome, o.withNamedTargets(err)
 				}
