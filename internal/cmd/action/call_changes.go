@@ -18,7 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// The calls that can change an environment. Each has all methods of Call itself, so that none can lack its preview unnoticed.
+// The calls that can change an environment. None embeds readsOnly, so that none can lack its preview unnoticed.
 
 type applyCall struct{ Request *apply.Request }
 
@@ -112,21 +112,11 @@ func (c *holdCall) expandServices(ctx context.Context, e *engine.Engine) error {
 	return e.Services.ForHold(ctx, c.Request, takeNames(&c.Request.Stacks))
 }
 
-type liftCall struct{ Request *hold.Request }
+// A liftCall has the request, the preview and the selection of a holdCall.
+type liftCall struct{ holdCall }
 
 func (c *liftCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
 	return resultOf(e.LiftHold(ctx, *c.Request))
-}
-
-func (c *liftCall) makeDry() bool {
-	c.Request.Dry = true
-	return true
-}
-
-func (c *liftCall) selection() []string { return nil }
-
-func (c *liftCall) expandServices(ctx context.Context, e *engine.Engine) error {
-	return e.Services.ForHold(ctx, c.Request, takeNames(&c.Request.Stacks))
 }
 
 type recoverCall struct {
@@ -146,35 +136,29 @@ func (c *recoverCall) selection() []string { return nil }
 
 func (c *recoverCall) expandServices(context.Context, *engine.Engine) error { return nil }
 
-type unlockStateCall struct{ Request *recovery.StateRequest }
+// stateRequest completes a Call about the state of one Unit.
+type stateRequest struct{ Request *recovery.StateRequest }
+
+func (c *stateRequest) makeDry() bool {
+	c.Request.Dry = true
+	return true
+}
+
+func (c *stateRequest) selection() []string { return nil }
+
+func (c *stateRequest) expandServices(context.Context, *engine.Engine) error { return nil }
+
+type unlockStateCall struct{ stateRequest }
 
 func (c *unlockStateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
 	return resultOf(e.UnlockState(ctx, *c.Request))
 }
 
-func (c *unlockStateCall) makeDry() bool {
-	c.Request.Dry = true
-	return true
-}
-
-func (c *unlockStateCall) selection() []string { return nil }
-
-func (c *unlockStateCall) expandServices(context.Context, *engine.Engine) error { return nil }
-
-type pushStateCall struct{ Request *recovery.StateRequest }
+type pushStateCall struct{ stateRequest }
 
 func (c *pushStateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
 	return resultOf(e.PushUnsavedState(ctx, *c.Request))
 }
-
-func (c *pushStateCall) makeDry() bool {
-	c.Request.Dry = true
-	return true
-}
-
-func (c *pushStateCall) selection() []string { return nil }
-
-func (c *pushStateCall) expandServices(context.Context, *engine.Engine) error { return nil }
 
 type reconcileCall struct {
 	Request *reconcile.Request

@@ -11,7 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -72,13 +71,13 @@ func (in inputs) call() Call {
 	case params.Recover:
 		return &recoverCall{Request: bound(in, params.RecoverFields)}
 	case params.UnlockState:
-		return &unlockStateCall{Request: in.stateRequest()}
+		return &unlockStateCall{in.stateRequest()}
 	case params.PushUnsavedState:
-		return &pushStateCall{Request: in.stateRequest()}
+		return &pushStateCall{in.stateRequest()}
 	case params.Hold:
 		return &holdCall{Request: bound(in, params.HoldFields)}
 	case params.LiftHold:
-		return &liftCall{Request: bound(in, params.HoldFields)}
+		return &liftCall{holdCall{Request: bound(in, params.HoldFields)}}
 	case params.CheckCandidate:
 		if in.event.Candidate.Head == "" || in.event.Candidate.Base == "" {
 			in.fail("operation", "is check-candidate, and the event "+in.event.Name+" is about neither a pull request nor a merge group",
@@ -156,14 +155,14 @@ func (in inputs) callReconcile() Call {
 	return c
 }
 
-func (in inputs) stateRequest() *recovery.StateRequest {
+func (in inputs) stateRequest() stateRequest {
 	r := bound(in, params.StateFields)
 	units := in.units()
 	r.Unit = cmp.Or(units...)
 	if len(units) > 1 {
 		in.fail("units", "names more than one Unit, and each has its own state", "start a run for each")
 	}
-	return r
+	return stateRequest{Request: r}
 }
 
 func (in inputs) callDelete() Call {
