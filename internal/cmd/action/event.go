@@ -30,9 +30,8 @@ type Event struct {
 	Forced bool
 	// Proposal is the event's pull request. For a comment, it is looked up on the forge, and lookupErr is the error of that.
 	Proposal Proposal
-	// PullRequest is the number of the event's pull request, 0 for none; HeadSHA is its newest commit.
+	// PullRequest is the number of the event's pull request, 0 for none.
 	PullRequest int
-	HeadSHA     string
 	// MergeBase is the merge base of the pull request, if the payload has it.
 	MergeBase string
 	// Candidate holds the head and base of the pull request or merge group.
@@ -117,7 +116,6 @@ func readEvent(gh *githubactions.Action) (Event, error) {
 	}
 	if event.isPullRequest() {
 		event.Proposal = proposalOf(facts.Event)
-		event.HeadSHA = event.Proposal.SHA
 		event.MergeBase, _ = valueAt(facts.Event, "pull_request", "merge_base").(string)
 		event.PullRequest = numberOf(valueAt(facts.Event, "pull_request", "number"))
 		event.Closed = valueAt(facts.Event, "pull_request", "state") == "closed"

@@ -52,7 +52,7 @@ func (b *batch) deploymentOf(done Result) notify.Deployment {
 		Reverted: done.Reverted, Edited: done.Edited, Changelog: done.Changelog}
 	d.Promoted = b.result != nil && b.result.Run.Operation == report.OpPromote
 	if e.Closed && e.Proposal.Merged {
-		d.Merged = forge.Merge{Number: e.PullRequest, Head: e.HeadSHA}
+		d.Merged = forge.Merge{Number: e.PullRequest, Head: e.Proposal.SHA}
 	}
 	return d
 }

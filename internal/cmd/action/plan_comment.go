@@ -23,7 +23,7 @@ func (b *batch) beginComment(ctx context.Context, req Request) *notify.PlanComme
 	if req.Operation != params.Plan || e.PullRequest == 0 || !b.commentsEnabled(req) {
 		return nil
 	}
-	comment, err := b.notifier(req).BeginPlan(ctx, notify.PullRequest{Number: e.PullRequest, Head: e.HeadSHA,
+	comment, err := b.notifier(req).BeginPlan(ctx, notify.PullRequest{Number: e.PullRequest, Head: e.Proposal.SHA,
 		Base: cmp.Or(e.MergeBase, e.Candidate.Base), BaseRef: e.Candidate.BaseRef})
 	b.warnOf(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
 	return comment

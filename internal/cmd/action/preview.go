@@ -29,6 +29,6 @@ func (b *batch) postPreview(ctx context.Context, req Request, done Result) {
 	if !converged || !canComment || ctx.Err() != nil {
 		return
 	}
-	b.warnOfComment(b.notifier(req).PostPreview(ctx, notify.Preview{PullRequest: b.event.PullRequest, Head: b.event.HeadSHA,
+	b.warnOfComment(b.notifier(req).PostPreview(ctx, notify.Preview{PullRequest: b.event.PullRequest, Head: b.event.Proposal.SHA,
 		Partition: call.Request.Partition, Run: done.Run, Endpoints: done.Endpoints}), "cannot post the preview's URLs")
 }

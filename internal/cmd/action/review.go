@@ -88,7 +88,6 @@ func (s *step) lookUpPullRequest(ctx context.Context) error {
 	e.Proposal = Proposal{Head: found.HeadRepository, Base: found.BaseRepository, Ref: found.HeadRef, SHA: found.HeadSHA,
 		Merge: found.Merge, Merged: found.Merged}
 	e.Closed = e.Closed || found.Closed
-	e.HeadSHA = found.HeadSHA
 	e.Candidate.BaseRef = found.BaseRef
 	return nil
 }
