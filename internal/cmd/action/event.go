@@ -98,15 +98,15 @@ func readEvent(gh *githubactions.Action) (Event, error) {
 	if event.Name == "push" {
 		event.Forced, _ = valueAt(facts.Event, "forced").(bool)
 		event.Deleted, _ = valueAt(facts.Event, "deleted").(bool)
-		if before, _ := valueAt(facts.Event, "before").(string); strings.Trim(before, "0") != "" {
+		if before := textAt(facts.Event, "before"); strings.Trim(before, "0") != "" {
 			event.Before = before
 		}
-		after, _ := valueAt(facts.Event, "after").(string)
+		after := textAt(facts.Event, "after")
 		if after != "" && strings.Trim(after, "0") == "" { // Gitea reports a deletion only by a commit ID of zeros
 			event.Deleted = true
 		}
 	}
-	event.DefaultBranch, _ = valueAt(facts.Event, "repository", "default_branch").(string)
+	event.DefaultBranch = textAt(facts.Event, "repository", "default_branch")
 	event.Public = valueAt(facts.Event, "repository", "private") == false
 	if event.Name == "workflow_dispatch" {
 		event.Form = formOf(facts.Event)
@@ -116,7 +116,7 @@ func readEvent(gh *githubactions.Action) (Event, error) {
 	}
 	if event.isPullRequest() {
 		event.Proposal = proposalOf(facts.Event)
-		event.MergeBase, _ = valueAt(facts.Event, "pull_request", "merge_base").(string)
+		event.MergeBase = textAt(facts.Event, "pull_request", "merge_base")
 		event.PullRequest = numberOf(valueAt(facts.Event, "pull_request", "number"))
 		event.Closed = valueAt(facts.Event, "pull_request", "state") == "closed"
 	}
@@ -142,10 +142,7 @@ func numberOf(value any) int {
 
 // candidateOf returns the head and base of the payload's pull request or merge group, or the zero value if it has neither.
 func candidateOf(payload map[string]any) gate.CandidateCheck {
-	text := func(keys ...string) string {
-		s, _ := valueAt(payload, keys...).(string)
-		return strings.TrimPrefix(s, "refs/heads/")
-	}
+	text := func(keys ...string) string { return strings.TrimPrefix(textAt(payload, keys...), "refs/heads/") }
 	if valueAt(payload, "merge_group") != nil {
 		return gate.CandidateCheck{Head: text("merge_group", "head_sha"), Base: text("merge_group", "base_sha"),
 			BaseRef: text("merge_group", "base_ref")}
@@ -163,18 +160,14 @@ func (e Event) isPullRequest() bool {
 func (e Event) hasOpenPullRequest() bool { return e.PullRequest != 0 && !e.Closed }
 
 func workflowRun(payload map[string]any) WorkflowRun {
-	text := func(keys ...string) string {
-		s, _ := valueAt(payload, append([]string{"workflow_run"}, keys...)...).(string)
-		return s
-	}
-	id, _ := valueAt(payload, "workflow_run", "id").(float64)
-	attempt, _ := valueAt(payload, "workflow_run", "run_attempt").(float64)
-	repository, _ := valueAt(payload, "repository", "full_name").(string)
+	run := payload["workflow_run"]
+	id, _ := valueAt(run, "id").(float64)
+	attempt, _ := valueAt(run, "run_attempt").(float64)
 	return WorkflowRun{
-		ID: int64(id), Attempt: int64(attempt), HeadOwner: text("head_repository", "owner", "login"),
-		HeadBranch: text("head_branch"), HeadSHA: text("head_sha"),
-		HeadRepository: text("head_repository", "full_name"),
-		Repository:     cmp.Or(text("repository", "full_name"), repository), Event: text("event"),
+		ID: int64(id), Attempt: int64(attempt), HeadOwner: textAt(run, "head_repository", "owner", "login"),
+		HeadBranch: textAt(run, "head_branch"), HeadSHA: textAt(run, "head_sha"),
+		HeadRepository: textAt(run, "head_repository", "full_name"),
+		Repository:     cmp.Or(textAt(run, "repository", "full_name"), textAt(payload, "repository", "full_name")), Event: textAt(run, "event"),
 	}
 }
 
@@ -185,6 +178,12 @@ func valueAt(value any, keys ...string) any {
 		value = object[key]
 	}
 	return value
+}
+
+// textAt is valueAt for a string. It returns "" for any other value.
+func textAt(value any, keys ...string) string {
+	text, _ := valueAt(value, keys...).(string)
+	return text
 }
 
 // defaults returns the operations to run if the step's operation input is empty.
@@ -238,10 +237,7 @@ func formOf(payload map[string]any) dispatch.Run {
 	if len(inputs) == 0 {
 		return dispatch.Run{}
 	}
-	text := func(name string) string {
-		value, _ := inputs[name].(string)
-		return strings.TrimSpace(value)
-	}
+	text := func(name string) string { return strings.TrimSpace(textAt(inputs, name)) }
 	var entries []dispatch.Entry
 	for _, field := range dispatch.Fields() {
 		entries = append(entries, dispatch.Entry{Field: field, Value: text(string(field))})

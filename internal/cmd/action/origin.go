@@ -59,19 +59,16 @@ type Proposal struct {
 }
 
 func proposalOf(payload map[string]any) Proposal {
-	text := func(keys ...string) string {
-		s, _ := valueAt(payload, append([]string{"pull_request"}, keys...)...).(string)
-		return s
-	}
-	merged, _ := valueAt(payload, "pull_request", "merged").(bool)
-	ref := text("head", "ref")
-	label, hasLabel := valueAt(payload, "pull_request", "head", "label").(string)
+	pull := payload["pull_request"]
+	merged, _ := valueAt(pull, "merged").(bool)
+	ref := textAt(pull, "head", "ref")
+	label, hasLabel := valueAt(pull, "head", "label").(string)
 	if hasLabel && label == "" { // Gitea sends an empty label if the head is not a branch
 		ref = ""
 	}
 	return Proposal{
-		Head: text("head", "repo", "full_name"), Base: text("base", "repo", "full_name"), Ref: ref,
-		SHA: text("head", "sha"), Merge: text("merge_commit_sha"), Merged: merged,
+		Head: textAt(pull, "head", "repo", "full_name"), Base: textAt(pull, "base", "repo", "full_name"), Ref: ref,
+		SHA: textAt(pull, "head", "sha"), Merge: textAt(pull, "merge_commit_sha"), Merged: merged,
 	}
 }
 
