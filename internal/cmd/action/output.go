@@ -91,10 +91,7 @@ func oneLine(text string) string {
 
 // jsonList encodes names as a JSON array on one line.
 func jsonList(names []string) string {
-	text, err := json.Marshal(append([]string{}, names...))
-	if err != nil {
-		return "[]" // strings always have a JSON form
-	}
+	text, _ := json.Marshal(append([]string{}, names...)) // strings always have a JSON form
 	return string(text)
 }
 
@@ -112,9 +109,6 @@ func matrixOf(shards [][]string) string {
 	for i, units := range shards {
 		rows[i] = row{i + 1, len(shards), strings.Join(units, ",")}
 	}
-	text, err := json.Marshal(map[string][]row{"include": rows})
-	if err != nil {
-		return `{"include":[]}` // numbers and strings always have a JSON form
-	}
+	text, _ := json.Marshal(map[string][]row{"include": rows}) // numbers and strings always have a JSON form
 	return string(text)
 }
