@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/schemas"
 )
 
@@ -185,17 +186,5 @@ func (f explainedField) condition() string {
 
 // paragraph breaks text into lines of at most helpWidth characters.
 func paragraph(text, indent string) string {
-	var b strings.Builder
-	line := indent
-	for word := range strings.FieldsSeq(text) {
-		if len(line)+1+len(word) > helpWidth && line != indent {
-			b.WriteString(line + "\n")
-			line = indent
-		}
-		if line != indent {
-			line += " "
-		}
-		line += word
-	}
-	return b.String() + line
+	return indent + strings.Join(console.Fill(strings.Fields(text), helpWidth-len(indent)), "\n"+indent)
 }

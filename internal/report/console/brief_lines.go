@@ -74,16 +74,9 @@ var unbreakable = lazyregexp.New(strings.Join([]string{
 
 // wrapProse breaks prose into lines of at most width columns, as far as its unbreakable pieces allow. It does not wrap unless width is
 // positive.
-func wrapProse(prose string, width int) (lines []string) {
+func wrapProse(prose string, width int) []string {
 	if width <= 0 || sanitize.Width(prose) <= width {
 		return []string{prose}
 	}
-	for _, piece := range unbreakable.FindAllString(prose, -1) {
-		if last := len(lines) - 1; last >= 0 && sanitize.Width(lines[last]+" "+piece) <= width {
-			lines[last] += " " + piece
-		} else {
-			lines = append(lines, piece)
-		}
-	}
-	return lines
+	return Fill(unbreakable.FindAllString(prose, -1), width)
 }

@@ -71,24 +71,6 @@ const listWidth = 66
 
 // wrapList joins names after a lead, in lines of listWidth.
 func wrapList(lead string, names []string) string {
-	var b strings.Builder
-	b.WriteString(lead)
-	column := len(lead)
-	for i, name := range names {
-		if i < len(names)-1 {
-			name += ","
-		}
-		switch {
-		case i == 0:
-		case column+1+len(name) > listWidth:
-			b.WriteString("\n")
-			column = 0
-		default:
-			b.WriteString(" ")
-			column++
-		}
-		b.WriteString(name)
-		column += len(name)
-	}
-	return b.String()
+	items := strings.SplitAfter(lead+strings.Join(names, ","), ",") // the first name stays with the lead
+	return strings.Join(Fill(items, listWidth), "\n")
 }

@@ -139,12 +139,5 @@ func (s Screen) wrap(prose string, indent int) (lines []string) {
 		}
 		return lines
 	}
-	for _, word := range wordOrPolicyLine.FindAllString(prose, -1) {
-		if last := len(lines) - 1; last >= 0 && sanitize.Width(lines[last]+" "+word) <= room {
-			lines[last] += " " + word
-		} else {
-			lines = append(lines, word)
-		}
-	}
-	return lines
+	return Fill(wordOrPolicyLine.FindAllString(prose, -1), room)
 }

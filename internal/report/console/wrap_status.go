@@ -1,6 +1,22 @@
 package console
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
+)
+
+// Fill joins words into lines of at most width columns. A longer word gets a line of its own.
+func Fill(words []string, width int) (lines []string) {
+	for _, word := range words {
+		if last := len(lines) - 1; last >= 0 && sanitize.Width(lines[last]+" "+word) <= width {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	return lines
+}
 
 // WrapStatus breaks the prose of a status line so that it fits beside its label on a screen of the given width. It is for the commands
 // that print their lines without a Terminal. It does not wrap if width is 0.
