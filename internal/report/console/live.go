@@ -16,8 +16,7 @@ import (
 
 // Live shows the running Units at the bottom of a terminal, with their elapsed time and last line of output.
 type Live struct {
-	w      io.Writer
-	colour bool
+	stream
 	// size is called for every redraw, because the window may be resized.
 	size func() (width, height int)
 	now  func() time.Time
@@ -37,7 +36,7 @@ type liveUnit struct {
 
 // NewLive returns a Live on a terminal. now is the clock.
 func NewLive(w io.Writer, colour bool, size func() (width, height int), now func() time.Time) *Live {
-	return &Live{w: w, colour: colour, size: size, now: now, begun: now(), running: map[string]*liveUnit{}}
+	return &Live{stream: stream{w, colour}, size: size, now: now, begun: now(), running: map[string]*liveUnit{}}
 }
 
 // event updates the running Units and the totals. It draws nothing.
@@ -117,9 +116,5 @@ func (l *Live) draw() {
 func (l *Live) line(b *strings.Builder, width int, head, rest string) {
 	head = "  " + head
 	rest = sanitize.Truncate(rest, width-1-sanitize.Width(head))
-	if l.colour {
-		head = focus.paint(head)
-		rest = muted.paint(rest)
-	}
-	b.WriteString(strings.TrimRight(head+rest, " ") + "\n")
+	b.WriteString(strings.TrimRight(l.paint(focus, head)+l.paint(muted, rest), " ") + "\n")
 }
