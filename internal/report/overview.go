@@ -253,10 +253,10 @@ func ByStack(a, b string) int {
 	return cmp.Or(strings.Compare(resource.StackOf(a), resource.StackOf(b)), strings.Compare(a, b))
 }
 
-// Cell returns the parts of a table cell, each of which may be empty. u may be nil.
-func (u *UnitStatus) Cell(now time.Time) (version, age, flags string) {
+// Cell returns the version and the age in a table cell, each of which may be empty. u may be nil.
+func (u *UnitStatus) Cell(now time.Time) (version, age string) {
 	if u == nil {
-		return "", "", ""
+		return "", ""
 	}
 	if u.Deployed != nil {
 		version = u.Deployed.Version
@@ -264,10 +264,7 @@ func (u *UnitStatus) Cell(now time.Time) (version, age, flags string) {
 	if at, err := time.Parse(time.RFC3339, u.LastRun); err == nil {
 		age = Age(now.Sub(at))
 	}
-	for _, flag := range u.CellFlags() {
-		flags += "," + string(flag)
-	}
-	return version, age, strings.TrimPrefix(flags, ",")
+	return version, age
 }
 
 // CellFlags returns the flags of a table cell, without those that a lease explains. u may be nil.

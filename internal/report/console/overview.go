@@ -114,18 +114,19 @@ func (s Screen) gridWith(grid report.Grid, layout subjects) table {
 
 // cell returns the version, age and flags of a Unit, which may be nil. In a brief report, name replaces the version.
 func (s Screen) cell(u *report.UnitStatus, name report.ReleaseName) []span {
-	version, age, flags := u.Cell(s.Now)
+	version, age := u.Cell(s.Now)
 	if s.Brief {
 		version = name.String()
 	}
 	deployed := oneLine(version + " " + age)
-	if flags == "" {
+	flags := u.CellFlags()
+	if len(flags) == 0 {
 		return []span{{text, cmp.Or(deployed, "-")}}
 	}
 	var cell []span
 	before := strings.TrimLeft(deployed+" ", " ")
-	for flag := range strings.SplitSeq(flags, ",") {
-		cell = append(cell, span{text, before}, flagLabel(report.Flag(flag)))
+	for _, flag := range flags {
+		cell = append(cell, span{text, before}, flagLabel(flag))
 		before = ","
 	}
 	return cell

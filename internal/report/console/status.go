@@ -36,7 +36,7 @@ func (s Screen) units(e report.EnvironmentStatus, subjectLimit int) table {
 	}
 	stopped := stoppedUnits(e)
 	for _, u := range slices.SortedFunc(slices.Values(e.Units), func(a, b report.UnitStatus) int { return report.ByStack(a.Unit, b.Unit) }) {
-		version, age, _ := u.Cell(s.Now)
+		version, age := u.Cell(s.Now)
 		if s.Brief && u.Deployed != nil {
 			version = u.Deployed.Release.Shortened(subjectLimit).String()
 		}

@@ -58,7 +58,7 @@ func gridSection(grid report.Grid, now time.Time, links site) section {
 		cells := []string{cellCode(row.Unit)}
 		rank := rankUnchanged
 		for _, u := range row.Cells {
-			_, age, _ := u.Cell(now)
+			_, age := u.Cell(now)
 			version, flags := links.release(u.Release()), phrase.Flags(u.CellFlags())
 			if age != "" {
 				age += " ago"
