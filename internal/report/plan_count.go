@@ -3,6 +3,8 @@ package report
 import (
 	"fmt"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // A PlanCount sums up the plan of an environment.
@@ -90,10 +92,8 @@ func (c PlanCount) Forgets() int { return c.Certain.Forget + c.Approximate.Forge
 func (c PlanCount) String() string {
 	var parts []string
 	add := func(n int, one, many string) {
-		if n == 1 {
-			parts = append(parts, "1 "+one)
-		} else if n > 1 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, many))
+		if n > 0 {
+			parts = append(parts, wording.Plural(n, one, many))
 		}
 	}
 	of := func(approximate int) string {
@@ -127,10 +127,8 @@ func (c PlanCount) String() string {
 func (c PlanCount) loss() string {
 	var parts []string
 	add := func(n int, noun, what string) {
-		if n == 1 {
-			parts = append(parts, "1 "+noun+" "+what)
-		} else if n > 1 {
-			parts = append(parts, fmt.Sprintf("%d %ss %s", n, noun, what))
+		if n > 0 {
+			parts = append(parts, wording.Count(n, noun)+" "+what)
 		}
 	}
 	for _, l := range []struct {

@@ -94,11 +94,7 @@ func (n Standings) Left(environment string) string {
 		parts = append(parts, fmt.Sprintf("%s invalid (%s): %s", wording.Count(len(n.Invalid), "unit"), wording.Some(n.Invalid, 5), reapply.Short()))
 	}
 	if len(n.Waits) > 0 {
-		verb := "wait"
-		if len(n.Waits) == 1 {
-			verb = "waits"
-		}
-		parts = append(parts, fmt.Sprintf("%s %s (%s)", wording.Count(len(n.Waits), "unit"), verb, wording.Some(n.Waits, 5)))
+		parts = append(parts, fmt.Sprintf("%s (%s)", wording.Plural(len(n.Waits), "unit waits", "units wait"), wording.Some(n.Waits, 5)))
 	}
 	if n.Settled > 0 {
 		parts = append(parts, fmt.Sprintf("%s clean", wording.Count(n.Settled, "unit")))

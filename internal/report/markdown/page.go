@@ -2,10 +2,11 @@ package markdown
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // A page is Markdown with a size limit. If it overflows, its longest plans are cut. Parts that still do not fit are omitted by rank, and
@@ -198,11 +199,8 @@ func (p page) note(kept map[partIndex]bool) string {
 				n++
 			}
 		}
-		switch {
-		case n == 1:
-			missing = append(missing, "1 "+section.name)
-		case n > 1:
-			missing = append(missing, fmt.Sprintf("%d %ss", n, section.name))
+		if n > 0 {
+			missing = append(missing, wording.Count(n, section.name))
 		}
 	}
 	return "\n_Omitted to fit the size limit: " + strings.Join(missing, ", ") + ". " + cmp.Or(p.where,

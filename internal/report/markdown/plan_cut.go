@@ -3,7 +3,6 @@ package markdown
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -127,9 +126,5 @@ func addressList(addresses []string, limit int) string {
 	for used := 0; named < len(addresses) && used <= limit; named++ {
 		used += len(addresses[named]) + len("``, ")
 	}
-	list := wording.List(addressSpans(addresses[:named]))
-	if more := len(addresses) - named; more > 0 {
-		list += " and " + strconv.Itoa(more) + " more"
-	}
-	return list
+	return wording.Some(addressSpans(addresses), named)
 }
