@@ -107,9 +107,6 @@ func (f *Failure) Masked(hide func(string) string) *Failure {
 	out.Step = hide(f.Step)
 	out.Planned = hide(f.Planned)
 	out.RunURL = hide(f.RunURL)
-	out.Changed = make([]string, len(f.Changed))
-	for i, change := range f.Changed {
-		out.Changed[i] = hide(change)
-	}
+	out.Changed = masked(f.Changed, hide, maskedText)
 	return &out
 }

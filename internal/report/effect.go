@@ -120,7 +120,7 @@ func (e Effects) Masked(hide func(string) string) Effects {
 		u.Retention = hide(u.Retention)
 		return u
 	})
-	e.Notes = masked(e.Notes, hide, func(note string, hide func(string) string) string { return hide(note) })
+	e.Notes = masked(e.Notes, hide, maskedText)
 	return e
 }
 

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -16,7 +17,8 @@ func (o Overview) Differences(stage string) (problems []Problem) {
 	for _, grid := range o.Grids(max(1, len(o))) {
 		for _, row := range grid.Rows {
 			if row.differs() {
-				differing[serviceOfRow(row)] = append(differing[serviceOfRow(row)], row)
+				service := cmp.Or(resource.StackOf(row.Unit), row.Unit)
+				differing[service] = append(differing[service], row)
 			}
 		}
 	}
@@ -31,13 +33,6 @@ func (o Overview) Differences(stage string) (problems []Problem) {
 		problems = append(problems, e.Problem(Warning))
 	}
 	return problems
-}
-
-func serviceOfRow(row GridRow) string {
-	if stack := resource.StackOf(row.Unit); stack != "" {
-		return stack
-	}
-	return row.Unit
 }
 
 func describeRelease(u *UnitStatus) string {

@@ -18,12 +18,7 @@ func NoOp(run Run) (string, bool) {
 		return "", false
 	}
 	n := Standing(run.Units)
-	var removed []string
-	for _, u := range run.Units {
-		if u.DeleteWith != nil {
-			removed = append(removed, u.Unit)
-		}
-	}
+	removed := Matching(run, func(u UnitResult) bool { return u.DeleteWith != nil })
 	switch {
 	case run.WouldPublish:
 		return fmt.Sprintf("%s: dry run; %s would change", run.Environment, run.DesiredRef), true
@@ -144,13 +139,7 @@ func (u UnitResult) Label() string {
 func Tally(run Run) string {
 	var parts []string
 	for _, label := range tallied {
-		n := 0
-		for _, u := range run.Units {
-			if u.Label() == label {
-				n++
-			}
-		}
-		if n > 0 {
+		if n := len(Matching(run, func(u UnitResult) bool { return u.Label() == label })); n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, label))
 		}
 	}

@@ -1,6 +1,7 @@
 package markdown
 
 import (
+	"cmp"
 	"fmt"
 	"html"
 	"slices"
@@ -88,10 +89,7 @@ func PromotionSummary(p report.PromotionRecord) string {
 
 func promotionBullets(p report.PromotionRecord) string {
 	var b strings.Builder
-	observed := p.SourceObserved
-	if observed == "" {
-		observed = "None"
-	}
+	observed := cmp.Or(p.SourceObserved, "None")
 	fmt.Fprintf(&b, "- Source desired: `%s`\n- Source observed: `%s`\n- Specification: `%s`\n", p.SourceDesired, observed, p.Specification)
 	if p.CandidateRef != "" {
 		fmt.Fprintf(&b, "- Candidate: `%s` (`%s`)\n", p.CandidateRef, p.CandidateRevision)
