@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 )
 
 // A Group is a block, and the other resources that have the same update.
@@ -21,7 +23,7 @@ func (p Plan) Groups() []Group {
 	for _, b := range p.Blocks {
 		switch {
 		case b.Role == Legend:
-		case b.Action.IsLoss():
+		case b.IsLoss():
 			losses = append(losses, Group{Block: b})
 		case !b.showsUpdate():
 			others = append(others, Group{Block: b})
@@ -41,8 +43,8 @@ func (p Plan) Groups() []Group {
 
 // showsUpdate reports whether the block compares two versions of a resource. A heading alone does not.
 func (b *Block) showsUpdate() bool {
-	if b.Action == Create {
+	if b.Action == changeset.Create {
 		return b.hasOldLines
 	}
-	return b.Action == Update && len(b.Lines) > 1
+	return b.Action == changeset.Update && len(b.Lines) > 1
 }

@@ -7,6 +7,7 @@ package plantext
 import (
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
@@ -22,7 +23,7 @@ type Block struct {
 	Role Role
 	// Address and Action are set for a Resource, whose first line is its heading.
 	Address string
-	Action  Action
+	Action  changeset.Action
 	Lines   []Line
 	// signature identifies the change apart from its resource. It has the notes, the paths and the changed lines.
 	signature []string
@@ -41,23 +42,11 @@ const (
 	Total                // Terraform's count of the changes
 )
 
-// An Action is the operation on a resource, named as in the drivers' changes.
-type Action string
+// readData is the action on a data source. The other actions are those of the drivers' changes.
+const readData changeset.Action = "read"
 
-// The actions.
-const (
-	Create   Action = "create"
-	Update   Action = "update"
-	Replace  Action = "replace"
-	Destroy  Action = "destroy"
-	Forget   Action = "forget"
-	Move     Action = "move"
-	Import   Action = "import"
-	ReadData Action = "read"
-)
-
-// IsLoss reports whether the resource is deleted, or is no longer managed.
-func (a Action) IsLoss() bool { return a == Destroy || a == Replace || a == Forget }
+// IsLoss reports whether the block's resource is deleted, or is no longer managed.
+func (b *Block) IsLoss() bool { return b.Action.Destructive() || b.Action == changeset.Forget }
 
 // readers has the reader for each kind of Unit whose plans are not plain text.
 var readers = map[string]func(lines []string) []Block{

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
@@ -28,19 +29,19 @@ var (
 // remark that introduces them.
 var actionPhrases = []struct {
 	prefix string
-	action Action
+	action changeset.Action
 }{
-	{"will be created", Create},
-	{"will be updated", Update},
-	{"will be destroyed", Destroy},
-	{"must be replaced", Replace},
-	{"will be replaced", Replace},
-	{"is tainted", Replace},
-	{"will no longer be managed", Forget},
-	{"will be removed from", Forget},
-	{"has moved to", Move},
-	{"will be imported", Import},
-	{"will be read", ReadData},
+	{"will be created", changeset.Create},
+	{"will be updated", changeset.Update},
+	{"will be destroyed", changeset.Destroy},
+	{"must be replaced", changeset.Replace},
+	{"will be replaced", changeset.Replace},
+	{"is tainted", changeset.Replace},
+	{"will no longer be managed", changeset.Forget},
+	{"will be removed from", changeset.Forget},
+	{"has moved to", changeset.Move},
+	{"will be imported", changeset.Import},
+	{"will be read", readData},
 }
 
 // readTerraform reads the plan that Terraform or OpenTofu prints.
@@ -102,7 +103,7 @@ func (b *Block) addTerraform(lines []string) {
 		b.add(line, mark)
 		namesResource := i == 0 || strings.HasPrefix(line, "  ~ resource ")
 		describesChange := mark != Context || itemName.MatchString(line)
-		if b.Action == Update && describesChange && !namesResource {
+		if b.Action == changeset.Update && describesChange && !namesResource {
 			b.signature = append(b.signature, alignment.ReplaceAllString(line, "$1 = "))
 		}
 		for _, text := range heredoc(Line{line, mark}, lines[i+1:]) {
