@@ -48,15 +48,6 @@ func digestOf(work []string) string {
 
 var planID = lazyregexp.New(`^([0-9a-f]{8,40})-([0-9a-f]{8,40})-([0-9a-f]{12})$`)
 
-// ParsePlanID is the opposite of String. It reports false for any other text.
-func ParsePlanID(text string) (PlanID, bool) {
-	parts := planID.FindStringSubmatch(text)
-	if parts == nil {
-		return PlanID{}, false
-	}
-	return PlanID{Source: parts[1], Documents: parts[2], Digest: parts[3]}, true
-}
-
 func (id PlanID) String() string { return id.Source + "-" + id.Documents + "-" + id.Digest }
 
 // IsZero reports whether the ID names no plan.
@@ -64,6 +55,9 @@ func (id PlanID) IsZero() bool { return id == PlanID{} }
 
 // PlanID returns the plan that a promotion names, or the zero value.
 func (r Run) PlanID() PlanID {
-	id, _ := ParsePlanID(r.Get(ID)) // the check of the form refuses another value
-	return id
+	parts := planID.FindStringSubmatch(r.Get(ID))
+	if parts == nil { // the check of the form refuses another value
+		return PlanID{}
+	}
+	return PlanID{Source: parts[1], Documents: parts[2], Digest: parts[3]}
 }

@@ -30,7 +30,7 @@ func ParseStages(text string) (stages [][]string) {
 		parts[i] = strings.TrimSpace(part)
 	}
 	for stage := range strings.FieldsSeq(strings.Join(parts, ",")) {
-		if names := strings.Fields(strings.ReplaceAll(stage, ",", " ")); len(names) > 0 {
+		if names := words(stage); len(names) > 0 {
 			stages = append(stages, names)
 		}
 	}
