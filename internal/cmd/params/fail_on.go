@@ -2,7 +2,6 @@ package params
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -41,41 +40,6 @@ func ParseFailOn(op Operation, names []string, checksPlans bool) (FailOn, *Error
 	return f, nil
 }
 
-// A condition is an element of fail-on that the outcome of a Unit can meet. A failure needs none, because it always fails the run.
-type condition int
-
-const (
-	waits condition = iota
-	isStuck
-	hasDrifted
-)
-
-//exhaustive:enforce
-var conditions = map[report.Outcome][]condition{
-	report.Unchanged:        nil,
-	report.Restamped:        nil,
-	report.Applied:          nil,
-	report.PartlyApplied:    nil,
-	report.Planned:          nil,
-	report.Verified:         nil,
-	report.Drifted:          {hasDrifted},
-	report.Destroyed:        nil,
-	report.Waiting:          {waits},
-	report.Locked:           {waits},
-	report.Abandoned:        {waits, isStuck},
-	report.Stuck:            {waits, isStuck},
-	report.Unconfirmed:      {waits},
-	report.Failed:           nil,
-	report.Blocked:          nil,
-	report.Skipped:          nil,
-	report.BlockedUnrelated: nil,
-}
-
-// meeting returns the Units of a run that meet a condition.
-func meeting(run report.Run, c condition) []string {
-	return report.Matching(run, func(u report.UnitResult) bool { return slices.Contains(conditions[u.Outcome], c) })
-}
-
 // StepProblems returns an error-level problem for each forbidden outcome of an Action step whose operation has succeeded.
 func (f FailOn) StepProblems(done operation.Outcome) []report.Problem {
 	return f.problems(done, "this step", report.Textf("`fail-on`"))
@@ -100,7 +64,7 @@ func (f FailOn) problems(done operation.Outcome, subject string, option report.T
 		}
 		return out
 	}
-	stuck := meeting(run, isStuck)
+	stuck := report.Matching(run, report.UnitResult.NeedsRecovery)
 	onlyWaited := run.Result == report.RunWaiting && len(run.DriversRan) == 0 && done.Publication.CandidateRef == ""
 	switch waiting := report.Matching(run, report.UnitResult.Waits); {
 	case f.Waiting && run.Result == report.RunWaiting:
@@ -113,7 +77,7 @@ func (f FailOn) problems(done operation.Outcome, subject string, option report.T
 		add(report.Explain("nothing was deployed, because Units wait: %s", report.AllNames(waiting)))
 	}
 	if f.Drift && run.Result == report.RunDrifted {
-		add(because("Units have drifted: %s", report.AllNames(meeting(run, hasDrifted))).OmittedFromPages())
+		add(because("Units have drifted: %s", report.AllNames(report.Named(run, report.Drifted))).OmittedFromPages())
 	}
 	if f.Stale && run.Result == report.RunStale {
 		add(because("a newer commit was already deployed"))
@@ -134,7 +98,7 @@ func (f FailOn) problems(done operation.Outcome, subject string, option report.T
 // inPlan describes the forbidden outcomes of a plan, or returns "".
 func (f FailOn) inPlan(run report.Run) string {
 	var parts []string
-	if waiting := meeting(run, waits); f.Waiting && len(waiting) > 0 {
+	if waiting := report.Named(run, report.Waiting); f.Waiting && len(waiting) > 0 {
 		parts = append(parts, "units wait: "+strings.Join(waiting, ", "))
 	}
 	destroys := func(u report.UnitResult) bool { return u.Losses() > u.Changes.Superseded || u.Teardown() }
