@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
 // A tally sums up the operations of a step, for the step's outputs.
@@ -17,45 +18,6 @@ type tally struct {
 	destroys                      int // resources that a plan destroys or replaces, and Units that it deletes
 	changes                       driver.Changes
 	planJSON, commentURL          string
-}
-
-// A unitList is an output that lists Units.
-type unitList int
-
-const (
-	noList unitList = iota
-	changedList
-	waitingList
-	driftedList
-	failedList
-)
-
-// unitLists has the list of each outcome. A Unit is also changed by its plan or by the earlier work of the run, and waits if it has work left.
-//
-//exhaustive:enforce
-var unitLists = map[report.Outcome]unitList{
-	report.Unchanged:        noList,
-	report.Restamped:        noList,
-	report.Applied:          changedList,
-	report.PartlyApplied:    changedList,
-	report.Planned:          noList,
-	report.Verified:         noList,
-	report.Drifted:          driftedList,
-	report.Destroyed:        changedList,
-	report.Waiting:          waitingList,
-	report.Locked:           waitingList,
-	report.Abandoned:        waitingList,
-	report.Stuck:            waitingList,
-	report.Unconfirmed:      waitingList,
-	report.Failed:           failedList,
-	report.Blocked:          failedList,
-	report.Skipped:          noList,
-	report.BlockedUnrelated: noList,
-}
-
-// listedIn returns the Units whose outcome puts them in a list.
-func listedIn(run report.Run, list unitList) []string {
-	return report.Matching(run, func(u report.UnitResult) bool { return unitLists[u.Outcome] == list })
 }
 
 // add adds the run of one operation.
@@ -71,8 +33,8 @@ func (t *tally) add(run report.Run) {
 		t.waiting = slices.DeleteFunc(t.waiting, func(name string) bool { return slices.Contains(covered, name) })
 	}
 	t.waiting = union(t.waiting, waitingUnits(run))
-	t.failed = union(t.failed, listedIn(run, failedList))
-	t.drifted = union(t.drifted, listedIn(run, driftedList))
+	t.failed = union(t.failed, report.Named(run, report.Failed))
+	t.drifted = union(t.drifted, report.Named(run, report.Drifted))
 	t.ran = union(t.ran, run.DriversRan)
 	t.changed = union(t.changed, changedUnits(run))
 	slices.Sort(t.changed)
@@ -83,7 +45,7 @@ func (t *tally) add(run report.Run) {
 		if u.Earlier.Applied != nil {
 			t.changes = sumChanges(t.changes, *u.Earlier.Applied)
 		}
-		if u.Outcome == report.Planned || wasChanged(u) || u.Teardown() {
+		if u.Outcome == report.Planned || phrase.IsDeployed(u) || u.Teardown() {
 			t.changes = sumChanges(t.changes, u.Changes)
 		}
 	}
@@ -92,7 +54,7 @@ func (t *tally) add(run report.Run) {
 // waitingUnits returns the Units that need another run.
 func waitingUnits(run report.Run) []string {
 	if run.Result == report.RunFailed { // it may have ended before it read the new state of the Units that it applied
-		return listedIn(run, waitingList)
+		return report.Named(run, report.Waiting)
 	}
 	return report.Matching(run, report.UnitResult.Waits)
 }
@@ -109,12 +71,7 @@ func changedAnything(run report.Run) bool {
 	if run.DesiredRevision != run.DesiredBefore || run.ObservedRevision != run.ObservedBefore {
 		return true
 	}
-	return slices.ContainsFunc(run.Units, wasChanged)
-}
-
-// wasChanged reports whether a Unit was applied or destroyed.
-func wasChanged(u report.UnitResult) bool {
-	return unitLists[u.Outcome] == changedList
+	return slices.ContainsFunc(run.Units, phrase.IsDeployed)
 }
 
 // union appends the elements of more that names does not contain yet.
