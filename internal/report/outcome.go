@@ -11,7 +11,7 @@ import (
 // An Outcome says how a run ended for one Unit. Some outcomes are special cases of a general one, as Blocked is of Failed. Test for a
 // general outcome and all its cases with UnitResult.Is; == excludes the special cases.
 //
-// Each kind of output has one table of all outcomes, which the linter keeps complete.
+// An output with words of its own for the outcomes has one table of them all, which the linter keeps complete. Other outputs ask Is.
 type Outcome string
 
 // The general outcomes, with their values in JSON.

@@ -104,7 +104,8 @@ func overview(run report.Run) []remark {
 	}
 	failed := report.Named(run, report.Failed)
 	for _, u := range run.Units {
-		if treatments[u.Outcome] == listedAsWaiting && !slices.Contains(failed, u.Unit) { // a drift check skips the Units that failed before it
+		onlyWaits := u.Is(report.Waiting) && !u.NeedsRecovery() // the need for a recovery has a warning of its own
+		if onlyWaits && !slices.Contains(failed, u.Unit) { // a drift check skips the Units that failed before it
 			parts = append(parts, u.Unit+" "+phrase.Plain().Waiting(u))
 		}
 	}

@@ -86,7 +86,6 @@ func approvalText(u report.UnitResult) string {
 
 // hasLossRemark reports whether a Unit gets a warning about its planned losses.
 func hasLossRemark(u report.UnitResult) bool {
-	treatment := treatments[u.Outcome]
-	hasNoOther := treatment == noAnnotation || treatment == listedAsWaiting
+	hasNoOther := !u.Is(report.Failed, report.Drifted) && !u.NeedsRecovery()
 	return hasNoOther && u.Forecast != nil && phrase.IsDestructive(u)
 }

@@ -10,41 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
-// A treatment is the kind of annotation that an outcome gets. A plan may add another; see unitRemark.
-type treatment int
-
-const (
-	noAnnotation    treatment = iota
-	listedAsWaiting           // a line in the notice about the run
-	driftWarning
-	recoveryWarning
-	failureError
-	blockError
-)
-
-//exhaustive:enforce
-var treatments = map[report.Outcome]treatment{
-	report.Unchanged:        noAnnotation,
-	report.Restamped:        noAnnotation,
-	report.Applied:          noAnnotation,
-	report.PartlyApplied:    noAnnotation,
-	report.Planned:          noAnnotation,
-	report.Verified:         noAnnotation,
-	report.Drifted:          driftWarning,
-	report.Destroyed:        noAnnotation,
-	report.Waiting:          listedAsWaiting,
-	report.Locked:           listedAsWaiting,
-	report.Abandoned:        recoveryWarning,
-	report.Stuck:            recoveryWarning,
-	report.Unconfirmed:      listedAsWaiting,
-	report.Failed:           failureError,
-	report.Blocked:          blockError,
-	report.Skipped:          noAnnotation,
-	report.BlockedUnrelated: noAnnotation,
-}
-
-func (t treatment) isError() bool { return t == failureError || t == blockError }
-
 // maxFailure limits the error in an annotation. It leaves room for the names of Units and for the lines that mark gaps.
 const maxFailure = maxMessage - 300
 
@@ -53,7 +18,7 @@ const maxFailure = maxMessage - 300
 func failureRemarks(run report.Run) (remarks []remark) {
 	causes := map[string]int{} // the index of each remark, by its message without a location
 	for _, u := range run.Units {
-		if !treatments[u.Outcome].isError() || isReported(u, run.Problems) {
+		if !u.Is(report.Failed) || isReported(u, run.Problems) {
 			continue
 		}
 		at, message := locate(u)
@@ -64,7 +29,7 @@ func failureRemarks(run report.Run) (remarks []remark) {
 		if i < 0 {
 			i = len(remarks)
 			remarks = append(remarks, remark{level: report.Error, one: "failed", many: "failed", message: excerpt.Shorten(message, maxFailure), at: at})
-			if treatments[u.Outcome] == blockError {
+			if u.Is(report.Blocked) {
 				remarks[i].one, remarks[i].many = "is blocked", "are blocked"
 			}
 		}
@@ -144,13 +109,13 @@ func unitRemark(u report.UnitResult) (remark, bool) {
 	words := phrase.Plain()
 	explained := func(sentence string) string { return strings.TrimSuffix(sentence+": "+words.Because(u), ": ") }
 	isPlan := u.Forecast != nil
-	switch treatment := treatments[u.Outcome]; {
-	case treatment.isError():
+	switch {
+	case u.Is(report.Failed):
 		return remark{}, false
-	case treatment == driftWarning:
+	case u.Is(report.Drifted):
 		return remark{level: report.Warning, one: "has drifted", many: "have drifted", at: u.Position,
 			message: explained("A repair of " + u.Unit + " would " + phrase.Will(u))}, true
-	case treatment == recoveryWarning:
+	case u.NeedsRecovery():
 		return remark{level: report.Warning, one: "needs recovery", many: "need recovery", message: u.Unit + ": " + u.Reason.String(), at: u.Position}, true
 	case hasLossRemark(u):
 		r := lossRemark(words.Losses(u, namedResources) + approvalText(u))
