@@ -29,11 +29,11 @@ func (r *reader) baseOf(ctx context.Context, c content, earlier []content) (stri
 	history := r.sources.Store.History
 	if known := commitOf(c.name, earlier); known != "" {
 		fork, err := history.MergeBase(ctx, known, c.Commit)
-		return fork, unlessLost(ctx, err)
+		return fork, gitstate.UnlessLost(ctx, err)
 	}
 	recent, err := history.FirstParents(ctx, c.Commit, r.limit+1)
 	if err != nil || len(recent) == 0 {
-		return "", unlessLost(ctx, err)
+		return "", gitstate.UnlessLost(ctx, err)
 	}
 	return recent[len(recent)-1], nil
 }
@@ -59,7 +59,7 @@ func (r *reader) takenBack(ctx context.Context, had, has []content) ([]string, e
 			continue
 		}
 		returned, err := r.sources.Store.History.IsAncestor(ctx, now, c.Commit)
-		if err := unlessLost(ctx, err); err != nil {
+		if err := gitstate.UnlessLost(ctx, err); err != nil {
 			return nil, err
 		}
 		if returned {
@@ -76,7 +76,7 @@ func (r *reader) between(ctx context.Context, base string, c content) ([]string,
 	}
 	files, err := c.Changed(ctx, base, c.Commit)
 	if err != nil || len(files) == 0 {
-		return nil, unlessLost(ctx, err)
+		return nil, gitstate.UnlessLost(ctx, err)
 	}
 	var commits []string
 	var later []gitstate.LogEntry
@@ -91,7 +91,7 @@ func (r *reader) between(ctx context.Context, base string, c content) ([]string,
 		later = append(later, entry)
 		return len(later) < r.limit, err
 	})
-	return commits, unlessLost(ctx, err)
+	return commits, gitstate.UnlessLost(ctx, err)
 }
 
 // lasts reports whether the later commits have reverted none of the edits that a commit has made to some files.

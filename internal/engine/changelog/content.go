@@ -3,7 +3,6 @@ package changelog
 import (
 	"cmp"
 	"context"
-	"errors"
 	"path"
 	"slices"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -86,7 +84,7 @@ func (r *reader) contentOf(ctx context.Context, s *sourceenv.EnvironmentState, u
 	for _, f := range files {
 		contents = append(contents, content{Content: f.Content(r.files), name: f.Inputs.Kind + " " + path.Clean(f.Inputs.Source.Path)})
 	}
-	return contents, unlessLost(ctx, err)
+	return contents, gitstate.UnlessLost(ctx, err)
 }
 
 // documentsOf returns the documents that declare a Unit on the source branch, or none if their commit in the state is not recorded.
@@ -136,7 +134,7 @@ func (r *reader) provenText(ctx context.Context, s *sourceenv.EnvironmentState, 
 	}
 	source, err := r.tracer.SourceOf(ctx, s.PromotionOf(unit))
 	if source == nil {
-		return "", unlessLost(ctx, err)
+		return "", gitstate.UnlessLost(ctx, err)
 	}
 	return r.tracer.AppliedFrom(ctx, source, unit)
 }
@@ -161,14 +159,5 @@ func (r *reader) versionAt(ctx context.Context, commit string) (*builder.Version
 	}
 	v, err := r.builder.ReadVersion(ctx, r.view.Scope, builder.Request{Target: r.view.Target, Authored: true, SourceRevision: commit})
 	r.versions[commit] = v
-	return v, unlessLost(ctx, err)
-}
-
-// unlessLost returns an error from reading an earlier commit if it is a failed fetch or a cancellation. Any other error means that the
-// commit is gone or unusable, which leaves nothing to compare.
-func unlessLost(ctx context.Context, err error) error {
-	if errors.As(err, new(*transport.FetchError)) {
-		return err
-	}
-	return ctx.Err()
+	return v, gitstate.UnlessLost(ctx, err)
 }

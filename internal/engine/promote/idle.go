@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -74,7 +75,7 @@ func (pl planner) recordsSuffice(ctx context.Context, after *environment.View, u
 			return false, err
 		}
 		if follows, err := op.Environments.Store.History.IsAncestor(ctx, has.Document, gets.Document); !follows {
-			return false, unlessLost(ctx, err)
+			return false, gitstate.UnlessLost(ctx, err)
 		}
 	}
 	return true, nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -21,7 +22,7 @@ func (p *promotion) findIncluded(ctx context.Context, view *environment.View) (n
 	}
 	in, err := p.newIncoming(ctx, view)
 	if err != nil {
-		return nil, unlessLost(ctx, err) // the build reports or replaces an invalid record
+		return nil, gitstate.UnlessLost(ctx, err) // the build reports or replaces an invalid record
 	}
 	candidate, err := in.buildTrial(ctx)
 	if err != nil {

@@ -3,7 +3,6 @@ package promote
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -13,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -143,7 +142,7 @@ func (in *incoming) broughtValues(ctx context.Context, name string) (contents []
 		if in.versions[commit] == nil {
 			request := builder.Request{Target: in.envs.source.Target, Authored: true, SourceRevision: commit}
 			if in.versions[commit], err = in.op.Trials.Builder.ReadVersion(ctx, in.envs.source, request); err != nil {
-				return contents, unlessLost(ctx, err)
+				return contents, gitstate.UnlessLost(ctx, err)
 			}
 		}
 		contents = append(contents, in.op.Sources.Documents(commit, apply.DeclaringFiles(in.versions[commit].Documents, in.envs.source.Configuration, read.Unit)))
@@ -217,14 +216,5 @@ func (in *incoming) lacking(ctx context.Context, content sourceenv.Content, head
 		return "", nil
 	}
 	commits, err := in.op.Sources.Unmerged(ctx, content, head)
-	return commits, unlessLost(ctx, err)
-}
-
-// unlessLost returns an error from reading an earlier commit if it is a failed fetch or a cancellation. Any other error means that the
-// commit is gone or unusable, which must not stop a promotion.
-func unlessLost(ctx context.Context, err error) error {
-	if errors.As(err, new(*transport.FetchError)) {
-		return err
-	}
-	return ctx.Err()
+	return commits, gitstate.UnlessLost(ctx, err)
 }

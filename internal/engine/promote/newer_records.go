@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -24,7 +25,7 @@ func (p *promotion) keepingNewerRecords(ctx context.Context, view *environment.V
 	}
 	ours, err := in.buildTrial(ctx)
 	if err != nil {
-		return p, unlessLost(ctx, err) // the promotion's own build reports it
+		return p, gitstate.UnlessLost(ctx, err) // the promotion's own build reports it
 	}
 	theirs := p.op.Trials.Waiting(ctx, view)
 	c := p.content
@@ -65,5 +66,5 @@ func (p *promotion) precedes(ctx context.Context, commit, other string) (bool, e
 		return false, nil
 	}
 	precedes, err := p.op.Environments.Store.History.IsAncestor(ctx, commit, other)
-	return precedes, unlessLost(ctx, err)
+	return precedes, gitstate.UnlessLost(ctx, err)
 }

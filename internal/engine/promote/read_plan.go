@@ -61,7 +61,7 @@ func (p *promotion) checkNotWithdrawn(ctx context.Context, view *environment.Vie
 	}
 	in, err := p.newIncoming(ctx, view)
 	if err != nil {
-		return unlessLost(ctx, err) // the build reports or replaces an invalid record
+		return gitstate.UnlessLost(ctx, err) // the build reports or replaces an invalid record
 	}
 	withdrawn := ""
 	if namesState {
@@ -124,7 +124,7 @@ func (in *incoming) revertedFile(ctx context.Context, contents []sourceenv.Conte
 	for _, content := range contents {
 		changed, err := content.Changed(ctx, since, content.Commit)
 		if err != nil {
-			return "", unlessLost(ctx, err)
+			return "", gitstate.UnlessLost(ctx, err)
 		}
 		files = append(files, changed...)
 	}

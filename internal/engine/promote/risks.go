@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -15,7 +16,7 @@ import (
 func (p *promotion) findRisks(ctx context.Context, view *environment.View) (unmerged, returning []report.Note, _ error) {
 	in, err := p.newIncoming(ctx, view)
 	if err != nil {
-		return nil, nil, unlessLost(ctx, err) // the build reports or replaces an invalid record
+		return nil, nil, gitstate.UnlessLost(ctx, err) // the build reports or replaces an invalid record
 	}
 	if unmerged, err = in.warnOfUnmerged(ctx); err != nil {
 		return nil, nil, err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -56,7 +57,7 @@ func (c chooser) pending(ctx context.Context, p *promotion) (units []string, _ e
 	}
 	trial, err := in.buildTrial(ctx)
 	if err != nil {
-		return units, unlessLost(ctx, err) // the promotion's own build reports it, unless its cause is left out
+		return units, gitstate.UnlessLost(ctx, err) // the promotion's own build reports it, unless its cause is left out
 	}
 	changed := builder.Pending(ctx, c.view, in.files, trial)
 	return slices.DeleteFunc(units, func(name string) bool { return in.release.Has(name) && !slices.Contains(changed, name) }), nil

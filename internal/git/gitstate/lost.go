@@ -15,6 +15,15 @@ import (
 // That error never wraps a *[transport.FetchError], which means that the remote could not be read.
 var ErrNoCommit = errors.New("neither in the clone nor on the remote")
 
+// UnlessLost returns an error from reading an earlier commit if it is a failed fetch or a cancellation. Any other error means that the
+// commit is gone or unusable, which leaves nothing to compare and must not stop the operation.
+func UnlessLost(ctx context.Context, err error) error {
+	if errors.As(err, new(*transport.FetchError)) {
+		return err
+	}
+	return ctx.Err()
+}
+
 // noCommit returns the error for a commit that does not exist.
 func (r *Remote) noCommit(id plumbing.Hash) error {
 	return fmt.Errorf("commit %s is %w %s; push it first", id, ErrNoCommit, r.conn.String())
