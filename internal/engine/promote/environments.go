@@ -141,20 +141,14 @@ func (o opener) readSpecification(ctx context.Context) (specification, error) {
 	if err != nil {
 		return specification{}, err
 	}
-	configuration, _, err := environment.Load(tree, project, name)
+	target, err := environment.OpenAt(tree, project, name)
 	if err != nil {
 		return specification{}, err
 	}
-	refs, err := project.Refs(configuration, resource.RefOverrides{})
-	if err != nil {
+	target.CandidateRef = o.order.CandidateRef
+	if target.Leases, err = repository.OpenLeases(project, name, target.Refs); err != nil {
 		return specification{}, err
 	}
-	leases, err := repository.OpenLeases(project, name, refs)
-	if err != nil {
-		return specification{}, err
-	}
-	target := &environment.Scope{Target: environment.Target{Environment: name, CandidateRef: o.order.CandidateRef}, Project: project,
-		Configuration: configuration, Refs: refs, Leases: leases}
 	return specification{revision: revision, tree: tree, target: target}, nil
 }
 
