@@ -54,7 +54,7 @@ func (p *promotion) proveUnits(ctx context.Context) (*sourceenv.Source, error) {
 	source := *p.content.source // Prove may move it
 	var err error
 	if p.order.basis.isRecorded() {
-		err = checkClean(&source)
+		err = source.CheckClean()
 	} else {
 		err = p.op.Sources.Prove(ctx, p.op.Environments, p.envs.source, &source)
 	}
@@ -94,15 +94,6 @@ func uncleanIn(err error) ([]observed.Status, error) {
 		return unclean.Units, nil
 	}
 	return nil, err
-}
-
-// checkClean returns a *sourceenv.UncleanError unless the needed Units are clean at the source's observed commit.
-func checkClean(source *sourceenv.Source) error {
-	unclean, err := source.Unclean(source.Observed, observed.NewCache())
-	if err != nil || len(unclean) == 0 {
-		return err
-	}
-	return &sourceenv.UncleanError{Environment: source.Environment.Name, Revision: source.Desired.Revision(), Units: unclean}
 }
 
 // untested is the content of a candidate that the source environment has not run.

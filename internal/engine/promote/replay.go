@@ -19,7 +19,7 @@ func (op *Operation) Recorded(ctx context.Context, to string, recorded *resource
 		return nil, apply.Purpose{}, err
 	}
 	source := envs.pinned.WithEvidenceOf(op.evidenceBranch(ctx, envs.source))
-	if err := checkClean(source); err != nil {
+	if err := source.CheckClean(); err != nil {
 		return nil, apply.Purpose{}, err
 	}
 	if _, err := envs.rules.Policy(); err != nil {

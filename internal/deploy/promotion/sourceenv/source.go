@@ -136,7 +136,7 @@ func (r Reader) Pin(ctx context.Context, from *environment.Scope, revision strin
 // 7).
 func (r Reader) Prove(ctx context.Context, repository *environment.Repository, from *environment.Scope, s *Source) error {
 	cache := observed.NewCache()
-	state, err := s.load(s.Observed, cache)
+	state, err := s.load(cache)
 	if err != nil {
 		return err
 	}
@@ -171,11 +171,11 @@ func (r Reader) Prove(ctx context.Context, repository *environment.Repository, f
 	return nil
 }
 
-// Unclean returns the Units of the pinned desired state that are not clean at an observed commit.
-func (s *Source) Unclean(at *gitstate.Snapshot, cache *observed.Cache) ([]observed.Status, error) {
-	state, err := s.load(at, cache)
+// CheckClean returns an *UncleanError unless the needed Units are clean at the pinned observed commit.
+func (s *Source) CheckClean() error {
+	state, err := s.State()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	units, err := s.unclean(state)
 	for _, name := range s.needed(state) {
@@ -183,11 +183,14 @@ func (s *Source) Unclean(at *gitstate.Snapshot, cache *observed.Cache) ([]observ
 			units = append(units, observed.Status{Unit: changed, Condition: observed.Ready, Reason: reason.NotTested.About(name)})
 		}
 	}
-	return units, err
+	if err != nil || len(units) == 0 {
+		return err
+	}
+	return &UncleanError{Environment: s.Environment.Name, Revision: s.Desired.Revision(), Units: units}
 }
 
 // State returns the pinned state.
-func (s *Source) State() (*observed.State, error) { return s.load(s.Observed, observed.NewCache()) }
+func (s *Source) State() (*observed.State, error) { return s.load(observed.NewCache()) }
 
 // needed returns the names of the Units that must be clean.
 func (s *Source) needed(state *observed.State) []string {
@@ -197,11 +200,11 @@ func (s *Source) needed(state *observed.State) []string {
 	return s.Needed
 }
 
-// load returns the state of the pinned desired commit with the Receipts of the observed commit at.
-func (s *Source) load(at *gitstate.Snapshot, cache *observed.Cache) (*observed.State, error) {
+// load is State with a given cache.
+func (s *Source) load(cache *observed.Cache) (*observed.State, error) {
 	return observed.Load(
 		observed.Plane{Ref: s.Refs.Desired, Revision: s.Desired.Revision(), Tree: s.Desired},
-		observed.Plane{Ref: s.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
+		observed.Plane{Ref: s.Refs.Observed, Revision: s.Observed.Revision(), Tree: s.Observed}, cache)
 }
 
 // unclean returns the statuses that prevent a promotion from a state.
