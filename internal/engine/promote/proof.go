@@ -3,8 +3,10 @@ package promote
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -126,7 +128,8 @@ func (p *promotion) findUntested(ctx context.Context, c *desired.Candidate) (unt
 func (p *promotion) checkUntested(ctx context.Context, c *desired.Candidate) (untested, error) {
 	found, err := p.findUntested(ctx, c)
 	if err == nil && p.order.RequireProvenSource && len(found.files) > 0 {
-		return found, &sourceenv.UnprovenError{From: p.envs.source.Environment, Units: found.files}
+		return found, fmt.Errorf("%[1]s has not deployed the sources in this promotion: %[2]s; converge %[1]s with it first, "+
+			"or promote by a specification revision that %[1]s has run", p.envs.source.Environment, strings.Join(found.files, "; "))
 	}
 	return found, err
 }

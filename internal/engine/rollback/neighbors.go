@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
-	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -30,7 +29,11 @@ func (op *Operation) checkNeighbors(ctx context.Context, view *environment.View,
 	if slices.ContainsFunc(changed, isMeant) || !slices.ContainsFunc(changed, isNeighbor) {
 		return nil
 	}
-	return &NeighborsError{group: r.Group, changed: changed, alone: op.rollbackAlone(ctx, view, r)}
+	refusal := report.Explain("the rollback would take back the last release of %s, and none of %s", report.Names(changed), report.Names(r.Group.Names))
+	if alone := op.rollbackAlone(ctx, view, r); alone != nil {
+		return refusal.Offering(*alone).Err()
+	}
+	return refusal.Advising("to roll back other Units, name them").Err()
 }
 
 // rollbackAlone returns the rollback of the named services without the rest of their groups, or nil if they have no earlier release.
@@ -44,23 +47,4 @@ func (op *Operation) rollbackAlone(ctx context.Context, view *environment.View, 
 	}
 	return &remedy.Remedy{Operation: remedy.Rollback, Converges: true, Environment: view.Environment, Services: r.Stacks, Units: units,
 		Revision: report.Abbreviate(revision), Reason: r.Reason}
-}
-
-// A NeighborsError refuses a rollback that would not change the services that it names.
-type NeighborsError struct {
-	group workset.Group
-	// changed are the Units that it would take back instead.
-	changed []string
-	alone   *remedy.Remedy
-}
-
-func (e *NeighborsError) Error() string { return e.Explain().String() }
-
-// Explain returns the refusal.
-func (e *NeighborsError) Explain() *report.Explanation {
-	fact := report.Explain("the rollback would take back the last release of %s, and none of %s", report.Names(e.changed), report.Names(e.group.Names))
-	if e.alone == nil {
-		return fact.Advising("to roll back other Units, name them")
-	}
-	return fact.Offering(*e.alone)
 }

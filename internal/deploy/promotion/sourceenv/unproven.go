@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -15,18 +14,6 @@ import (
 
 // A promotion takes values from a clean state, but source files from the specification revision. Files that the source environment has
 // not run cause a warning or, on request, an error.
-
-// An UnprovenError refuses a promotion that brings source which the source environment has not run.
-type UnprovenError struct {
-	From string
-	// Units has one explanation per Unit.
-	Units []string
-}
-
-func (e *UnprovenError) Error() string {
-	return fmt.Sprintf("%s has not deployed the sources in this promotion: %s; converge %s with it first, or promote by a specification revision that %s has run",
-		e.From, strings.Join(e.Units, "; "), e.From, e.From)
-}
 
 // Unproven describes the changed Units of a target whose source files no Unit of the source environment has run.
 func (s *Source) Unproven(ctx context.Context, files *inputs.Comparer, target string, c *desired.Candidate, specification string) ([]string, error) {
