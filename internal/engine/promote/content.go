@@ -142,7 +142,7 @@ func (c chooser) chooseRelease(ctx context.Context, leftOut selection.Exclusions
 		Selection: o.selection, Given: o.Given, Source: c.source.state, From: c.envs.source, Target: c.view, Trial: trial,
 		KeepValues: c.source.keepValues, LeaveOut: slices.Concat(leftOut.Units(), c.view.ReplayedLeftOut),
 		Settings: o.variant.Settings, FormerRules: o.variant.FormerRules,
-		WithoutOwnArtifacts: o.variant.isLegacy(), IgnoresVetoes: o.basis == replay})
+		IgnoresVetoes: o.basis == replay})
 	if err != nil {
 		return nil, err
 	}

@@ -79,9 +79,6 @@ type Variant struct {
 	FormerRules bool
 }
 
-// isLegacy reports whether a release up to d40b0358 made the promotion.
-func (v Variant) isLegacy() bool { return v.Settings != content.OwnSettings }
-
 // VariantsOf returns the variants that a promotion may have been made in, the usual one first.
 func VariantsOf(selection resource.PromotionSelection) []Variant {
 	var variants []Variant

@@ -56,8 +56,6 @@ type Request struct {
 	// FormerRules repeats a candidate or plan of a release up to cd6c0e60. Those paired no Terragrunt Units by their paths, did not try
 	// the last edit of a Unit's own files, and missed a restored setting.
 	FormerRules bool
-	// WithoutOwnArtifacts keeps a hotfix from adding producers, to repeat a candidate or plan of a release up to d40b0358.
-	WithoutOwnArtifacts bool
 	// IgnoresVetoes is set to repeat a candidate, which must not depend on the present state of the source.
 	IgnoresVetoes bool
 }
