@@ -52,8 +52,7 @@ func (op *Operation) openProposals(ctx context.Context, view *environment.View, 
 	if !view.Gated() {
 		return nil, nil
 	}
-	store := op.Environments.Store
-	candidates, err := publish.Candidates(ctx, store, view.Scope, view.Desired)
+	candidates, err := publish.Candidates(ctx, op.Environments.Store, view.Scope, view.Desired)
 	if err != nil {
 		return nil, err
 	}
@@ -62,11 +61,7 @@ func (op *Operation) openProposals(ctx context.Context, view *environment.View, 
 		if c.Standing != publish.Open {
 			continue
 		}
-		head, err := store.SourceSnapshot(ctx, c.Revision)
-		if err != nil {
-			return proposals, err
-		}
-		frozen := slices.DeleteFunc(observed.ChangedUnits(view.Desired, head), func(name string) bool { return !h.Freezes(name) })
+		frozen := slices.DeleteFunc(c.Units, func(name string) bool { return !h.Freezes(name) })
 		if len(frozen) > 0 {
 			proposals[c.Ref] = frozen
 		}
