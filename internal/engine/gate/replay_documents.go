@@ -3,7 +3,6 @@ package gate
 import (
 	"context"
 	"path"
-	"path/filepath"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -52,16 +51,14 @@ func (r *replay) buildsRequest(ctx context.Context, s *environment.Scope, revisi
 	if err != nil {
 		return false, r.recordFailure(ctx, "", err)
 	}
-	return r.applies(ctx, request, func(request apply.Request) *apply.Applier { return r.op.Apply.New(s, request, in, p) })
+	return r.applies(ctx, s, request, in, p)
 }
 
 // buildsSelection reports whether converge --unit reproduces the candidate from the documents of a request.
 func (r *replay) buildsSelection(ctx context.Context, s *environment.Scope, request apply.Request, in *builder.Documents,
 	p apply.Purpose) (bool, error) {
 	for _, units := range r.selections() {
-		selected := in.Restrict(units)
-		newApplier := func(request apply.Request) *apply.Applier { return r.op.Apply.New(s, request, selected, p) }
-		if ok, err := r.applies(ctx, request, newApplier); err != nil || ok {
+		if ok, err := r.applies(ctx, s, request, in.Restrict(units), p); err != nil || ok {
 			return ok, err
 		}
 	}
@@ -80,10 +77,10 @@ func (r *replay) likelyRequests(all *builder.Documents, s *environment.Scope) []
 				partition = u.Metadata.Partition()
 			}
 			if wanted(d.Name(), partition) {
-				out = append(out, filepath.Join(r.op.Environments.Store.Clone.Root(), filepath.FromSlash(d.File)))
+				out = append(out, d.File)
 			}
 		}
-		return out
+		return r.op.absolute(out)
 	}
 	attempts := []apply.Request{
 		{Authored: true},
@@ -96,11 +93,11 @@ func (r *replay) likelyRequests(all *builder.Documents, s *environment.Scope) []
 	return attempts
 }
 
-// applies reports whether an Applier reproduces the candidate. It varies two options of the request, where they can change
+// applies reports whether applying some documents reproduces the candidate. It varies two options of the request, where they can change
 // the tree:
 //   - Deploys distinguishes converge from apply. It matters only if Units are being deleted.
 //   - MoveUnits builds like releases up to a7ca6196, which updated all Units of a template together.
-func (r *replay) applies(ctx context.Context, request apply.Request, newApplier func(apply.Request) *apply.Applier) (bool, error) {
+func (r *replay) applies(ctx context.Context, s *environment.Scope, request apply.Request, in *builder.Documents, p apply.Purpose) (bool, error) {
 	for _, variant := range []struct{ deploys, moveUnits bool }{{false, false}, {true, false}, {false, true}, {true, true}} {
 		if variant.deploys && len(r.view.State.Deleting()) == 0 {
 			continue
@@ -110,7 +107,7 @@ func (r *replay) applies(ctx context.Context, request apply.Request, newApplier 
 		}
 		request.Deploys = variant.deploys
 		request.MoveUnits = variant.moveUnits
-		candidate, err := newApplier(request).Candidate(ctx, r.view)
+		candidate, err := r.op.Apply.New(s, request, in, p).Candidate(ctx, r.view)
 		if err != nil {
 			if err := r.recordFailure(ctx, "", err); err != nil {
 				return false, err
@@ -162,24 +159,20 @@ func (r *replay) selections() [][]string {
 	return slices.CompactFunc([][]string{wide, narrow}, slices.Equal)
 }
 
-// changedRoots returns the paths of the authored files of the Stacks and StackTemplates that the candidate changes.
+// changedRoots returns the authored files of the Stacks and StackTemplates that the candidate changes.
 func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []string {
 	changes := func(collection, name string) bool {
 		for _, path := range resource.Representations(collection + "/" + name) {
-			was, _ := r.view.Desired.Blob(path)
-			if is, _ := r.head.Blob(path); is != was {
+			if r.head.BlobID(path) != r.view.Desired.BlobID(path) {
 				return true
 			}
 		}
 		return false
 	}
 	var out []string
-	add := func(file string) {
-		out = append(out, filepath.Join(r.op.Environments.Store.Clone.Root(), filepath.FromSlash(file)))
-	}
 	for _, st := range in.Stacks {
 		if changes(resource.StacksPath, st.Name) {
-			add(st.File)
+			out = append(out, st.File)
 		}
 	}
 	given := map[string]bool{}
@@ -191,7 +184,7 @@ func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []str
 		for _, file := range templates {
 			if name, _ := authored.Stem(path.Base(file)); !given[name] && changes(resource.StackTemplatesPath, name) {
 				given[name] = true
-				add(file)
+				out = append(out, file)
 			}
 		}
 	}

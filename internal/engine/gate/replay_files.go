@@ -49,7 +49,7 @@ func (r *replay) buildsWholeOrSelected(ctx context.Context, s *environment.Scope
 	if err != nil {
 		return false, r.recordFailure(ctx, "", err)
 	}
-	ok, err := r.applies(ctx, request, func(request apply.Request) *apply.Applier { return r.op.Apply.New(s, request, in, p) })
+	ok, err := r.applies(ctx, s, request, in, p)
 	if err != nil || ok || request.Partition != "" {
 		return ok, err
 	}

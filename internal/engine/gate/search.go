@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
@@ -132,9 +131,8 @@ func (r *replay) matchesID() func(revision string) bool {
 	}
 	return func(revision string) bool {
 		for _, partition := range partitions {
-			c := &publish.Change{Operation: publish.Apply,
-				Context: document.NewMap(document.NewField("partition", document.TextOrNull(partition)),
-					document.NewField("sourceRevision", document.TextOrNull(revision)))}
+			purpose := apply.DocumentsPurpose(r.scope.Environment, &builder.Documents{Revision: revision}, partition)
+			c := &publish.Change{Operation: purpose.Operation, Context: purpose.Context}
 			if id, err := publish.CandidateID(r.scope, r.view.Desired.Revision(), c, r.head); err == nil && slices.Contains(ids, id) {
 				return true
 			}
@@ -153,12 +151,9 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 		}
 	}
 	if len(requests) == 0 {
-		earlier, err := r.earlier(ctx)
-		if err != nil {
+		var err error
+		if requests, err = r.earlier(ctx); err != nil {
 			return "", err
-		}
-		for _, selection := range earlier {
-			requests = append(requests, rollback.Recorded{Selection: selection})
 		}
 	}
 	for _, request := range requests {
@@ -180,28 +175,24 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 
 // earlier guesses the rollbacks that may have produced the candidate. It returns a full and a partial rollback to
 // each earlier desired commit that contains one of the candidate's changed documents.
-func (r *replay) earlier(ctx context.Context) ([]rollback.Selection, error) {
+func (r *replay) earlier(ctx context.Context) ([]rollback.Recorded, error) {
 	var wanted []string
 	for _, f := range r.head.Files("units") {
-		if old, ok := r.view.Desired.Blob(f.Path); !ok || old != f.Blob {
+		if r.view.Desired.BlobID(f.Path) != f.Blob {
 			wanted = append(wanted, f.Path)
 		}
 	}
-	var out []rollback.Selection
+	var out []rollback.Recorded
 	if len(wanted) == 0 {
 		return nil, nil
 	}
 	n := 0
 	err := r.op.Environments.Store.History.Walk(ctx, r.view.Desired.Revision(), func(at *gitstate.Snapshot) (bool, error) {
 		n++
-		contains := slices.ContainsFunc(wanted, func(path string) bool {
-			blob, ok := at.Blob(path)
-			want, _ := r.head.Blob(path)
-			return ok && blob == want
-		})
+		contains := slices.ContainsFunc(wanted, func(path string) bool { return at.BlobID(path) == r.head.BlobID(path) })
 		if contains && at.Revision() != r.view.Desired.Revision() {
-			out = append(out, rollback.Selection{ToDesiredRevision: at.Revision()},
-				rollback.Selection{ToDesiredRevision: at.Revision(), Units: r.changed})
+			out = append(out, rollback.Recorded{Selection: rollback.Selection{ToDesiredRevision: at.Revision()}},
+				rollback.Recorded{Selection: rollback.Selection{ToDesiredRevision: at.Revision(), Units: r.changed}})
 		}
 		return n < maxTargets, nil
 	})
