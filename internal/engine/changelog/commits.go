@@ -81,7 +81,8 @@ func (r *reader) between(ctx context.Context, base string, c content) ([]string,
 	var commits []string
 	var later []gitstate.LogEntry
 	err = r.sources.Store.Changes(ctx, c.Commit, files, []string{base}, func(entry gitstate.LogEntry) (bool, error) {
-		counts, err := r.lasts(ctx, entry, files, later)
+		reverted, err := r.sources.FirstUndone(ctx, files, entry, later)
+		counts := reverted == ""
 		if counts && c.concerns != nil {
 			counts, err = c.concerns(ctx, entry)
 		}
@@ -92,19 +93,6 @@ func (r *reader) between(ctx context.Context, base string, c content) ([]string,
 		return len(later) < r.limit, err
 	})
 	return commits, gitstate.UnlessLost(ctx, err)
-}
-
-// lasts reports whether the later commits have reverted none of the edits that a commit has made to some files.
-func (r *reader) lasts(ctx context.Context, commit gitstate.LogEntry, files []string, later []gitstate.LogEntry) (bool, error) {
-	for _, file := range commit.Paths {
-		if !slices.Contains(files, file) {
-			continue
-		}
-		if undone, err := r.sources.Undone(ctx, file, commit, later); undone || err != nil {
-			return false, err
-		}
-	}
-	return true, nil
 }
 
 // commitOf returns the commit of the first content with a name, or "".

@@ -129,17 +129,9 @@ func (in *incoming) revertedFile(ctx context.Context, contents []sourceenv.Conte
 		files = append(files, changed...)
 	}
 	slices.Sort(files)
-	err := in.op.Environments.Store.Changes(ctx, in.envs.revision, files, []string{since}, func(c gitstate.LogEntry) (bool, error) {
-		for _, file := range c.Paths {
-			if !slices.Contains(files, file) {
-				continue
-			}
-			if undone, err := in.op.Sources.Undone(ctx, file, c, later); undone || err != nil {
-				reverted = file
-				return false, err
-			}
-		}
-		return true, nil
+	err := in.op.Environments.Store.Changes(ctx, in.envs.revision, files, []string{since}, func(c gitstate.LogEntry) (more bool, err error) {
+		reverted, err = in.op.Sources.FirstUndone(ctx, files, c, later)
+		return reverted == "", err
 	})
 	return reverted, err
 }

@@ -8,6 +8,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
+// FirstUndone returns the first of some files whose edit by a commit is Undone, or "". After an error it returns the file that it was
+// comparing.
+func (r Reader) FirstUndone(ctx context.Context, files []string, commit gitstate.LogEntry, later []gitstate.LogEntry) (string, error) {
+	for _, file := range commit.Paths {
+		if !slices.Contains(files, file) {
+			continue
+		}
+		if undone, err := r.Undone(ctx, file, commit, later); undone || err != nil {
+			return file, err
+		}
+	}
+	return "", nil
+}
+
 // Undone reports whether later commits have reverted the edit that a commit made to a file. They are its first-parent descendants, newest
 // first. The edit is reverted if the file has its earlier content again, or if one commit has made exactly the opposite edit. A correction
 // of the same lines is no revert.
