@@ -116,10 +116,16 @@ func (c Comparer) Edits(ctx context.Context, a, b Version) []string {
 
 // SharesField reports whether other, a version of any environment, has a value that the step from one version to the next has set.
 func (c Comparer) SharesField(from, to, other Version) bool {
-	return slices.ContainsFunc(c.editedFields(from, to), func(field string) bool {
-		_, err := to.Spec.At(field)
-		return err == nil && other.Spec != nil && sameField(field, to, other)
-	})
+	return slices.ContainsFunc(c.editedFields(from, to), func(field string) bool { return SameValue(field, to, other) })
+}
+
+// SameValue reports whether both versions have a field, with equal values.
+func SameValue(field string, a, b Version) bool {
+	if a.Spec == nil || b.Spec == nil {
+		return false
+	}
+	_, err := a.Spec.At(field)
+	return err == nil && sameField(field, a, b)
 }
 
 func (c Comparer) editedFiles(ctx context.Context, a, b Version) []string {

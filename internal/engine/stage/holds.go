@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -74,7 +73,7 @@ func (c *check) isRestored(ctx context.Context, ch change, u heldUnit) bool {
 	}
 	// If each environment names its version in its own document, this one may still be given the withdrawn version.
 	return !slices.ContainsFunc(ch.fields(), func(field string) bool {
-		return !sameValue(field, ch.Version, restored) && u.hadValue(ctx, field, ch.Version)
+		return !history.SameValue(field, ch.Version, restored) && u.hadValue(ctx, field, ch.Version)
 	})
 }
 
@@ -89,7 +88,9 @@ func (c *check) isOwnSetting(ctx context.Context, ch change, u heldUnit) (bool, 
 	if len(fields) == 0 {
 		return true, nil
 	}
-	if slices.ContainsFunc(fields, func(f string) bool { return sameValue(f, ch.Version, u.Version) || u.hadValue(ctx, f, ch.Version) }) {
+	if slices.ContainsFunc(fields, func(f string) bool {
+		return history.SameValue(f, ch.Version, u.Version) || u.hadValue(ctx, f, ch.Version)
+	}) {
 		return false, nil
 	}
 	// A template may give each environment another value, so also compare what the same commits do to the counterpart.
@@ -141,22 +142,12 @@ func (c *check) commitBefore(ctx context.Context, ch change) (string, error) {
 
 // hadValue reports whether the Unit had a version's value in a field when one of its holds was placed.
 func (u heldUnit) hadValue(ctx context.Context, field string, v history.Version) bool {
-	return slices.ContainsFunc(u.holds, func(h holds.Hold) bool { return sameValue(field, v, u.versionBefore(ctx, h)) })
+	return slices.ContainsFunc(u.holds, func(h holds.Hold) bool { return history.SameValue(field, v, u.versionBefore(ctx, h)) })
 }
 
 // fields returns the edits that are JSON Pointers, not files.
 func (ch change) fields() []string {
 	return slices.DeleteFunc(slices.Clone(ch.edits), func(edit string) bool { return !strings.HasPrefix(edit, "/") })
-}
-
-// sameValue reports whether both versions have a field, with equal values.
-func sameValue(field string, a, b history.Version) bool {
-	if a.Spec == nil || b.Spec == nil {
-		return false
-	}
-	ours, errA := a.Spec.At(field)
-	theirs, errB := b.Spec.At(field)
-	return errA == nil && errB == nil && document.Equal(ours, theirs)
 }
 
 // overlap reports whether a JSON Pointer of one list equals or contains one of the other.
