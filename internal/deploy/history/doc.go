@@ -15,7 +15,7 @@
 //   - Did its last run fail, at any step? [History.Failed].
 //   - Has its release failed? [History.RepeatsFailure] for the desired version, and [History.BeganRelease] for any since the Receipt.
 //   - Has its promotion ended before it ran? [History.Unfinished].
-//   - Was it withdrawn? [History.Standing] for a version, [Pinned.WithdrawnSince] for a plan, and [Walk.RolledBack] and [Walk.Reverted]
+//   - Was it withdrawn? [History.Standing] for a version, [History.WithdrawnSince] for a plan, and [Walk.RolledBack] and [Walk.Reverted]
 //     during a walk.
 //   - What did it change, and what became of it? [Walk.ChangeOf] and [Walk.Outcomes].
 //   - Would it come back? [History.Returning].

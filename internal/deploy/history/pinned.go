@@ -10,16 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// A Pinned is the state of an environment that a promotion was planned with. The environment may withdraw its versions while the
-// promotion waits for its approval.
-type Pinned struct {
-	// past ends in the pinned state.
-	past  *History
-	files Files
-}
-
-// Pin returns the present state of the history as a Pinned.
-func (h *History) Pin(files Files) Pinned { return Pinned{past: h, files: files} }
+// In this file the History ends in the pinned state, which is the state that a promotion was planned with. The environment may withdraw
+// its versions while the promotion waits for its approval.
 
 // A Withdrawal says that a Unit has gone back to a version older than the pinned one.
 type Withdrawal struct {
@@ -39,32 +31,32 @@ func (w Withdrawal) In(commit *gitstate.Snapshot) bool {
 
 // WithdrawnSince returns the withdrawals of some Units between the desired commits since and head: first the rollbacks, newest first,
 // and then the reverts. It leaves out the Units that have the pinned version again.
-func (p Pinned) WithdrawnSince(ctx context.Context, since string, head *gitstate.Snapshot, units []string) ([]Withdrawal, error) {
-	found, err := p.rolledBack(ctx, since, head, units)
+func (h *History) WithdrawnSince(ctx context.Context, files Files, since string, head *gitstate.Snapshot, units []string) ([]Withdrawal, error) {
+	found, err := h.rolledBack(ctx, files, since, head, units)
 	if err != nil {
 		return nil, err
 	}
 	others := slices.DeleteFunc(slices.Clone(units), func(name string) bool {
-		u := p.past.state.Unit(name)
+		u := h.state.Unit(name)
 		unchanged := u == nil || u.Blob == blobOf(head, name)
 		return unchanged || slices.ContainsFunc(found, func(w Withdrawal) bool { return w.Unit == name })
 	})
 	if len(others) == 0 || since == head.Revision() {
 		return found, nil
 	}
-	reverted, err := p.reverted(ctx, since, head, others)
+	reverted, err := h.reverted(ctx, files, since, head, others)
 	return append(found, reverted...), err
 }
 
-func (p Pinned) rolledBack(ctx context.Context, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
-	rollbacks, err := holds.RollbacksSince(ctx, p.past.store, head, since)
+func (h *History) rolledBack(ctx context.Context, files Files, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
+	rollbacks, err := holds.RollbacksSince(ctx, h.store, head, since)
 	if err != nil {
 		return nil, err
 	}
-	c := Comparer{Files: p.files, Environment: p.past.state.Environment, Identity: ByDefinition}
+	c := Comparer{Files: files, Environment: h.state.Environment, Identity: ByDefinition}
 	same := func(a, b Version) bool { return c.Same(ctx, a, b) }
 	for _, rollback := range rollbacks {
-		kept, err := p.precedesTarget(ctx, rollback)
+		kept, err := h.precedesTarget(ctx, rollback)
 		if err != nil {
 			return nil, err
 		}
@@ -72,7 +64,7 @@ func (p Pinned) rolledBack(ctx context.Context, since string, head *gitstate.Sna
 			continue
 		}
 		for _, name := range rollback.Units {
-			w := Withdrawal{Unit: name, Rollback: &rollback, pinned: p.past.Current(name), same: same}
+			w := Withdrawal{Unit: name, Rollback: &rollback, pinned: h.Current(name), same: same}
 			if slices.Contains(units, name) && !w.In(rollback.Commit) && !w.In(head) {
 				found = append(found, w)
 			}
@@ -82,33 +74,33 @@ func (p Pinned) rolledBack(ctx context.Context, since string, head *gitstate.Sna
 }
 
 // precedesTarget reports whether a rollback restored the pinned state or a later one, and so does not withdraw it.
-func (p Pinned) precedesTarget(ctx context.Context, rollback holds.Rollback) (bool, error) {
-	target, err := p.past.store.ResolveIn(ctx, rollback.Commit.Revision(), rollback.Target)
+func (h *History) precedesTarget(ctx context.Context, rollback holds.Rollback) (bool, error) {
+	target, err := h.store.ResolveIn(ctx, rollback.Commit.Revision(), rollback.Target)
 	if err != nil {
 		return false, err
 	}
-	return p.past.store.History.IsAncestor(ctx, p.past.state.Desired.Revision, target)
+	return h.store.History.IsAncestor(ctx, h.state.Desired.Revision, target)
 }
 
-func (p Pinned) reverted(ctx context.Context, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
-	state := p.past.state
+func (h *History) reverted(ctx context.Context, files Files, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
+	state := h.state
 	now, err := observed.Next(state, plane(state.Desired.Ref, head), state.Observed)
 	if err != nil {
 		return nil, err
 	}
 	renames := references.RenamesIn(now)
-	commits, err := p.commitsSince(ctx, since, head)
+	commits, err := h.commitsSince(ctx, since, head)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range units {
-		pinned := p.past.Current(name)
-		c := Comparer{Files: p.files, Environment: state.Environment, References: references.Read(state.Desired.Tree, name, state.Unit(name).Spec)}
+		pinned := h.Current(name)
+		c := Comparer{Files: files, Environment: state.Environment, References: references.Read(state.Desired.Tree, name, state.Unit(name).Spec)}
 		for _, a := range c.releasedAspects(ctx, state) {
 			if renames.Of(name) == name { // reverting a new Unit removes it
 				a.Undoes = func(_, _ Version) bool { return true }
 			}
-			returned, err := p.returnedIn(ctx, commits, name, a)
+			returned, err := h.returnedIn(ctx, commits, name, a)
 			if err != nil {
 				return nil, err
 			}
@@ -121,8 +113,8 @@ func (p Pinned) reverted(ctx context.Context, since string, head *gitstate.Snaps
 }
 
 // commitsSince returns the desired commits from head back to since, including both. It leaves out the candidates of merges.
-func (p Pinned) commitsSince(ctx context.Context, since string, head *gitstate.Snapshot) (commits []*gitstate.Snapshot, err error) {
-	read := p.past.store.History.Reader(ctx, head.Revision())
+func (h *History) commitsSince(ctx context.Context, since string, head *gitstate.Snapshot) (commits []*gitstate.Snapshot, err error) {
+	read := h.store.History.Reader(ctx, head.Revision())
 	at := head
 	for at.Revision() != since && len(at.Parents()) > 0 {
 		commits = append(commits, at)
@@ -135,8 +127,8 @@ func (p Pinned) commitsSince(ctx context.Context, since string, head *gitstate.S
 
 // returnedIn reports whether one of some commits, which are sorted from new to old, gave a Unit a version from before the pinned one.
 // Only those count that follow the last commit with the pinned version.
-func (p Pinned) returnedIn(ctx context.Context, commits []*gitstate.Snapshot, unit string, a Aspect) (bool, error) {
-	pinned := p.past.Current(unit)
+func (h *History) returnedIn(ctx context.Context, commits []*gitstate.Snapshot, unit string, a Aspect) (bool, error) {
+	pinned := h.Current(unit)
 	var later []Version
 	for i, at := range commits[:len(commits)-1] {
 		before := commits[i+1]
@@ -154,7 +146,7 @@ func (p Pinned) returnedIn(ctx context.Context, commits []*gitstate.Snapshot, un
 	if len(later) == 0 {
 		return false, nil
 	}
-	earlier, err := p.past.versionsOf(ctx, unit)
+	earlier, err := h.versionsOf(ctx, unit)
 	if err != nil {
 		return false, err
 	}

@@ -32,7 +32,7 @@ func TestWithdrawnSince(t *testing.T) {
 		{"planned after the revert", "a1 a2 a1 a1=x", 2, ""},
 	} {
 		f := play(t, tt.steps)
-		withdrawals, err := f.historyAt(f.steps[1]).Pin(digitFiles{}).WithdrawnSince(t.Context(), f.steps[tt.since].Revision(), f.desired, []string{"a"})
+		withdrawals, err := f.historyAt(f.steps[1]).WithdrawnSince(t.Context(), digitFiles{}, f.steps[tt.since].Revision(), f.desired, []string{"a"})
 		f.check(err)
 		got := ""
 		for _, w := range withdrawals {

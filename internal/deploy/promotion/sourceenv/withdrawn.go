@@ -31,7 +31,7 @@ func (w PlannedPromotion) Withdrawn(ctx context.Context, source *Source, since s
 		return "", err
 	}
 	past := history.New(store, pinned.State, observed.NewCache())
-	withdrawals, err := past.Pin(w.Files).WithdrawnSince(ctx, since, head, source.needed(pinned.State))
+	withdrawals, err := past.WithdrawnSince(ctx, w.Files, since, head, source.needed(pinned.State))
 	if err != nil {
 		return "", err
 	}
