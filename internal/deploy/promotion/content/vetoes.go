@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -105,11 +106,11 @@ type poll struct {
 	*comparer
 	// results caches ask, because all tenants of the target have the same voters.
 	results map[string]Veto
-	// now, head and past are set by readPresent, and rollbacks by recentRollbacks.
+	// These are set by readPresent. rollbacks reads the recent ones on first use.
 	now       *observed.State
 	head      *gitstate.Snapshot
 	past      *releases.History
-	rollbacks *[]holds.Rollback
+	rollbacks func() ([]holds.Rollback, error)
 }
 
 // A ballot is the content that a counterpart supplies.
@@ -205,6 +206,7 @@ func (p *poll) readPresent(ctx context.Context) (err error) {
 		return err
 	}
 	p.head, p.past = present.Desired, releases.New(p.reader.Store, p.now, observed.NewCache())
+	p.rollbacks = sync.OnceValues(func() ([]holds.Rollback, error) { return releases.RecentRollbacks(ctx, p.reader.Store, p.head) })
 	return nil
 }
 
@@ -228,7 +230,7 @@ func (p *poll) firstFailed(ctx context.Context, units []string) (Veto, error) {
 
 // rolledBackFrom returns the newest rollback that took the content away from a voter, or nil.
 func (p *poll) rolledBackFrom(ctx context.Context, b ballot, voter string) (*holds.Rollback, error) {
-	rollbacks, err := p.recentRollbacks(ctx)
+	rollbacks, err := p.rollbacks()
 	if err != nil {
 		return nil, err
 	}
@@ -248,17 +250,6 @@ func (p *poll) rolledBackFrom(ctx context.Context, b ballot, voter string) (*hol
 		}
 	}
 	return nil, nil
-}
-
-func (p *poll) recentRollbacks(ctx context.Context) ([]holds.Rollback, error) {
-	if p.rollbacks == nil {
-		rollbacks, err := releases.RecentRollbacks(ctx, p.reader.Store, p.head)
-		if err != nil {
-			return nil, err
-		}
-		p.rollbacks = &rollbacks
-	}
-	return *p.rollbacks, nil
 }
 
 // hasContent reports whether a voter has the counterpart's files, builds, promoted fields and template text at a desired commit.
