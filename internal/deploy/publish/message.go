@@ -46,25 +46,15 @@ func (m Message) String() string {
 
 // withSources returns the subject and the trailers about source commits.
 func (m Message) withSources() string {
-	older := ""
+	text := m.Subject
 	if m.OlderThan != "" {
-		older = fmt.Sprintf("%s: %s (%s)", olderTrailer, m.OlderThan, m.OlderWhy)
+		text += fmt.Sprintf("\n\n%s: %s (%s)", olderTrailer, m.OlderThan, m.OlderWhy)
 	}
-	if m.Source == "" {
-		if older == "" {
-			return m.Subject
-		}
-		return strings.TrimRight(m.Subject, "\n") + "\n\n" + older
+	text = trailers.With(text, trailers.SourceKey, m.Source)
+	if m.Source != "" && m.OlderThan == "" {
+		text = trailers.With(text, trailers.NewestKey, m.Newest)
 	}
-	lines := []string{m.Subject, ""}
-	if older != "" {
-		lines = append(lines, older)
-	}
-	lines = append(lines, trailers.SourceKey+": "+m.Source)
-	if older == "" && m.Newest != "" {
-		lines = append(lines, trailers.NewestKey+": "+m.Newest)
-	}
-	return strings.Join(lines, "\n")
+	return text
 }
 
 var (
