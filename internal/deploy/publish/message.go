@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -94,14 +95,8 @@ type Rollback struct {
 }
 
 func (r Rollback) String() string {
-	proof := r.Proof
-	requested := strings.Join(r.Requested, ", ")
-	if proof == "" {
-		proof = "None"
-	}
-	if len(r.Requested) == 0 {
-		requested = "all"
-	}
+	proof := cmp.Or(r.Proof, "None")
+	requested := cmp.Or(strings.Join(r.Requested, ", "), "all")
 	return fmt.Sprintf("Rollback %s to %s\n\nFrom-Desired-Revision: %s\nTarget-Desired-Revision: %s\nTarget-Observed-Revision: %s\nRequested-Units: %s\nMaterialized-Units: %s\nReason: %s\n",
 		r.Environment, r.Target, r.From, r.Target, proof, requested, strings.Join(r.Materialized, ", "), r.Reason)
 }

@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,7 +16,6 @@ import (
 func Units(base *gitstate.Snapshot, edits []gitstate.Edit) []report.ProposedUnit {
 	type versions struct{ oldPath, newPath, old, next string }
 	all := map[string]*versions{}
-	var names []string
 	for _, edit := range edits {
 		name, ok := resource.QualifiedNameOf(edit.Path, resource.UnitsPath)
 		if !ok {
@@ -25,7 +25,6 @@ func Units(base *gitstate.Snapshot, edits []gitstate.Edit) []report.ProposedUnit
 		if v == nil {
 			v = &versions{oldPath: "/dev/null", newPath: "/dev/null"}
 			all[name] = v
-			names = append(names, name)
 		}
 		if data, err := base.ReadFile(edit.Path); err == nil { // it was readable when the state was loaded; new files are not there
 			v.oldPath = edit.Path
@@ -42,9 +41,8 @@ func Units(base *gitstate.Snapshot, edits []gitstate.Edit) []report.ProposedUnit
 			}
 		}
 	}
-	slices.Sort(names)
-	out := make([]report.ProposedUnit, 0, len(names))
-	for _, name := range names {
+	out := make([]report.ProposedUnit, 0, len(all))
+	for _, name := range slices.Sorted(maps.Keys(all)) {
 		v := all[name]
 		u := report.ProposedUnit{Unit: name, Change: report.ChangeEdited}
 		switch {

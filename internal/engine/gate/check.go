@@ -152,10 +152,7 @@ func (op *Operation) environmentOf(ctx context.Context, c CandidateCheck) (*envi
 		s.Leases, err = op.Environments.OpenLeases(s.Project, s.Environment, s.Refs)
 		return s, heads, err
 	}
-	what := c.BaseRef
-	if what == "" {
-		what = "the base " + report.Abbreviate(c.Base)
-	}
+	what := cmp.Or(c.BaseRef, "the base "+report.Abbreviate(c.Base))
 	return nil, nil, fmt.Errorf("%s is the accepted state of no environment that %s configures; their desired branches are %s; propose it again on their present heads", what, branch, wording.OrNone(known))
 }
 

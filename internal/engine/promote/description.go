@@ -1,6 +1,7 @@
 package promote
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -92,10 +93,7 @@ func (d description) proposal(ctx context.Context, view *environment.View, c *de
 	if err != nil {
 		return "", report.Proposal{}, err
 	}
-	observedRevision := source.Observed.Revision()
-	if observedRevision == "" {
-		observedRevision = "none"
-	}
+	observedRevision := cmp.Or(source.Observed.Revision(), "none")
 	brought := "the source files"
 	if len(found.images) > 0 {
 		brought = "the images and source files"

@@ -49,14 +49,8 @@ func (b *Builder) message() string {
 
 // review returns the pull request.
 func (b *Builder) review(units []report.ProposedUnit, restored *observed.State, older olderSecrets) *forge.PullRequest {
-	proof := b.proof
-	requested := strings.Join(b.requested(), ", ")
-	if proof == "" {
-		proof = "none: its Units have no Receipts"
-	}
-	if len(b.request.Units) == 0 {
-		requested = "all"
-	}
+	proof := cmp.Or(b.proof, "none: its Units have no Receipts")
+	requested := cmp.Or(strings.Join(b.requested(), ", "), "all")
 	warnings := older.facts()
 	for _, name := range b.materialized {
 		for _, in := range restored.OutdatedInputs(name, observed.LiftHold) {

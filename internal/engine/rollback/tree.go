@@ -34,11 +34,7 @@ func (t tree) write(path string, data []byte) {
 }
 
 func (t tree) removeBelow(prefix string) {
-	for path := range t {
-		if path == prefix || strings.HasPrefix(path, prefix+"/") {
-			delete(t, path)
-		}
-	}
+	maps.DeleteFunc(t, func(path string, _ treeFile) bool { return path == prefix || strings.HasPrefix(path, prefix+"/") })
 }
 
 // replace replaces the files at or below prefix with those of s.
@@ -58,11 +54,7 @@ func (t tree) replaceUnit(s *gitstate.Snapshot, name string) {
 
 // keepForeign copies the user's own files from s, so that a rollback does not change them.
 func (t tree) keepForeign(s *gitstate.Snapshot) {
-	for path := range t {
-		if resource.IsForeign(path) {
-			delete(t, path)
-		}
-	}
+	maps.DeleteFunc(t, func(path string, _ treeFile) bool { return resource.IsForeign(path) })
 	for _, f := range s.Files("") {
 		if resource.IsForeign(f.Path) {
 			t[f.Path] = treeFile{blob: f.Blob}

@@ -104,12 +104,7 @@ func (p *patch) patchedUnits() []string {
 func (p *patch) chooseDocument(members []string) (err error) {
 	r := rootOf(members[0])
 	leader := p.leaderOf(members)
-	version := func(name string) *builder.Version {
-		if kept := p.decisions[name].kept; kept != nil {
-			return kept
-		}
-		return p.requested
-	}
+	version := func(name string) *builder.Version { return cmp.Or(p.decisions[name].kept, p.requested) }
 	kept := p.decisions[leader].kept
 	for _, name := range members {
 		if !sameSettings(r.settings(version(name)), r.settings(version(leader))) {

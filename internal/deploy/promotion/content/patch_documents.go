@@ -109,11 +109,7 @@ func (p *patch) changesDocuments(ctx context.Context, r, former root, fork strin
 
 // decideText decides whether a Stack's Unit keeps its template text, and records that in d.
 func (p *patch) decideText(ctx context.Context, name string, rules patchRules, d *decision) error {
-	from := p.requested
-	if d.kept != nil {
-		from = d.kept
-	}
-	s := p.stackFor(from, resource.StackOf(name))
+	s := p.stackFor(cmp.Or(d.kept, p.requested), resource.StackOf(name))
 	if s == nil {
 		return nil
 	}

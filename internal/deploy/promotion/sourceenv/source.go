@@ -3,6 +3,7 @@
 package sourceenv
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -102,7 +103,7 @@ func (e *UncleanError) explain(describe func(observed.Status) string) *report.Ex
 // 3.1 steps 5 and 6).
 func (r Reader) Pin(ctx context.Context, from *environment.Scope, revision string) (*Source, error) {
 	refs := from.Refs
-	s := &Source{Environment: from.Configuration, Refs: refs, Observed: gitstate.EmptySnapshot()}
+	s := &Source{Environment: from.Configuration, Refs: refs}
 	heads, err := r.Store.Remote.Fetch(ctx, refs.Desired, refs.Observed)
 	if err != nil {
 		return nil, err
@@ -110,9 +111,7 @@ func (r Reader) Pin(ctx context.Context, from *environment.Scope, revision strin
 	if s.Desired = heads[refs.Desired]; s.Desired == nil {
 		return nil, noDesiredState(from)
 	}
-	if o := heads[refs.Observed]; o != nil {
-		s.Observed = o
-	}
+	s.Observed = cmp.Or(heads[refs.Observed], gitstate.EmptySnapshot())
 	s.Head = s.Desired.Revision()
 	if revision != "" {
 		full, err := r.Store.ResolveIn(ctx, s.Head, revision)

@@ -1,6 +1,7 @@
 package sourceenv
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -55,10 +56,8 @@ func (r Reader) Upstream(ctx context.Context, target *gitstate.Snapshot) (*Upstr
 		return nil, err
 	}
 	head := func(ref string) observed.Plane {
-		if heads[ref] == nil {
-			return observed.Plane{Ref: ref, Tree: gitstate.EmptySnapshot()}
-		}
-		return observed.Plane{Ref: ref, Revision: heads[ref].Revision(), Tree: heads[ref]}
+		commit := cmp.Or(heads[ref], gitstate.EmptySnapshot())
+		return observed.Plane{Ref: ref, Revision: commit.Revision(), Tree: commit}
 	}
 	return upstream, upstream.add(head(recorded.DesiredRef), head(recorded.ObservedRef))
 }
