@@ -31,17 +31,12 @@ func (f Files) Content(files *inputs.Comparer) Content {
 // Documents returns the Content of some sorted paths.
 func (r Reader) Documents(commit string, paths []string) Content {
 	return Content{Commit: commit, Changed: func(ctx context.Context, from, to string) ([]string, error) {
-		return r.changedDocuments(ctx, paths, from, to)
+		s, err := r.step(ctx, from, to)
+		if err != nil {
+			return nil, fmt.Errorf("read its documents: %w", err)
+		}
+		return slices.DeleteFunc(slices.Clone(paths), func(file string) bool { return s.from.BlobID(file) == s.to.BlobID(file) }), nil
 	}}
-}
-
-// changedDocuments returns those of the documents that differ between two commits.
-func (r Reader) changedDocuments(ctx context.Context, documents []string, from, to string) ([]string, error) {
-	s, err := r.step(ctx, from, to)
-	if err != nil {
-		return nil, fmt.Errorf("read its documents: %w", err)
-	}
-	return slices.DeleteFunc(slices.Clone(documents), func(file string) bool { return s.from.BlobID(file) == s.to.BlobID(file) }), nil
 }
 
 // Unmerged lists the commits of a Content whose changes the history of head lacks, or returns "". A squash, a rebase and a cherry-pick

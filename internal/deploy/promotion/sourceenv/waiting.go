@@ -24,9 +24,8 @@ func (w PlannedPromotion) Drops(ctx context.Context, unit string, documents []st
 	if lost, err := w.dropsFiles(ctx, unit); lost != "" || err != nil {
 		return lost, err
 	}
-	return w.lost(ctx, w.Planned.documentsOf(unit), w.Now.documentsOf(unit), w.After.documentsOf(unit), func(from, to string) ([]string, error) {
-		return w.Tracer.reader.changedDocuments(ctx, documents, from, to)
-	})
+	now := w.Tracer.reader.Documents(w.Now.documentsOf(unit), documents)
+	return w.lost(ctx, now, w.Planned.documentsOf(unit), w.After.documentsOf(unit))
 }
 
 // dropsFiles is Drops for the files that a Unit runs.
@@ -48,9 +47,7 @@ func (w PlannedPromotion) dropsFiles(ctx context.Context, unit string) (string, 
 		if next == "" && len(after) > 0 { // the files have moved
 			next = after[len(after)-1].Revision()
 		}
-		lost, err := w.lost(ctx, VersionOf(f.Inputs, planned), f.Revision(), next, func(from, to string) ([]string, error) {
-			return w.Files.Changed(ctx, f.Inputs, from, to)
-		})
+		lost, err := w.lost(ctx, f.Content(w.Files), VersionOf(f.Inputs, planned), next)
 		if lost != "" || err != nil {
 			return lost, err
 		}
@@ -62,20 +59,20 @@ func (w PlannedPromotion) dropsFiles(ctx context.Context, unit string) (string, 
 // is deployed before it is approved. If the promotion brings a commit without H, H is lost.
 //
 // planned, now and after are the source commits of the same content in the three states; planned is "" if the target did not have it
-// then. A commit is undone if only the history of now has it, and it changed a file that differs again in after. changed returns the
-// files that differ between two commits.
-func (w PlannedPromotion) lost(ctx context.Context, planned, now, after string, changed func(from, to string) ([]string, error)) (string, error) {
+// then. A commit is undone if only the history of now has it, and it changed a file that differs again in after.
+func (w PlannedPromotion) lost(ctx context.Context, present Content, planned, after string) (string, error) {
+	now := present.Commit
 	unaffected := now == planned || now == after
 	if unaffected || now == "" || after == "" {
 		return "", nil
 	}
-	files, err := changed(now, after)
+	files, err := present.Changed(ctx, now, after)
 	if err != nil {
 		return "", err
 	}
 	known := []string{after}
 	if planned != "" {
-		gained, err := changed(planned, now)
+		gained, err := present.Changed(ctx, planned, now)
 		if err != nil {
 			return "", err
 		}
