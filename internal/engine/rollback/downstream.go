@@ -2,9 +2,9 @@ package rollback
 
 import (
 	"context"
-	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -40,22 +40,17 @@ func (op *Operation) warnOfDownstream(ctx context.Context, d draft, reason strin
 // documents.
 func promotedFrom(view *environment.View) []string {
 	names, _ := environment.Names(view.Tree, view.Project)
-	targets := map[string][]string{}
+	var targets graph.Graph // its edges lead from a source to its targets
 	for _, name := range names {
 		if configuration, _, err := environment.Load(view.Tree, view.Project, name); err == nil {
+			targets.Add(name)
 			for _, source := range configuration.AllowedSources {
-				targets[source] = append(targets[source], name)
+				targets.Add(source, name)
 			}
 		}
 	}
-	reached := map[string]bool{}
-	for pending := targets[view.Environment]; len(pending) > 0; pending = pending[1:] {
-		if name := pending[0]; !reached[name] && name != view.Environment {
-			reached[name] = true
-			pending = slices.Concat(pending, targets[name])
-		}
-	}
-	return slices.Sorted(maps.Keys(reached))
+	reached, _ := targets.Closure([]string{view.Environment}, graph.All) // an unknown environment has no targets
+	return slices.DeleteFunc(reached, func(name string) bool { return name == view.Environment })
 }
 
 // explainDownstream returns the warning about one promoted environment, or nil.
