@@ -125,7 +125,7 @@ func (k planCheck) comparedStates(ctx context.Context) (w sourceenv.PlannedPromo
 	if err != nil {
 		return w, err
 	}
-	after, err := commitLocally(ctx, p.op.Environments.Store, view, k.candidate)
+	after, err := p.op.Environments.Store.Committer.Draft(ctx, view.Desired, k.candidate.Edits())
 	if err != nil {
 		return w, err
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -150,22 +149,5 @@ func (pl planner) planned(lift holds.Lift, leftOut selection.Exclusions) *change
 
 // after returns the environment as it would be with a candidate published and some holds lifted.
 func (pl planner) after(ctx context.Context, c *desired.Candidate, lift holds.Lift) (*environment.View, error) {
-	commit, err := commitLocally(ctx, pl.promotion.op.Environments.Store, pl.view, c)
-	if err != nil {
-		return nil, err
-	}
-	return pl.view.WithExternal(c.External).WithHolds(pl.view.Holds.After(lift)).AfterPublishing(ctx, commit)
-}
-
-// commitLocally writes a candidate as a commit on top of the desired branch. The commit is never pushed.
-func commitLocally(ctx context.Context, store *gitstate.Store, view *environment.View, c *desired.Candidate) (*gitstate.Snapshot, error) {
-	tree, err := store.Committer.BuildTree(view.Desired, c.Edits())
-	if err != nil {
-		return nil, err
-	}
-	var parents []string
-	if base := view.Desired.Revision(); base != "" {
-		parents = []string{base}
-	}
-	return store.Committer.Commit(ctx, tree, parents, "Plan a promotion")
+	return pl.view.WithExternal(c.External).WithHolds(pl.view.Holds.After(lift)).AfterEdits(ctx, c.Edits(), "Plan a promotion")
 }

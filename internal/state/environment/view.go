@@ -256,7 +256,11 @@ func (v *View) AfterEdits(ctx context.Context, edits []gitstate.Edit, message st
 	if err != nil {
 		return nil, err
 	}
-	commit, err := committer.Commit(ctx, tree, []string{v.Desired.Revision()}, message)
+	var parents []string
+	if base := v.Desired.Revision(); base != "" {
+		parents = []string{base}
+	}
+	commit, err := committer.Commit(ctx, tree, parents, message)
 	if err != nil {
 		return nil, err
 	}
