@@ -55,7 +55,8 @@ func (p *promotion) adviseOfDrift(view *environment.View, c *desired.Candidate) 
 // a state that has lapsed, or a hotfix that this promotion replaces.
 func (pl planner) recordsSuffice(ctx context.Context, after *environment.View, units []string) (bool, error) {
 	op, view := pl.promotion.op, pl.view
-	if recordedIn(view.Desired) == nil || view.Promotions().Proven() != after.Promotions().Proven() {
+	recorded, _ := view.Promotions().Last() // nil if it is unreadable
+	if recorded == nil || view.Promotions().Proven() != after.Promotions().Proven() {
 		return false, nil
 	}
 	tracer := op.Sources.NewTracer()

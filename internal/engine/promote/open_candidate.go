@@ -32,7 +32,8 @@ func (p *promotion) avoidNeedlessReview(ctx context.Context, view *environment.V
 		if err != nil {
 			return nil, err
 		}
-		if earlier := p.reopen(ctx, view, recordedIn(head)); earlier != nil && p.equivalent(ctx, earlier, view, head) {
+		recorded, _ := origin.RecordsAt(head).Last() // nil if it is unreadable
+		if earlier := p.reopen(ctx, view, recorded); earlier != nil && p.equivalent(ctx, earlier, view, head) {
 			return earlier, nil
 		}
 	}
@@ -42,7 +43,7 @@ func (p *promotion) avoidNeedlessReview(ctx context.Context, view *environment.V
 // onlyForUnitChanges returns a promotion that proposes nothing unless a Unit changes. It returns p if the target's record must be
 // replaced in any case: it names another source, or commits that are no longer on the source's branches.
 func (p *promotion) onlyForUnitChanges(ctx context.Context, view *environment.View) (*promotion, error) {
-	recorded := recordedIn(view.Desired)
+	recorded, _ := view.Promotions().Last() // nil if it is unreadable
 	if recorded == nil || recorded.Environment != p.envs.source.Environment {
 		return p, nil
 	}
@@ -51,15 +52,6 @@ func (p *promotion) onlyForUnitChanges(ctx context.Context, view *environment.Vi
 		return p, err
 	}
 	return p.withApplier(p.applier.OnlyForUnitChanges()), nil
-}
-
-// recordedIn returns the promotion of a desired tree, or nil if it has no readable one.
-func recordedIn(tree *gitstate.Snapshot) *resource.Promotion {
-	recorded, err := origin.RecordsAt(tree).Last()
-	if err != nil {
-		return nil
-	}
-	return recorded
 }
 
 // reopen returns the promotion of the same order at the commits of an earlier one, or nil if that is not possible. It ignores errors,
