@@ -4,12 +4,12 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -48,7 +48,7 @@ func (p *promotion) affected(after *environment.View, c *desired.Candidate) []st
 	units = append(units, review.Policy{Approvals: p.order.Approvals}.ApprovedUnits()...)
 	for _, name := range p.content.release.Names() {
 		status, err := after.State.Status(name)
-		settled := status.Condition == observed.Clean || status.Condition == observed.Materialized
+		settled := history.CleanOrPublished.Accepts(status)
 		if err != nil || !settled { // the converge reports the error
 			units = append(units, name)
 		}

@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // isIdle reports whether publishing and deploying a candidate would only record newer commits, which no later run needs. after is the
@@ -28,7 +28,7 @@ func (pl planner) isIdle(ctx context.Context, after *environment.View, c *desire
 			return false, nil
 		}
 		status, err := after.State.Status(name)
-		if err != nil || (status.Condition != observed.Clean && status.Condition != observed.Materialized) {
+		if err != nil || !history.CleanOrPublished.Accepts(status) {
 			return false, err
 		}
 	}
@@ -39,7 +39,7 @@ func (pl planner) isIdle(ctx context.Context, after *environment.View, c *desire
 func (p *promotion) adviseOfDrift(view *environment.View, c *desired.Candidate) []report.Problem {
 	hasWork := func(name string) bool {
 		status, err := view.State.Status(name)
-		return err != nil || (status.Condition != observed.Clean && status.Condition != observed.Materialized)
+		return err != nil || !history.CleanOrPublished.Accepts(status)
 	}
 	units := slices.Concat(view.State.Names(), view.State.Blocks.Units())
 	if len(units) == 0 || len(c.ChangedUnits())+len(c.Blocks)+len(p.applier.LeftOut()) > 0 || slices.ContainsFunc(units, hasWork) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -118,8 +119,7 @@ func (o order) publishes() bool { return o.BeforePublication || (!o.Dry && !o.Pl
 
 // selects reports whether the order names a Unit or its Stack, or selects all.
 func (o order) selects(unit string) bool {
-	named := slices.Concat(o.Units, o.Stacks)
-	return len(named) == 0 || slices.Contains(named, unit) || slices.Contains(named, resource.StackOf(unit))
+	return history.Scope(slices.Concat(o.Units, o.Stacks)).Covers(unit)
 }
 
 // wantsLastState reports whether a proven promotion reads the source as it was last promoted: a setting, or a hotfix that names no release.

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -101,8 +102,7 @@ func (op *Operation) RollbackTargets(ctx context.Context, r Request, limit int) 
 
 // covers reports whether a selection names a Unit or its Stack. An empty one covers all.
 func (s Selection) covers(unit string) bool {
-	named := slices.Concat(s.Units, s.Stacks)
-	return !s.limited() || slices.Contains(named, unit) || slices.Contains(named, resource.StackOf(unit))
+	return history.Scope(slices.Concat(s.Units, s.Stacks)).Covers(unit)
 }
 
 // restorable reports whether a state is a valid rollback target: none of the selected Units was waiting in it, and a

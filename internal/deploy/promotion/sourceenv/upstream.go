@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -73,7 +74,7 @@ func (u *Upstream) add(desired, receipts observed.Plane) error {
 		if err != nil {
 			return err
 		}
-		if status.Condition == observed.Clean || status.Condition == observed.Materialized {
+		if history.CleanOrPublished.Accepts(status) {
 			u.addUnit(state.Unit(name))
 		}
 	}
