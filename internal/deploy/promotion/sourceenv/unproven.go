@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -21,7 +22,7 @@ func (s *Source) Unproven(ctx context.Context, files *inputs.Comparer, target st
 	if err != nil {
 		return nil, err
 	}
-	upstream := &Upstream{Environment: s.Environment.Name, revisions: map[sourceKey][]string{}}
+	upstream := &Upstream{Environment: s.Environment.Name, revisions: map[resource.SourceKey][]string{}}
 	for _, name := range state.Names() {
 		upstream.addUnit(state.Unit(name))
 	}

@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -17,20 +18,18 @@ import (
 // state, and those of its Units that are clean now.
 type Upstream struct {
 	Environment string
-	revisions   map[sourceKey][]string
+	revisions   map[resource.SourceKey][]string
 }
-
-type sourceKey struct{ kind, dir string }
 
 // Deploys reports whether the upstream environment has run a Unit with the given kind and source directory.
 func (u *Upstream) Deploys(kind, dir string) bool {
-	return len(u.revisions[sourceKey{kind, path.Clean(dir)}]) > 0
+	return len(u.revisions[resource.SourceKey{Kind: kind, Dir: path.Clean(dir)}]) > 0
 }
 
 // Ran reports whether the upstream environment has run all files that unit has at revision, in a Unit of the same kind and source
 // directory. A commit that cannot be read counts as not run.
 func (u *Upstream) Ran(ctx context.Context, files *inputs.Comparer, unit inputs.Unit, revision string) bool {
-	return slices.ContainsFunc(u.revisions[sourceKey{unit.Kind, path.Clean(unit.Source.Path)}], func(ran string) bool {
+	return slices.ContainsFunc(u.revisions[resource.SourceKeyOf(unit.Kind, unit.Source)], func(ran string) bool {
 		notRun, err := files.NotRun(ctx, unit, revision, unit.At(ran))
 		return err == nil && len(notRun) == 0
 	})
@@ -46,7 +45,7 @@ func (r Reader) Upstream(ctx context.Context, target *gitstate.Snapshot) (*Upstr
 	if err != nil {
 		return nil, err
 	}
-	upstream := &Upstream{Environment: recorded.Environment, revisions: map[sourceKey][]string{}}
+	upstream := &Upstream{Environment: recorded.Environment, revisions: map[resource.SourceKey][]string{}}
 	if promoted.Lapsed == "" {
 		if err := upstream.add(observed.Plane{Revision: promoted.DesiredRevision, Tree: promoted.Tree}, promoted.Observed); err != nil {
 			return nil, err
@@ -86,7 +85,7 @@ func (u *Upstream) addUnit(unit *observed.Unit) {
 	if source == nil {
 		return
 	}
-	if key := (sourceKey{unit.Kind, path.Clean(source.Path)}); !slices.Contains(u.revisions[key], source.Revision) {
+	if key := unit.SourceKey(); !slices.Contains(u.revisions[key], source.Revision) {
 		u.revisions[key] = append(u.revisions[key], source.Revision)
 	}
 }
