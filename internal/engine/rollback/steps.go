@@ -14,7 +14,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -27,8 +26,6 @@ type steps struct {
 	op      *Operation
 	request Request
 	start   time.Time
-	// base is the desired commit at the start.
-	base *gitstate.Snapshot
 	// repeats is the earlier rollback whose target "previous" has named, or nil.
 	repeats *holds.Rollback
 	// asksToDeploy is set if the question also covers the converge that follows.
@@ -60,7 +57,7 @@ type publication struct {
 
 func (op *Operation) newSteps(r Request, view *environment.View, repeats *holds.Rollback, start time.Time) *steps {
 	return &steps{
-		op: op, request: r, start: start, base: view.Desired, repeats: repeats, asksToDeploy: r.ConfirmsDeployment && !view.Gated(),
+		op: op, request: r, start: start, repeats: repeats, asksToDeploy: r.ConfirmsDeployment && !view.Gated(),
 		warn:   warner{report: op.Report, logged: map[string]bool{}},
 		images: imageCheck{op: op, preview: r.previews(), rehearsals: map[string]rehearsal{}},
 	}
@@ -181,7 +178,7 @@ func (s *steps) plan(ctx context.Context, view *environment.View, d draft) (oper
 
 // concludeDry reports the changes of a draft to the desired documents.
 func (s *steps) concludeDry(ctx context.Context, run report.Run, view *environment.View, d draft) (operation.Outcome, error) {
-	units := publish.Units(s.base, d.change.Edits)
+	units := publish.Units(view.Desired, d.change.Edits)
 	s.op.Report.Diffs(units)
 	s.op.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
 		view.Refs.Desired, report.Abbreviate(d.builder.Target.Revision()), describeUnits(units)))
