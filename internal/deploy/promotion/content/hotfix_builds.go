@@ -49,7 +49,7 @@ func (h *hotfix) checkFixedCode(ctx context.Context, u *unit) error {
 		return err
 	}
 	for _, ref := range u.References() {
-		if _, released := h.result.Units[ref.Unit]; released || ref.Kind != expression.FromArtifact {
+		if h.result.Has(ref.Unit) || ref.Kind != expression.FromArtifact {
 			continue
 		}
 		copied, err := h.running(ctx, ref.Unit)

@@ -99,8 +99,7 @@ func (d *draft) followsTemplate(name string) bool {
 func (d *draft) firstWaiting(owner string, before, after []stack.Unit) string {
 	for _, u := range after {
 		name := owner + "/" + u.Name
-		_, released := d.result.Units[name]
-		if !released && d.Target.State.Blocks[name] != "" && !slices.ContainsFunc(before, u.Equal) {
+		if !d.result.Has(name) && d.Target.State.Blocks[name] != "" && !slices.ContainsFunc(before, u.Equal) {
 			return name
 		}
 	}

@@ -88,7 +88,7 @@ func (p *patch) compose(ctx context.Context, names []string, decide func(context
 // patchedUnits returns the selected Units of the target, including those that wait for their first document, sorted.
 func (p *patch) patchedUnits() []string {
 	state := p.Target.State
-	names := slices.Compact(slices.Sorted(slices.Values(slices.Concat(state.Names(), state.Blocks.Units()))))
+	names := union(state.Names(), state.Blocks.Units())
 	onlyGivenFiles := !p.Selection.Authored && p.Selection.Partition == ""
 	return slices.DeleteFunc(names, func(name string) bool {
 		if u := state.Unit(name); u != nil && u.Metadata.Deletion != nil {

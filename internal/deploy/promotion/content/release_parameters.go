@@ -17,8 +17,7 @@ import (
 // value. Keeping it is right for a size, but a surprise for an image or a version.
 func (r *release) describeParameters(ctx context.Context, s desired.StackInput, warnings *findings) error {
 	i := slices.IndexFunc(r.members[s.Name], func(name string) bool {
-		_, released := r.result.Units[name]
-		return released && r.origin(name).Promotion.Environment == r.From.Environment
+		return r.result.Has(name) && r.origin(name).Promotion.Environment == r.From.Environment
 	})
 	if i < 0 {
 		return nil
