@@ -88,9 +88,10 @@ func (c *check) isOwnSetting(ctx context.Context, ch change, u heldUnit) (bool, 
 	if len(fields) == 0 {
 		return true, nil
 	}
-	if slices.ContainsFunc(fields, func(f string) bool {
-		return history.SameValue(f, ch.Version, u.Version) || u.hadValue(ctx, f, ch.Version)
-	}) {
+	isShared := func(field string) bool {
+		return history.SameValue(field, ch.Version, u.Version) || u.hadValue(ctx, field, ch.Version)
+	}
+	if slices.ContainsFunc(fields, isShared) {
 		return false, nil
 	}
 	// A template may give each environment another value, so also compare what the same commits do to the counterpart.
