@@ -78,7 +78,7 @@ var ErrUnsupported = errors.New("not supported for this Unit")
 var ErrPostponed = errors.New("the teardown is postponed")
 
 // Invalid returns an *Error about the field at pointer, below spec.
-func Invalid(pointer, detail, fix string) error {
+func Invalid(pointer, detail, fix string) *Error {
 	return &Error{Op: "spec" + pointer, Detail: detail, Pointer: pointer, Fix: fix}
 }
 

@@ -76,8 +76,7 @@ func JobSecret(job []string, name string, mask *Masker) (Secret, error) {
 // CheckOverrides refuses variables that no tool may have, whether as a name or as the source of a secret.
 func CheckOverrides(s resource.Settings) error {
 	refuse := func(pointer, name string) error {
-		return &Error{Op: "spec" + pointer, Pointer: pointer, Detail: name + " is reserved for the runner and gitopsctr",
-			Fix: "use a variable of another name"}
+		return Invalid(pointer, name+" is reserved for the runner and gitopsctr", "use a variable of another name")
 	}
 	for _, v := range s.Env {
 		if reserved(v.Name) {

@@ -19,7 +19,7 @@ func (a *Analysis) analyzeSecrets(kind string, s Subject) {
 	}
 	for _, pointer := range s.Spec.Find(looksLikeSource) {
 		if !slices.ContainsFunc(uses, func(use resource.SecretUse) bool { return use.At == pointer }) {
-			a.Warnings = append(a.Warnings, fieldError(pointer, "a secret source is not read here, so this mapping is passed as it is",
+			a.Warnings = append(a.Warnings, Invalid(pointer, "a secret source is not read here, so this mapping is passed as it is",
 				"move it to secretEnv, for a Terraform variable as TF_VAR_NAME"))
 		}
 	}
@@ -50,18 +50,18 @@ func (a *Analysis) checkSopsFile(tree Tree, file string, use resource.SecretUse)
 	format := SopsFormatOf(file, data)
 	switch {
 	case !fs.ValidPath(file):
-		a.Errors = append(a.Errors, fieldError(at+"/file", fmt.Sprintf("%q is outside the repository", use.Sops.File),
+		a.Errors = append(a.Errors, Invalid(at+"/file", fmt.Sprintf("%q is outside the repository", use.Sops.File),
 			"use a path relative to source.path"))
 	case err != nil:
-		a.Errors = append(a.Errors, fieldError(at+"/file", fmt.Sprintf("the repository has no file %q", file),
+		a.Errors = append(a.Errors, Invalid(at+"/file", fmt.Sprintf("the repository has no file %q", file),
 			"commit it, or correct the path, which is relative to source.path"))
 	case format == "":
-		a.Errors = append(a.Errors, fieldError(at+"/file", file+" is not encrypted with SOPS",
+		a.Errors = append(a.Errors, Invalid(at+"/file", file+" is not encrypted with SOPS",
 			"encrypt it, and replace the secrets that were committed in it"))
 	case format == SopsYAML || format == SopsJSON:
 		if keys, err := document.DecodeLenient("encrypted."+string(format), data); err == nil && a.Broken == nil {
 			if _, err := keys.At(use.Sops.Pointer); err != nil {
-				a.Broken = fieldError(at+"/pointer", file+" has no value at "+use.Sops.Pointer, "add it with sops, or correct the pointer")
+				a.Broken = Invalid(at+"/pointer", file+" has no value at "+use.Sops.Pointer, "add it with sops, or correct the pointer")
 			}
 		}
 	}
@@ -85,8 +85,4 @@ func CheckCiphertext(kind string, spec *document.Node) error {
 
 func looksLikeSource(n *document.Node) bool {
 	return len(n.Fields()) == 1 && (n.Get("fromOutput").Has("unit") || n.Get("fromSops").Has("file"))
-}
-
-func fieldError(pointer, detail, fix string) *Error {
-	return &Error{Op: "spec" + pointer, Pointer: pointer, Detail: detail, Fix: fix}
 }

@@ -42,8 +42,8 @@ func hiddenFailure(pointer, script string) *driver.Error {
 	case teeHides && (shell == "sh" || shell == "dash"): // the sh of Debian and Ubuntu has no pipefail
 		edit = "change " + shell + " to bash, and " + edit
 	}
-	return &driver.Error{Op: "spec" + pointer, Pointer: pointer, Detail: "can succeed after a command has failed, because " + cause,
-		Fix: edit + "; that edit runs the Unit's apply command again"}
+	return driver.Invalid(pointer, "can succeed after a command has failed, because "+cause,
+		edit+"; that edit runs the Unit's apply command again")
 }
 
 // shellOf returns the shell that the words of a #! line start, and its options. The shell is "" for another interpreter.

@@ -39,12 +39,12 @@ func (c commands) shellWarnings() (warnings []*driver.Error) {
 	for _, command := range []struct{ name, script string }{{"apply", c.Apply}, {"plan", c.Plan}, {"verify", c.Verify}, {"destroy", c.Destroy}} {
 		pointer := "/commands/" + command.name
 		if strings.Contains(command.script, "\r\n") {
-			warnings = append(warnings, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
-				Detail: "has CRLF line endings, which a shell takes as part of each line's last word", Fix: "end its lines with LF"})
+			warnings = append(warnings, driver.Invalid(pointer,
+				"has CRLF line endings, which a shell takes as part of each line's last word", "end its lines with LF"))
 		}
 		if match := bashOnly.FindStringSubmatch(command.script); match != nil && !strings.HasPrefix(command.script, "#!") {
-			warnings = append(warnings, &driver.Error{Op: "spec" + pointer, Pointer: pointer,
-				Detail: "runs with sh, which may not have " + strings.TrimSpace(match[1]), Fix: "start it with the line #!/bin/bash -e"})
+			warnings = append(warnings, driver.Invalid(pointer,
+				"runs with sh, which may not have "+strings.TrimSpace(match[1]), "start it with the line #!/bin/bash -e"))
 		}
 		if hasEffects := command.name == "apply" || command.name == "destroy"; !hasEffects {
 			continue

@@ -45,7 +45,7 @@ type appliedSource struct {
 // validate checks the rules that the schema cannot express.
 func (s spec) validate() (problems []*driver.Error) {
 	add := func(pointer, detail, fix string) {
-		problems = append(problems, &driver.Error{Op: "spec" + pointer, Pointer: pointer, Detail: detail, Fix: fix})
+		problems = append(problems, driver.Invalid(pointer, detail, fix))
 	}
 	settings := slices.Concat(names(s.Env), names(s.SecretEnv))
 	for _, input := range s.Inputs {

@@ -99,13 +99,13 @@ func (b *builder) prepare(ctx context.Context) (string, error) {
 }
 
 func noDockerfile(file string) *driver.Error {
-	return &driver.Error{Op: "spec/build/dockerfile", Pointer: "/build/dockerfile", Detail: fmt.Sprintf("the source has no file %q", file),
-		Fix: "correct the path, which is relative to the root of the repository, or add the file"}
+	return driver.Invalid("/build/dockerfile", fmt.Sprintf("the source has no file %q", file),
+		"correct the path, which is relative to the root of the repository, or add the file")
 }
 
 func noContext(dir string) *driver.Error {
-	return &driver.Error{Op: "spec/build/context", Pointer: "/build/context", Detail: fmt.Sprintf("the source has no directory %q", dir),
-		Fix: "correct the path, which is relative to the root of the repository"}
+	return driver.Invalid("/build/context", fmt.Sprintf("the source has no directory %q", dir),
+		"correct the path, which is relative to the root of the repository")
 }
 
 // contextDir returns the build context's path on disk.
@@ -241,11 +241,9 @@ func (b *builder) checkPlatform(img *image) error {
 	wrongOS := config.OS != "" && config.OS != want.OS
 	wrongArchitecture := config.Architecture != "" && config.Architecture != want.Architecture
 	if wrongOS || wrongArchitecture {
-		return &driver.Error{
-			Op: "spec/build/platform", Pointer: "/build/platform",
-			Detail: fmt.Sprintf("the image is for %s/%s, not for %s; nothing was pushed", config.OS, config.Architecture, b.spec.Build.Platform),
-			Fix:    "take --platform out of the Dockerfile's FROM, or install docker buildx with emulation (docker/setup-qemu-action, docker/setup-buildx-action)",
-		}
+		return driver.Invalid("/build/platform",
+			fmt.Sprintf("the image is for %s/%s, not for %s; nothing was pushed", config.OS, config.Architecture, b.spec.Build.Platform),
+			"take --platform out of the Dockerfile's FROM, or install docker buildx with emulation (docker/setup-qemu-action, docker/setup-buildx-action)")
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func (s *spec) missingPlatform() *driver.Error {
 	if s.Build == nil || len(s.Build.Platforms) > 0 || !s.node.Path("build", "platform").IsNull() {
 		return nil
 	}
-	return &driver.Error{Op: "spec/build", Pointer: "/build", Detail: `missing field "platform"`, Fix: "add it, for example linux/amd64"}
+	return driver.Invalid("/build", `missing field "platform"`, "add it, for example linux/amd64")
 }
 
 // platformPattern matches an operating system, an architecture, or both with an optional variant.

@@ -103,7 +103,7 @@ func (a *analyzer) declaresString(pointer string) bool {
 // misspelled variable.
 func undeclared(module *config.Module, unit settings, dir string) (errs []*driver.Error) {
 	add := func(pointer, detail, fix string) {
-		errs = append(errs, specError(pointer, "the root module in "+dir+" "+detail, fix))
+		errs = append(errs, driver.Invalid(pointer, "the root module in "+dir+" "+detail, fix))
 	}
 	if unit.Variables != nil && !isReference(unit.Variables) {
 		for _, f := range unit.Variables.Fields() {

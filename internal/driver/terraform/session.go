@@ -93,7 +93,7 @@ func (s *session) prepare(ctx context.Context) error {
 	s.cli.dir = filepath.Join(s.unit.Checkout.Dir, dir)
 	s.cli.sourceDir = s.cli.dir
 	if info, statErr := os.Stat(s.cli.dir); err != nil || statErr != nil || !info.IsDir() {
-		return specError("/source/path", fmt.Sprintf("the source has no directory %q", s.spec.Source.Path),
+		return driver.Invalid("/source/path", fmt.Sprintf("the source has no directory %q", s.spec.Source.Path),
 			"correct the path, or add the directory")
 	}
 	if problems := s.spec.Terraform.validate(tree, dir, true); len(problems) > 0 {

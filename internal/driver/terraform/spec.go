@@ -68,19 +68,19 @@ func parseSpec(n *document.Node) (spec, error) {
 	s := document.As[spec](n)
 	switch missing := missingFields(n); {
 	case n.Get("source").IsNull():
-		return s, specError("/source", "is missing", "give the Unit a source.path")
+		return s, driver.Invalid("/source", "is missing", "give the Unit a source.path")
 	case !filepath.IsLocal(s.Source.Path):
-		return s, specError("/source/path", fmt.Sprintf("%q is not inside the repository", s.Source.Path), "use a path below its root")
+		return s, driver.Invalid("/source/path", fmt.Sprintf("%q is not inside the repository", s.Source.Path), "use a path below its root")
 	case len(missing) > 0:
 		return s, missing[0]
 	}
 	for i, c := range s.Terraform.Checks {
 		at := fmt.Sprintf("/terraform/checks/%d", i)
 		if c.Type != "http" {
-			return s, specError(at+"/type", fmt.Sprintf("%q is not a type of check", c.Type), `use "http"`)
+			return s, driver.Invalid(at+"/type", fmt.Sprintf("%q is not a type of check", c.Type), `use "http"`)
 		}
 		if !slices.Contains(s.Terraform.Observe, c.Output) {
-			return s, specError(at+"/urlOutput", fmt.Sprintf("the output %q is not observed", c.Output), "add it to terraform.observeOutputs")
+			return s, driver.Invalid(at+"/urlOutput", fmt.Sprintf("the output %q is not observed", c.Output), "add it to terraform.observeOutputs")
 		}
 	}
 	return s, s.Terraform.checkBackend()
@@ -90,7 +90,7 @@ func parseSpec(n *document.Node) (spec, error) {
 func missingFields(n *document.Node) (errs []*driver.Error) {
 	require := func(pointer, fix string) bool {
 		if value, err := n.At(pointer); err != nil || value.IsNull() {
-			errs = append(errs, specError(pointer, "is missing", fix))
+			errs = append(errs, driver.Invalid(pointer, "is missing", fix))
 		}
 		return len(errs) == 0
 	}
@@ -103,7 +103,7 @@ func missingFields(n *document.Node) (errs []*driver.Error) {
 func (s settings) checkBackend() error {
 	for _, entry := range s.Backend {
 		if v := entry.Value; v == nil || v.Kind == document.Map || v.Kind == document.List {
-			return specError("/terraform/backend/"+document.PointerToken(entry.Name), "is not a scalar", "use a string, a number or a boolean")
+			return driver.Invalid("/terraform/backend/"+document.PointerToken(entry.Name), "is not a scalar", "use a string, a number or a boolean")
 		}
 	}
 	return nil
@@ -134,7 +134,7 @@ func (s settings) withWorkspace(env []string) []string {
 // means that no more files will be generated.
 func (s settings) validate(tree fs.FS, dir string, complete bool) []*driver.Error {
 	var problems []*driver.Error
-	add := func(pointer, detail, fix string) { problems = append(problems, specError(pointer, detail, fix)) }
+	add := func(pointer, detail, fix string) { problems = append(problems, driver.Invalid(pointer, detail, fix)) }
 	checkFile := func(pointer, name string) {
 		at := path.Join(dir, name)
 		if !fs.ValidPath(at) {
@@ -167,9 +167,4 @@ func (s settings) validate(tree fs.FS, dir string, complete bool) []*driver.Erro
 		add("/terraform/version", "needs terraform.tool", `add "tool: terraform" or "tool: opentofu"`)
 	}
 	return problems
-}
-
-// specError is like driver.Invalid, but returns the concrete type.
-func specError(pointer, detail, fix string) *driver.Error {
-	return &driver.Error{Op: "spec" + pointer, Pointer: pointer, Detail: detail, Fix: fix}
 }

@@ -42,9 +42,9 @@ func (a *analyzer) unitEnvironment() []string {
 
 // lostState returns the error for a state that would be deleted after the run, such as a local one in the checkout.
 func lostState(why string) *driver.Error {
-	return &driver.Error{Op: "spec/terraform/backend", Pointer: "/terraform/backend",
-		Detail: why + ": that is a private copy, removed after each run, and the next run would create every resource again",
-		Fix:    "use a remote backend (a backend or cloud block in the source, its settings in spec.terraform.backend), or for backend \"local\" an absolute path on a persistent disk"}
+	return driver.Invalid("/terraform/backend",
+		why+": that is a private copy, removed after each run, and the next run would create every resource again",
+		"use a remote backend (a backend or cloud block in the source, its settings in spec.terraform.backend), or for backend \"local\" an absolute path on a persistent disk")
 }
 
 // claimState reads which state init has selected, and stores it in s.state. It returns an error if that state would be deleted after

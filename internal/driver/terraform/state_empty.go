@@ -182,7 +182,7 @@ func (s *session) ownState(selected backend.State) (backend.State, error) {
 		return selected, nil
 	}
 	if selected.Workspace != missing.Workspace {
-		return selected, specError("/terraform/workspace", "Terragrunt changes the workspace after init, which found no state and may not create one",
+		return selected, driver.Invalid("/terraform/workspace", "Terragrunt changes the workspace after init, which found no state and may not create one",
 			"select the workspace with this field")
 	}
 	s.warned.add("The Unit has no state yet, so this plan uses an empty state. Its first deployment creates " + missing.Claim(driver.Subject{}).Shown + ".")

@@ -75,7 +75,7 @@ func (s *session) checkStateExists(ctx context.Context, p *plans.Plan) error {
 	if s.state.Type == "local" {
 		fix = "restore the state file (a container loses it unless its directory is mounted)"
 	}
-	missing := specError("/terraform/backend", "the Unit was applied before, but its state is missing: "+consequence, fix)
+	missing := driver.Invalid("/terraform/backend", "the Unit was applied before, but its state is missing: "+consequence, fix)
 	missing.Remedies = remedy.ForUnit(overriding)
 	return missing
 }
@@ -151,7 +151,7 @@ func (s *session) checkMoved(ctx context.Context, p *plans.Plan) error {
 		return nil
 	}
 	u := s.unit
-	moved := specError("/terraform/backend",
+	moved := driver.Invalid("/terraform/backend",
 		fmt.Sprintf("the resources of Unit %s are in %s, but its new state is empty: "+
 			"an apply would duplicate the resources and orphan the originals", u.QualifiedName, from),
 		"move the state first (terraform init -migrate-state), or revert the settings; starting over orphans the existing resources")

@@ -170,7 +170,7 @@ func (s *session) followTerragrunt(binary string) error {
 	case err == nil:
 		s.cli.tool = tools.At(s.cli.env, platform.Absolute(s.cli.sourceDir, found))
 	case name != "":
-		return specError("/terraform/tool", "Terragrunt is configured to run "+name+", which was not found in PATH",
+		return driver.Invalid("/terraform/tool", "Terragrunt is configured to run "+name+", which was not found in PATH",
 			"install it, or set terraform.tool and terraform.version to download a tool")
 	}
 	return nil

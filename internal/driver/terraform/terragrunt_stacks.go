@@ -35,7 +35,7 @@ func (t terragruntSettings) checkDir(tree fs.FS, dir string, complete bool) *dri
 	_, err := fs.Stat(tree, path.Join(dir, static.StackFile))
 	switch isStack := err == nil; {
 	case t.Unit != "" && (!fs.ValidPath(path.Clean(t.Unit)) || path.Clean(t.Unit) == "."):
-		return specError(unitPointer, fmt.Sprintf("%q is not below source.path", t.Unit), "write a path such as "+static.StackDir+"/NAME")
+		return driver.Invalid(unitPointer, fmt.Sprintf("%q is not below source.path", t.Unit), "write a path such as "+static.StackDir+"/NAME")
 	case !complete:
 		return nil
 	case t.Unit == "" && terragrunt.IsUnit(tree, dir):
@@ -43,11 +43,11 @@ func (t terragruntSettings) checkDir(tree fs.FS, dir string, complete bool) *dri
 	case t.Unit != "" && isStack:
 		return nil
 	case t.Unit != "":
-		return specError(unitPointer, dir+" has no "+static.StackFile, "set source.path to the directory of the stack")
+		return driver.Invalid(unitPointer, dir+" has no "+static.StackFile, "set source.path to the directory of the stack")
 	case isStack:
-		return specError("/terraform/terragrunt", dir+" is a Terragrunt stack", "name one of its units: unit: "+static.StackDir+"/NAME")
+		return driver.Invalid("/terraform/terragrunt", dir+" is a Terragrunt stack", "name one of its units: unit: "+static.StackDir+"/NAME")
 	}
-	return specError("/terraform/terragrunt", dir+" has no terragrunt.hcl", "set source.path to the directory of the Terragrunt unit")
+	return driver.Invalid("/terraform/terragrunt", dir+" has no terragrunt.hcl", "set source.path to the directory of the Terragrunt unit")
 }
 
 const unitPointer = "/terraform/terragrunt/unit"
@@ -55,7 +55,7 @@ const unitPointer = "/terraform/terragrunt/unit"
 // notGenerated returns the error for a stack that generates no unit in dir. units are the ones that it does generate.
 func notGenerated(stack, dir string, units []string) *driver.Error {
 	inStack := func(dir string) string { return strings.TrimPrefix(dir, stack+"/") }
-	return specError(unitPointer, fmt.Sprintf("%s generates no unit in %s%s", path.Join(stack, static.StackFile), inStack(dir),
+	return driver.Invalid(unitPointer, fmt.Sprintf("%s generates no unit in %s%s", path.Join(stack, static.StackFile), inStack(dir),
 		strings.Replace(suggestion(inStack(dir), units, inStack), "declares", "generates", 1)),
 		"correct the path; to destroy the unit, remove its Unit's document in the same commit as its block")
 }
@@ -75,7 +75,7 @@ func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir
 		generated[dir] = true
 		// A unit that was deployed without its block can still be inspected and destroyed.
 		if block := reader.IgnoredAutoinclude(dir, own, env); block != "" && (p == previewing || p == deploying) {
-			return specError("/terraform/terragrunt/version", "this Terragrunt ignores the autoinclude block in "+block,
+			return driver.Invalid("/terraform/terragrunt/version", "this Terragrunt ignores the autoinclude block in "+block,
 				"pin version 1.1.3 or later in terraform.terragrunt.version or .terragrunt-version")
 		}
 		if !terragrunt.IsUnit(tree, own) {

@@ -160,8 +160,8 @@ func (w workspace) checkNpm() *driver.Error {
 	if w.has(npmLockFile) {
 		return nil
 	}
-	problem := &driver.Error{Op: "spec/source/path", Pointer: "/source/path",
-		Detail: strconv.Quote(w.dir) + " has no package-lock.json, which npm ci needs", Fix: "run npm install there and commit the file"}
+	problem := driver.Invalid("/source/path",
+		strconv.Quote(w.dir)+" has no package-lock.json, which npm ci needs", "run npm install there and commit the file")
 	if commands := w.suggestedCommands(); commands != "" {
 		problem.Fix = "for its own package manager, set in spec.build: commands: " + commands
 	}
