@@ -20,36 +20,13 @@ type lineWriter struct {
 	pending []byte
 	// excerpt, if set, also receives the lines.
 	excerpt *excerpt.Builder
+	// err is the first error of the sink.
+	err error
 }
 
 // NewLines returns a writer that redacts and forwards whole lines. Close flushes the last line and returns the first write error.
 func NewLines(to io.Writer, mask *Masker) io.WriteCloser {
-	checked := &checkedWriter{to: to}
-	return closingLines{newLineWriter(checked, mask), checked}
-}
-
-type closingLines struct {
-	*lineWriter
-	to *checkedWriter
-}
-
-func (c closingLines) Close() error {
-	c.flush()
-	return c.to.err
-}
-
-// checkedWriter remembers its first error.
-type checkedWriter struct {
-	to  io.Writer
-	err error
-}
-
-func (w *checkedWriter) Write(p []byte) (int, error) {
-	n, err := w.to.Write(p)
-	if err != nil && w.err == nil {
-		w.err = err
-	}
-	return n, err
+	return newLineWriter(to, mask)
 }
 
 func newLineWriter(sink io.Writer, mask *Masker) *lineWriter {
@@ -103,6 +80,12 @@ func (w *lineWriter) flush() {
 	}
 }
 
+// Close flushes the last line and returns the first error of the sink.
+func (w *lineWriter) Close() error {
+	w.flush()
+	return w.err
+}
+
 // endLine emits the pending line, unless it is a mask command.
 func (w *lineWriter) endLine() {
 	if line := string(w.pending); !w.mask.obeyMaskCommand(line) {
@@ -113,7 +96,9 @@ func (w *lineWriter) endLine() {
 
 func (w *lineWriter) emit(line string) {
 	line = strings.ToValidUTF8(strings.TrimRight(line, "\r"), "\uFFFD")
-	_, _ = io.WriteString(w.sink, line+"\n") // see Write
+	if _, err := io.WriteString(w.sink, line+"\n"); w.err == nil {
+		w.err = err
+	}
 	if w.excerpt != nil {
 		w.excerpt.Add(line)
 	}
