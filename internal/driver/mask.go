@@ -1,9 +1,11 @@
 package driver
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"io"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -100,16 +102,9 @@ func escapedForms(value string) []string {
 }
 
 func newRedaction(found map[string]bool) *redaction {
-	secrets := make([]string, 0, len(found))
-	for s := range found {
-		secrets = append(secrets, s)
-	}
 	// Longest first: at one place the replacer takes the first that fits.
-	slices.SortFunc(secrets, func(a, b string) int {
-		if d := len(b) - len(a); d != 0 {
-			return d
-		}
-		return strings.Compare(a, b)
+	secrets := slices.SortedFunc(maps.Keys(found), func(a, b string) int {
+		return cmp.Or(len(b)-len(a), strings.Compare(a, b))
 	})
 	pairs := make([]string, 0, 2*len(secrets))
 	for _, s := range secrets {
