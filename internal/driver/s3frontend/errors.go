@@ -21,8 +21,7 @@ func hasCode(err error, codes ...string) bool {
 // awsError turns an error of the AWS SDK into a driver.Error with a remedy.
 func (s *session) awsError(op string, err error) error {
 	failure := &driver.Error{Op: op, Detail: err.Error(), Fix: "run again; completed steps are skipped", Err: err}
-	var apiErr smithy.APIError
-	if errors.As(err, &apiErr) {
+	if apiErr, ok := errors.AsType[smithy.APIError](err); ok {
 		failure.Detail = "AWS answered " + apiErr.ErrorCode()
 		if m := apiErr.ErrorMessage(); m != "" {
 			failure.Detail += ": " + m

@@ -241,12 +241,10 @@ func (ob *observer) warnOfSecret(name string, value *document.Node) {
 
 // unreadableOutputs explains a decoding error without quoting any value.
 func (ob *observer) unreadableOutputs(err error) error {
-	var failed *driver.Error
-	if errors.As(err, &failed) {
+	if _, fromTool := errors.AsType[*driver.Error](err); fromTool {
 		return err
 	}
-	var large *jsonstream.TooLargeError
-	if errors.As(err, &large) {
+	if large, ok := errors.AsType[*jsonstream.TooLargeError](err); ok {
 		return &driver.Error{Op: "observe outputs",
 			Detail:  err.Error() + ", the space that the earlier outputs leave in the Receipt",
 			Pointer: "/terraform/observeOutputs", Err: large,

@@ -237,13 +237,11 @@ func (pl *planner) readPlan(ctx context.Context, show step) (*plans.Plan, error)
 		err = p.Unreviewable
 	}
 	if err != nil {
-		var failed *driver.Error
-		if errors.As(err, &failed) {
+		if _, fromTool := errors.AsType[*driver.Error](err); fromTool {
 			return nil, err
 		}
 		e := &driver.Error{Op: pl.cli.tool.Name + " show", Detail: "the structured plan cannot be read: " + err.Error(), Err: err}
-		var large *jsonstream.TooLargeError
-		if errors.As(err, &large) {
+		if _, tooLarge := errors.AsType[*jsonstream.TooLargeError](err); tooLarge {
 			e.Fix = "keep values of this size out of Terraform, in a file or an object store; nothing was applied"
 		}
 		return nil, e
