@@ -36,13 +36,13 @@ const RunnerCacheVariables = "ACTIONS_RUNTIME_TOKEN, ACTIONS_RESULTS_URL, ACTION
 // A Program is a command name, and a version if the Unit requires one.
 type Program struct{ Name, Version string }
 
-// A ProgramUse is a place in a Unit's source that may start a program.
+// A ProgramUse is a place in a Unit's source that may start a program. It may be disabled by count or a condition.
 type ProgramUse struct {
 	// File is a path in the repository. Line is 0 if the use concerns the whole file.
 	File string
 	Line int
 	// Cause names the construct: "a local-exec provisioner".
 	Cause string
-	// Plugin is the command of a credential plugin, or "".
+	// Plugin is the command of a credential plugin, or "" if there is none or it is computed.
 	Plugin string
 }

@@ -20,7 +20,7 @@ func (a *analyzer) ignores(file string) bool {
 		return false
 	}
 	for _, dir := range append([]string{a.dir}, a.driver.modules.LocalModules(a.subject.Tree, a.dir, a.tofu)...) {
-		if m := a.module(dir); !m.Complete || slices.ContainsFunc(m.ProgramUses, config.ProgramUse.MayReadSource) {
+		if m := a.module(dir); !m.Complete || slices.ContainsFunc(m.ProgramUses, config.MayReadSource) {
 			return false
 		}
 	}

@@ -39,23 +39,19 @@ func (d *Driver) programUses(tree driver.Tree, spec spec) (uses []driver.Program
 		return nil
 	}
 	tofu := d.tools.ExpectsTofu(spec.Terraform.toolRequest(), tree, dir)
-	var found []config.ProgramUse
 	modules := append([]string{dir}, d.modules.LocalModules(tree, dir, tofu)...)
 	if spec.Terraform.Terragrunt != nil {
-		found, modules = d.terragruntProgramUses(tree, spec, dir)
+		uses, modules = d.terragruntProgramUses(tree, spec, dir)
 	}
 	for _, module := range modules {
-		found = append(found, d.modules.Module(tree, module, tofu).ProgramUses...)
-	}
-	for _, use := range found {
-		uses = append(uses, driver.ProgramUse(use))
+		uses = append(uses, d.modules.Module(tree, module, tofu).ProgramUses...)
 	}
 	return uses
 }
 
 // terragruntProgramUses returns the uses in the files that Terragrunt reads for the Unit with its source in dir, and the directories of
 // its local modules.
-func (d *Driver) terragruntProgramUses(tree driver.Tree, spec spec, dir string) (uses []config.ProgramUse, modules []string) {
+func (d *Driver) terragruntProgramUses(tree driver.Tree, spec spec, dir string) (uses []driver.ProgramUse, modules []string) {
 	env := map[string]string{}
 	for _, v := range spec.Env {
 		env[v.Name] = v.Value
@@ -66,7 +62,7 @@ func (d *Driver) terragruntProgramUses(tree driver.Tree, spec spec, dir string) 
 	}
 	stack := path.Join(dir, static.StackFile)
 	if unit.Module == "" {
-		uses = append(uses, config.ProgramUse{File: cmp.Or(unit.Config, stack), Cause: config.RemoteModule})
+		uses = append(uses, driver.ProgramUse{File: cmp.Or(unit.Config, stack), Cause: config.RemoteModule})
 	}
 	isOtherFile := func(name string) bool { return path.Ext(name) != ".hcl" }
 	isData := func(name string) bool { return slices.Contains([]string{".json", ".yaml", ".yml"}, path.Ext(name)) }

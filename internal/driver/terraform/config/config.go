@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // A Module is one directory of Terraform files.
@@ -46,7 +48,7 @@ type Module struct {
 	// Paths are the relative paths with ".." in the module's strings. They name files that it may read outside its directory.
 	Paths []Path
 	// ProgramUses are the places that may start a program, in the order of the files.
-	ProgramUses []ProgramUse
+	ProgramUses []driver.ProgramUse
 	// SyntaxError is the first syntax error, with file and line, or "".
 	SyntaxError string
 	// Backend is the backend or cloud block, or nil. It is reliable only if the module is Complete.

@@ -9,17 +9,9 @@ import (
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/zclconf/go-cty/cty"
-)
 
-// A ProgramUse is a place that may make Terraform or Terragrunt start another program. It may be disabled by count or a condition.
-type ProgramUse struct {
-	File string
-	Line int
-	// Cause names the construct: "a local-exec provisioner".
-	Cause string
-	// Plugin is the command of a credential plugin, or "" if there is none or it is computed.
-	Plugin string
-}
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
 
 // RemoteModule is the Cause of a module that is not in the repository, and so cannot be inspected.
 const RemoteModule = "a remote module"
@@ -30,8 +22,8 @@ const (
 	kubeconfig  = "a kubeconfig"
 )
 
-// MayReadSource reports whether the use is a program that may read the files beside the module, such as a script.
-func (u ProgramUse) MayReadSource() bool {
+// MayReadSource reports whether a use is a program that may read the files beside the module, such as a script.
+func MayReadSource(u driver.ProgramUse) bool {
 	return !slices.Contains([]string{RemoteModule, loginPlugin, kubeconfig}, u.Cause)
 }
 
@@ -42,11 +34,11 @@ var programTypes = []string{"external", "toolbox_external", "shell_script", "loc
 // labels and keys, such as provider, helm, kubernetes, exec.
 type programFinder struct {
 	file string
-	uses []ProgramUse
+	uses []driver.ProgramUse
 }
 
 // programUses returns the uses in the body of a module's file.
-func programUses(file string, body hcl.Body) []ProgramUse {
+func programUses(file string, body hcl.Body) []driver.ProgramUse {
 	f := &programFinder{file: file}
 	if native, ok := body.(*hclsyntax.Body); ok {
 		f.walkNative(nil, native)
@@ -56,13 +48,13 @@ func programUses(file string, body hcl.Body) []ProgramUse {
 			f.walkJSON([]string{name}, attribute.Expr)
 		}
 	}
-	slices.SortStableFunc(f.uses, func(a, b ProgramUse) int { return a.Line - b.Line })
+	slices.SortStableFunc(f.uses, func(a, b driver.ProgramUse) int { return a.Line - b.Line })
 	return f.uses
 }
 
 // TerragruntProgramUses returns the uses in a Terragrunt configuration, or in a file that one reads. They include those in the Terraform
 // code that its strings contain, because generate blocks write such strings into the module.
-func TerragruntProgramUses(tree fs.FS, file string) []ProgramUse {
+func TerragruntProgramUses(tree fs.FS, file string) []driver.ProgramUse {
 	data, err := fs.ReadFile(tree, file)
 	if err != nil {
 		return nil // Terragrunt reports it
@@ -77,7 +69,7 @@ func TerragruntProgramUses(tree fs.FS, file string) []ProgramUse {
 		switch n := node.(type) {
 		case *hclsyntax.FunctionCallExpr:
 			if n.Name == "run_cmd" {
-				uses = append(uses, ProgramUse{File: file, Line: n.Range().Start.Line, Cause: "run_cmd"})
+				uses = append(uses, driver.ProgramUse{File: file, Line: n.Range().Start.Line, Cause: "run_cmd"})
 			}
 		case *hclsyntax.TemplateExpr:
 			generated, _ := hclsyntax.ParseConfig([]byte(withPlaceholders(n)), file, n.Range().Start) // most strings are not code
@@ -150,7 +142,7 @@ func (f *programFinder) walkJSON(at []string, value hcl.Expression) {
 
 // inspect records a setting that may start a program. value is nil for a block.
 func (f *programFinder) inspect(at []string, place hcl.Range, value hcl.Expression) {
-	use := ProgramUse{File: f.file, Line: place.Start.Line}
+	use := driver.ProgramUse{File: f.file, Line: place.Start.Line}
 	top, name := at[0], at[len(at)-1]
 	parent := at[max(len(at)-2, 0)]
 	isType := len(at) == 2 && slices.Contains([]string{"resource", "data", "action", "ephemeral"}, top) || top == "check" && parent == "data"
