@@ -1,6 +1,8 @@
 package config
 
 import (
+	"maps"
+
 	"github.com/hashicorp/hcl/v2"
 	"github.com/zclconf/go-cty/cty"
 	"github.com/zclconf/go-cty/cty/convert"
@@ -113,13 +115,15 @@ func stringOf(value cty.Value) string {
 	return text.AsString()
 }
 
-// fieldsOf returns the fields of a known map or object, and nil for any other value.
-func fieldsOf(value cty.Value) map[string]cty.Value {
+// Fields returns a copy of the fields of a known map or object, and nil for any other value.
+func Fields(value cty.Value) map[string]cty.Value {
 	if value.IsNull() || !value.IsKnown() {
 		return nil
 	}
 	if !value.Type().IsObjectType() && !value.Type().IsMapType() {
 		return nil
 	}
-	return value.AsValueMap()
+	found := map[string]cty.Value{}
+	maps.Copy(found, value.AsValueMap())
+	return found
 }

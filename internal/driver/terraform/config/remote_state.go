@@ -83,9 +83,9 @@ func (s scope) stateRead(key string, block hcl.Attributes) StateRead {
 		return read
 	}
 	read.Backend = stringOf(s.argument(block, "backend"))
-	for name, value := range fieldsOf(s.argument(block, "config")) {
+	for name, value := range Fields(s.argument(block, "config")) {
 		read.Settings[name] = stringOf(value)
-		for field, nested := range fieldsOf(value) {
+		for field, nested := range Fields(value) {
 			read.Settings[name+"."+field] = stringOf(nested)
 		}
 	}
@@ -97,7 +97,7 @@ func (s scope) stateRead(key string, block hcl.Attributes) StateRead {
 func (e *Evaluator) WorkspaceKeys(dir string, variables Values) (keys []string) {
 	s := newScope(e.syntaxOf(dir), cty.DynamicVal, variables)
 	for _, collection := range s.workspaceMaps {
-		switch found := slices.Sorted(maps.Keys(fieldsOf(s.evaluate(collection)))); {
+		switch found := slices.Sorted(maps.Keys(Fields(s.evaluate(collection)))); {
 		case keys == nil:
 			keys = found
 		case found != nil:

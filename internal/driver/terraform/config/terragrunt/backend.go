@@ -28,12 +28,12 @@ func (e *evaluation) backend(merged cty.Value, module string) *config.Backend {
 	}
 	state := field(merged, "remote_state")
 	if state.IsNull() {
-		if b != nil && len(fields(field(merged, "terraform", "extra_arguments"))) > 0 {
+		if b != nil && len(config.Fields(field(merged, "terraform", "extra_arguments"))) > 0 {
 			return unknownBackend() // extra_arguments may pass -backend-config or select a workspace
 		}
 		return b
 	}
-	settings := fields(field(state, "config"))
+	settings := config.Fields(field(state, "config"))
 	if settings == nil && !field(state, "config").IsNull() {
 		return unknownBackend()
 	}
@@ -69,7 +69,7 @@ func generatedBackend(generate cty.Value) (b *config.Backend) {
 	if !generate.IsKnown() {
 		return unknownBackend()
 	}
-	blocks := fields(generate)
+	blocks := config.Fields(generate)
 	for _, name := range keys(blocks) {
 		contents := field(blocks[name], "contents")
 		if text(field(blocks[name], "disable")) == "true" {

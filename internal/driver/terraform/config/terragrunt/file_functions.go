@@ -69,7 +69,7 @@ func render(template []byte, variables cty.Value) cty.Value {
 	if diagnostics.HasErrors() {
 		return cty.DynamicVal
 	}
-	value, diagnostics := expression.Value(&hcl.EvalContext{Variables: fields(variables), Functions: pureFunctions})
+	value, diagnostics := expression.Value(&hcl.EvalContext{Variables: config.Fields(variables), Functions: pureFunctions})
 	if diagnostics.HasErrors() {
 		return cty.DynamicVal
 	}

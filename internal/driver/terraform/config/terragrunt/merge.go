@@ -4,12 +4,14 @@ import (
 	"slices"
 
 	"github.com/zclconf/go-cty/cty"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // merged returns the configuration with its autoinclude and then its includes merged in, which is Terragrunt's order.
 func (f *file) merged() cty.Value {
 	result := f.value
-	if len(fields(f.autoinclude)) > 0 {
+	if len(config.Fields(f.autoinclude)) > 0 {
 		result = inherit(f.autoinclude, result, "shallow")
 	}
 	for _, included := range slices.Backward(f.includes) {
@@ -26,8 +28,8 @@ func inherit(configuration, included cty.Value, strategy string) cty.Value {
 	if strategy == "deep" {
 		depth = 2
 	}
-	values := fields(configuration)
-	for name, inherited := range fields(without(included, "locals")) {
+	values := config.Fields(configuration)
+	for name, inherited := range config.Fields(without(included, "locals")) {
 		switch own, ok := values[name]; {
 		case name == "skip":
 			continue // not inherited: a root file sets it to keep itself out of run --all

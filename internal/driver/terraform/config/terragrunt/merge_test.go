@@ -3,6 +3,8 @@ package terragrunt
 import (
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 func TestMergeStrategies(t *testing.T) {
@@ -38,7 +40,7 @@ func TestMergeStrategies(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := strings.Join(keys(fields(u.Inputs["tags"])), " "); got != c.wantTags {
+			if got := strings.Join(keys(config.Fields(u.Inputs["tags"])), " "); got != c.wantTags {
 				t.Errorf("want the tags %q, got %q", c.wantTags, got)
 			}
 			if got := strings.TrimPrefix(strings.Join(u.Dependencies, " "), generated); got != c.wantDependency {

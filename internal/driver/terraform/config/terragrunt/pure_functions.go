@@ -12,6 +12,8 @@ import (
 	"github.com/zclconf/go-cty/cty/function"
 	"github.com/zclconf/go-cty/cty/function/stdlib"
 	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // pureFunctions are the Terraform functions that commonly build paths and the addresses of states.
@@ -122,7 +124,7 @@ func lookup(arguments []cty.Value) (cty.Value, error) {
 	if !arguments[0].IsKnown() || isUnknown(text(arguments[1])) {
 		return cty.DynamicVal, nil
 	}
-	if value, ok := fields(arguments[0])[text(arguments[1])]; ok {
+	if value, ok := config.Fields(arguments[0])[text(arguments[1])]; ok {
 		return value, nil
 	}
 	return arguments[2], nil

@@ -93,7 +93,7 @@ func (s *stack) expand(parent *component) {
 	}
 	origin := append(slices.Clip(parent.origin), e)
 	for _, kind := range []string{"unit", "stack"} {
-		blocks := fields(field(f.merged(), kind))
+		blocks := config.Fields(field(f.merged(), kind))
 		for _, name := range keys(blocks) {
 			c := &component{dir: generatedDir(parent.dir, blocks[name]), block: blocks[name], origin: origin}
 			s.add(c, kind, fmt.Sprintf("%s (%s %q)", s.source(f.path), kind, name))
@@ -143,7 +143,7 @@ func (s *stack) add(c *component, kind, place string) {
 		return
 	}
 	s.generated[c.dir] = true
-	autoincludes := len(fields(field(c.block, "autoinclude"))) > 0
+	autoincludes := len(config.Fields(field(c.block, "autoinclude"))) > 0
 	if autoincludes {
 		s.autoincludes[path.Join(c.dir, autoincludeFiles[kind])] = place
 	}

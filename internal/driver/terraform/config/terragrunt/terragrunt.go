@@ -195,12 +195,12 @@ func (e *evaluation) describe(root *file) *Unit {
 		Module:     e.module(field(merged, "terraform", "source")),
 		Variables:  e.variables,
 		External:   keys(e.external),
-		Inputs:     fields(field(merged, "inputs")),
+		Inputs:     config.Fields(field(merged, "inputs")),
 		Binary:     text(field(merged, "terraform_binary")),
 		Excluded:   excluded(merged),
 		Data:       keys(e.data),
 		MayExclude: !field(merged, "skip").IsNull() || !field(merged, "exclude").IsNull(),
-		generates:  len(fields(field(merged, "generate"))) > 0,
+		generates:  len(config.Fields(field(merged, "generate"))) > 0,
 		source:     text(field(merged, "terraform", "source")),
 	}
 	if field(merged, "inputs").IsNull() {
@@ -271,7 +271,7 @@ func (e *evaluation) dependencies(merged cty.Value) (all, orderOnly []string) {
 		}
 	}
 	addBlocks := func(base string, configuration cty.Value) {
-		for name, block := range fields(field(configuration, "dependency")) {
+		for name, block := range config.Fields(field(configuration, "dependency")) {
 			if text(field(block, "enabled")) != "false" {
 				add(fmt.Sprintf("dependency %q", name), base, field(block, "config_path"), text(field(block, "skip_outputs")) != "true")
 			}

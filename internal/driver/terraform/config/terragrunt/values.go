@@ -10,19 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// fields returns a copy of the fields of a known map or object, and nil for any other value.
-func fields(value cty.Value) map[string]cty.Value {
-	if value.IsNull() || !value.IsKnown() {
-		return nil
-	}
-	if !value.Type().IsObjectType() && !value.Type().IsMapType() {
-		return nil
-	}
-	found := map[string]cty.Value{}
-	maps.Copy(found, value.AsValueMap())
-	return found
-}
-
 // field follows names into nested objects. An absent field is null, and a field of an unknown value is unknown.
 func field(value cty.Value, names ...string) cty.Value {
 	for _, name := range names {
@@ -30,7 +17,7 @@ func field(value cty.Value, names ...string) cty.Value {
 			return cty.DynamicVal
 		}
 		var ok bool
-		if value, ok = fields(value)[name]; !ok {
+		if value, ok = config.Fields(value)[name]; !ok {
 			return cty.NullVal(cty.DynamicPseudoType)
 		}
 	}
@@ -38,7 +25,7 @@ func field(value cty.Value, names ...string) cty.Value {
 }
 
 func without(value cty.Value, name string) cty.Value {
-	found := fields(value)
+	found := config.Fields(value)
 	delete(found, name)
 	return cty.ObjectVal(found)
 }
@@ -71,8 +58,8 @@ func text(value cty.Value) string {
 
 // overlay merges two objects to the given depth. Where both have a field, over wins.
 func overlay(under, over cty.Value, depth int) cty.Value {
-	merged := fields(under)
-	own := fields(over)
+	merged := config.Fields(under)
+	own := config.Fields(over)
 	if depth == 0 || merged == nil || own == nil {
 		return over
 	}
