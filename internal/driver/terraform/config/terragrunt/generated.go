@@ -96,8 +96,8 @@ func (s *stack) assume(e *evaluation, c *component) *Unit {
 	}
 	s.recordConfigsAbove(e, c.dir)
 	for _, value := range stringsIn(e.values) {
-		dir, inside := resolve(c.dir, text(value))
-		isPath := strings.HasPrefix(text(value), "../") || strings.HasPrefix(text(value), top)
+		dir, inside := resolve(c.dir, value)
+		isPath := strings.HasPrefix(value, "../") || strings.HasPrefix(value, top)
 		switch {
 		case !inside || !isPath || within(c.dir, dir):
 			continue
@@ -106,7 +106,7 @@ func (s *stack) assume(e *evaluation, c *component) *Unit {
 		case !s.covers(dir) && s.isUnit(dir): // a unit outside this stack
 			u.Dependencies = append(u.Dependencies, dir)
 		default:
-			e.recordMentions(value, c.dir)
+			e.recordMentions(cty.StringVal(value), c.dir)
 		}
 	}
 	slices.Sort(u.Dependencies)
@@ -141,12 +141,12 @@ func (s *stack) isUnit(dir string) bool {
 func InStackDir(name string) bool { return strings.Contains("/"+name, "/"+StackDir+"/") }
 
 // stringsIn returns the known strings of a value, at any depth.
-func stringsIn(value cty.Value) (found []cty.Value) {
+func stringsIn(value cty.Value) (found []string) {
 	switch {
 	case !value.IsKnown() || value.IsNull():
 		return nil
 	case value.Type() == cty.String:
-		return []cty.Value{value}
+		return []string{value.AsString()}
 	default:
 		for _, item := range items(value) {
 			found = append(found, stringsIn(item)...)

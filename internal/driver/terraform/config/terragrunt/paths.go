@@ -92,15 +92,8 @@ func (e *evaluation) read(by, name string, bases ...string) (found []string) {
 // recordMentions records the repository's files that the strings in a value name, such as the script of a hook. It considers the
 // words that start with "../" or with the path of the repository.
 func (e *evaluation) recordMentions(value cty.Value, bases ...string) {
-	if !value.IsKnown() || value.Type() != cty.String {
-		for _, item := range items(value) {
-			if item.IsKnown() {
-				e.recordMentions(item, bases...)
-			}
-		}
-		return
-	}
-	for _, word := range strings.FieldsFunc(text(value), func(r rune) bool { return strings.ContainsRune(" \t\r\n\"'=;,()", r) }) {
+	isSeparator := func(r rune) bool { return strings.ContainsRune(" \t\r\n\"'=;,()", r) }
+	for _, word := range strings.FieldsFunc(strings.Join(stringsIn(value), " "), isSeparator) {
 		if !strings.HasPrefix(word, top) && !strings.HasPrefix(word, "../") {
 			continue
 		}
