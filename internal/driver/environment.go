@@ -79,6 +79,17 @@ func Lookup(env []string, name string) (string, bool) {
 	return "", false
 }
 
+// Variables returns the values of env by name. If a variable occurs several times, the last entry wins.
+func Variables(env []string) map[string]string {
+	values := map[string]string{}
+	for _, entry := range env {
+		if name, value, ok := strings.Cut(entry, "="); ok {
+			values[name] = value
+		}
+	}
+	return values
+}
+
 // HomeVariable returns the variable of env that names the user's home directory. Windows sets only USERPROFILE.
 func HomeVariable(env []string) string {
 	if home, _ := Lookup(env, "HOME"); home != "" {

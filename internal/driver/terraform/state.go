@@ -30,10 +30,7 @@ func (a *analyzer) stateLocation(files map[string][]byte) string {
 // known here. It is replaced by a text that names the secret's source and the Unit's environment, so two Units have equal values only
 // if they read the same secret in the same environment.
 func (a *analyzer) unitEnvironment() []string {
-	var env []string
-	for _, v := range a.spec.Env {
-		env = append(env, v.Name+"="+v.Value)
-	}
+	env := driver.NewOverrides(a.spec.Settings, nil)
 	for _, v := range a.spec.SecretEnv {
 		env = append(env, v.Name+"=$"+v.Value.String()+" in "+a.subject.Environment)
 	}

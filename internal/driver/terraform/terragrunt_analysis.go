@@ -173,19 +173,9 @@ func (checkoutTree) ID(string) string                             { return "" }
 // predictBinary returns the unit's setting terraform_binary, or "" if it is not set or cannot be evaluated statically. Terragrunt
 // cannot be asked yet, because it needs a tool to evaluate the configuration.
 func predictBinary(checkout fs.FS, source, dir string, env []string) string {
-	unit, err := readUnit(static.NewReader(checkoutTree{checkout}, &config.Reader{}), source, dir, variablesOf(env))
+	unit, err := readUnit(static.NewReader(checkoutTree{checkout}, &config.Reader{}), source, dir, driver.Variables(env))
 	if err != nil || strings.Contains(unit.Binary, config.Unknown) {
 		return ""
 	}
 	return unit.Binary
-}
-
-// variablesOf converts "NAME=value" entries to a map. The last entry of a name wins.
-func variablesOf(env []string) map[string]string {
-	variables := map[string]string{}
-	for _, entry := range env {
-		name, value, _ := strings.Cut(entry, "=")
-		variables[name] = value
-	}
-	return variables
 }

@@ -61,7 +61,7 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 func (s *session) unitsAt(dependencies []string) (dirs []string) {
 	reader := static.NewReader(checkoutTree{os.DirFS(s.unit.Checkout.Dir)}, &config.Reader{})
 	for _, dir := range dependencies {
-		dirs = append(dirs, reader.UnitsAt(dir, variablesOf(s.cli.env))...)
+		dirs = append(dirs, reader.UnitsAt(dir, driver.Variables(s.cli.env))...)
 	}
 	return dirs
 }

@@ -17,7 +17,7 @@ import (
 func (s *session) redactDecryptedFiles(ctx context.Context, dir string) {
 	const consequence = "are redacted only where they are sensitive"
 	tree := checkoutTree{os.DirFS(s.unit.Checkout.Dir)}
-	files, complete := decryptedFiles(tree, dir, path.Join(dir, s.spec.Terraform.generatedUnit()), variablesOf(s.cli.env))
+	files, complete := decryptedFiles(tree, dir, path.Join(dir, s.spec.Terraform.generatedUnit()), driver.Variables(s.cli.env))
 	if !complete {
 		s.warned.add("A path in " + static.DecryptFunction + " is known only to Terragrunt, so the values of that file " + consequence + ".")
 	}

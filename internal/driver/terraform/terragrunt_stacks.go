@@ -64,7 +64,7 @@ func notGenerated(stack, dir string, units []string) *driver.Error {
 // and indirect dependencies, whose configurations Terragrunt reads. dir is source.path with links resolved.
 func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir string, p purpose) error {
 	tree := checkoutTree{os.DirFS(s.unit.Checkout.Dir)}
-	env := variablesOf(s.cli.env)
+	env := driver.Variables(s.cli.env)
 	own := path.Join(dir, s.spec.Terraform.generatedUnit())
 	generated := map[string]bool{}
 	reader := static.NewReader(tree, &config.Reader{})

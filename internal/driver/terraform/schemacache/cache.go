@@ -18,6 +18,8 @@ import (
 	"sync"
 
 	"golang.org/x/sync/semaphore"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // DefaultMinSize is the size of a schema, in bytes, below which the tool loads it fast enough.
@@ -104,7 +106,7 @@ var unitVariables = []string{"TF_WORKSPACE", "PWD", "TG_TF_PATH", "TERRAGRUNT_TF
 
 // environmentDigest identifies an environment without the tool's own variables that differ between Units.
 func environmentDigest(env []string) [sha256.Size]byte {
-	values := variables(env)
+	values := driver.Variables(env)
 	maps.DeleteFunc(values, func(name, _ string) bool {
 		return slices.Contains(unitVariables, name) || strings.HasPrefix(name, "TF_VAR_") || strings.HasPrefix(name, "TF_CLI_ARGS")
 	})
@@ -113,15 +115,4 @@ func environmentDigest(env []string) [sha256.Size]byte {
 		text = fmt.Appendf(text, "%s=%s\x00", name, values[name])
 	}
 	return sha256.Sum256(text)
-}
-
-// variables returns the values of an environment by name. The last entry of a name wins.
-func variables(env []string) map[string]string {
-	values := map[string]string{}
-	for _, entry := range env {
-		if name, value, ok := strings.Cut(entry, "="); ok {
-			values[name] = value
-		}
-	}
-	return values
 }

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -82,7 +83,7 @@ const (
 
 // debugVariable returns the name of a variable with which the user debugs providers, or "".
 func (m Module) debugVariable() string {
-	for name, value := range variables(m.Env) {
+	for name, value := range driver.Variables(m.Env) {
 		debugging := name == reattachVariable || strings.HasPrefix(name, "TF_LOG")
 		if debugging && value != "" {
 			return name
@@ -93,7 +94,7 @@ func (m Module) debugVariable() string {
 
 // cliConfigFiles returns the paths from which either tool may read its CLI configuration.
 func (m Module) cliConfigFiles() []string {
-	env := variables(m.Env)
+	env := driver.Variables(m.Env)
 	tofuDir := filepath.Join(env["XDG_CONFIG_HOME"], "opentofu")
 	files := []string{platform.Absolute(m.Dir, env["TF_CLI_CONFIG_FILE"]), platform.Absolute(m.Dir, env["TERRAFORM_CONFIG"]),
 		filepath.Join(env["HOME"], ".terraformrc"), filepath.Join(env["HOME"], ".tofurc"), filepath.Join(tofuDir, "tofurc")}

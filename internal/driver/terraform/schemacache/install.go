@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
@@ -126,7 +127,7 @@ var (
 // source identifies the settings that decide where init gets its packages. Another mirror may have other files for the same version.
 func (in Installation) source() string {
 	settings := append([]string{in.Tool.Path}, pluginDirFlag.FindAllString(strings.Join(in.Args, " "), -1)...)
-	values := variables(in.Env)
+	values := driver.Variables(in.Env)
 	for _, name := range sourceVariables {
 		if values[name] != "" {
 			settings = append(settings, name+"="+platform.Absolute(in.Dir, values[name]))

@@ -137,8 +137,8 @@ func (p *proxy) checkPeer(conn net.Conn) error {
 	if err := errors.Join(envErr, gotErr, wantErr); err != nil {
 		return err
 	}
-	wantEnv := variables(slices.Concat(p.command.Env, []string{p.setting, "PWD=" + p.command.Dir}))
-	if !os.SameFile(wantDir, gotDir) || !maps.Equal(wantEnv, variables(strings.Split(string(environ), "\x00"))) {
+	wantEnv := driver.Variables(slices.Concat(p.command.Env, []string{p.setting, "PWD=" + p.command.Dir}))
+	if !os.SameFile(wantDir, gotDir) || !maps.Equal(wantEnv, driver.Variables(strings.Split(string(environ), "\x00"))) {
 		return errors.New("a wrapper changed the tool's directory or environment")
 	}
 	return nil
