@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
@@ -149,13 +149,7 @@ func (b *tailBuffer) String() string { return string(b.data[max(0, len(b.data)-t
 // dataDir returns the directory in which init stores its metadata.
 func (c *cli) dataDir() string {
 	dir, _ := driver.Lookup(c.env, "TF_DATA_DIR")
-	switch {
-	case dir == "":
-		return filepath.Join(c.dir, ".terraform")
-	case filepath.IsAbs(dir):
-		return dir
-	}
-	return filepath.Join(c.dir, dir)
+	return platform.Absolute(c.dir, cmp.Or(dir, ".terraform"))
 }
 
 // runJSON runs a step and decodes its output concurrently. An error from read stops the tool, and must not quote a value.

@@ -121,9 +121,7 @@ func (c Config) isDisabled(dir string) bool {
 
 // unitAt returns the directory of a config_path, which may name a file.
 func (c Config) unitAt(path string) string {
-	if !filepath.IsAbs(path) {
-		path = filepath.Join(c.unit.dir, path)
-	}
+	path = platform.Absolute(c.unit.dir, path)
 	if info, err := os.Stat(path); err == nil && !info.IsDir() {
 		path = filepath.Dir(path)
 	}
