@@ -19,7 +19,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
-	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -84,9 +83,6 @@ var (
 func New(o Options) *Driver {
 	if o.HTTPClient == nil {
 		o.HTTPClient = &http.Client{}
-	}
-	if o.Sleep == nil {
-		o.Sleep = pause.For
 	}
 	return &Driver{
 		options: o, terragrunt: terragrunt.Finder{Installer: o.Releases}, dataDir: semaphore.NewWeighted(1),

@@ -115,17 +115,13 @@ func (r Releases) terraform(ctx context.Context, exact, dir string) (string, err
 }
 
 func (r Releases) openTofu(ctx context.Context, exact, dir string) (string, error) {
-	options := []tofudl.ConfigOpt{tofudl.ConfigHTTPClient(r.HTTPClient)}
-	if r.OpenTofu.APIURL != "" {
-		options = append(options, tofudl.ConfigAPIURL(r.OpenTofu.APIURL))
-	}
-	if r.OpenTofu.DownloadTemplate != "" {
-		options = append(options, tofudl.ConfigDownloadMirrorURLTemplate(r.OpenTofu.DownloadTemplate))
-	}
-	if r.OpenTofu.PublicKey != "" {
-		options = append(options, tofudl.ConfigGPGKey(r.OpenTofu.PublicKey))
-	}
-	downloader, err := tofudl.New(options...)
+	// tofudl uses its default for an empty setting.
+	downloader, err := tofudl.New(
+		tofudl.ConfigHTTPClient(r.HTTPClient),
+		tofudl.ConfigAPIURL(r.OpenTofu.APIURL),
+		tofudl.ConfigDownloadMirrorURLTemplate(r.OpenTofu.DownloadTemplate),
+		tofudl.ConfigGPGKey(r.OpenTofu.PublicKey),
+	)
 	if err != nil {
 		return "", err
 	}
