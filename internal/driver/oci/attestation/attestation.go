@@ -75,21 +75,18 @@ type Identity struct {
 // A Policy signs and verifies images. It is safe for concurrent use. A nil Policy signs and requires nothing.
 type Policy struct {
 	options Options
-	// signing and verifying hold the keys and services, which are loaded once, when they are first needed.
-	signing struct {
-		sync.Once
-		signer *signer
-		err    error
-	}
-	verifying struct {
-		sync.Once
-		verifiers []verifier
-		err       error
-	}
+	// signer and verifiers load their keys and services once, when they are first needed.
+	signer    func() (*signer, error)
+	verifiers func() ([]verifier, error)
 }
 
 // New returns a Policy. Keys and services are read when they are first needed.
-func New(o Options) *Policy { return &Policy{options: o} }
+func New(o Options) *Policy {
+	p := &Policy{options: o}
+	p.signer = sync.OnceValues(p.newSigner)
+	p.verifiers = sync.OnceValues(p.readVerifiers)
+	return p
+}
 
 // Signs reports whether images are signed.
 func (p *Policy) Signs() bool { return p != nil && p.options.Sign != "" }

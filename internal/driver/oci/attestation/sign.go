@@ -21,16 +21,12 @@ type signer struct {
 	fix string
 }
 
-// signer returns the signer that Options.Sign selects. It is created on the first call.
-func (p *Policy) signer() (*signer, error) {
-	p.signing.Do(func() {
-		if p.options.Sign == Keyless {
-			p.signing.signer, p.signing.err = p.keylessSigner()
-		} else {
-			p.signing.signer, p.signing.err = p.keySigner()
-		}
-	})
-	return p.signing.signer, p.signing.err
+// newSigner returns the signer that Options.Sign selects.
+func (p *Policy) newSigner() (*signer, error) {
+	if p.options.Sign == Keyless {
+		return p.keylessSigner()
+	}
+	return p.keySigner()
 }
 
 // keySigner returns a signer that uses the user's private key. It writes to no transparency log unless Options.Services names

@@ -71,12 +71,6 @@ func certificateVerifier(trusted root.TrustedMaterial, identities ...verify.Poli
 	return v
 }
 
-// verifiers returns a verifier for each required signer.
-func (p *Policy) verifiers() ([]verifier, error) {
-	p.verifying.Do(func() { p.verifying.verifiers, p.verifying.err = p.readVerifiers() })
-	return p.verifying.verifiers, p.verifying.err
-}
-
 // readVerifiers creates a verifier for each public key and each identity of Options.Require.
 func (p *Policy) readVerifiers() (verifiers []verifier, err error) {
 	fail := func(err error) ([]verifier, error) {
