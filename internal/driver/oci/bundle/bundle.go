@@ -4,8 +4,6 @@ package bundle
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"io"
 	"os"
@@ -16,6 +14,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/static"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
@@ -66,24 +66,14 @@ type descriptor struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
-// A taggable is a raw manifest for go-containerregistry.
-type taggable []byte
-
-// RawManifest implements remote.Taggable.
-func (m taggable) RawManifest() ([]byte, error) { return m, nil }
-
-// MediaType returns the manifest's media type.
-func (m taggable) MediaType() (types.MediaType, error) { return types.OCIManifestSchema1, nil }
-
 // newManifest returns the manifest that oras would write for the archive. Its creation time is fixed, so that the digest is
 // reproducible.
 func newManifest(archive v1.Hash, size int64, o Origin) manifest {
-	config := sha256.Sum256([]byte(emptyBytes))
 	return manifest{
 		SchemaVersion: 2, MediaType: types.OCIManifestSchema1, ArtifactType: ArtifactType,
 		Config: descriptor{
 			MediaType: emptyType, Size: int64(len(emptyBytes)), Data: []byte(emptyBytes),
-			Digest: v1.Hash{Algorithm: "sha256", Hex: hex.EncodeToString(config[:])},
+			Digest: v1.Hash{Algorithm: "sha256", Hex: document.SHA256Hex([]byte(emptyBytes))},
 		},
 		Layers: []descriptor{{MediaType: layerType, Size: size, Digest: archive, Annotations: map[string]string{titleKey: ArchiveName}}},
 		Annotations: map[string]string{
@@ -111,8 +101,7 @@ func New(file string, o Origin) (*Local, error) {
 	if err != nil {
 		return nil, err
 	}
-	sum := sha256.Sum256(data)
-	return &Local{layer: layer, manifest: data, digest: "sha256:" + hex.EncodeToString(sum[:])}, nil
+	return &Local{layer: layer, manifest: data, digest: resource.ContentHash(data)}, nil
 }
 
 // Digest returns the digest of the bundle's manifest, which is the same in every registry.
@@ -133,7 +122,7 @@ func (b *Local) Push(ctx context.Context, s *registry.Session, r registry.Reposi
 			return s.PushError(op, r, err)
 		}
 	}
-	if err := remote.Put(target, taggable(b.manifest), options...); err != nil {
+	if err := remote.Put(target, registry.RawManifest(b.manifest), options...); err != nil {
 		return s.PushError(op, r, err)
 	}
 	return nil

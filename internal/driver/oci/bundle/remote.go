@@ -66,7 +66,7 @@ func (b *Remote) Size() int64 { return b.archive.Size }
 
 // Tag adds a tag to the bundle.
 func (b *Remote) Tag(ctx context.Context, tag string) error {
-	if err := remote.Put(b.repository.Tag(tag), taggable(b.manifest), b.session.Remote(ctx, b.repository)...); err != nil {
+	if err := remote.Put(b.repository.Tag(tag), registry.RawManifest(b.manifest), b.session.Remote(ctx, b.repository)...); err != nil {
 		return b.session.PushError("tag "+b.repository.At(b.digest)+" as "+tag, b.repository, err)
 	}
 	return nil

@@ -6,14 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/partial"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/static"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -61,38 +62,29 @@ func (s *Session) Attach(ctx context.Context, r Repository, digest string, a Att
 	if err != nil {
 		return fail(err)
 	}
-	manifestDigest, _, err := v1.SHA256(strings.NewReader(string(text)))
-	if err != nil {
-		return fail(err)
-	}
-	if err := remote.Put(r.Digest(manifestDigest.String()), rawManifest(text), options...); err != nil {
+	if err := remote.Put(r.Digest(resource.ContentHash(text)), RawManifest(text), options...); err != nil {
 		return fail(err)
 	}
 	return nil
 }
 
 // uploadBlob uploads a blob and returns its descriptor.
-func uploadBlob(r Repository, l v1.Layer, options []remote.Option) (d v1.Descriptor, err error) {
-	if d.MediaType, err = l.MediaType(); err != nil {
-		return d, err
+func uploadBlob(r Repository, l v1.Layer, options []remote.Option) (v1.Descriptor, error) {
+	d, err := partial.Descriptor(l)
+	if err != nil {
+		return v1.Descriptor{}, err
 	}
-	if d.Digest, err = l.Digest(); err != nil {
-		return d, err
-	}
-	if d.Size, err = l.Size(); err != nil {
-		return d, err
-	}
-	return d, remote.WriteLayer(r.remote, l, options...)
+	return *d, remote.WriteLayer(r.remote, l, options...)
 }
 
-// A rawManifest is an OCI manifest for go-containerregistry.
-type rawManifest []byte
+// A RawManifest is an OCI manifest for go-containerregistry.
+type RawManifest []byte
 
 // RawManifest implements remote.Taggable.
-func (m rawManifest) RawManifest() ([]byte, error) { return m, nil }
+func (m RawManifest) RawManifest() ([]byte, error) { return m, nil }
 
 // MediaType returns the manifest's media type.
-func (m rawManifest) MediaType() (types.MediaType, error) { return types.OCIManifestSchema1, nil }
+func (m RawManifest) MediaType() (types.MediaType, error) { return types.OCIManifestSchema1, nil }
 
 // EachAttached calls visit for each referrer of an image that wanted selects, until visit returns false. To avoid downloads,
 // wanted is first called with only the type and annotations from the registry's list, and then again with the Content.
