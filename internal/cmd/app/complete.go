@@ -30,31 +30,26 @@ func applicationDrivers(s *cli.IO, settings cli.Settings, dir, token string, mas
 	}
 	env := toolEnvironment(s, settings.DriverEnv)
 	logins := registryLogins(s, token)
-	images := attestation.Images{Policy: policy, Client: registry.New(registry.Options{Env: env, Logins: logins, Mask: masker})}
+	registries := registry.Options{Env: env, Logins: logins, Mask: masker}
+	images := attestation.Images{Policy: policy, Client: registry.New(registries)}
 	return []driver.Driver{helm.New(helm.Options{
 		Env:           env,
 		Logins:        logins,
 		DeleteObjects: s.Getenv("GITOPSCTR_DELETE_OBJECTS") == "true",
 		Mask:          masker,
 	}), ociimages.New(ociimages.Options{
-		Env:          env,
-		Logins:       logins,
+		Options:      registries,
 		PlanBuild:    settings.BuildImages,
 		Timeouts:     driver.Timeouts{Grace: grace},
-		Mask:         masker,
 		Attestations: policy,
 	}), vitebundle.New(vitebundle.Options{
-		Env:          env,
-		Logins:       logins,
+		Options:      registries,
 		PlanBuild:    settings.BuildImages,
 		Timeouts:     driver.Timeouts{Grace: grace},
-		Mask:         masker,
 		Attestations: policy,
 	}), s3frontend.New(s3frontend.Options{
-		Env:         env,
-		Logins:      logins,
+		Options:     registries,
 		EmptyBucket: s.Getenv("GITOPSCTR_EMPTY_BUCKETS") == "true",
-		Mask:        masker,
 	}), manifests.New(manifests.Options{
 		Program:       program(),
 		Env:           env,

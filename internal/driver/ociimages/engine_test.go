@@ -141,7 +141,8 @@ func TestRealEngineTellsWhatIsWrong(t *testing.T) {
 	if !errors.As(err, &failure) || !strings.Contains(err.Error(), "absent.txt") || !strings.Contains(f.Log.String(), "absent.txt") {
 		t.Errorf("want a driver error and a transcript that name absent.txt, got %v\n%s", err, f.Log)
 	}
-	f.Options = ociimages.Options{Env: slices.Concat(env, []string{"DOCKER_HOST=unix:///nowhere.sock"})}
+	f.Options = ociimages.Options{}
+	f.Options.Env = slices.Concat(env, []string{"DOCKER_HOST=unix:///nowhere.sock"})
 	_, err = f.reconcile(f.with("{a: {type: registry, repository: " + s.Host + "/a}}"))
 	if err == nil || !strings.Contains(err.Error(), "start the Docker engine") {
 		t.Errorf("want the remedy for an engine that is down, got %v", err)

@@ -8,11 +8,7 @@ package ociimages
 
 import (
 	"context"
-	"net/http"
 	"strings"
-	"time"
-
-	"github.com/aws/aws-sdk-go-v2/aws"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -22,23 +18,13 @@ import (
 
 // Options configure the driver.
 type Options struct {
-	// Env is the filtered environment of the tools. Its DOCKER_CONFIG and HOME locate the Docker configuration.
-	Env []string
-	// Logins are used where the Docker configuration has no credentials.
-	Logins []registry.Login
-	// AWS returns the AWS SDK's configuration for a region. If it is nil, the SDK's default chain is used.
-	AWS func(ctx context.Context, region string) (aws.Config, error)
+	// Options give access to registries. Their Env is also the environment of the tools, and their Mask also redacts the log.
+	registry.Options
 	// PlanBuild makes Plan build an unpublished image without pushing it.
 	PlanBuild bool
-	// Transport sends the requests to registries. If it is nil, a transport with timeouts is used.
-	Transport http.RoundTripper
-	// LookupTime is the timeout of a tag lookup, as in registry.Options.
-	LookupTime time.Duration
 	// Attestations is the signing policy, or nil.
 	Attestations *attestation.Policy
 	Timeouts     driver.Timeouts
-	// Mask redacts the log and errors.
-	Mask *driver.Masker
 }
 
 // A Driver reconciles OciImages Units. It is safe for concurrent use with different Units.
@@ -55,9 +41,7 @@ func New(o Options) *Driver {
 	if o.Mask == nil {
 		o.Mask = driver.NewMasker() // the secrets of the logins are added to it
 	}
-	return &Driver{options: o, registry: registry.New(registry.Options{
-		Env: o.Env, Logins: o.Logins, AWS: o.AWS, Transport: o.Transport, Mask: o.Mask, LookupTime: o.LookupTime,
-	})}
+	return &Driver{options: o, registry: registry.New(o.Options)}
 }
 
 // Kind returns "OciImages".

@@ -111,12 +111,12 @@ func newFixture(t *testing.T) *fixture {
 	t.Cleanup(base.CloseIdleConnections)
 	config.HTTPClient = &http.Client{Transport: route{store.URL, cloud.URL, base}}
 	f.s3 = s3.NewFromConfig(config, func(o *s3.Options) { o.UsePathStyle = true })
-	f.options = s3frontend.Options{
-		Env: []string{"HOME=" + t.TempDir()}, Pause: time.Millisecond,
+	f.options = s3frontend.Options{Pause: time.Millisecond, Options: registry.Options{
+		Env: []string{"HOME=" + t.TempDir()},
 		AWS: func(context.Context, string) (aws.Config, error) {
 			return config, nil
 		},
-	}
+	}}
 	if _, err := f.s3.CreateBucket(t.Context(), &s3.CreateBucketInput{Bucket: aws.String(bucket)}); err != nil {
 		t.Fatal(err)
 	}

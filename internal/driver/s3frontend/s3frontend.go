@@ -11,8 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/aws/aws-sdk-go-v2/aws"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -21,22 +19,14 @@ import (
 
 // Options configure the driver.
 type Options struct {
-	// Env is the filtered environment, which locates the Docker configuration.
-	Env []string
-	// Logins and Transport are passed to registry.Options.
-	Logins    []registry.Login
-	Transport http.RoundTripper
-	// AWS returns the AWS SDK's configuration for a region, or for the environment's region if that is "". If AWS is nil, the
-	// SDK's default chain is used.
-	AWS func(ctx context.Context, region string) (aws.Config, error)
+	// Options give access to the registry of the bundle. Their Env and AWS also configure the AWS clients, and their Mask also redacts the log.
+	registry.Options
 	// Site sends the requests to the published site. If it is nil, a client with a timeout is used.
 	Site *http.Client
 	// Pause is the interval between polls. If it is 0, the site is polled every 5 seconds and an invalidation every 20.
 	Pause time.Duration
 	// EmptyBucket makes "delete" the deletion policy of Units that set none.
 	EmptyBucket bool
-	// Mask redacts the log and errors.
-	Mask *driver.Masker
 }
 
 // A Driver reconciles FrontendS3Cloudfront Units. It is safe for concurrent use with different Units.
@@ -56,9 +46,7 @@ func New(o Options) *Driver {
 	if o.Site == nil {
 		o.Site = &http.Client{Timeout: 30 * time.Second}
 	}
-	return &Driver{options: o, registry: registry.New(registry.Options{
-		Env: o.Env, Logins: o.Logins, AWS: o.AWS, Transport: o.Transport, Mask: o.Mask,
-	})}
+	return &Driver{options: o, registry: registry.New(o.Options)}
 }
 
 // Kind returns "FrontendS3Cloudfront".

@@ -8,9 +8,6 @@ package vitebundle
 import (
 	"context"
 	"fmt"
-	"net/http"
-
-	"github.com/aws/aws-sdk-go-v2/aws"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -21,19 +18,13 @@ import (
 
 // Options configure the driver.
 type Options struct {
-	// Env is the complete environment of the tools ("NAME=value"), already filtered (driver.Environment).
-	Env []string
-	// Logins, AWS and Transport are passed to registry.Options.
-	Logins    []registry.Login
-	AWS       func(ctx context.Context, region string) (aws.Config, error)
-	Transport http.RoundTripper
+	// Options give access to registries. Their Env is also the complete environment of the tools, and their Mask also redacts the log.
+	registry.Options
 	// PlanBuild makes Plan build an unpublished bundle without pushing it.
 	PlanBuild bool
 	// Attestations is the signing policy, or nil.
 	Attestations *attestation.Policy
 	Timeouts     driver.Timeouts
-	// Mask redacts the log and errors.
-	Mask *driver.Masker
 }
 
 // A Driver reconciles ViteOciBundle Units. It is safe for concurrent use with different Units.
@@ -49,9 +40,7 @@ var (
 
 // New returns the driver.
 func New(o Options) *Driver {
-	return &Driver{options: o, registry: registry.New(registry.Options{
-		Env: o.Env, Logins: o.Logins, AWS: o.AWS, Transport: o.Transport, Mask: o.Mask,
-	})}
+	return &Driver{options: o, registry: registry.New(o.Options)}
 }
 
 // Kind returns "ViteOciBundle".

@@ -26,7 +26,8 @@ type Options struct {
 	ToolConfig string
 	// Logins are used where the Docker configuration has no credentials.
 	Logins []Login
-	// AWS returns the AWS SDK's configuration for a region. If it is nil, the SDK's default chain is used.
+	// AWS returns the AWS SDK's configuration for a region, or for the environment's region if that is "". If AWS is nil, the
+	// SDK's default chain is used.
 	AWS func(ctx context.Context, region string) (aws.Config, error)
 	// Transport sends the requests to registries. If it is nil, a transport with timeouts is used.
 	Transport http.RoundTripper
