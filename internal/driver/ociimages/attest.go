@@ -61,7 +61,7 @@ func (a *attester) attest(ctx context.Context, r registry.Repository) error {
 			return err
 		}
 	}
-	a.logf("ATTEST  %s with %s", r.At(a.digest), strings.Join(a.names, ", "))
+	a.access.Logf("ATTEST  %s with %s", r.At(a.digest), strings.Join(a.names, ", "))
 	return nil
 }
 
@@ -73,7 +73,7 @@ func (a *attester) collect(ctx context.Context) error {
 	}
 	err := a.readOriginals(ctx)
 	if err != nil && !a.policy.Signs() && !a.policy.Requires() {
-		a.logf("NOTE    only the image is copied: %v", err)
+		a.access.Logf("NOTE    only the image is copied: %v", err)
 		return nil
 	}
 	return err
@@ -114,7 +114,7 @@ func (a *attester) readOriginals(ctx context.Context) error {
 	if described, ok := a.image.content.(*remote.Descriptor); ok && described.MediaType.IsIndex() {
 		index, err := v1.ParseIndexManifest(bytes.NewReader(described.Manifest))
 		if err != nil {
-			return &driver.Error{Op: "read " + a.image.from.At(a.digest), Detail: a.redact(err.Error()), Err: err}
+			return &driver.Error{Op: "read " + a.image.from.At(a.digest), Detail: a.access.Redact(err.Error()), Err: err}
 		}
 		for _, platform := range index.Manifests {
 			subjects = append(subjects, platform.Digest.String())

@@ -44,7 +44,7 @@ func (b *builder) build(ctx context.Context) (*image, error) {
 	}
 	if b.unit.Checkout.Differences != nil {
 		for _, difference := range b.unit.Checkout.Differences() {
-			b.logf("NOTE    unlike in a checkout of git, %s", difference)
+			b.access.Logf("NOTE    unlike in a checkout of git, %s", difference)
 		}
 	}
 	if b.settings.lacksCacheToken(b.env()) {
@@ -52,14 +52,14 @@ func (b *builder) build(ctx context.Context) (*image, error) {
 	}
 	var img *image
 	if kit := b.buildKit(ctx); kit.writesLayouts {
-		b.logf("BUILD   %s for %s with docker buildx", b.spec.Build.Dockerfile, b.spec.Build.Platform)
+		b.access.Logf("BUILD   %s for %s with docker buildx", b.spec.Build.Dockerfile, b.spec.Build.Platform)
 		img, err = b.buildLayout(ctx, file, kit)
 	} else {
 		if len(b.settings.CacheTo) > 0 {
 			b.warn("cacheTo is ignored, because this builder cannot write a layer cache; " +
 				"use docker/setup-buildx-action and the host variant of the Action, for which gitopsctr create workflow prints the lines")
 		}
-		b.logf("BUILD   %s for %s with docker build", b.spec.Build.Dockerfile, b.spec.Build.Platform)
+		b.access.Logf("BUILD   %s for %s with docker build", b.spec.Build.Dockerfile, b.spec.Build.Platform)
 		img, err = b.buildInEngine(ctx, file)
 	}
 	if err != nil {
@@ -232,11 +232,11 @@ func (b *builder) checkPlatform(img *image) error {
 	}
 	single, err := img.single()
 	if err != nil {
-		return &driver.Error{Op: "read the built image", Detail: b.redact(err.Error()), Err: err}
+		return &driver.Error{Op: "read the built image", Detail: b.access.Redact(err.Error()), Err: err}
 	}
 	config, err := single.ConfigFile()
 	if err != nil {
-		return &driver.Error{Op: "read the built image", Detail: b.redact(err.Error()), Err: err}
+		return &driver.Error{Op: "read the built image", Detail: b.access.Redact(err.Error()), Err: err}
 	}
 	wrongOS := config.OS != "" && config.OS != want.OS
 	wrongArchitecture := config.Architecture != "" && config.Architecture != want.Architecture

@@ -14,7 +14,7 @@ func (s *session) load(ctx context.Context, img *image, target localTarget) erro
 	if err := s.writeArchive(img); err != nil {
 		return err
 	}
-	s.logf("LOAD    %s into %s", s.spec.Local, target)
+	s.access.Logf("LOAD    %s into %s", s.spec.Local, target)
 	c := s.command("kind load", "kind", "load", "image-archive", img.archive, "--name", target.Cluster)
 	if target.Type == "minikube" {
 		c = s.command("minikube image load", "minikube", "--profile", target.Cluster, "image", "load", img.archive)
@@ -29,7 +29,7 @@ func (s *session) writeArchive(img *image) error {
 		return nil
 	}
 	fail := func(err error) error {
-		return &driver.Error{Op: "write an archive of the image", Detail: s.redact(err.Error()), Err: err}
+		return &driver.Error{Op: "write an archive of the image", Detail: s.access.Redact(err.Error()), Err: err}
 	}
 	single, err := img.single()
 	if err != nil {

@@ -85,7 +85,7 @@ func (p *publisher) findOriginal(ctx context.Context) (*imageRef, error) {
 // originalExists reports whether the repository that spec.copy names has the image.
 func (p *publisher) originalExists(ctx context.Context) (bool, error) {
 	original := p.spec.original
-	if err := p.access.LogInTo(ctx, original.repository, p.logLine); err != nil {
+	if err := p.access.LogInTo(ctx, original.repository, p.access.Log); err != nil {
 		return false, err
 	}
 	return p.access.HasImage(ctx, original.repository, original.digest)

@@ -23,7 +23,7 @@ func (b *builder) runBuild(ctx context.Context, c driver.Command) error {
 	}
 	err := c.Run(ctx)
 	if failure, ok := errors.AsType[*driver.Error](err); ok {
-		failure.Detail = b.redact(failure.Detail)
+		failure.Detail = b.access.Redact(failure.Detail)
 	}
 	return err
 }

@@ -46,7 +46,7 @@ func (r imageRef) String() string { return r.repository.At(r.digest) }
 
 // copyOf returns an image of a repository, to be copied to the targets. Its layers are fetched only when they are needed.
 func (s *session) copyOf(ctx context.Context, r registry.Repository, digest string) (*image, error) {
-	s.logf("COPY    %s", r.At(digest))
+	s.access.Logf("COPY    %s", r.At(digest))
 	options := append(s.access.Remote(ctx, r), s.platform()...)
 	got, err := remote.Get(r.Digest(digest), options...)
 	if err != nil {

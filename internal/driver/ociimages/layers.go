@@ -51,7 +51,7 @@ func (b *builder) reproducibleLayers(ctx context.Context, built v1.Image) (v1.Im
 		all = append(all, mutate.Addendum{Layer: layer, MediaType: types.DockerLayer})
 	}
 	if shared > 0 {
-		b.logf("SHARE   %d of %d layers with the base", shared, len(layers))
+		b.access.Logf("SHARE   %d of %d layers with the base", shared, len(layers))
 	}
 	img, err := mutate.Append(empty.Image, all...)
 	if err != nil {
@@ -147,7 +147,7 @@ func (b *builder) addLayers(ctx context.Context, base string, to map[v1.Hash]v1.
 	}
 	digest, err := b.servedDigest(ctx, r, ref)
 	if err != nil || digest == "" {
-		b.logf("NOTE    the layers of %s are recompressed: its registry does not serve them (%v)", base, err)
+		b.access.Logf("NOTE    the layers of %s are recompressed: its registry does not serve them (%v)", base, err)
 		return
 	}
 	img, err := remote.Image(r.Digest(digest), append(b.access.Remote(ctx, r), b.platform()...)...)

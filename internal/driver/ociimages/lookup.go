@@ -49,7 +49,7 @@ func (s *session) newPublisher(ctx context.Context) *publisher {
 		if l.err != nil {
 			continue
 		}
-		s.logf("LOOKUP  %s: %s", l.target.Repository.Tagged(s.spec.Tag), cmp.Or(l.digest, "absent"))
+		s.access.Logf("LOOKUP  %s: %s", l.target.Repository.Tagged(s.spec.Tag), cmp.Or(l.digest, "absent"))
 	}
 	return &publisher{session: s, lookups: lookups}
 }
@@ -108,7 +108,7 @@ func (s *session) loginAll(ctx context.Context) (failed map[string]error) {
 	for _, t := range s.spec.Registries {
 		repositories = append(repositories, t.Repository)
 	}
-	return s.access.LogIn(ctx, repositories, s.logLine)
+	return s.access.LogIn(ctx, repositories, s.access.Log)
 }
 
 // checkSameDigest returns an error if the tag names different images in two registries.

@@ -33,7 +33,7 @@ func (p *publisher) obtainImage(ctx context.Context) (*image, error) {
 	}
 	if !p.unit.Mode.Rebuild {
 		if earlier := p.findEarlier(ctx); earlier != nil {
-			p.logf("SAME    only the targets or tags changed since %s was built", earlier)
+			p.access.Logf("SAME    only the targets or tags changed since %s was built", earlier)
 			return p.copyTrusted(ctx, *earlier)
 		}
 	}
@@ -71,7 +71,7 @@ func (p *publisher) findRecorded(ctx context.Context) (*imageRef, error) {
 		if exists {
 			return &imageRef{l.target.Repository, l.recorded}, nil
 		}
-		p.logf("GONE    %s, which was recorded, is in the registry no more", l.target.Repository.At(l.recorded))
+		p.access.Logf("GONE    %s, which was recorded, is in the registry no more", l.target.Repository.At(l.recorded))
 	}
 	return nil, nil
 }
@@ -88,7 +88,7 @@ func (p *publisher) findEarlier(ctx context.Context) *imageRef {
 		if !hasDigest || err != nil {
 			continue
 		}
-		if err := p.access.LogInTo(ctx, r, p.logLine); err != nil {
+		if err := p.access.LogInTo(ctx, r, p.access.Log); err != nil {
 			continue
 		}
 		exists, err := p.access.HasImage(ctx, r, digest)
@@ -120,7 +120,7 @@ func (p *publisher) buildImage(ctx context.Context) (*image, error) {
 		return nil, err
 	}
 	if tagged := p.firstWithImage(); tagged != nil {
-		p.logf("ADOPT   another run published %s meanwhile", tagged.target.Repository.At(tagged.digest))
+		p.access.Logf("ADOPT   another run published %s meanwhile", tagged.target.Repository.At(tagged.digest))
 		return p.copyTagged(ctx, *tagged)
 	}
 	return img, p.checkRebuilt(img)

@@ -8,7 +8,6 @@ package ociimages
 
 import (
 	"context"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -98,18 +97,16 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		plan.text += "  " + unpinnedNote(bases) + "\n"
 	}
 	for i, note := range notes {
-		notes[i] = s.redact(spec.Build.Dockerfile + ": " + note + "; " + includeInputsFix)
+		notes[i] = s.access.Redact(spec.Build.Dockerfile + ": " + note + "; " + includeInputsFix)
 		plan.text += "  " + notes[i] + "\n"
 	}
-	for line := range strings.Lines(plan.text) {
-		s.logLine(strings.TrimSuffix(line, "\n"))
-	}
+	s.access.LogText(plan.text)
 	if builds && plan.build {
 		if err := s.testBuild(ctx); err != nil {
 			return failedBuild, err
 		}
 	}
-	return driver.Plan{Changes: plan.changes, Text: s.redact(plan.text), Warnings: append(notes, s.warnings...)}, nil
+	return driver.Plan{Changes: plan.changes, Text: s.access.Redact(plan.text), Warnings: append(notes, s.warnings...)}, nil
 }
 
 // Reconcile publishes the image to every target that lacks it. It looks up the Unit's tag in each registry, and checks that the

@@ -119,7 +119,7 @@ func (p *publishPlan) addTags(stale []staleTag) {
 // planPending returns the plan of a Unit with values that are known only after another Unit's apply.
 func (s *session) planPending() driver.Plan {
 	const text = "Would publish the image. Some of its settings are known only after an apply, so the registries were not queried."
-	s.logf(text)
+	s.access.Log(text)
 	return driver.Plan{Text: text + "\n", Warnings: s.warnings, Changes: driver.Changes{Create: 1, Publication: publication(s.spec.Build != nil),
 		Resources: []driver.ResourceChange{{Address: "image", Action: "create"}}}}
 }

@@ -32,7 +32,7 @@ func (p *publisher) publish(ctx context.Context, planned driver.Changes) error {
 	}
 	digest, err := img.digest()
 	if err != nil {
-		return &driver.Error{Op: "read the image", Detail: p.redact(err.Error()), Err: err}
+		return &driver.Error{Op: "read the image", Detail: p.access.Redact(err.Error()), Err: err}
 	}
 	if err := p.unit.BeginChange(ctx, change); err != nil {
 		return err
@@ -47,7 +47,7 @@ func (p *publisher) publish(ctx context.Context, planned driver.Changes) error {
 		if err := p.keepReplaced(ctx, *l, digest); err != nil {
 			return err
 		}
-		p.logf("PUSH    %s", repository.Tagged(p.spec.Tag))
+		p.access.Logf("PUSH    %s", repository.Tagged(p.spec.Tag))
 		if err := attester.attest(ctx, repository); err != nil {
 			return err
 		}
@@ -55,7 +55,7 @@ func (p *publisher) publish(ctx context.Context, planned driver.Changes) error {
 			return err
 		}
 		l.digest = digest
-		p.logf("PUSHED  %s", repository.At(digest))
+		p.access.Logf("PUSHED  %s", repository.At(digest))
 	}
 	for _, cluster := range p.spec.Locals {
 		if err := p.load(ctx, img, cluster); err != nil {
@@ -94,7 +94,7 @@ func (p *publisher) keepReplaced(ctx context.Context, l lookup, digest string) e
 		return nil
 	}
 	tag := "digest-" + strings.TrimPrefix(l.replaces, "sha256:")
-	p.logf("KEEP    %s as %s", r.At(l.replaces), tag)
+	p.access.Logf("KEEP    %s as %s", r.At(l.replaces), tag)
 	if err := p.tagImage(ctx, r, l.replaces, tag); err != nil {
 		return p.access.PushError("tag "+r.At(l.replaces)+" as "+tag, r, err)
 	}

@@ -32,14 +32,14 @@ func (p *publisher) checkRecorded() error {
 func (p *publisher) checkRebuilt(img *image) error {
 	digest, err := img.digest()
 	if err != nil {
-		return &driver.Error{Op: "read the built image", Detail: p.redact(err.Error()), Err: err}
+		return &driver.Error{Op: "read the built image", Detail: p.access.Redact(err.Error()), Err: err}
 	}
 	for _, l := range p.lookups {
 		if l.recorded == "" || l.recorded == digest {
 			continue
 		}
 		if p.unit.Mode.AcceptNewResult {
-			p.logf("ACCEPT  %s in place of %s", digest, l.recorded)
+			p.access.Logf("ACCEPT  %s in place of %s", digest, l.recorded)
 			continue
 		}
 		return &driver.Error{

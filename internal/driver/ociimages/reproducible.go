@@ -50,7 +50,7 @@ func (b *builder) buildRecorded(ctx context.Context, lookups []lookup) (*image, 
 	if err := os.Mkdir(older.workDir, 0o700); err != nil {
 		return nil, &driver.Error{Op: "make a work directory", Detail: err.Error(), Err: err}
 	}
-	b.logf("NOTE    the digest is not the recorded one; trying the date %s", fixedTime.Format(time.DateOnly))
+	b.access.Logf("NOTE    the digest is not the recorded one; trying the date %s", fixedTime.Format(time.DateOnly))
 	rebuilt, err := older.build(ctx)
 	if err != nil || !matchesRecorded(rebuilt, lookups) {
 		return built, nil // the second build was only an attempt, and the caller checks the digest of the first

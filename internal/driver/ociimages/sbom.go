@@ -52,7 +52,7 @@ type scanTarget struct{ digest, source string }
 // scanTargets returns the image for each platform. It writes each image of an index to an OCI layout of its own.
 func (a *attester) scanTargets() ([]scanTarget, error) {
 	fail := func(err error) ([]scanTarget, error) {
-		return nil, &driver.Error{Op: "read the built image", Detail: a.redact(err.Error()), Err: err}
+		return nil, &driver.Error{Op: "read the built image", Detail: a.access.Redact(err.Error()), Err: err}
 	}
 	index, ok := a.image.content.(v1.ImageIndex)
 	if !ok {

@@ -3,7 +3,6 @@ package ociimages
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"io"
 	"os"
 	"path"
@@ -33,7 +32,7 @@ type session struct {
 }
 
 func (d *Driver) open(u driver.Unit, spec spec) *session {
-	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Publish.Credentials.ECR())}
+	return &session{driver: d, unit: u, spec: spec, access: d.registry.OpenFor(u, spec.Publish.Credentials)}
 }
 
 // env returns the environment of the Unit's tools.
@@ -57,20 +56,10 @@ func (s *session) readSource() (notes []string, bases []dockerfile.Base, err err
 	return notes, bases, nil
 }
 
-// redact removes the known secrets from text.
-func (s *session) redact(text string) string {
-	return s.access.Redact(text)
-}
-
-// logf writes one redacted line to the Unit's log.
-func (s *session) logf(format string, args ...any) {
-	_, _ = fmt.Fprintln(s.unit.Log, s.redact(fmt.Sprintf(format, args...))) // a full log must not stop the work
-}
-
 // warn logs a warning and keeps it for the result, once.
 func (s *session) warn(text string) {
-	if text = s.redact(text); !slices.Contains(s.warnings, text) {
-		s.logLine(driver.WarningPrefix + text)
+	if text = s.access.Redact(text); !slices.Contains(s.warnings, text) {
+		s.access.Log(driver.WarningPrefix + text)
 		s.warnings = append(s.warnings, text)
 	}
 }
@@ -97,9 +86,6 @@ func (s *session) query(ctx context.Context, args ...string) (answer string, ok 
 
 // temp returns the path of a file in the Unit's temporary directory.
 func (s *session) temp(name string) string { return filepath.Join(s.unit.TempDir, name) }
-
-// logLine is logf for a line that needs no formatting.
-func (s *session) logLine(line string) { s.logf("%s", line) }
 
 // platform returns the option that selects the Unit's platform when an index is read from a registry. Of several platforms it
 // selects the first.

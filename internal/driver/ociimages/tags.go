@@ -86,10 +86,10 @@ func (p *publisher) moveTags(ctx context.Context, stale []staleTag) (warnings []
 			if !t.optional || ctx.Err() != nil {
 				return nil, err
 			}
-			warnings = append(warnings, p.redact(fmt.Sprintf("%s does not name the Unit's image: %v", t, err)))
+			warnings = append(warnings, p.access.Redact(fmt.Sprintf("%s does not name the Unit's image: %v", t, err)))
 			continue
 		}
-		p.logf("TAG     %s", t)
+		p.access.Logf("TAG     %s", t)
 	}
 	return warnings, nil
 }

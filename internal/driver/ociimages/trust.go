@@ -19,11 +19,11 @@ func (p *publisher) checkOrigin(from lookup, img *image) error {
 	name := from.target.Repository.At(from.digest)
 	single, err := img.single()
 	if err != nil {
-		return &driver.Error{Op: "read " + name, Detail: p.redact(err.Error()), Err: err}
+		return &driver.Error{Op: "read " + name, Detail: p.access.Redact(err.Error()), Err: err}
 	}
 	config, err := single.ConfigFile()
 	if err != nil {
-		return &driver.Error{Op: "read " + name, Detail: p.redact(err.Error()), Err: err}
+		return &driver.Error{Op: "read " + name, Detail: p.access.Redact(err.Error()), Err: err}
 	}
 	if config.Config.Labels[hashLabel] == p.spec.Source.InputHash {
 		return nil
@@ -54,7 +54,7 @@ func (p *publisher) checkSigned(ctx context.Context) error {
 func (p *publisher) enforceSigning(ctx context.Context, r registry.Repository, digest string, trusted bool) error {
 	signed, err := p.driver.options.Attestations.Enforce(ctx, p.access, r, digest, trusted || p.unit.Mode.AcceptNewResult)
 	if signed {
-		p.logf("ATTEST  %s with a signature", r.At(digest))
+		p.access.Logf("ATTEST  %s with a signature", r.At(digest))
 	}
 	return err
 }

@@ -23,7 +23,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 		drift.Drifted = true
 		drift.Changes.Resources = append(drift.Changes.Resources, driver.ResourceChange{Address: name, Action: action})
 		line := fmt.Sprintf(format, args...)
-		p.logf("DRIFT   %s", line)
+		p.access.Logf("DRIFT   %s", line)
 		_, _ = fmt.Fprintf(&text, "  %s\n", line) // never fails
 	}
 	for _, l := range p.lookups {
@@ -58,6 +58,6 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	if len(p.lookups) == 0 {
 		drift.Unchecked = "it publishes to no registry"
 	}
-	drift.Text = p.redact(text.String())
+	drift.Text = p.access.Redact(text.String())
 	return drift, nil
 }

@@ -61,13 +61,13 @@ func (s *session) list(ctx context.Context) (all []listedObject, err error) {
 // upload uploads the new and changed files stage by stage, so that assets arrive before the pages that refer to them.
 func (s *session) upload(ctx context.Context, d difference) error {
 	files := slices.Concat(d.added, d.changed)
-	s.logf("SYNC    s3://%s: %d to add, %d to change, %d the same, %d to remove", s.spec.Inputs.Bucket, len(d.added), len(d.changed),
+	s.access.Logf("SYNC    s3://%s: %d to add, %d to change, %d the same, %d to remove", s.spec.Inputs.Bucket, len(d.added), len(d.changed),
 		len(d.same), len(d.removed))
 	client := transfermanager.New(s.s3, func(o *transfermanager.Options) {
 		o.Concurrency = 4
 		o.RequestChecksumCalculation = s.aws.RequestChecksumCalculation
 	})
-	progress := &progress{logf: s.logf, files: len(files), lastLine: time.Now()}
+	progress := &progress{logf: s.access.Logf, files: len(files), lastLine: time.Now()}
 	for current := range stageCount {
 		group, ctx := errgroup.WithContext(ctx)
 		group.SetLimit(parallel / 2)
@@ -170,7 +170,7 @@ func (s *session) remove(ctx context.Context, objects []object) error {
 				Fix: "allow the job's role to call s3:DeleteObject on the bucket, and run again",
 			}
 		}
-		s.logf("REMOVE  %d objects", len(batch))
+		s.access.Logf("REMOVE  %d objects", len(batch))
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func (s *session) invalidate(ctx context.Context, changed bool) error {
 }
 
 func (s *session) awaitInvalidation(ctx context.Context, client *cloudfront.Client, id string) error {
-	s.logf("INVALIDATE %s: waiting for %s", s.spec.Inputs.Distribution, id)
+	s.access.Logf("INVALIDATE %s: waiting for %s", s.spec.Inputs.Distribution, id)
 	pause := s.pause(20 * time.Second)
 	waiter := cloudfront.NewInvalidationCompletedWaiter(client, func(o *cloudfront.InvalidationCompletedWaiterOptions) {
 		o.MinDelay = pause

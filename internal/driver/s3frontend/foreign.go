@@ -67,7 +67,7 @@ func (s *session) lastReleaseKeys(ctx context.Context, last published) map[strin
 	}
 	files, err := earlier.pull(ctx)
 	if err != nil {
-		s.logf("NOTE    the last bundle cannot be read, so only an object's metadata shows that the Unit published it: %v", err)
+		s.access.Logf("NOTE    the last bundle cannot be read, so only an object's metadata shows that the Unit published it: %v", err)
 	}
 	for _, f := range files {
 		keys[f.Key] = true
@@ -85,14 +85,14 @@ func (d *Driver) foreignAtRisk(ctx context.Context, u driver.Unit, spec spec) []
 	s, diff, err := d.compare(ctx, u, spec)
 	defer s.close()
 	if err != nil {
-		s.logf(unknownNote, err)
+		s.access.Logf(unknownNote, err)
 		return nil
 	}
 	hasRuntimeConfig := !u.Spec.Path("inputs", "runtimeConfig").IsNull()
 	inEveryRelease := func(o object) bool { return o.Key == indexName || (o.Key == runtimeName && hasRuntimeConfig) }
 	foreign, err := s.findForeign(ctx, slices.DeleteFunc(diff.removed, inEveryRelease))
 	if err != nil {
-		s.logf(unknownNote, err)
+		s.access.Logf(unknownNote, err)
 		return nil
 	}
 	return foreign

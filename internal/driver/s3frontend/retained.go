@@ -93,7 +93,7 @@ func (s *session) readRetained(ctx context.Context) (retained, error) {
 	}
 	var list retained
 	if json.Unmarshal(data, &list) != nil || list == nil {
-		s.logf(driver.WarningPrefix+"%s is damaged and is ignored", retainedName)
+		s.access.Logf(driver.WarningPrefix+"%s is damaged and is ignored", retainedName)
 		list = retained{}
 	}
 	return list, nil
@@ -107,7 +107,7 @@ func (s *session) writeRetained(ctx context.Context, d difference) error {
 		}
 		return s.remove(ctx, []object{{Key: retainedName}})
 	}
-	s.logf("KEEP    %s", d.keptText())
+	s.access.Logf("KEEP    %s", d.keptText())
 	if maps.EqualFunc(d.kept, d.storedList, time.Time.Equal) {
 		return nil
 	}

@@ -89,7 +89,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return d.planUnknown(ctx, u, spec, nil, s.access.Redact(err.Error()))
 	}
 	changes := diff.releaseChanges(spec.Inputs.Bucket)
-	return review(ctx, u, spec, diff.foreign, driver.Plan{Changes: changes, Text: s.logText(diff.text(spec))})
+	return review(ctx, u, spec, diff.foreign, driver.Plan{Changes: changes, Text: s.access.LogText(diff.text(spec))})
 }
 
 // Verify compares the bucket with the bundle.
@@ -106,7 +106,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	changes := diff.changes(spec.Inputs.Bucket)
 	drift := driver.Drift{Drifted: changes.Any(), Changes: changes}
 	if drift.Drifted {
-		drift.Text = s.logText(diff.text(spec))
+		drift.Text = s.access.LogText(diff.text(spec))
 	}
 	return drift, nil
 }

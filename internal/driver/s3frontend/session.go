@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
@@ -31,7 +30,7 @@ type session struct {
 }
 
 func (d *Driver) newSession(u driver.Unit, spec spec) *session {
-	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Pull.Credentials.ECR())}
+	return &session{driver: d, unit: u, spec: spec, access: d.registry.OpenFor(u, spec.Pull.Credentials)}
 }
 
 // compareRelease calls compare, and also finds the foreign objects among those that the release would remove.
@@ -76,19 +75,6 @@ func (s *session) close() {
 	}
 }
 
-// logf writes one redacted line to the Unit's log.
-func (s *session) logf(format string, args ...any) {
-	_, _ = fmt.Fprintln(s.unit.Log, s.access.Redact(fmt.Sprintf(format, args...))) // a full log must not stop the work
-}
-
-// logText logs text line by line, and returns it redacted.
-func (s *session) logText(text string) string {
-	for line := range strings.Lines(text) {
-		s.logf("%s", strings.TrimSuffix(line, "\n"))
-	}
-	return s.access.Redact(text)
-}
-
 // openAWS loads the Unit's AWS configuration and creates the S3 client.
 func (s *session) openAWS(ctx context.Context) (err error) {
 	load := s.driver.options.AWS
@@ -115,7 +101,7 @@ func (s *session) openAWS(ctx context.Context) (err error) {
 // pull downloads and extracts the bundle, and returns the files of the site.
 func (s *session) pull(ctx context.Context) ([]file, error) {
 	r := s.spec.Repository
-	if err := s.access.LogInTo(ctx, r, func(line string) { s.logf("%s", line) }); err != nil {
+	if err := s.access.LogInTo(ctx, r, s.access.Log); err != nil {
 		return nil, err
 	}
 	found, err := bundle.Find(ctx, s.access, r, s.spec.Digest)
@@ -127,7 +113,7 @@ func (s *session) pull(ctx context.Context) ([]file, error) {
 		return nil, &driver.Error{Op: "extract the bundle", Detail: err.Error(), Err: err}
 	}
 	archive := filepath.Join(work, bundle.ArchiveName)
-	s.logf("PULL    %s, %d bytes", s.spec.Inputs.Bundle, found.Size())
+	s.access.Logf("PULL    %s, %d bytes", s.spec.Inputs.Bundle, found.Size())
 	if err := found.Pull(ctx, archive); err != nil {
 		return nil, err
 	}

@@ -35,11 +35,11 @@ func (s *session) checkSite(ctx context.Context) error {
 	err = s.checkPages(ctx, want)
 	switch {
 	case errors.Is(err, errUnauthorized):
-		s.logf("NOTE    %s requires authentication (401), so the served content was not verified", s.spec.Inputs.URL)
+		s.access.Logf("NOTE    %s requires authentication (401), so the served content was not verified", s.spec.Inputs.URL)
 	case err != nil:
 		return err
 	default:
-		s.logf("SERVED  %s", s.spec.Inputs.URL)
+		s.access.Logf("SERVED  %s", s.spec.Inputs.URL)
 	}
 	return nil
 }
@@ -58,7 +58,7 @@ func (s *session) checkPages(ctx context.Context, index []byte) error {
 // checkPage polls a page until it exists and, unless want is nil, has that content.
 func (s *session) checkPage(ctx context.Context, address string, want []byte) error {
 	policy := retry.Policy{Attempts: siteAttempts, Delay: s.pause(5 * time.Second), Notify: func(_ int, err error, _ time.Duration) {
-		s.logf("CHECK   %s: %v; looking again", address, err)
+		s.access.Logf("CHECK   %s: %v; looking again", address, err)
 	}}
 	err := policy.Do(ctx, func() error {
 		got, err := s.get(ctx, address)

@@ -41,7 +41,7 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 	if err != nil {
 		return nil, err
 	}
-	s.logText(site.text(spec.Inputs.Bucket))
+	s.access.LogText(site.text(spec.Inputs.Bucket))
 	planned := difference{removed: site.removed()}.changes(spec.Inputs.Bucket)
 	if err := u.BeginChange(ctx, driver.Change{Step: "remove the site", Planned: planned}); err != nil {
 		return nil, err
@@ -87,11 +87,11 @@ func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, 
 	}
 	if err != nil {
 		plan.Changes = driver.Changes{Destroy: 1, Resources: []driver.ResourceChange{{Address: "the site in s3://" + bucket, Action: "destroy"}}}
-		plan.Text = s.logText(fmt.Sprintf("Would delete the published files from s3://%s. The objects are unknown: %v\n", bucket, err))
+		plan.Text = s.access.LogText(fmt.Sprintf("Would delete the published files from s3://%s. The objects are unknown: %v\n", bucket, err))
 		return plan, nil
 	}
 	plan.Changes = difference{removed: site.removed()}.changes(bucket)
-	plan.Text = s.logText(site.text(bucket))
+	plan.Text = s.access.LogText(site.text(bucket))
 	return plan, nil
 }
 

@@ -36,9 +36,9 @@ func (s *session) build(ctx context.Context) (archive string, err error) {
 	if err := s.checkNode(ctx); err != nil {
 		return "", err
 	}
-	s.logf("BUILD   %s", s.spec.describeBuild())
+	s.access.Logf("BUILD   %s", s.spec.describeBuild())
 	for _, command := range commands {
-		s.logf("%s", driver.StepLine(command.Name))
+		s.access.Log(driver.StepLine(command.Name))
 		if err := s.unit.Checkout.WithGit(ctx, driver.GitInRoot, func() error { return command.Run(ctx) }); err != nil {
 			return "", err
 		}
@@ -132,7 +132,7 @@ func (s *session) pack(ctx context.Context, source *os.Root) (string, error) {
 		return "", &driver.Error{Op: "pack the bundle", Detail: output + ": " + err.Error(), Err: err}
 	}
 	if info, err := os.Stat(archive); err == nil { // the size is only for the log
-		s.logf("PACKED  %s, %d bytes compressed", output, info.Size())
+		s.access.Logf("PACKED  %s, %d bytes compressed", output, info.Size())
 	}
 	return archive, nil
 }

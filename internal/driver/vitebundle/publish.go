@@ -31,7 +31,7 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 		return "", err
 	}
 	if digest != "" && !s.unit.Mode.Rebuild {
-		s.logf("ADOPT   another run published %s meanwhile", r.At(digest))
+		s.access.Logf("ADOPT   another run published %s meanwhile", r.At(digest))
 		return digest, s.checkRecorded(digest)
 	}
 	if err := s.checkRebuilt(built.Digest()); err != nil {
@@ -55,7 +55,7 @@ func (s *session) beginChange(ctx context.Context) error {
 func (s *session) push(ctx context.Context, built *bundle.Local) (string, error) {
 	r := s.spec.Repository
 	name := r.Tagged(s.spec.Tag)
-	s.logf("PUSH    %s", name)
+	s.access.Logf("PUSH    %s", name)
 	if s.driver.options.Attestations.Signs() { // sign first, so that the tag never names an unsigned bundle
 		if err := built.Push(ctx, s.access, r, ""); err != nil {
 			return "", err
@@ -79,7 +79,7 @@ func (s *session) push(ctx context.Context, built *bundle.Local) (string, error)
 			Detail: fmt.Sprintf("%s was pushed, but the tag is %s now, so another push overwrote the bundle", built.Digest(), digest),
 			Fix:    "run again to use the current bundle"}
 	}
-	s.logf("PUSHED  %s", r.At(digest))
+	s.access.Logf("PUSHED  %s", r.At(digest))
 	return digest, nil
 }
 
@@ -94,7 +94,7 @@ func (s *session) keepReplaced(ctx context.Context, digest string) error {
 		return err
 	}
 	tag := "digest-" + strings.TrimPrefix(s.replaces, "sha256:")
-	s.logf("KEEP    %s as %s", s.spec.Repository.At(s.replaces), tag)
+	s.access.Logf("KEEP    %s as %s", s.spec.Repository.At(s.replaces), tag)
 	return old.Tag(ctx, tag)
 }
 
@@ -103,7 +103,7 @@ func (s *session) keepReplaced(ctx context.Context, digest string) error {
 func (s *session) enforceSigning(ctx context.Context, digest string, trusted bool) error {
 	signed, err := s.driver.options.Attestations.Enforce(ctx, s.access, s.spec.Repository, digest, trusted || s.unit.Mode.AcceptNewResult)
 	if signed {
-		s.logf("ATTEST  %s with a signature", s.spec.Repository.At(digest))
+		s.access.Logf("ATTEST  %s with a signature", s.spec.Repository.At(digest))
 	}
 	return err
 }

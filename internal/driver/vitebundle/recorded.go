@@ -47,7 +47,7 @@ func (s *session) checkRebuilt(digest string) error {
 	case recorded == "" || recorded == digest:
 		return nil
 	case s.unit.Mode.AcceptNewResult:
-		s.logf("ACCEPT  %s in place of %s", digest, recorded)
+		s.access.Logf("ACCEPT  %s in place of %s", digest, recorded)
 		return nil
 	}
 	return &driver.Error{
@@ -71,7 +71,7 @@ func (s *session) tagRecorded(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	if !exists {
-		s.logf("GONE    %s, which was recorded, is in the registry no more", r.At(recorded))
+		s.access.Logf("GONE    %s, which was recorded, is in the registry no more", r.At(recorded))
 		return false, nil
 	}
 	b, err := bundle.Find(ctx, s.access, r, recorded)
@@ -81,7 +81,7 @@ func (s *session) tagRecorded(ctx context.Context) (done bool, err error) {
 	if err := s.beginChange(ctx); err != nil {
 		return false, err
 	}
-	s.logf("TAG     %s as %s", r.At(recorded), s.spec.Tag)
+	s.access.Logf("TAG     %s as %s", r.At(recorded), s.spec.Tag)
 	return true, b.Tag(ctx, s.spec.Tag)
 }
 
@@ -110,7 +110,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 		return drift, nil
 	}
 	drift.Drifted = true
-	s.logf("DRIFT   %s", drift.Text)
+	s.access.Logf("DRIFT   %s", drift.Text)
 	drift.Text = s.access.Redact("  " + drift.Text + "\n")
 	return drift, nil
 }

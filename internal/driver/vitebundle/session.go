@@ -3,8 +3,6 @@ package vitebundle
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
@@ -22,32 +20,19 @@ type session struct {
 }
 
 func (d *Driver) open(u driver.Unit, spec spec) *session {
-	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Publish.Credentials.ECR())}
-}
-
-// logf writes one redacted line to the Unit's log.
-func (s *session) logf(format string, args ...any) {
-	_, _ = fmt.Fprintln(s.unit.Log, s.access.Redact(fmt.Sprintf(format, args...))) // a full log must not stop the work
+	return &session{driver: d, unit: u, spec: spec, access: d.registry.OpenFor(u, spec.Publish.Credentials)}
 }
 
 // warn logs a warning, and keeps it for the result.
 func (s *session) warn(text string) {
 	s.warnings = append(s.warnings, text)
-	s.logf("%s", driver.WarningPrefix+text)
-}
-
-// logText logs text line by line, and returns it redacted.
-func (s *session) logText(text string) string {
-	for line := range strings.Lines(text) {
-		s.logf("%s", strings.TrimSuffix(line, "\n"))
-	}
-	return s.access.Redact(text)
+	s.access.Log(driver.WarningPrefix + text)
 }
 
 // lookup logs in, settles the Unit's tag and returns its digest, or "".
 func (s *session) lookup(ctx context.Context) (digest string, err error) {
 	r := s.spec.Repository
-	if err := s.access.LogInTo(ctx, r, func(line string) { s.logf("%s", line) }); err != nil {
+	if err := s.access.LogInTo(ctx, r, s.access.Log); err != nil {
 		return "", err
 	}
 	tag, digest, err := s.findTag(ctx)
@@ -55,7 +40,7 @@ func (s *session) lookup(ctx context.Context) (digest string, err error) {
 		return "", err
 	}
 	s.spec.Tag = tag
-	s.logf("LOOKUP  %s: %s", r.Tagged(s.spec.Tag), cmp.Or(digest, "absent"))
+	s.access.Logf("LOOKUP  %s: %s", r.Tagged(s.spec.Tag), cmp.Or(digest, "absent"))
 	return digest, nil
 }
 

@@ -72,7 +72,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}
 	if digest != "" {
 		text := fmt.Sprintf("The bundle is published already: nothing to build.\n  keep %s, which is %s\n", name, digest)
-		return driver.Plan{Text: s.logText(text), Warnings: s.warnings}, nil
+		return driver.Plan{Text: s.access.LogText(text), Warnings: s.warnings}, nil
 	}
 	text := fmt.Sprintf("Would build %s:\n  push %s", spec.describeBuild(), name)
 	if err != nil {
@@ -80,7 +80,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}
 	plan := driver.Plan{
 		Changes:  driver.Changes{Create: 1, Publication: driver.BuildBundle, Resources: []driver.ResourceChange{{Address: name, Action: "create"}}},
-		Text:     s.logText(text + "\n"),
+		Text:     s.access.LogText(text + "\n"),
 		Warnings: s.warnings,
 	}
 	if !d.options.PlanBuild {

@@ -226,8 +226,8 @@ func TestUnitsVariablesSelectItsOwnLogin(t *testing.T) {
 	home, _ := driver.Lookup(client.options.Env, "HOME")
 	r := repositoryNamed(t, ownHost+"/app")
 	var got []string
-	for _, c := range []*Client{client.WithEnv(driver.Overrides{"DOCKER_CONFIG=" + filepath.Join(home, "unit")}), client} {
-		session := c.Open(false)
+	unit := driver.Unit{Env: driver.Overrides{"DOCKER_CONFIG=" + filepath.Join(home, "unit")}}
+	for _, session := range []*Session{client.OpenFor(unit, CredentialProvider{}), client.Open(false)} {
 		if err := session.LogInTo(t.Context(), r, func(string) {}); err != nil {
 			t.Fatal(err)
 		}

@@ -5,6 +5,7 @@ package registry
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -66,13 +67,6 @@ func New(o Options) *Client {
 	return &Client{options: o}
 }
 
-// WithEnv returns a Client that finds its credentials with a Unit's variables.
-func (c *Client) WithEnv(overrides driver.Overrides) *Client {
-	options := c.options
-	options.Env = overrides.Apply(options.Env)
-	return &Client{options: options}
-}
-
 // A Session holds the logins of one operation.
 type Session struct {
 	client *Client
@@ -80,11 +74,21 @@ type Session struct {
 	logins map[string]login // by repository
 	// secrets redacts only the logins' secrets.
 	secrets *driver.Masker
+	log     io.Writer
 }
 
 // Open returns a Session that is not logged in yet. If ecr is set, the credentials for ECR registries come from AWS.
 func (c *Client) Open(ecr bool) *Session {
-	return &Session{client: c, keys: c.keychain(ecr), logins: map[string]login{}, secrets: driver.NewMasker()}
+	return &Session{client: c, keys: c.keychain(ecr), logins: map[string]login{}, secrets: driver.NewMasker(), log: io.Discard}
+}
+
+// OpenFor is Open for a Unit. The Session finds its credentials with the Unit's variables, and writes to the Unit's log.
+func (c *Client) OpenFor(u driver.Unit, credentials CredentialProvider) *Session {
+	own := &Client{options: c.options}
+	own.options.Env = u.Env.Apply(c.options.Env)
+	s := own.Open(credentials.ECR())
+	s.log = u.Log
+	return s
 }
 
 // LogIn finds the credentials for each repository, registers them for redaction, and logs where they come from. It returns the
