@@ -2,11 +2,9 @@ package ociimages
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // A publisher brings a Unit's image to its targets. It starts from the state of the tag in each registry, and keeps that state up to
@@ -51,7 +49,7 @@ func (p *publisher) publish(ctx context.Context, planned driver.Changes) error {
 		if err := attester.attest(ctx, repository); err != nil {
 			return err
 		}
-		if err := p.push(ctx, img, repository, digest); err != nil {
+		if err := p.push(ctx, img, *l, digest); err != nil {
 			return err
 		}
 		l.digest = digest
@@ -66,24 +64,16 @@ func (p *publisher) publish(ctx context.Context, planned driver.Changes) error {
 }
 
 // push writes an image under the Unit's tag, and then checks that the tag names that image.
-func (p *publisher) push(ctx context.Context, img *image, r registry.Repository, digest string) error {
-	name := r.Tagged(p.spec.Tag)
+func (p *publisher) push(ctx context.Context, img *image, l lookup, digest string) error {
+	r := l.target.Repository
 	if err := pushWithManifests(r.Tag(p.spec.Tag), img.content, p.access.Remote(ctx, r)); err != nil {
-		return p.access.PushError("push "+name, r, err)
+		return p.access.PushError("push "+r.Tagged(p.spec.Tag), r, err)
 	}
 	got, err := p.access.TaggedImage(ctx, r, p.spec.Tag)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case got == "":
-		return &driver.Error{Op: "push " + name, Detail: "the registry took the image, but does not have the tag",
-			Fix: "check the registry's log and tag rules, then run again"}
-	case got != digest:
-		return &driver.Error{Op: "push " + name,
-			Detail: fmt.Sprintf("%s was pushed, but the tag is %s now, so another push overwrote the image", digest, got),
-			Fix:    "run again to use the current image"}
 	}
-	return nil
+	return p.publicationAt(l).CheckPushed(digest, got)
 }
 
 // keepReplaced gives the tag digest-HEX to the image that a rebuild replaces. That image may still be in use, and registries

@@ -2,7 +2,6 @@ package vitebundle
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -32,9 +31,9 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 	}
 	if digest != "" && !s.unit.Mode.Rebuild {
 		s.access.Logf("ADOPT   another run published %s meanwhile", r.At(digest))
-		return digest, s.checkRecorded(digest)
+		return digest, s.publication().CheckTagged(digest)
 	}
-	if err := s.checkRebuilt(built.Digest()); err != nil {
+	if err := s.publication().CheckRebuilt(s.access, built.Digest()); err != nil {
 		return "", err
 	}
 	if err := s.beginChange(ctx); err != nil {
@@ -54,8 +53,7 @@ func (s *session) beginChange(ctx context.Context) error {
 // push uploads a bundle under the Unit's tag, checks that the tag then names it, and returns its digest.
 func (s *session) push(ctx context.Context, built *bundle.Local) (string, error) {
 	r := s.spec.Repository
-	name := r.Tagged(s.spec.Tag)
-	s.access.Logf("PUSH    %s", name)
+	s.access.Logf("PUSH    %s", r.Tagged(s.spec.Tag))
 	if s.driver.options.Attestations.Signs() { // sign first, so that the tag never names an unsigned bundle
 		if err := built.Push(ctx, s.access, r, ""); err != nil {
 			return "", err
@@ -68,16 +66,11 @@ func (s *session) push(ctx context.Context, built *bundle.Local) (string, error)
 		return "", err
 	}
 	digest, err := s.access.Head(ctx, r, s.spec.Tag)
-	switch {
-	case err != nil:
+	if err != nil {
 		return "", err
-	case digest == "":
-		return "", &driver.Error{Op: "push " + name, Detail: "the registry took the bundle, but does not have the tag",
-			Fix: "check the registry's log and tag rules, then run again"}
-	case digest != built.Digest():
-		return "", &driver.Error{Op: "push " + name,
-			Detail: fmt.Sprintf("%s was pushed, but the tag is %s now, so another push overwrote the bundle", built.Digest(), digest),
-			Fix:    "run again to use the current bundle"}
+	}
+	if err := s.publication().CheckPushed(built.Digest(), digest); err != nil {
+		return "", err
 	}
 	s.access.Logf("PUSHED  %s", r.At(digest))
 	return digest, nil

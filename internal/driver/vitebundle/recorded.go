@@ -8,11 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
-
-// Other Units deploy the digest that the Receipt recorded. A different digest for the same document is therefore refused
-// before any push, unless the user accepts it.
 
 // recordedDigest returns the digest that the last Receipt of this document has for the repository, or "".
 func (s *session) recordedDigest() string {
@@ -23,40 +20,10 @@ func (s *session) recordedDigest() string {
 	return ""
 }
 
-// checkRecorded refuses a tag whose digest differs from the recorded one. digest is "" for a missing tag.
-func (s *session) checkRecorded(digest string) error {
-	r := s.spec.Repository
-	recorded := s.recordedDigest()
-	overwritten := recorded != "" && digest != "" && digest != recorded
-	if !overwritten || s.unit.Mode.AcceptNewResult {
-		return nil
-	}
-	return &driver.Error{
-		Op: "compare with the Receipt",
-		Detail: fmt.Sprintf("the Receipt of this document recorded %s, but the tag is %s now, so the bundle was overwritten",
-			r.At(recorded), r.At(digest)),
-		Remedies: remedy.ForUnit(remedy.AcceptResult),
-		Fix:      "delete the tag " + r.Tagged(s.spec.Tag),
-	}
-}
-
-// checkRebuilt returns an error if the recorded bundle had to be built again and got another digest. It runs before any push.
-func (s *session) checkRebuilt(digest string) error {
-	recorded := s.recordedDigest()
-	switch {
-	case recorded == "" || recorded == digest:
-		return nil
-	case s.unit.Mode.AcceptNewResult:
-		s.access.Logf("ACCEPT  %s in place of %s", digest, recorded)
-		return nil
-	}
-	return &driver.Error{
-		Op: "compare with the Receipt",
-		Detail: fmt.Sprintf("%s is gone from the registry, and building it again gave %s; nothing was pushed",
-			s.spec.Repository.At(recorded), digest),
-		Remedies: remedy.ForUnit(remedy.AcceptResult),
-		Fix:      "bring the bundle back from a backup, or give its consumers the new one",
-	}
+// publication describes the Unit's bundle in its registry.
+func (s *session) publication() registry.Publication {
+	return registry.Publication{Noun: "bundle", Repository: s.spec.Repository, Tag: s.spec.Tag, Recorded: s.recordedDigest(),
+		AcceptNewResult: s.unit.Mode.AcceptNewResult}
 }
 
 // tagRecorded restores the tag of the recorded bundle if the registry still has the bundle, and reports whether it has.

@@ -121,7 +121,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		s.replaces = digest
 		digest = ""
 	}
-	if err := s.checkRecorded(digest); err != nil {
+	if err := s.publication().CheckTagged(digest); err != nil {
 		return driver.Result{}, err
 	}
 	if digest == "" {
