@@ -1,6 +1,7 @@
 package s3frontend
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -58,7 +59,7 @@ func (s *session) invalidate(ctx context.Context, changed bool) error {
 
 func (s *session) awaitInvalidation(ctx context.Context, client *cloudfront.Client, id string) error {
 	s.access.Logf("INVALIDATE %s: waiting for %s", s.spec.Inputs.Distribution, id)
-	pause := s.pause(20 * time.Second)
+	pause := cmp.Or(s.driver.options.Pause, 20*time.Second)
 	waiter := cloudfront.NewInvalidationCompletedWaiter(client, func(o *cloudfront.InvalidationCompletedWaiterOptions) {
 		o.MinDelay = pause
 		o.MaxDelay = pause
@@ -68,12 +69,4 @@ func (s *session) awaitInvalidation(ctx context.Context, client *cloudfront.Clie
 		return s.awsError(fmt.Sprintf("wait for the invalidation %s of CloudFront distribution %s", id, s.spec.Inputs.Distribution), err)
 	}
 	return nil
-}
-
-// pause returns the interval between two polls: Options.Pause if it is set, or else usual.
-func (s *session) pause(usual time.Duration) time.Duration {
-	if p := s.driver.options.Pause; p > 0 {
-		return p
-	}
-	return usual
 }

@@ -7,7 +7,6 @@ package s3frontend
 
 import (
 	"context"
-	"net/http"
 	"strings"
 	"time"
 
@@ -21,8 +20,6 @@ import (
 type Options struct {
 	// Options give access to the registry of the bundle. Their Env and AWS also configure the AWS clients, and their Mask also redacts the log.
 	registry.Options
-	// Site sends the requests to the published site. If it is nil, a client with a timeout is used.
-	Site *http.Client
 	// Pause is the interval between polls. If it is 0, the site is polled every 5 seconds and an invalidation every 20.
 	Pause time.Duration
 	// EmptyBucket makes "delete" the deletion policy of Units that set none.
@@ -43,9 +40,6 @@ var (
 
 // New returns the driver.
 func New(o Options) *Driver {
-	if o.Site == nil {
-		o.Site = &http.Client{Timeout: 30 * time.Second}
-	}
 	return &Driver{options: o, registry: registry.New(o.Options)}
 }
 

@@ -2,6 +2,7 @@ package s3frontend
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,7 +58,8 @@ func (s *session) checkPages(ctx context.Context, index []byte) error {
 
 // checkPage polls a page until it exists and, unless want is nil, has that content.
 func (s *session) checkPage(ctx context.Context, address string, want []byte) error {
-	policy := retry.Policy{Attempts: siteAttempts, Delay: s.pause(5 * time.Second), Notify: func(_ int, err error, _ time.Duration) {
+	pause := cmp.Or(s.driver.options.Pause, 5*time.Second)
+	policy := retry.Policy{Attempts: siteAttempts, Delay: pause, Notify: func(_ int, err error, _ time.Duration) {
 		s.access.Logf("CHECK   %s: %v; looking again", address, err)
 	}}
 	err := policy.Do(ctx, func() error {
@@ -90,7 +92,8 @@ func (s *session) get(ctx context.Context, address string) ([]byte, error) {
 		return nil, err
 	}
 	request.Header.Set("User-Agent", "gitopsctr")
-	response, err := s.driver.options.Site.Do(request)
+	client := http.Client{Timeout: 30 * time.Second}
+	response, err := client.Do(request)
 	if err != nil {
 		return nil, err
 	}
