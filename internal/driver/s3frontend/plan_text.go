@@ -14,6 +14,16 @@ const maxShown = 100
 
 func firstShown[T any](list []T) []T { return list[:min(len(list), maxShown)] }
 
+// writeList writes a line for each of the first items of a list, and then the number of the others.
+func writeList[T any](b *strings.Builder, list []T, line func(T) string) {
+	for _, item := range firstShown(list) {
+		fmt.Fprintf(b, "  %s\n", line(item))
+	}
+	if len(list) > maxShown {
+		fmt.Fprintf(b, "    and %d more\n", len(list)-maxShown)
+	}
+}
+
 // changes returns the difference as the changes of a plan. The counts are complete, but the lists are cut at maxShown.
 func (d difference) changes(bucket string) driver.Changes {
 	c := driver.Changes{Create: len(d.added), Update: len(d.changed), Destroy: len(d.removed)}
@@ -52,26 +62,9 @@ func (d difference) text(spec spec) string {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "Publication of %s to s3://%s:\n", spec.Inputs.Bundle, spec.Inputs.Bucket)
-	line := func(sign, key string, size int64) { fmt.Fprintf(&b, "  %s %q (%s)\n", sign, key, bytesText(size)) }
-	more := func(all int) {
-		if all > maxShown {
-			fmt.Fprintf(&b, "    and %d more\n", all-maxShown)
-		}
-	}
-	for _, part := range []struct {
-		sign  string
-		files []file
-	}{{"+", d.added}, {"~", d.changed}} {
-		for _, f := range firstShown(part.files) {
-			line(part.sign, f.Key, f.Size)
-		}
-		more(len(part.files))
-	}
-	superseded := d.superseded()
-	for _, o := range firstShown(superseded) {
-		line("-", o.Key, o.Size)
-	}
-	more(len(superseded))
+	writeList(&b, d.added, func(f file) string { return changeLine("+", f.Key, f.Size) })
+	writeList(&b, d.changed, func(f file) string { return changeLine("~", f.Key, f.Size) })
+	writeList(&b, d.superseded(), func(o object) string { return changeLine("-", o.Key, o.Size) })
 	b.WriteString(foreignText(d.foreign))
 	if len(d.kept) > 0 {
 		fmt.Fprintf(&b, "  keeps %s\n", d.keptText())
@@ -84,15 +77,14 @@ func (d difference) text(spec spec) string {
 	return b.String()
 }
 
+func changeLine(sign, key string, size int64) string {
+	return fmt.Sprintf("%s %q (%s)", sign, key, bytesText(size))
+}
+
 // foreignText lists the removed objects that the Unit did not publish.
 func foreignText(foreign []object) string {
 	var b strings.Builder
-	for _, o := range firstShown(foreign) {
-		fmt.Fprintf(&b, "  - %q (%s), not published by this Unit\n", o.Key, bytesText(o.Size))
-	}
-	if len(foreign) > maxShown {
-		fmt.Fprintf(&b, "    and %d more\n", len(foreign)-maxShown)
-	}
+	writeList(&b, foreign, func(o object) string { return changeLine("-", o.Key, o.Size) + ", not published by this Unit" })
 	return b.String()
 }
 

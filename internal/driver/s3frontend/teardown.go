@@ -141,16 +141,11 @@ func (t teardown) removed() []object { return slices.Concat(t.retained, t.pages,
 func (t teardown) text(bucket string) string {
 	var b strings.Builder
 	list := func(format string, objects []object) {
-		for _, o := range firstShown(objects) {
-			fmt.Fprintf(&b, format, o.Key)
-		}
-		if len(objects) > maxShown {
-			fmt.Fprintf(&b, "    and %d more\n", len(objects)-maxShown)
-		}
+		writeList(&b, objects, func(o object) string { return fmt.Sprintf(format, o.Key) })
 	}
 	fmt.Fprintf(&b, "The teardown deletes %s from s3://%s:\n", wording.Count(len(t.removed()), "object"), bucket)
-	list("  - %q, an asset of an earlier release\n", t.retained)
-	list("  - %q\n", slices.Concat(t.pages, t.files))
-	list("  keeps %q, not published by this Unit\n", t.foreign)
+	list("- %q, an asset of an earlier release", t.retained)
+	list("- %q", slices.Concat(t.pages, t.files))
+	list("keeps %q, not published by this Unit", t.foreign)
 	return b.String()
 }
