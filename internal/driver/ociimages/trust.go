@@ -52,9 +52,5 @@ func (p *publisher) checkSigned(ctx context.Context) error {
 // enforceSigning applies the signing policy to a published image. It adds a missing signature if the image is trusted or the
 // user accepts a new result, and fails if a required signature is missing.
 func (p *publisher) enforceSigning(ctx context.Context, r registry.Repository, digest string, trusted bool) error {
-	signed, err := p.driver.options.Attestations.Enforce(ctx, p.access, r, digest, trusted || p.unit.Mode.AcceptNewResult)
-	if signed {
-		p.access.Logf("ATTEST  %s with a signature", r.At(digest))
-	}
-	return err
+	return p.driver.options.Attestations.Enforce(ctx, p.access, r, digest, trusted || p.unit.Mode.AcceptNewResult)
 }

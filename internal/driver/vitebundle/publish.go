@@ -94,9 +94,5 @@ func (s *session) keepReplaced(ctx context.Context, digest string) error {
 // enforceSigning applies the signing policy to a published bundle. trusted reports that the bundle comes from a Receipt or from
 // this run, so that a missing signature may be added.
 func (s *session) enforceSigning(ctx context.Context, digest string, trusted bool) error {
-	signed, err := s.driver.options.Attestations.Enforce(ctx, s.access, s.spec.Repository, digest, trusted || s.unit.Mode.AcceptNewResult)
-	if signed {
-		s.access.Logf("ATTEST  %s with a signature", s.spec.Repository.At(digest))
-	}
-	return err
+	return s.driver.options.Attestations.Enforce(ctx, s.access, s.spec.Repository, digest, trusted || s.unit.Mode.AcceptNewResult)
 }

@@ -179,33 +179,32 @@ func (p *Policy) Signed(ctx context.Context, s *registry.Session, r registry.Rep
 	return hasSignature(ctx, s, r, digest, []verifier{signer.verifier})
 }
 
-// Enforce applies the policy to a published image, and reports whether it added a signature. It adds a missing one only if the image
+// Enforce applies the policy to a published image. It adds and logs a missing signature only if the image
 // is trusted, which means that it comes from a Receipt or from this run. Anyone may have pushed any other image.
-func (p *Policy) Enforce(ctx context.Context, s *registry.Session, r registry.Repository, digest string,
-	trusted bool) (signed bool, err error) {
+func (p *Policy) Enforce(ctx context.Context, s *registry.Session, r registry.Repository, digest string, trusted bool) error {
 	if trusted && p.Signs() {
-		signed, err = p.signIfUnsigned(ctx, s, r, digest)
-		if err != nil {
-			return false, err
+		if err := p.signIfUnsigned(ctx, s, r, digest); err != nil {
+			return err
 		}
 	}
-	return signed, p.Check(ctx, s, r, digest)
+	return p.Check(ctx, s, r, digest)
 }
 
-// signIfUnsigned signs an image unless it has our signature already, and reports whether it did.
-func (p *Policy) signIfUnsigned(ctx context.Context, s *registry.Session, r registry.Repository, digest string) (bool, error) {
+// signIfUnsigned signs an image unless it has our signature already.
+func (p *Policy) signIfUnsigned(ctx context.Context, s *registry.Session, r registry.Repository, digest string) error {
 	alreadySigned, err := p.Signed(ctx, s, r, digest)
 	if err != nil || alreadySigned {
-		return false, err
+		return err
 	}
 	signature, err := p.Attest(ctx, digest, Signature, nil)
 	if err != nil {
-		return false, err
+		return err
 	}
 	if err := s.Attach(ctx, r, digest, signature); err != nil {
-		return false, err
+		return err
 	}
-	return true, nil
+	s.Logf("ATTEST  %s with a signature", r.At(digest))
+	return nil
 }
 
 // hasSignature reports whether one of the verifiers accepts one of an image's signatures.
