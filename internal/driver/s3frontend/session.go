@@ -12,7 +12,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/oci/awsconfig"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -77,13 +76,7 @@ func (s *session) close() {
 
 // openAWS loads the Unit's AWS configuration and creates the S3 client.
 func (s *session) openAWS(ctx context.Context) (err error) {
-	load := s.driver.options.AWS
-	if load == nil {
-		load = func(ctx context.Context, _ string) (aws.Config, error) {
-			return awsconfig.Load(ctx, s.unit.Env.Apply(s.driver.options.Env))
-		}
-	}
-	if s.aws, err = load(ctx, ""); err != nil {
+	if s.aws, err = s.access.AWS(ctx); err != nil {
 		return s.awsError("read the AWS configuration", err)
 	}
 	if s.aws.Region == "" {

@@ -45,6 +45,9 @@ func ECRRegion(host string) (region string, ok bool) {
 	return h.region, ok
 }
 
+// AWS returns the configuration of the AWS SDK for the Session's variables.
+func (s *Session) AWS(ctx context.Context) (aws.Config, error) { return s.client.loadAWS(ctx, "") }
+
 func (c *Client) loadAWS(ctx context.Context, region string) (aws.Config, error) {
 	if c.options.AWS != nil {
 		return c.options.AWS(ctx, region)
