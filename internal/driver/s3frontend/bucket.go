@@ -35,16 +35,12 @@ const (
 type object struct {
 	Key  string
 	Size int64
-}
-
-// A listedObject is an object with its ETag from the bucket's listing. For most objects the ETag is the MD5 of the content.
-type listedObject struct {
-	object
+	// etag is set in the listing of the bucket. For most objects it is the MD5 of the content.
 	etag string
 }
 
 // list returns all objects of the bucket.
-func (s *session) list(ctx context.Context) (all []listedObject, err error) {
+func (s *session) list(ctx context.Context) (all []object, err error) {
 	listing := s3.NewListObjectsV2Paginator(s.s3, &s3.ListObjectsV2Input{Bucket: &s.spec.Inputs.Bucket})
 	for listing.HasMorePages() {
 		page, err := listing.NextPage(ctx)
@@ -52,7 +48,7 @@ func (s *session) list(ctx context.Context) (all []listedObject, err error) {
 			return nil, s.awsError("list the bucket "+s.spec.Inputs.Bucket, err)
 		}
 		for _, o := range page.Contents {
-			all = append(all, listedObject{object{aws.ToString(o.Key), aws.ToInt64(o.Size)}, strings.Trim(aws.ToString(o.ETag), `"`)})
+			all = append(all, object{aws.ToString(o.Key), aws.ToInt64(o.Size), strings.Trim(aws.ToString(o.ETag), `"`)})
 		}
 	}
 	return all, nil

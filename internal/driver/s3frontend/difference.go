@@ -33,7 +33,7 @@ type difference struct {
 //     same.
 //   - Its headers must be checked. They always are for the index and the runtime configuration, for service workers if the Unit has
 //     header rules, and for all files after those rules have changed.
-func (s *session) diff(ctx context.Context, site []file, objects []listedObject) (d difference, err error) {
+func (s *session) diff(ctx context.Context, site []file, objects []object) (d difference, err error) {
 	wanted := make(map[string]file, len(site))
 	for _, f := range site {
 		wanted[f.Key] = f
@@ -55,7 +55,7 @@ func (s *session) diff(ctx context.Context, site []file, objects []listedObject)
 		switch {
 		case !inSite && s.spec.keeps(o.Key): // protected by keepPaths
 		case !inSite:
-			d.removed = append(d.removed, o.object)
+			d.removed = append(d.removed, o)
 		case o.Size != f.Size:
 			d.changed = append(d.changed, f)
 		case f.stage() == stageIndex:

@@ -49,7 +49,7 @@ func (d *Driver) compare(ctx context.Context, u driver.Unit, spec spec) (*sessio
 		return s, difference{}, err
 	}
 	var site []file
-	var objects []listedObject
+	var objects []object
 	group, groupCtx := errgroup.WithContext(ctx)
 	if spec.Inputs.Bundle != "" {
 		group.Go(func() (err error) {
