@@ -123,21 +123,18 @@ func (d *Inputs) addArguments(command instructions.Command) {
 // addSources records the paths that an instruction reads from the build context. expandDefaults yields the Sources, and expandInStage
 // the ComputedSources.
 func (d *Inputs) addSources(command instructions.Command, expandDefaults, expandInStage instructions.SingleWordExpander) {
-	line := lineOf(command.Location())
 	sources := contextPaths(command, expandDefaults)
-	for _, source := range sources {
-		d.Sources = append(d.Sources, Operand{source, line})
-	}
+	d.Sources = append(d.Sources, sources...)
 	for _, source := range contextPaths(command, expandInStage) {
 		if !slices.Contains(sources, source) {
-			d.ComputedSources = append(d.ComputedSources, Operand{source, line})
+			d.ComputedSources = append(d.ComputedSources, source)
 		}
 	}
 }
 
 // contextPaths returns the cleaned paths that an instruction reads from the build context. The context's root is "". Paths that
 // expand cannot resolve are left out.
-func contextPaths(command instructions.Command, expand instructions.SingleWordExpander) []string {
+func contextPaths(command instructions.Command, expand instructions.SingleWordExpander) []Operand {
 	var words []string
 	switch c := command.(type) {
 	case *instructions.CopyCommand:
@@ -157,13 +154,13 @@ func contextPaths(command instructions.Command, expand instructions.SingleWordEx
 			}
 		}
 	}
-	var paths []string
+	var paths []Operand
 	for _, word := range words {
 		expanded, err := expand(word)
 		if err != nil {
 			continue
 		}
-		paths = append(paths, strings.TrimPrefix(path.Clean("/"+expanded), "/"))
+		paths = append(paths, Operand{strings.TrimPrefix(path.Clean("/"+expanded), "/"), lineOf(command.Location())})
 	}
 	return paths
 }

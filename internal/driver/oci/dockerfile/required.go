@@ -18,11 +18,7 @@ type stageInputs struct {
 }
 
 func (s *stageInputs) add(command instructions.Command, expand instructions.SingleWordExpander) {
-	var sources []Operand
-	for _, source := range contextPaths(command, expand) {
-		sources = append(sources, Operand{source, lineOf(command.Location())})
-	}
-	s.sources = append(s.sources, sources)
+	s.sources = append(s.sources, contextPaths(command, expand))
 	switch c := command.(type) {
 	case *instructions.CopyCommand:
 		s.from = append(s.from, c.From)
