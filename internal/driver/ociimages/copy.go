@@ -62,7 +62,7 @@ func (p *publisher) findOriginal(ctx context.Context) (*imageRef, error) {
 	if from := p.firstWithImage(); from != nil {
 		return &imageRef{from.target.Repository, from.digest}, nil
 	}
-	exists, originalErr := p.originalExists(ctx)
+	exists, originalErr := p.exists(ctx, *original)
 	if exists {
 		return original, nil
 	}
@@ -82,13 +82,12 @@ func (p *publisher) findOriginal(ctx context.Context) (*imageRef, error) {
 		Fix: driver.RebuildAtOrigin}
 }
 
-// originalExists reports whether the repository that spec.copy names has the image.
-func (p *publisher) originalExists(ctx context.Context) (bool, error) {
-	original := p.spec.original
-	if err := p.access.LogInTo(ctx, original.repository, p.access.Log); err != nil {
+// exists logs in to a repository that need not be a target, and reports whether it has an image.
+func (s *session) exists(ctx context.Context, ref imageRef) (bool, error) {
+	if err := s.access.LogInTo(ctx, ref.repository, s.access.Log); err != nil {
 		return false, err
 	}
-	return p.access.HasImage(ctx, original.repository, original.digest)
+	return s.access.HasImage(ctx, ref.repository, ref.digest)
 }
 
 // copyOriginal returns the image of spec.copy, after checking that it has the required signature.

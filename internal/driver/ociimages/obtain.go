@@ -88,14 +88,10 @@ func (p *publisher) findEarlier(ctx context.Context) *imageRef {
 		if !hasDigest || err != nil {
 			continue
 		}
-		if err := p.access.LogInTo(ctx, r, p.access.Log); err != nil {
-			continue
+		earlier := imageRef{r, digest}
+		if exists, err := p.exists(ctx, earlier); err == nil && exists {
+			return &earlier
 		}
-		exists, err := p.access.HasImage(ctx, r, digest)
-		if err != nil || !exists {
-			continue
-		}
-		return &imageRef{r, digest}
 	}
 	return nil
 }
