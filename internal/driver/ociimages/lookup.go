@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 
@@ -32,19 +33,18 @@ type lookup struct {
 func (s *session) newPublisher(ctx context.Context) *publisher {
 	lookups := make([]lookup, len(s.spec.Registries))
 	loginErrors := s.loginAll(ctx)
-	var group errgroup.Group
+	var group sync.WaitGroup
 	for i, target := range s.spec.Registries {
 		l := &lookups[i]
 		*l = lookup{target: target, recorded: recordedDigest(s.unit, target), err: loginErrors[target.Repository.Text]}
 		if l.err != nil {
 			continue
 		}
-		group.Go(func() error {
+		group.Go(func() {
 			l.digest, l.err = s.lookUpTag(ctx, target.Repository, l.recorded)
-			return nil
 		})
 	}
-	_ = group.Wait() // the functions return no error
+	group.Wait()
 	for _, l := range lookups {
 		if l.err != nil {
 			continue

@@ -4,8 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
-
-	"golang.org/x/sync/errgroup"
+	"sync"
 )
 
 // checkPush returns an error if a registry would refuse the push. It runs before the build, which may take long.
@@ -40,18 +39,17 @@ func (p *publisher) requireLookups(ctx context.Context) error {
 // errors, because plan jobs are often read-only.
 func (p *publisher) pushNotes(ctx context.Context) string {
 	notes := make([]string, len(p.lookups))
-	var group errgroup.Group
+	var group sync.WaitGroup
 	for i, l := range p.lookups {
 		if l.err != nil || l.digest != "" {
 			continue
 		}
-		group.Go(func() error {
+		group.Go(func() {
 			if err := p.access.CheckPush(ctx, l.target.Repository, p.spec.Tag); err != nil && ctx.Err() == nil {
 				notes[i] = fmt.Sprintf("  this job may not do so, and one that does needs access: %s\n", err)
 			}
-			return nil
 		})
 	}
-	_ = group.Wait() // the functions return no error
+	group.Wait()
 	return strings.Join(notes, "")
 }
