@@ -20,12 +20,10 @@ const maxCalls = 500
 // FileUsage finds the files that the root module in dir reads, given its string variables. It follows strings through
 // variables, locals and local modules. Modules in JSON syntax and remote modules are not analyzed.
 func FileUsage(tree fs.FS, dir string, variables map[string]string) driver.FileUsage {
-	var reads []driver.FileRead
-	newAnalysis(tree, dir, func(scope *stringScope, node hclsyntax.Node) {
-		(&visitor{root: dir, scope: scope, reads: &reads}).visit(node)
-	}).module(".", variables)
-	slices.SortFunc(reads, func(x, y driver.FileRead) int { return strings.Compare(x.Location+x.Pattern, y.Location+y.Pattern) })
-	return driver.FileUsage{Reads: slices.Compact(reads)}
+	v := &visitor{root: dir}
+	newAnalysis(tree, dir, v.visit).module(".", variables)
+	slices.SortFunc(v.reads, func(x, y driver.FileRead) int { return strings.Compare(x.Location+x.Pattern, y.Location+y.Pattern) })
+	return driver.FileUsage{Reads: slices.Compact(v.reads)}
 }
 
 // An analysis visits the syntax of a root module and of each instance of its local modules.
@@ -95,28 +93,27 @@ func (a *analysis) parse(dir string) []*hclsyntax.Block {
 	return blocks
 }
 
-// A visitor records the file usage of one block.
+// A visitor records the file usage of the nodes that an analysis visits.
 type visitor struct {
 	root  string
-	scope *stringScope
-	reads *[]driver.FileRead
+	reads []driver.FileRead
 }
 
-func (v *visitor) visit(node hclsyntax.Node) {
+func (v *visitor) visit(scope *stringScope, node hclsyntax.Node) {
 	switch n := node.(type) {
 	case *hclsyntax.FunctionCallExpr:
 		switch {
 		case n.Name == "fileset" && len(n.Args) == 2:
-			v.read(n.Args[0], v.scope.eval(n.Args[1]))
+			v.read(scope, n.Args[0], scope.eval(n.Args[1]))
 		case readsFile(n.Name) && len(n.Args) > 0:
-			v.read(n.Args[0], "")
+			v.read(scope, n.Args[0], "")
 		}
 	case *hclsyntax.Block:
 		// With depends_on, the configuration itself may create the directory during the apply.
 		dir := n.Body.Attributes["source_dir"]
 		deferred := n.Body.Attributes["depends_on"] != nil
 		if dir != nil && !deferred && slices.Contains(n.Labels, "archive_file") {
-			v.read(dir.Expr, "**")
+			v.read(scope, dir.Expr, "**")
 		}
 	}
 }
@@ -125,8 +122,8 @@ var globEscaper = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`
 
 // read records a file, or a glob below a directory. Unknown parts of a glob's path become wildcards. A single file with
 // unknown parts is skipped: it usually comes from a fileset, and a wildcard would match unrelated files.
-func (v *visitor) read(expr hclsyntax.Expression, glob string) {
-	name := v.scope.eval(expr)
+func (v *visitor) read(scope *stringScope, expr hclsyntax.Expression, glob string) {
+	name := scope.eval(expr)
 	if path.IsAbs(name) || strings.HasPrefix(name, Unknown) {
 		return
 	}
@@ -135,7 +132,7 @@ func (v *visitor) read(expr hclsyntax.Expression, glob string) {
 	}
 	pattern := strings.ReplaceAll(path.Join(globEscaper.Replace(path.Join(v.root, name)), glob), Unknown, "*")
 	if fs.ValidPath(pattern) {
-		*v.reads = append(*v.reads, driver.FileRead{Pattern: pattern, Location: location(expr), Listing: glob != ""})
+		v.reads = append(v.reads, driver.FileRead{Pattern: pattern, Location: location(expr), Listing: glob != ""})
 	}
 }
 
