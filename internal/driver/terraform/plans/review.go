@@ -121,10 +121,7 @@ func (m marks) value(n *document.Node) changeset.Value {
 }
 
 func (m marks) object(n *document.Node) changeset.Value {
-	all := n.Fields()
-	if m.unknown != nil { // unknown fields appear only in the mask
-		all = slices.Concat(all, m.unknown.Fields())
-	}
+	all := slices.Concat(n.Fields(), m.unknown.Fields()) // unknown fields appear only in the mask
 	if len(all) == 0 {
 		return changeset.Value{}
 	}
@@ -144,7 +141,7 @@ func (m marks) list(n *document.Node) changeset.Value {
 	items := make([]changeset.Value, len(n.Items()))
 	for i, item := range n.Items() {
 		items[i] = m.below(func(mask *document.Node) *document.Node {
-			if mask == nil || i >= len(mask.Items()) {
+			if i >= len(mask.Items()) {
 				return nil
 			}
 			return mask.Items()[i]
