@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -57,8 +58,8 @@ func openBundle(t *testing.T, bundle string) *bundleFixture {
 	if err := os.Mkdir(temp, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	e, err := Open(t.Context(), Config{Repository: clone, Directory: clone, Temp: temp, Drivers: driver.NewRegistry(f.driver),
-		Now: func() time.Time { return time.Unix(1796009304, 0).UTC() }})
+	e, err := Open(t.Context(), Config{Repository: clone, Directory: clone,
+		Settings: runner.Settings{Temp: temp, Drivers: driver.NewRegistry(f.driver), Now: func() time.Time { return time.Unix(1796009304, 0).UTC() }}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -29,7 +28,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
-	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -42,52 +40,23 @@ import (
 
 // Config holds the engine's external dependencies and settings.
 type Config struct {
+	runner.Settings
 	// Repository is a directory inside the user's clone.
 	Repository string
 	// Directory is where relative file arguments start: the caller's working directory.
 	Directory string
-	// Workspace is the job's workspace, which may hold several clones; "" outside of one.
-	Workspace string
-	// Temp is a private directory for this run; the caller removes it.
-	Temp string
 	// Git opens the store; its Workspace and Dir are set by the engine.
 	Git gitstate.Options
-	// Drivers are the installed drivers.
-	Drivers driver.Registry
-	// Env is the job's environment without the variables that are withheld from drivers.
-	Env []string
-	// Images queries registries; nil disables that.
-	Images runner.Images
 	// InstallSops installs sops in jobs that do not have it in PATH. It may be nil.
 	InstallSops secrets.Installer
 	// Sink receives the events.
 	Sink report.Sink
-	// PublicLog is set if anyone can read the output of drivers.
-	PublicLog bool
-	// Controller describes this program in Receipts.
-	Controller runner.Controller
-	// MaxParallel bounds the drivers that run at once. With 0, the number of CPUs and the policy decide.
-	MaxParallel int
 	// Stdin is read for the file argument "-".
 	Stdin io.Reader
-	// Masker hides secret values in driver output, errors and plan texts; nil hides nothing.
-	Masker *driver.Masker
 	// OpenForge connects to the forge that hosts a repository; see [publish.Publisher].
 	OpenForge func(server, repository string) (publish.Forge, error)
-	// LeaseOwner is written into effect leases, see lease.Owner.
-	LeaseOwner string
-	// LockDir holds the local Unit locks of Projects without leases; "" disables them.
-	LockDir string
-	// StateDir stores files that outlive a run on this machine; "" for none.
-	StateDir string
-	// WorkflowRun returns the status of a workflow run's attempt; nil without a forge.
-	WorkflowRun func(ctx context.Context, run int64, attempt int) (forge.Run, error)
-	// Artifacts lists the artifacts of a workflow run; nil without a forge.
-	Artifacts func(ctx context.Context, run int64) ([]forge.Artifact, error)
 	// Warnings are reported with the first run.
 	Warnings []report.Problem
-	// Now is the clock.
-	Now func() time.Time
 	// Offline reads the refs as the clone last saw them; nothing can be published then.
 	Offline bool
 	// Confirm asks the user to confirm a preview. An error is a refusal; a nil function confirms everything.
@@ -200,10 +169,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		repository = server.Origin + "/" + name
 	}
 	e.runner = runner.New(runner.Config{
-		Repository:   repository,
-		Environments: e.environments, Root: e.root, Workspace: c.Workspace, Temp: c.Temp, Drivers: c.Drivers, Env: c.Env,
-		MaxParallel: c.MaxParallel, Images: c.Images, Masker: c.Masker, Emit: e.emit, PublicLog: c.PublicLog, Controller: c.Controller,
-		LeaseOwner: c.LeaseOwner, LockDir: c.LockDir, StateDir: c.StateDir, WorkflowRun: c.WorkflowRun, Artifacts: c.Artifacts, Now: c.Now,
+		Settings: c.Settings, Environments: e.environments, Root: e.root, Repository: repository, Emit: e.emit,
 		ForeignEdits: inputs.NewForeignEdits(inputs.NewComparer(e.environments, e.analyzer, c.Drivers)),
 		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.Unpublished {
 			return release.Unpublished(ctx, e.newPreviewer().apply.Builder, view, commit)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -59,8 +60,8 @@ func newGateFixture(t testing.TB, files map[string]string, openForge func(string
 		t.Fatal(err)
 	}
 	git := gitstate.Options{Environ: []string{"GIT_CONFIG_NOSYSTEM=1"}} // the user's name would enter the commit messages
-	e, err := Open(t.Context(), Config{Repository: clone, Directory: clone, Temp: temp, Git: git, Sink: f, OpenForge: openForge,
-		Now: func() time.Time { return f.now }})
+	e, err := Open(t.Context(), Config{Repository: clone, Directory: clone, Git: git, Sink: f, OpenForge: openForge,
+		Settings: runner.Settings{Temp: temp, Now: func() time.Time { return f.now }}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
@@ -55,7 +56,8 @@ func (s *site) Destroy(_ context.Context, u driver.Unit) (*document.Node, error)
 }
 
 func (s *site) engine() *Engine {
-	e, err := Open(s.t.Context(), Config{Repository: s.clone, Directory: s.clone, Temp: s.t.TempDir(), Drivers: driver.NewRegistry(s), MaxParallel: 1})
+	e, err := Open(s.t.Context(), Config{Repository: s.clone, Directory: s.clone,
+		Settings: runner.Settings{Temp: s.t.TempDir(), Drivers: driver.NewRegistry(s), MaxParallel: 1}})
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
@@ -55,8 +56,8 @@ func newSystem(t *testing.T, leases string) *system {
 	t.Helper()
 	s := &system{t: t, remote: gittest.Bare(t), clone: filepath.Join(t.TempDir(), "clone"), live: values{}, generation: map[string]int{},
 		immutable: map[string]bool{}, applyError: map[string]error{}, verifyError: map[string]error{}}
-	s.config = engine.Config{Repository: s.clone, Directory: s.clone, Drivers: driver.NewRegistry(s), MaxParallel: 1,
-		LeaseOwner: "1-1-runner-1", StateDir: t.TempDir()}
+	s.config = engine.Config{Repository: s.clone, Directory: s.clone,
+		Settings: runner.Settings{Drivers: driver.NewRegistry(s), MaxParallel: 1, LeaseOwner: "1-1-runner-1", StateDir: t.TempDir()}}
 	gittest.Clone(t, s.clone, s.remote)
 	s.write("gitopsctr.yaml", "{apiVersion: gitopsctr.io/v1, kind: Project, metadata: {name: live}, spec: {effectLease: "+leases+"}}")
 	s.write("deployment/environments/dev/environment.yaml", "{apiVersion: gitopsctr.io/v1, kind: Environment, metadata: {name: dev}, spec: {}}")

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
@@ -34,7 +35,8 @@ func TestFaultyDocumentsDoNotWaitForTheRemote(t *testing.T) {
 	}
 	gittest.Commit(t, dir, "first")
 	gittest.Run(t, dir, "remote", "add", "origin", silent.URL+"/shop.git")
-	e, err := Open(t.Context(), Config{Repository: dir, Directory: dir, Temp: t.TempDir(), LockDir: t.TempDir(), Drivers: driver.NewRegistry()})
+	e, err := Open(t.Context(), Config{Repository: dir, Directory: dir,
+		Settings: runner.Settings{Temp: t.TempDir(), LockDir: t.TempDir(), Drivers: driver.NewRegistry()}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -88,7 +89,8 @@ func (c chain) write(t *testing.T, value string) {
 // open is an engine on the clone as one run has it.
 func (c chain) open(t *testing.T, d stubDriver, owner string) *Engine {
 	t.Helper()
-	e, err := Open(t.Context(), Config{Repository: c.clone, Directory: c.clone, Temp: t.TempDir(), Drivers: driver.NewRegistry(d), MaxParallel: 1, LeaseOwner: owner})
+	e, err := Open(t.Context(), Config{Repository: c.clone, Directory: c.clone,
+		Settings: runner.Settings{Temp: t.TempDir(), Drivers: driver.NewRegistry(d), MaxParallel: 1, LeaseOwner: owner}})
 	if err != nil {
 		t.Fatal(err)
 	}

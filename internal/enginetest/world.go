@@ -139,13 +139,16 @@ func (w *World) open(ctx context.Context, streams *cli.IO, s cli.Settings) (*eng
 	}
 	shell := []string{"PATH=/usr/bin:/bin"} // for plan checks and Command Units
 	config := engine.Config{
-		Repository: w.Dir, Directory: w.Dir, Temp: temp, MaxParallel: 1, LeaseOwner: fmt.Sprint("run-", w.seconds.Add(1)), Now: w.now,
-		Git:        gitstate.Options{RemoteURL: w.URL, Environ: []string{}, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
-		Drivers:    driver.NewRegistry(newSimulator(w.cloud), imageBuilder{cloud: w.cloud}, renderer{}, command.New(command.Options{Env: shell})),
-		Controller: runner.Controller{Version: "test", By: "operator"},
-		Env:        shell,
-		Masker:     driver.NewMasker(),
-		Stdin:      streams.In, Sink: s.Sink, Confirm: s.Confirm, ConfirmPlans: s.ConfirmPlans, Offline: s.Offline,
+		Repository: w.Dir, Directory: w.Dir,
+		Git:   gitstate.Options{RemoteURL: w.URL, Environ: []string{}, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
+		Stdin: streams.In, Sink: s.Sink, Confirm: s.Confirm, ConfirmPlans: s.ConfirmPlans, Offline: s.Offline,
+		Settings: runner.Settings{
+			Temp: temp, MaxParallel: 1, LeaseOwner: fmt.Sprint("run-", w.seconds.Add(1)), Now: w.now,
+			Drivers:    driver.NewRegistry(newSimulator(w.cloud), imageBuilder{cloud: w.cloud}, renderer{}, command.New(command.Options{Env: shell})),
+			Controller: runner.Controller{Version: "test", By: "operator"},
+			Env:        shell,
+			Masker:     driver.NewMasker(),
+		},
 	}
 	if w.Configure != nil {
 		w.Configure(&config)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
@@ -82,7 +83,10 @@ func idle(command string) (err error) {
 	defer func() { _ = os.RemoveAll(temp) }()
 	parallel, _ := strconv.Atoi(os.Getenv("GITOPSCTR_BENCH_PARALLEL")) // 0 is the number of CPUs
 	e, err := engine.Open(context.Background(), engine.Config{
-		Repository: ".", Directory: ".", Temp: temp, Drivers: driver.NewRegistry(idleDriver{}), MaxParallel: parallel, LockDir: temp,
+		Repository: ".", Directory: ".",
+		Settings: runner.Settings{
+			Temp: temp, Drivers: driver.NewRegistry(idleDriver{}), MaxParallel: parallel, LockDir: temp,
+		},
 	})
 	if err != nil {
 		return err

@@ -158,11 +158,14 @@ func (w *world) execute(ctx context.Context, j *job, address string, c command) 
 		return operation.Outcome{}, err
 	}
 	e, err := engine.Open(ctx, engine.Config{
-		Repository: w.clone, Directory: w.clone, Temp: temp, MaxParallel: 1, LeaseOwner: j.name, Now: w.now,
-		Git:        gitstate.Options{RemoteURL: address, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
-		Drivers:    driver.NewRegistry(simulator{cloud: w.cloud, job: j, deferred: w.deferred}, imageBuilder{cloud: w.cloud}),
-		Controller: runner.Controller{Version: "model", By: "operator", WorkflowURL: "https://forge.test/o/r/actions/runs/" + j.name},
-		Sink:       tracer{w, j},
+		Repository: w.clone, Directory: w.clone,
+		Git:  gitstate.Options{RemoteURL: address, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
+		Sink: tracer{w, j},
+		Settings: runner.Settings{
+			Temp: temp, MaxParallel: 1, LeaseOwner: j.name, Now: w.now,
+			Drivers:    driver.NewRegistry(simulator{cloud: w.cloud, job: j, deferred: w.deferred}, imageBuilder{cloud: w.cloud}),
+			Controller: runner.Controller{Version: "model", By: "operator", WorkflowURL: "https://forge.test/o/r/actions/runs/" + j.name},
+		},
 	})
 	if err != nil {
 		return operation.Outcome{}, err

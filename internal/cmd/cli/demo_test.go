@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/action"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli/demo"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/install"
@@ -94,9 +95,12 @@ func openWithMirror(t *testing.T, mirror install.OpenTofuMirror) Open {
 	return func(ctx context.Context, s *IO, settings Settings) (*engine.Engine, func() error, error) {
 		installer := install.Releases{Dir: t.TempDir(), OpenTofu: mirror}
 		e, err := engine.Open(ctx, engine.Config{
-			Repository: settings.Directory, Directory: settings.Directory, Temp: t.TempDir(), LockDir: t.TempDir(),
-			Git: gitstate.Options{Environ: s.Environ}, Env: s.Environ, Sink: settings.Sink,
-			Drivers: driver.NewRegistry(terraform.New(terraform.Options{Env: s.Environ, Tool: settings.Terraform, Installer: installer})),
+			Repository: settings.Directory, Directory: settings.Directory,
+			Git: gitstate.Options{Environ: s.Environ}, Sink: settings.Sink,
+			Settings: runner.Settings{
+				Temp: t.TempDir(), LockDir: t.TempDir(), Env: s.Environ,
+				Drivers: driver.NewRegistry(terraform.New(terraform.Options{Env: s.Environ, Tool: settings.Terraform, Installer: installer})),
+			},
 		})
 		if err != nil {
 			return nil, nil, err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
@@ -124,8 +125,8 @@ func (r *repository) writeUnit(name, spec string) {
 }
 
 func (r *repository) open() *engine.Engine {
-	e, err := engine.Open(r.t.Context(), engine.Config{Repository: r.clone, Directory: r.clone, Temp: r.t.TempDir(),
-		Drivers: driver.NewRegistry(&succeeding{})})
+	e, err := engine.Open(r.t.Context(), engine.Config{Repository: r.clone, Directory: r.clone,
+		Settings: runner.Settings{Temp: r.t.TempDir(), Drivers: driver.NewRegistry(&succeeding{})}})
 	r.check(err)
 	r.t.Cleanup(func() { r.check(e.Close()) })
 	return e

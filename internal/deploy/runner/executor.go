@@ -27,13 +27,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Config holds the dependencies of driver calls.
-type Config struct {
-	Environments *environment.Repository
-	// Root is the worktree. Workspace is the job's workspace, which may hold several clones, or "".
-	Root, Workspace string
-	// Repository is the web address of the repository, "" when its remote has none.
-	Repository string
+// Settings are the part of a Config that the entry point provides.
+type Settings struct {
+	// Workspace is the job's workspace, which may hold several clones; "" outside of one.
+	Workspace string
 	// Temp is a private directory for this run; the caller removes it. The checkouts of running Units lie beside it.
 	Temp string
 	// Drivers are the installed drivers.
@@ -42,10 +39,8 @@ type Config struct {
 	Env []string
 	// Images checks pinned images; nil disables that.
 	Images Images
-	// Masker redacts the output of drivers. It may be nil.
+	// Masker hides secret values in driver output, errors and plan texts; nil hides nothing.
 	Masker *driver.Masker
-	// Emit receives the events. Callers need not redact them.
-	Emit func(report.Event)
 	// PublicLog is set if anyone can read the output of drivers.
 	PublicLog bool
 	// Controller describes this program in Receipts.
@@ -60,6 +55,22 @@ type Config struct {
 	// WorkflowRun and Artifacts query the forge about a workflow run. They are nil without a forge.
 	WorkflowRun func(ctx context.Context, run int64, attempt int) (forge.Run, error)
 	Artifacts   func(ctx context.Context, run int64) ([]forge.Artifact, error)
+	// MaxParallel limits the drivers that a Pool runs at once. With 0, the number of CPUs and the policy decide.
+	MaxParallel int
+	// Now is the clock.
+	Now func() time.Time
+}
+
+// Config holds the dependencies of driver calls.
+type Config struct {
+	Settings
+	Environments *environment.Repository
+	// Root is the worktree.
+	Root string
+	// Repository is the web address of the repository, "" when its remote has none.
+	Repository string
+	// Emit receives the events. Callers need not redact them.
+	Emit func(report.Event)
 	// Unpublished compares the documents of a source commit with a view. It may be nil.
 	Unpublished func(ctx context.Context, view *environment.View, commit string) Unpublished
 	// ForeignEdits finds the changes of a source that need no run.
@@ -68,10 +79,6 @@ type Config struct {
 	NewPairer func(ctx context.Context, revision string) observed.Pairer
 	// Review holds the run's review options. Each session adds the policy of its environment.
 	Review review.Policy
-	// MaxParallel limits the drivers that a Pool runs at once. With 0, the number of CPUs and the policy decide.
-	MaxParallel int
-	// Now is the clock.
-	Now func() time.Time
 }
 
 // An Executor calls drivers for the Units of one repository. It may be used concurrently.

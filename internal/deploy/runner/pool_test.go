@@ -31,7 +31,7 @@ func TestOnlyWaitingUnitsOverlap(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				limits := (&Executor{Config: Config{MaxParallel: test.maxParallel}}).capacity(test.maxRunning)
+				limits := (&Executor{Config: Config{Settings: Settings{MaxParallel: test.maxParallel}}}).capacity(test.maxRunning)
 				limits.available = func() int64 { return test.available }
 				var started atomic.Int64
 				finish := make(chan struct{})

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
@@ -171,8 +172,8 @@ func (r *repository) commitPart(version string) {
 // open pushes all branches and returns a new Engine.
 func (r *repository) open() *engine.Engine {
 	r.git("push", "--quiet", "--all", "origin")
-	e, err := engine.Open(r.t.Context(), engine.Config{Repository: r.clone, Directory: r.clone, Temp: r.t.TempDir(),
-		Drivers: driver.NewRegistry(&succeeding{})})
+	e, err := engine.Open(r.t.Context(), engine.Config{Repository: r.clone, Directory: r.clone,
+		Settings: runner.Settings{Temp: r.t.TempDir(), Drivers: driver.NewRegistry(&succeeding{})}})
 	r.check(err)
 	r.t.Cleanup(func() { r.check(e.Close()) })
 	return e
