@@ -6,11 +6,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 )
 
-// confirmation returns the facts that the request confirms.
-func (r RecoverLeasesRequest) confirmation() confirmation {
-	return confirmation{stopped: r.Stopped, stateRecovered: r.StateRecovered}
-}
-
 // checkToken refuses a confirmation that was given for another lease. While a job waits for its approver, a later run may lock the Unit.
 func (r RecoverLeasesRequest) checkToken(selected []leases.Lease) error {
 	for _, l := range selected {

@@ -23,7 +23,7 @@ type RecoverLeasesRequest struct {
 	Units, Stacks []string
 	// Members are the Units of services without a Stack. Like the Units of Stacks, they are not expected to have a lease.
 	Members []string
-	// Stopped confirms that the runs holding the named Units have stopped.
+	// Stopped confirms that the runs holding the named Units have stopped. A run that is known to be active overrules it.
 	Stopped bool
 	// StateRecovered confirms that the unsaved state of the named Units was stored or is not needed.
 	StateRecovered bool
@@ -85,7 +85,7 @@ func (op *Operation) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) 
 		}
 	}
 	for _, l := range selected {
-		result, err := op.recoverLease(ctx, view, l, r.confirmation())
+		result, err := op.recoverLease(ctx, view, l, r)
 		if err != nil {
 			return operation.Outcome{}, err
 		}
@@ -169,19 +169,12 @@ func (op *Operation) nextAfter(ctx context.Context, view *environment.View, run 
 }
 
 // recoverLease releases one lease if the run that took it has finished, and returns the Unit's result.
-func (op *Operation) recoverLease(ctx context.Context, view *environment.View, l leases.Lease, c confirmation) (*report.UnitResult, error) {
+func (op *Operation) recoverLease(ctx context.Context, view *environment.View, l leases.Lease, r RecoverLeasesRequest) (*report.UnitResult, error) {
 	result := &report.UnitResult{Unit: l.QualifiedName, Outcome: report.Waiting, State: report.Wait}
 	if u := view.State.Unit(l.QualifiedName); u != nil {
 		result.Kind = u.Kind
 	}
-	why, _, err := op.release(ctx, view.Scope, l, c)
-	if other, ok := errors.AsType[*lease.MismatchError](err); ok { // another run has acquired it since
-		result.Reason = op.Runner.Leases.Reason(ctx, view.Scope, other.Lease, "")
-		return result, nil
-	}
-	if err != nil {
-		return nil, err
-	}
+	why := op.reasonToRelease(ctx, l, r)
 	if why == "" {
 		result.Reason = op.Runner.Leases.Reason(ctx, view.Scope, l.EffectLease, "")
 		if holder, _ := op.Runner.Leases.HolderOf(ctx, l.EffectLease); l.IsKept() || holder != leases.HolderRunning { // waiting will not end it
@@ -189,6 +182,14 @@ func (op *Operation) recoverLease(ctx context.Context, view *environment.View, l
 		}
 		op.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
 		return result, nil
+	}
+	_, err := view.Leases.Recover(ctx, l.QualifiedName, l.UID, l.Token)
+	if other, ok := errors.AsType[*lease.MismatchError](err); ok { // another run has acquired it since
+		result.Reason = op.Runner.Leases.Reason(ctx, view.Scope, other.Lease, "")
+		return result, nil
+	}
+	if err != nil {
+		return nil, err
 	}
 	owner, _, _ := lease.Kept(l.EffectLease)
 	op.Report.Emit(report.Notef("RELEASED", "%s: the lease of %s; %s", l.QualifiedName, owner, why))
@@ -206,7 +207,7 @@ func (op *Operation) preview(ctx context.Context, view *environment.View, r Reco
 	e := &report.Effects{}
 	var ids []operation.EffectID
 	for _, l := range selected {
-		if why := op.reasonToRelease(ctx, l, r.confirmation()); why != "" {
+		if why := op.reasonToRelease(ctx, l, r); why != "" {
 			e.Add(report.EffectReleaseLease, reason.Text(why), l.QualifiedName)
 			e.Risks = r.risks()
 			ids = append(ids, operation.NewEffectID(report.EffectReleaseLease, l.QualifiedName, l.Token))

@@ -45,8 +45,7 @@ func (op *Operation) RecoverEffectLease(ctx context.Context, r RecoverRequest) (
 	if s.Leases == nil {
 		return "", fmt.Errorf("the Project has no lease branch (spec.effectLease), so Unit %s cannot be leased", r.Unit)
 	}
-	named := leases.Lease{EffectLease: &resource.EffectLease{QualifiedName: r.Unit, UID: r.UID, Token: r.Token}}
-	_, revision, err = op.release(ctx, s, named, confirmation{unconditional: true})
+	revision, err = s.Leases.Recover(ctx, r.Unit, r.UID, r.Token)
 	var other *lease.MismatchError
 	switch {
 	case errors.As(err, &other):
@@ -117,7 +116,7 @@ func (op *Operation) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReque
 	if err := op.Runner.Leases.RequireOurs(ctx, s, held); err != nil {
 		return "", err
 	}
-	_, revision, err = op.release(ctx, s, leases.Lease{EffectLease: held}, confirmation{stateRecovered: true})
+	revision, err = s.Leases.Recover(ctx, held.QualifiedName, held.UID, held.Token)
 	if err != nil {
 		return revision, err
 	}
