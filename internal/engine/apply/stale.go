@@ -21,6 +21,11 @@ func Declined(err error) report.Result {
 	return ""
 }
 
+// IsRefusal reports whether a guard has stopped valid documents.
+func IsRefusal(err error) bool {
+	return Declined(err) != "" || errors.As(err, new(*SelectionError)) || errors.As(err, new(*builder.UnpromotedError))
+}
+
 // RecordDeclined sets the result of a run whose documents were declined, and logs and records the cause.
 func (op *Operation) RecordDeclined(run *report.Run, cause error) {
 	ReportStopped(run, cause)

@@ -3,11 +3,9 @@ package converge
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -36,7 +34,7 @@ func (op *Operation) Predict(ctx context.Context, r Request, after *environment.
 	p.run.AwaitsPromotion = src.awaitsPromotion
 	outcome := operation.Outcome{Run: p.run, Effects: &report.Effects{}}
 	switch {
-	case isRefusal(err):
+	case apply.IsRefusal(err):
 		outcome.Declined, outcome.OnHold = err, apply.Declined(err) == report.RunHeld
 		outcome.Run.Problems = append(outcome.Run.Problems, src.apply.Report.Refusal(report.Warning, "STALE", err))
 		return outcome, nil
@@ -51,11 +49,6 @@ func (op *Operation) Predict(ctx context.Context, r Request, after *environment.
 	}
 	slices.SortFunc(outcome.Effects.Units, func(a, b report.Effect) int { return strings.Compare(a.Unit, b.Unit) })
 	return outcome, nil
-}
-
-// isRefusal reports whether a guard has stopped valid documents.
-func isRefusal(err error) bool {
-	return apply.Declined(err) != "" || errors.As(err, new(*apply.SelectionError)) || errors.As(err, new(*builder.UnpromotedError))
 }
 
 // A prediction is one Predict in progress.

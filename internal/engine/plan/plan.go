@@ -221,18 +221,11 @@ func (p *planning) prepare(ctx context.Context) error {
 	p.initial = *p.known
 	if p.proposed == nil { // an existing candidate passed the guards when it was proposed
 		p.declined = p.applier.Admit(ctx, p.view, p.known.candidate)
-		if p.declined != nil && !canPlanDespite(p.declined) {
+		if p.declined != nil && !apply.IsRefusal(p.declined) { // refused documents are planned, with a warning that a converge would stop
 			return p.declined
 		}
 	}
 	return p.units().CheckUnits(p.scope)
-}
-
-// canPlanDespite reports whether documents that a guard refused can still be planned. The plan then warns that a converge would stop.
-func canPlanDespite(refusal error) bool {
-	return apply.Declined(refusal) != "" ||
-		errors.As(refusal, new(*apply.SelectionError)) ||
-		errors.As(refusal, new(*builder.UnpromotedError))
 }
 
 // openSession prepares the driver runs. If they are recorded, it plans the producers in other environments, and if no driver may run, it
