@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -88,36 +89,24 @@ func needReview(ctx context.Context, a *apply.Applier, view *environment.View) (
 
 // components returns the connected components of the graph of Units and their producers. Each component is sorted,
 // and the components are ordered by their first name.
-func components(producers map[string][]string) [][]string {
-	neighbours := map[string][]string{}
-	for name, from := range producers {
-		for _, p := range from {
-			if _, known := producers[p]; known {
-				neighbours[name] = append(neighbours[name], p)
-				neighbours[p] = append(neighbours[p], name)
-			}
+func components(producers map[string][]string) (out [][]string) {
+	g := graph.New(producers)
+	for producer, consumers := range g.ConsumersOfAll() { // with the reversed edges too, a closure is a component
+		if g.Has(producer) {
+			g.Add(producer, consumers...)
 		}
 	}
 	seen := map[string]bool{}
-	var out [][]string
-	for name := range producers {
+	for _, name := range g.Nodes() {
 		if seen[name] {
 			continue
 		}
-		seen[name] = true
-		component := []string{name}
-		for i := 0; i < len(component); i++ {
-			for _, next := range neighbours[component[i]] {
-				if !seen[next] {
-					seen[next] = true
-					component = append(component, next)
-				}
-			}
+		component, _ := g.Closure([]string{name}, graph.All) // name is a node
+		for _, member := range component {
+			seen[member] = true
 		}
-		slices.Sort(component)
 		out = append(out, component)
 	}
-	slices.SortFunc(out, func(a, b []string) int { return cmp.Compare(a[0], b[0]) })
 	return out
 }
 
