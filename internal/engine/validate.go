@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -15,12 +14,7 @@ import (
 // An InvalidError reports invalid documents. The details are in the run's problems.
 type InvalidError struct{ Count int }
 
-func (e *InvalidError) Error() string {
-	if e.Count == 1 {
-		return "1 error"
-	}
-	return fmt.Sprintf("%d errors", e.Count)
-}
+func (e *InvalidError) Error() string { return wording.Count(e.Count, "error") }
 
 func (e *Engine) validator() validation.Validator {
 	return validation.Validator{Repository: e.environments, Root: e.root, Drivers: e.Drivers, Sources: e.sources, Scaffolding: setup.Checks()}

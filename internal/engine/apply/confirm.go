@@ -2,10 +2,10 @@ package apply
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -195,12 +195,8 @@ func summarize(c *desired.Candidate) string {
 		return "values that are known after apply"
 	}
 	text := "only records change"
-	switch n := len(c.ChangedUnits()); n {
-	case 0:
-	case 1:
-		text = "1 Unit document changes"
-	default:
-		text = fmt.Sprintf("%d Unit documents change", n)
+	if n := len(c.ChangedUnits()); n > 0 {
+		text = wording.Plural(n, "Unit document changes", "Unit documents change")
 	}
 	waiting := 0
 	for _, d := range c.Decisions {
@@ -208,13 +204,10 @@ func summarize(c *desired.Candidate) string {
 			waiting++
 		}
 	}
-	switch waiting {
-	case 0:
+	if waiting == 0 {
 		return text
-	case 1:
-		return text + ", and 1 Unit has to wait"
 	}
-	return fmt.Sprintf("%s, and %d Units have to wait", text, waiting)
+	return text + ", and " + wording.Plural(waiting, "Unit has to wait", "Units have to wait")
 }
 
 // MarkActs returns an action with the given verb for each Unit that a candidate marks for deletion. A Unit whose deletion waits for
