@@ -18,19 +18,19 @@ import (
 
 // Apply publishes documents.
 func (e *Engine) Apply(ctx context.Context, r apply.Request) (operation.Outcome, error) {
-	outcome, err := e.applies.Apply(ctx, r)
+	outcome, err := e.apply.Apply(ctx, r)
 	return outcome, e.explainRefusal(ctx, r.Target, err)
 }
 
 // Promote publishes or previews a promotion.
 func (e *Engine) Promote(ctx context.Context, r promote.Request) (operation.Outcome, error) {
-	outcome, err := e.promotions.Promote(ctx, e.withReview(r))
+	outcome, err := e.promote.Promote(ctx, e.withReview(r))
 	return outcome, e.explainRefusal(ctx, environment.Target{Environment: r.To}, err)
 }
 
 // Rollback publishes or previews a rollback.
 func (e *Engine) Rollback(ctx context.Context, r rollback.Request) (operation.Outcome, error) {
-	outcome, err := e.rollbacks.Rollback(ctx, r)
+	outcome, err := e.rollback.Rollback(ctx, r)
 	return outcome, e.explainRefusal(ctx, r.Target, err)
 }
 

@@ -19,10 +19,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
@@ -68,9 +70,7 @@ type Config struct {
 // An Engine runs operations on one repository. It is made for one process and not reused after Close.
 type Engine struct {
 	Config
-	applies
-	promotions
-	shards
+	plans
 	candidates
 	driverCalls
 	rollbacks
@@ -109,6 +109,8 @@ type Engine struct {
 	warned warned
 
 	report    operation.Reporter
+	apply     *apply.Operation
+	promote   *promote.Operation
 	gate      *gate.Operation
 	plan      *plan.Operation
 	converge  *converge.Operation

@@ -30,14 +30,9 @@ import (
 // The Engine embeds these interfaces to expose the entry points of each Operation. An Operation's other methods are only for
 // other Operations, and stay hidden.
 type (
-	applies interface {
-		Apply(context.Context, apply.Request) (operation.Outcome, error)
-	}
-	promotions interface {
-		Promote(context.Context, promote.Request) (operation.Outcome, error)
-	}
-	shards interface {
+	plans interface {
 		Shards(ctx context.Context, r apply.Request, n int) ([][]string, error)
+		EditedSince(ctx context.Context, r apply.Request, base string) ([]string, error)
 	}
 	candidates interface {
 		CheckCandidate(context.Context, gate.CandidateCheck) error
@@ -48,7 +43,6 @@ type (
 		Verify(context.Context, reconcile.VerifyRequest) (operation.Outcome, error)
 	}
 	rollbacks interface {
-		Rollback(context.Context, rollback.Request) (operation.Outcome, error)
 		Releases(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
 		SourceCommit(context.Context, rollback.Request) (string, error)
 		RollbackTargets(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
@@ -110,10 +104,10 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.recoveries = &recovery.Operation{Environments: e.environments, Runner: e.runner, Tools: e.reconcile, Inspect: e.Inspect, Report: e.report}
 	e.Services = &ServiceSelector{environments: e.environments, apply: e.newPreviewer().apply, promote: promoter, withReview: e.withReview,
 		plan: e.plan, emit: e.emit}
-	e.applies = applier
+	e.apply = applier
+	e.promote = promoter
 	e.rollbacks = e.rollback
-	e.promotions = promoter
-	e.shards = e.plan
+	e.plans = e.plan
 	e.candidates = e.gate
 	e.driverCalls = e.reconcile
 }
@@ -172,11 +166,6 @@ func (e *Engine) fetchMergeTarget(ctx context.Context, branch string) bool {
 	}
 	e.emit(warning.Advising("update the branch of the merge request").Note("BEHIND").AsWarning())
 	return false
-}
-
-// EditedSince returns the result of plan.Operation.EditedSince.
-func (e *Engine) EditedSince(ctx context.Context, r apply.Request, base string) ([]string, error) {
-	return e.plan.EditedSince(ctx, r, base)
 }
 
 // Changelog returns the source commits that a converge has brought to its environment, or taken out of it.
