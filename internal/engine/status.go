@@ -67,8 +67,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	e.Inspect.ReportUnauthored(run.Units)
 	e.report.PinnedInputs(view.State, run.Units)
 	e.gate.ReportChain(ctx, view, &run)
-	run.Duration = e.Now().Sub(start)
-	e.emit(report.RunFinished{Run: run})
+	e.report.Finish(&run, start)
 	if invalid := inspect.InvalidUnits(run.Units); len(invalid) > 0 {
 		return operation.Outcome{Run: run}, &inspect.InvalidEvidenceError{Units: invalid}
 	}

@@ -79,9 +79,8 @@ func (op *Operation) Apply(ctx context.Context, r Request) (operation.Outcome, e
 	}
 	op.Inspect.ReportInvalid(run.Units)
 	op.ReportLineage(ctx, &run, done.View.Desired)
-	run.Duration = op.Report.Now().Sub(start)
 	err = cmp.Or(FailUnrenderable(&run, done.Candidate), a.InvalidInPreview(&run))
-	op.Report.Emit(report.RunFinished{Run: run})
+	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Publication: done.Publication}, err
 }
 

@@ -183,8 +183,7 @@ func (op *Operation) changeOpaque(ctx context.Context, t environment.Target, nam
 	op.Apply.Tidy(ctx, done.View)
 	run.Result = done.Result()
 	run.DesiredRevision = done.View.Desired.Revision()
-	run.Duration = op.Report.Now().Sub(start)
-	op.Report.Emit(report.RunFinished{Run: run})
+	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Publication: done.Publication}, nil
 }
 

@@ -177,8 +177,7 @@ func promotionTo(view *environment.View) *remedy.Remedy {
 // Fail finishes a failed run.
 func (rep Reporter) Fail(run report.Run, start time.Time) report.Run {
 	run.Result = report.RunFailed
-	run.Duration = rep.Now().Sub(start)
-	rep.Emit(report.RunFinished{Run: run})
+	rep.Finish(&run, start)
 	return run
 }
 

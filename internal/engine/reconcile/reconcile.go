@@ -98,7 +98,6 @@ func (op *Operation) reconcile(ctx context.Context, r command) (operation.Outcom
 	if !r.Plan && !operation.RefusedAtOnce(err) {
 		op.Apply.Tidy(ctx, view)
 	}
-	run.Duration = op.Report.Now().Sub(start)
 	if result.Unit != "" {
 		run.Units = []report.UnitResult{result}
 	}
@@ -109,12 +108,10 @@ func (op *Operation) reconcile(ctx context.Context, r command) (operation.Outcom
 		}
 	}
 	if err != nil {
-		run.Result = report.RunFailed
-		op.Report.Emit(report.RunFinished{Run: run})
-		return operation.Outcome{Run: run}, err
+		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 	}
 	run.Result = report.ResultOf(report.OpReconcile, run.Units)
-	op.Report.Emit(report.RunFinished{Run: run})
+	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: &reconciled}, nil
 }
 
