@@ -24,7 +24,7 @@ func (op *Operation) selectTeardown(ctx context.Context, view *environment.View,
 		waiting.Reason = waiting.Reason.And(retention.Or(reason.TeardownNotPlanned.List()))
 	}
 	if r.Plan || len(blockers) > 0 {
-		return op.noWork(waiting, report.Wait, waiting.Reason), nil
+		return op.noWork(waiting), nil
 	}
 	if view.Desired.Revision() != head {
 		return work{}, fmt.Errorf("revision %s is not the head of %s: a deletion progresses only there; leave --desired-revision out", view.Desired.Revision(), view.Refs.Desired)

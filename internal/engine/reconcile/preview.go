@@ -24,7 +24,7 @@ func (op *Operation) effectsOf(ctx context.Context, view *environment.View, r Re
 	case len(obstacles) > 0:
 		e.Add(report.EffectNone, obstacles[0].Reason, r.Unit)
 	case w.action == "":
-		e.Add(report.EffectNone, w.why, r.Unit)
+		e.Add(report.EffectNone, w.idle.Reason, r.Unit)
 	case w.action == report.Destroy:
 		retention := reason.Text(drivers.Retention(t.Unit.Kind, t.Unit.Spec))
 		e.Add(report.EffectTearDown, reason.IsMarked.List().And(retention).And(losingValues(view, r.Unit)), r.Unit)

@@ -23,9 +23,8 @@ type work struct {
 	view   *environment.View
 	// status is that of a Unit which is applied or planned.
 	status observed.Status
-	// idle is the Unit's result if no driver runs, and why the reason for that.
+	// idle is the Unit's result if no driver runs.
 	idle report.UnitResult
-	why  reason.List
 	// finalized is set if the Unit's deletion is already finished (docs/spec/reconcile.md, section 3.1 step 7).
 	finalized bool
 }
@@ -34,8 +33,7 @@ type work struct {
 func (op *Operation) selectWork(ctx context.Context, view *environment.View, r Request, head string) (work, error) {
 	u := view.State.Unit(r.Unit)
 	if u == nil && view.State.Blocks[r.Unit] == "" && workset.Finalized(view.State, r.Unit) {
-		why := reason.Finalized.List()
-		w := op.noWork(report.UnitResult{Unit: r.Unit, State: report.Wait, Outcome: report.Waiting, Reason: why}, report.Wait, why)
+		w := op.noWork(report.UnitResult{Unit: r.Unit, State: report.Wait, Outcome: report.Waiting, Reason: reason.Finalized.List()})
 		w.finalized = true
 		return w, nil
 	}
@@ -49,9 +47,9 @@ func (op *Operation) selectWork(ctx context.Context, view *environment.View, r R
 }
 
 // noWork logs why the driver of a Unit does not run, and returns that as its work.
-func (op *Operation) noWork(result report.UnitResult, state report.State, why reason.List) work {
-	op.Report.Emit(report.UnitState{Unit: result.Unit, State: state, Reason: why})
-	return work{idle: result, why: why}
+func (op *Operation) noWork(result report.UnitResult) work {
+	op.Report.Emit(report.UnitState{Unit: result.Unit, State: result.State, Reason: result.Reason})
+	return work{idle: result}
 }
 
 // selectDeployment is selectWork for a Unit that is not marked for deletion.
@@ -85,7 +83,7 @@ func (op *Operation) selectDeployment(ctx context.Context, view *environment.Vie
 	}
 	switch {
 	case skipsDriver(r, u, kind, status):
-		return op.noWork(result, report.State(status.Condition), status.Reason), nil
+		return op.noWork(result), nil
 	case status.Condition == observed.Invalid && !r.Reapply && !r.Plan:
 		op.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Invalid, Reason: reason.Text(result.Err)})
 		return work{idle: result}, failure(result)
