@@ -230,8 +230,7 @@ func (op *Operation) verifiable(view *environment.View, r VerifyRequest) ([]stri
 			unchecked = append(unchecked, name)
 			return true
 		}
-		kind, _ := resource.UnitKindOf(u.Kind)
-		return !u.HasReferences() && !kind.Reconciles(u.Spec)
+		return !u.HasReferences() && !u.Reconciles()
 	})
 	names = append(names, r.Units...)
 	slices.Sort(names)

@@ -71,11 +71,7 @@ func (op *Operation) selected(ctx context.Context, r converge.Request) ([]string
 	set := workset.Set{Selection: selection, State: view.State, Documents: &builder.Documents{}}
 	return slices.DeleteFunc(set.Covered(), func(name string) bool {
 		u := view.State.Unit(name)
-		if u == nil || u.Metadata.Deletion != nil {
-			return true
-		}
-		kind, _ := resource.UnitKindOf(u.Kind)
-		return !kind.Reconciles(u.Spec)
+		return u == nil || u.Metadata.Deletion != nil || !u.Reconciles()
 	}), nil
 }
 

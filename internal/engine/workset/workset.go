@@ -140,9 +140,8 @@ func neverDeployed(state *observed.State, name string) bool {
 	if u == nil {
 		return true
 	}
-	kind, _ := resource.UnitKindOf(u.Kind)
 	receipt, _ := state.Receipt(name) // the Unit's status reports an invalid one
-	return receipt == nil && kind.Reconciles(u.Spec)
+	return receipt == nil && u.Reconciles()
 }
 
 // Schedule returns the dependency order of the covered Units.
