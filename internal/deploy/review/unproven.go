@@ -24,9 +24,5 @@ func (r *Reviewer) unproven(ctx context.Context, s Subject, p driver.Proposal) (
 			return nil, err
 		}
 	}
-	o := &objection{summary: "the promotion brings unproven files (promote: proven)", lines: []string{now.Unproven}}
-	for _, resource := range p.Resources {
-		o.changes = append(o.changes, resource.Change(r.redact))
-	}
-	return o, nil
+	return &objection{summary: "the promotion brings unproven files (promote: proven)", lines: []string{now.Unproven}, changes: r.changesOf(p)}, nil
 }
