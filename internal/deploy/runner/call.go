@@ -26,12 +26,7 @@ type callReport struct {
 	warnings []string
 	// explained are our own warnings, which follow those of the driver.
 	explained []*report.Explanation
-	// adoption, guardedData, checkOutput, approval and teardownCode come from the review.
-	guardedData                         []string
-	adoption                            *report.AdoptionWarning
-	checkOutput, approval, teardownCode string
-	// planFailure is set if the Unit was stopped for a question, and its plan has failed.
-	planFailure string
+	review    reviewReport
 }
 
 // reportCall runs a driver call with the Unit's timeout and retries, and under the review policy. It returns the redacted result. The
@@ -68,11 +63,11 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	for _, warning := range outcome.explained {
 		result.AddWarning(warning)
 	}
-	result.Adoption = outcome.adoption
-	result.CheckOutput = outcome.checkOutput
-	result.Approval = outcome.approval
-	result.NeededApproval = outcome.teardownCode
-	result.GuardedData = outcome.guardedData
+	result.Adoption = outcome.review.adoption
+	result.CheckOutput = outcome.review.checkOutput
+	result.Approval = outcome.review.approval
+	result.NeededApproval = outcome.review.teardownCode
+	result.GuardedData = outcome.review.guardedData
 	if needed, ok := errors.AsType[*review.ApprovalError](err); ok {
 		result.NeededApproval = needed.Code
 		if t.journal != nil { // a plan records nothing
@@ -91,7 +86,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 		result.Remedies = remedy.Of(err)
 	}
 	if unconfirmed, ok := errors.AsType[*review.UnconfirmedError](err); ok {
-		result = awaitingAnswer(result, unconfirmed, outcome.planFailure)
+		result = awaitingAnswer(result, unconfirmed, outcome.review.planFailure)
 	}
 	return report.MaskedResult(result, e.Masker.String)
 }

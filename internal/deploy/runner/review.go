@@ -73,7 +73,6 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 		case errors.Is(err, review.ErrBlocked), isUnconfirmed(err):
 			outcome.changes = r.proposal.Changes
 			outcome.text = r.proposal.Text
-			outcome.planFailure = r.planFailure
 		case err == nil && r.preview:
 			r.show(r.proposal)
 			err = blockedBy(r.failedCheck)
@@ -83,11 +82,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 		}
 		outcome.changes = w.reviewer.WithRoutine(r.proposal, r.proposal.WithData(outcome.changes))
 		outcome.explained = append(outcome.explained, r.warnings...)
-		outcome.adoption = r.adoption
-		outcome.checkOutput = r.checkOutput
-		outcome.approval = r.approval
-		outcome.teardownCode = r.teardownCode
-		outcome.guardedData = r.guardedData
+		outcome.review = r.reviewReport
 		return outcome, err
 	}
 }
@@ -119,18 +114,23 @@ type unitReview struct {
 	unit    driver.Unit
 	preview bool // the task only plans
 
-	proposal              driver.Proposal
-	failedCheck           error
+	proposal    driver.Proposal
+	failedCheck error
+	warnings    []*report.Explanation
+	// rerun is the change of a Unit that runs only because of rerunAfter. It needs no review, but the user must have seen it.
+	rerun *changeset.Resource
+	reviewReport
+}
+
+// A reviewReport is the part of a Unit's report that comes from its review.
+type reviewReport struct {
 	checkOutput, approval string
 	// teardownCode is set by the preview of a teardown that the policy can block.
 	teardownCode string
 	// guardedData is set by a preview; see report.UnitResult.GuardedData.
 	guardedData []string
-	warnings    []*report.Explanation
 	adoption    *report.AdoptionWarning
-	// rerun is the change of a Unit that runs only because of rerunAfter. It needs no review, but the user must have seen it.
-	rerun *changeset.Resource
-	// planFailure is the error of planWhole, or "".
+	// planFailure is the error of planWhole, if the Unit was stopped for a question and that plan has failed.
 	planFailure string
 }
 
