@@ -82,8 +82,7 @@ func (w *Session) apply(ctx context.Context, t Task) report.UnitResult {
 func (e *Executor) recordSuccess(ctx context.Context, t Task, held *lock, evidence deployment, result *report.UnitResult) error {
 	published, err := e.publishReceipt(ctx, t, held, evidence, result.Approval)
 	if err != nil {
-		result.Outcome = report.Failed
-		result.Err = e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err))
+		result.Fail(e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err)))
 		var conflict *journal.ConflictError
 		if errors.As(err, &conflict) {
 			result.Err = conflict.Error()

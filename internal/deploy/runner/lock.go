@@ -130,8 +130,7 @@ func (e *Executor) lockFailure(ctx context.Context, t Task, err error) report.Un
 		result.Outcome = e.Leases.Outcome(ctx, locked.Lease)
 		return result
 	}
-	result.Outcome = report.Failed
-	result.Err = e.Masker.String(fmt.Sprintf("nothing was run: %s", err))
+	result.Fail(e.Masker.String(fmt.Sprintf("nothing was run: %s", err)))
 	return result
 }
 

@@ -57,8 +57,7 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 		return result, false // another run has changed the Unit or its document, so the last result may no longer hold
 	}
 	if err != nil {
-		result.Outcome = report.Failed
-		result.Err = e.Masker.String(fmt.Sprintf("its result stands, but its Receipt was not published: %s", err))
+		result.Fail(e.Masker.String(fmt.Sprintf("its result stands, but its Receipt was not published: %s", err)))
 		return result, true
 	}
 	result.State = report.Clean

@@ -28,15 +28,13 @@ import (
 func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 	e := w.executor
 	s := w.scope
-	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Wait, Outcome: report.Waiting,
-		Producers: t.Unit.Producers()}
+	result := notStarted(t, nil, false)
 	if err := errors.Join(s.RequireLiveDesired(), t.Unit.CheckMark()); err != nil {
-		result.Outcome = report.Failed
-		result.Err = err.Error()
+		result.Fail(err.Error())
 		return result
 	}
 	if !e.Drivers.Destroys(t.Unit.Kind, t.Unit.Spec) && t.evidence == nil {
-		result.Reason = e.noTeardown(t, s.Environment)
+		result.Reason = e.noTeardown(t)
 		return result
 	}
 	held, refused, ok := e.lock(ctx, t)
@@ -65,9 +63,8 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 	finishCtx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	if err := e.finishTeardown(finishCtx, t, e.withApproval(details, result.Approval)); err != nil {
-		result.Outcome = report.Failed
 		result.Earlier.Destroyed, result.Changes = result.Changes, driver.Changes{}
-		result.Err = e.Masker.String(fmt.Sprintf("it is torn down, but the deletion was not finished: %s", err))
+		result.Fail(e.Masker.String(fmt.Sprintf("it is torn down, but the deletion was not finished: %s", err)))
 	} else {
 		result.State = ""
 		result.Outcome = report.Destroyed
@@ -83,7 +80,7 @@ func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr er
 	switch {
 	case errors.Is(driverErr, driver.ErrUnsupported):
 		result.Outcome = report.Waiting
-		result.Reason = w.executor.noTeardown(t, w.scope.Environment)
+		result.Reason = w.executor.noTeardown(t)
 		result.Err = ""
 	case errors.Is(driverErr, driver.ErrPostponed):
 		result.Outcome = report.Waiting
@@ -227,8 +224,7 @@ func (e *Executor) emitCommit(plane, ref string, result gitstate.UpdateResult, m
 }
 
 // noTeardown returns the remedy for a Unit that no driver can tear down.
-func (e *Executor) noTeardown(t Task, environment string) reason.List {
+func (e *Executor) noTeardown(t Task) reason.List {
 	why := cmp.Or(e.Drivers.Retention(t.Unit.Kind, t.Unit.Spec), "drivers of kind "+t.Unit.Kind+" do not tear down")
-	confirm := &remedy.Remedy{Operation: remedy.ConfirmTeardown, Environment: environment, Kind: "unit", Name: t.Unit.Name, UID: t.Unit.Metadata.UID}
-	return reason.List{{Kind: reason.NoTeardown, Detail: why, Unit: t.Unit.Name, Remedy: confirm}}
+	return reason.List{{Kind: reason.NoTeardown, Detail: why, Unit: t.Unit.Name, Remedy: new(t.remedy(remedy.ConfirmTeardown))}}
 }
