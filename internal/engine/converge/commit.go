@@ -2,7 +2,6 @@ package converge
 
 import (
 	"context"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -22,16 +21,10 @@ func (op *Operation) commitOf(ctx context.Context, scope *environment.Scope, r R
 	return report.ReleaseName{Revision: commit.Revision(), Subject: commit.Title()}
 }
 
-// warnOfUnmerged warns if the run deploys or proposes changes that the source branch lacks.
-func (s *source) warnOfUnmerged(ctx context.Context, p preview, acts []report.PlannedAction) {
+// warnOfUnmerged warns if the Units that the run deploys or proposes have changes that the source branch lacks.
+func (s *source) warnOfUnmerged(ctx context.Context, units []string) {
 	if s.mode != documents || s.request.FollowsPublication {
 		return
-	}
-	units := slices.Clone(p.changed)
-	for _, act := range acts {
-		if act.RunsDriver() {
-			units = append(units, act.On)
-		}
 	}
 	notes, err := s.applier.Unmerged(ctx, s.view, units)
 	if err != nil && ctx.Err() == nil { // the deployment needs no comparison, so it goes on

@@ -140,11 +140,12 @@ func (l *loop) confirmView(ctx context.Context) (abandoned []*resource.EffectLea
 	if err != nil {
 		return nil, err
 	}
-	if l.confirm.Stands(l.view(), append(report.DriverUnits(acts), p.changed...)) {
+	units := append(report.DriverUnits(acts), p.changed...)
+	if l.confirm.Stands(l.view(), units) {
 		return abandoned, nil
 	}
 	l.confirm.know(l.view().State, l.view().State.Names())
-	l.source.warnOfUnmerged(ctx, p, acts)
+	l.source.warnOfUnmerged(ctx, units)
 	return abandoned, l.askFirst(ctx, p, acts)
 }
 
