@@ -221,7 +221,7 @@ func (a *Applier) MarkActs(verb report.Verb, view *environment.View, c *desired.
 		act := report.PlannedAction{Verb: verb, On: d.Unit, Reason: reason.Text(d.Gone)}
 		if u := view.State.Unit(d.Unit); u != nil {
 			act.Kind = u.Kind
-			act.Reason = MarkReason(u, d).And(reason.Text(a.Retention(u)))
+			act.Reason = MarkReason(u, d).And(reason.Text(a.op.Runner.Drivers.Retention(u.Kind, u.Spec)))
 			if !a.op.Runner.Drivers.Destroys(u.Kind, u.Spec) {
 				act.Verb = report.WillMark
 			}
@@ -229,11 +229,6 @@ func (a *Applier) MarkActs(verb report.Verb, view *environment.View, c *desired.
 		acts = append(acts, act)
 	}
 	return acts
-}
-
-// Retention says why deleting a Unit leaves its resources in place, or returns "" if it destroys them.
-func (a *Applier) Retention(u *observed.Unit) string {
-	return a.op.Runner.Drivers.Retention(u.Kind, u.Spec)
 }
 
 // MarkReason says why a candidate marks a Unit for deletion.

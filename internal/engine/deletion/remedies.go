@@ -11,17 +11,9 @@ import (
 // CancelRemedy returns the operation that cancels the deletion of a desired Unit, or of the Stack with which it is deleted. It returns nil
 // if there is no such deletion, or if it is too late.
 func CancelRemedy(view *environment.View, unit string) []remedy.Remedy {
-	r, possible := cancelRequest(view, unit)
-	if !possible {
-		return nil
-	}
-	return []remedy.Remedy{r.remedy(view, remedy.CancelDelete)}
-}
-
-func cancelRequest(view *environment.View, unit string) (_ Request, possible bool) {
 	u := view.State.Unit(unit)
 	if u == nil || u.Metadata.Deletion == nil {
-		return Request{}, false
+		return nil
 	}
 	metadata := u.Metadata
 	requests := []Request{{Kind: "Unit", Name: unit, UID: metadata.UID}}
@@ -30,10 +22,10 @@ func cancelRequest(view *environment.View, unit string) (_ Request, possible boo
 	}
 	for _, r := range requests {
 		if c, err := CancelChange(view, r); err == nil && len(c.Edits) > 0 {
-			return r, true
+			return []remedy.Remedy{r.remedy(view, remedy.CancelDelete)}
 		}
 	}
-	return Request{}, false
+	return nil
 }
 
 // DropRemedy returns the operation that removes a desired Unit which was never deployed. It returns nil for any other Unit, and for one that

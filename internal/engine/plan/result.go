@@ -63,9 +63,8 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	f := &report.Forecast{Certainty: certainty}
 	r.Forecast = f
 	f.Diff, f.Changed = s.diff(r.Unit)
-	if u := s.known.next.Unit(r.Unit); u != nil {
-		f.Teardown = u.Metadata.Deletion != nil // marked by this candidate or by an earlier one
-	}
+	u := s.known.next.Unit(r.Unit)
+	f.Teardown = u != nil && u.Metadata.Deletion != nil // marked by this candidate or by an earlier one
 	d := s.known.decision(r.Unit)
 	if d != nil && d.Err != nil { // the new document cannot be built, even if the published one could be planned
 		r.FailWith(d.Err)
@@ -77,7 +76,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		current := s.known.current(r.Unit)
 		f.AlreadyMarked = current != nil && current.Metadata.Deletion != nil
 		f.Remade = d != nil && d.Declaration != nil
-		f.Retention = s.applier.Retention(s.known.next.Unit(r.Unit))
+		f.Retention = s.known.drivers.Retention(u.Kind, u.Spec)
 		r.Reason = s.teardownReason(r.Unit, d).And(reason.Text(f.Retention))
 		s.addDestroyPlan(r)
 	}
@@ -113,8 +112,8 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		f.Certainty = report.ExactPlanned
 	}
 	if r.Outcome == report.Planned && f.Changed {
-		s.setPosition(ctx, r, d, s.known.next.Unit(r.Unit).Spec)
-		s.leadWithOwnChange(ctx, r, d, s.known.next.Unit(r.Unit).Spec)
+		s.setPosition(ctx, r, d, u.Spec)
+		s.leadWithOwnChange(ctx, r, d, u.Spec)
 	}
 }
 
@@ -175,7 +174,7 @@ func (s *summary) completeApproximate(r *report.UnitResult) {
 func (s *summary) teardownReason(name string, d *desired.Decision) reason.List {
 	u := s.known.next.Unit(name)
 	why := reason.Marked.List()
-	if s.applier.Retention(u) == "" {
+	if s.known.drivers.Retention(u.Kind, u.Spec) == "" {
 		why = reason.MarkedForTeardown.List()
 	}
 	switch {
