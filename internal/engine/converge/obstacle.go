@@ -6,30 +6,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
-// A cause is the reason why a run has not started the driver of a Unit.
-type cause int
-
-// The causes. If several apply, the first counts.
-const (
-	noCause cause = iota // the Unit had nothing to do, or its status explains it
-	inReview
-	changeLocked
-	markedForDeletion
-	producerBlocked
-	producerUnconfirmed
-	producerFailed
-	producerRemoved
-	producerLeased
-	dependencyWaits
-	producerWaits
-	runEnded
-)
-
 // An idleUnit has the facts about a Unit for which the run has started no task.
 type idleUnit struct {
 	state report.State
-	// proposed is set if its new document waits in a pull request, and marked if it is to be deleted.
-	proposed, marked bool
+	// proposed is set if its new document waits in a pull request.
+	proposed bool
+	// deletion is nil unless it is marked for deletion, and then says what its teardown waits for. preview is the plan of that teardown, if any.
+	deletion reason.List
+	preview  report.UnitResult
 	// lock is the reason why its change was not published, if any.
 	lock apply.Lock
 	// stoppedProducer is a transitive producer that has not succeeded, or "". It has failed, unless its plan is blocked or unconfirmed.
@@ -40,61 +24,42 @@ type idleUnit struct {
 	removedProducer, leasedProducer, waitingProducer, waitingDependency string
 }
 
-// cause returns the reason why the Unit did not run.
-func (u idleUnit) cause() cause {
+// describe adds to the Unit's result why it did not run. If several causes apply, the first counts. Without one, the Unit had nothing to
+// do, or its status explains it.
+func (u idleUnit) describe(r *report.UnitResult) {
 	switch {
 	case u.state == report.Invalid:
-		return noCause
 	case u.proposed:
-		return inReview
+		r.Outcome = report.Waiting // MarkProposed has set the reason
 	case u.lock.Reason != nil:
-		return changeLocked
-	case u.marked:
-		return markedForDeletion
+		r.Outcome, r.Reason = u.lock.Outcome, reason.ChangeLocked.Introducing(u.lock.Reason)
+	case u.deletion != nil:
+		u.describeDeletion(r)
 	case u.planBlocked:
-		return producerBlocked
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerBlocked.About(u.stoppedProducer)
 	case u.planUnconfirmed:
-		return producerUnconfirmed
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerUnconfirmed.About(u.stoppedProducer)
 	case u.stoppedProducer != "":
-		return producerFailed
+		r.Outcome, r.Reason = report.Skipped, reason.ProducerFailed.About(u.stoppedProducer)
 	case u.removedProducer != "":
-		return producerRemoved
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerRemoved.About(u.removedProducer)
 	case u.leasedProducer != "":
-		return producerLeased
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerLeased.About(u.leasedProducer)
 	case u.waitingDependency != "":
-		return dependencyWaits
+		r.Outcome, r.Reason = report.Waiting, reason.DependencyWaits.About(u.waitingDependency)
 	case u.waitingProducer != "":
-		return producerWaits
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerWaits.About(u.waitingProducer)
 	case u.state == report.Ready:
-		return runEnded
+		r.Outcome, r.Reason = report.Skipped, reason.RunEnded.List()
 	}
-	return noCause
 }
 
-// describe sets the outcome and the reason of the Unit's result for a cause.
-func (u idleUnit) describe(c cause, r *report.UnitResult) {
-	//exhaustive:enforce
-	switch c {
-	case noCause, markedForDeletion: // see result.explainDeletion
-	case inReview:
-		r.Outcome = report.Waiting // MarkProposed has set the reason
-	case changeLocked:
-		r.Outcome, r.Reason = u.lock.Outcome, reason.ChangeLocked.Introducing(u.lock.Reason)
-	case producerBlocked:
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerBlocked.About(u.stoppedProducer)
-	case producerUnconfirmed:
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerUnconfirmed.About(u.stoppedProducer)
-	case producerFailed:
-		r.Outcome, r.Reason = report.Skipped, reason.ProducerFailed.About(u.stoppedProducer)
-	case producerRemoved:
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerRemoved.About(u.removedProducer)
-	case producerLeased:
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerLeased.About(u.leasedProducer)
-	case dependencyWaits:
-		r.Outcome, r.Reason = report.Waiting, reason.DependencyWaits.About(u.waitingDependency)
-	case producerWaits:
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerWaits.About(u.waitingProducer)
-	case runEnded:
-		r.Outcome, r.Reason = report.Skipped, reason.RunEnded.List()
+// describeDeletion adds what the teardown of a marked Unit waits for, and its plan if that needs an approval.
+func (u idleUnit) describeDeletion(r *report.UnitResult) {
+	r.Reason = u.deletion
+	if u.preview.NeededApproval != "" {
+		r.NeededApproval = u.preview.NeededApproval
+		r.Changes = u.preview.Changes
+		r.PlanText = u.preview.PlanText
 	}
 }

@@ -140,28 +140,17 @@ func (res result) explain(r *report.UnitResult, idle idleUnit) {
 // explainIdle completes the facts about a Unit without a task, and adds their cause to its result.
 func (res result) explainIdle(r *report.UnitResult, idle idleUnit, status observed.Status) {
 	idle.state = r.State
-	idle.marked = marked(res.view.State.Unit(r.Unit))
+	if u := res.view.State.Unit(r.Unit); marked(u) {
+		blockers := slices.DeleteFunc(teardown.Blockers(res.view.State, r.Unit), res.ledger.deletedSinceView)
+		idle.deletion = teardown.Pending(res.view.State, u, blockers)
+		idle.preview = res.ledger.previews[r.Unit]
+	}
 	idle.lock = res.source.locked[r.Unit]
 	stopped := res.ledger.records[idle.stoppedProducer]
 	idle.planBlocked = stopped != nil && stopped.result.Is(report.Blocked)
 	idle.planUnconfirmed = res.ledger.awaitsAnswer(idle.stoppedProducer)
 	idle.waitingDependency = res.ledger.waitingDependency(r.Unit, status)
-	cause := idle.cause()
-	idle.describe(cause, r)
-	if cause == markedForDeletion {
-		res.explainDeletion(r)
-	}
-}
-
-// explainDeletion adds what the teardown of a marked Unit waits for, and its plan if that needs an approval.
-func (res result) explainDeletion(r *report.UnitResult) {
-	blockers := slices.DeleteFunc(teardown.Blockers(res.view.State, r.Unit), res.ledger.deletedSinceView)
-	r.Reason = teardown.Pending(res.view.State, res.view.State.Unit(r.Unit), blockers)
-	if preview := res.ledger.previews[r.Unit]; preview.NeededApproval != "" {
-		r.NeededApproval = preview.NeededApproval
-		r.Changes = preview.Changes
-		r.PlanText = preview.PlanText
-	}
+	idle.describe(r)
 }
 
 // addTaskResult replaces r with the result of the Unit's task, but keeps the fields that describe its final state. proposed
