@@ -50,8 +50,7 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 			if unapproved != nil {
 				e.emit(operation.NextNote(*planned.Run.Next))
 			}
-			units := report.Matching(planned.Run, func(report.UnitResult) bool { return true })
-			return operation.Outcome{}, e.refusePromotion(ctx, r, units, err)
+			return operation.Outcome{}, e.refusePromotion(ctx, r, report.UnitNames(planned.Run.Units), err)
 		}
 		overtaken, err := e.overtaken(ctx, planned.Run)
 		if err != nil {
@@ -95,11 +94,7 @@ func (e *Engine) overtaken(ctx context.Context, planned report.Run) ([]string, e
 	observed, _ := e.store.Stored(planned.ObservedBefore)
 	then := operation.Heads{Desired: cmp.Or(desired, missing), Observed: cmp.Or(observed, missing)}
 	now := operation.Heads{Desired: cmp.Or(heads[planned.DesiredRef], missing), Observed: cmp.Or(heads[planned.ObservedRef], missing)}
-	var units []string
-	for _, u := range planned.Units {
-		units = append(units, u.Unit)
-	}
-	return now.Overtaken(then, units), nil
+	return now.Overtaken(then, report.UnitNames(planned.Units)), nil
 }
 
 // promoteReviewed publishes and deploys the promotion that the request's reviewed plan shows.

@@ -86,6 +86,11 @@ type UnitResult struct {
 	Forecast *Forecast
 }
 
+// UnitNames returns the names of some results, in order. The result is never nil.
+func UnitNames(units []UnitResult) []string {
+	return Matching(Run{Units: units}, func(UnitResult) bool { return true })
+}
+
 // FailedToApply reports whether the Unit's deployment has failed. A Unit whose plan was blocked, or whose state is locked, has not
 // begun one.
 func (u UnitResult) FailedToApply() bool {

@@ -72,11 +72,7 @@ func (res result) cycles(units []report.UnitResult) builder.UnitErrors {
 	if res.source.candidate == nil { // no documents were applied
 		return nil
 	}
-	names := make([]string, len(units))
-	for i, r := range units {
-		names[i] = r.Unit
-	}
-	return res.source.applier.Expansion().Cycles(res.view, names)
+	return res.source.applier.Expansion().Cycles(res.view, report.UnitNames(units))
 }
 
 // states returns the final state of each covered Unit.

@@ -103,10 +103,7 @@ func (p *planning) markHeld(ctx context.Context, a *apply.Applier, run *report.R
 
 // heldUpstream returns the Units of the next promotion that the holds of other environments stop, and adds the warnings to the run.
 func (p *planning) heldUpstream(ctx context.Context, a *apply.Applier, run *report.Run) (held []string) {
-	next := NextPromotion{View: p.view, Commit: a.Documents().Revision, Stages: p.request.Stages}
-	for _, u := range run.NextPromotion {
-		next.Units = append(next.Units, u.Unit)
-	}
+	next := NextPromotion{View: p.view, Commit: a.Documents().Revision, Units: report.UnitNames(run.NextPromotion), Stages: p.request.Stages}
 	f, err := p.forkOf(ctx, next.Commit)
 	if f.point != next.Commit {
 		next.Base = f.point

@@ -56,10 +56,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 
 // reachedUnits returns the Units of a plan, including those that it leaves out, that its pull request reaches.
 func (p *planning) reachedUnits(run report.Run, reached reach) []string {
-	names := p.applier.LeftOut().Units()
-	for _, u := range slices.Concat(run.Units, run.AfterLift) {
-		names = append(names, u.Unit)
-	}
+	names := slices.Concat(p.applier.LeftOut().Units(), report.UnitNames(run.Units), report.UnitNames(run.AfterLift))
 	return slices.DeleteFunc(names, func(name string) bool { return !reached.includes(name) })
 }
 

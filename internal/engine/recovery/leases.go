@@ -161,10 +161,7 @@ func (op *Operation) nextAfter(ctx context.Context, view *environment.View, run 
 	if run.Result != report.RunPublished {
 		return nil
 	}
-	unlocked := slices.Clone(run.Focus)
-	for _, u := range run.Units {
-		unlocked = append(unlocked, u.Unit)
-	}
+	unlocked := slices.Concat(run.Focus, report.UnitNames(run.Units))
 	return op.Inspect.AfterRecovery(ctx, view, unlocked)
 }
 
