@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,9 +43,7 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dep
 	})
 	result.Delivery.Observed = t.Unit.DeliveredExternally()
 	w.warnOfOtherVersions(ctx, t, resolved, &result)
-	if result.Outcome == "" {
-		result.Outcome = report.Applied
-	}
+	result.Outcome = cmp.Or(result.Outcome, report.Applied)
 	return result, deployment{evidence, resolved}, failure
 }
 
@@ -83,8 +82,7 @@ func (e *Executor) recordSuccess(ctx context.Context, t Task, held *lock, eviden
 	published, err := e.publishReceipt(ctx, t, held, evidence, result.Approval)
 	if err != nil {
 		result.Fail(e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err)))
-		var conflict *journal.ConflictError
-		if errors.As(err, &conflict) {
+		if conflict, ok := errors.AsType[*journal.ConflictError](err); ok {
 			result.Err = conflict.Error()
 			result.Remedies = conflict.Offered()
 		}

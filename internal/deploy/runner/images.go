@@ -60,8 +60,7 @@ func (w *Session) missingImage(ctx context.Context, t Task, log io.Writer) *driv
 				Fix: fix, Remedies: remedies}
 		}
 		if err := unsigned[i]; err != nil {
-			var known *driver.Error
-			if errors.As(err, &known) {
+			if known, ok := errors.AsType[*driver.Error](err); ok {
 				return known
 			}
 			return &driver.Error{Op: "verify the signature of " + pin.URI, Err: err}

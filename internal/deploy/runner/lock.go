@@ -153,9 +153,8 @@ func (e *Executor) lockOrLease(ctx context.Context, t Task) (unitLock *lock, wai
 		attempt = t.journal.StartEarly()
 	}
 	l, err := e.acquireLease(ctx, t, attempt)
-	var held *lease.LockedError
 	if err != nil {
-		if !errors.As(err, &held) { // the push may have succeeded anyway
+		if !errors.As(err, new(*lease.LockedError)) { // the push may have succeeded anyway
 			e.releaseLease(ctx, s, l)
 		}
 		return nil, false, err

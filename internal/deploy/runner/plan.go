@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -33,9 +34,7 @@ func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings, explained: explained}, err
 	})
 	w.warnOfOtherVersions(ctx, t, resolved, &result)
-	if result.Outcome == "" {
-		result.Outcome = report.Planned
-	}
+	result.Outcome = cmp.Or(result.Outcome, report.Planned)
 	return result, plan
 }
 
@@ -53,8 +52,6 @@ func (w *Session) planTeardown(ctx context.Context, t Task) report.UnitResult {
 		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
 	}
 	result, _ := w.reportTeardown(ctx, t, call) // the result has the error
-	if result.Outcome == "" {
-		result.Outcome = report.Planned
-	}
+	result.Outcome = cmp.Or(result.Outcome, report.Planned)
 	return result
 }

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -106,9 +107,6 @@ func renderError(request desired.Rendering, err error) error {
 	if !errors.As(err, &failure) || failure.Pointer == "" {
 		return fmt.Errorf("render its payload: %w", err)
 	}
-	message := failure.Detail
-	if message == "" {
-		message = "render the payload of Unit " + request.Unit + ": " + failure.Error()
-	}
+	message := cmp.Or(failure.Detail, "render the payload of Unit "+request.Unit+": "+failure.Error())
 	return &document.Error{Pointer: "/spec" + failure.Pointer, Message: message, Fix: failure.Fix}
 }

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -241,12 +242,7 @@ func (r *unitReview) previewApproval(ctx context.Context, subject review.Subject
 
 func (r *unitReview) log(text string) { _, _ = fmt.Fprintln(r.unit.Log, "REVIEW  "+text) }
 
-func (e *Executor) approver() string {
-	if e.Controller.By == "" {
-		return "an unknown user"
-	}
-	return e.Controller.By
-}
+func (e *Executor) approver() string { return cmp.Or(e.Controller.By, "an unknown user") }
 
 // withApproval adds a manual approval, if there was one, to a mapping in a Receipt or in teardown evidence.
 func (e *Executor) withApproval(n *document.Node, code string) *document.Node {

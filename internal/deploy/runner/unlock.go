@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
@@ -84,11 +85,7 @@ func effectUnknown(err error) bool {
 	case interface{ Unwrap() error }:
 		return effectUnknown(e.Unwrap())
 	case interface{ Unwrap() []error }:
-		for _, inner := range e.Unwrap() {
-			if effectUnknown(inner) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(e.Unwrap(), effectUnknown)
 	}
 	return false
 }

@@ -90,10 +90,6 @@ func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 
 // declaresAll reports whether the documents of the run declare each of the Units.
 func (a *Applier) declaresAll(units []string) bool {
-	for _, name := range units {
-		if !a.Documents().Given[name] || a.LeavesOut(name) {
-			return false
-		}
-	}
-	return true
+	isUndeclared := func(name string) bool { return !a.Documents().Given[name] || a.LeavesOut(name) }
+	return !slices.ContainsFunc(units, isUndeclared)
 }

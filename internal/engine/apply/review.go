@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -80,10 +81,7 @@ func (nothingAssumed) Assume(*expression.Reference) (expression.Evidence, bool) 
 // proposal is the ProposalWriter for a pull request that applies documents.
 func (p *publication) proposal(_ context.Context, view *environment.View, c *desired.Candidate) (string, report.Proposal, error) {
 	a := p.applier
-	source := a.Documents().Revision
-	if source == "" {
-		source = "none: built from a worktree or from the desired Stacks"
-	}
+	source := cmp.Or(a.Documents().Revision, "none: built from a worktree or from the desired Stacks")
 	next := fmt.Sprintf("Merging this is the deployment decision. %s has to be reconciled after the merge: run converge for it. No driver has run for this proposal.", a.Scope.Environment)
 	var waiting []string
 	for _, d := range c.Waiting() {

@@ -3,6 +3,7 @@ package converge
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -44,10 +45,7 @@ func (op *Operation) Predict(ctx context.Context, r Request, after *environment.
 		outcome.Declined, outcome.OnHold = src.held, true
 	}
 	outcome.EffectIDs = p.ids
-	for _, effect := range p.effects {
-		outcome.Effects.Units = append(outcome.Effects.Units, effect)
-	}
-	slices.SortFunc(outcome.Effects.Units, func(a, b report.Effect) int { return strings.Compare(a.Unit, b.Unit) })
+	outcome.Effects.Units = slices.SortedFunc(maps.Values(p.effects), func(a, b report.Effect) int { return strings.Compare(a.Unit, b.Unit) })
 	return outcome, nil
 }
 
