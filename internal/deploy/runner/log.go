@@ -2,7 +2,6 @@ package runner
 
 import (
 	"bytes"
-	"io"
 	"sync"
 )
 
@@ -37,5 +36,3 @@ func (l *lineLog) flush() {
 		l.part.Reset()
 	}
 }
-
-var _ io.Writer = (*lineLog)(nil)

@@ -76,9 +76,6 @@ func (r Result) Confirms(receipt *observed.Receipt) bool {
 
 // outputsUnchanged reports whether the planned values of all recorded outputs are unchanged.
 func outputsUnchanged(planned, recorded *document.Node) bool {
-	if planned == nil || recorded == nil {
-		return true
-	}
 	for _, f := range recorded.Fields() {
 		if now := planned.Get(f.Key); now != nil && !document.Equal(now, f.Value) {
 			return false
