@@ -115,7 +115,7 @@ func (p reviewedPlan) shownChanges() (shown []changeset.Change) {
 	if p.immediate {
 		return nil
 	}
-	for _, c := range p.changes {
+	for _, c := range p.Changes {
 		shown = append(shown, c.OnlyShown())
 	}
 	return shown

@@ -38,7 +38,7 @@ func (r *Reviewer) runningImages(a *driver.Adoption) (running []string) {
 // coveredImages returns the changes of those updates for which a plan has shown the running image.
 func (r *Reviewer) coveredImages(plan reviewedPlan, images []driver.ImageUpdate) (covered []changeset.Change) {
 	for _, image := range images {
-		if id := r.runningImage(image); id != "" && !plan.immediate && slices.Contains(plan.runningImages, id) {
+		if id := r.runningImage(image); id != "" && !plan.immediate && slices.Contains(plan.RunningImages, id) {
 			covered = append(covered, image.Change(r.redact))
 		}
 	}

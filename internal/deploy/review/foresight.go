@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -46,8 +47,8 @@ func (r *Reviewer) Foresee(ctx context.Context, s Subject, p driver.Proposal, pr
 	deployment := s
 	deployment.DesiredRevision = promotion.Revision
 	deployment.Rollback = s.Restores && !s.tearsDown()
-	deployment.ownReview = &reviewedPlan{source: "this plan", changes: r.changesOf(p), runningImages: r.runningImages(p.Adoption),
-		immediate: promotion.Immediate}
+	deployment.ownReview = &reviewedPlan{Unit: changeset.Unit{Changes: r.changesOf(p), RunningImages: r.runningImages(p.Adoption)},
+		source: "this plan", immediate: promotion.Immediate}
 	found, err := r.examine(ctx, deployment, p)
 	if err != nil || len(found.objections) == 0 || s.answers(found.objections) {
 		return err
@@ -98,5 +99,5 @@ func (r *Reviewer) foreseenCode(name string) (string, error) {
 	if !needed || f.approval.Code != "" {
 		return f.approval.Code, nil
 	}
-	return newReviewedPlan("this plan", r.recordOf(name), false).plannedCode(name, f.identity)
+	return reviewedPlan{Unit: r.recordOf(name)}.plannedCode(name, f.identity)
 }

@@ -19,22 +19,16 @@ const maxCommits = 100
 
 // A reviewedPlan is the part of one record that concerns one Unit.
 type reviewedPlan struct {
-	source  string
-	changes []changeset.Change
-	// runningImages, needsApproval and immediate are those of the record.
-	runningImages []string
-	needsApproval map[changeset.Cause][]string
-	immediate     bool
+	changeset.Unit
+	source string
+	// immediate is that of the record.
+	immediate bool
 }
 
-func newReviewedPlan(source string, unit changeset.Unit, immediate bool) reviewedPlan {
-	return reviewedPlan{source: source, changes: unit.Changes, runningImages: unit.RunningImages, needsApproval: unit.NeedsApproval, immediate: immediate}
-}
-
-func (p reviewedPlan) allChanges() []changeset.Change { return p.changes }
+func (p reviewedPlan) allChanges() []changeset.Change { return p.Changes }
 
 func (p reviewedPlan) repeats(other reviewedPlan) bool {
-	return reflect.DeepEqual(p.changes, other.changes) && slices.Equal(p.runningImages, other.runningImages)
+	return reflect.DeepEqual(p.Changes, other.Changes) && slices.Equal(p.RunningImages, other.RunningImages)
 }
 
 // A lookup is the cached result of PullRequests.Merged.
@@ -93,7 +87,7 @@ func (f *planFinder) fromFiles(s Subject, versions []string, yield func(reviewed
 		if !slices.Contains(versions, unit.Deployed) {
 			problem = errors.New("the plan file is stale: the Unit was deployed after it was written")
 		}
-		if planned && !yield(newReviewedPlan("the plan file", unit, record.Immediate), problem) {
+		if planned && !yield(reviewedPlan{Unit: unit, source: "the plan file", immediate: record.Immediate}, problem) {
 			return
 		}
 	}
@@ -208,10 +202,8 @@ func (o *offers) add(ctx context.Context, p PullRequest) bool {
 	plan := reviewedPlan{source: fmt.Sprintf("pull request #%d", p.Number)}
 	problem := p.Problem
 	if p.Record != nil {
-		unit, _ := o.subject.planIn(p.Record)
-		plan.changes = unit.Changes
-		plan.runningImages = unit.RunningImages
-		if len(plan.changes) == 0 || slices.ContainsFunc(o.plans, plan.repeats) {
+		plan.Unit, _ = o.subject.planIn(p.Record)
+		if len(plan.Changes) == 0 || slices.ContainsFunc(o.plans, plan.repeats) {
 			return true
 		}
 		if p.Verify != nil {

@@ -35,7 +35,7 @@ func (r *Reviewer) plannedIdentity(ctx context.Context, s Subject) ([]string, er
 // plannedCode returns the code of a plan that needs an approval.
 func (p reviewedPlan) plannedCode(unit string, identity []string) (string, error) {
 	var causes []string
-	for cause, addresses := range p.needsApproval {
+	for cause, addresses := range p.NeedsApproval {
 		for _, address := range addresses {
 			causes = append(causes, fmt.Sprintf("%q %q", cause, address))
 		}
@@ -46,7 +46,7 @@ func (p reviewedPlan) plannedCode(unit string, identity []string) (string, error
 // approvedAddresses returns the addresses that need an approval for any cause.
 func (p reviewedPlan) approvedAddresses() map[string]bool {
 	approved := map[string]bool{}
-	for _, address := range slices.Concat(slices.Collect(maps.Values(p.needsApproval))...) {
+	for _, address := range slices.Concat(slices.Collect(maps.Values(p.NeedsApproval))...) {
 		approved[address] = true
 	}
 	return approved
@@ -55,7 +55,7 @@ func (p reviewedPlan) approvedAddresses() map[string]bool {
 // approvedChanges returns the changes of those addresses.
 func (p reviewedPlan) approvedChanges() []changeset.Change {
 	approved := p.approvedAddresses()
-	return slices.DeleteFunc(slices.Clone(p.changes), func(c changeset.Change) bool { return !approved[c.Address] })
+	return slices.DeleteFunc(slices.Clone(p.Changes), func(c changeset.Change) bool { return !approved[c.Address] })
 }
 
 // addressesByCause returns changeset.Unit.NeedsApproval for some objections. It redacts the addresses again, because a later plan may have
@@ -80,8 +80,8 @@ func (r *Reviewer) addressesByCause(objections []objection) map[changeset.Cause]
 // cause, and the real plan does no more to them.
 func (r *Reviewer) covers(plan reviewedPlan, p driver.Proposal, objections []objection) bool {
 	for cause, addresses := range r.addressesByCause(objections) {
-		isUnplanned := func(address string) bool { return !slices.Contains(plan.needsApproval[cause], address) }
-		if len(plan.needsApproval[cause]) == 0 || slices.ContainsFunc(addresses, isUnplanned) {
+		isUnplanned := func(address string) bool { return !slices.Contains(plan.NeedsApproval[cause], address) }
+		if len(plan.NeedsApproval[cause]) == 0 || slices.ContainsFunc(addresses, isUnplanned) {
 			return false
 		}
 	}

@@ -58,7 +58,7 @@ func (f *planFinder) fromPromotions(ctx context.Context, s Subject, versions []s
 				return false, err
 			}
 			unit, planned := s.planIn(record)
-			plan := newReviewedPlan("the plan of the promotion", unit, record.Immediate)
+			plan := reviewedPlan{Unit: unit, source: "the plan of the promotion", immediate: record.Immediate}
 			if planned && slices.Contains(versions, unit.Deployed) && !yield(plan, nil) {
 				return false, nil
 			}
