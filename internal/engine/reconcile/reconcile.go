@@ -44,19 +44,13 @@ type Request struct {
 	Dry bool
 }
 
-// A command is a Request in progress.
-type command struct {
-	Request
-	// confirmation outlasts a restart, so that a refusal knows whether the command has done anything.
-	confirmation *operation.Confirmation
-}
-
 // Reconcile runs one Unit's driver unless its Receipt is current (docs/spec/reconcile.md, section 3).
 func (op *Operation) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
-	return op.reconcile(ctx, command{r, op.Confirm.Begin(report.OpReconcile, r.Environment)})
+	return op.reconcile(ctx, r, op.Confirm.Begin(report.OpReconcile, r.Environment))
 }
 
-func (op *Operation) reconcile(ctx context.Context, r command) (operation.Outcome, error) {
+// reconcile is one attempt of Reconcile. The confirmation outlasts a restart, so that a refusal knows whether the command has done anything.
+func (op *Operation) reconcile(ctx context.Context, r Request, confirmation *operation.Confirmation) (operation.Outcome, error) {
 	start := op.Report.Now()
 	if r.Rebuild || len(r.Replace) > 0 {
 		r.Reapply = true
@@ -79,14 +73,14 @@ func (op *Operation) reconcile(ctx context.Context, r command) (operation.Outcom
 		return operation.Outcome{}, err
 	}
 	if r.Dry {
-		effects, err := op.effectsOf(ctx, view, r.Request, head)
+		effects, err := op.effectsOf(ctx, view, r, head)
 		return operation.Outcome{Effects: effects, EffectIDs: operation.DesiredIDs(view, effects)}, err
 	}
 	op.Report.Refs(view)
 	run := operation.NewRun(report.OpReconcile, view)
-	result, reconciled, err := op.reconcileUnit(ctx, view, r, head)
+	result, reconciled, err := op.reconcileUnit(ctx, view, r, confirmation, head)
 	if errors.Is(err, errOvertaken) {
-		return op.reconcile(ctx, r)
+		return op.reconcile(ctx, r, confirmation)
 	}
 	if err == nil && result.Is(report.Applied) {
 		view, err = op.advanceStacks(ctx, view, &run)
@@ -163,9 +157,9 @@ func (op *Operation) advanceStacks(ctx context.Context, view *environment.View, 
 
 // reconcileUnit plans, applies or tears down the requested Unit, or reports why its driver does not run. The boolean
 // result is set if it changed something. head is the newest desired commit.
-func (op *Operation) reconcileUnit(ctx context.Context, view *environment.View, r command,
+func (op *Operation) reconcileUnit(ctx context.Context, view *environment.View, r Request, confirmation *operation.Confirmation,
 	head string) (report.UnitResult, bool, error) {
-	w, err := op.selectWork(ctx, view, r.Request, head)
+	w, err := op.selectWork(ctx, view, r, head)
 	switch {
 	case err != nil:
 		return w.idle, false, err
@@ -175,7 +169,7 @@ func (op *Operation) reconcileUnit(ctx context.Context, view *environment.View, 
 	case w.action == "":
 		return w.idle, false, nil
 	}
-	result, err := op.runDriver(ctx, w, r.confirmation)
+	result, err := op.runDriver(ctx, w, confirmation)
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}
