@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -22,7 +23,7 @@ import (
 type Operation struct {
 	Environments *environment.Repository
 	Runner       *runner.Executor
-	Tools        Tools
+	Reconcile    *reconcile.Operation
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
 }

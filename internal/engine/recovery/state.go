@@ -13,11 +13,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Tools prepares the run of a Unit's tool outside a deployment.
-type Tools interface {
-	OpenTool(ctx context.Context, view *environment.View, unit string) (*runner.Session, runner.Task, error)
-}
-
 // A StateRequest asks to repair the Terraform state of one Unit.
 type StateRequest struct {
 	environment.Target
@@ -43,7 +38,7 @@ func (op *Operation) startStateRun(ctx context.Context, r StateRequest) (stateRu
 	if err != nil {
 		return stateRun{}, err
 	}
-	session, task, err := op.Tools.OpenTool(ctx, view, r.Unit)
+	session, task, err := op.Reconcile.OpenTool(ctx, view, r.Unit)
 	if err != nil {
 		return stateRun{}, err
 	}
