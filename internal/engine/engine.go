@@ -171,7 +171,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		repository = server.Origin + "/" + name
 	}
 	e.runner = runner.New(runner.Config{
-		Settings: c.Settings, Environments: e.environments, Root: e.root, Repository: repository, Emit: e.emit,
+		Settings: c.Settings, Environments: e.environments, Root: e.root, Repository: repository, Emit: e.emit, Analyzer: e.analyzer,
 		ForeignEdits: inputs.NewForeignEdits(inputs.NewComparer(e.environments, e.analyzer, c.Drivers)),
 		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.Unpublished {
 			return release.Unpublished(ctx, e.newPreviewer().apply.Builder, view, commit)

@@ -75,7 +75,6 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.Stages = &stage.Operation{Environments: e.environments, Apply: e.newPreviewer().apply, Inspect: e.Inspect}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
-	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer}
 	restorer := rollback.Preparer{Store: e.store, Runner: e.runner}
 
 	applier := &apply.Operation{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
@@ -84,12 +83,12 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Sources: sourceenv.Reader{Store: e.store, Emit: e.emit}}
 	e.gate = &gate.Operation{Environments: e.environments, Apply: applier, Promote: promoter, Rollbacks: restorer,
 		Report: e.report}
-	e.plan = &plan.Operation{Environments: e.environments, Apply: applier, Drafts: e.silent(applier), Gate: e.gate, Drivers: drivers, Inspect: e.Inspect,
+	e.plan = &plan.Operation{Environments: e.environments, Apply: applier, Drafts: e.silent(applier), Gate: e.gate, Runner: e.runner, Inspect: e.Inspect,
 		Report: e.report, HeldUpstream: e.Stages.HeldUpstream, Settings: e.newPreviewer().promote}
 	promoter.Plan = e.plan.PlanPromotion
 	e.converge = &converge.Operation{Environments: e.environments, Apply: applier, Trials: promoter.Trials, Gate: e.gate, Plan: e.plan,
-		Drivers: drivers, Inspect: e.Inspect, Confirm: confirm, Report: e.report, Settings: e.plan.Settings}
-	e.reconcile = &reconcile.Operation{Environments: e.environments, Apply: applier, Drivers: drivers, Inspect: e.Inspect,
+		Runner: e.runner, Inspect: e.Inspect, Confirm: confirm, Report: e.report, Settings: e.plan.Settings}
+	e.reconcile = &reconcile.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Inspect: e.Inspect,
 		Confirm: confirm, Report: e.report}
 	e.repair = &repair.Operation{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
 	e.deletions = &deletion.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Analyzer: e.analyzer,

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	unitinputs "github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
@@ -73,6 +74,8 @@ type Config struct {
 	Emit func(report.Event)
 	// Unpublished compares the documents of a source commit with a view. It may be nil.
 	Unpublished func(ctx context.Context, view *environment.View, commit string) Unpublished
+	// Analyzer finds the claims of other Units.
+	Analyzer *ownership.Analyzer
 	// ForeignEdits finds the changes of a source that need no run.
 	ForeignEdits *unitinputs.ForeignEdits
 	// NewPairer returns the Pairer that finds counterparts at a specification revision.

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
@@ -21,7 +22,7 @@ type Session struct {
 	executor    *Executor
 	scope       *environment.Scope
 	checkouts   *checkout.Sources
-	claims      ClaimChecker
+	claims      *ownership.Guard
 	policy      review.Policy
 	execution   resource.Execution
 	reviewer    *review.Reviewer
@@ -34,22 +35,15 @@ type Session struct {
 	authoredUnits func() map[string]*resource.AuthoredUnit
 }
 
-// A ClaimChecker refuses a claim that belongs to another Unit. present is the source tree of the Unit in dir, and
-// predecessors are its earlier names.
-type ClaimChecker interface {
-	Check(ctx context.Context, unit string, action report.Action, claim driver.Claim, present driver.Tree, dir string,
-		predecessors []string) error
-}
-
 // NewSession returns the Session of one run on one environment, under the rules of a view.
-func (e *Executor) NewSession(view *environment.View, claims ClaimChecker) (*Session, error) {
+func (e *Executor) NewSession(view *environment.View) (*Session, error) {
 	s := view.Scope
 	declared, err := view.Rules.Policy()
 	if err != nil {
 		return nil, err
 	}
 	policy := e.Review.Under(declared)
-	w := &Session{executor: e, scope: s, claims: claims, policy: policy, execution: declared.Execution,
+	w := &Session{executor: e, scope: s, claims: ownership.NewGuard(e.Analyzer, s), policy: policy, execution: declared.Execution,
 		reviewer: review.New(policy, s, view.Rules, e.store, e.Masker)}
 	w.authoredUnits = sync.OnceValue(func() map[string]*resource.AuthoredUnit {
 		return authored.Units(cmp.Or(s.Tree, e.Environments.Work), authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))

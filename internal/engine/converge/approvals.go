@@ -22,7 +22,7 @@ func (l *loop) previewWaitingTeardowns(ctx context.Context) error {
 	})
 	var tasks []runner.Task
 	for _, name := range waiting {
-		t, err := l.op.Drivers.Runner.NewTask(ctx, l.view(), report.Plan, name)
+		t, err := l.op.Runner.NewTask(ctx, l.view(), report.Plan, name)
 		if err != nil {
 			return err
 		}

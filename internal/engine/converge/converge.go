@@ -32,7 +32,7 @@ type Operation struct {
 	Trials   *apply.Operation
 	Gate     *gate.Operation
 	Plan     *plan.Operation
-	Drivers  operation.Drivers
+	Runner   *runner.Executor
 	Inspect  *inspect.Reader
 	Confirm  operation.Confirmer
 	Report   operation.Reporter

@@ -35,7 +35,7 @@ func (l *loop) startDeletions(ctx context.Context, due []string) (deleting bool,
 }
 
 func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
-	drivers := l.op.Drivers.Runner.Drivers
+	drivers := l.op.Runner.Drivers
 	act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind,
 		Reason: reason.Marked.List().And(reason.Text(drivers.Retention(u.Kind, u.Spec)))}
 	if drivers.Destroys(u.Kind, u.Spec) { // otherwise the task runs no driver

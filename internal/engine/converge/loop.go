@@ -72,7 +72,7 @@ func (l *loop) run(ctx context.Context) error {
 
 // converge previews the run, publishes the documents, cleans up after earlier runs and enters the loop.
 func (l *loop) converge(ctx context.Context) (err error) {
-	if l.session, err = l.op.Drivers.OpenSession(l.view()); err != nil {
+	if l.session, err = l.op.Runner.NewSession(l.view()); err != nil {
 		return err
 	}
 	l.workers = l.session.NewPool()
@@ -93,7 +93,7 @@ func (l *loop) converge(ctx context.Context) (err error) {
 	if l.view().Desired.Revision() == "" {
 		return l.source.checkNothingDesired()
 	}
-	released, err := l.op.Drivers.Runner.Leases.ReleaseAll(ctx, l.view().Scope, abandoned)
+	released, err := l.op.Runner.Leases.ReleaseAll(ctx, l.view().Scope, abandoned)
 	l.ledger.progressed = l.ledger.progressed || released
 	if err != nil {
 		return err
@@ -133,10 +133,10 @@ func (l *loop) confirmView(ctx context.Context) (abandoned []*resource.EffectLea
 	if err := l.source.checkSelection(p.next.State); err != nil {
 		return nil, err
 	}
-	if abandoned, l.ledger.foreignLeases, err = l.op.Drivers.Runner.Leases.Ended(ctx, l.view()); err != nil {
+	if abandoned, l.ledger.foreignLeases, err = l.op.Runner.Leases.Ended(ctx, l.view()); err != nil {
 		return nil, err
 	}
-	acts, err := p.actions(abandoned, l.op.Drivers.Runner.Drivers)
+	acts, err := p.actions(abandoned, l.op.Runner.Drivers)
 	if err != nil {
 		return nil, err
 	}

@@ -93,7 +93,7 @@ func (p *prediction) addPreview(ctx context.Context) error {
 	if err := src.checkSelection(next.next.State); err != nil {
 		return err
 	}
-	acts, err := next.actions(nil, p.op.Drivers.Runner.Drivers)
+	acts, err := next.actions(nil, p.op.Runner.Drivers)
 	if err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func (p *prediction) addPreview(ctx context.Context) error {
 			continue
 		}
 		// A reason or an error may quote a recorded output.
-		p.op.Drivers.Runner.Secrets.RedactRecorded(ctx, src.view.State, append(next.next.Producers(u.Unit), u.Unit)...)
+		p.op.Runner.Secrets.RedactRecorded(ctx, src.view.State, append(next.next.Producers(u.Unit), u.Unit)...)
 		if effect.Action == report.EffectDeploy || effect.Action == report.EffectDeployWhenReady {
 			effect.Reason = explainer.Explain(ctx, u.Unit, effect.Reason)
 			effect.Release = next.releaseOf(ctx, namer, u.Unit)
@@ -162,11 +162,11 @@ func (p *prediction) effectOn(next preview, u report.UnitResult, acts map[string
 	case len(own) > 0 && own[0].Verb == report.WillDestroy:
 		current := cmp.Or(next.view.State.Unit(u.Unit), state.Unit(u.Unit))
 		e.Action, e.Reason = report.EffectTearDown, own[0].Reason
-		e.Retention = p.op.Drivers.Runner.Drivers.Retention(current.Kind, current.Spec)
+		e.Retention = p.op.Runner.Drivers.Retention(current.Kind, current.Spec)
 		e.Recreated = len(own) > 1 || slices.Contains(next.blocking, u.Unit)
 	case u.Is(report.Failed):
 		e.Action, e.Reason = report.EffectFail, reason.Text(u.Err)
-	case len(own) > 0 && p.op.Drivers.Runner.SkipsRollback(next.view, u.Unit):
+	case len(own) > 0 && p.op.Runner.SkipsRollback(next.view, u.Unit):
 		e = e.Skipped()
 	case len(own) > 0 && own[0].Verb == report.WillApply:
 		e.Action, e.Reason = report.EffectDeploy, own[0].Reason

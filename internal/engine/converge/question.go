@@ -40,14 +40,14 @@ func (l *loop) askFirst(ctx context.Context, p preview, acts []report.PlannedAct
 
 // plan returns the plans for a question, and the Shown that holds the tasks to them. It fails only if the run is cancelled.
 func (op *Operation) plan(ctx context.Context, d plan.Deployment) ([]report.UnitResult, *review.Shown, error) {
-	d.Shown = op.Drivers.Runner.NewShown(review.AllChanges)
+	d.Shown = op.Runner.NewShown(review.AllChanges)
 	if len(d.Units) == 0 {
 		return nil, d.Shown, nil
 	}
 	plans, err := op.Plan.PlanDeployment(ctx, d)
 	if err != nil && ctx.Err() == nil {
 		op.Report.Emit(report.Notef("WARN", "the run cannot be planned, so each Unit is asked about in its turn: %s", err))
-		d.Shown = op.Drivers.Runner.NewShown(review.AllChanges) // the finished plans are not shown
+		d.Shown = op.Runner.NewShown(review.AllChanges) // the finished plans are not shown
 	}
 	return plans, d.Shown, ctx.Err()
 }

@@ -114,7 +114,7 @@ func (l *loop) newTask(ctx context.Context, action report.Action, name string, w
 	if limit := l.request.MaxSteps; limit > 0 && l.ledger.steps >= limit && !l.ledger.deferred(name) {
 		return runner.Task{}, fmt.Errorf("the limit of %d driver runs is reached with work left (next: %s); raise --max-steps or run converge again", limit, name)
 	}
-	t, err := l.op.Drivers.Runner.NewTask(ctx, l.view(), action, name)
+	t, err := l.op.Runner.NewTask(ctx, l.view(), action, name)
 	documents := l.source.units(l.view().State).Documents
 	t.Reason = why
 	t.Shown = l.shown

@@ -15,7 +15,7 @@ import (
 // newStartRules returns the rules of the source's request. They keep its documents, even if a hold later sets those aside.
 func (s *source) newStartRules(ctx context.Context, op *Operation) *startcheck.Rules {
 	r := startcheck.Request{Trigger: s.request.Trigger, Selects: s.selection.Limited() || len(s.request.Files) > 0,
-		Approved: op.Drivers.Runner.Review.ApprovedUnits(), Released: s.request.Mandate.Units}
+		Approved: op.Runner.Review.ApprovedUnits(), Released: s.request.Mandate.Units}
 	if s.mode == documents {
 		r.Documents, r.Whole = s.applier.Documents(), s.request.WholeEnvironment()
 	}

@@ -8,10 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -19,17 +17,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
-
-// Drivers gives an operation the means to run drivers.
-type Drivers struct {
-	Runner   *runner.Executor
-	Analyzer *ownership.Analyzer
-}
-
-// OpenSession prepares the driver calls of one operation in an environment.
-func (d Drivers) OpenSession(view *environment.View) (*runner.Session, error) {
-	return d.Runner.NewSession(view, ownership.NewGuard(d.Analyzer, view.Scope))
-}
 
 // An Outcome is the result of an operation: its report and the values for outputs.
 type Outcome struct {

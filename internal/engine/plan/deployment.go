@@ -64,7 +64,7 @@ func (op *Operation) PlanDeployment(ctx context.Context, d Deployment) ([]report
 
 // runDeployment is run for a Deployment.
 func (p *planning) runDeployment(ctx context.Context, d Deployment) (err error) {
-	if p.session, err = p.op.Drivers.OpenSession(p.view); err != nil {
+	if p.session, err = p.op.Runner.NewSession(p.view); err != nil {
 		return err
 	}
 	p.workers = p.session.NewPool()

@@ -141,10 +141,10 @@ func (p *planning) openNested(ctx context.Context, env string, units []string, k
 // runner, so that its plans do not enter the outer plan's record.
 func (op *Operation) nested(prefix string) *Operation {
 	nested := *op
-	config := op.Drivers.Runner.Config
+	config := op.Runner.Config
 	config.Emit = withExternalNames(prefix, config.Emit)
 	config.Review = review.Policy{Mode: review.Warn} // makes it a recorded plan, in which unknown values stay unknown
-	nested.Drivers.Runner = runner.New(config)
+	nested.Runner = runner.New(config)
 	nested.Report.Emit = withExternalNames(prefix, op.Report.Emit)
 	return &nested
 }

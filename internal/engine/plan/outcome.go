@@ -45,7 +45,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	run.DriversRan = p.ran
 	p.reportHolds(ctx, &run)
 	p.reportFailures(ctx, &run)
-	run = report.MaskedRun(run, op.Drivers.Runner.Masker.String)
+	run = report.MaskedRun(run, op.Runner.Masker.String)
 	run.Result = report.ResultOf(report.OpPlan, run.Units)
 	published := cmp.Or(p.certain, p.known.candidate)
 	if p.proposed != nil {
@@ -133,6 +133,6 @@ func (p *planning) redactChanged(ctx context.Context) {
 		if next == nil || (old != nil && old.Blob == next.Blob) {
 			continue
 		}
-		p.op.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.units().Producers(name), cmp.Or(old, next).Name)...)
+		p.op.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.units().Producers(name), cmp.Or(old, next).Name)...)
 	}
 }

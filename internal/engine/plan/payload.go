@@ -31,7 +31,7 @@ func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, do
 	}
 	op := p.op
 	r.Changes = plan.Changes
-	r.PlanText = op.Drivers.Runner.Masker.String(plan.Text)
+	r.PlanText = op.Runner.Masker.String(plan.Text)
 	if !documentsOnly {
 		r.Outcome, r.Action, r.Reason = report.Planned, report.Plan, reason.PublishedForDelivery.List()
 	}

@@ -37,7 +37,7 @@ type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
 	Gate         *gate.Operation
-	Drivers      operation.Drivers
+	Runner       *runner.Executor
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
 	Settings     operation.SettingsAdviser
@@ -199,7 +199,7 @@ type planning struct {
 func (op *Operation) newPlanning(s *environment.Scope, r Request, a *apply.Applier, view *environment.View) *planning {
 	return &planning{
 		op: op, scope: s, request: r, applier: a, view: view, others: map[string]*planning{},
-		known: &forecast{view: view, drivers: op.Drivers.Runner.Drivers, static: r.Static, plans: map[string]*unitPlan{},
+		known: &forecast{view: view, drivers: op.Runner.Drivers, static: r.Static, plans: map[string]*unitPlan{},
 			predicted: map[string]*document.Node{}, states: map[string]driver.PlannedState{}, external: map[string]externalProducer{},
 			externalImpacts: map[string]impact{}},
 	}
@@ -231,7 +231,7 @@ func (p *planning) prepare(ctx context.Context) error {
 // openSession prepares the driver runs. If they are recorded, it plans the producers in other environments, and if no driver may run, it
 // compares their documents.
 func (p *planning) openSession(ctx context.Context) (err error) {
-	if p.session, err = p.op.Drivers.OpenSession(p.view); err != nil {
+	if p.session, err = p.op.Runner.NewSession(p.view); err != nil {
 		return err
 	}
 	// The plan of an approval code must treat unknown values as the plan that is published with the promotion does.

@@ -88,8 +88,8 @@ func (p *planning) forces(name string) bool {
 // newTask returns the task that plans a Unit of the candidate.
 func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error) {
 	// A plan may print recorded outputs. Look up which are secret in the published state, whose source code produced them.
-	p.op.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.known.next.Unit(name).Producers(), name)...)
-	t, err := p.op.Drivers.Runner.NewTask(ctx, p.view.WithState(p.known.next), report.Plan, name)
+	p.op.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.known.next.Unit(name).Producers(), name)...)
+	t, err := p.op.Runner.NewTask(ctx, p.view.WithState(p.known.next), report.Plan, name)
 	t.Shown = p.shown
 	t.DocumentsRevision = p.applier.Documents().Revision
 	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: p.restores(name), RollbackTarget: p.rollbackTarget(name),

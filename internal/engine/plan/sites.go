@@ -21,7 +21,7 @@ func (p *planning) locateChanges(ctx context.Context, results []report.UnitResul
 		return
 	}
 	finders := map[string]driver.SiteFinder{}
-	for kind, d := range p.op.Drivers.Runner.Drivers {
+	for kind, d := range p.op.Runner.Drivers {
 		if locator, ok := d.(driver.ChangeLocator); ok {
 			finders[kind] = locator.Sites(before.FileSystem(), after.FileSystem())
 		}

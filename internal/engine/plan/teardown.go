@@ -26,7 +26,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		if u == nil || u.Metadata.Deletion == nil {
 			continue
 		}
-		drivers := p.op.Drivers.Runner.Drivers
+		drivers := p.op.Runner.Drivers
 		_, plans := drivers[u.Kind].(driver.DestroyPlanner)
 		namesLosses := plans && (u.Source() != nil || drivers.Capabilities(u.Kind).ListsLosses)
 		// Other drivers cannot list what they destroy. Their teardown is planned only if a review or a question needs an entry for the whole Unit.
@@ -53,7 +53,7 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 	}
 	var names []string
 	for _, r := range results {
-		wanted := showsAll || p.op.Drivers.Runner.Drivers.Capabilities(r.Kind).ProposesChanges
+		wanted := showsAll || p.op.Runner.Drivers.Capabilities(r.Kind).ProposesChanges
 		if r.DeleteWith != nil && wanted && p.known.plans[r.Unit] == nil { // a record holds one plan for each Unit
 			names = append(names, r.Unit)
 		}

@@ -38,7 +38,7 @@ func (p *planning) destroysWithSource(r report.UnitResult, u *observed.Unit) boo
 	if !leaves || u == nil || u.Source() == nil {
 		return false
 	}
-	drivers := p.op.Drivers.Runner.Drivers
+	drivers := p.op.Runner.Drivers
 	return drivers.Destroys(u.Kind, u.Spec) && drivers.Retention(u.Kind, u.Spec) == ""
 }
 

@@ -19,7 +19,7 @@ func (op *Operation) selectTeardown(ctx context.Context, view *environment.View,
 		Unit: u.Name, Kind: u.Kind, State: report.Wait, Outcome: report.Waiting, Producers: u.Producers(),
 		Reason: teardown.Pending(view.State, u, blockers),
 	}
-	retention := reason.Text(op.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec))
+	retention := reason.Text(op.Runner.Drivers.Retention(u.Kind, u.Spec))
 	if r.Plan && len(blockers) == 0 {
 		waiting.Reason = waiting.Reason.And(retention.Or(reason.TeardownNotPlanned.List()))
 	}
@@ -29,7 +29,7 @@ func (op *Operation) selectTeardown(ctx context.Context, view *environment.View,
 	if view.Desired.Revision() != head {
 		return work{}, fmt.Errorf("revision %s is not the head of %s: a deletion progresses only there; leave --desired-revision out", view.Desired.Revision(), view.Refs.Desired)
 	}
-	t, err := op.Drivers.Runner.NewTask(ctx, view, report.Destroy, r.Unit)
+	t, err := op.Runner.NewTask(ctx, view, report.Destroy, r.Unit)
 	if err != nil {
 		return work{}, err
 	}

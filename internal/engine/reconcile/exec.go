@@ -44,9 +44,9 @@ func (op *Operation) OpenTool(ctx context.Context, view *environment.View, unit 
 	if u == nil {
 		return nil, t, view.UnknownUnit(unit, view.State.Names())
 	}
-	if t, err = op.Drivers.Runner.NewTask(ctx, view, runner.Exec, unit); err != nil {
+	if t, err = op.Runner.NewTask(ctx, view, runner.Exec, unit); err != nil {
 		return nil, t, err
 	}
-	session, err = op.Drivers.OpenSession(view)
+	session, err = op.Runner.NewSession(view)
 	return session, t, err
 }

@@ -15,11 +15,11 @@ func (op *Operation) effectsOf(ctx context.Context, view *environment.View, r Re
 	if err != nil {
 		return nil, err
 	}
-	obstacles, err := op.Drivers.Runner.Leases.LastingObstacles(ctx, view, r.Unit)
+	obstacles, err := op.Runner.Leases.LastingObstacles(ctx, view, r.Unit)
 	if err != nil {
 		return nil, err
 	}
-	e, t, drivers := &report.Effects{}, w.task, op.Drivers.Runner.Drivers
+	e, t, drivers := &report.Effects{}, w.task, op.Runner.Drivers
 	switch {
 	case len(obstacles) > 0:
 		e.Add(report.EffectNone, obstacles[0].Reason, r.Unit)

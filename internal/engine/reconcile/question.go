@@ -24,7 +24,7 @@ func (op *Operation) runConfirmed(ctx context.Context, session *runner.Session, 
 		}
 		return session.Run(ctx, t).UnitResult, nil
 	}
-	t.Shown = op.Drivers.Runner.NewShown(review.AllChanges)
+	t.Shown = op.Runner.NewShown(review.AllChanges)
 	result := session.Run(ctx, t.AsPlan()).UnitResult
 	for ctx.Err() == nil {
 		_, err := confirmation.Settle(ctx, view, func(now *environment.View) error {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -20,7 +21,7 @@ import (
 type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
-	Drivers      operation.Drivers
+	Runner       *runner.Executor
 	Inspect      *inspect.Reader
 	Confirm      operation.Confirmer
 	Report       operation.Reporter
@@ -164,7 +165,7 @@ func (op *Operation) reconcileUnit(ctx context.Context, view *environment.View, 
 	case err != nil:
 		return w.idle, false, err
 	case w.finalized && !r.Plan: // the run that tore it down may have died before it released its lease
-		released, err := op.Drivers.Runner.Leases.ReleaseEnded(ctx, view)
+		released, err := op.Runner.Leases.ReleaseEnded(ctx, view)
 		return w.idle, released, err
 	case w.action == "":
 		return w.idle, false, nil
@@ -178,7 +179,7 @@ func (op *Operation) reconcileUnit(ctx context.Context, view *environment.View, 
 
 // runDriver plans the Unit, or applies it or tears it down after confirmation.
 func (op *Operation) runDriver(ctx context.Context, w work, confirmation *operation.Confirmation) (report.UnitResult, error) {
-	session, err := op.Drivers.OpenSession(w.view)
+	session, err := op.Runner.NewSession(w.view)
 	if err != nil {
 		return report.UnitResult{}, err
 	}

@@ -72,7 +72,7 @@ func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Out
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	session, err := op.Drivers.OpenSession(view)
+	session, err := op.Runner.NewSession(view)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -135,7 +135,7 @@ func (op *Operation) verifyUnits(ctx context.Context, session *runner.Session, v
 		if pending {
 			continue
 		}
-		t, err := op.Drivers.Runner.NewTask(ctx, view, report.Verify, name)
+		t, err := op.Runner.NewTask(ctx, view, report.Verify, name)
 		if err != nil {
 			return err
 		}
@@ -226,7 +226,7 @@ func (op *Operation) verifiable(view *environment.View, r VerifyRequest) ([]stri
 	var unchecked []string
 	names = slices.DeleteFunc(names, func(name string) bool {
 		u := view.State.Unit(name)
-		if op.Drivers.Runner.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Unverifiable {
+		if op.Runner.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Unverifiable {
 			unchecked = append(unchecked, name)
 			return true
 		}
@@ -238,7 +238,7 @@ func (op *Operation) verifiable(view *environment.View, r VerifyRequest) ([]stri
 	if r.SkipUnverifiable {
 		names = slices.DeleteFunc(names, func(name string) bool {
 			u := view.State.Unit(name)
-			return u != nil && !op.Drivers.Runner.Drivers.Verifies(u.Kind, u.Spec)
+			return u != nil && !op.Runner.Drivers.Verifies(u.Kind, u.Spec)
 		})
 	}
 	for _, name := range names {
@@ -246,10 +246,10 @@ func (op *Operation) verifiable(view *environment.View, r VerifyRequest) ([]stri
 		if u == nil {
 			return nil, view.UnknownUnit(name, view.State.Names())
 		}
-		if _, ok := op.Drivers.Runner.Drivers[u.Kind].(driver.Verifier); !ok {
+		if _, ok := op.Runner.Drivers[u.Kind].(driver.Verifier); !ok {
 			return nil, fmt.Errorf("Unit %s cannot be verified: kind %s has no verify; name the Units to verify with --unit", name, u.Kind)
 		}
-		if !op.Drivers.Runner.Drivers.Verifies(u.Kind, u.Spec) {
+		if !op.Runner.Drivers.Verifies(u.Kind, u.Spec) {
 			return nil, fmt.Errorf("Unit %s cannot be verified: its document defines no drift check; add one, or leave the Unit out", name)
 		}
 	}

@@ -95,7 +95,7 @@ func (op *Operation) selectDeployment(ctx context.Context, view *environment.Vie
 	if r.Plan {
 		action = report.Plan
 	}
-	t, err := op.Drivers.Runner.NewTask(ctx, view, action, r.Unit)
+	t, err := op.Runner.NewTask(ctx, view, action, r.Unit)
 	if err != nil {
 		return work{}, err
 	}
@@ -131,7 +131,7 @@ func (op *Operation) checkRebuild(u *observed.Unit, r Request) error {
 		return nil
 	}
 	kind, _ := resource.UnitKindOf(u.Kind)
-	if hasState := op.Drivers.Runner.Drivers.Capabilities(kind.Kind).Stateful; hasState || len(kind.Artifacts) > 0 {
+	if hasState := op.Runner.Drivers.Capabilities(kind.Kind).Stateful; hasState || len(kind.Artifacts) > 0 {
 		return nil
 	}
 	return fmt.Errorf("Unit %s is of kind %s, which has nothing to rebuild; deploy it without a rebuild", r.Unit, u.Kind)

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -154,7 +153,7 @@ func (c *imageCheck) restores(ctx context.Context, view *environment.View, resto
 }
 
 func (c *imageCheck) rehearse(ctx context.Context, view *environment.View, restored *observed.State, name string) (string, error) {
-	session, err := c.op.Runner.NewSession(view, ownership.NewGuard(c.op.Analyzer, view.Scope))
+	session, err := c.op.Runner.NewSession(view)
 	if err != nil {
 		return "", err
 	}
