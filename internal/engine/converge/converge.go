@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -29,14 +30,15 @@ type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
 	// Trials builds candidates that are only compared. It logs and renders nothing.
-	Trials   *apply.Operation
-	Gate     *gate.Operation
-	Plan     *plan.Operation
-	Runner   *runner.Executor
-	Inspect  *inspect.Reader
-	Confirm  operation.Confirmer
-	Report   operation.Reporter
-	Settings operation.SettingsAdviser
+	Trials  *apply.Operation
+	Gate    *gate.Operation
+	Plan    *plan.Operation
+	Runner  *runner.Executor
+	Inspect *inspect.Reader
+	Confirm operation.Confirmer
+	Report  operation.Reporter
+	// Settings knows which edited settings wait for a promotion.
+	Settings *promote.Operation
 }
 
 // ApplyRequest selects the documents.

@@ -23,6 +23,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -40,7 +41,8 @@ type Operation struct {
 	Runner       *runner.Executor
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
-	Settings     operation.SettingsAdviser
+	// Settings knows which edited settings wait for a promotion.
+	Settings *promote.Operation
 	// Drafts is like Apply, but logs nothing. It builds the candidates of a converge that has reported its own.
 	Drafts *apply.Operation
 	// HeldUpstream returns the Units that the holds of other environments keep out of a promotion, and warnings about those holds.
