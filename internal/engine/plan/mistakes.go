@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
@@ -37,11 +38,7 @@ func (p *planning) undefinedProducers(ctx context.Context, c *desired.Candidate,
 	}
 	commit, err := p.commitEdits(ctx, p.applier)
 	edited := commit.own()
-	for name := range undefined {
-		if !edited[name] {
-			delete(undefined, name)
-		}
-	}
+	maps.DeleteFunc(undefined, func(name string, _ *document.Error) bool { return !edited[name] })
 	return undefined, err
 }
 
