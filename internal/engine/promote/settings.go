@@ -13,7 +13,7 @@ import (
 
 // UnpromotedSettings returns the advice to run promote --settings, if that would change Units with the documents at revision. If stranded
 // edits refuse that promotion, it explains those. It returns nil if the promotion would change nothing or be refused for another reason.
-// The Operation must be one that logs nothing.
+// An empty revision is HEAD. The Operation must be one that logs nothing.
 func (op *Operation) UnpromotedSettings(ctx context.Context, view *environment.View, revision string) []*report.Explanation {
 	if policy, err := view.Rules.Policy(); err != nil || !policy.Proven() || len(view.State.Names()) == 0 {
 		return nil
