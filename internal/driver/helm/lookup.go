@@ -28,11 +28,10 @@ func (rd *renderer) lookup(vary bool) (func(apiVersion, kind, namespace, name st
 			if secret["type"] == releaseRecordType {
 				continue
 			}
-			data, _ := secret["data"].(tree)
-			manifest.Rewrite(data, func(_ string, value any) (any, bool) {
+			manifest.Rewrite(secret, func(pointer string, value any) (any, bool) {
 				encoded, _ := value.(string)
 				plain, err := base64.StdEncoding.DecodeString(encoded)
-				if err != nil || len(plain) == 0 {
+				if err != nil || len(plain) == 0 || !below(pointer, []string{"/data"}) {
 					return value, false
 				}
 				rd.foundSecret.Store(true)
