@@ -182,8 +182,11 @@ func (r *Reviewer) checkLoss(s Subject, p driver.Proposal) *objection {
 		return nil
 	case s.withdraws():
 		return new(o.forWithdrawal(r.scope.Environment, s.Unit))
+	case r.policy.GuardsOnlyData() && l.data().isEmpty():
+		o.summary = "the plan loses moved or imported resources (destroy: data)"
+		o.answerable = true
 	case r.policy.GuardsOnlyData():
-		o.summary = "the plan " + l.harm() + " (destroy: data)"
+		o.summary = "the plan deletes data (destroy: data)"
 		o.answerable = true
 	default:
 		o.summary += " (destroy: approve, or fail-on: destroy)"
