@@ -105,7 +105,7 @@ func overview(run report.Run) []remark {
 	failed := report.Named(run, report.Failed)
 	for _, u := range run.Units {
 		onlyWaits := u.Is(report.Waiting) && !u.NeedsRecovery() // the need for a recovery has a warning of its own
-		if onlyWaits && !slices.Contains(failed, u.Unit) { // a drift check skips the Units that failed before it
+		if onlyWaits && !slices.Contains(failed, u.Unit) {      // a drift check skips the Units that failed before it
 			parts = append(parts, u.Unit+" "+phrase.Plain().Waiting(u))
 		}
 	}
