@@ -118,7 +118,7 @@ func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label
 	item.Ref = plane.Ref
 	item.Revision = plane.Revision
 	if c.documents() {
-		n, err := readStored(plane.Tree, item.Path)
+		n, err := document.Read(plane.Tree, item.Path, document.DecodeLenient)
 		if err != nil {
 			c.list.addError(fmt.Errorf("read %s: %w", plane.Ref, err))
 			return
@@ -129,15 +129,6 @@ func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label
 		item.Cells = cells()
 	}
 	c.list.Items = append(c.list.Items, item)
-}
-
-// readStored reads a document exactly as it is stored, without defaults.
-func readStored(tree observed.Tree, path string) (*document.Node, error) {
-	data, err := tree.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	return document.DecodeLenient(path, data)
 }
 
 // partition is the PARTITION cell of a resource.

@@ -86,7 +86,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	d.Kind = u.Kind
 	d.Producers = append(u.Producers(), u.ExternalProducers()...)
 	d.Template = TemplateOf(view.State, u)
-	if d.Desired, err = readStored(view.Desired, u.Path); err != nil {
+	if d.Desired, err = document.Read(view.Desired, u.Path, document.DecodeLenient); err != nil {
 		return d, err
 	}
 	receipt, err := view.State.Receipt(name)
@@ -95,7 +95,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	}
 	if receipt != nil {
 		d.lastSuccess = receipt.LastSuccess()
-		if d.Receipt, err = readStored(view.Observed, receipt.Path); err != nil {
+		if d.Receipt, err = document.Read(view.Observed, receipt.Path, document.DecodeLenient); err != nil {
 			return d, err
 		}
 	}

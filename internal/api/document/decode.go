@@ -26,6 +26,20 @@ func DecodeAuthored(file string, data []byte) (*Node, error) {
 	return n, nil
 }
 
+// Files are the files of a commit or a working tree.
+type Files interface {
+	ReadFile(name string) ([]byte, error)
+}
+
+// Read reads a file and decodes it with a function such as [Decode]. It returns the error of either step unchanged.
+func Read[T any](files Files, name string, decode func(name string, data []byte) (T, error)) (decoded T, _ error) {
+	data, err := files.ReadFile(name)
+	if err != nil {
+		return decoded, err
+	}
+	return decode(name, data)
+}
+
 // SchemaDirective returns the schema that the first line of a YAML document declares for editors, "" when there is none.
 // Decoding ignores it like every comment.
 func SchemaDirective(data []byte) string {

@@ -107,11 +107,7 @@ func AuthoredKind(ctx context.Context, repository *environment.Repository, s *en
 	if err != nil || file == "" {
 		return "", err
 	}
-	data, err := tree.ReadFile(file)
-	if err != nil {
-		return "", err
-	}
-	n, err := document.Decode(file, data)
+	n, err := document.Read(tree, file, document.Decode)
 	return n.Get("kind").Str(), err
 }
 
@@ -206,11 +202,7 @@ func opaqueRoot(view *environment.View, unit, uid string) (*resource.OpaqueRoot,
 		return nil, "", fmt.Errorf("environment %s has no opaque cleanup root %q on %s; it has %s", view.Environment, unit,
 			view.Refs.Desired, wording.OrNone(view.State.OpaqueRoots()))
 	}
-	data, err := view.Desired.ReadFile(file)
-	if err != nil {
-		return nil, "", err
-	}
-	root, err := resource.DecodeOpaqueRoot(file, data)
+	root, err := document.Read(view.Desired, file, resource.DecodeOpaqueRoot)
 	if err != nil {
 		return nil, "", err
 	}

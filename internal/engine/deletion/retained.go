@@ -1,6 +1,7 @@
 package deletion
 
 import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -16,13 +17,9 @@ func retainedAlready(view *environment.View, r Request) bool {
 		return false
 	}
 	for _, f := range view.Observed.Files(resource.TeardownsPath + "/" + r.Name + "/") {
-		data, err := view.Observed.ReadFile(f.Path)
+		evidence, err := document.Read(view.Observed, f.Path, resource.DecodeTeardownEvidence)
 		if err != nil {
 			continue // the request is then refused as for any unknown Unit
-		}
-		evidence, err := resource.DecodeTeardownEvidence(f.Path, data)
-		if err != nil {
-			continue
 		}
 		sameUnit := evidence.QualifiedName == r.Name && (r.UID == "" || r.UID == evidence.UID)
 		if sameUnit && evidence.Details.Has("artifactsRetained") {

@@ -76,11 +76,7 @@ func (r *replay) changedResources() ([]changedResource, error) {
 		if !ok || r.head.BlobID(f.Path) == f.Blob {
 			continue
 		}
-		data, err := r.view.Desired.ReadFile(f.Path)
-		if err != nil {
-			return nil, err
-		}
-		root, err := resource.DecodeOpaqueRoot(f.Path, data)
+		root, err := document.Read(r.view.Desired, f.Path, resource.DecodeOpaqueRoot)
 		if err != nil {
 			return nil, err
 		}
@@ -91,11 +87,7 @@ func (r *replay) changedResources() ([]changedResource, error) {
 
 // isMarked reports whether a file of the candidate has a deletion mark.
 func (r *replay) isMarked(path string) bool {
-	data, err := r.head.ReadFile(path)
-	if err != nil {
-		return false
-	}
-	n, err := document.DecodeLenient(path, data)
+	n, err := document.Read(r.head, path, document.DecodeLenient)
 	if err != nil {
 		return false
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -97,11 +98,7 @@ func (op *Operation) recordedEvidence(ctx context.Context, head, base,
 	if blob == "" || blob == base.BlobID(resource.ApprovalPath) {
 		return nil, present, nil
 	}
-	data, err := head.ReadFile(resource.ApprovalPath)
-	if err != nil {
-		return nil, nil, err
-	}
-	approval, err := resource.DecodeApproval(resource.ApprovalPath, data)
+	approval, err := document.Read(head, resource.ApprovalPath, resource.DecodeApproval)
 	if err != nil || approval.ObservedRevision == "" {
 		return approval, nil, err
 	}

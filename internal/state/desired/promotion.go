@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -54,11 +55,7 @@ func (p *Promotion) load(name string) (*resource.Unit, string, error) {
 	if path == "" {
 		return nil, "", fmt.Errorf("the promoted state of environment %s has no Unit %q; name one that it has, or promote a state that holds it", p.Environment, name)
 	}
-	data, err := p.Tree.ReadFile(path)
-	if err != nil {
-		return nil, "", fmt.Errorf("the promoted state of environment %s: %w", p.Environment, err)
-	}
-	u, err := resource.DecodeUnit(path, data)
+	u, err := document.Read(p.Tree, path, resource.DecodeUnit)
 	if err != nil {
 		return nil, "", fmt.Errorf("the promoted state of environment %s: %w", p.Environment, err)
 	}

@@ -75,11 +75,7 @@ func article(role resource.Role) string {
 
 // belongs reports whether a file is a readable document for a branch of this role.
 func belongs(role resource.Role, head *gitstate.Snapshot, file string) bool {
-	data, err := head.ReadFile(file)
-	if err != nil {
-		return false
-	}
-	n, err := document.Decode(file, data)
+	n, err := document.Read(head, file, document.Decode)
 	return err == nil && resource.Belongs(role, n.Get("apiVersion").Str(), n.Get("kind").Str())
 }
 

@@ -3,6 +3,7 @@ package environment
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -26,11 +27,7 @@ func ReceiptIn(commit *gitstate.Snapshot, name string) (*resource.Receipt, error
 		if commit.BlobID(path) == "" {
 			continue
 		}
-		data, err := commit.ReadFile(path)
-		if err != nil {
-			return nil, err
-		}
-		return resource.DecodeReceipt(path, data)
+		return document.Read(commit, path, resource.DecodeReceipt)
 	}
 	return nil, nil
 }

@@ -90,11 +90,7 @@ func readSingle(ctx context.Context, store *gitstate.Store, head *gitstate.Snaps
 }
 
 func decode(head *gitstate.Snapshot) (file, error) {
-	data, err := head.ReadFile(fileName)
-	if err != nil {
-		return file{}, err
-	}
-	n, err := document.Decode(fileName, data)
+	n, err := document.Read(head, fileName, document.Decode)
 	if err != nil {
 		return file{}, err
 	}

@@ -44,11 +44,7 @@ func All(tree *gitstate.Snapshot) ([]*resource.EffectLease, error) {
 
 // read decodes the lease file at path, and checks that it names the given Unit.
 func read(tree *gitstate.Snapshot, path, unit string) (*resource.EffectLease, error) {
-	data, err := tree.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	l, err := resource.DecodeEffectLease(path, data)
+	l, err := document.Read(tree, path, resource.DecodeEffectLease)
 	if err != nil {
 		return nil, err
 	}
@@ -68,11 +64,7 @@ func SnapshotOf(tree *gitstate.Snapshot, unit string) (*resource.LeaseSnapshot, 
 		return nil, err
 	}
 	if path != "" {
-		data, err := tree.ReadFile(path)
-		if err != nil {
-			return nil, err
-		}
-		u, err := resource.DecodeUnit(path, data)
+		u, err := document.Read(tree, path, resource.DecodeUnit)
 		if err != nil {
 			return nil, err
 		}

@@ -113,11 +113,7 @@ func readReceipt(s *State, path, blob string) (*resource.Receipt, error) {
 			return known, nil
 		}
 	}
-	data, err := s.Observed.Tree.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	decoded, err := resource.DecodeReceipt(path, data)
+	decoded, err := document.Read(s.Observed.Tree, path, resource.DecodeReceipt)
 	if err == nil && s.cache != nil && len(s.lineage) == 0 { // only Load fills the cache
 		s.cache.receipts.Store(key, decoded)
 	}

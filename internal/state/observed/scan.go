@@ -197,11 +197,7 @@ func readPromotion(tree Tree) (*PromotionFile, error) {
 	if err != nil || path == "" {
 		return nil, err
 	}
-	data, err := tree.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	promotion, err := resource.DecodePromotion(path, data)
+	promotion, err := document.Read(tree, path, resource.DecodePromotion)
 	if err != nil {
 		return nil, err
 	}

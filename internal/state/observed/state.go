@@ -130,11 +130,7 @@ func (u *Unit) load(tree Tree, cache *Cache) error {
 			return nil
 		}
 	}
-	data, err := tree.ReadFile(u.Path)
-	if err != nil {
-		return err
-	}
-	decoded, err := resource.DecodeUnit(u.Path, data)
+	decoded, err := document.Read(tree, u.Path, resource.DecodeUnit)
 	if err != nil {
 		return err
 	}

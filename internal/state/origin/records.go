@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
@@ -24,11 +25,7 @@ func (r Records) Last() (*resource.Promotion, error) {
 	if err != nil || file == "" {
 		return nil, err
 	}
-	data, err := r.desired.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	return resource.DecodePromotion(file, data)
+	return document.Read(r.desired, file, resource.DecodePromotion)
 }
 
 // LastID identifies the result of Last without decoding it. It is "" if there has been no promotion.

@@ -31,11 +31,7 @@ func IsPath(file string) bool { return strings.HasPrefix(file, Dir+"/") }
 // Read returns the record of a Unit with a desired spec. It is nil if the file is missing, invalid or for another spec; nothing
 // is then known about the Unit's fields.
 func Read(tree observed.Tree, unit string, spec *document.Node) Record {
-	data, err := tree.ReadFile(Path(unit))
-	if err != nil {
-		return nil
-	}
-	n, err := document.DecodeLenient(Path(unit), data)
+	n, err := document.Read(tree, Path(unit), document.DecodeLenient)
 	if err != nil || n.Get("kind").Str() != kind || n.Get("specDigest").Str() != digest(spec) {
 		return nil
 	}

@@ -108,11 +108,7 @@ func Evidence(tree *gitstate.Snapshot, u *observed.Unit) (*resource.TeardownEvid
 		if strings.Contains(strings.TrimPrefix(f.Path, dir), "/") { // of a Unit below this name
 			continue
 		}
-		data, err := tree.ReadFile(f.Path)
-		if err != nil {
-			return nil, err
-		}
-		evidence, err := resource.DecodeTeardownEvidence(f.Path, data)
+		evidence, err := document.Read(tree, f.Path, resource.DecodeTeardownEvidence)
 		if err != nil {
 			return nil, err
 		}
@@ -132,15 +128,11 @@ func WithoutBlock(current *gitstate.Snapshot, units ...string) ([]gitstate.Edit,
 	if current.BlobID(resource.BlocksPath) == "" {
 		return nil, nil
 	}
-	data, err := current.ReadFile(resource.BlocksPath)
-	if err != nil {
-		return nil, err
-	}
-	blocks, err := resource.DecodeTransitionBlocks(resource.BlocksPath, data)
+	blocks, err := document.Read(current, resource.BlocksPath, resource.DecodeTransitionBlocks)
 	if err != nil || !slices.ContainsFunc(units, func(unit string) bool { return blocks[unit] != "" }) {
 		return nil, err
 	}
 	maps.DeleteFunc(blocks, func(unit, _ string) bool { return slices.Contains(units, unit) })
-	data, err = blocks.Encode()
+	data, err := blocks.Encode()
 	return []gitstate.Edit{{Path: resource.BlocksPath, Content: data, Delete: data == nil}}, err
 }

@@ -77,11 +77,7 @@ func parametersAt(at *gitstate.Snapshot, name string) map[string]*document.Node 
 		return nil
 	}
 	file := stack.ContextPath(root.ContextDigest())
-	data, err := at.ReadFile(file)
-	if err != nil {
-		return nil
-	}
-	record, err := document.DecodeLenient(file, data)
+	record, err := document.Read(at, file, document.DecodeLenient)
 	if err != nil {
 		return nil
 	}

@@ -253,11 +253,7 @@ func (s *Source) Images() ([]string, error) {
 		if name, ok := resource.QualifiedNameOf(f.Path, resource.UnitsPath); !ok || resource.StackOf(name) != "" {
 			continue
 		}
-		data, err := s.Desired.ReadFile(f.Path)
-		if err != nil {
-			return nil, err
-		}
-		n, err := document.DecodeLenient(f.Path, data)
+		n, err := document.Read(s.Desired, f.Path, document.DecodeLenient)
 		if err != nil {
 			return nil, err
 		}
