@@ -20,22 +20,19 @@ import (
 // has no document, and looks as if the user had removed it. PendingMoves lets callers see that it must not be deleted.
 type PendingMoves struct {
 	// newNames returns the new name of each renamed Unit or Stack. The key is the existing resource whose deletion would destroy it.
-	newNames func() map[deletionTarget]string
+	newNames func() map[observed.RootKey]string
 }
-
-// A deletionTarget is a resource that can be deleted: a Stack, or a Unit that belongs to none.
-type deletionTarget struct{ kind, name string }
 
 // NewPendingMoves returns the pending moves in the documents of tree, which it reads on first use. acquired holds the StackTemplates
 // from other repositories that the caller has fetched, and may be nil. For any other such template, the copy on the desired branch is
 // used.
 func NewPendingMoves(tree *authored.Tree, s *environment.Scope, state *observed.State, acquired []desired.TemplateInput) PendingMoves {
-	return PendingMoves{newNames: sync.OnceValue(func() map[deletionTarget]string {
+	return PendingMoves{newNames: sync.OnceValue(func() map[observed.RootKey]string {
 		reader := environment.AuthoredReader{Tree: tree, Project: s.Project, Acquired: map[string]*document.Node{}, Stored: state.Roots.All}
 		for _, t := range acquired {
 			reader.Acquired[t.Name] = t.Spec
 		}
-		f := &moveFinder{state: state, newNames: map[deletionTarget]string{}}
+		f := &moveFinder{state: state, newNames: map[observed.RootKey]string{}}
 		f.addAll(reader.Read(s.Configuration))
 		return f.newNames
 	})}
@@ -44,26 +41,18 @@ func NewPendingMoves(tree *authored.Tree, s *environment.Scope, state *observed.
 // NewName returns the name that a desired Unit or Stack is about to get, or "" if no rename is pending. For a Stack that keeps its name
 // while one of its Units is renamed, it returns the new name of that Unit.
 func (m PendingMoves) NewName(kind, name string) string {
-	return m.newNames()[deletionTarget{kind, name}]
+	return m.newNames()[observed.RootKey{Kind: kind, Name: name}]
 }
 
 // Or wraps isAuthored, so that a Unit also counts as authored if deleting it would destroy a Unit with a pending rename.
 func (m PendingMoves) Or(isAuthored func(unit string) bool) func(unit string) bool {
-	return func(unit string) bool { return isAuthored(unit) || m.newNames()[targetOf(unit)] != "" }
-}
-
-// targetOf returns the resource whose deletion destroys a Unit.
-func targetOf(unit string) deletionTarget {
-	if owner := resource.StackOf(unit); owner != "" {
-		return deletionTarget{"Stack", owner}
-	}
-	return deletionTarget{"Unit", unit}
+	return func(unit string) bool { return isAuthored(unit) || m.newNames()[observed.DeclaredBy(unit)] != "" }
 }
 
 // A moveFinder collects the movedFrom fields of an environment's documents. It skips invalid ones, which validate and apply report.
 type moveFinder struct {
 	state    *observed.State
-	newNames map[deletionTarget]string
+	newNames map[observed.RootKey]string
 }
 
 func (f *moveFinder) addAll(documents environment.Authored) {
@@ -81,7 +70,7 @@ func (f *moveFinder) addAll(documents environment.Authored) {
 			}
 		}
 		if former := s.MovedFrom(); former != "" && former != s.Name && !f.hasMoved(s.Name) {
-			f.newNames[deletionTarget{"Stack", former}] = s.Name
+			f.newNames[observed.StackKey(former)] = s.Name
 		}
 	}
 }
@@ -95,7 +84,7 @@ func (f *moveFinder) add(newName string, names ...string) {
 	}
 	i := slices.IndexFunc(names, func(name string) bool { return name != newName && f.state.Unit(name) != nil })
 	if i >= 0 {
-		f.newNames[targetOf(names[i])] = newName
+		f.newNames[observed.DeclaredBy(names[i])] = newName
 	}
 }
 

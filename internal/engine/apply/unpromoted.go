@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // HasUnpromotedEdits reports whether a commit, or else HEAD, has other documents or source files for an environment than its promotions
@@ -36,10 +36,10 @@ func (op *Operation) HasUnpromotedEdits(ctx context.Context, view *environment.V
 		if released[origin.Document] == nil {
 			released[origin.Document] = op.definitionsAt(ctx, view, origin.Document)
 		}
-		if !head.defineLike(released[origin.Document], ownerOf(name)) {
+		if !head.defineLike(released[origin.Document], observed.DeclaredBy(name)) {
 			return true
 		}
-		delete(unreleased, ownerOf(name))
+		delete(unreleased, observed.DeclaredBy(name))
 	}
 	return len(unreleased) > 0 || op.hasUnpromotedFiles(ctx, view, revision)
 }
@@ -54,27 +54,17 @@ func (op *Operation) hasUnpromotedFiles(ctx context.Context, view *environment.V
 	})
 }
 
-// An owner is the direct Unit or the Stack whose document defines a Unit.
-type owner struct{ unit, stack string }
-
-func ownerOf(unit string) owner {
-	if stack := resource.StackOf(unit); stack != "" {
-		return owner{stack: stack}
-	}
-	return owner{unit: unit}
-}
-
 // definitions are the documents of one environment at one commit.
 type definitions struct {
 	// values are those of the Environment.
 	values *document.Node
 	// byOwner has the text of each Unit, and that of each Stack with its template.
-	byOwner map[owner][]byte
+	byOwner map[observed.RootKey][]byte
 }
 
 // defineLike reports whether other definitions, which may be nil, give an owner the same documents and values.
-func (d *definitions) defineLike(other *definitions, o owner) bool {
-	return other != nil && document.Equal(d.values, other.values) && bytes.Equal(d.byOwner[o], other.byOwner[o])
+func (d *definitions) defineLike(other *definitions, owner observed.RootKey) bool {
+	return other != nil && document.Equal(d.values, other.values) && bytes.Equal(d.byOwner[owner], other.byOwner[owner])
 }
 
 // definitionsAt returns the documents of a view's environment at a commit, or nil if the commit or its Environment cannot be read.
@@ -88,18 +78,18 @@ func (op *Operation) definitionsAt(ctx context.Context, view *environment.View, 
 	if err != nil {
 		return nil
 	}
-	d := &definitions{values: configuration.ReferenceValue(), byOwner: map[owner][]byte{}}
+	d := &definitions{values: configuration.ReferenceValue(), byOwner: map[observed.RootKey][]byte{}}
 	// A file that cannot be read has no text, and so differs from the one that was promoted.
 	units, _ := authored.ByName(tree, authored.UnitsOf(project.EnvironmentsPath, view.Environment))
 	for name, file := range units {
-		d.byOwner[owner{unit: name}], _ = tree.ReadFile(file)
+		d.byOwner[observed.UnitKey(name)], _ = tree.ReadFile(file)
 	}
 	templates := authored.TemplatesOf(project.EnvironmentsPath, view.Environment, project.StackTemplatesPath)
 	for _, s := range authored.Stacks(tree, authored.StacksOf(project.EnvironmentsPath, view.Environment)) {
 		text, _ := tree.ReadFile(s.File)
 		file, _ := authored.FindTemplate(tree, templates, s.TemplateName())
 		template, _ := tree.ReadFile(file)
-		d.byOwner[owner{stack: s.Name}] = slices.Concat(text, template)
+		d.byOwner[observed.StackKey(s.Name)] = slices.Concat(text, template)
 	}
 	return d
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // maxChoices is the number of combinations that are tried if several files have documents of one name.
@@ -20,28 +21,17 @@ const maxChoices = 20
 // A documentIndex has the files of all Units, Stacks and StackTemplates in a source commit. A candidate does not record the paths that
 // its run was given with --file, and a file need not be named like its document.
 type documentIndex struct {
-	files map[documentKey][]string
+	files map[observed.RootKey][]string
 	// environments is the directory of all environments, and environment is the name of the candidate's.
 	environments, environment string
 }
 
-// A documentKey identifies a document. Units of all drivers have the kind "Unit".
-type documentKey struct{ kind, name string }
-
-// keyOfUnit returns the document that declares a Unit.
-func keyOfUnit(name string) documentKey {
-	if stack := resource.StackOf(name); stack != "" {
-		return documentKey{"Stack", stack}
-	}
-	return documentKey{"Unit", name}
-}
-
 // keyCache has the key of each blob that was read. It is zero for other YAML and JSON files.
-type keyCache map[string]documentKey
+type keyCache map[string]observed.RootKey
 
 // filesOf returns the files of a commit's documents.
-func (c keyCache) filesOf(commit *gitstate.Snapshot) (map[documentKey][]string, error) {
-	files := map[documentKey][]string{}
+func (c keyCache) filesOf(commit *gitstate.Snapshot) (map[observed.RootKey][]string, error) {
+	files := map[observed.RootKey][]string{}
 	for _, f := range commit.Files("") {
 		if !f.Mode.IsRegular() || !authored.IsDocument(f.Path) {
 			continue
@@ -55,7 +45,7 @@ func (c keyCache) filesOf(commit *gitstate.Snapshot) (map[documentKey][]string, 
 			key = keyOf(f.Path, data)
 			c[f.Blob] = key
 		}
-		if key.name != "" {
+		if key.Name != "" {
 			files[key] = append(files[key], f.Path)
 		}
 	}
@@ -63,27 +53,27 @@ func (c keyCache) filesOf(commit *gitstate.Snapshot) (map[documentKey][]string, 
 }
 
 // keyOf returns the key of a Unit, Stack or StackTemplate, and the zero key for any other content.
-func keyOf(file string, data []byte) documentKey {
+func keyOf(file string, data []byte) observed.RootKey {
 	if !bytes.Contains(data, []byte("gitopsctr.io")) {
-		return documentKey{}
+		return observed.RootKey{}
 	}
 	n, err := document.DecodeAuthored(file, data)
 	if err != nil {
-		return documentKey{}
+		return observed.RootKey{}
 	}
 	api, kind, name := n.Get("apiVersion").Str(), n.Get("kind").Str(), n.Path("metadata", "name").Str()
 	switch {
 	case api == resource.UnitAPI:
-		return documentKey{"Unit", name}
+		return observed.UnitKey(name)
 	case api == resource.CoreAPI && (kind == "Stack" || kind == "StackTemplate"):
-		return documentKey{kind, name}
+		return observed.RootKey{Kind: kind, Name: name}
 	}
-	return documentKey{}
+	return observed.RootKey{}
 }
 
 // choices returns sorted lists of files that have one document for each key, if the commit has any. Documents that are applied together
 // are usually near each other, so each list has those that are nearest to one file. Paths that mention the environment come first.
-func (x documentIndex) choices(keys []documentKey) (lists [][]string) {
+func (x documentIndex) choices(keys []observed.RootKey) (lists [][]string) {
 	var options [][]string
 	for _, key := range keys {
 		if files := x.eligible(key); len(files) > 0 {
@@ -112,7 +102,7 @@ func (x documentIndex) choices(keys []documentKey) (lists [][]string) {
 
 // eligible returns the files that may have supplied a document. If the environment has its own, those of other environments do not
 // count: a candidate that was edited to look like another environment must not pass.
-func (x documentIndex) eligible(key documentKey) []string {
+func (x documentIndex) eligible(key observed.RootKey) []string {
 	own := func(file string) bool { return isBelow(file, path.Join(x.environments, x.environment)) }
 	if !slices.ContainsFunc(x.files[key], own) {
 		return x.files[key]

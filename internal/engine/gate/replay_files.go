@@ -58,8 +58,8 @@ func (r *replay) buildsWholeOrSelected(ctx context.Context, s *environment.Scope
 
 // neededDocuments returns the documents that a run must have been given to turn one state into another: those of the resources that
 // it changed or made wait, and those of all members that the partition keeps. changed are the changed Units.
-func neededDocuments(before, after *observed.State, changed []string, partition string) (keys []documentKey) {
-	add := func(key documentKey) {
+func neededDocuments(before, after *observed.State, changed []string, partition string) (keys []observed.RootKey) {
+	add := func(key observed.RootKey) {
 		if !slices.Contains(keys, key) {
 			keys = append(keys, key)
 		}
@@ -68,12 +68,12 @@ func neededDocuments(before, after *observed.State, changed []string, partition 
 		u := after.Unit(name)
 		isMember := partition != "" && after.Roots.PartitionOf(u) == partition
 		if u.Metadata.Deletion == nil && (isMember || slices.Contains(changed, name)) {
-			add(keyOfUnit(name))
+			add(observed.DeclaredBy(name))
 		}
 	}
 	for _, name := range after.Blocks.Units() {
 		if before.Blocks[name] != after.Blocks[name] {
-			add(keyOfUnit(name))
+			add(observed.DeclaredBy(name))
 		}
 	}
 	edited := changedRootsOf(before, after)
@@ -81,7 +81,7 @@ func neededDocuments(before, after *observed.State, changed []string, partition 
 	for _, root := range roots.Sorted() {
 		isMember := partition != "" && root.Metadata.Partition() == partition
 		if root.Metadata.Deletion == nil && (isMember || slices.Contains(edited, root)) {
-			add(documentKey{root.Kind, root.Name})
+			add(root.Key())
 		}
 	}
 	return keys

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A RootKey identifies a Stack or StackTemplate.
+// A RootKey identifies a Stack, a StackTemplate, or a Unit that belongs to no Stack. Units of all drivers have the kind "Unit".
 type RootKey struct{ Kind, Name string }
 
 // Key returns the key of a root.
@@ -17,6 +19,17 @@ func StackKey(name string) RootKey { return RootKey{"Stack", name} }
 
 // TemplateKey returns the key of a StackTemplate.
 func TemplateKey(name string) RootKey { return RootKey{"StackTemplate", name} }
+
+// UnitKey returns the key of a Unit that belongs to no Stack.
+func UnitKey(name string) RootKey { return RootKey{"Unit", name} }
+
+// DeclaredBy returns the resource whose document declares a Unit, and whose deletion destroys it: its Stack, or else the Unit itself.
+func DeclaredBy(unit string) RootKey {
+	if stack := resource.StackOf(unit); stack != "" {
+		return StackKey(stack)
+	}
+	return UnitKey(unit)
+}
 
 // String returns the kind and name, such as "Stack shop".
 func (k RootKey) String() string { return k.Kind + " " + k.Name }
