@@ -37,11 +37,8 @@ func (r *Reader) newAdviser(ctx context.Context, view *environment.View, o outlo
 	if !view.Gated() || r.Environments.Offline {
 		return a
 	}
-	candidates, _ := publish.Candidates(ctx, r.Environments.Store, view.Scope, view.Desired) // proposing again finds them too
+	candidates, _ := publish.OpenCandidates(ctx, r.Environments.Store, view) // proposing again finds them too
 	for _, c := range candidates {
-		if c.Standing != publish.Open {
-			continue
-		}
 		for _, name := range c.Units {
 			a.proposed[name] = c.Ref
 		}

@@ -30,6 +30,7 @@ const (
 // A Candidate is a proposed change on a branch of its own.
 type Candidate struct {
 	Ref, Revision, Subject string
+	Commit                 *gitstate.Snapshot
 	Standing               Standing
 	// Approved is the merge that approved this candidate's chain, or "".
 	Approved string
@@ -59,7 +60,7 @@ func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope
 		if err != nil {
 			return nil, err
 		}
-		c := Candidate{Ref: ref, Revision: revision, Subject: at.Subject(), Approved: Parse(at.Message()).Approved}
+		c := Candidate{Ref: ref, Revision: revision, Subject: at.Subject(), Commit: at, Approved: Parse(at.Message()).Approved}
 		parents := at.Parents()
 		if len(parents) != 1 {
 			continue // not a candidate
@@ -93,6 +94,12 @@ func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope
 	}
 	slices.SortFunc(out, func(a, b Candidate) int { return strings.Compare(a.Ref, b.Ref) })
 	return out, nil
+}
+
+// OpenCandidates returns those of the Candidates of a view that can be merged.
+func OpenCandidates(ctx context.Context, store *gitstate.Store, view *environment.View) ([]Candidate, error) {
+	all, err := Candidates(ctx, store, view.Scope, view.Desired)
+	return slices.DeleteFunc(all, func(c Candidate) bool { return c.Standing != Open }), err
 }
 
 // candidateNames returns the pattern of generated candidate branches, or nil if their names contain no ID.

@@ -43,20 +43,12 @@ func (a *Applier) underReview(ctx context.Context, view *environment.View) (open
 	if !a.Proposes(view) {
 		return nil, nil
 	}
-	store := a.op.Environments.Store
-	all, err := publish.Candidates(ctx, store, view.Scope, view.Desired)
+	all, err := publish.OpenCandidates(ctx, a.op.Environments.Store, view)
 	if err != nil {
 		return nil, err
 	}
 	for _, c := range all {
-		if c.Standing != publish.Open {
-			continue
-		}
-		at, err := store.SourceSnapshot(ctx, c.Revision)
-		if err != nil {
-			return nil, err
-		}
-		open = append(open, at)
+		open = append(open, c.Commit)
 	}
 	return open, nil
 }

@@ -52,15 +52,12 @@ func (op *Operation) openProposals(ctx context.Context, view *environment.View, 
 	if !view.Gated() {
 		return nil, nil
 	}
-	candidates, err := publish.Candidates(ctx, op.Environments.Store, view.Scope, view.Desired)
+	candidates, err := publish.OpenCandidates(ctx, op.Environments.Store, view)
 	if err != nil {
 		return nil, err
 	}
 	proposals := map[string][]string{}
 	for _, c := range candidates {
-		if c.Standing != publish.Open {
-			continue
-		}
 		frozen := slices.DeleteFunc(c.Units, func(name string) bool { return !h.Freezes(name) })
 		if len(frozen) > 0 {
 			proposals[c.Ref] = frozen

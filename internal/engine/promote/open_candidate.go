@@ -19,21 +19,13 @@ func (p *promotion) avoidNeedlessReview(ctx context.Context, view *environment.V
 	if err != nil || p.order.CandidateRef != "" || p.order.basis.isRecorded() {
 		return p, err
 	}
-	store := p.op.Environments.Store
-	candidates, err := publish.Candidates(ctx, store, view.Scope, view.Desired)
+	candidates, err := publish.OpenCandidates(ctx, p.op.Environments.Store, view)
 	if err != nil {
 		return nil, err
 	}
 	for _, c := range candidates {
-		if c.Standing != publish.Open {
-			continue
-		}
-		head, err := store.SourceSnapshot(ctx, c.Revision)
-		if err != nil {
-			return nil, err
-		}
-		recorded, _ := origin.RecordsAt(head).Last() // nil if it is unreadable
-		if earlier := p.reopen(ctx, view, recorded); earlier != nil && p.equivalent(ctx, earlier, view, head) {
+		recorded, _ := origin.RecordsAt(c.Commit).Last() // nil if it is unreadable
+		if earlier := p.reopen(ctx, view, recorded); earlier != nil && p.equivalent(ctx, earlier, view, c.Commit) {
 			return earlier, nil
 		}
 	}
