@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -73,13 +72,11 @@ func (g *getter) plane(ctx context.Context, t *environment.Scope, read bool, ref
 	}
 	switch {
 	case !read:
-		snapshot = gitstate.EmptySnapshot()
+		return observed.PlaneOf(ref, nil), nil
 	case notFetched != nil:
 		return observed.Plane{}, notFetched
 	case snapshot == nil && (named || revision != ""):
 		return observed.Plane{}, &environment.MissingRefError{Ref: ref}
-	case snapshot == nil:
-		snapshot = gitstate.EmptySnapshot()
 	case revision != "":
 		full, err := g.reader.Environments.Store.ResolveIn(ctx, snapshot.Revision(), revision)
 		if err != nil {
@@ -91,5 +88,5 @@ func (g *getter) plane(ctx context.Context, t *environment.Scope, read bool, ref
 			}
 		}
 	}
-	return observed.Plane{Ref: ref, Revision: snapshot.Revision(), Tree: snapshot}, nil
+	return observed.PlaneOf(ref, snapshot), nil
 }

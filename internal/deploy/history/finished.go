@@ -49,7 +49,7 @@ func (w *Walk) observedAt(ctx context.Context, at *State, units []string) (*obse
 	isLater := func(revision string) bool { return w.age(revision) < w.age(at.Commit.Revision()) }
 	then := at.State
 	found, err := w.history.search(ctx, func(commit *gitstate.Snapshot) (_ string, err error) {
-		if then, err = observed.Next(then, at.Desired, plane(at.Observed.Ref, commit)); err != nil {
+		if then, err = observed.Next(then, at.Desired, observed.PlaneOf(at.Observed.Ref, commit)); err != nil {
 			return "", err
 		}
 		for _, name := range units {

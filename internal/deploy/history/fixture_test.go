@@ -154,7 +154,7 @@ func (f *fixture) commit(parent *gitstate.Snapshot, message string, edits ...git
 
 // historyAt returns the history up to a desired commit, with all Receipts.
 func (f *fixture) historyAt(desired *gitstate.Snapshot) *History {
-	state, err := observed.Load(plane("desired", desired), plane("observed", f.observed), nil)
+	state, err := observed.Load(observed.PlaneOf("desired", desired), observed.PlaneOf("observed", f.observed), nil)
 	f.check(err)
 	return New(f.store, state, observed.NewCache())
 }

@@ -37,11 +37,7 @@ func (h *History) Graph() *selection.Graph {
 
 // load returns the state of a desired commit with the Receipts of an observed commit.
 func (h *History) load(documents observed.Plane, receipts *gitstate.Snapshot) (*observed.State, error) {
-	return observed.Load(documents, plane(h.state.Observed.Ref, receipts), h.cache)
-}
-
-func plane(ref string, commit *gitstate.Snapshot) observed.Plane {
-	return observed.Plane{Ref: ref, Revision: commit.Revision(), Tree: commit}
+	return observed.Load(documents, observed.PlaneOf(h.state.Observed.Ref, receipts), h.cache)
 }
 
 func union(lists ...[]string) []string {

@@ -58,7 +58,7 @@ func (h *History) cleanAt(ctx context.Context, at *gitstate.Snapshot, unit strin
 		if err != nil {
 			return false, err
 		}
-		state, err := h.load(plane(h.state.Desired.Ref, documents), at)
+		state, err := h.load(observed.PlaneOf(h.state.Desired.Ref, documents), at)
 		if err == nil && state.Unit(unit) != nil && allClean(state, group) {
 			return true, nil
 		}

@@ -84,7 +84,7 @@ func (h *History) precedesTarget(ctx context.Context, rollback holds.Rollback) (
 
 func (h *History) reverted(ctx context.Context, files Files, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
 	state := h.state
-	now, err := observed.Next(state, plane(state.Desired.Ref, head), state.Observed)
+	now, err := observed.Next(state, observed.PlaneOf(state.Desired.Ref, head), state.Observed)
 	if err != nil {
 		return nil, err
 	}

@@ -115,7 +115,7 @@ func (w *Walk) stillPending(ctx context.Context, at *State, selected, pending []
 // ChangedSince returns the selected Units that have another version than at a desired commit, sorted. It visits no state.
 func (w *Walk) ChangedSince(ctx context.Context, commit *gitstate.Snapshot) ([]string, error) {
 	now := w.present
-	then, err := observed.Next(now.State, plane(now.Desired.Ref, commit), now.Observed)
+	then, err := observed.Next(now.State, observed.PlaneOf(now.Desired.Ref, commit), now.Observed)
 	if err != nil {
 		return nil, err
 	}

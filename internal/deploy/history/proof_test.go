@@ -2,6 +2,8 @@ package history
 
 import (
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 func TestAllEvidenceAgrees(t *testing.T) {
@@ -22,7 +24,7 @@ func TestAllEvidenceAgrees(t *testing.T) {
 		f := play(t, tt.steps)
 		h := f.historyAt(f.desired)
 		for _, e := range []Evidence{Receipts, Artifacts, Clean, CleanOrPublished} {
-			proof, err := h.Prove(t.Context(), plane("desired", f.steps[1]), []string{"a", "t"}, e)
+			proof, err := h.Prove(t.Context(), observed.PlaneOf("desired", f.steps[1]), []string{"a", "t"}, e)
 			f.check(err)
 			if got := proof.Commit != nil; got != tt.want {
 				t.Errorf("%s: want a proof with evidence %d to be %t, got %t", tt.name, e, tt.want, got)

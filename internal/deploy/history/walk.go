@@ -79,7 +79,7 @@ func (w *Walk) before(ctx context.Context, at *State, limit int) (states []*Stat
 		if commit.Revision() != parents[0] {
 			return true, nil
 		}
-		if units, err := observed.Next(at.State, plane(at.Desired.Ref, commit), at.Observed); err == nil {
+		if units, err := observed.Next(at.State, observed.PlaneOf(at.Desired.Ref, commit), at.Observed); err == nil {
 			units.Environment = at.Environment
 			at = NewState(commit, units)
 			states = append(states, at)

@@ -48,7 +48,7 @@ func (w *Walk) searchProof(ctx context.Context, at *State, units []string) ([]st
 	fewest := units
 	then := at.State
 	_, err := w.history.search(ctx, func(commit *gitstate.Snapshot) (_ string, err error) {
-		if then, err = observed.Next(then, at.Desired, plane(at.Observed.Ref, commit)); err != nil {
+		if then, err = observed.Next(then, at.Desired, observed.PlaneOf(at.Observed.Ref, commit)); err != nil {
 			return "", err
 		}
 		var missing []string

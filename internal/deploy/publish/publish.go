@@ -191,8 +191,8 @@ func (p *Publisher) CheckChange(ctx context.Context, view *environment.View, c *
 	if err != nil {
 		return err
 	}
-	state, err := observed.Load(observed.Plane{Ref: view.Refs.Desired, Revision: commit.Revision(), Tree: commit},
-		observed.Plane{Ref: view.Refs.Observed, Tree: gitstate.EmptySnapshot()}, view.Cache)
+	state, err := observed.Load(observed.PlaneOf(view.Refs.Desired, commit),
+		observed.PlaneOf(view.Refs.Observed, nil), view.Cache)
 	if err != nil {
 		return fmt.Errorf("the desired state that would be published cannot be read: %w", err)
 	}

@@ -147,7 +147,7 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 
 // proposedState loads the candidate's desired state, without Receipts.
 func (r *replay) proposedState() (*observed.State, error) {
-	return observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head}, observed.Plane{Tree: gitstate.EmptySnapshot()}, r.view.Cache)
+	return observed.Load(observed.PlaneOf("", r.head), observed.PlaneOf("", nil), r.view.Cache)
 }
 
 // reproduces reports whether edits of the base produce the candidate's tree, and records the closest mismatch.

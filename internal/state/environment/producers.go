@@ -134,8 +134,8 @@ func (r *Repository) readProducers(ctx context.Context, s *Scope, known map[stri
 		if err := cmp.Or(r.NotFetched(at.Desired, heads[at.Desired]), r.NotFetched(at.Observed, heads[at.Observed])); err != nil {
 			return nil, err
 		}
-		desiredPlane := planeOf(at.Desired, heads[at.Desired])
-		observedPlane := planeOf(at.Observed, heads[at.Observed])
+		desiredPlane := observed.PlaneOf(at.Desired, heads[at.Desired])
+		observedPlane := observed.PlaneOf(at.Observed, heads[at.Observed])
 		owner := producers[names[0]]
 		if owner == nil || owner.Desired.Revision != desiredPlane.Revision || owner.Observed.Revision != observedPlane.Revision {
 			if owner, err = observed.Load(desiredPlane, observedPlane, nil); err != nil {
@@ -160,11 +160,6 @@ func (r *Repository) refsOf(s *Scope, name string) (resource.Refs, error) {
 		return resource.Refs{}, err
 	}
 	return s.Project.Refs(env, resource.RefOverrides{})
-}
-
-func planeOf(ref string, head *gitstate.Snapshot) observed.Plane {
-	head = orEmpty(head)
-	return observed.Plane{Ref: ref, Revision: head.Revision(), Tree: head}
 }
 
 // PinnedReceipts returns the Receipts of other environments that a gated commit was built with.
@@ -192,7 +187,7 @@ func (r *Repository) whenDeployed(ctx context.Context, current *observed.State, 
 		if !slices.ContainsFunc(paths, func(path string) bool { return at.BlobID(path) == blob }) {
 			return true, nil
 		}
-		state, err := r.stateOfReceipt(ctx, current.Desired, planeOf(current.Observed.Ref, at), unit)
+		state, err := r.stateOfReceipt(ctx, current.Desired, observed.PlaneOf(current.Observed.Ref, at), unit)
 		if err != nil {
 			return false, err
 		}
@@ -220,5 +215,5 @@ func (r *Repository) stateOfReceipt(ctx context.Context, head, receipts observed
 	if err != nil {
 		return nil, err
 	}
-	return observed.Next(state, planeOf(head.Ref, commit), receipts)
+	return observed.Next(state, observed.PlaneOf(head.Ref, commit), receipts)
 }

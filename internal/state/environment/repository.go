@@ -173,8 +173,8 @@ func (r *Repository) SourceRepositories(revision string) []string {
 func (r *Repository) LoadDesired(s *Scope, tree *gitstate.Snapshot) (*observed.State, error) {
 	r.loaded.mu.Lock()
 	defer r.loaded.mu.Unlock()
-	plane := observed.Plane{Ref: s.Refs.Desired, Revision: tree.Revision(), Tree: tree}
-	none := observed.Plane{Tree: gitstate.EmptySnapshot()}
+	plane := observed.PlaneOf(s.Refs.Desired, tree)
+	none := observed.PlaneOf("", nil)
 	var state *observed.State
 	var err error
 	if r.loaded.state == nil {

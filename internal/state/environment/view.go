@@ -284,8 +284,8 @@ func (v *View) WithReserved(refs []resource.RefRole) *View {
 
 // load updates State from the two heads.
 func (v *View) load() error {
-	desiredPlane := observed.Plane{Ref: v.Refs.Desired, Revision: v.Desired.Revision(), Tree: v.Desired}
-	observedPlane := observed.Plane{Ref: v.Refs.Observed, Revision: v.Observed.Revision(), Tree: v.Observed}
+	desiredPlane := observed.PlaneOf(v.Refs.Desired, v.Desired)
+	observedPlane := observed.PlaneOf(v.Refs.Observed, v.Observed)
 	var state *observed.State
 	var err error
 	if v.State == nil {

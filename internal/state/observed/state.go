@@ -35,6 +35,12 @@ type Plane struct {
 	Tree          Tree
 }
 
+// PlaneOf returns a branch at a commit. The commit is nil if the branch does not exist.
+func PlaneOf(ref string, commit *gitstate.Snapshot) Plane {
+	commit = cmp.Or(commit, gitstate.EmptySnapshot())
+	return Plane{Ref: ref, Revision: commit.Revision(), Tree: commit}
+}
+
 // A Unit is one desired Unit and the file that holds it.
 type Unit struct {
 	*resource.Unit

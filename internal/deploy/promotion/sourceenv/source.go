@@ -202,8 +202,8 @@ func (s *Source) needed(state *observed.State) []string {
 // load is State with a given cache.
 func (s *Source) load(cache *observed.Cache) (*observed.State, error) {
 	return observed.Load(
-		observed.Plane{Ref: s.Refs.Desired, Revision: s.Desired.Revision(), Tree: s.Desired},
-		observed.Plane{Ref: s.Refs.Observed, Revision: s.Observed.Revision(), Tree: s.Observed}, cache)
+		observed.PlaneOf(s.Refs.Desired, s.Desired),
+		observed.PlaneOf(s.Refs.Observed, s.Observed), cache)
 }
 
 // unclean returns the statuses that prevent a promotion from a state.

@@ -48,8 +48,8 @@ func (t *Tracer) At(environment string, desired *gitstate.Snapshot) (*Environmen
 	if s := t.states[desired.Revision()]; s != nil {
 		return s, nil
 	}
-	state, err := observed.Load(observed.Plane{Revision: desired.Revision(), Tree: desired},
-		observed.Plane{Tree: gitstate.EmptySnapshot()}, observed.NewCache())
+	state, err := observed.Load(observed.PlaneOf("", desired),
+		observed.PlaneOf("", nil), observed.NewCache())
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package sourceenv
 
 import (
-	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -55,10 +54,7 @@ func (r Reader) Upstream(ctx context.Context, target *gitstate.Snapshot) (*Upstr
 	if err != nil {
 		return nil, err
 	}
-	head := func(ref string) observed.Plane {
-		commit := cmp.Or(heads[ref], gitstate.EmptySnapshot())
-		return observed.Plane{Ref: ref, Revision: commit.Revision(), Tree: commit}
-	}
+	head := func(ref string) observed.Plane { return observed.PlaneOf(ref, heads[ref]) }
 	return upstream, upstream.add(head(recorded.DesiredRef), head(recorded.ObservedRef))
 }
 
