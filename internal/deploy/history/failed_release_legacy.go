@@ -57,10 +57,6 @@ func (h *History) producerRanSince(ctx context.Context, u *observed.Unit, attemp
 
 // succeededAfter reports whether the last success of a Unit in any environment is later than a time.
 func succeededAfter(state *observed.State, name string, t time.Time) bool {
-	owner, unit := state.Locate(name)
-	if owner == nil {
-		return false
-	}
-	receipt, _ := owner.Receipt(unit) // the Unit's own runs report an invalid one
+	receipt := state.ReceiptOf(name)
 	return receipt != nil && receipt.LastSuccess().After(resource.RunStamp{Time: t.Format(time.RFC3339)})
 }

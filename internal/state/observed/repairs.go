@@ -31,7 +31,7 @@ func Versions(producer *Unit, receipt *Receipt) []string {
 // the current ones.
 func (s *State) ChangedInputs(u *resource.Unit, then, now resource.Generations) (repaired, others int) {
 	count := func(producer, version string) {
-		switch receipt := s.receiptOf(producer); {
+		switch receipt := s.ReceiptOf(producer); {
 		case receipt != nil && receipt.Blob == version:
 		case receipt != nil && slices.Contains(receipt.Deployment.Repaired, version):
 			repaired++
@@ -53,13 +53,13 @@ func (s *State) ChangedInputs(u *resource.Unit, then, now resource.Generations) 
 // ReadsRepaired reports whether a Unit reads the Receipt of a producer whose last run was a drift repair.
 func (s *State) ReadsRepaired(u *Unit) bool {
 	return slices.ContainsFunc(u.ResolvedInputs().Receipts().Keys(), func(producer string) bool {
-		receipt := s.receiptOf(producer)
+		receipt := s.ReceiptOf(producer)
 		return receipt != nil && len(receipt.Deployment.Repaired) > 0
 	})
 }
 
-// receiptOf returns the Receipt of a producer in any environment, or nil. The producer's own status reports an invalid one.
-func (s *State) receiptOf(producer string) (receipt *Receipt) {
+// ReceiptOf returns the Receipt of a producer in any environment, or nil. The producer's own status reports an invalid one.
+func (s *State) ReceiptOf(producer string) (receipt *Receipt) {
 	if owner, name := s.Locate(producer); owner != nil {
 		receipt, _ = owner.Receipt(name)
 	}
