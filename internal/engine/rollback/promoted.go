@@ -31,7 +31,7 @@ func (b *Builder) restorePromoted(t tree) error {
 		t.write(references.Path(name), data)
 	}
 	data, err := record.Encode()
-	t[promotionrecord.Path] = treeFile{blob: document.BlobID(data), content: data}
+	t.write(promotionrecord.Path, data)
 	return err
 }
 

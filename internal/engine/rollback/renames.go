@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
@@ -131,7 +132,7 @@ func (b *Builder) translateUnit(t tree, u *observed.Unit) error {
 	if u.HasPayload() {
 		payload := resource.MaterializedPath + "/" + u.Name + "/"
 		for _, f := range b.Target.Files(payload) {
-			t[resource.MaterializedPath+"/"+name+"/"+strings.TrimPrefix(f.Path, payload)] = treeFile{blob: f.Blob}
+			t[resource.MaterializedPath+"/"+name+"/"+strings.TrimPrefix(f.Path, payload)] = desired.File{Blob: f.Blob}
 		}
 	}
 	if record := references.Read(b.Target, u.Name, u.Spec); record != nil {

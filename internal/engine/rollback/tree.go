@@ -10,31 +10,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// A treeFile is an existing blob or new content.
-type treeFile struct {
-	blob    string
-	content []byte
-}
-
 // A tree holds the files of the rollback by path.
-type tree map[string]treeFile
+type tree map[string]desired.File
 
 func (t tree) copyFrom(s *gitstate.Snapshot, prefix string) {
 	for _, f := range s.Files(prefix) {
-		t[f.Path] = treeFile{blob: f.Blob}
+		t[f.Path] = desired.File{Blob: f.Blob}
 	}
 }
 
 func (t tree) write(path string, data []byte) {
-	t[path] = treeFile{blob: document.BlobID(data), content: data}
+	t[path] = desired.File{Blob: document.BlobID(data), Content: data}
 }
 
 func (t tree) removeBelow(prefix string) {
-	maps.DeleteFunc(t, func(path string, _ treeFile) bool { return path == prefix || strings.HasPrefix(path, prefix+"/") })
+	maps.DeleteFunc(t, func(path string, _ desired.File) bool { return path == prefix || strings.HasPrefix(path, prefix+"/") })
 }
 
 // replace replaces the files at or below prefix with those of s.
@@ -54,10 +49,10 @@ func (t tree) replaceUnit(s *gitstate.Snapshot, name string) {
 
 // keepForeign copies the user's own files from s, so that a rollback does not change them.
 func (t tree) keepForeign(s *gitstate.Snapshot) {
-	maps.DeleteFunc(t, func(path string, _ treeFile) bool { return resource.IsForeign(path) })
+	maps.DeleteFunc(t, func(path string, _ desired.File) bool { return resource.IsForeign(path) })
 	for _, f := range s.Files("") {
 		if resource.IsForeign(f.Path) {
-			t[f.Path] = treeFile{blob: f.Blob}
+			t[f.Path] = desired.File{Blob: f.Blob}
 		}
 	}
 }
@@ -199,7 +194,7 @@ func (b *Builder) adopt(t tree, name string) error {
 		return fmt.Errorf("Unit %s: %w", name, err)
 	}
 	t.write(u.Path, data)
-	if record := references.Path(name); t[u.Path].blob != b.Head.BlobID(u.Path) && b.files.BlobID(record) == "" {
+	if record := references.Path(name); t[u.Path].Blob != b.Head.BlobID(u.Path) && b.files.BlobID(record) == "" {
 		delete(t, record) // the target has no record, and the present one belongs to the document that is replaced
 	}
 	return nil
@@ -226,11 +221,11 @@ func (t tree) edits(head *gitstate.Snapshot) []gitstate.Edit {
 	}
 	for _, path := range slices.Sorted(maps.Keys(t)) {
 		switch f := t[path]; {
-		case old[path] == f.blob:
-		case f.content != nil:
-			edits = append(edits, gitstate.Edit{Path: path, Content: f.content})
+		case old[path] == f.Blob:
+		case f.Content != nil:
+			edits = append(edits, gitstate.Edit{Path: path, Content: f.Content})
 		default:
-			edits = append(edits, gitstate.Edit{Path: path, Blob: f.blob})
+			edits = append(edits, gitstate.Edit{Path: path, Blob: f.Blob})
 		}
 	}
 	slices.SortFunc(edits, func(a, b gitstate.Edit) int { return strings.Compare(a.Path, b.Path) })
