@@ -3,7 +3,6 @@ package builder
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
@@ -11,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
-	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
@@ -24,7 +23,7 @@ import (
 func (k ageCheck) findDropped(ctx context.Context) (_ *OlderError, warnings []report.Note, _ error) {
 	origins, err := k.documentOrigins(ctx)
 	if err != nil {
-		return nil, nil, unlessLost(ctx, err)
+		return nil, nil, gitstate.UnlessLost(ctx, err)
 	}
 	promoting := k.builder.Promoting
 	refuses := promoting != nil && !promoting.Pinned
@@ -35,7 +34,7 @@ func (k ageCheck) findDropped(ctx context.Context) (_ *OlderError, warnings []re
 			return nil, nil, err
 		}
 		lost, err := k.reader.promotions().Dropped(ctx, files, origins[name], k.documents.Revision, k.view.Rules.MainlineHead())
-		if err := unlessLost(ctx, err); err != nil {
+		if err := gitstate.UnlessLost(ctx, err); err != nil {
 			return nil, nil, err
 		}
 		if lost.Merged != "" && refuses {
@@ -83,7 +82,7 @@ func (k ageCheck) addDroppedFiles(ctx context.Context, origins map[string]string
 		if err == nil {
 			lost, err = k.reader.promotions().Dropped(ctx, files, has, gets, k.view.Rules.MainlineHead())
 		}
-		if err := unlessLost(ctx, err); err != nil {
+		if err := gitstate.UnlessLost(ctx, err); err != nil {
 			return err
 		}
 		if lost.Merged != "" && !slices.Contains(dropping[lost.All], name) {
@@ -244,12 +243,3 @@ func (k ageCheck) replacesText(template string, has, gets *Version) bool {
 }
 
 func differs(has, gets *document.Node) bool { return gets == nil || !document.Equal(has, gets) }
-
-// unlessLost returns an error from reading an earlier commit if it is a failed fetch or a cancellation. Any other error means that the
-// commit is gone or unusable, which leaves nothing to compare.
-func unlessLost(ctx context.Context, err error) error {
-	if errors.As(err, new(*transport.FetchError)) {
-		return err
-	}
-	return ctx.Err()
-}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -52,7 +53,7 @@ func (b *Builder) versionAt(ctx context.Context, revision string) (*Version, err
 	}
 	request.SourceRevision = revision
 	v, err := b.reader.ReadVersion(ctx, b.Scope, request)
-	if err := unlessLost(ctx, err); err != nil {
+	if err := gitstate.UnlessLost(ctx, err); err != nil {
 		return nil, err
 	}
 	b.cache.versions[revision] = v
