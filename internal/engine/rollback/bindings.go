@@ -86,7 +86,7 @@ func (b *Builder) replaceRoots(t tree) error {
 		}
 	}
 	if len(b.stacks) > 0 {
-		t.copyFrom(b.Target, stack.ContextsPath)
+		t.copyFrom(b.Target, resource.ContextsPath)
 	}
 	return nil
 }

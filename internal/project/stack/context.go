@@ -11,9 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// ContextsPath is the directory of projection context records on a desired ref.
-const ContextsPath = ".gitopsctr/projection-contexts"
-
 // A Context is a projection context: the exact Project and Environment files that a Stack was expanded with (docs/spec/stacks.md,
 // section 7.1). It is stored on the desired branch, so that a later run can expand the Stack again without the authored documents.
 // The files must therefore not contain secrets.
@@ -78,7 +75,7 @@ func (c Context) SameExceptPolicy(other Context) bool {
 
 // ContextPath returns the path of a record on the desired branch.
 func ContextPath(digest string) string {
-	return ContextsPath + "/" + strings.TrimPrefix(digest, "sha256:") + ".json"
+	return resource.ContextsPath + "/" + strings.TrimPrefix(digest, "sha256:") + ".json"
 }
 
 // EncodeContext writes a record: always JSON, whatever the Project's format.

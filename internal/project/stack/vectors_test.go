@@ -134,7 +134,7 @@ func TestProjections(t *testing.T) {
 func TestContexts(t *testing.T) {
 	t.Parallel()
 	for _, tree := range trees(t) {
-		files, _ := filepath.Glob(filepath.Join(tree, filepath.FromSlash(ContextsPath), "*.json"))
+		files, _ := filepath.Glob(filepath.Join(tree, filepath.FromSlash(resource.ContextsPath), "*.json"))
 		if len(files) == 0 {
 			t.Errorf("%s has no context", tree)
 		}

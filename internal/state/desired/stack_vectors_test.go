@@ -10,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
-	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -31,7 +30,7 @@ func newLab(t *testing.T, tree string) lab {
 		Within:        func(string, string) (bool, error) { return true, nil },
 		SourceChanged: func(*Declaration, string, string) (bool, error) { return true, nil }}
 	for path, text := range l.desired {
-		if strings.HasPrefix(path, stack.ContextsPath) {
+		if strings.HasPrefix(path, resource.ContextsPath) {
 			l.projection.Context, err = document.Decode(path, []byte(text))
 			check(t, err)
 		}
