@@ -37,10 +37,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 	if err != nil {
 		return nil, nil, errors.Join(err, remove())
 	}
-	repository := cmp.Or(settings.Directory, s.Getenv("GITOPSCTR_REPOSITORY"), directory)
-	if !filepath.IsAbs(repository) {
-		repository = filepath.Join(directory, repository)
-	}
+	repository := platform.Absolute(directory, cmp.Or(settings.Directory, s.Getenv("GITOPSCTR_REPOSITORY"), directory))
 	settings.Terraform = toolPath(directory, settings.Terraform)
 	token := cmp.Or(settings.Token.Reveal(), s.Getenv("GITOPSCTR_TOKEN"), s.Getenv("GH_TOKEN"), s.Getenv("GITHUB_TOKEN"))
 	templateToken := cmp.Or(settings.TemplateToken.Reveal(), s.Getenv("GITOPSCTR_TEMPLATE_TOKEN"))
