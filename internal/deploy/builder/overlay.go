@@ -26,7 +26,7 @@ func OverlaySource(tree source.Tree, linked *authored.Tree, s *environment.Scope
 	o := &overlay{Tree: tree, added: map[string]*document.Node{}}
 	environment := resolved(linked, path.Join(s.Project.EnvironmentsPath, s.Environment))
 	removed := []string{environment + "/units", environment + "/stacks", resolved(linked, s.Project.StackTemplatesPath)}
-	for _, f := range tree.Files("") {
+	for _, f := range tree.Files() {
 		if !slices.ContainsFunc(removed, func(dir string) bool { return f.Path == dir || strings.HasPrefix(f.Path, dir+"/") }) {
 			o.files = append(o.files, f)
 		}
@@ -54,18 +54,7 @@ func resolved(linked *authored.Tree, dir string) string {
 	return target
 }
 
-func (o *overlay) Files(prefix string) []source.File {
-	if prefix == "" {
-		return o.files
-	}
-	var out []source.File
-	for _, f := range o.files {
-		if f.Path == prefix || strings.HasPrefix(f.Path, strings.TrimSuffix(prefix, "/")+"/") {
-			out = append(out, f)
-		}
-	}
-	return out
-}
+func (o *overlay) Files() []source.File { return o.files }
 
 func (o *overlay) ReadFile(name string) ([]byte, error) {
 	if n, ok := o.added[name]; ok {

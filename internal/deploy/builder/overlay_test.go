@@ -22,12 +22,10 @@ import (
 type tree map[string]string
 
 // Files implements source.Tree.
-func (t tree) Files(prefix string) []source.File {
+func (t tree) Files() []source.File {
 	var out []source.File
 	for name := range t {
-		if strings.HasPrefix(name, prefix) {
-			out = append(out, source.File{Path: name, Mode: source.ModeFile})
-		}
+		out = append(out, source.File{Path: name, Mode: source.ModeFile})
 	}
 	return out
 }
@@ -77,7 +75,7 @@ func TestOverlaySource(t *testing.T) {
 			s := &environment.Scope{Target: environment.Target{Environment: "dev"}, Project: environment.Project{Project: project}}
 			over := builder.OverlaySource(here, authored.Follow(tt.linked), s, documents)
 			var got []string
-			for _, f := range over.Files("") {
+			for _, f := range over.Files() {
 				got = append(got, f.Path)
 			}
 			slices.Sort(got)

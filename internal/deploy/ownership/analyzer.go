@@ -52,26 +52,12 @@ func (s *Analyzer) Part(ctx context.Context, revision, dir string) (*source.Inde
 	if err != nil {
 		return nil, err
 	}
-	index, err := source.NewIndex(below{source.OfCommit(snapshot), dir})
+	index, err := source.NewIndex(source.OfCommitDir(snapshot, dir))
 	if err != nil {
 		return nil, err
 	}
 	s.trees[key] = index
 	return index, nil
-}
-
-// below is the part of a source tree at and below a directory.
-type below struct {
-	source.Tree
-	dir string
-}
-
-// Files implements source.Tree.
-func (b below) Files(prefix string) []source.File {
-	if prefix == "" && b.dir != "." {
-		prefix = b.dir
-	}
-	return b.Tree.Files(prefix)
 }
 
 // AnalyzeDesired analyzes a desired Unit at the revision that it is pinned to.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -194,8 +195,10 @@ func TestDiskIsTheTreeThatWasCheckedOut(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	var below []string
-	for _, f := range disk.Files("s/sub/deep") {
-		below = append(below, f.Path)
+	for _, f := range disk.Files() {
+		if strings.HasPrefix(f.Path+"/", "s/sub/deep/") {
+			below = append(below, f.Path)
+		}
 	}
 	if diff := cmp.Diff([]string{"s/sub/deep", "s/sub/deep/c.tf"}, below); diff != "" {
 		t.Errorf("below (-want +got):\n%s", diff)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"strings"
 )
 
 // A Disk is a Tree of a directory that does not change while in use. It omits .git, sockets and devices.
@@ -46,16 +45,8 @@ func (d *Disk) list(path string, e fs.DirEntry, err error) error {
 	return nil
 }
 
-// Files lists the entries at and below prefix. Every directory has an entry.
-func (d *Disk) Files(prefix string) []File {
-	var files []File
-	for _, f := range d.files {
-		if prefix == "" || f.Path == prefix || strings.HasPrefix(f.Path, prefix+"/") {
-			files = append(files, f)
-		}
-	}
-	return files
-}
+// Files lists the entries. Every directory has an entry.
+func (d *Disk) Files() []File { return d.files }
 
 // ReadFile returns the content of a file, or the text of a symbolic link.
 func (d *Disk) ReadFile(path string) ([]byte, error) {

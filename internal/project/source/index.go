@@ -50,7 +50,7 @@ func (e *entry) dir() bool { return e.file.Mode == ModeDir }
 func NewIndex(t Tree) (*Index, error) {
 	x := &Index{tree: t, root: &entry{file: File{Mode: ModeDir}},
 		links: map[string]string{}, pointers: map[string]bool{}, ids: map[contentKey]string{}}
-	files := slices.SortedFunc(slices.Values(t.Files("")), func(a, b File) int { return strings.Compare(a.Path, b.Path) })
+	files := slices.SortedFunc(slices.Values(t.Files()), func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 	for _, f := range files {
 		if !validTreePath(f.Path) {
 			return nil, fmt.Errorf("the source tree has the unsafe path %q; remove it from the repository", f.Path)

@@ -29,8 +29,8 @@ func (f File) Symlink() bool { return f.Mode == ModeSymlink }
 
 // A Tree is an immutable set of files.
 type Tree interface {
-	// Files lists the entries at and below prefix, "" for all, in any order.
-	Files(prefix string) []File
+	// Files lists the entries, in any order.
+	Files() []File
 	// ReadFile returns the content of a listed file; the content of a symbolic link is its text. It must be safe for
 	// concurrent use.
 	ReadFile(path string) ([]byte, error)

@@ -26,12 +26,9 @@ func link(text string) memoryFile       { return memoryFile{ModeSymlink, text} }
 
 func newTree(entries map[string]memoryFile) *memoryTree { return &memoryTree{entries: entries} }
 
-func (t *memoryTree) Files(prefix string) []File {
+func (t *memoryTree) Files() []File {
 	var files []File
 	for path, f := range t.entries {
-		if prefix != "" && path != prefix && !strings.HasPrefix(path, prefix+"/") {
-			continue
-		}
 		blob := sha1.Sum(fmt.Appendf(nil, "blob %d\x00%s", len(f.data), f.data))
 		file := File{Path: strings.TrimSuffix(path, "/"), Mode: f.mode, Blob: fmt.Sprintf("%x", blob)}
 		if strings.HasSuffix(path, "/") {

@@ -68,9 +68,9 @@ func (c commit) Files(prefix string) []gitstate.File {
 // sources is a plane as a source.Tree.
 type sources struct{ plane }
 
-func (s sources) Files(prefix string) []source.File {
+func (s sources) Files() []source.File {
 	var out []source.File
-	for _, f := range s.plane.Files(prefix) {
+	for _, f := range s.plane.Files("") {
 		out = append(out, source.File{Path: f.Path, Mode: source.ModeFile, Blob: f.Blob})
 	}
 	return out

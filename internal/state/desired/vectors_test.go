@@ -126,8 +126,8 @@ type recordedTree struct {
 	executable map[string]bool
 }
 
-func (r recordedTree) Files(prefix string) []source.File {
-	out := sources{r.plane}.Files(prefix)
+func (r recordedTree) Files() []source.File {
+	out := sources{r.plane}.Files()
 	for i := range out {
 		if r.executable[out[i].Path] {
 			out[i].Mode = source.ModeExecutable
