@@ -2,6 +2,7 @@ package desired
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -99,9 +100,11 @@ func TestOwnedUnitsMoveWithTheirTemplate(t *testing.T) {
 func TestRevisionOfAnOwnedUnitThatCannotBeRead(t *testing.T) {
 	t.Parallel()
 	in := ownedInput(t, nil, revision, templateRevision)
-	in.Source.At = nil
+	in.Source.At = func(_ context.Context, asked string) (*source.Index, error) {
+		return nil, errors.New(asked + " cannot be read")
+	}
 	_, err := Build(t.Context(), in)
-	if err == nil || !strings.Contains(err.Error(), "Unit shop/api: its source revision "+templateRevision+" cannot be read") {
+	if err == nil || !strings.Contains(err.Error(), "Unit shop/api: "+templateRevision+" cannot be read") {
 		t.Errorf("want an error that names the Unit and the revision, got %v", err)
 	}
 }

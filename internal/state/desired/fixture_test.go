@@ -76,6 +76,8 @@ func (s sources) Files() []source.File {
 	return out
 }
 
+func noExternalChanges(context.Context, *Declaration, string) ([]string, error) { return nil, nil }
+
 // A setting is an environment with everything that an apply reads.
 type setting struct {
 	project, environment string
@@ -107,7 +109,7 @@ func (s setting) input(t testing.TB) Input {
 		Project: project, Environment: environment,
 		State: state(t, s.desired, s.observed), Promotion: s.promotion, Partition: s.partition, Dry: s.dry,
 		Source: Source{Tree: index, Revision: orElse(s.revision, revision), Hasher: &source.Hasher{},
-			Usable: func(context.Context, string, string) (bool, error) { return true, nil }},
+			Usable: func(context.Context, string, string) (bool, error) { return true, nil }, ExternalInputs: noExternalChanges},
 		Runnable: alwaysRunnable,
 	}
 	for _, file := range slices.Sorted(maps.Keys(s.authored)) {

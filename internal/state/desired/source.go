@@ -23,14 +23,14 @@ type Source struct {
 	Revision string
 	// Unborn is set for the worktree of a clone that has no commit yet.
 	Unborn bool
-	// At opens the tree of a revision that a declaration names; nil when none does.
+	// At opens the tree of a revision that a declaration names.
 	At func(ctx context.Context, revision string) (*source.Index, error)
 	// Hasher caches file hashes over several builds of one run.
 	Hasher *source.Hasher
 	// Usable reports whether a Unit may keep its source revision when it would otherwise move to another
 	// (docs/spec/apply-references.md, section 3.4).
 	Usable func(ctx context.Context, revision, other string) (bool, error)
-	// ExternalInputs, if set, returns a Unit's external inputs that differ between a revision and the one it would move to.
+	// ExternalInputs returns a Unit's external inputs that differ between a revision and the one it would move to.
 	ExternalInputs func(ctx context.Context, d *Declaration, revision string) ([]string, error)
 	// Stays, if set, reports whether a Unit is to keep its input hash and revision although its next source has another hash.
 	Stays func(unit string, next *resource.Source) bool
@@ -102,11 +102,9 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit,
 // keepRevision keeps the pinned revision unless external inputs, such as local modules above source.path, have changed. The input hash
 // does not cover them, so only a new revision redeploys the Unit.
 func (s *Source) keepRevision(ctx context.Context, in *unitInput, revision string) error {
-	if s.ExternalInputs != nil {
-		var err error
-		if in.modules, err = s.ExternalInputs(ctx, in.doc, revision); err != nil {
-			return fmt.Errorf("Unit %s: compare its external inputs with revision %s: %w", in.name, revision, err)
-		}
+	var err error
+	if in.modules, err = s.ExternalInputs(ctx, in.doc, revision); err != nil {
+		return fmt.Errorf("Unit %s: compare its external inputs with revision %s: %w", in.name, revision, err)
 	}
 	if len(in.modules) == 0 {
 		in.source.Revision = revision
@@ -149,8 +147,6 @@ func (s *Source) treeOf(ctx context.Context, d *Declaration) (*source.Index, err
 		return d.Promoted.Tree, nil
 	case authored.Revision == "":
 		return s.Tree, nil
-	case s.At == nil:
-		return nil, fmt.Errorf("its source revision %s cannot be read: this run knows no revision but its own", authored.Revision)
 	}
 	return s.At(ctx, d.SourceRevision())
 }
