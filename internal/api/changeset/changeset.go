@@ -23,6 +23,9 @@ const (
 // Destructive reports whether the action deletes a live resource.
 func (a Action) Destructive() bool { return a == Destroy || a == Replace }
 
+// Loses reports whether the action deletes a live resource or stops managing it.
+func (a Action) Loses() bool { return a.Destructive() || a == Forget }
+
 // includes reports whether a review of action a also allows action b. A replacement becomes an update if an unknown value turns out to
 // be unchanged, and a creation if it was interrupted.
 func (a Action) includes(b Action) bool {

@@ -47,7 +47,7 @@ func (pl *planner) routesFor(ctx context.Context, a attempt) (moved.Routes, erro
 	mayMatter := len(a.output.Errors()) > 0
 	if a.plan != nil {
 		mayMatter = slices.ContainsFunc(a.plan.Instances, func(i plans.Instance) bool {
-			return i.Moved() || i.Lost() || pl.unit.Mode.RolledBack
+			return i.Moved() || i.Action.Loses() || pl.unit.Mode.RolledBack
 		})
 	}
 	if !mayMatter || pl.unit.Previous.Routes == nil {

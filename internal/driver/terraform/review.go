@@ -28,7 +28,7 @@ func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
 		proposal.Resources = append(proposal.Resources, p.ListedResources()...)
 	}
 	for i, r := range proposal.Resources {
-		if r.Action.Destructive() || r.Action == changeset.Forget {
+		if r.Action.Loses() {
 			proposal.Resources[i].Stranded = pl.moves.Stranded[r.Address]
 		}
 	}

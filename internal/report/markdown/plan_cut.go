@@ -64,7 +64,7 @@ func allot(entries []planEntry, room int) []int {
 
 // rank orders the entries of a plan. Those of the highest rank are left out first.
 func (e planEntry) rank() int {
-	if e.IsLoss() {
+	if e.Action.Loses() {
 		return 0
 	}
 	return 1 + len(e.Others)

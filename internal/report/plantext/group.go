@@ -23,7 +23,7 @@ func (p Plan) Groups() []Group {
 	for _, b := range p.Blocks {
 		switch {
 		case b.Role == Legend:
-		case b.IsLoss():
+		case b.Action.Loses():
 			losses = append(losses, Group{Block: b})
 		case !b.showsUpdate():
 			others = append(others, Group{Block: b})

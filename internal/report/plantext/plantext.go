@@ -45,9 +45,6 @@ const (
 // readData is the action on a data source. The other actions are those of the drivers' changes.
 const readData changeset.Action = "read"
 
-// IsLoss reports whether the block's resource is deleted, or is no longer managed.
-func (b *Block) IsLoss() bool { return b.Action.Destructive() || b.Action == changeset.Forget }
-
 // readers has the reader for each kind of Unit whose plans are not plain text.
 var readers = map[string]func(lines []string) []Block{
 	"Terraform":            readTerraform,

@@ -85,7 +85,7 @@ func (s *Search) belongsAt(i plans.Instance, to string, c code) bool {
 	switch {
 	case s.routes.Rollback:
 		return c.declared[to]
-	case !i.Lost():
+	case !i.Action.Loses():
 		return false
 	case c.declared[to]:
 		return c.vacant[to] || len(s.routes.To[to]) > 0

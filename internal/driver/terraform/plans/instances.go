@@ -22,9 +22,6 @@ func (i Instance) Declared() bool {
 	return i.Action != changeset.Destroy && i.Action != changeset.Forget
 }
 
-// Lost reports whether the instance's object leaves the state, because the plan destroys, replaces or forgets it.
-func (i Instance) Lost() bool { return i.Action.Destructive() || i.Action == changeset.Forget }
-
 // Imported reports whether the plan imports the instance.
 func (i Instance) Imported() bool { return i.Stored == "" && i.Action != changeset.Create }
 
