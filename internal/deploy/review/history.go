@@ -142,7 +142,7 @@ func (f *planFinder) mergedBy(ctx context.Context, revision, branch string) look
 // first parents, which covers merge commits, squashes, rebases and merge queues alike.
 func (f *planFinder) search(ctx context.Context, offers *offers, branch, revision, deployed string) error {
 	for i := range maxCommits {
-		commit, err := f.commit(ctx, revision)
+		commit, err := f.store.History.Commit(ctx, revision)
 		if err != nil {
 			return err
 		}
@@ -251,13 +251,4 @@ func (f *planFinder) sourceOf(ctx context.Context, desired, fallback string) (st
 		return "", fmt.Errorf("the source commit of desired revision %.12s is not recorded", desired)
 	}
 	return revision, nil
-}
-
-// commit reads a commit through History, which fetches its ancestors in the same round trip.
-func (f *planFinder) commit(ctx context.Context, revision string) (commit *gitstate.Snapshot, err error) {
-	err = f.store.History.Walk(ctx, revision, func(s *gitstate.Snapshot) (bool, error) {
-		commit = s
-		return false, nil
-	})
-	return commit, err
 }

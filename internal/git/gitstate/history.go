@@ -52,6 +52,15 @@ func (h *History) Walk(ctx context.Context, revision string, visit func(*Snapsho
 	})
 }
 
+// Commit reads one commit as Walk does, which fetches its ancestors in the same round trip.
+func (h *History) Commit(ctx context.Context, revision string) (commit *Snapshot, err error) {
+	err = h.Walk(ctx, revision, func(s *Snapshot) (bool, error) {
+		commit = s
+		return false, nil
+	})
+	return commit, err
+}
+
 // Reader returns a function that reads the ancestors of a commit, for a caller that chooses its own path from child to parent. It fetches
 // as Walk does.
 func (h *History) Reader(ctx context.Context, head string) func(revision string) (*Snapshot, error) {

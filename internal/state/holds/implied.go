@@ -40,7 +40,7 @@ func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitst
 		if len(parents) == 0 || appliesDocuments {
 			break
 		}
-		parent, err := commitAt(ctx, store, parents[len(parents)-1]) // a merge's last parent is the candidate
+		parent, err := store.History.Commit(ctx, parents[len(parents)-1]) // a merge's last parent is the candidate
 		if err != nil {
 			return nil, fmt.Errorf("look for a rollback on %s: %w", ref, err)
 		}
@@ -52,15 +52,6 @@ func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitst
 	}
 	slices.Reverse(list)
 	return list.Where(func(h Hold) bool { return len(h.Units) > 0 }), nil
-}
-
-// commitAt reads one commit through History, which fetches its ancestors in the same round trip.
-func commitAt(ctx context.Context, store *gitstate.Store, revision string) (commit *gitstate.Snapshot, err error) {
-	err = store.History.Walk(ctx, revision, func(s *gitstate.Snapshot) (bool, error) {
-		commit = s
-		return false, nil
-	})
-	return commit, err
 }
 
 // reasonOf returns the reason in the message of a rollback commit.

@@ -67,7 +67,7 @@ func findRollbacks(ctx context.Context, history *gitstate.History, head, since s
 func RollbackBetween(ctx context.Context, store *gitstate.Store, before, after *gitstate.Snapshot) (_ *Rollback, err error) {
 	change := after
 	if parents := after.Parents(); len(parents) > 1 {
-		if change, err = commitAt(ctx, store, parents[len(parents)-1]); err != nil {
+		if change, err = store.History.Commit(ctx, parents[len(parents)-1]); err != nil {
 			return nil, err
 		}
 	}
