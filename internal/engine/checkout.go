@@ -103,14 +103,6 @@ func (co *Checkout) isCommitted(file string, head *gitstate.Snapshot, committed 
 // Root returns the directory of the worktree.
 func (co *Checkout) Root() string { return co.root }
 
-// reportDirectory returns the absolute path of a report directory that the user named, or "" if dir is empty.
-func (co *Checkout) reportDirectory(dir string) string {
-	if dir == "" || filepath.IsAbs(dir) {
-		return dir
-	}
-	return filepath.Join(co.directory, dir)
-}
-
 // fromRoot makes a file argument relative to the repository root. A path that does not exist in the working directory is unchanged.
 func (co *Checkout) fromRoot(file string) string {
 	absolute := platform.Absolute(co.directory, file)

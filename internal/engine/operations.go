@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -140,7 +141,7 @@ func (e *Engine) Converge(ctx context.Context, r converge.Request) (operation.Ou
 
 // Plan previews a converge.
 func (e *Engine) Plan(ctx context.Context, r plan.Request) (operation.Outcome, error) {
-	r.ReportDir = e.Checkout.reportDirectory(r.ReportDir)
+	r.ReportDir = platform.AbsoluteIfSet(e.Checkout.directory, r.ReportDir)
 	if r.Unmerged {
 		e.environments.PullRequestBase = r.Base
 	}
@@ -175,7 +176,7 @@ func (e *Engine) Changelog(ctx context.Context, r changelog.Request) (report.Cha
 
 // Reconcile runs the driver of one Unit.
 func (e *Engine) Reconcile(ctx context.Context, r reconcile.Request) (operation.Outcome, error) {
-	r.ReportDir = e.Checkout.reportDirectory(r.ReportDir)
+	r.ReportDir = platform.AbsoluteIfSet(e.Checkout.directory, r.ReportDir)
 	outcome, err := e.reconcile.Reconcile(ctx, r)
 	return outcome, e.explainRefusal(ctx, r.Target, err)
 }

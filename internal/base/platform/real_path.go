@@ -25,3 +25,11 @@ func Absolute(dir, name string) string {
 	}
 	return filepath.Join(dir, name)
 }
+
+// AbsoluteIfSet is Absolute for an optional path. An empty path stays empty.
+func AbsoluteIfSet(dir, name string) string {
+	if name == "" {
+		return ""
+	}
+	return Absolute(dir, name)
+}

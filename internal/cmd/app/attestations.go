@@ -11,10 +11,10 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -25,8 +25,9 @@ import (
 func attestations(s *cli.IO, dir string) (*attestation.Policy, error) {
 	options := attestation.Options{
 		Sign: s.Getenv(signVariable), Token: identityToken(s),
-		TrustedRoot: resolvePath(dir, s.Getenv("GITOPSCTR_SIGSTORE_ROOT")), Services: resolvePath(dir, s.Getenv("GITOPSCTR_SIGSTORE_SERVICES")),
-		Builder: "https://github.com/gitopsctr/gitopsctr", Run: controller(s).WorkflowURL,
+		TrustedRoot: platform.AbsoluteIfSet(dir, s.Getenv("GITOPSCTR_SIGSTORE_ROOT")),
+		Services:    platform.AbsoluteIfSet(dir, s.Getenv("GITOPSCTR_SIGSTORE_SERVICES")),
+		Builder:     "https://github.com/gitopsctr/gitopsctr", Run: controller(s).WorkflowURL,
 		Key: func() (key, password []byte, err error) {
 			key, err = keyText(s, dir, s.Getenv(signVariable))
 			return key, []byte(s.Getenv("COSIGN_PASSWORD")), err
@@ -87,21 +88,13 @@ func requiredSigners(s *cli.IO, dir string) *attestation.Signers {
 func keyText(s *cli.IO, dir, where string) ([]byte, error) {
 	name, ok := strings.CutPrefix(where, "env://")
 	if !ok {
-		return os.ReadFile(resolvePath(dir, where))
+		return os.ReadFile(platform.AbsoluteIfSet(dir, where))
 	}
 	text := s.Getenv(name)
 	if text == "" {
 		return nil, fmt.Errorf("the variable %s is empty", name)
 	}
 	return []byte(text), nil
-}
-
-// resolvePath resolves a relative path against dir. An empty path stays empty.
-func resolvePath(dir, path string) string {
-	if path == "" || filepath.IsAbs(path) {
-		return path
-	}
-	return filepath.Join(dir, path)
 }
 
 // identityToken returns a source of the job's OIDC token: SIGSTORE_ID_TOKEN, or else the runner.
