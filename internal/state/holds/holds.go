@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -123,15 +124,7 @@ func (h Hold) FreedBy(units []string) []string {
 
 // withAddedProducers returns some Units and, transitively, the producers that the rollback added for them, sorted.
 func (h Hold) withAddedProducers(units []string) []string {
-	units = slices.Clone(units)
-	for i := 0; i < len(units); i++ {
-		for _, producer := range h.AddedProducers[units[i]] {
-			if !slices.Contains(units, producer) {
-				units = append(units, producer)
-			}
-		}
-	}
-	return union(units, nil)
+	return graph.Reachable(units, func(unit string) []string { return h.AddedProducers[unit] })
 }
 
 // without returns the hold after some of its Units were lifted.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -76,22 +77,17 @@ func (d *draft) neededWith(selected []string, producers func(units []string) []s
 // so must its undeclared consumers.
 func (d *draft) provingProducers(units []string) []string {
 	if d.Target.Independent() {
-		graph := d.sourceGraph()
+		g := d.sourceGraph()
 		var consumers []string
 		if !d.Selection.Limited() && !d.KeepValues {
-			units, consumers = graph.WholeServices(units), graph.UndeclaredConsumers(units)
+			units, consumers = g.WholeServices(units), g.UndeclaredConsumers(units)
 		}
-		return append(graph.Converge(units, selection.ConvergeOptions{Independent: true}).Units, consumers...)
+		return append(g.Converge(units, selection.ConvergeOptions{Independent: true}).Units, consumers...)
 	}
-	units = slices.Clone(units)
-	for i := 0; i < len(units); i++ { // units grows, so this adds producers transitively
-		for _, producer := range d.source.Unit(units[i]).Producers() {
-			if d.deployed(producer) != nil && !slices.Contains(units, producer) {
-				units = append(units, producer)
-			}
-		}
-	}
-	return units
+	isUndeployed := func(name string) bool { return d.deployed(name) == nil }
+	return graph.Reachable(units, func(name string) []string {
+		return slices.DeleteFunc(slices.Clone(d.source.Unit(name).Producers()), isUndeployed)
+	})
 }
 
 // followValues returns Release.Values for some released Units. A producer that gets new content may get new outputs. Its consumers in
