@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -93,7 +94,7 @@ func (d *delivery) pullsOfChangelog(ctx context.Context) (pulls []movedPull, _ e
 			pulls = append(pulls, movedPull{merge, entry})
 		default:
 			p := &pulls[i]
-			p.Brought, p.Removed, p.Missing = union(p.Brought, entry.Brought), union(p.Removed, entry.Removed), union(p.Missing, entry.Missing)
+			p.Brought, p.Removed, p.Missing = lists.Union(p.Brought, entry.Brought), lists.Union(p.Removed, entry.Removed), lists.Union(p.Missing, entry.Missing)
 		}
 	}
 	return pulls, nil
@@ -140,7 +141,7 @@ func (d *delivery) textFor(pull movedPull, comment comments.Status) (comments.Te
 	}
 	run := d.deployed.Run
 	if len(pull.Removed) > 0 {
-		lacking := union(pull.Removed, pull.Missing)
+		lacking := lists.Union(pull.Removed, pull.Missing)
 		text := comments.Text{Line: markdown.RolledBackHeadline(run.Environment, lacking),
 			Scope: comments.Scope{Units: []string{}, Partial: true, RolledBack: true}, // without Units, only a changelog replaces it
 			Body:  func(limit int) string { return markdown.RolledBack(run, lacking, d.notifier.page(limit)) }}
@@ -199,10 +200,6 @@ func withLeftOut(run report.Run, missing []string) report.Run {
 		run.Problems = append(slices.Clip(run.Problems), service.Problem())
 	}
 	return run
-}
-
-func union(a, b []string) []string {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
 // without returns some Units apart from others. The result is never nil.

@@ -3,6 +3,7 @@ package resource
 import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // ociImages describes the Unit kind OciImages (docs/spec/drivers.md, section 3.1). Such a Unit builds an image from a Dockerfile
@@ -63,7 +64,7 @@ func checkImageTarget(spec *document.Node, pointer string, tokens []string) erro
 		return nil
 	}
 	targets := spec.Path("publish", "targets").Keys()
-	return declared(pointer, tokens, sortedSet(targets), "the Unit has no such target; its targets are")
+	return declared(pointer, tokens, lists.Union(targets), "the Unit has no such target; its targets are")
 }
 
 // authoredImagePublish is the shape of spec.publish in an authored Unit, where repositories and tags may be references. The Python

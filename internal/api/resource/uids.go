@@ -1,10 +1,10 @@
 package resource
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // A UnitProvenance holds the inputs of a new root Unit's UID (docs/spec/documents.md, section 8).
@@ -26,7 +26,7 @@ func (p UnitProvenance) UID() string {
 		document.NewField("name", document.NewString(p.Name)),
 		document.NewField("source", p.Source.Node()),
 		document.NewField("sourceRevision", document.TextOrNull(p.SourceRevision)),
-		document.NewField("finalizedUids", document.NewStrings(sortedSet(p.FinalizedUIDs)))))
+		document.NewField("finalizedUids", document.NewStrings(lists.Union(p.FinalizedUIDs)))))
 }
 
 // RootUID returns the UID of a new Stack or StackTemplate. finalized are the UIDs of its earlier incarnations.
@@ -37,7 +37,7 @@ func RootUID(kind, name, sourceRevision string, finalized []string) string {
 		document.NewField("name", document.NewString(name)),
 		document.NewField("sourceRevision", document.TextOrNull(sourceRevision)))
 	if len(finalized) > 0 {
-		provenance += "\x00reincarnations:" + strings.Join(sortedSet(finalized), "\x00")
+		provenance += "\x00reincarnations:" + strings.Join(lists.Union(finalized), "\x00")
 	}
 	return document.UID(provenance)
 }
@@ -64,10 +64,4 @@ func DocumentUID(doc *document.Node) string {
 
 func canonical(fields ...document.Field) string {
 	return string(document.CanonicalJSON(document.NewMap(fields...)))
-}
-
-func sortedSet(all []string) []string {
-	sorted := slices.Clone(all)
-	slices.Sort(sorted)
-	return slices.Compact(sorted)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
@@ -107,7 +108,7 @@ func (f *finder) hasLaterCommit(ctx context.Context, at *history.State, units []
 			commits = append(commits, u.SourceRevision())
 		}
 	}
-	for _, commit := range union(commits) {
+	for _, commit := range lists.Union(commits) {
 		if commit == "" || commit == f.matcher.name.Commit {
 			continue
 		}

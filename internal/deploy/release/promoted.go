@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -32,7 +33,7 @@ func (m *matcher) judgePromoted(ctx context.Context, at *history.State, u *obser
 	if !v.hotfix { // the source never had a hotfix, so only its files identify it
 		// An image may come from a producer that only the source has.
 		builds := source.Graph.Converge(supplying, selection.ConvergeOptions{Independent: true}).Units
-		for _, name := range union(supplying, lackedBy(at.State, builds)) {
+		for _, name := range lists.Union(supplying, lackedBy(at.State, builds)) {
 			if theirs, err := m.judge(ctx, source, source.Unit(name)); err != nil || theirs == different || theirs == undefined {
 				return theirs, err
 			}

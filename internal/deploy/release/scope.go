@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -48,10 +49,10 @@ func (s Search) newScope(pairer observed.Pairer) scope {
 func (s scope) compared(at *history.State) []string {
 	named := s.Named(at.State)
 	if s.target == nil {
-		return union(named, at.Graph.Converge(named, selection.ConvergeOptions{Independent: true}).Units)
+		return lists.Union(named, at.Graph.Converge(named, selection.ConvergeOptions{Independent: true}).Units)
 	}
 	released := at.Graph.Promotion(named, selection.PromotionOptions{Independent: s.target.Independent()}).Units
-	return union(named, released, lackedBy(s.target.State, at.Graph.WithProducers(named)))
+	return lists.Union(named, released, lackedBy(s.target.State, at.Graph.WithProducers(named)))
 }
 
 // suppliers returns the Units of a promotion's source that give a Unit of the target its content: its counterpart, and the Units whose
@@ -71,8 +72,4 @@ func suppliers(pairer observed.Pairer, target *observed.State, u *observed.Unit,
 // lackedBy returns those of some Units that a state does not have.
 func lackedBy(at *observed.State, units []string) []string {
 	return slices.DeleteFunc(slices.Clone(units), func(name string) bool { return at.Unit(name) != nil })
-}
-
-func union(lists ...[]string) []string {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -66,7 +67,7 @@ func (p *planning) planExternal(ctx context.Context) error {
 		}
 	}
 	for _, env := range slices.Sorted(maps.Keys(read)) {
-		if err := p.planEnvironment(ctx, env, distinct(read[env]), distinct(needed[env])); err != nil {
+		if err := p.planEnvironment(ctx, env, lists.Union(read[env]), lists.Union(needed[env])); err != nil {
 			return err
 		}
 	}
@@ -244,6 +245,3 @@ func withExternalNames(env string, emit func(report.Event)) func(report.Event) {
 		emit(event)
 	}
 }
-
-// distinct returns the names sorted and without duplicates.
-func distinct(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }

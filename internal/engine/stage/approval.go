@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -49,7 +50,7 @@ func (op *Operation) Approve(ctx context.Context, job Job, codes []string) (Appr
 		return Approval{}, err
 	}
 	if commit == "" {
-		return Approval{Approved: approved, Units: sorted(slices.Concat(c.own.history.Graph().Deployment(approved), followers(state, approved)))}, nil
+		return Approval{Approved: approved, Units: lists.Union(c.own.history.Graph().Deployment(approved), followers(state, approved))}, nil
 	}
 	graph := c.own.releases[commit].graph
 	if commit != c.commit {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -63,7 +64,7 @@ func (s stoppage) and(more stoppage) stoppage {
 	if len(s.units) == 0 {
 		return more
 	}
-	s.units = sorted(slices.Concat(s.units, more.units))
+	s.units = lists.Union(s.units, more.units)
 	s.holds = slices.Concat(s.holds, more.holds.Where(func(h holds.Hold) bool {
 		return len(s.holds) == 0 || (h.Environment == s.holds[0].Environment && !slices.Contains(s.holds.IDs(), h.ID()))
 	}))
@@ -160,7 +161,7 @@ func (c *check) heldServices(ctx context.Context, own, theirs *release, t *targe
 			stopped, frozen = append(stopped, units...), append(frozen, covered...)
 		}
 	}
-	return stoppage{sorted(stopped), t.view.Origins().Freezing(frozen)}, nil
+	return stoppage{lists.Union(stopped), t.view.Origins().Freezing(frozen)}, nil
 }
 
 // stoppingUnits returns the Units of t whose holds will stop the change of a Unit. There are none if it goes ahead.

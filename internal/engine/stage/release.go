@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -161,10 +162,5 @@ func (u releasedUnit) externalProducers() (names []string) {
 			names = append(names, ref.Unit)
 		}
 	}
-	return sorted(names)
-}
-
-func sorted(names []string) []string {
-	slices.Sort(names)
-	return slices.Compact(names)
+	return lists.Union(names)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -69,7 +70,7 @@ func (c *check) describeUnfinished(ctx context.Context, pending []history.Unfini
 	if err != nil {
 		return p, err
 	}
-	p.Services = sorted(graph.ServiceNames(p.Units))
+	p.Services = lists.Union(graph.ServiceNames(p.Units))
 	finished := graph.WholeServices(p.Units)
 	for _, reader := range graph.ArtifactReaders(finished) {
 		finished = append(finished, reader.Unit)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -134,7 +135,7 @@ func (h Hold) without(units []string) Hold {
 	h.Units = slices.DeleteFunc(slices.Clone(h.Units), lifted)
 	h.Unchanged = slices.DeleteFunc(slices.Clone(h.Unchanged), lifted)
 	if h.All {
-		h.Except = union(h.Except, units)
+		h.Except = lists.Union(h.Except, units)
 	}
 	return h
 }
@@ -142,8 +143,4 @@ func (h Hold) without(units []string) Hold {
 func contains(sorted []string, unit string) bool {
 	_, found := slices.BinarySearch(sorted, unit)
 	return found
-}
-
-func union(a, b []string) []string {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }

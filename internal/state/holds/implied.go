@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
@@ -46,7 +47,7 @@ func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitst
 		}
 		if rollback != nil && len(parents) == 1 {
 			list = append(list, Hold{Environment: rollback[1], DesiredRef: ref, From: parent.Revision(), Target: rollback[2],
-				Reason: reasonOf(at), Units: union(observed.ChangedUnits(parent, at), nil), At: at.Time().UTC(), By: at.Author()})
+				Reason: reasonOf(at), Units: lists.Union(observed.ChangedUnits(parent, at)), At: at.Time().UTC(), By: at.Author()})
 		}
 		at = parent
 	}

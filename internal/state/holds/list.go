@@ -3,6 +3,7 @@ package holds
 import (
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -54,7 +55,7 @@ func (l List) Where(condition func(Hold) bool) List {
 func (l List) Units() []string {
 	var units []string
 	for _, h := range l {
-		units = union(units, h.Units)
+		units = lists.Union(units, h.Units)
 	}
 	return units
 }
@@ -99,7 +100,7 @@ func (l List) LiftCommand() string { return l.Remedy().Command() }
 // LiftCommandWith returns the command line that lifts the hold of a rollback, and the earlier rollback holds of the list for some Units.
 // It frees no other Unit, and leaves manual holds in force.
 func (l List) LiftCommandWith(h Hold, units []string) string {
-	units = union(units, h.Units)
+	units = lists.Union(units, h.Units)
 	lifted := l.Where(func(earlier Hold) bool {
 		return earlier.IsRollback() && earlier.ID() != h.ID() && slices.ContainsFunc(units, earlier.Freezes)
 	}).With(h)

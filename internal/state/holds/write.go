@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
@@ -119,7 +120,7 @@ func summary(list List) Hold {
 	sum := Hold{Reason: newest.Reason, Units: list.Units(), Tree: newest.Tree, At: newest.At, By: newest.By}
 	for _, h := range list.Where(Hold.IsRollback) {
 		sum.From, sum.Target = h.From, h.Target
-		sum.Unchanged = union(sum.Unchanged, h.Unchanged)
+		sum.Unchanged = lists.Union(sum.Unchanged, h.Unchanged)
 	}
 	sum.Unchanged = slices.DeleteFunc(sum.Unchanged, sum.Freezes)
 	return sum

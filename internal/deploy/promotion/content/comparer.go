@@ -252,8 +252,3 @@ func common(a, b []string) []string {
 func without(a, b []string) []string {
 	return slices.DeleteFunc(slices.Clone(a), func(file string) bool { return contains(b, file) })
 }
-
-// union returns the names of both lists once, sorted.
-func union(a, b []string) []string {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
-}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -76,7 +77,7 @@ func (d *draft) provenOwnEdit(ctx context.Context, u *unit, current string) (edi
 		if err != nil {
 			return "", err
 		}
-		own = union(own, without(changed, shared))
+		own = lists.Union(own, without(changed, shared))
 	}
 	if len(own) == 0 {
 		return "", nil

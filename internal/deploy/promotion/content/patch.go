@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -88,7 +89,7 @@ func (p *patch) compose(ctx context.Context, names []string, decide func(context
 // patchedUnits returns the selected Units of the target, including those that wait for their first document, sorted.
 func (p *patch) patchedUnits() []string {
 	state := p.Target.State
-	names := union(state.Names(), state.Blocks.Units())
+	names := lists.Union(state.Names(), state.Blocks.Units())
 	onlyGivenFiles := !p.Selection.Authored && p.Selection.Partition == ""
 	return slices.DeleteFunc(names, func(name string) bool {
 		if u := state.Unit(name); u != nil && u.Metadata.Deletion != nil {

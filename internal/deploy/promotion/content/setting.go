@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -171,7 +172,7 @@ func (s *setting) editedFiles(ctx context.Context, u *unit, own []string, base, 
 			return nil, err
 		}
 		if unmerged == "" {
-			edited = union(edited, []string{file})
+			edited = lists.Union(edited, []string{file})
 		}
 	}
 	return edited, nil

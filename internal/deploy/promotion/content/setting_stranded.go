@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -61,7 +62,7 @@ func (s *setting) strand(ctx context.Context, u *unit, own, shared []string, bas
 	}
 	for i, other := range s.stranded {
 		if other.has == e.has && other.given == e.given && other.coupling == e.coupling {
-			e.units, e.own, e.shared = union(other.units, e.units), union(other.own, e.own), union(other.shared, e.shared)
+			e.units, e.own, e.shared = lists.Union(other.units, e.units), lists.Union(other.own, e.own), lists.Union(other.shared, e.shared)
 			s.stranded[i] = e
 			return nil
 		}
@@ -103,7 +104,7 @@ func (s *setting) withCoupling(ctx context.Context, e strandedEdit) (strandedEdi
 		if len(files) == 0 {
 			kind = partlyCoupled
 		}
-		together = union(together, files)
+		together = lists.Union(together, files)
 		return true, nil
 	})
 	if len(together) > 0 {

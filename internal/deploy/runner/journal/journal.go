@@ -10,11 +10,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -114,7 +114,7 @@ func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
 	if !j.announced.Any() {
 		j.announced = c.Planned
 	}
-	inventory := sortedUnion(j.inventory, c.Inventory)
+	inventory := lists.Union(j.inventory, c.Inventory)
 	addsInventory := len(inventory) != len(j.inventory)
 	addsUnrecordedOutputs := c.UnrecordedOutputs && !j.unrecordedOutputs
 	if j.begun && !addsInventory && !addsUnrecordedOutputs && c.Moves.IsEmpty() {
@@ -202,10 +202,4 @@ func (j *Journal) AttemptedInventory(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	return attempt.Inventory, nil
-}
-
-func sortedUnion(a, b []string) []string {
-	all := slices.Concat(a, b)
-	slices.Sort(all)
-	return slices.Compact(all)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -31,7 +32,7 @@ func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 	a := &resource.Attempt{
 		UnitBlob: j.Unit.Blob, DesiredRevision: j.seriesAfter(previous), Operation: j.Operation, Outcome: outcome,
 		Time: j.Now(), RunURL: j.RunURL, Step: j.step, Planned: j.planned,
-		Dirty: previous.Dirty || begins, LastChange: previous.LastChange, Inventory: sortedUnion(previous.Inventory, j.inventory),
+		Dirty: previous.Dirty || begins, LastChange: previous.LastChange, Inventory: lists.Union(previous.Inventory, j.inventory),
 		Changed: slices.Clone(previous.Changed), UnrecordedOutputs: previous.UnrecordedOutputs || j.unrecordedOutputs,
 	}
 	if begins {
@@ -83,7 +84,7 @@ func (j *Journal) seriesAfter(previous *resource.Attempt) string {
 func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Attempt, inventory []string,
 	moves moved.Step) ([]gitstate.Change, error) {
 	a := j.record(previous, resource.AttemptStarted)
-	a.Inventory = sortedUnion(a.Inventory, inventory)
+	a.Inventory = lists.Union(a.Inventory, inventory)
 	size := 0
 	for _, entry := range a.Inventory {
 		size += len(entry)
