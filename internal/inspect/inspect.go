@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -45,11 +46,7 @@ type List struct {
 // Add appends the answer for another environment.
 func (l *List) Add(other List) {
 	l.Items = append(l.Items, other.Items...)
-	for _, note := range other.Notes {
-		if !slices.Contains(l.Notes, note) {
-			l.Notes = append(l.Notes, note)
-		}
-	}
+	l.Notes = lists.AppendNew(l.Notes, other.Notes...)
 	for _, failure := range other.Errors {
 		l.addError(failure)
 	}

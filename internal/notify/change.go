@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -60,11 +61,7 @@ func changeOf(run report.Run, units []string) change {
 func reachable(units []string, edges map[string][]string) []string {
 	found := slices.Clone(units)
 	for i := 0; i < len(found); i++ {
-		for _, next := range edges[found[i]] {
-			if !slices.Contains(found, next) {
-				found = append(found, next)
-			}
-		}
+		found = lists.AppendNew(found, edges[found[i]]...)
 	}
 	return found
 }

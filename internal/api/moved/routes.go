@@ -3,6 +3,8 @@ package moved
 import (
 	"maps"
 	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // Routes say where the resources of a run may belong. Only the run's plan shows which of them exist, and which addresses its code has.
@@ -133,11 +135,7 @@ func (r *resource) undoneAfter(address string) (later []string) {
 			continue
 		}
 		undone := r.undoneBy(i)
-		for _, to := range undone[:max(0, slices.Index(undone, address))] {
-			if !slices.Contains(later, to) {
-				later = append(later, to)
-			}
-		}
+		later = lists.AppendNew(later, undone[:max(0, slices.Index(undone, address))]...)
 	}
 	return later
 }

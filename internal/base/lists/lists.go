@@ -10,3 +10,16 @@ import (
 func Union[T cmp.Ordered](lists ...[]T) []T {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))
 }
+
+// AppendNew appends the items that the list does not contain yet, in their order.
+func AppendNew[T comparable](list []T, items ...T) []T {
+	for _, item := range items {
+		if !slices.Contains(list, item) {
+			list = append(list, item)
+		}
+	}
+	return list
+}
+
+// Unique returns the first occurrence of each item in a new slice. It returns nil if there are none.
+func Unique[T comparable](list []T) []T { return AppendNew(nil, list...) }

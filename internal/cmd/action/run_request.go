@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/workflow"
@@ -36,7 +37,7 @@ func (b *batch) runRequest(ctx context.Context, req Request, ops Operations) int
 	b.previous = done
 	err = errors.Join(err, b.keepRecord(ctx, req, comment, &done))
 	run := done.Run
-	b.tally.changed = union(b.tally.changed, done.Publication.Units)
+	b.tally.changed = lists.AppendNew(b.tally.changed, done.Publication.Units...)
 	if done.Reconciled != nil && *done.Reconciled {
 		b.tally.reconciled = true
 	}

@@ -3,6 +3,7 @@ package action
 import (
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -32,11 +33,11 @@ func (t *tally) add(run report.Run) {
 		covered := report.Matching(run, func(report.UnitResult) bool { return true })
 		t.waiting = slices.DeleteFunc(t.waiting, func(name string) bool { return slices.Contains(covered, name) })
 	}
-	t.waiting = union(t.waiting, waitingUnits(run))
-	t.failed = union(t.failed, report.Named(run, report.Failed))
-	t.drifted = union(t.drifted, report.Named(run, report.Drifted))
-	t.ran = union(t.ran, run.DriversRan)
-	t.changed = union(t.changed, changedUnits(run))
+	t.waiting = lists.AppendNew(t.waiting, waitingUnits(run)...)
+	t.failed = lists.AppendNew(t.failed, report.Named(run, report.Failed)...)
+	t.drifted = lists.AppendNew(t.drifted, report.Named(run, report.Drifted)...)
+	t.ran = lists.AppendNew(t.ran, run.DriversRan...)
+	t.changed = lists.AppendNew(t.changed, changedUnits(run)...)
 	slices.Sort(t.changed)
 	t.reconciled = t.reconciled || changedAnything(run)
 	t.destroys += report.CountPlan(run).Destroys()
@@ -72,14 +73,4 @@ func changedAnything(run report.Run) bool {
 		return true
 	}
 	return slices.ContainsFunc(run.Units, phrase.IsDeployed)
-}
-
-// union appends the elements of more that names does not contain yet.
-func union(names, more []string) []string {
-	for _, name := range more {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
 }

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // A schemaNode is a subschema of a JSON Schema, together with the root that its references are resolved against. Its methods reduce the
@@ -144,13 +146,7 @@ func (s schemaNode) or(other schemaNode) schemaNode {
 	delete(node, "const")
 	delete(node, "enum")
 	if mine, others := s.values(), other.values(); mine != nil && others != nil {
-		var enum []any
-		for _, value := range slices.Concat(mine, others) {
-			if !slices.Contains(enum, value) {
-				enum = append(enum, value)
-			}
-		}
-		node["enum"] = enum
+		node["enum"] = lists.Unique(slices.Concat(mine, others))
 		if one, two := s.text(), other.text(); one != two && one != "" { // each text describes its own value
 			node["description"] = strings.TrimSpace(one + " " + two)
 		}
@@ -236,11 +232,7 @@ func (s schemaNode) text() string {
 func (s schemaNode) typeName() string {
 	var out []string
 	for _, v := range s.variants() {
-		for _, name := range v.typeNames() {
-			if !slices.Contains(out, name) {
-				out = append(out, name)
-			}
-		}
+		out = lists.AppendNew(out, v.typeNames()...)
 	}
 	if len(out) == 0 {
 		return "any"

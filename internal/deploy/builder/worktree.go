@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -77,13 +78,8 @@ func (c cloneReport) warnAboutJobEdits(ctx context.Context, committed *authored.
 type changeLister func(ctx context.Context, dirs []string) []string
 
 // changedFiles returns the changed documents and input files of the run, each once.
-func (c cloneReport) changedFiles(ctx context.Context, committed *authored.Tree, list changeLister) (files []string) {
-	for _, file := range slices.Concat(c.changedDocuments(committed), c.changedSources(ctx, list)) {
-		if !slices.Contains(files, file) {
-			files = append(files, file)
-		}
-	}
-	return files
+func (c cloneReport) changedFiles(ctx context.Context, committed *authored.Tree, list changeLister) []string {
+	return lists.Unique(slices.Concat(c.changedDocuments(committed), c.changedSources(ctx, list)))
 }
 
 // unpulledBranch returns the checked-out branch if the remote has newer commits on it, or "".

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
@@ -120,11 +121,7 @@ func (p preview) actions(abandoned []*resource.EffectLease, drivers driver.Regis
 func (p preview) destroys(drivers driver.Registry) ([]report.PlannedAction, error) {
 	deployed := p.deployed()
 	names := completable(p.next.State, pendingDeletions(p.next), deployed)
-	for _, name := range completable(p.view.State, p.blocking, deployed) {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
+	names = lists.AppendNew(names, completable(p.view.State, p.blocking, deployed)...)
 	var acts []report.PlannedAction
 	for _, name := range names {
 		state := p.next.State

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
@@ -107,13 +108,7 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 			out = append([]string{id}, out...)
 		}
 	}
-	var unique []string
-	for _, revision := range out {
-		if !slices.Contains(unique, revision) {
-			unique = append(unique, revision)
-		}
-	}
-	return unique, nil
+	return lists.Unique(out), nil
 }
 
 // matchesID returns a function that reports whether applying a source commit would give the candidate ID that is in

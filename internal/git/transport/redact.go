@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // A redactor removes secrets from messages. The zero value is ready to use.
@@ -26,11 +28,7 @@ func (r *redactor) add(user, secret string) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, f := range forms {
-		if !slices.Contains(r.secrets, f) {
-			r.secrets = append(r.secrets, f)
-		}
-	}
+	r.secrets = lists.AppendNew(r.secrets, forms...)
 	slices.SortFunc(r.secrets, func(a, b string) int { return len(b) - len(a) })
 }
 

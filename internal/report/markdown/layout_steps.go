@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -67,12 +68,7 @@ func (l layout) nextSteps() (steps []string) {
 // stepSection has one step on each line. A list would look like the content of the folded section above it.
 func (l layout) stepSection(stepsOf func(layout) []string) section {
 	l.Options = l.recordingRuns()
-	var distinct []string
-	for _, step := range stepsOf(l) {
-		if !slices.Contains(distinct, step) {
-			distinct = append(distinct, step)
-		}
-	}
+	distinct := lists.Unique(stepsOf(l))
 	s := section{name: "next step", open: "\n" + stepsMark + "\n\n"}
 	for _, step := range distinct {
 		s.parts = append(s.parts, part{l.withCommandLines(step, "") + "\n", rankProblem})

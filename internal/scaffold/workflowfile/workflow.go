@@ -11,6 +11,7 @@ import (
 	"strings"
 	"text/template"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -90,13 +91,8 @@ func (w Workflow) YAML() ([]byte, error) {
 }
 
 // environments lists each environment once, in the order of deployment.
-func (w Workflow) environments() (names []string) {
-	for _, name := range slices.Concat(w.Stages...) {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
+func (w Workflow) environments() []string {
+	return lists.Unique(slices.Concat(w.Stages...))
 }
 
 // checked lists the environments that the job check plans.

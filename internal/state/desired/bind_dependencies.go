@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
@@ -29,11 +30,7 @@ func dependenciesOf(u stack.Unit, declared []stack.Unit) []string {
 		if at < 0 {
 			continue
 		}
-		for _, name := range declared[at].DependsOn {
-			if !slices.Contains(names, name) {
-				names = append(names, name)
-			}
-		}
+		names = lists.AppendNew(names, declared[at].DependsOn...)
 	}
 	return names
 }
