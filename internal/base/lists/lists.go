@@ -23,3 +23,11 @@ func AppendNew[T comparable](list []T, items ...T) []T {
 
 // Unique returns the first occurrence of each item in a new slice. It returns nil if there are none.
 func Unique[T comparable](list []T) []T { return AppendNew(nil, list...) }
+
+// Find returns a pointer to the first item of the list that matches, or nil.
+func Find[T any](list []T, matches func(T) bool) *T {
+	if i := slices.IndexFunc(list, matches); i >= 0 {
+		return &list[i]
+	}
+	return nil
+}

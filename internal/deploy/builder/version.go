@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -65,7 +66,7 @@ func (v *Version) Unit(name string) *desired.Declaration {
 	if v == nil {
 		return nil
 	}
-	return find(v.Documents.Units, func(d desired.Declaration) bool { return d.Unit != nil && d.Name() == name })
+	return lists.Find(v.Documents.Units, func(d desired.Declaration) bool { return d.Unit != nil && d.Name() == name })
 }
 
 // Stack returns the document of a Stack, or nil.
@@ -73,7 +74,7 @@ func (v *Version) Stack(name string) *desired.StackInput {
 	if v == nil {
 		return nil
 	}
-	return find(v.Documents.Stacks, func(s desired.StackInput) bool { return s.Name == name })
+	return lists.Find(v.Documents.Stacks, func(s desired.StackInput) bool { return s.Name == name })
 }
 
 // Template returns the document of a StackTemplate, or nil.
@@ -81,14 +82,7 @@ func (v *Version) Template(name string) *desired.TemplateInput {
 	if v == nil {
 		return nil
 	}
-	return find(v.Documents.Templates, func(t desired.TemplateInput) bool { return t.Name == name })
-}
-
-func find[T any](list []T, matches func(T) bool) *T {
-	if i := slices.IndexFunc(list, matches); i >= 0 {
-		return &list[i]
-	}
-	return nil
+	return lists.Find(v.Documents.Templates, func(t desired.TemplateInput) bool { return t.Name == name })
 }
 
 // UnitSettings returns the kind and spec of a direct Unit with its values from the Environment, or nil without a document.

@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -57,7 +57,7 @@ func (l *logs) follow(ctx context.Context, w workload) {
 
 // finish prints the last lines of a workload after its wait has failed. culprit is the container that failed it, or nil.
 func (l *logs) finish(ctx context.Context, w workload, culprit *container) {
-	err := l.fetch(ctx, w, cmp.Or(culprit, failingContainer(w), first(w.containers(), container.isUnfinished)))
+	err := l.fetch(ctx, w, cmp.Or(culprit, failingContainer(w), lists.Find(w.containers(), container.isUnfinished)))
 	l.print(w.id)
 	if err != nil && l.printed[w.id] == "" {
 		l.noteOmission(w.id, err)
@@ -65,14 +65,7 @@ func (l *logs) finish(ctx context.Context, w workload, culprit *container) {
 }
 
 func failingContainer(w workload) *container {
-	return cmp.Or(first(w.containers(), container.hasCrashed), first(w.containers(), container.isFailing))
-}
-
-func first(containers []container, matches func(container) bool) *container {
-	if i := slices.IndexFunc(containers, matches); i >= 0 {
-		return &containers[i]
-	}
-	return nil
+	return cmp.Or(lists.Find(w.containers(), container.hasCrashed), lists.Find(w.containers(), container.isFailing))
 }
 
 // fetch makes a container's log the latest excerpt of its workload. Of a restarted container, it reads the run that has crashed. c may be nil.

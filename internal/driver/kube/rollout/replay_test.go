@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -121,7 +122,7 @@ func (r *replay) podLog(_ context.Context, pod *corev1.Pod, o *corev1.PodLogOpti
 	if r.log != "" {
 		return []byte(r.log), nil
 	}
-	run := first(containersOf(pod), func(c container) bool { return c.Name == o.Container }).RestartCount + 1
+	run := lists.Find(containersOf(pod), func(c container) bool { return c.Name == o.Container }).RestartCount + 1
 	if o.Previous {
 		run--
 	}

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -95,7 +96,7 @@ func repeatedWhen(matches func(container) bool) func(*situation) {
 		w := newWatcher(s.replay, s.release)
 		for range 2000 {
 			time.Sleep(100 * time.Millisecond)
-			if c := first(w.readWorkload(s.t.Context(), s.release.Objects[0]).containers(), matches); c != nil {
+			if c := lists.Find(w.readWorkload(s.t.Context(), s.release.Objects[0]).containers(), matches); c != nil {
 				time.Sleep(500 * time.Millisecond) // for the status of its workload
 				s.release.Before = s.objects(isDeclared)
 				return
