@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"strings"
@@ -125,8 +126,5 @@ func hasEffectAt(place shape.Place, value *document.Node) bool {
 }
 
 func unknownFieldFix(name string, known []string) string {
-	if near := wording.Nearest(name, known); near != "" {
-		return fmt.Sprintf("did you mean %q?", near)
-	}
-	return "remove it; known here: " + strings.Join(known, ", ")
+	return cmp.Or(wording.Suggestion(wording.Nearest(name, known)), "remove it; known here: "+strings.Join(known, ", "))
 }

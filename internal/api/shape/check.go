@@ -1,6 +1,7 @@
 package shape
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -125,10 +126,7 @@ func (c *Checker) object(s *Shape, n *document.Node) {
 func (c *Checker) unknown(s *Shape, f *document.Field) {
 	fix := "remove it; no fields are known here"
 	if names := s.FieldNames(); len(names) > 0 {
-		fix = "known here: " + strings.Join(names, ", ")
-		if near := wording.Nearest(f.Key, names); near != "" {
-			fix = fmt.Sprintf("did you mean %q?", near)
-		}
+		fix = cmp.Or(wording.Suggestion(wording.Nearest(f.Key, names)), "known here: "+strings.Join(names, ", "))
 	}
 	if place, found := c.placeOf(f); found {
 		fix = place.Remedy()

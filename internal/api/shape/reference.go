@@ -42,7 +42,7 @@ func (c *Checker) templated(s *Shape, n *document.Node) {
 	case misspeltReference(n) != "":
 		f := &n.Fields()[0]
 		c.In(f.Key)
-		c.Add(f.Line, f.Column, "unknown reference "+Quote(f.Key), fmt.Sprintf("did you mean %q?", misspeltReference(n)))
+		c.Add(f.Line, f.Column, "unknown reference "+Quote(f.Key), wording.Suggestion(misspeltReference(n)))
 		c.Out()
 	case n.Kind == document.Map:
 		for _, f := range n.Fields() {

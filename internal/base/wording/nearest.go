@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -22,6 +23,14 @@ func Nearest(typed string, candidates []string) string {
 		}
 	}
 	return nearest
+}
+
+// Suggestion asks whether the user meant a name, such as the result of Nearest. It returns "" if there is no name.
+func Suggestion(meant string) string {
+	if meant == "" {
+		return ""
+	}
+	return fmt.Sprintf("did you mean %q?", meant)
 }
 
 // longestName is the length of the longest input that Nearest accepts. It bounds the cost of a comparison.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -110,18 +111,15 @@ func findKind(kinds map[string]string, name string) (string, error) {
 		}
 	}
 	known := slices.Sorted(maps.Keys(kinds))
-	hint := "; there are " + wording.List(known)
-	if near := wording.Nearest(name, known); near != "" {
-		hint = fmt.Sprintf("; did you mean %q?", near)
-	}
-	return "", fmt.Errorf("there is no kind %q%s", name, hint)
+	hint := cmp.Or(wording.Suggestion(wording.Nearest(name, known)), "there are "+wording.List(known))
+	return "", fmt.Errorf("there is no kind %q; %s", name, hint)
 }
 
 // unknownField returns the error for a name that is not among the known fields of parent.
 func unknownField(parent, name string, known []string) error {
 	hint := "; it has no fields"
 	if near := wording.Nearest(name, known); near != "" {
-		hint = fmt.Sprintf("; did you mean %q?", near)
+		hint = didYouMean(near)
 	} else if len(known) > 0 {
 		hint = "; it has " + wording.List(known)
 	}

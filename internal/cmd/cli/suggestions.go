@@ -115,4 +115,4 @@ func suggestFlagForArgument(c *cobra.Command, args []string) string {
 	return ""
 }
 
-func didYouMean(name string) string { return fmt.Sprintf("; did you mean %q?", name) }
+func didYouMean(name string) string { return "; " + wording.Suggestion(name) }

@@ -1,6 +1,7 @@
 package validation
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
@@ -47,10 +49,7 @@ func errorAt(at report.Position, message, fix string) *document.Error {
 // unknownProducer returns a warning at a Unit's first reference to a producer that the environment does not define.
 func unknownProducer(g *unitGraph, name, producer string) report.Problem {
 	u := g.units[name]
-	fix := "correct the name, or ignore this if that Unit is applied from elsewhere"
-	if near := g.nearest(name, producer); near != "" {
-		fix = fmt.Sprintf("did you mean %q?", near)
-	}
+	fix := cmp.Or(wording.Suggestion(g.nearest(name, producer)), "correct the name, or ignore this if that Unit is applied from elsewhere")
 	return report.Problem{Severity: report.Warning, Unit: u.Name, Position: referenceTo(u, producer),
 		Message: fmt.Sprintf("no document of this environment defines the Unit %q that it reads", producer), Fix: fix}
 }

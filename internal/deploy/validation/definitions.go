@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
@@ -64,9 +65,7 @@ func (d Definitions) hasLooseDocument(environment, unit string) bool {
 // UndefinedError returns the error for the Unit u, of the given qualified name, whose producer does not exist.
 func (d Definitions) UndefinedError(u *resource.AuthoredUnit, name, producer string) *document.Error {
 	from, unit := resource.SplitExternal(producer)
-	fix := "correct the name, or add that Unit"
-	if near := d.v.graphOf(cmp.Or(from, d.environment)).nearest(name, unit); near != "" {
-		fix = fmt.Sprintf("did you mean %q?", near)
-	}
+	near := d.v.graphOf(cmp.Or(from, d.environment)).nearest(name, unit)
+	fix := cmp.Or(wording.Suggestion(near), "correct the name, or add that Unit")
 	return errorAt(referenceTo(u, producer), fmt.Sprintf("neither the documents nor the desired state have the Unit %q", producer), fix)
 }

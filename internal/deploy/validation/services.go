@@ -1,6 +1,7 @@
 package validation
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -42,10 +43,8 @@ func (v *validation) checkServices(env *resource.Environment, g *unitGraph) {
 			if g.mayDefine(unit) || movedFrom[unit] {
 				continue
 			}
-			fix := "correct the name, or remove it"
-			if nearest := wording.Nearest(unit, slices.Sorted(maps.Keys(direct))); nearest != "" {
-				fix = fmt.Sprintf("did you mean %q?", nearest)
-			}
+			near := wording.Nearest(unit, slices.Sorted(maps.Keys(direct)))
+			fix := cmp.Or(wording.Suggestion(near), "correct the name, or remove it")
 			v.problems.warn(&document.Error{File: env.File, Line: item.Line, Column: item.Column, Pointer: fmt.Sprintf("%s/%d", at, i),
 				Message: fmt.Sprintf("%s has no direct Unit %q", env.Name, unit), Fix: fix})
 		}

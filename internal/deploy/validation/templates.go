@@ -122,7 +122,7 @@ func (c *templateChecker) missingTemplateFix(environment, name string) string {
 		known = slices.AppendSeq(known, maps.Keys(files))
 	}
 	if near := wording.Nearest(name, known); near != "" {
-		return fmt.Sprintf("did you mean %q?", near)
+		return wording.Suggestion(near)
 	}
 	fix := "correct the name, or create it"
 	if !c.analyzeFiles { // the search is too slow for deployments

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // CheckReferences validates a Unit's references against the producers that known returns. It returns nil for an unknown one, which
@@ -99,7 +100,7 @@ func (c *referenceChecker) producer(ref *expression.Reference) {
 	}
 	err := resource.CheckResultPointer(kindName, spec, ref.Pointer)
 	if output := "/outputs" + ref.Pointer; err != nil && resource.CheckResultPointer(kindName, spec, output) == nil {
-		fix = fmt.Sprintf("did you mean %q?", output)
+		fix = wording.Suggestion(output)
 	}
 	if unobserved, ok := errors.AsType[*resource.UnobservedOutputError](err); ok {
 		fix = fmt.Sprintf("correct the name, or add %q to observeOutputs in %s", unobserved.Output, producer.File)

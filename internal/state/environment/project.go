@@ -155,7 +155,7 @@ func (r *Repository) notCheckedOut(ctx context.Context, missing *missingEnvironm
 // DidYouMean suggests a similar known name, or returns "".
 func DidYouMean(name string, known []string) string {
 	if near := wording.Nearest(name, known); near != "" {
-		return fmt.Sprintf("did you mean %q? ", near)
+		return wording.Suggestion(near) + " "
 	}
 	return ""
 }

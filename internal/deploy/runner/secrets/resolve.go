@@ -1,6 +1,7 @@
 package secrets
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -126,10 +127,8 @@ func valueAt(n *document.Node, pointer, label string) (*document.Node, error) {
 	for _, f := range n.Fields() {
 		keys = append(keys, "/"+document.PointerToken(f.Key))
 	}
-	remedy := "correct the pointer"
-	if near := wording.Nearest(pointer, slices.DeleteFunc(keys, func(key string) bool { return key == pointer })); near != "" {
-		remedy = fmt.Sprintf("did you mean %q?", near)
-	}
+	near := wording.Nearest(pointer, slices.DeleteFunc(keys, func(key string) bool { return key == pointer }))
+	remedy := cmp.Or(wording.Suggestion(near), "correct the pointer")
 	return nil, fmt.Errorf("%s has no value at %s; %s", label, pointer, remedy)
 }
 
