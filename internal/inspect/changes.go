@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -85,7 +86,7 @@ func (d *differ) unit(ctx context.Context, decision desired.Decision) []report.U
 	next := decision.Source
 	switch {
 	case decision.Err != nil:
-		return []report.UnitChange{d.edit(decision, "fails: "+firstLine(decision.Err))}
+		return []report.UnitChange{d.edit(decision, "fails: "+wording.FirstLine(decision.Err.Error()))}
 	case decision.Reason != "":
 		return []report.UnitChange{d.edit(decision, "waits: "+decision.Reason)}
 	case before != nil && next != nil && before.InputHash != next.InputHash:

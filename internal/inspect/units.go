@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -22,18 +23,13 @@ func (c *collector) unit(u *observed.Unit) {
 		if err != nil {
 			c.list.addError(err)
 			condition = invalid
-			reason = firstLine(err)
+			reason = wording.FirstLine(err.Error())
 		} else if lease, leased := c.leases[u.Name]; leased {
 			condition = lease.word()
 			reason = lease.Reason.String()
 		}
 		return []string{u.Name, u.Kind, c.partition(u.Metadata), shortRevision(u.Blob), string(state.Observation), condition, reason}
 	})
-}
-
-func firstLine(err error) string {
-	line, _, _ := strings.Cut(err.Error(), "\n")
-	return line
 }
 
 func (c *collector) receipt(name string) {

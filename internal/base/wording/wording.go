@@ -60,6 +60,12 @@ func Capitalize(s string) string {
 	return strings.ToUpper(s[:1]) + s[1:]
 }
 
+// FirstLine returns text up to its first newline.
+func FirstLine(text string) string {
+	line, _, _ := strings.Cut(text, "\n")
+	return line
+}
+
 // FileType names the type of a file that is not regular. Git trees report a submodule as irregular.
 func FileType(mode fs.FileMode) string {
 	switch {

@@ -35,7 +35,7 @@ const (
 // review opens a candidate's pull request, or logs instructions for it. A forge error is a warning and gives the status manual
 // (docs/spec/promotion-git-action.md, section 5.3).
 func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change, ref string) (status, address string) {
-	pr := forge.PullRequest{Head: ref, Base: s.Refs.Desired, Title: FirstLine(c.Message)}
+	pr := forge.PullRequest{Head: ref, Base: s.Refs.Desired, Title: wording.FirstLine(c.Message)}
 	if c.Review != nil {
 		pr.Title = p.Mask(c.Review.Title)
 		pr.Body = p.Mask(c.Review.Body)
@@ -158,10 +158,4 @@ func escapeRef(ref string) string {
 		parts[i] = url.PathEscape(parts[i])
 	}
 	return strings.Join(parts, "/")
-}
-
-// FirstLine returns text up to its first newline.
-func FirstLine(text string) string {
-	line, _, _ := strings.Cut(text, "\n")
-	return line
 }

@@ -170,8 +170,7 @@ func refRead(e report.RefRead) Line {
 }
 
 func refUpdated(e report.RefUpdated) Line {
-	subject, _, _ := strings.Cut(e.Message, "\n")
-	after := described(e.New, subject)
+	after := described(e.New, wording.FirstLine(e.Message))
 	if e.Plane != "observed" {
 		return Line{Word: "UPDATE", spans: append([]span{{entity, e.Ref}, {text, " advanced to "}}, after...)}
 	}

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -168,8 +167,7 @@ func (as Artifacts) read(u *Unit, descriptor resource.ArtifactDescriptor) (*reso
 	}
 	a, err := resource.DecodeArtifact(descriptor.Path, data)
 	if err != nil {
-		first, _, _ := strings.Cut(err.Error(), "\n") // it becomes part of a stored reason
-		return nil, mismatch("it breaks its contract: %s", first)
+		return nil, mismatch("it breaks its contract: %s", wording.FirstLine(err.Error())) // it becomes part of a stored reason
 	}
 	return a, nil
 }
