@@ -10,11 +10,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
+// ErrorAt returns the error of a document at this position.
+func (at Position) ErrorAt(message, fix string) *document.Error {
+	return &document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer, Message: message, Fix: fix}
+}
+
 // String returns "unit: file:line:column: /pointer: message; fix", omitting unknown parts.
 func (p Problem) String() string {
-	at := p.Position
-	text := (&document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer,
-		Message: p.Message, Fix: p.Fix}).Error()
+	text := p.Position.ErrorAt(p.Message, p.Fix).Error()
 	if p.Unit != "" {
 		return p.Unit + ": " + text
 	}

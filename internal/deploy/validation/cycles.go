@@ -39,11 +39,7 @@ func (v *validation) checkCycles(own *unitGraph) {
 
 // CycleError returns the error for a dependency cycle, located at the reference of u to producer, the next Unit in the cycle.
 func CycleError(u *resource.AuthoredUnit, producer string, cycle []string) *document.Error {
-	return errorAt(referenceTo(u, producer), "Units wait for each other: "+strings.Join(cycle, " -> "), "remove one of the references")
-}
-
-func errorAt(at report.Position, message, fix string) *document.Error {
-	return &document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer, Message: message, Fix: fix}
+	return referenceTo(u, producer).ErrorAt("Units wait for each other: "+strings.Join(cycle, " -> "), "remove one of the references")
 }
 
 // unknownProducer returns a warning at a Unit's first reference to a producer that the environment does not define.

@@ -67,5 +67,5 @@ func (d Definitions) UndefinedError(u *resource.AuthoredUnit, name, producer str
 	from, unit := resource.SplitExternal(producer)
 	near := d.v.graphOf(cmp.Or(from, d.environment)).nearest(name, unit)
 	fix := cmp.Or(wording.Suggestion(near), "correct the name, or add that Unit")
-	return errorAt(referenceTo(u, producer), fmt.Sprintf("neither the documents nor the desired state have the Unit %q", producer), fix)
+	return referenceTo(u, producer).ErrorAt(fmt.Sprintf("neither the documents nor the desired state have the Unit %q", producer), fix)
 }

@@ -33,10 +33,10 @@ func (v *validation) checkExternalProducers(own *unitGraph) {
 			at := referenceTo(own.units[name], producer)
 			switch other := v.graphOf(from); {
 			case !slices.Contains(known, from):
-				v.problems.failOnce("", errorAt(at, fmt.Sprintf("there is no environment %q to read %s from", from, unit),
+				v.problems.failOnce("", at.ErrorAt(fmt.Sprintf("there is no environment %q to read %s from", from, unit),
 					environment.DidYouMean(from, known)+"correct the name, or create the environment"))
 			case other.units[unit] == nil && !other.invalid[unit] && resource.StackOf(unit) == "":
-				v.problems.warn(errorAt(at, fmt.Sprintf("no document of environment %s defines the Unit %q", from, unit),
+				v.problems.warn(at.ErrorAt(fmt.Sprintf("no document of environment %s defines the Unit %q", from, unit),
 					environment.DidYouMean(unit, slices.Sorted(maps.Keys(other.units)))+"correct the name, or create the Unit"))
 			}
 		}

@@ -55,9 +55,8 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 	// Refuse invalid documents, because the workflow would lack the steps that an invalid Unit needs.
 	var invalid document.Errors
 	for _, p := range op.Validator.Validate(ctx, validation.Request{}).Problems {
-		if at := p.Position; p.Severity == report.Error {
-			invalid = append(invalid, &document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer,
-				Message: p.Message, Fix: p.Fix})
+		if p.Severity == report.Error {
+			invalid = append(invalid, p.Position.ErrorAt(p.Message, p.Fix))
 		}
 	}
 	if invalid != nil {
