@@ -98,7 +98,7 @@ func (w *Session) runCheck(ctx context.Context, check environment.PlanCheck, u d
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
 		return checkResult{err: fmt.Errorf("plan-check, which cannot run: %w", err)}
 	}
-	var output checkOutput
+	output := driver.Head{Most: maxCheckOutput}
 	_, _ = fmt.Fprintln(u.Log, driver.StepLine("plan-check"))
 	err = driver.Command{
 		Name: "plan-check", Path: "sh", Args: []string{"-e", "-c", check.Command}, Install: "plan-check needs a POSIX shell in PATH",
@@ -107,7 +107,11 @@ func (w *Session) runCheck(ctx context.Context, check environment.PlanCheck, u d
 		Env: append(slices.Clone(e.Env), "GITOPSCTR_PLAN_JSON="+file.Name(), "GITOPSCTR_UNIT="+u.QualifiedName,
 			"GITOPSCTR_UNIT_KIND="+u.Kind, "GITOPSCTR_ENVIRONMENT="+u.Environment),
 	}.Run(ctx)
-	return checkResult{output: output.text.String(), dir: dir, err: err}
+	text := output.Text()
+	if output.DroppedLines > 0 {
+		text += "(the rest is in the log)\n"
+	}
+	return checkResult{output: text, dir: dir, err: err}
 }
 
 // createPlanFile creates the file for a check's copy of the plan. All checks get the same name, because their findings often quote it.
@@ -118,22 +122,4 @@ func createPlanFile(dir string) (*os.File, error) {
 		return nil, err
 	}
 	return os.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
-}
-
-// checkOutput keeps the first lines written to it.
-type checkOutput struct {
-	text      strings.Builder
-	truncated bool
-}
-
-func (o *checkOutput) Write(line []byte) (int, error) {
-	switch {
-	case o.truncated:
-	case o.text.Len()+len(line) > maxCheckOutput:
-		o.truncated = true
-		o.text.WriteString("(the rest is in the log)\n")
-	default:
-		o.text.Write(line)
-	}
-	return len(line), nil
 }

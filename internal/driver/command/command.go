@@ -106,7 +106,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	plan.Text = run.transcript.String()
+	plan.Text = run.transcript()
 	plan.Outputs = s.plannedOutputs(written)
 	if !changes {
 		plan.Changes = driver.Changes{}
@@ -153,7 +153,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if s.Source != nil {
 		recorded.Applied.Revision = s.Source.Revision
 	}
-	return driver.Result{Result: document.From(recorded), State: s.state(u), Changes: applyChange(u), Text: run.transcript.String()}, nil
+	return driver.Result{Result: document.From(recorded), State: s.state(u), Changes: applyChange(u), Text: run.transcript()}, nil
 }
 
 // Verify runs the verify command.
@@ -175,7 +175,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	if err != nil || !drifted {
 		return driver.Drift{}, err
 	}
-	return driver.Drift{Drifted: true, Changes: applyChange(u), Text: run.transcript.String()}, nil
+	return driver.Drift{Drifted: true, Changes: applyChange(u), Text: run.transcript()}, nil
 }
 
 // PlanTeardown returns a plan that shows whether Destroy would run a command.

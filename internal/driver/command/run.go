@@ -27,13 +27,13 @@ type run struct {
 	unit        driver.Unit
 	command     driver.Command
 	outputsFile string
-	transcript  transcript
+	output      driver.Head
 }
 
 // newRun prepares the directory, the files and the environment for a script. name is the script's key in spec.commands. A Unit
 // without a source runs in an empty directory.
 func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error) {
-	r := &run{unit: u, outputsFile: filepath.Join(u.TempDir, "outputs.json")}
+	r := &run{unit: u, outputsFile: filepath.Join(u.TempDir, "outputs.json"), output: driver.Head{Most: maxTranscriptSize}}
 	variables, err := s.variables()
 	if err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error
 	r.command = driver.Command{
 		Name: name + " command", Path: args[0], Args: args[1:], Install: "install it in the job",
 		Dir: dir, Env: variables.Apply(u.Env.Apply(d.options.Env)),
-		Log: io.MultiWriter(u.Log, &r.transcript), Mask: d.options.Mask, Grace: d.options.Timeouts.Grace, Script: true,
+		Log: io.MultiWriter(u.Log, &r.output), Mask: d.options.Mask, Grace: d.options.Timeouts.Grace, Script: true,
 	}
 	return r, nil
 }
@@ -132,23 +132,10 @@ func (r *run) execute(ctx context.Context) error {
 	return r.unit.RunScripts(ctx, func() error { return r.command.Run(ctx) })
 }
 
-// A transcript keeps the first lines of a command's redacted output. Each Write is one line.
-type transcript struct {
-	text    strings.Builder
-	omitted int
-}
-
-func (t *transcript) Write(line []byte) (int, error) {
-	if t.omitted > 0 || t.text.Len()+len(line) > maxTranscriptSize {
-		t.omitted++
-		return len(line), nil
+// transcript returns the first lines of the command's redacted output.
+func (r *run) transcript() string {
+	if r.output.DroppedLines > 0 {
+		return r.output.Text() + fmt.Sprintf("(the log has %d more lines)\n", r.output.DroppedLines)
 	}
-	return t.text.Write(line)
-}
-
-func (t *transcript) String() string {
-	if t.omitted > 0 {
-		return t.text.String() + fmt.Sprintf("(the log has %d more lines)\n", t.omitted)
-	}
-	return t.text.String()
+	return r.output.Text()
 }

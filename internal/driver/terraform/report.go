@@ -54,7 +54,7 @@ func writeReport(u driver.Unit, name string, write func(io.Writer) error) error 
 // reportPlan redacts and logs the withheld output of the plan command, and sets p.Text. If the user asked for a report directory, it
 // also writes plan.txt and the saved plan there.
 func (pl *planner) reportPlan(p *plans.Plan) error {
-	text := &headBuffer{limit: maxPlanText}
+	text := &driver.Head{Most: maxPlanText}
 	err := writeReport(pl.unit, planTextName, func(file io.Writer) error {
 		section := &plans.Section{To: io.MultiWriter(text, file)}
 		to := io.MultiWriter(pl.unit.Log, section)
@@ -64,7 +64,7 @@ func (pl *planner) reportPlan(p *plans.Plan) error {
 		}
 		return errors.Join(pl.held.drain(to), section.Err)
 	})
-	if trimmed := strings.TrimSpace(text.String()); trimmed != "" {
+	if trimmed := strings.TrimSpace(planText(text)); trimmed != "" {
 		p.Text = trimmed + "\n"
 	}
 	if err != nil || !p.Saved || pl.unit.ReportDir == "" {
@@ -84,25 +84,10 @@ func copyToReport(u driver.Unit, name string, content io.Reader) error {
 	})
 }
 
-// A headBuffer keeps the first bytes written to it.
-type headBuffer struct {
-	data    strings.Builder
-	limit   int
-	dropped int64
-}
-
-func (b *headBuffer) Write(p []byte) (int, error) {
-	if b.dropped == 0 && b.data.Len()+len(p) <= b.limit {
-		b.data.Write(p)
-	} else {
-		b.dropped += int64(len(p))
+// planText returns the start of a plan, and says how much of it is missing.
+func planText(head *driver.Head) string {
+	if head.DroppedBytes == 0 {
+		return head.Text()
 	}
-	return len(p), nil
-}
-
-func (b *headBuffer) String() string {
-	if b.dropped == 0 {
-		return b.data.String()
-	}
-	return fmt.Sprintf("%s\n… %d more bytes left out; a report directory gets the whole text …\n", b.data.String(), b.dropped)
+	return fmt.Sprintf("%s\n… %d more bytes left out; a report directory gets the whole text …\n", head.Text(), head.DroppedBytes)
 }
