@@ -21,10 +21,10 @@ type Secret struct {
 
 // Text returns a string as it is, any other value as JSON, and "" for an absent secret.
 func (s Secret) Text() string {
-	if s.Value == nil || s.Value.Kind == document.String {
-		return s.Value.Str()
+	if s.Value == nil {
+		return ""
 	}
-	return string(document.CanonicalJSON(s.Value))
+	return s.Value.TextOrJSON()
 }
 
 // An OutputReader is a driver that can read a Unit's outputs for the fromOutput sources of other Units.

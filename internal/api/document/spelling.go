@@ -64,8 +64,8 @@ func Join(scalars []*Node) *Node {
 	var canonical, literal strings.Builder
 	var spellings []Spelling
 	for _, n := range scalars {
-		canonical.WriteString(n.scalarText())
-		literal.WriteString(n.AsWritten().scalarText())
+		canonical.WriteString(n.TextOrJSON())
+		literal.WriteString(n.AsWritten().TextOrJSON())
 		spellings = append(spellings, n.spellings()...)
 	}
 	joined := NewString(canonical.String())
@@ -75,8 +75,9 @@ func Join(scalars []*Node) *Node {
 	return joined
 }
 
-func (n *Node) scalarText() string {
-	if n.Kind == String {
+// TextOrJSON returns a string as it is, and any other value as canonical JSON. A nil Node is null.
+func (n *Node) TextOrJSON() string {
+	if n != nil && n.Kind == String {
 		return n.Text
 	}
 	return string(CanonicalJSON(n))

@@ -75,12 +75,7 @@ func (s spec) variables() (variables driver.Overrides, err error) {
 		return nil, problems[0]
 	}
 	for _, input := range s.Inputs {
-		value := "null"
-		if input.Value != nil && input.Value.Kind == document.String {
-			value = input.Value.Text
-		} else if input.Value != nil {
-			value = string(document.CanonicalJSON(input.Value))
-		}
+		value := input.Value.TextOrJSON()
 		entry := input.Name + "=" + value
 		if strings.ContainsRune(value, 0) {
 			return nil, driver.Invalid(inputPointer(input.Name), "contains a NUL character, which an environment variable cannot hold",

@@ -113,11 +113,7 @@ func (s settings) checkBackend() error {
 func (s settings) backendConfig() []string {
 	values := slices.Clone(s.BackendFiles)
 	for _, entry := range s.Backend {
-		text := entry.Value.Text
-		if entry.Value.Kind != document.String {
-			text = string(document.CanonicalJSON(entry.Value))
-		}
-		values = append(values, entry.Name+"="+text)
+		values = append(values, entry.Name+"="+entry.Value.TextOrJSON())
 	}
 	return values
 }
