@@ -76,12 +76,7 @@ func (s secret) matcher() func(string) bool {
 
 // anyText reports whether a string, an integer or a key in n matches.
 func anyText(n *document.Node, match func(string) bool) bool {
-	if n == nil {
-		return false
-	}
-	return match(n.Text) ||
-		slices.ContainsFunc(n.Items(), func(item *document.Node) bool { return anyText(item, match) }) ||
-		slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return match(f.Key) || anyText(f.Value, match) })
+	return n.Contains(func(value *document.Node) bool { return match(value.Text) || slices.ContainsFunc(value.Keys(), match) })
 }
 
 // allowedSecrets returns the sensitive values among the outputs that the Unit's source allows to be recorded.
