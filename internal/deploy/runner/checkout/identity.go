@@ -95,11 +95,11 @@ func (s *Sources) ID(ctx context.Context, u *resource.Unit) (string, error) {
 
 // StateLocation returns a string that is equal for sources that store a Unit's state in the same place.
 func (s *Sources) StateLocation(ctx context.Context, analysis driver.Analysis, src *resource.Source) (string, error) {
-	files, err := s.filesAt(ctx, src)
+	index, err := s.Index(ctx, src.Revision)
 	if err != nil {
 		return "", err
 	}
-	index, err := s.Index(ctx, src.Revision)
+	files, err := filesIn(index.FileSystem(), path.Clean(src.Path))
 	if err != nil {
 		return "", err
 	}
@@ -111,14 +111,8 @@ func (s *Sources) StateLocation(ctx context.Context, analysis driver.Analysis, s
 	return location, nil
 }
 
-// filesAt reads the files directly in a source's directory.
-func (s *Sources) filesAt(ctx context.Context, src *resource.Source) (map[string][]byte, error) {
-	index, err := s.Index(ctx, src.Revision)
-	if err != nil {
-		return nil, err
-	}
-	tree := index.FileSystem()
-	dir := path.Clean(src.Path)
+// filesIn reads the files directly in a directory.
+func filesIn(tree source.FileSystem, dir string) (map[string][]byte, error) {
 	entries, err := tree.ReadDir(dir)
 	if err != nil {
 		return nil, err
