@@ -3,7 +3,6 @@ package builder
 import (
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -16,11 +15,10 @@ import (
 // marked is set if the existing Unit is already marked for deletion. A broken source is then accepted: the deletion continues, and the
 // source can still be fixed.
 func (e Expansion) runnable(d *desired.Declaration, marked bool) error {
-	line, column := validation.KindPosition(d.Node)
 	if e.builder.reader.Drivers[d.Kind()] == nil {
-		return &document.Error{File: d.File, Line: line, Column: column, Pointer: "/kind",
-			Message: fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s, so the existing Unit is not replaced", d.Kind()),
-			Fix:     "keep the kind, or leave the Unit to a version that has a driver"}
+		return validation.ErrorAtKind(d.File, d.Node,
+			fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s, so the existing Unit is not replaced", d.Kind()),
+			"keep the kind, or leave the Unit to a version that has a driver")
 	}
 	if d.Unit == nil {
 		return nil

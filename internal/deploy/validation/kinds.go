@@ -14,19 +14,18 @@ import (
 func (v *validation) checkKind(file string, n *document.Node) error {
 	name := n.Get("kind").Str()
 	kind, _ := resource.UnitKindOf(name)
-	line, column := KindPosition(n)
 	if err := CheckBuiltIn(v.drivers, file, n); err != nil {
 		return err
 	}
 	switch {
 	case kind.Materializes() && v.drivers.Materializer(name) == nil:
 		problem := desired.NotRendered(file, name)
-		problem.Line, problem.Column = line, column
+		problem.Line, problem.Column = n.Get("kind").Position()
 		return problem
 	case v.drivers[name] == nil:
-		v.problems.warn(&document.Error{File: file, Line: line, Column: column, Pointer: "/kind",
-			Message: fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s: apply takes the Unit, but plan and converge fail on it", name),
-			Fix:     "leave the Unit to a version that has one"})
+		v.problems.warn(ErrorAtKind(file, n,
+			fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s: apply takes the Unit, but plan and converge fail on it", name),
+			"leave the Unit to a version that has one"))
 	}
 	return nil
 }
@@ -37,9 +36,11 @@ func CheckBuiltIn(drivers driver.Registry, file string, n *document.Node) error 
 	if !errors.As(drivers.CheckBuiltIn(n.Get("kind").Str()), &omitted) {
 		return nil
 	}
-	line, column := KindPosition(n)
-	return &document.Error{File: file, Line: line, Column: column, Pointer: "/kind", Message: omitted.Problem(), Fix: omitted.Remedy}
+	return ErrorAtKind(file, n, omitted.Problem(), omitted.Remedy)
 }
 
-// KindPosition returns the position of a document's kind, or zeros.
-func KindPosition(n *document.Node) (line, column int32) { return n.Get("kind").Position() }
+// ErrorAtKind returns an error at the field kind of a document.
+func ErrorAtKind(file string, n *document.Node, message, fix string) *document.Error {
+	line, column := n.Get("kind").Position()
+	return &document.Error{File: file, Line: line, Column: column, Pointer: "/kind", Message: message, Fix: fix}
+}

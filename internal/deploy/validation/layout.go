@@ -32,9 +32,7 @@ func (l layout) checkCollection(dir, file string, n *document.Node) error {
 	if path.Clean(dir) == l.templatesPath {
 		environment = "ENVIRONMENT"
 	}
-	line, column := KindPosition(n)
-	return &document.Error{File: file, Line: line, Column: column, Pointer: "/kind",
-		Message: "a " + belongsIn + " does not belong in " + dir, Fix: "move it to " + l.directoryOf(kind, environment) + "/"}
+	return ErrorAtKind(file, n, "a "+belongsIn+" does not belong in "+dir, "move it to "+l.directoryOf(kind, environment)+"/")
 }
 
 // collectionOf returns "Unit", "Stack" or "StackTemplate" for such a document, and "" for others.
