@@ -127,7 +127,7 @@ func followedBy(u validation.CoveredUnit) []string {
 // tree.
 func instanceOf(u validation.CoveredUnit, repo *repository, dir string) *instance {
 	spec := u.Unit.Spec
-	if u.Unit.Kind != "Terraform" || !spec.Path("source", "revision").IsNull() {
+	if u.Unit.Kind != "Terraform" || u.Unit.PinsRevision() {
 		return nil
 	}
 	settings := spec.Get("terraform")

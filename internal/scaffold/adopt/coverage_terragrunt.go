@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
@@ -37,7 +38,7 @@ func (c coverage) terragruntGaps(finder *rootFinder, byDir map[string][]validati
 func (c coverage) terragruntUnits(finder *rootFinder, environments []string) iter.Seq2[validation.CoveredUnit, *terragrunt.Unit] {
 	return func(yield func(validation.CoveredUnit, *terragrunt.Unit) bool) {
 		for _, u := range c.Units {
-			if !slices.Contains(environments, u.Environment) || !resource.RunsTerragrunt(u.Unit.Spec) || !u.Unit.Spec.Path("source", "revision").IsNull() {
+			if !slices.Contains(environments, u.Environment) || !resource.RunsTerragrunt(u.Unit.Spec) || u.Unit.PinsRevision() {
 				continue
 			}
 			configuration, err := terragruntOf(u, finder.terragruntReader, c.dirOf(u.Unit.Spec))
@@ -53,10 +54,7 @@ func (c coverage) terragruntUnits(finder *rootFinder, environments []string) ite
 // The CI job may set further variables, so their defaults prove nothing. The configuration is therefore evaluated a second time with
 // these variables unknown, and an exclusion or a dependency counts only if both results have it.
 func terragruntOf(u validation.CoveredUnit, reader *terragrunt.Reader, dir string) (*terragrunt.Unit, error) {
-	env := map[string]string{}
-	for _, v := range resource.SettingsOf(u.Unit.Spec).Env {
-		env[v.Name] = v.Value
-	}
+	env := driver.Variables(driver.NewOverrides(resource.SettingsOf(u.Unit.Spec), nil))
 	unit, err := reader.ReadAny(dir, env)
 	if err != nil || len(unit.Variables) == 0 {
 		return unit, err

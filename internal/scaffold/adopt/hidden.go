@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -43,11 +44,10 @@ func (f *rootFinder) suggestsRoot(file string) bool {
 	if name := path.Base(file); terragrunt.IsConfigFile(name) || name == terragrunt.StackFile {
 		return true
 	}
-	extension := extensionOf(file)
-	if extension != ".tf" && extension != ".tofu" {
+	if !config.IsModuleFile(file) {
 		return false
 	}
-	module := f.reader.Module(f.tree, path.Dir(file), extension == ".tofu")
+	module := f.reader.Module(f.tree, path.Dir(file), extensionOf(file) == ".tofu")
 	return module.Backend != nil || module.Providers
 }
 

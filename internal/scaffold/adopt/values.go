@@ -95,7 +95,7 @@ func withoutReferences(value *document.Node) *document.Node {
 	if value.Has("fromReceipt") {
 		return document.NewNull()
 	}
-	return rewritten(value, func(_ int, child *document.Node) *document.Node { return withoutReferences(child) })
+	return value.Mapped(withoutReferences)
 }
 
 // rewritten returns a copy of a list or mapping in which change has replaced each child.
