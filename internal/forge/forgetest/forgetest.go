@@ -269,8 +269,8 @@ func (s *Server) author() (string, bool) {
 
 func (s *Server) listOrAddComment(w http.ResponseWriter, r *http.Request, number int) {
 	if r.Method == http.MethodPost {
-		body := field(r, "body")
-		if tooLong(w, body) {
+		body, ok := commentBody(w, r)
+		if !ok {
 			return
 		}
 		author, bot := s.author()
@@ -300,8 +300,8 @@ func (s *Server) oneComment(w http.ResponseWriter, r *http.Request, id int64) {
 		w.WriteHeader(http.StatusNoContent)
 		return
 	}
-	body := field(r, "body")
-	if tooLong(w, body) {
+	body, ok := commentBody(w, r)
+	if !ok {
 		return
 	}
 	editor, _ := s.author()
@@ -414,22 +414,17 @@ func userJSON(login string, bot bool) any {
 	return map[string]any{"login": login, "type": kind}
 }
 
-// tooLong reports whether a body exceeds CommentLimit, and if so sends GitHub's error response.
-func tooLong(w http.ResponseWriter, body string) bool {
+// commentBody returns the text of the comment in a request. If that exceeds CommentLimit, it sends GitHub's error response instead.
+func commentBody(w http.ResponseWriter, r *http.Request) (body string, ok bool) {
+	var in map[string]any
+	_ = json.NewDecoder(r.Body).Decode(&in) // the client is ours
+	body, _ = in["body"].(string)
 	if len(utf16.Encode([]rune(body))) <= CommentLimit {
-		return false
+		return body, true
 	}
 	reply(w, http.StatusUnprocessableEntity, map[string]any{"message": "Validation Failed",
 		"errors": []any{map[string]any{"message": "body is too long (maximum is 65536 characters)"}}})
-	return true
-}
-
-// field returns a string field of the request's JSON body.
-func field(r *http.Request, name string) string {
-	var in map[string]any
-	_ = json.NewDecoder(r.Body).Decode(&in) // the client is ours
-	text, _ := in[name].(string)
-	return text
+	return "", false
 }
 
 func number(s string) int {
