@@ -99,16 +99,14 @@ func (s objectSet) addTree(id plumbing.Hash) error {
 // writePack writes a pack with the entry of each object.
 func writePack(out *bytes.Buffer, ids map[plumbing.Hash]bool, entryOf func(plumbing.Hash) ([]byte, error)) error {
 	var entries []byte
-	var count uint32
 	for id := range ids {
 		entry, err := entryOf(id)
 		if err != nil {
 			return err
 		}
 		entries = append(entries, entry...)
-		count++
 	}
-	pack := append(binary.BigEndian.AppendUint32([]byte("PACK\x00\x00\x00\x02"), count), entries...)
+	pack := append(binary.BigEndian.AppendUint32([]byte("PACK\x00\x00\x00\x02"), uint32(len(ids))), entries...)
 	sum := hash.New(hash.CryptoType)
 	_, err := sum.Write(pack)
 	out.Write(sum.Sum(pack))

@@ -138,13 +138,6 @@ func (s *Server) Put(name, content string) {
 	s.objects[name] = []byte(content)
 }
 
-// Delete removes an object.
-func (s *Server) Delete(name string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	delete(s.objects, name)
-}
-
 func (s *Server) list(prefix string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.objects)), func(name string) bool { return !strings.HasPrefix(name, prefix) })
 }
