@@ -95,10 +95,10 @@ func TestCommandCapturesStandardOutputApart(t *testing.T) {
 	}
 }
 
-func TestAnswerIsBounded(t *testing.T) {
+func TestHeadIsBounded(t *testing.T) {
 	t.Parallel()
 	for printed, want := range map[string]string{"12345": "", "123456": "it printed 6 bytes where at most 5 make sense"} {
-		answer := &driver.Answer{Most: 5}
+		answer := &driver.Head{Most: 5}
 		c := shell("printf " + printed)
 		c.Stdout = answer
 		if err := c.Run(t.Context()); err != nil {

@@ -1,9 +1,7 @@
 package driver
 
 import (
-	"bytes"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -147,26 +145,4 @@ func (s *streams) abandon() {
 		_ = p.read.Close()
 		_ = p.write.Close()
 	}
-}
-
-// An Answer captures up to Most bytes of a tool's standard output.
-type Answer struct {
-	Most int
-
-	text bytes.Buffer
-	all  int
-}
-
-func (a *Answer) Write(p []byte) (int, error) {
-	a.all += len(p)
-	_, _ = a.text.Write(p[:min(len(p), max(0, a.Most-a.text.Len()))])
-	return len(p), nil
-}
-
-// Bytes returns the output, or an error if it exceeded the limit.
-func (a *Answer) Bytes() ([]byte, error) {
-	if a.all > a.Most {
-		return nil, fmt.Errorf("it printed %d bytes where at most %d make sense", a.all, a.Most)
-	}
-	return a.text.Bytes(), nil
 }

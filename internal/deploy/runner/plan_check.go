@@ -108,7 +108,7 @@ func (w *Session) runCheck(ctx context.Context, check environment.PlanCheck, u d
 			"GITOPSCTR_UNIT_KIND="+u.Kind, "GITOPSCTR_ENVIRONMENT="+u.Environment),
 	}.Run(ctx)
 	text := output.Text()
-	if output.DroppedLines > 0 {
+	if output.DroppedWrites > 0 {
 		text += "(the rest is in the log)\n"
 	}
 	return checkResult{output: text, dir: dir, err: err}

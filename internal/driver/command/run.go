@@ -129,8 +129,8 @@ func (r *run) execute(ctx context.Context) error {
 
 // transcript returns the first lines of the command's redacted output.
 func (r *run) transcript() string {
-	if r.output.DroppedLines > 0 {
-		return r.output.Text() + fmt.Sprintf("(the log has %d more lines)\n", r.output.DroppedLines)
+	if r.output.DroppedWrites > 0 {
+		return r.output.Text() + fmt.Sprintf("(the log has %d more lines)\n", r.output.DroppedWrites)
 	}
 	return r.output.Text()
 }

@@ -50,7 +50,7 @@ func (d *Driver) runChild(ctx context.Context, r driver.Rendering, op string, re
 	}
 	limited, cancel := context.WithTimeoutCause(ctx, d.options.RenderTimeout, fmt.Errorf("it took more than %s", d.options.RenderTimeout))
 	defer cancel()
-	output := driver.Answer{Most: 2 * maxPayload}
+	output := driver.Head{Most: 2 * maxPayload}
 	command := driver.Command{
 		Name: op, Path: d.options.Program, Args: []string{RenderArgument}, Dir: r.TempDir, Env: []string{"HOME=" + r.TempDir, "TZ=UTC"},
 		Stdin: &input, Stdout: &output, Log: r.Log, Mask: d.options.Mask, ReadOnly: true,

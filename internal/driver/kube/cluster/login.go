@@ -152,7 +152,7 @@ func (p *plugin) ask(ctx context.Context) (*auth.ExecCredentialStatus, error) {
 		}
 	}
 	install := cmp.Or(p.config.InstallHint, "install the program that the kubeconfig names, or use a kubeconfig with a token")
-	answer := driver.Answer{Most: 1 << 20}
+	answer := driver.Head{Most: 1 << 20}
 	command := driver.Command{
 		Name: "log in to the cluster " + p.context + " with " + p.config.Command, Path: p.config.Command, Args: p.config.Args,
 		Env: append(env, "KUBERNETES_EXEC_INFO="+string(p.request)), Stdout: &answer, Mask: p.connector.Mask,

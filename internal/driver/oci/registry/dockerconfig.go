@@ -141,7 +141,7 @@ func runHelper(ctx context.Context, env []string, helper string, r Repository) (
 	if canonicalHost(server) == dockerHub {
 		server = authn.DefaultAuthKey
 	}
-	out := driver.Answer{Most: 1 << 20}
+	out := driver.Head{Most: 1 << 20}
 	c := driver.Command{
 		Name: program + " get", Path: program, Args: []string{"get"}, Env: env, Stdin: strings.NewReader(server),
 		Stdout: &out, ReadOnly: true,

@@ -164,7 +164,7 @@ func (f *Finder) Version(ctx context.Context, program Program, dir, key string) 
 	if known != "" {
 		return known, nil
 	}
-	out := driver.Answer{Most: maxVersionOutput}
+	out := driver.Head{Most: maxVersionOutput}
 	c := driver.Command{Name: name + " version", Path: path, Args: []string{"version", "-json"}, Dir: dir,
 		Env: f.env, Stdout: &out, ReadOnly: true}
 	if err := c.Run(ctx); err != nil {
