@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -51,7 +52,7 @@ func (w *Walk) ChangeOf(ctx context.Context, r *Release) (c Change, err error) {
 	c = Change{Release: r, Start: r.Commits[len(r.Commits)-1], Before: r.before, After: r.newest}
 	names := w.scope.Named(r.newest.State)
 	if r.before != nil {
-		names = w.changed(ctx, r.before, r.newest, union(names, w.scope.Named(r.before.State)))
+		names = w.changed(ctx, r.before, r.newest, lists.Union(names, w.scope.Named(r.before.State)))
 		if c.Restoring, err = holds.RollbackBetween(ctx, w.history.store, r.before.Commit, c.Start); err != nil {
 			return Change{}, err
 		}

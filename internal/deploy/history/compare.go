@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/state/difference"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
@@ -74,7 +75,7 @@ func (c Comparer) editsReferences(a, b Version) bool {
 	if document.Equal(before, after) {
 		return len(c.NewValues(a, b)) > 0
 	}
-	return !slices.Equal(union(leaves("", before)), union(leaves("", after)))
+	return !slices.Equal(lists.Union(leaves("", before)), lists.Union(leaves("", after)))
 }
 
 // definition returns a spec with the present names of its producers, and without the commit and hash of its files.
@@ -161,5 +162,5 @@ func (c Comparer) NewValues(a, b Version) (producers []string) {
 			producers = append(producers, ref.Unit)
 		}
 	}
-	return union(producers)
+	return lists.Union(producers)
 }

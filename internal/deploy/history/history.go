@@ -1,8 +1,6 @@
 package history
 
 import (
-	"slices"
-
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
@@ -38,8 +36,4 @@ func (h *History) Graph() *selection.Graph {
 // load returns the state of a desired commit with the Receipts of an observed commit.
 func (h *History) load(documents observed.Plane, receipts *gitstate.Snapshot) (*observed.State, error) {
 	return observed.Load(documents, observed.PlaneOf(h.state.Observed.Ref, receipts), h.cache)
-}
-
-func union(lists ...[]string) []string {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))
 }

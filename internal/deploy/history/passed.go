@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -53,7 +54,7 @@ func (h *History) cleanAt(ctx context.Context, at *gitstate.Snapshot, unit strin
 			revisions = append(revisions, receipt.DesiredRevision)
 		}
 	}
-	for _, revision := range union(revisions) {
+	for _, revision := range lists.Union(revisions) {
 		documents, err := h.store.SourceSnapshot(ctx, revision)
 		if err != nil {
 			return false, err

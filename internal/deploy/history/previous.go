@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -55,7 +56,7 @@ func (w *Walk) previous(ctx context.Context, repeats func(undo rollback, selecte
 		if undo != nil && undo.Restores(at.Commit) { // it has kept the newer Units, and so would a second rollback
 			selected = slices.DeleteFunc(selected, func(name string) bool { return w.unitIn(at, name) == nil })
 		}
-		if len(w.changed(ctx, at, now, union(named, selected))) == 0 {
+		if len(w.changed(ctx, at, now, lists.Union(named, selected))) == 0 {
 			oldest = at
 			pending, err = w.stillPending(ctx, at, selected, pending)
 			return err == nil, err
@@ -84,7 +85,7 @@ func (w *Walk) previous(ctx context.Context, repeats func(undo rollback, selecte
 // the restored document still has the Receipt of its first deployment. Units that the selection does not reach do not count.
 func (w *Walk) isUndeployed(ctx context.Context, r rollback, selected, pending []string) bool {
 	now := w.present
-	reached := union(now.Graph.WithProducers(selected), now.Graph.Deployment(selected))
+	reached := lists.Union(now.Graph.WithProducers(selected), now.Graph.Deployment(selected))
 	return slices.ContainsFunc(r.Units, func(name string) bool {
 		if slices.Contains(pending, name) {
 			return true

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
@@ -80,7 +81,7 @@ func (w *Walk) newRelease(ctx context.Context, at *State) *Release {
 // extend adds the visited state to a release if each Unit has its version there or waits for it, and reports whether it did.
 func (w *Walk) extend(ctx context.Context, r *Release, at *State) (bool, error) {
 	named := w.scope.Named(at.State)
-	changed := w.changed(ctx, at, r.newest, union(named, w.scope.Named(r.newest.State)))
+	changed := w.changed(ctx, at, r.newest, lists.Union(named, w.scope.Named(r.newest.State)))
 	for _, name := range changed {
 		waits := slices.ContainsFunc(at.Blocks.Units(), func(waiting string) bool { return w.renames.Of(waiting) == name })
 		if !waits {

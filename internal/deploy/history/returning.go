@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -202,7 +203,7 @@ func (u undoing) undoneFields() []string {
 		return nil
 	}
 	read := references.Read(u.rollback.Before, u.unit, u.withdrawn.Spec)
-	fields := union(leaves("", resource.SpecSettings(u.withdrawn.Spec)), leaves("", resource.SpecSettings(u.restored.Spec)))
+	fields := lists.Union(leaves("", resource.SpecSettings(u.withdrawn.Spec)), leaves("", resource.SpecSettings(u.restored.Spec)))
 	return slices.DeleteFunc(fields, func(field string) bool {
 		fromProducer := slices.ContainsFunc(read, func(ref *expression.Reference) bool { return ref.ReadsProducer() && ref.Overlaps(field) })
 		listedByKey := isMapping(field, u.withdrawn) && isMapping(field, u.restored)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
@@ -49,7 +50,7 @@ func (s Scope) Covers(unit string) bool {
 
 // Named returns the desired and the waiting Units that the scope covers, apart from those that are being deleted.
 func (s Scope) Named(at *observed.State) []string {
-	return slices.DeleteFunc(union(at.Names(), at.Blocks.Units()), func(name string) bool {
+	return slices.DeleteFunc(lists.Union(at.Names(), at.Blocks.Units()), func(name string) bool {
 		deleting := at.Unit(name) != nil && at.Unit(name).Metadata.Deletion != nil
 		return deleting || !s.Covers(name)
 	})

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -54,7 +55,7 @@ func (u Unfinished) IsBystander() bool {
 // wait for a producer, and may be nil.
 func (h *History) Unfinished(ctx context.Context, view *environment.View, trial *desired.Candidate, files Files) (units []Unfinished, _ error) {
 	search := unfinishedSearch{history: h, view: view, trial: trial, files: files}
-	for _, name := range union(view.State.Names(), view.State.Blocks.Units()) {
+	for _, name := range lists.Union(view.State.Names(), view.State.Blocks.Units()) {
 		promoted := search.lackedPromotion(ctx, name)
 		if promoted == "" {
 			continue

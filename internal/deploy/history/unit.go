@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -63,7 +64,7 @@ func sourceCommitsOf(versions []Version) (commits []string) {
 			commits = append(commits, v.Source.Revision)
 		}
 	}
-	return union(commits)
+	return lists.Union(commits)
 }
 
 // Receipts yields the Receipts of a Unit, newest first, and ends at a commit without a valid one.

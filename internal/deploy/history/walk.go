@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -157,7 +158,7 @@ func (w *Walk) changed(ctx context.Context, a, b *State, units []string) (names 
 			names = append(names, name)
 		}
 	}
-	return union(names)
+	return lists.Union(names)
 }
 
 // same is the comparison of changed for one Unit. is belongs to the state at. Either document may be nil.

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
@@ -207,7 +208,7 @@ func (a *adoption) proposal() Proposal {
 			p.Unmarked++
 		}
 		p.Units = append(p.Units, in.unit())
-		p.Environments = appendNew(p.Environments, in.environment)
+		p.Environments = lists.AppendNew(p.Environments, in.environment)
 	}
 	for _, in := range a.instances {
 		if !in.skipped() && in.existing == nil {
@@ -232,14 +233,6 @@ func (a *adoption) proposal() Proposal {
 		p.KubernetesJob = a.hasKubernetesJob()
 	}
 	return p
-}
-
-// appendNew appends item unless the list already contains it.
-func appendNew[T comparable](list []T, item T) []T {
-	if slices.Contains(list, item) {
-		return list
-	}
-	return append(list, item)
 }
 
 // filter returns a copy of the list with the items for which keep returns true.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/answerflag"
 )
@@ -67,7 +68,7 @@ func (as Answers) declaredEnvironments() (names []string) {
 	for _, text := range as.Environments {
 		if an := parseAnswer(text); an.Root == "" {
 			for name := range strings.SplitSeq(an.Value, ",") {
-				names = appendNew(names, name)
+				names = lists.AppendNew(names, name)
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -129,7 +130,7 @@ func (finder instanceFinder) atlantisInstances(r *root) (instances []*instance) 
 		in.varFiles = r.resolve(p.varFiles())
 		automatic := path.Join(r.dir, "env", p.Workspace+".tfvars") // Atlantis passes this file last
 		if r.exists(automatic) {
-			in.varFiles = appendNew(in.varFiles, automatic)
+			in.varFiles = lists.AppendNew(in.varFiles, automatic)
 		}
 		instances = append(instances, in)
 	}

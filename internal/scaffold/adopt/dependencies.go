@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // A linker finds the dependencies between instances. It runs once all instances have their names and state addresses, because it
@@ -138,7 +139,7 @@ func (in *instance) readState(producer *instance, outputs []string) {
 		// A recorded output is committed to Git. The module reads the value from the state and does not need the record, so an output
 		// with a name like "password" is left out even if it is not marked as sensitive.
 		if producer.canObserve(name) && !looksSecret(name, document.NewString("placeholder")) {
-			producer.observed = appendNew(producer.observed, name)
+			producer.observed = lists.AppendNew(producer.observed, name)
 		}
 	}
 }

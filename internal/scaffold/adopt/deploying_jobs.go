@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
@@ -53,7 +54,7 @@ func (repo *repository) deployingJobs(deploys func(file string) bool) []string {
 		if path.Ext(name) == "" { // a name such as deploy is also an ordinary word
 			name = "/" + name
 		}
-		scripts = appendNew(scripts, name)
+		scripts = lists.AppendNew(scripts, name)
 	}
 	jobs := filter(repo.ciFiles(), func(file string) bool {
 		text := repo.commandsIn(file)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // A unitMatcher recognizes the instances that already have a Unit, so that running init again gives none of them a second one.
@@ -20,7 +21,7 @@ type unitMatcher struct {
 func (m unitMatcher) matchExistingUnits(instances []*instance) {
 	bySource := map[string][]*instance{}
 	for _, in := range instances {
-		for _, dir := range appendNew(appendNew([]string{in.home}, in.appliedPath()), in.moduleDir()) {
+		for _, dir := range lists.AppendNew(lists.AppendNew([]string{in.home}, in.appliedPath()), in.moduleDir()) {
 			bySource[dir] = append(bySource[dir], in)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
@@ -31,7 +32,7 @@ func (f *rootFinder) hiddenRoots() (dirs []string) {
 			case entry.IsDir() && (!scaffold.IsSearched(entry.Name()) || f.isLink(file)):
 				return fs.SkipDir
 			case !entry.IsDir() && f.suggestsRoot(file):
-				dirs = appendNew(dirs, path.Dir(file))
+				dirs = lists.AppendNew(dirs, path.Dir(file))
 			}
 			return nil
 		})

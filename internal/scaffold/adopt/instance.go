@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -117,7 +118,7 @@ func (r *root) hasVariants() bool {
 
 func (r *root) varFileEnvironments() (names []string) {
 	for _, f := range r.environmentVarFiles() {
-		names = appendNew(names, f.label[0])
+		names = lists.AppendNew(names, f.label[0])
 	}
 	return names
 }
@@ -126,7 +127,7 @@ func (r *root) varFileEnvironments() (names []string) {
 func (r *root) resolve(files []string) (paths []string) {
 	for _, file := range files {
 		if file != "" {
-			paths = appendNew(paths, path.Join(r.dir, file))
+			paths = lists.AppendNew(paths, path.Join(r.dir, file))
 		}
 	}
 	return paths

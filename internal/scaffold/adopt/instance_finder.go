@@ -3,6 +3,8 @@ package adopt
 import (
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // An instanceFinder decides in which environments each root is deployed, and returns one instance for each. It looks at one root at
@@ -32,7 +34,7 @@ func (finder instanceFinder) instancesOf(r *root) []*instance {
 	}
 	if len(names) == 1 && len(found) == 1 { // the answer only renames the environment, so the instance keeps its files
 		found[0].environment = names[0]
-		found[0].label = appendNew(found[0].label, names[0])
+		found[0].label = lists.AppendNew(found[0].label, names[0])
 		return found
 	}
 	chosen := finder.inEnvironments(r, names...)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
@@ -80,7 +81,7 @@ func (r *inputReader) value(e config.Expression, value *document.Node) *document
 	for _, steps := range e.References {
 		if len(steps) > 0 && steps[0] == "dependency" {
 			r.secret = r.secret || r.isSecret(steps)
-			r.mixed = appendNew(r.mixed, strings.Join(steps, "."))
+			r.mixed = lists.AppendNew(r.mixed, strings.Join(steps, "."))
 		}
 	}
 	return value
@@ -124,7 +125,7 @@ func (r *inputReader) reference(steps []string) *document.Node {
 		return nil
 	}
 	d.referenced = true
-	producer.observed = appendNew(producer.observed, steps[3])
+	producer.observed = lists.AppendNew(producer.observed, steps[3])
 	pointer := ""
 	for _, step := range steps[3:] {
 		pointer += "/" + document.PointerToken(step)

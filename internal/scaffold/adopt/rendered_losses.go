@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
@@ -143,9 +144,9 @@ func (in *instance) copiedVarFiles() (varFiles []string) {
 		copied := path.Join(in.home, name)
 		inModule := path.Join(in.dir, name)
 		if in.dir != in.home && in.exists(copied) {
-			varFiles = appendNew(varFiles, copied)
+			varFiles = lists.AppendNew(varFiles, copied)
 		} else if len(varFiles) > 0 && in.exists(inModule) {
-			varFiles = appendNew(varFiles, inModule)
+			varFiles = lists.AppendNew(varFiles, inModule)
 		}
 	}
 	return varFiles

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -93,7 +94,7 @@ func (finder instanceFinder) selectorInstances(r *root) []*instance {
 	var existing []string
 	for _, u := range finder.existing {
 		if u.Spec.Path("env", r.selector) != nil {
-			existing = appendNew(existing, u.Environment)
+			existing = lists.AppendNew(existing, u.Environment)
 		}
 	}
 	if len(existing) > 0 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 const noteCopyStack = "gets no Unit, because other environments deploy it through a Stack. Copy the Stack %s of %s " +
@@ -24,7 +25,7 @@ func (a *adoption) leaveToStacks() {
 			continue
 		}
 		in.leftOut = true
-		a.awaitingStacks = appendNew(a.awaitingStacks, in.environment)
+		a.awaitingStacks = lists.AppendNew(a.awaitingStacks, in.environment)
 		a.notes.Add(fmt.Sprintf(noteCopyStack, resource.StackOf(others[0].Name), others[0].Environment), in.place(in.environment))
 	}
 	a.skipDependents()

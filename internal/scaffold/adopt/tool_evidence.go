@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // A program is Terraform, OpenTofu or Terragrunt, spelled as in a Unit and in .tool-versions.
@@ -27,7 +28,7 @@ type evidence map[program][]string
 func (e evidence) add(p program, version string) {
 	versions := e[p]
 	if exactVersion.MatchString(version) {
-		versions = appendNew(versions, version)
+		versions = lists.AppendNew(versions, version)
 	}
 	e[p] = versions
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -63,7 +64,7 @@ func (r *root) inputPatterns(sub string) (patterns []string) {
 		name := path.Join(sub, e.Name())
 		switch dir := path.Join(r.dir, name); {
 		case !e.IsDir():
-			patterns = appendNew(patterns, path.Join(sub, "*"))
+			patterns = lists.AppendNew(patterns, path.Join(sub, "*"))
 		case strings.HasPrefix(e.Name(), "."), slices.Contains(r.nested, dir):
 		case slices.ContainsFunc(r.nested, func(nested string) bool { return below(nested, dir) }):
 			patterns = append(patterns, r.inputPatterns(name)...)
