@@ -212,7 +212,7 @@ func (res result) emitIdleLeases(ctx context.Context, units []report.UnitResult)
 	for _, u := range units {
 		clean[u.Unit] = u.State == report.Clean
 	}
-	if err := res.op.Runner.Leases.Report(ctx, res.view, func(unit string) bool { return clean[unit] }, false); err != nil {
+	if err := res.op.Runner.Leases.Report(ctx, res.view, func(unit string) bool { return clean[unit] }); err != nil {
 		res.op.Report.CleanupFailed("check the leases of clean Units", err)
 	}
 }

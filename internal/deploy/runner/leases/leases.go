@@ -250,9 +250,8 @@ func (in *Inspector) Own(ctx context.Context, s *environment.Scope, desired, obs
 	return own, nil
 }
 
-// Report emits a note for the lease of each wanted Unit. With verbose, the note includes the recovery command even if the
-// holder may still be running.
-func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted func(unit string) bool, verbose bool) error {
+// Report emits a note for the lease of each wanted Unit.
+func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted func(unit string) bool) error {
 	own, err := in.Own(ctx, view.Scope, view.Desired, view.Observed)
 	if err != nil {
 		return err
@@ -262,11 +261,7 @@ func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted 
 		if !wanted(l.QualifiedName) {
 			continue
 		}
-		why := in.Reason(ctx, view.Scope, l, "")
-		if verbose {
-			why = why.WithRelease(Facts(view.Environment, l))
-		}
-		text := why.String()
+		text := in.Reason(ctx, view.Scope, l, "").String()
 		if each.Ended {
 			text = fmt.Sprintf("by %s, which left it behind although its effect had ended; the next converge releases it", l.Owner)
 		}
