@@ -208,14 +208,22 @@ func (a adopter) promoteReady(t *testing.T) {
 	a.wantVersions(t, "2 3", "1 3")
 }
 
-// hotfix releases a branch of billing that dev has never run.
+// advisedField matches an input of the manual run that a summary advises, and its value.
+var advisedField = regexp.MustCompile("`(\\w+)` set to `([^`]+)`")
+
+// hotfix releases a branch of billing that dev has never run. The plan job stops for an approval code, and its summary has the inputs of the next run.
 func (a adopter) hotfix(t *testing.T) {
 	a.latest(t, "hotfix")
 	a.write(t, "services/billing/version", "1.1")
 	a.push(t, "hotfix", "Fix billing")
-	log := a.dispatch(t, planned+" deploy-production=failure", "promote", "production", "service=billing", "revision=hotfix")
+	log := a.dispatch(t, routed+" plan-promotion=failure", "promote", "production", "service=billing", "revision=hotfix")
 	a.wantVersions(t, "2 3", "1 3")
-	a.dispatch(t, routed+inProduction, "converge", "production", "approve="+regexp.MustCompile(`billing/app:[0-9a-f]{16}`).FindString(log))
+
+	var advised []string
+	for _, field := range advisedField.FindAllStringSubmatch(log, -1) {
+		advised = append(advised, field[1]+"="+field[2])
+	}
+	a.dispatch(t, planned+inProduction, "promote", "production", advised...)
 	a.wantVersions(t, "2 3", "1.1 3")
 }
 
