@@ -131,6 +131,14 @@ func outcomesOf(t *testing.T, start *enginetest.World, references []sampleRefere
 		if refused != wantRefusal || (exit != 0 && !refused && !mayFailLater) {
 			t.Errorf("%s with %v: want a refusal %t, got exit code %d after deploying %v:\n%s", command, references, wantRefusal, exit, deployed, w.Output())
 		}
+		if exit != 0 && mayFailLater {
+			if slices.Contains(deployed, "prod/app") || !strings.Contains(w.Output(), "cannot be resolved") {
+				t.Errorf("%s with %v: want app to fail on its reference, got %v deployed:\n%s", command, references, deployed, w.Output())
+			}
+			// The run ends at the first refresh after app's wait. The clock throttles refreshes, so it decides which Units start before that.
+			outcomes += fmt.Sprintf("%s: exit code %d after the wait\n", command, exit)
+			continue
+		}
 		outcomes += fmt.Sprintf("%s: exit code %d, deployed %v\n", command, exit, deployed)
 	}
 	return outcomes
