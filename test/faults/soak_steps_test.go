@@ -162,7 +162,7 @@ func (g *generator) recover(t *testing.T, commands [][]string) {
 	t.Helper()
 	for _, args := range commands {
 		g.run(t, true, args...)
-		g.inspector.repeats[args[4]]++
+		g.inspector.repeats[args[slices.Index(args, "--unit")+1]]++
 		g.recovered++
 	}
 }
