@@ -112,15 +112,20 @@ expect 3 'DRIFT' verify -e dev --unit service --exit-code
 expect 0 'service' reconcile -e dev --unit service --reapply
 live dev 'new.example.test:8080@4 new.example.test@2'
 
+# tear_down ENVIRONMENT PARAMETERS
 tear_down() {
+    local codes
     expect 0 'network' delete unit network -e "$1" --yes
     expect 0 'service' delete unit service -e "$1" --yes
-    expect 0 'RESULT' converge -e "$1" --authored=false --yes
+    # Parameters hold data, so the first run stops and prints the codes that approve the whole teardown.
+    expect 1 'the plan deletes data' converge -e "$1" --authored=false --yes
+    live "$1" "$2"
+    codes=$(grep -Eo -m1 'network:[0-9a-f]{16},service:[0-9a-f]{16}' "$work/log") || fail "no approval codes: $(cat "$work/log")"
+    expect 0 'RESULT' converge -e "$1" --authored=false --yes --approve "$codes"
     live "$1" ''
 }
 
 echo "== Tear down"
-tear_down dev
-live prod 'prod.example.test:443@1 prod.example.test@1'
-tear_down prod
+tear_down dev 'new.example.test:8080@4 new.example.test@2'
+tear_down prod 'prod.example.test:443@1 prod.example.test@1'
 echo "PASSED"
