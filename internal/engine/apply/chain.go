@@ -226,7 +226,10 @@ func (p *publication) advanceChain(done publish.Outcome, err error) error {
 // protected reports whether a direct push was refused by the branch's protection.
 func protected(err error) bool {
 	push, ok := errors.AsType[*transport.PushError](err)
-	return ok && (push.Kind == transport.Protected || push.Kind == transport.HookDeclined || push.Kind == transport.Denied)
+	if !ok {
+		return false
+	}
+	return push.Kind == transport.Protected || push.Kind == transport.HookDeclined || push.Kind == transport.Denied
 }
 
 // wasMarked reports whether a Unit was marked for deletion at a commit.
