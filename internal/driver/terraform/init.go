@@ -21,6 +21,9 @@ import (
 func (s *session) init(ctx context.Context, via *cli, extra []string) error {
 	output, err := via.runInit(ctx, s.driver, extra)
 	if err != nil {
+		if via.failsInitAnyway(output, s.gaps()) {
+			err = finalError{err}
+		}
 		return driver.Uninitialized(err)
 	}
 	s.initOutput = output

@@ -180,8 +180,9 @@ func TestArgumentsThatNeedKnownValuesKeepThePlan(t *testing.T) {
 		since  since
 		source string
 	}{
-		"enabled":             {since{tools.OpenTofu: "1.11"}, variable + dataWith("a", `enabled = var.v != ""`)},
-		"enabled of a module": {since{tools.OpenTofu: "1.11"}, variable + "module \"m\" {\nsource = \"./m\"\nlifecycle { enabled = var.v != \"\" }\n}"},
+		"for_each of a module": {since{tools.OpenTofu: "1.9"}, variable + "module \"m\" {\nsource = \"./m\"\nfor_each = toset([var.v])\n}"},
+		"enabled":              {since{tools.OpenTofu: "1.11"}, variable + dataWith("a", `enabled = var.v != ""`)},
+		"enabled of a module":  {since{tools.OpenTofu: "1.11"}, variable + "module \"m\" {\nsource = \"./m\"\nlifecycle { enabled = var.v != \"\" }\n}"},
 		"prevent_destroy": {since{tools.OpenTofu: "1.12"}, variable +
 			"resource \"terraform_data\" \"a\" {\ntriggers_replace = var.v\nlifecycle { prevent_destroy = var.v == \"prod\" }\n}"},
 		"the condition of an action": {since{tools.Terraform: "1.14"}, variable + touchAction +

@@ -92,6 +92,14 @@ func (ob *observer) checkObservable(p *plans.Plan) error {
 	return nil
 }
 
+// refusesDeclarations reports whether checkObservable refuses an output for its declaration, which no value changes.
+func (ob *observer) refusesDeclarations(p *plans.Plan) bool {
+	return slices.ContainsFunc(ob.names, func(name string) bool {
+		sensitive, declared := p.Declared[name]
+		return !declared || (sensitive && !slices.Contains(ob.allowed, name))
+	})
+}
+
 func refuseOutput(index int, name, detail, fix string) error {
 	return &driver.Error{
 		Op: "observe outputs", Detail: fmt.Sprintf("the output %q %s", name, detail),

@@ -39,9 +39,8 @@ type planner struct {
 	// blocks are the moved blocks that the last plan has added to the module, and moves describes its changes of addresses.
 	blocks []byte
 	moves  moves.Outcome
-	// diagnostics are the errors of the last plan command. failsAnyway is set if the deployment will have them too.
+	// diagnostics are the errors of the last plan command.
 	diagnostics []plans.Diagnostic
-	failsAnyway bool
 }
 
 // An attempt is one run of the plan command. Nothing of it has been reported.

@@ -5,23 +5,30 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // planGaps describes the things that a Unit's deployment has and its plan lacks, because its producers are not applied yet. An error of
 // the plan is excused only if one of them can explain it. Any other error fails the check of a pull request, as it would fail the merge.
 type planGaps struct {
-	// inputs is set if a variable, a secret or another setting is unknown, or if a producer has no exact plan.
-	inputs bool
+	// variables names the variables that lack their real values, and settings is set if a secret or another setting does.
+	variables []string
+	settings  bool
+	// code is set if Terragrunt or spec.prepare may have generated files of the module from values that are not the real ones.
+	code bool
+	// inexact is set if a producer has no exact plan, or if the module cannot read the planned values everywhere.
+	inexact bool
 	// outputs is set if a planned output is unknown, or is sensitive and so planned as unknown.
 	outputs bool
 	// resources is set if a producer creates, updates or replaces resources.
 	resources bool
 	// removed has the producer of each output that an exact plan removes.
 	removed map[string]string
+	// added holds the names of the outputs, and of the keys in outputs, that a plan adds.
+	added []string
 }
 
 const remoteStatePrefix = "data.terraform_remote_state."
@@ -30,22 +37,38 @@ var (
 	// shownValue matches a reference whose value a diagnostic shows below its snippet.
 	shownValue = lazyregexp.New(`│ (\S+) (?:is|has) `)
 	// missingKey matches the name in an error about a missing attribute, or in the snippet of one about a missing index.
-	missingKey = lazyregexp.New(`(?:an attribute named|no attribute|find key) "([^"]+)"|\["([^"]+)"\].* does not identify an element`)
+	missingKey = lazyregexp.New(`(?:an attribute named|no attribute|find key|with the key) "([^"]+)"|\["([^"]+)"\].* does not identify an element`)
+	// literalIndex matches an index in a snippet.
+	literalIndex = lazyregexp.New(`\["([^"]+)"\]`)
 	// shownOutputs matches the description of all outputs of a remote state.
 	shownOutputs = lazyregexp.New(`│ data\.terraform_remote_state\.\S+\.outputs is object with `)
 )
 
-func gapsOf(u driver.Unit) planGaps {
-	reachesTool := func(pointer string) bool { return !strings.HasPrefix(pointer+"/", "/inputs/") }
-	g := planGaps{resources: u.Upstream.WritesResources, removed: map[string]string{},
-		inputs: u.Upstream.Inexact || slices.ContainsFunc(slices.Concat(u.Unknown, u.Guessed), reachesTool)}
+// gaps returns the gaps of the session's plan. With Terragrunt, it needs the resolved dependencies.
+func (s *session) gaps() planGaps {
+	u := s.unit
+	g := planGaps{inexact: u.Upstream.Inexact, resources: u.Upstream.WritesResources, removed: map[string]string{}}
+	for _, pointer := range slices.Concat(u.Unknown, u.Guessed) {
+		if below, inVariable := strings.CutPrefix(pointer, "/terraform/variables/"); inVariable {
+			name, _, _ := strings.Cut(below, "/")
+			g.variables = append(g.variables, name)
+		} else if !strings.HasPrefix(pointer+"/", "/inputs/") { // the tool does not get those
+			g.settings = true
+		}
+	}
 	for _, secret := range u.Secrets {
-		g.inputs = g.inputs || secret.Unknown
+		g.settings = g.settings || secret.Unknown
+	}
+	generatesFiles := s.spec.Prepare != nil || s.spec.Terraform.Terragrunt != nil
+	g.code = s.resolution.BeyondInputs || (generatesFiles && g.settings)
+	for _, input := range s.resolution.Inputs {
+		g.variables = append(g.variables, input.Name)
 	}
 	for _, planned := range plannedStates(u) {
 		for _, output := range planned.state.Changes {
 			if !output.After.IsNull() {
 				g.outputs = g.outputs || output.Sensitive || len(expression.Placeholders(output.After)) > 0
+				g.added = append(g.added, addedNames(output.Name, output.Before, output.After)...)
 			} else if planned.exact {
 				g.removed[output.Name] = planned.producer
 			}
@@ -54,21 +77,59 @@ func gapsOf(u driver.Unit) planGaps {
 	return g
 }
 
+// addedNames returns the name of a value if it is new, and the new keys in it at any depth.
+func addedNames(name string, before, after *document.Node) (names []string) {
+	if before.IsNull() && name != "" {
+		names = append(names, name)
+	}
+	for _, f := range after.Fields() {
+		names = append(names, addedNames(f.Key, before.Get(f.Key), f.Value)...)
+	}
+	old := slices.Concat(before.Items(), make([]*document.Node, len(after.Items())))
+	for i, item := range after.Items() {
+		names = append(names, addedNames("", old[i], item)...)
+	}
+	return names
+}
+
+// lacksInputs reports whether the module may get other values than it is planned with, apart from the unknown parts of planned outputs.
+func (g planGaps) lacksInputs() bool { return len(g.variables) > 0 || g.settings || g.inexact }
+
 // excuse reports whether the gaps can explain all errors of a failed plan.
 func (g planGaps) excuse(diagnostics []plans.Diagnostic) bool {
-	for _, d := range diagnostics {
-		detail := withUserNames(d.Detail)
-		switch {
-		case g.removed[missingName(d)] != "":
-			return false
-		case g.inputs:
-		case missingName(d) != "" && shownOutputs.MatchString(detail): // the names of the outputs are known, even if their values are not
-			return false
-		case !g.outputs && isAboutRemoteStates(detail):
-			return false
-		}
+	anyGap := g.lacksInputs() || g.outputs || g.resources
+	return anyGap && !slices.ContainsFunc(diagnostics, g.contradicts)
+}
+
+// excuseWithAddedNames is like excuse, but also accepts the errors for which awaitsName holds.
+func (g planGaps) excuseWithAddedNames(diagnostics []plans.Diagnostic) bool {
+	others := slices.DeleteFunc(slices.Clone(diagnostics), g.awaitsName)
+	onlyAdded := len(diagnostics) > 0 && len(others) == 0
+	return onlyAdded || g.excuse(others)
+}
+
+// contradicts reports whether an error is about a part of the planned outputs that is known.
+func (g planGaps) contradicts(d plans.Diagnostic) bool {
+	detail := withUserNames(d.Detail)
+	switch {
+	case g.removed[missingName(d)] != "":
+		return true
+	case g.lacksInputs():
+		return false
+	case missingName(d) != "" && shownOutputs.MatchString(detail): // the names of the outputs are known, even if their values are not
+		return true
 	}
-	return g.inputs || g.outputs || g.resources
+	return !g.outputs && isAboutRemoteStates(detail)
+}
+
+// awaitsName reports whether a diagnostic misses an output or a key that a producer adds. The module may read that producer's state in a
+// way that config.Rewrite does not see, as with tfe_outputs.
+func (g planGaps) awaitsName(d plans.Diagnostic) bool {
+	isAdded := func(index []string) bool { return slices.Contains(g.added, index[1]) }
+	if d.Summary == "Invalid index" && slices.ContainsFunc(literalIndex.FindAllStringSubmatch(d.Detail, -1), isAdded) {
+		return true // the tool does not say which index is missing
+	}
+	return slices.Contains(g.added, missingName(d))
 }
 
 // explain adds a remedy to the error of a plan that reads a removed output.

@@ -102,22 +102,27 @@ func (*Driver) Capabilities() driver.Capabilities {
 
 // Plan previews Reconcile without locking or writing the state.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	return operate(ctx, d, u, operation{[]string{"plan"}, previewing}, (*session).plan)
+	plan, err := operate(ctx, d, u, operation{[]string{"plan"}, previewing}, (*session).plan)
+	plan.FailsAnyway = isFinal(err)
+	return plan, err
 }
 
 func (s *session) plan(ctx context.Context) (driver.Plan, error) {
-	p, err := s.planner.previewUnknown(ctx, s.unknownInputs())
+	p, err := s.planner.previewUnknown(ctx, s.unknownInputs(), s.gaps())
 	if err != nil {
-		return driver.Plan{FailsAnyway: s.planner.failsAnyway}, err
+		return driver.Plan{}, err
 	}
+	inexact := cmp.Or(p.Inexactness(), s.substitutesInexactness())
 	if err := s.checkPlan(ctx, p); err != nil {
+		if s.refusesAnyway(p, inexact == "") {
+			err = finalError{err}
+		}
 		return driver.Plan{}, err
 	}
 	if err := s.checkStateExists(ctx, p); err != nil { // only a warning, because the remedy needs the change merged
 		s.warned.add("The apply will be refused: " + err.Error())
 	}
 	known := s.observer.plannedOutputs(ctx, p)
-	inexact := cmp.Or(p.Inexactness(), s.substitutesInexactness())
 	return driver.Plan{Changes: p.Changes, Text: p.Text, Warnings: s.warned, Outputs: known,
 		State: s.plannedState(p, inexact == ""), Inexact: inexact}, s.planner.review(ctx, p)
 }

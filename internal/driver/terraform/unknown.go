@@ -30,7 +30,7 @@ const emptyState = `{"version": 4, "terraform_version": "1.0.0", "serial": 1, "l
 // applied values or the references' dryFallback values.
 //
 // fromTerragrunt holds the variables that get unknown values from Terragrunt's inputs.
-func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.PlannedVariable) (*plans.Plan, error) {
+func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.PlannedVariable, gaps planGaps) (*plans.Plan, error) {
 	secrets := pl.unknownSecrets()
 	in := config.PlannedInputs{Variables: slices.Concat(pl.unknownVariables(), secrets, fromTerragrunt),
 		EmptyState:  filepath.Join(pl.unit.TempDir, "empty.tfstate"),
@@ -38,10 +38,11 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 	for _, planned := range plannedStates(pl.unit) {
 		in.States = append(in.States, planned.state)
 	}
-	gaps := gapsOf(pl.unit)
 	if len(in.Variables)+len(in.States) == 0 {
 		p, err := pl.preview(ctx, planMode{})
-		pl.failsAnyway = err != nil && !gaps.excuse(pl.diagnostics)
+		if err != nil && (!gaps.excuse(pl.diagnostics) || pl.failsAnyway(ctx, gaps)) {
+			err = finalError{err}
+		}
 		return p, err
 	}
 	if err := os.WriteFile(in.EmptyState, []byte(emptyState), privateFile); err != nil {
@@ -53,13 +54,15 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 // previewInputs plans with the given inputs. The tool rejects unknown values in some places, such as count, so each further attempt
 // rewrites the module with fewer of them. It returns the first plan that succeeds or, if all fail, the error of the first attempt.
 //
-// The last attempt reads the stored states, which would hide an error that the planned outputs cause. It is therefore made only if the
-// gaps excuse the error before it.
+// The last attempt reads the stored states, which would hide an error that the planned outputs cause. Its plan therefore counts only if the
+// gaps excuse the errors before it. An error that misses an added name must remain in that attempt, since the stored states lack the name.
 func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, gaps planGaps) (*plans.Plan, error) {
 	knownProviders := in
 	knownProviders.KeepProviderSources = true
 	knownCounts := knownProviders
 	knownCounts.KeepCounts = true
+	knownInstances := knownCounts
+	knownInstances.KeepInstances = true
 	attempts := []struct {
 		inputs  config.PlannedInputs
 		inexact string // why the apply may do more than this plan shows
@@ -67,22 +70,26 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 		{in, ""},
 		{knownProviders, ""},
 		{knownCounts, "an import or an argument such as count or enabled depends on an unknown value, so it is planned with the last or fallback value"},
+		{knownInstances, "a count or for_each depends on an unknown value, so it is planned with the last or fallback value"},
 		{config.PlannedInputs{Variables: in.Variables}, "it could only be planned with the last or fallback values of its inputs"},
 	}
 	var failure, lastFailure error // of the first attempt, and of the previous one
+	var hidden error               // the error that the last attempt must not hide
 	var lastTried config.Rewritten
 	earlier := *pl.warned
 	for i, attempt := range attempts {
 		if i == len(attempts)-1 && !gaps.excuse(pl.diagnostics) {
-			pl.failsAnyway = true
-			return nil, gaps.explain(lastFailure, pl.diagnostics)
+			hidden = finalError{gaps.explain(lastFailure, pl.diagnostics)}
+			if !gaps.excuseWithAddedNames(pl.diagnostics) {
+				return nil, hidden
+			}
 		}
 		module, err := pl.rewrite(attempt.inputs)
 		if err != nil {
 			return nil, err
 		}
 		if i == 0 {
-			gaps.inputs = gaps.inputs || module.Inexact != ""
+			gaps.inexact = gaps.inexact || module.Inexact != ""
 		} else {
 			sameAsBefore := maps.EqualFunc(lastTried.Files, module.Files, bytes.Equal)
 			if ctx.Err() != nil || sameAsBefore {
@@ -92,6 +99,9 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 			pl.warned.add("The Unit cannot be planned with unknown inputs or planned outputs, so this plan uses last or fallback values: " + failure.Error())
 		}
 		p, err := pl.previewRewritten(ctx, module)
+		if err == nil && hidden != nil {
+			return nil, hidden
+		}
 		if err == nil {
 			p.Inexact = cmp.Or(attempt.inexact, module.Inexact)
 			for j, warning := range *pl.warned {
@@ -102,6 +112,9 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 		lastFailure = inUserTerms(err)
 		failure = cmp.Or(failure, lastFailure)
 		lastTried = module
+	}
+	if pl.failsAnyway(ctx, gaps) {
+		return nil, finalError{lastFailure}
 	}
 	return nil, failure
 }

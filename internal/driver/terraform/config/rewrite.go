@@ -21,7 +21,9 @@ type PlannedInputs struct {
 	ShowUnknown bool
 	// KeepCounts makes count and the other arguments of needsKnownValue use the last applied values despite ShowUnknown.
 	KeepCounts bool
-	// KeepProviderSources does the same for the resources and modules that a provider configuration reads.
+	// KeepInstances extends KeepCounts to for_each, and to the local values and data sources that those arguments read.
+	KeepInstances bool
+	// KeepProviderSources keeps the last applied values for the resources and modules that a provider configuration reads.
 	KeepProviderSources bool
 }
 
@@ -46,8 +48,7 @@ type Rewritten struct {
 //
 // and the plan shows vpc_id as "known after apply".
 func Rewrite(tree fs.FS, tofu bool, in PlannedInputs) (Rewritten, error) {
-	r := &rewriter{gen: generator{indexes: map[string]int{}}, sources: map[string][]byte{}, locals: map[string]hcl.Expression{},
-		uses: map[string][]use{}, substitutes: map[string]substitute{}, edits: map[string][]edit{}, inputs: in}
+	r := newRewriter(in)
 	out := Rewritten{Files: map[string][]byte{}}
 	for _, f := range listFiles(tree, ".", tofu) {
 		data, err := fs.ReadFile(tree, f.path)
@@ -111,6 +112,11 @@ type rewriter struct {
 	substitutes map[string]substitute
 }
 
+func newRewriter(in PlannedInputs) *rewriter {
+	return &rewriter{gen: generator{indexes: map[string]int{}}, sources: map[string][]byte{}, locals: map[string]hcl.Expression{},
+		uses: map[string][]use{}, substitutes: map[string]substitute{}, edits: map[string][]edit{}, inputs: in}
+}
+
 // A use is a reference to an object.
 type use struct {
 	address string
@@ -153,20 +159,22 @@ func (r *rewriter) addFile(name string, data []byte) {
 			address = block.Type
 		}
 		address = strings.TrimPrefix(address, "resource.")
-		r.uses[address] = append(r.uses[address], usesIn(block)...)
+		r.uses[address] = append(r.uses[address], r.usesIn(block)...)
 	}
 }
 
 // usesIn returns the references in a block and in its nested blocks.
-func usesIn(block *hclsyntax.Block) (uses []use) {
+func (r *rewriter) usesIn(block *hclsyntax.Block) (uses []use) {
 	for name, attribute := range block.Body.Attributes {
 		if name == "depends_on" || name == "ignore_changes" {
 			continue // they take no expressions
 		}
-		uses = append(uses, usesOf(attribute.Expr, needsKnownValue(block, name))...)
+		decidesKeys := name == "for_each" && block.Type != "dynamic" && len(block.Labels) > 0
+		static := needsKnownValue(block, name) || (decidesKeys && r.inputs.KeepInstances)
+		uses = append(uses, usesOf(attribute.Expr, static)...)
 	}
 	for _, nested := range block.Body.Blocks {
-		uses = append(uses, usesIn(nested)...)
+		uses = append(uses, r.usesIn(nested)...)
 	}
 	return uses
 }

@@ -18,40 +18,44 @@ import (
 // replaceReferences edits all uses of substituted objects. It returns the resources and modules with unknown inputs that a provider
 // configuration reads.
 func (r *rewriter) replaceReferences() (providerSources []string) {
-	forProviders := map[string]bool{}
-	r.markStatic("provider", forProviders)
-	for _, address := range slices.Sorted(maps.Keys(forProviders)) {
-		if !r.readsUnknown(address) {
-			continue
-		}
-		switch {
-		case strings.HasPrefix(address, "local."):
-			r.copyLocal(address, map[string]bool{})
-		case isManaged(address):
+	keepsLast := map[string]bool{}
+	r.markStatic("provider", r.inputs.KeepProviderSources, keepsLast)
+	for _, address := range slices.Sorted(maps.Keys(keepsLast)) {
+		if isManaged(address) && r.readsUnknown(address) {
 			providerSources = append(providerSources, address)
 		}
 	}
+	if r.inputs.KeepInstances {
+		for _, u := range slices.Concat(slices.Collect(maps.Values(r.uses))...) {
+			if u.static {
+				r.markStatic(u.address, false, keepsLast)
+			}
+		}
+	}
+	for _, address := range slices.Sorted(maps.Keys(keepsLast)) {
+		r.copyLocal(address, map[string]bool{})
+	}
 	for address, uses := range r.uses {
-		for _, e := range r.editsOf(uses, forProviders[address]) {
+		for _, e := range r.editsOf(uses, keepsLast[address]) {
 			r.edits[e.at.Filename] = append(r.edits[e.at.Filename], e)
 		}
 	}
 	return providerSources
 }
 
-// markStatic finds the objects that a provider configuration reads, starting at address. found maps each of them to whether it must
-// keep its last applied values. The search continues through the objects that do, and stops at the others.
-func (r *rewriter) markStatic(address string, found map[string]bool) {
+// markStatic adds to found an object that must be known, and those that it reads. found maps each of them to whether it keeps its last
+// applied values, which resources and modules do only with keepManaged. The search continues through the objects that do.
+func (r *rewriter) markStatic(address string, keepManaged bool, found map[string]bool) {
 	if _, seen := found[address]; seen {
 		return
 	}
-	keepsLastValues := r.inputs.KeepProviderSources || !isManaged(address)
+	keepsLastValues := keepManaged || !isManaged(address)
 	found[address] = keepsLastValues
 	if !keepsLastValues {
 		return
 	}
 	for _, u := range r.uses[address] {
-		r.markStatic(u.address, found)
+		r.markStatic(u.address, keepManaged, found)
 	}
 }
 
@@ -84,8 +88,8 @@ func (r *rewriter) providerGuard() []byte {
 		"count = sha1(jsonencode(%s)) == \"\" ? 1 : 0\n}\n", tupleOf(settings))
 }
 
-// copyLocal splits a local value that a provider reads in two. The original keeps the last values for the provider, and all other
-// readers get a copy with the unknown values.
+// copyLocal splits a local value in two. The original keeps the last values, for the providers and arguments that need known ones. All
+// other readers get a copy with the unknown values.
 func (r *rewriter) copyLocal(address string, visited map[string]bool) {
 	if _, done := r.substitutes[address]; done || visited[address] {
 		return

@@ -48,3 +48,35 @@ resource "thing" "a" {
 		}
 	}
 }
+
+func TestOnlyInstancesKeepLastValues(t *testing.T) {
+	const module = `
+variable "id" {}
+locals {
+  id    = lower(var.id)
+  ids   = [local.id]
+  other = ID
+}
+data "subnets" "all" { vpc = var.id }
+resource "thing" "counted" {
+  count = length(local.ids)
+  vpc   = LOWER
+}
+resource "thing" "keyed" {
+  for_each = merge(var.id, data.subnets.all.ids, thing.server.tags)
+  dynamic "rule" { for_each = ID }
+}
+resource "thing" "server" { vpc = [ID, local.other] }
+`
+	source := strings.NewReplacer("ID", "var.id", "LOWER", "local.id").Replace(module)
+	want := strings.NewReplacer("ID", "local.gitopsctr_var_id", "LOWER", "local.gitopsctr_local_id").Replace(module)
+	id := PlannedVariable{Variable{Name: "id"}, document.NewString(expression.Placeholder), document.NewString("last")}
+	got, err := Rewrite(fstest.MapFS{"main.tf": {Data: []byte(source)}}, false,
+		PlannedInputs{Variables: []PlannedVariable{id}, ShowUnknown: true, KeepProviderSources: true, KeepCounts: true, KeepInstances: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, string(got.Files["main.tf"])); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}

@@ -54,7 +54,7 @@ func (r *rewriter) dropConstraints(name string) {
 			drop(constraint.SrcRange)
 		}
 		for _, validation := range block.Body.Blocks {
-			if slices.ContainsFunc(usesIn(validation), func(u use) bool { return u.address == "var."+name }) {
+			if slices.ContainsFunc(r.usesIn(validation), func(u use) bool { return u.address == "var."+name }) {
 				drop(validation.Range())
 			}
 		}

@@ -32,3 +32,12 @@ func (r *errorReader) line(line string) {
 
 // Errors returns the tool's errors.
 func (o *Output) Errors() []Diagnostic { return o.errors.found }
+
+// ErrorsIn returns the errors in the output of any command.
+func ErrorsIn(text string) []Diagnostic {
+	var r errorReader
+	for line := range strings.Lines(text) {
+		r.line(strings.TrimRight(line, "\r\n"))
+	}
+	return r.found
+}
