@@ -152,7 +152,8 @@ inputs:
     default: ""
   reapply:
     description: >-
-      Run the driver even if the Unit is clean.
+      Run the driver even if the Unit is clean or on hold, to repair drift or to deploy a rotated secret. Converge does
+      so for the Units that unit, units or services name.
     default: "false"
   accept-new-result:
     description: >-

@@ -68,7 +68,7 @@ var rows = []Row{
 	{Operation: Rollback, Fields: []Field{Unit, Service, Revision, Approve}, Traits: TakesStage | Deploys | Urgent},
 	{Operation: Hold, Fields: []Field{Unit, Service}, Traits: TakesStage | Urgent},
 	{Operation: LiftHold, Fields: []Field{Unit, Service, Revision, ID}, Traits: TakesStage},
-	{Operation: Reapply, Fields: []Field{Unit, Service, Approve}, Subject: "the Unit to deploy again", Traits: Deploys | RunsOneUnit},
+	{Operation: Reapply, Fields: []Field{Unit, Service, Approve}, Subject: "the Unit to deploy again", Traits: Deploys},
 	{Operation: Delete, Fields: []Field{Unit, Service, Approve}, Subject: "the resource to delete", Traits: Deploys},
 	{Operation: DeleteRemoved, Fields: []Field{Approve}, Traits: Deploys},
 	{Operation: CancelDelete, Fields: []Field{Unit, Service}, Subject: "the resource to delete", Traits: Deploys | Urgent},

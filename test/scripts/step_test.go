@@ -11,7 +11,7 @@ import (
 )
 
 // stepExpression matches the expressions that cmdStep evaluates.
-var stepExpression = regexp.MustCompile(`^\$\{\{ (?:inputs|matrix)\.([\w-]+) }}$`)
+var stepExpression = regexp.MustCompile(`^\$\{\{ (?:inputs|matrix)\.([\w-]+)(?: && '(\w+)')? }}$`)
 
 // cmdStep runs the step of a page's workflow that uses the Action, as the runner starts it: its inputs are variables, and its summary
 // is empty. Further arguments select an environment of the job's matrix, an event, and the inputs of a manual run.
@@ -38,7 +38,9 @@ func cmdStep(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	for name, value := range with {
 		if m := stepExpression.FindStringSubmatch(value); m != nil {
-			value = values[m[1]]
+			if value = values[m[1]]; value != "" && m[2] != "" {
+				value = m[2]
+			}
 		}
 		ts.Setenv("INPUT_"+strings.ToUpper(name), value)
 	}

@@ -32,9 +32,16 @@ func (c *applyCall) selection() []string { return nil }
 
 func (c *applyCall) expandServices(context.Context, *engine.Engine) error { return nil }
 
-type convergeCall struct{ Request *converge.Request }
+type convergeCall struct {
+	Request *converge.Request
+	// Dry only predicts the converge.
+	Dry bool
+}
 
 func (c *convergeCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	if c.Dry {
+		return resultOf(e.PredictConverge(ctx, *c.Request, nil))
+	}
 	outcome, err := e.Converge(ctx, *c.Request)
 	if c.Request.Promoted == "" && len(c.Request.Restored) == 0 { // a promotion and a rollback have their own offers
 		e.Stages.OfferRollbacks(ctx, &outcome.Run)
@@ -42,7 +49,14 @@ func (c *convergeCall) run(ctx context.Context, e *engine.Engine, _ report.Sink)
 	return resultOf(outcome, err)
 }
 
-func (c *convergeCall) makeDry() bool { return false }
+// makeDry previews a reapply. The router of the stages predicts any other converge, within its limits.
+func (c *convergeCall) makeDry() bool {
+	if !c.Request.Reapply {
+		return false
+	}
+	c.Dry, c.Request.IdentifiesEffects = true, true
+	return true
+}
 
 func (c *convergeCall) selection() []string { return slices.Concat(c.Request.Units, c.Request.Stacks) }
 

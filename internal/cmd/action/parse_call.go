@@ -112,6 +112,10 @@ func (in inputs) callConverge() Call {
 	r := bound(in, params.ConvergeFields)
 	r.Trigger = in.event.trigger()
 	r.Default = r.SelectsNothing()
+	if r.Reapply && len(r.Units)+len(r.Stacks) == 0 {
+		r.Reapply = false
+		in.warnings = append(in.warnings, `input "reapply" is ignored: converge reapplies only the Units that unit, units or services name`)
+	}
 	// By default a step deploys the documents of its own commit. On a pull request's event it does not, because that pull request may go
 	// into a desired branch, whose commits have no documents.
 	if len(r.Files) == 0 && in.text("authored") == "" && !in.event.isPullRequest() {

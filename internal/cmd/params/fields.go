@@ -52,6 +52,7 @@ func ConvergeFields(r *converge.Request) Fields {
 	return ApplyFields(&r.ApplyRequest).With(Fields{
 		"unit": &r.Units, "stacks": &r.Stacks, "services": &r.Stacks, "with-dependencies": Not{&r.WithoutDependencies}, "max-steps": &r.MaxSteps,
 		"fail-on-repeat": &r.FailOnRepeat, "equal-inputs": (*string)(&r.EqualInputs), "repair-drift": &r.RepairDrift,
+		"reapply": &r.Reapply, "accept-new-result": &r.AcceptNewResult,
 	})
 }
 

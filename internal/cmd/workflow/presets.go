@@ -9,7 +9,7 @@ import (
 )
 
 // The form's operations and fields differ from those of the Action, so this file translates a dispatch.Run into presets. The operation
-// reapply, for example, becomes a reconcile with the input reapply.
+// replace-resource, for example, becomes a reconcile with the input replace.
 
 // promotionRecord is the file that the plan of a promotion passes to its deployment.
 const promotionRecord = "gitopsctr-promotion.json"
@@ -49,10 +49,7 @@ func deploymentPresets(f dispatch.Run, environment string) []Preset {
 		p["stacks"] = f.Service()
 		p["reason"] = f.Get(dispatch.Reason)
 	case dispatch.Reapply:
-		p["operation"] = string(params.Reconcile)
-		p["services"] = f.Service()
-		p["reapply"] = "true"
-		p["accept-new-result"] = "true"
+		p = reapplyPreset(f, environment)
 	case dispatch.ReplaceResource:
 		p["operation"] = string(params.Reconcile)
 		p["replace"] = f.Get(dispatch.ID)
@@ -87,6 +84,23 @@ func deploymentPresets(f dispatch.Run, environment string) []Preset {
 	case dispatch.PlanPromotion, dispatch.Recover, dispatch.PushUnsavedState:
 	}
 	return []Preset{p}
+}
+
+// reapplyPreset returns the operation that runs the form's Units again, as they are on the desired branch. One Unit gets a reconcile,
+// which can also replace an invalid Receipt.
+func reapplyPreset(f dispatch.Run, environment string) Preset {
+	units := f.Words(dispatch.Unit)
+	p := Preset{"operation": string(params.Reconcile), "environment": environment, "units": strings.Join(units, ","), "services": f.Service(),
+		"approve": f.Get(dispatch.Approve), "reapply": "true", "accept-new-result": "true"}
+	if len(units) == 1 {
+		return p
+	}
+	p["operation"] = string(params.Converge)
+	p["authored"], p["with-dependencies"] = "false", "false"
+	for _, name := range []string{"files", "partition", "source-revision", "lift-hold", "repair-drift"} { // the job's inputs for a push
+		p[name] = ""
+	}
+	return p
 }
 
 // deletionPreset returns the operation delete for the form's Unit or Stack.

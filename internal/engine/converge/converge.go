@@ -69,10 +69,15 @@ type Request struct {
 	EqualInputs runner.EqualInputs
 	// RepairDrift marks the converge of a drift repair, in which no driver may destroy or replace a resource.
 	RepairDrift bool
+	// Reapply runs the named Units, and those of the named Stacks, even if they are clean. AcceptNewResult lets that change their Artifacts.
+	Reapply, AcceptNewResult bool
 	// FollowsPublication marks the converge that deploys the promotion or rollback of the same command.
 	FollowsPublication bool
 	// IdentifiesEffects asks Predict for the EffectIDs, which cost another build.
 	IdentifiesEffects bool
+
+	// requested are the Units that Reapply selects.
+	requested []string
 }
 
 // background returns the Reporter for notes on the environment's holds and on the origin of its documents. They are routine after a
@@ -112,6 +117,9 @@ func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome
 	if r.MaxSteps < 0 {
 		return operation.Outcome{}, &operation.UsageError{Message: "--max-steps must be 1 or more"}
 	}
+	if r, err = op.withRequested(ctx, r); err != nil {
+		return operation.Outcome{}, err
+	}
 	op.Report.Emit(report.RunStarted{Operation: report.OpConverge, Environment: r.Environment, Commit: op.commitOf(ctx, scope, r)})
 	confirm := &confirmation{Confirmation: op.Confirm.Begin(report.OpConverge, scope.Environment, r.Confirmed...), known: map[string]string{}}
 	src := &source{apply: op.Apply, gate: op.Gate, request: r, confirm: confirm}
@@ -123,7 +131,7 @@ func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome
 
 	l := &loop{op: op, request: src.request, source: src, confirm: confirm}
 	l.ledger = newLedger(l.view, func(name string) (startcheck.Verdict, error) { return src.verdict(ctx, src.view, name) })
-	l.ledger.drifted = r.Drifted
+	l.ledger.reapplied = r.reapplied()
 	err = l.converge(ctx)
 	view := l.view()
 	// Documents from a commit that is older than the applied one make the run stale, not failed.

@@ -29,7 +29,7 @@ func (l *loop) finished(ctx context.Context) bool {
 		return false
 	}
 	notReapplied := func(name string) bool { return l.ledger.records[name] == nil }
-	pending := slices.ContainsFunc(l.ledger.drifted, notReapplied) || len(pendingDeletions(l.source.units(l.view().State))) > 0
+	pending := slices.ContainsFunc(l.ledger.reapplied.all, notReapplied) || len(pendingDeletions(l.source.units(l.view().State))) > 0
 	return run.Result == report.RunClean && !pending
 }
 

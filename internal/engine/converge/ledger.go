@@ -21,8 +21,7 @@ type ledger struct {
 	view      func() *environment.View // returns the run's present view
 	tracker   workset.Tracker
 	rollbacks pendingRollbacks
-	// drifted are the Units to reapply although they are clean.
-	drifted []string
+	reapplied reapplied
 	// decide says whether a Unit may start on the present view. restrained has its last answer for those that may not.
 	decide     func(name string) (startcheck.Verdict, error)
 	restrained map[string]startcheck.Verdict
@@ -287,7 +286,7 @@ func (l *ledger) blob(name string) string {
 	return ""
 }
 
-// reapplies reports whether a Unit runs only because it has drifted.
+// reapplies reports whether a Unit runs only because it has drifted, or because the user has asked for it.
 func (l *ledger) reapplies(name string, status observed.Status) bool {
-	return status.Condition == observed.Clean && slices.Contains(l.drifted, name) && l.restrained[name] == startcheck.Start
+	return l.reapplied.reason(l.view().State, status) != nil && l.restrained[name] == startcheck.Start
 }

@@ -26,6 +26,9 @@ func (op *Operation) Predict(ctx context.Context, r Request, after *environment.
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	if r, err = op.withRequested(ctx, r); err != nil {
+		return operation.Outcome{}, err
+	}
 	src := &source{apply: op.Plan.Drafts, gate: op.Gate, request: r, view: after}
 	if err := src.open(ctx, op, scope); err != nil {
 		return operation.Outcome{}, err

@@ -32,9 +32,8 @@ type preview struct {
 	// next has the selected Units in the state that the drivers will run on.
 	next workset.Set
 	// blocking are the Units that are destroyed before the candidate is published.
-	blocking []string
-	// drifted are the Units to reapply although they are clean.
-	drifted []string
+	blocking  []string
+	reapplied reapplied
 	// verdicts say which Units of next the run does not start.
 	verdicts map[string]startcheck.Verdict
 	// publishNow is the first publication; publishLater describes those that follow from new Receipts.
@@ -59,7 +58,7 @@ func (s *source) preview(ctx context.Context) (preview, error) {
 
 // previewMode returns the preview of the present mode.
 func (s *source) previewMode(ctx context.Context) (p preview, err error) {
-	p = preview{view: s.view, next: s.units(s.view.State), drifted: s.request.Drifted}
+	p = preview{view: s.view, next: s.units(s.view.State), reapplied: s.request.reapplied()}
 	if s.ended() {
 		return p, nil
 	}
@@ -195,6 +194,7 @@ func (p preview) applies(destroys []report.PlannedAction) (ready, followers []re
 		producers, verdict := p.next.Producers(name), p.verdicts[name]
 		followsProducer := !marked(u) && slices.ContainsFunc(producers, willRun)
 		staysReady := status.Condition == observed.Ready && verdict != startcheck.Start
+		again := p.reapplied.reason(p.next.State, status)
 		switch {
 		case slices.ContainsFunc(producers, isStopped) && !p.view.Origins().Hold(name).Restored():
 			stopped[name] = true
@@ -207,8 +207,8 @@ func (p preview) applies(destroys []report.PlannedAction) (ready, followers []re
 			continue
 		case status.Condition == observed.Ready && !marked(u):
 			ready = append(ready, a)
-		case status.Condition == observed.Clean && slices.Contains(p.drifted, name) && verdict == startcheck.Start:
-			a.Reason = reason.RepairsDrift.List()
+		case again != nil && verdict == startcheck.Start:
+			a.Reason = again
 			ready = append(ready, a)
 		case recreated, followsProducer:
 			a.Verb = report.MayApply

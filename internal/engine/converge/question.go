@@ -54,7 +54,7 @@ func (op *Operation) plan(ctx context.Context, d plan.Deployment) ([]report.Unit
 
 // deployment returns the work to plan. Behind a change gate that is the merged state, because the documents are only proposed.
 func (l *loop) deployment(p preview, acts []report.PlannedAction) plan.Deployment {
-	d := plan.Deployment{View: l.view(), Reapplied: l.ledger.drifted, EqualInputs: l.request.EqualInputs}
+	d := plan.Deployment{View: l.view(), Reapplied: l.ledger.reapplied.all, EqualInputs: l.request.EqualInputs}
 	if l.source.proposes() && l.view().Desired.Revision() == "" {
 		return d
 	}

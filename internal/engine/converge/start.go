@@ -82,7 +82,7 @@ func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]r
 		}
 		why := workset.Reason(l.source.candidate, name, status)
 		if l.ledger.reapplies(name, status) {
-			why = reason.RepairsDrift.List()
+			why = l.ledger.reapplied.reason(l.view().State, status)
 		}
 		acts = append(acts, report.PlannedAction{Verb: report.WillApply, On: name, Kind: l.view().State.Unit(name).Kind,
 			Reason: why})
@@ -136,10 +136,8 @@ func (l *loop) startApply(ctx context.Context, name string, why reason.List) err
 	}
 	t.Contended = l.ledger.contended
 	t.Equal = l.session.EqualInputs(ctx, l.request.EqualInputs, t)
-	if slices.Contains(l.ledger.drifted, name) {
-		t.Reapply = true
-		t.Accept = true
-		t.Equal = runner.RunEqual
+	if slices.Contains(l.ledger.reapplied.all, name) {
+		t = l.request.reapplying(t)
 	}
 	l.ledger.begin(t.Unit)
 	l.workers.Start(ctx, t)

@@ -3,7 +3,6 @@ package converge
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -24,7 +23,7 @@ func (s *source) newStartRules(ctx context.Context, op *Operation) *startcheck.R
 
 // verdict says whether the run starts a Unit of a view.
 func (s *source) verdict(ctx context.Context, view *environment.View, name string) (startcheck.Verdict, error) {
-	return s.startRules.Decide(ctx, view, name, slices.Contains(s.request.Drifted, name))
+	return s.startRules.Decide(ctx, view, name, s.request.reapplied().repairs(name))
 }
 
 // verdictsOn returns the verdicts on the Units of a preview.

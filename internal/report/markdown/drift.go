@@ -127,7 +127,11 @@ func (l layout) driftSteps() (steps []string) {
 		purpose, repair.Name = "To repair it, ", drifted[0]
 	}
 	const keep = "To keep a manual change, make the same change in Git"
-	step := purpose + l.advising(prose).Run(repair) + "."
+	step := purpose + l.advising(prose).Run(repair)
+	if !l.Workflow.Generated {
+		step += ", or start the Action with the inputs `units` set to " + codeSpan(shorten(repair.Name, 300)) + " and `reapply` set to `true`"
+	}
+	step += "."
 	if l.run.Promotion == nil {
 		return append(steps, step+" "+keep+".")
 	}

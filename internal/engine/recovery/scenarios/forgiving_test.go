@@ -37,10 +37,10 @@ func TestFormTakesAService(t *testing.T) {
 			Succeeds: "job operation=reapply service=app",
 			Then:     "live dev/app v1",
 		}, {
-			Name:   "reapply lists several Units",
-			Skips:  "misentered operation=reapply service=shop",
-			Prints: "set unit to shop/api or shop/web",
-			Allows: "job operation=reapply unit=shop/web; ran dev/shop/web",
+			Name:   "reapply takes Units or a service",
+			Skips:  "misentered operation=reapply service=shop unit=app",
+			Prints: "set exactly one of them",
+			Allows: "job operation=reapply service=shop; ran dev/shop/api dev/shop/web",
 		}, {
 			Name:    "the log lists releases, not the messages of their commits",
 			Given:   "deploy dev",
