@@ -22,13 +22,18 @@ type SourceChange struct {
 // it. The function caches the revisions that it reads, and gives up on new ones after a few.
 func (r *Reader) ChangedLine(s *environment.Scope) func(ctx context.Context, before, now string, u *resource.Unit) SourceChange {
 	const most = 5 // limits the revisions that are read, because each may cost a fetch
-	files, read := r.comparer().WithForeignSettings(), map[string]bool{}
+	files, read := r.comparer(), map[string]bool{}
 	return func(ctx context.Context, before, now string, u *resource.Unit) SourceChange {
 		if u.Source() == nil || (!read[before] && len(read) > most) {
 			return SourceChange{}
 		}
 		read[before], read[now] = true, true
-		changed := files.Difference(ctx, inputs.OfDesired(s.Environment, u), before, now)
+		unit := inputs.OfDesired(s.Environment, u)
+		changed := files.Difference(ctx, unit, before, now)
+		if changed.Compared && len(changed.All) == 0 { // it runs for a foreign setting, unless its result is carried
+			changed = files.WithForeignSettings().Difference(ctx, unit, before, now)
+			changed.Foreign = true
+		}
 		for _, file := range changed.All {
 			if content, err := r.content(ctx, now, file); err == nil {
 				old, _ := r.content(ctx, before, file) // none for a new file

@@ -13,7 +13,7 @@ import (
 )
 
 // leadWithOwnChange rewrites the reason why a Unit changes, so that it starts with the edit that the user made. For example,
-// "unit specification changed" becomes "terraform.variables.size changed". Causes that come from producers follow it. spec
+// "unit specification changed" becomes "terraform.variables.size changed". Producers with new values follow it. spec
 // is the new spec of the Unit.
 func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d *desired.Decision, spec *document.Node) {
 	old := s.known.current(r.Unit)
@@ -38,7 +38,8 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 	}
 	others := slices.DeleteFunc(slices.Clone(reason.List(d.Causes)), func(cause reason.Reason) bool {
 		isModule := cause.Kind == reason.ExternalInputChanged && slices.Contains(change.Files.Modules, cause.Detail)
-		return isModule || reason.List{cause}.Has(reason.SpecChanged, reason.FilesChanged, reason.ContentChanged)
+		isIdleProducer := change.SameValues && reason.List{cause}.Has(reason.NewResults, reason.NewArtifacts)
+		return isModule || isIdleProducer || reason.List{cause}.Has(reason.SpecChanged, reason.FilesChanged, reason.ContentChanged)
 	})
 	r.Reason = slices.Concat(edited, others, r.Reason[1:])
 }

@@ -20,15 +20,26 @@ func Proposed(current, next *observed.State) *Candidate {
 	for _, name := range next.Names() {
 		d := Decision{Unit: name, Disposition: Untouched}
 		_, d.Changed = slices.BinarySearch(changed, name)
-		switch now := current.Unit(name); {
-		case !d.Changed:
-		case now == nil:
-			d.Causes = difference.Causes(reason.NewUnit.List())
-		default:
-			causes := difference.Between(difference.Stored(current, now), difference.Stored(next, next.Unit(name))).Causes()
-			d.Causes = difference.Causes(causes.Or(reason.ContentChanged.List()))
+		if d.Changed {
+			d.Causes = difference.Causes(proposedCauses(current, next, name))
 		}
 		c.Decisions = append(c.Decisions, d)
 	}
 	return c
+}
+
+// proposedCauses says why the document of a Unit differs between two states. A renamed Unit is compared with its former self.
+func proposedCauses(current, next *observed.State, name string) reason.List {
+	causesSince := func(earlier *observed.Unit) reason.List {
+		return difference.Between(difference.Stored(current, earlier), difference.Stored(next, next.Unit(name))).Causes()
+	}
+	if now := current.Unit(name); now != nil {
+		return causesSince(now).Or(reason.ContentChanged.List())
+	}
+	for _, former := range next.FormerNames(name) {
+		if now := current.Unit(former); now != nil {
+			return reason.Moved.About(former).And(causesSince(now))
+		}
+	}
+	return reason.NewUnit.List()
 }

@@ -20,21 +20,24 @@ func (c Causes) Reason() reason.List {
 	return reason.Changes.Quoting(reason.List(c))
 }
 
-// Causes words the difference without naming a field or a file. It returns nil if no part of the difference is known.
+// Causes words the difference without naming a field or a file. It returns nil if no part of the difference is known. Beside an edit
+// of the Unit, it names producers only if their values are new.
 func (d Unit) Causes() (causes reason.List) {
 	add := func(applies bool, cause reason.List) {
 		if applies {
 			causes = causes.And(cause)
 		}
 	}
-	editsDocument := len(d.Edited) > 0 || d.Rewired
+	editsDocument := d.editsDocument()
 	onlyFilesExplainHash := !d.Files.Compared && !editsDocument
 	editsFiles := len(d.Files.Own) > 0 || d.Files.LockFile != ""
 	add(d.Driver, reason.DriverChanged.List())
 	add(d.Rehashed && (editsFiles || onlyFilesExplainHash), reason.FilesChanged.List())
-	causes = causes.And(d.Files.dependencies(nil))
-	add(len(d.Results) > 0, reason.NewResults.Naming(d.Results...))
-	add(len(d.Artifacts) > 0, reason.NewArtifacts.Naming(d.Artifacts...))
+	causes = causes.And(d.Files.dependencies())
+	if hasOwnEdit := len(causes) > 0 || editsDocument; !hasOwnEdit || !d.SameValues {
+		add(len(d.Results) > 0, reason.NewResults.Naming(d.Results...))
+		add(len(d.Artifacts) > 0, reason.NewArtifacts.Naming(d.Artifacts...))
+	}
 	add(len(d.Promoted) > 0, reason.NewPromotionInputs.Naming(d.Promoted...))
 	add(editsDocument, reason.SpecChanged.List())
 	add(d.Rehashed && len(causes) == 0, reason.FingerprintChanged.List())
@@ -45,22 +48,25 @@ func (d Unit) Causes() (causes reason.List) {
 const namedEdits = 3
 
 // Edits words the user's edits, or returns nil. fieldName turns a JSON Pointer into a name. It names a file only if that is the only
-// one, of all or of the Unit's own. Of several, the first may be one that the Unit never reads, such as the var file of another environment.
+// changed one, apart from the lock file. One of several may be a file that the Unit never reads, such as the var file of another environment.
 func (d Unit) Edits(fieldName func(pointer string) string) (edits reason.List) {
 	var names []string
 	for _, pointer := range d.Edited {
 		names = append(names, fieldName(pointer))
 	}
-	switch {
-	case len(d.Files.Own) == 1:
-		names = append(names, d.Files.Own...)
-	case len(d.Files.All) == 1 && d.Files.LockFile == "":
-		names = append(names, d.Files.All...)
-	case len(d.Files.Own) > 1:
+	files := d.Files
+	if files.Foreign && d.editsDocument() {
+		files = Files{Compared: true}
+	}
+	switch changed := slices.DeleteFunc(slices.Clone(files.All), func(file string) bool { return file == files.LockFile }); {
+	case len(changed) == 1:
+		names = append(names, changed...)
+		files.Modules = nil // the file's name says more than that of its module
+	case len(files.Own) > 0:
 		edits = reason.FilesChanged.List()
 	}
-	if d.Files.LockFile != "" && len(d.Files.Providers) == 0 {
-		names = append(names, d.Files.LockFile)
+	if files.LockFile != "" && len(files.Providers) == 0 {
+		names = append(names, files.LockFile)
 	}
 	if len(names) > 0 {
 		edits = reason.Edited.NamingSome(names, namedEdits).And(edits)
@@ -68,18 +74,18 @@ func (d Unit) Edits(fieldName func(pointer string) string) (edits reason.List) {
 	switch hasUnnamedEdit := d.Rehashed && len(d.Edited) == 0; {
 	case hasUnnamedEdit && d.Rewired:
 		edits = edits.And(reason.SpecChanged.List())
-	case hasUnnamedEdit && d.Files.Compared && len(d.Files.All) == 0:
+	case hasUnnamedEdit && files.Compared && len(files.All) == 0:
 		edits = reason.FingerprintChanged.List()
 	}
-	return edits.And(d.Files.dependencies(names))
+	return edits.And(files.dependencies())
 }
 
-// dependencies returns a reason for each changed module and provider. It leaves out a module whose name is among the named files.
-func (f Files) dependencies(named []string) (reasons reason.List) {
+func (d Unit) editsDocument() bool { return len(d.Edited) > 0 || d.Rewired }
+
+// dependencies returns a reason for each changed module and provider.
+func (f Files) dependencies() (reasons reason.List) {
 	for _, module := range f.Modules {
-		if !slices.Contains(named, module) {
-			reasons = reasons.And(reason.ExternalInputChanged.With(module))
-		}
+		reasons = reasons.And(reason.ExternalInputChanged.With(module))
 	}
 	for _, p := range f.Providers {
 		reasons = append(reasons, reason.Reason{Kind: reason.ProviderChanged, Detail: p.Name, From: p.From, To: p.To})

@@ -5,6 +5,7 @@
 package difference
 
 import (
+	"path"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -24,9 +25,12 @@ type Unit struct {
 	Fields, Edited []string
 	// Rewired is set if a reference reads another producer or another value than before, even if its field stays the same.
 	Rewired bool
-	// Results, Artifacts and Promoted name the Receipts, the Artifacts and the promoted values that the Unit has read anew.
+	// Results, Artifacts and Promoted name the Receipts, the Artifacts and the promoted values that the Unit has read anew. If some
+	// producers supply new values, the others are left out.
 	Results, Artifacts, Promoted []string
-	Files                        Files
+	// SameValues is set if the references are known, and no producer supplies another value than before.
+	SameValues bool
+	Files      Files
 }
 
 // A Version is a spec of a Unit, with the references that have filled it.
@@ -48,6 +52,8 @@ func Stored(state *observed.State, u *observed.Unit) Version {
 type Files struct {
 	// Compared is set if both commits were read. Otherwise only the names of Modules may be known.
 	Compared bool
+	// Foreign is set if the files are settings of other Units. They are listed only if nothing else differs.
+	Foreign bool
 	// All has every file, and Own those that belong to no module and are not the LockFile.
 	All, Own []string
 	// Modules name the changed inputs that the input hash does not cover, such as "local module ../net" or a link target.
@@ -64,28 +70,36 @@ type Provider struct{ Name, From, To string }
 func Between(before, after Version) Unit {
 	was, is := resource.ResolvedInputsOf(before.Spec), resource.ResolvedInputsOf(after.Spec)
 	imported := was.ImportedArtifacts().ChangedIn(is.ImportedArtifacts())
-	results, dropsReceipt := stillRead(was.Receipts(), is.Receipts())
-	artifacts, dropsArtifact := stillRead(was.Artifacts(), is.Artifacts())
+	results, dropsReceipt := stillRead(was.Receipts(), is.Receipts(), after.References)
+	artifacts, dropsArtifact := stillRead(was.Artifacts(), is.Artifacts(), after.References)
 	d := Unit{
-		Driver:    before.Kind != after.Kind || sourcesDiffer(before, after, "driverVersion"),
-		Rehashed:  sourcesDiffer(before, after, "inputHash"),
-		Rewired:   dropsReceipt || dropsArtifact,
-		Results:   results,
-		Artifacts: append(artifacts, imported...),
-		Promoted:  was.Promotions().ChangedIn(is.Promotions()),
+		Driver:   before.Kind != after.Kind || sourcesDiffer(before, after, "driverVersion"),
+		Rehashed: sourcesDiffer(before, after, "inputHash"),
+		Rewired:  dropsReceipt || dropsArtifact,
+		Promoted: was.Promotions().ChangedIn(is.Promotions()),
 	}
 	var followed, referenced []string
+	var renewed references.Record // the references whose values are new
 	for _, ref := range after.References {
 		referenced = append(referenced, ref.At)
 		// Without a record, it is enough that the earlier version has the field.
-		_, missing := before.Spec.At(ref.At)
+		value, missing := before.Spec.At(ref.At)
 		existed := before.References.Has(ref) || (before.References == nil && missing == nil)
 		if existed && was.Reads(ref.Unit) { // an imported Artifact comes from a promotion, not from a producer
 			followed = append(followed, ref.At)
+			if next, _ := after.Spec.At(ref.At); !document.Equal(value, next) {
+				renewed = append(renewed, ref)
+			}
 		} else if ref.Kind == expression.FromReceipt {
 			d.Rewired = true
 		}
 	}
+	if len(renewed) > 0 {
+		isIdle := func(key string) bool { return !readsFrom(renewed, key) }
+		results, artifacts = slices.DeleteFunc(results, isIdle), slices.DeleteFunc(artifacts, isIdle)
+	}
+	d.Results, d.Artifacts = results, append(artifacts, imported...)
+	d.SameValues = after.References != nil && len(renewed)+len(imported) == 0
 	old, next := resource.SpecSettings(before.Spec), resource.SpecSettings(after.Spec)
 	d.Fields = Fields(old, next, followed...)
 	switch {
@@ -97,11 +111,19 @@ func Between(before, after Version) Unit {
 	return d
 }
 
-// stillRead returns the documents that the later version has read anew, and whether the earlier one has read another.
-func stillRead(was, is resource.Fingerprints) (names []string, dropped bool) {
+// stillRead returns the documents that the later version has read anew, and whether the earlier one has read another. record has the
+// references of the later version. One that has taken its dryFallback has no fingerprint, but still reads its producer.
+func stillRead(was, is resource.Fingerprints, record references.Record) (names []string, dropped bool) {
 	changed := was.ChangedIn(is)
-	names = slices.DeleteFunc(slices.Clone(changed), func(name string) bool { return !is.Has(name) })
+	names = slices.DeleteFunc(slices.Clone(changed), func(name string) bool { return !is.Has(name) && !readsFrom(record, name) })
 	return names, len(names) < len(changed)
+}
+
+// readsFrom reports whether a reference reads the Receipt or the Artifact that has a key among the fingerprints.
+func readsFrom(record references.Record, key string) bool {
+	return slices.ContainsFunc(record, func(ref *expression.Reference) bool {
+		return ref.ReadsProducer() && path.Join(ref.Unit, ref.Name) == key
+	})
 }
 
 // sourcesDiffer reports whether both versions have a field in their source, with different values.

@@ -1,6 +1,8 @@
 package difference
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,6 +20,7 @@ func TestCauses(t *testing.T) {
 		deployed = "{source: {inputHash: a, driverVersion: 1}, host: one, size: 1, resolvedInputs: {receipts: {db: r1}}}"
 		rehashed = "source: {inputHash: b}"
 		newHost  = "host: two, resolvedInputs: {receipts: {db: r2}}"
+		sameHost = "resolvedInputs: {receipts: {db: r2}}"
 		promoted = "size: 2, resolvedInputs: {receipts: {db: r1}, promotions: {size: p}}"
 
 		files, settings, results = "source inputs changed", "unit specification changed", "upstream observations changed: db"
@@ -42,9 +45,15 @@ func TestCauses(t *testing.T) {
 		{name: "a new reference, and no earlier record", edit: rehashed + ", port: 1", after: reads("/port", "db", "/outputs/port"), want: settings},
 		{name: "a new value and a setting", edit: newHost + ", size: 2", before: host, after: host, want: results + "; " + settings},
 		{name: "a literal in place of the reference", edit: newHost, before: host, want: results + "; " + settings},
-		{name: "another output", edit: newHost, before: host, after: reads("/host", "db", "/outputs/name"), want: results + "; " + settings},
+		{name: "another output", edit: newHost, before: host, after: reads("/host", "db", "/outputs/name"), want: settings},
 		{name: "a renamed producer", edit: rehashed + ", resolvedInputs: {receipts: {pg: r2}}", before: host, after: reads("/host", "pg", "/outputs/host"),
-			want: "upstream observations changed: pg; " + settings},
+			want: settings},
+		{name: "a fallback in place of the value", edit: "host: mock, resolvedInputs: null", before: host, after: host, want: results},
+		{name: "a fallback that equals the value", edit: "resolvedInputs: null", before: host, after: host, want: results},
+		{name: "the same value", edit: sameHost, before: host, after: host, want: results},
+		{name: "the same value and a file", edit: sameHost + ", " + rehashed, before: host, after: host, want: files},
+		{name: "the same value and a module", edit: sameHost, before: host, after: host, files: Files{Modules: []string{"m"}}, want: "m changed"},
+		{name: "a new value and a file", edit: newHost + ", " + rehashed, before: host, after: host, want: files + "; " + results},
 		{name: "a wait for a renamed producer", edit: rehashed, before: host, after: reads("/host", "pg", "/outputs/host"), want: settings},
 		{name: "the same value as a literal", edit: rehashed + ", resolvedInputs: null", before: host, want: settings},
 		{name: "a file of a consumer", edit: rehashed, before: host, after: host, want: files},
@@ -62,6 +71,25 @@ func TestCauses(t *testing.T) {
 		d.Files = c.files
 		if got := d.Causes().String(); got != c.want {
 			t.Errorf("%s: want %q, got %q", c.name, c.want, got)
+		}
+	}
+}
+
+func TestOnlyProducersWithNewValuesAreNamed(t *testing.T) {
+	t.Parallel()
+	record := slices.Concat(reads("/host", "db", "/outputs/host"), reads("/vpc", "net", "/outputs/id"),
+		references.Record{{Kind: expression.FromArtifact, At: "/image", Unit: "build", Name: "images", Pointer: "/uri"}})
+	version := func(values, fingerprint string) Version {
+		spec := fmt.Sprintf("{%s, resolvedInputs: {receipts: {db: %s, net: %[2]s}, artifacts: {build/images: %[2]s}}}", values, fingerprint)
+		return Version{Spec: decode(t, spec), References: record}
+	}
+	for values, want := range map[string]string{
+		"host: a, vpc: b, image: a": "upstream observations changed: net",
+		"host: a, vpc: a, image: b": "upstream artifacts changed: build/images",
+		"host: a, vpc: a, image: a": "upstream observations changed: db, net; upstream artifacts changed: build/images",
+	} {
+		if got := Between(version("host: a, vpc: a, image: a", "r1"), version(values, "r2")).Causes().String(); got != want {
+			t.Errorf("%s: want %q, got %q", values, want, got)
 		}
 	}
 }
@@ -85,15 +113,16 @@ func TestEdits(t *testing.T) {
 	t.Parallel()
 	own := func(files ...string) Files { return Files{Compared: true, All: files, Own: files} }
 	for want, d := range map[string]Unit{
-		"":                                    {Results: []string{"db"}, Fields: []string{"/promoted"}},
-		"/A, app/main.tf changed":             {Edited: []string{"/a"}, Files: own("app/main.tf")},
-		"/A, /B, /C and 1 more changed":       {Edited: []string{"/a", "/b", "/c", "/d"}},
-		"/A changed; source inputs changed":   {Edited: []string{"/a"}, Files: own("app/a.tf", "app/b.tf")},
-		"m/main.tf changed; module m changed": {Files: Files{All: []string{"m/main.tf"}, Modules: []string{"module m"}}},
-		"module m changed":                    {Files: Files{All: []string{"m/a.tf", "m/b.tf"}, Modules: []string{"module m"}}},
-		"unit specification changed":          {Rehashed: true, Rewired: true, Files: own()},
-		"source input fingerprint changed":    {Rehashed: true, Files: own()},
-		"root.hcl changed":                    {Files: Files{All: []string{"root.hcl"}, Modules: []string{"root.hcl"}}},
+		"":                                  {Results: []string{"db"}, Fields: []string{"/promoted"}},
+		"/A, app/main.tf changed":           {Edited: []string{"/a"}, Files: own("app/main.tf")},
+		"/A, /B, /C and 1 more changed":     {Edited: []string{"/a", "/b", "/c", "/d"}},
+		"/A changed; source inputs changed": {Edited: []string{"/a"}, Files: own("app/a.tf", "app/b.tf")},
+		"m/main.tf changed":                 {Files: Files{All: []string{"m/main.tf"}, Modules: []string{"module m"}}},
+		"source inputs changed; module m changed": {Files: Files{All: []string{"app/a.tfvars", "m/main.tf"}, Own: []string{"app/a.tfvars"}, Modules: []string{"module m"}}},
+		"module m changed":                        {Files: Files{All: []string{"m/a.tf", "m/b.tf"}, Modules: []string{"module m"}}},
+		"unit specification changed":              {Rehashed: true, Rewired: true, Files: own()},
+		"source input fingerprint changed":        {Rehashed: true, Files: own()},
+		"root.hcl changed":                        {Files: Files{All: []string{"root.hcl"}, Modules: []string{"root.hcl"}}},
 	} {
 		if got := d.Edits(strings.ToUpper).String(); got != want {
 			t.Errorf("want %q, got %q", want, got)

@@ -14,7 +14,7 @@ func TestReasonNamesOnlyASoleChangedFile(t *testing.T) {
 		{"no other input", "write modules/unused/main.tf # two", "`app`: `modules/app/a.tfvars` changed"},
 		{"a second file", "release app v2", "| its files changed |"},
 		{"a removed file", "remove modules/app/b.tfvars", "`app`: its files changed"},
-		{"a shared module", "write modules/shared/main.tf # two", "`app`: `modules/app/a.tfvars` changed… local module ../shared changed"},
+		{"a shared module", "write modules/shared/main.tf # two", "`app`: its files changed… local module ../shared changed"},
 		{"a second file and a field", "release app v2; var dev/app size 2", "| `terraform.variables…` changed… its files changed |"},
 	} {
 		rows = append(rows, enginetest.Row{Name: c.name, Given: "write modules/app/a.tfvars size = 3; " + c.edit + "; push",
@@ -23,6 +23,21 @@ func TestReasonNamesOnlyASoleChangedFile(t *testing.T) {
 	enginetest.Table{Steps: map[string]enginetest.Step{"print-file": printFile}, Rows: rows,
 		Given: `unit dev/app; write modules/app/b.tfvars size = 1; write modules/shared/main.tf # one
 			write modules/app/shared.tf module "shared" { source = "../shared" }; deploy dev`}.Run(t)
+}
+
+func TestReasonNamesNoFileOfAnotherEnvironment(t *testing.T) {
+	var rows []enginetest.Row
+	for _, c := range []struct{ name, edit, because string }{
+		{"a module", "release shared v2", `"modules/shared/release changed"`},
+		{"a file", "release app v2", `"modules/app/release changed"`},
+		{"a setting", "var dev/app size 2", `"terraform.variables.size changed"`},
+		{"its own var file", "zone dev/app b", `"modules/app/dev.tfvars changed"`},
+	} {
+		rows = append(rows, enginetest.Row{Name: c.name, Given: "zone prod/app b; " + c.edit + "; push",
+			Succeeds: "plan -e dev -o json", Then: "stdout " + c.because + "; omits prod.tfvars"})
+	}
+	enginetest.Table{Rows: rows, Given: `unit dev/app; unit prod/app; share app; zone dev/app a; zone prod/app a
+		set dev/app spec.terraform.varFiles [dev.tfvars]; set prod/app spec.terraform.varFiles [prod.tfvars]; deploy dev`}.Run(t)
 }
 
 func TestReasonBlamesOnlyEditedSettings(t *testing.T) {
