@@ -36,7 +36,7 @@ func (p *planning) explainStartVerdict(ctx context.Context, r *report.UnitResult
 }
 
 // reportFailures marks the Units that the merge does not deploy because of an earlier failure, and warns of each such failure. They keep
-// their plans, which a manual run would deploy.
+// their plans, which a manual run would deploy. It also warns of each such failure that the merge can repeat.
 func (p *planning) reportFailures(ctx context.Context, run *report.Run) {
 	stoppedBy, stopped := p.stoppedByFailures(ctx), map[string][]string{}
 	for _, r := range run.Units {
@@ -44,12 +44,36 @@ func (p *planning) reportFailures(ctx context.Context, run *report.Run) {
 			r.Forecast.StoppedBy = failed
 			stopped[failed] = append(stopped[failed], r.Unit)
 		}
+		if stoppedBy[r.Unit] == "" && p.mayRepeatFailure(ctx, r) {
+			e := report.Explain("the last deployment of `%s` has failed, and the merge can repeat it, because it changes a dependency", r.Unit).
+				Advising("to prevent that, first fix `%s` or roll it back", r.Unit)
+			run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, e.Note("RETRY")))
+		}
 	}
 	for _, failed := range slices.Sorted(maps.Keys(stopped)) {
 		e := report.Explain("the merge does not deploy %s, and its job fails, because the last deployment of `%s` has failed",
 			report.Names(stopped[failed]), failed).Advising("fix it, roll it back, or start a manual run")
 		run.Problems = append(run.Problems, p.op.Report.Problem(report.Warning, e.Note("SKIP")))
 	}
+}
+
+// mayRepeatFailure reports whether a Unit that the merge starts has a failed release which waits for a person, and gets no edit of its own.
+// Only the change of a producer ends such a wait.
+func (p *planning) mayRepeatFailure(ctx context.Context, r report.UnitResult) bool {
+	if p.startRules == nil || r.Teardown() || r.Held() {
+		return false
+	}
+	if next := p.verdict(ctx, r.Unit); next != startcheck.Start {
+		return next == startcheck.Failed
+	}
+	// The verdict is also Start if the Unit awaits or gets new values.
+	d := p.known.decision(r.Unit)
+	isOwnEdit := func(cause reason.Reason) bool { return !reason.List{cause}.Has(reason.NewResults, reason.NewArtifacts) }
+	if d == nil || slices.ContainsFunc(d.Causes, isOwnEdit) {
+		return false
+	}
+	present, _ := p.startRules.Decide(ctx, p.view, r.Unit, false) // the Unit's status reports an invalid record
+	return present == startcheck.Failed
 }
 
 // stoppedByFailures maps the Units whose failure the converge does not repeat, and their transitive consumers, to the Unit that has failed.

@@ -17,6 +17,8 @@ const (
 	waiting = "set dev spec.policy {afterFailure: wait, services: named}; unit dev/db; unit dev/app db; unit dev/web app; unit dev/other; deploy dev"
 	// leavesApp is the warning of a pull request whose merge does not start app.
 	leavesApp = "merge does not deploy `app`"
+	// repeatsApp is the warning of one whose merge may start its failed release again.
+	repeatsApp = "last deployment of `app` has failed, and the merge can repeat it"
 	// badRelease fails after its first change, and is then restored by hand.
 	badRelease = "release app v2; push; fail apply pushed fails; drift dev/app by-hand"
 	badRepair  = "drift dev/app manual; fail apply night fails repair-drift=true; drift dev/app by-hand"
@@ -293,7 +295,7 @@ func TestPlanBehindAFailedRelease(t *testing.T) {
 		Given: "checkout main; unit prod/dns; unset prod spec.promotion; deploy prod; " +
 			"var dev/app size {fromReceipt: {environment: prod, unit: dns, pointer: /outputs/release}}; set dev spec.policy.reviewedPlan warn; push; " +
 			"fail apply pushed fails; checkout later main; var prod/dns size 2; push",
-		Succeeds: "check passes", Then: "omits does not deploy; checkout main; merge-commit later; deploy prod; pushed passes; started-app true",
+		Succeeds: "check passes", Prints: repeatsApp, Then: "omits does not deploy; checkout main; merge-commit later; deploy prod; pushed passes; started-app true",
 	}, {
 		Name: "the rollback of a consumer does not wait",
 		Given: "checkout main; rerun passes; release web v2; deploy dev; release app v3; push; fail apply pushed fails; " +
@@ -301,6 +303,18 @@ func TestPlanBehindAFailedRelease(t *testing.T) {
 		Succeeds: "check passes", Prints: leavesApp + ", and its job fails", Then: "checkout main; merge-commit later; pushed fails; ran dev/web",
 	}, {
 		Name: "a fix frees the consumer", Given: "release app v3; release web v2; push",
-		Succeeds: "check passes", Prints: "Merge to deploy.", Then: "omits does not deploy",
+		Succeeds: "check passes", Prints: "Merge to deploy.", Then: "omits does not deploy; omits has failed",
+	}, {
+		Name: "a change of its producer repeats it", Given: "var dev/db size 2; push",
+		Succeeds: "check passes", Prints: repeatsApp, Then: "checkout main; merge-commit topic; pushed passes; live dev/app v2 input=v1",
+	}, {
+		Name: "so does a new value", Given: "release db v2; push",
+		Succeeds: "check passes", Prints: repeatsApp, Then: "checkout main; merge-commit topic; pushed passes; live dev/app v2 input=v2",
+	}, {
+		Name: "a fix beside a change of its producer repeats nothing", Given: "release db v2; release app v3; push",
+		Succeeds: "check passes", Prints: "Merge to deploy.", Then: "omits has failed",
+	}, {
+		Name: "nor does an unrelated change", Given: "release other v2; push",
+		Succeeds: "check passes", Prints: leavesApp, Then: "omits can repeat",
 	}}}.Run(t)
 }
