@@ -3,6 +3,8 @@ package history
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -11,14 +13,14 @@ import (
 // blocked before it changed anything does not count.
 func (h *History) Failed(ctx context.Context, u *observed.Unit) (bool, error) {
 	if now := h.state.Unit(u.Name); now != nil && now.Blob == u.Blob {
-		return failedIn(h.state.Observed.Tree, u), nil
+		return SetbackOf(h.state, u.Name) == Failed, nil
 	}
 	commits, err := h.changing(ctx, h.state.Observed, u.Name)
 	if err != nil {
 		return false, err
 	}
 	for _, at := range commits {
-		if failedIn(at, u) {
+		if setbackIn(at, u) == Failed {
 			return true, nil
 		}
 		if receipt, _ := environment.ReceiptIn(at, u.Name); receipt != nil && receipt.UnitBlob == u.Blob { // an invalid one proves nothing
@@ -28,12 +30,36 @@ func (h *History) Failed(ctx context.Context, u *observed.Unit) (bool, error) {
 	return false, nil
 }
 
-// failedIn reports whether a tree of the observed branch records a failed run of a desired document.
-func failedIn(tree observed.Tree, u *observed.Unit) bool {
-	attempt, _ := observed.ReadAttempt(tree, u.Name) // an invalid record shows no failure
-	if attempt == nil || attempt.UnitBlob != u.Blob {
-		return false
+// A Setback says how the last run of a desired document has ended, if it has not deployed the document.
+type Setback int
+
+// The values of Setback.
+const (
+	NoSetback   Setback = iota // no run has ended without success, or its record is invalid
+	Interrupted                // it was cancelled, skipped part of the Unit or overlapped with another run
+	Blocked                    // its plan waits for an approval, and no run has changed anything
+	Failed                     // it has failed or timed out
+)
+
+// SetbackOf returns the Setback of the document that a Unit has in a state.
+func SetbackOf(state *observed.State, unit string) Setback {
+	u := state.Unit(unit)
+	if u == nil {
+		return NoSetback
 	}
-	onlyBlocked := attempt.Blocked != nil && !attempt.Dirty
-	return !onlyBlocked && attempt.Outcome.IsFailure()
+	return setbackIn(state.Observed.Tree, u)
+}
+
+// setbackIn returns the Setback that a tree of the observed branch records for a desired document.
+func setbackIn(tree observed.Tree, u *observed.Unit) Setback {
+	attempt, _ := observed.ReadAttempt(tree, u.Name) // the Unit's status reports an invalid record
+	switch {
+	case attempt == nil, attempt.UnitBlob != u.Blob, attempt.Outcome == resource.AttemptStarted:
+		return NoSetback
+	case !attempt.Outcome.IsFailure():
+		return Interrupted
+	case attempt.Step == report.ReviewStep && attempt.Blocked != nil && !attempt.Dirty:
+		return Blocked
+	}
+	return Failed
 }

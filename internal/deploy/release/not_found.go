@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
@@ -56,10 +54,7 @@ func (f *finder) notFound(ctx context.Context) error {
 // of the present state.
 func (f *finder) obstacle(ctx context.Context, now *history.State, c comparison) (string, error) {
 	if len(c.differing) == 0 {
-		if failed := failedUnits(now, now.Graph.WithProducers(c.units)); len(failed) > 0 {
-			return wording.Some(failed, maxListed) + " failed there; run the job again, or release a fix", nil
-		}
-		return "", nil
+		return setbackOf(now, now.Graph.WithProducers(c.units)), nil
 	}
 	view, err := f.Reader.Environments.Read(ctx, f.View.Scope) // with its holds
 	if err != nil {
@@ -88,16 +83,22 @@ func (f *finder) obstacle(ctx context.Context, now *history.State, c comparison)
 	return fmt.Sprintf("it is not on %s; merge it and release the merge, or promote it as a hotfix", branch), nil
 }
 
-// failedUnits returns those of some Units whose last run failed with their desired document.
-func failedUnits(at *history.State, units []string) []string {
-	return slices.DeleteFunc(units, func(name string) bool {
-		attempt, _ := at.Attempt(name) // status reports an unreadable one
-		u := at.Unit(name)
-		if attempt == nil || u == nil {
-			return true
-		}
-		return attempt.UnitBlob != u.Blob || attempt.Outcome == resource.AttemptStarted
-	})
+// setbackOf describes the worst setback of some Units with its remedy, or returns "".
+func setbackOf(at *history.State, units []string) string {
+	having := map[history.Setback][]string{}
+	for _, name := range units {
+		setback := history.SetbackOf(at.State, name)
+		having[setback] = append(having[setback], name)
+	}
+	switch {
+	case len(having[history.Failed]) > 0:
+		return wording.Some(having[history.Failed], maxListed) + " failed there; run the job again, or release a fix"
+	case len(having[history.Blocked]) > 0:
+		return "the deployment of " + wording.Some(having[history.Blocked], maxListed) + " is blocked there; approve it first"
+	case len(having[history.Interrupted]) > 0:
+		return wording.Some(having[history.Interrupted], maxListed) + " did not finish there; run the job again"
+	}
+	return ""
 }
 
 // hasLaterCommit reports whether a state, or one of some Units, was built from a descendant of the release.

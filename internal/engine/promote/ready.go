@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
@@ -241,32 +240,25 @@ func (r *readiness) keepAdvice(lost loss) report.Text {
 	return report.Textf("to keep them, promote again once `%s` runs them", r.from)
 }
 
-// unclean describes a Unit that the service needs and that is not clean in the source, or returns the zero value. It prefers a Unit that failed to
-// those that wait for it.
+// unclean describes a Unit that the service needs and that is not clean in the source, or returns the zero value. It prefers a Unit that has
+// failed or is blocked to those that wait for it.
 func (r *readiness) unclean(service content.Service) (first selection.Obstacle) {
 	for _, status := range r.failing {
 		if !sourceenv.Concerns(service.Needed, status.Unit) {
 			continue
 		}
-		if r.failed(status.Unit) {
+		switch setback := history.SetbackOf(r.upstream.State, status.Unit); {
+		case setback == history.Failed:
 			return selection.Obstacle{Cause: selection.NotPassed, Because: report.Explain("`%s` failed in `%s`", status.Unit, r.from)}
-		}
-		if first.Cause == selection.NoCause {
+		case setback == history.Blocked:
+			e := report.Explain("`%s` is blocked in `%s`", status.Unit, r.from).Advising("approve its deployment there first")
+			first = selection.Obstacle{Cause: selection.NotPassed, Because: e}
+		case first.Cause == selection.NoCause:
 			e := report.Explain("`%s` has yet to deploy `%s`", r.from, status.Unit)
 			first = selection.Obstacle{Cause: selection.NotPassed, Because: e.Folding(status.Reason.String()), Brief: e.Folding(status.Reason.Quoted()).String()}
 		}
 	}
 	return first
-}
-
-// failed reports whether the source's last run of a Unit had its present document, and failed or timed out.
-func (r *readiness) failed(name string) bool {
-	u := r.upstream.State.Unit(name)
-	attempt, _ := r.upstream.State.Attempt(name) // with an invalid record, the status is the reason
-	if u == nil || attempt == nil || attempt.UnitBlob != u.Blob {
-		return false
-	}
-	return attempt.Outcome == resource.AttemptFailed || attempt.Outcome == resource.AttemptTimedOut
 }
 
 // tried lists the unmerged commits that a Unit would get only because the source runs them. The user has chosen the specification

@@ -9,7 +9,9 @@ import (
 // The error for a release that the source has not run says whether waiting helps.
 func TestReleaseThatTheSourceHasNotRun(t *testing.T) {
 	const failsInDev = "release shop v3; release blog v3; tag v3; break dev/blog/api; ! converge -e dev --yes; "
+	job := func(w *enginetest.World, _ string) { w.Job("operation=converge", "environment=dev") }
 	enginetest.Table{
+		Steps: map[string]enginetest.Step{"job": job},
 		Given: `stack dev/shop; stack dev/blog; stack prod/shop; stack prod/blog; set prod spec.policy.promote proven; deploy dev
 			release shop v2; tag v2`,
 		Rows: []enginetest.Row{{
@@ -34,6 +36,19 @@ func TestReleaseThatTheSourceHasNotRun(t *testing.T) {
 			Refuses: "promote -e prod --release v3",
 			Says:    "waiting will not help: blog/api failed there",
 			Allows:  "promote -e prod --release v3 --stack shop --converge --yes; live prod/shop/api v3; live prod/shop/web v3 input=v3",
+		}, {
+			Name: "one of its Units waits for an approval",
+			Given: `set template spec.unitTemplates.api.spec.terraform.variables.disk 1; set dev spec.policy.destroy approve; deploy dev
+				unset template spec.unitTemplates.api.spec.terraform.variables.disk; release blog v3; tag v3; ! converge -e dev --yes`,
+			Refuses: "promote -e prod --release v3 --stack blog",
+			Says:    "waiting will not help: the deployment of blog/api is blocked there…approve it first",
+			Allows:  "! converge -e dev --stack blog --yes; deploy dev --stack blog --approve ${code}; promote -e prod --release v3 --stack blog",
+		}, {
+			Name:    "its deployment was cancelled",
+			Given:   "release blog v3; tag v3; interrupt dev/blog/api; job; mend dev/blog/api",
+			Refuses: "promote -e prod --release v3 --stack blog",
+			Says:    "waiting will not help: blog/api did not finish there…run the job again",
+			Allows:  "deploy dev; promote -e prod --release v3 --stack blog",
 		}, {
 			Name:    "it is on another branch",
 			Given:   "deploy dev; checkout topic main; release shop unmerged; push; checkout main",

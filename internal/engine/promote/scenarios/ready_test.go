@@ -18,6 +18,12 @@ func TestServiceIsNotReady(t *testing.T) {
 			Says:      "cron failed in dev",
 			Allows:    "live prod/cron v1; live prod/app v2; mend dev/cron; deploy dev; ship; live prod/cron v2",
 		}, {
+			Name:      "it waits for an approval in the source",
+			Given:     "var dev/cron disk 1; set dev spec.policy.destroy approve; deploy dev; unset dev/cron spec.terraform.variables.disk; release cron v2; push; ! converge -e dev --yes",
+			LeavesOut: "promote -e prod --converge --yes",
+			Says:      "cron is blocked in dev; approve its deployment there first",
+			Allows:    "live prod/cron v1; ! converge -e dev --yes; deploy dev --approve ${code}; ship; live prod/cron v2",
+		}, {
 			Name:    "it is named and has not run in the source",
 			Given:   "release cron v2; push; apply -e dev --authored",
 			Refuses: "promote -e prod --unit cron",
