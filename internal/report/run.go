@@ -55,6 +55,8 @@ type UnitResult struct {
 	CheckOutput string
 	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.
 	LastFailure *Failure
+	// Cancelled is set if the Unit has failed because the run was cancelled.
+	Cancelled bool
 	// Retry is set by a converge for a failed deployment.
 	Retry Retry
 	// LastSuccess is the time of the last successful driver run, if it is known.
@@ -140,6 +142,8 @@ type Run struct {
 	LeftOut []LeftOut
 	// AfterLift are the planned changes that wait until those services are released. They are no part of the Result.
 	AfterLift []UnitResult
+	// Cancelled is set by the Action if the run has failed because its job was cancelled.
+	Cancelled bool
 	// Stopped is set if a hold refuses all documents of the run.
 	Stopped bool
 	// Emptied is set if the run is an EmptiedPromotion, or the plan of one.

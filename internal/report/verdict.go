@@ -164,3 +164,8 @@ func Matching(run Run, matches func(UnitResult) bool) []string {
 	}
 	return names
 }
+
+// OnlyCancelled reports whether the cancellation of the run is its only failure.
+func (r Run) OnlyCancelled() bool {
+	return r.Cancelled && len(Matching(r, func(u UnitResult) bool { return u.Is(Failed) && !u.Cancelled })) == 0
+}

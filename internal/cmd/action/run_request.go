@@ -60,6 +60,7 @@ func (b *batch) runRequest(ctx context.Context, req Request, ops Operations) int
 	code := params.ExitOK
 	if err != nil {
 		run.Result = report.RunFailed
+		run.Cancelled = errors.Is(err, context.Canceled)
 		done = Result{}
 		if errors.As(err, &done.NoTarget) {
 			err = errors.New(done.NoTarget.MessageFor(b.describeRevisionInput()))

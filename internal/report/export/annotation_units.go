@@ -31,6 +31,8 @@ func failureRemarks(run report.Run) (remarks []remark) {
 			remarks = append(remarks, remark{level: report.Error, one: "failed", many: "failed", message: excerpt.Shorten(message, maxFailure), at: at})
 			if u.Is(report.Blocked) {
 				remarks[i].one, remarks[i].many = "is blocked", "are blocked"
+			} else if u.Cancelled {
+				remarks[i].one, remarks[i].many = "was cancelled", "were cancelled"
 			}
 		}
 		causes[message] = i

@@ -81,6 +81,8 @@ func (l layout) planSteps() (steps []string) {
 	count := report.CountPlan(run)
 	failed := count.Failed > 0 || run.Result == report.RunFailed
 	switch {
+	case run.OnlyCancelled():
+		steps = append(steps, "To get a complete plan, "+link("run the job again", l.FullText)+".")
 	case failed && l.WithoutMerge:
 		steps = append(steps, "Fix the errors and plan again.")
 	case failed:
@@ -250,6 +252,8 @@ func (l layout) resumeStep() string {
 func (l layout) fixStep(unfinished []string) string {
 	step := "Fix the cause, and " + link("run the job again", l.FullText) + "."
 	switch op := l.run.Operation; {
+	case l.run.OnlyCancelled():
+		step = "To continue, " + link("run the job again", l.FullText) + "."
 	case l.run.Stopped, l.run.Fix != nil: // a merged fix would not pass the hold
 	case l.failuresIgnoreFixes() && l.run.Promotion != nil:
 		step += " If the fix needs a pull request, cancel the deletion, promote the fix, and delete again."

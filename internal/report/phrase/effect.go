@@ -117,6 +117,8 @@ func (s Style) Result(u report.UnitResult, group Group) string {
 		return results[group]
 	case group == Published, group == Unobserved:
 		return u.DescribePublication(s.name)
+	case u.Cancelled:
+		return "cancelled"
 	case !u.Is(report.Applied):
 		return s.Text(u.Label())
 	case u.Delivery.Observed:

@@ -45,6 +45,8 @@ const namedFailures = 3
 // Headline returns the outcome of a run.
 func (s Style) Headline(run report.Run) Headline {
 	switch {
+	case run.OnlyCancelled():
+		return Headline{Waiting, s.Title(run.Operation, run.Environment) + " was cancelled"}
 	case run.Operation == report.OpValidate:
 		return s.validation(run)
 	case SubjectOf(run) == DriftCheck:

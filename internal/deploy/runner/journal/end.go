@@ -30,6 +30,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 		}
 		return
 	}
+	result.Cancelled = result.Outcome == report.Failed && errors.Is(ctx.Err(), context.Canceled)
 	if ctx.Err() != nil && !j.begun {
 		return // a cancelled job has seconds left, and this Unit neither failed nor changed
 	}
