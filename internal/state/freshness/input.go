@@ -115,7 +115,9 @@ func (in input) findings(ctx context.Context, origins origin.Set, u *observed.Un
 	byLink := map[origin.Link]references.Record{}
 	for _, ref := range record.To(in.producer, in.artifact) {
 		link := origins.LinkOf(ctx, u, ref)
-		if link == origin.Restored && in.lacks(ref) { // the consumer kept this value in the restored state too
+		// No run can bring a value that is gone. A restored consumer kept it in the restored state too, and a rolled-back one may not
+		// get the document that reads its successor.
+		if (link == origin.Restored || origins.Hold(u.Name).RolledBack) && in.lacks(ref) {
 			link = origin.Pinned
 		}
 		byLink[link] = append(byLink[link], ref)
