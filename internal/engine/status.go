@@ -65,7 +65,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	e.adviseSettings(ctx, view, &run)
 	run.Result = report.ResultOf(report.OpStatus, run.Units)
 	e.Inspect.ReportUnauthored(run.Units)
-	e.report.PinnedInputs(view.State, run.Units)
+	e.report.PinnedInputs(view, run.Units)
 	e.gate.ReportChain(ctx, view, &run)
 	e.report.Finish(&run, start)
 	if invalid := inspect.InvalidUnits(run.Units); len(invalid) > 0 {

@@ -25,10 +25,22 @@ func (r Remedy) Purpose() string {
 		return "to finish the interrupted work"
 	case r.GoesFurther:
 		return "if that release cannot be deployed, to restore the one before it"
+	case r.AfterRevert:
+		return "if the old values no longer work, first revert the release of this Unit, and then"
+	case r.NewValues:
+		return newValueSteps[r.Operation]
+	case r.Overrides:
+		return "to deploy a value in one step, undo its edit, set it in the Unit's variables, which override the file, and then"
 	case r.Settings:
 		return "to deploy only the settings"
 	}
 	return purposes[r.Operation]
+}
+
+var newValueSteps = map[Operation]string{
+	LiftHold:     "if the old values no longer work",
+	Converge:     "then, to deploy the present values",
+	KeepRestored: "then, even if that fails, to keep the restored release",
 }
 
 //exhaustive:enforce
@@ -67,7 +79,7 @@ func (r Remedy) Risk() string {
 
 // Unblocks reports whether the operation only removes a hold or a lock, so that the run which that has stopped must be repeated.
 func (r Remedy) Unblocks() bool {
-	return slices.Contains([]Operation{LiftHold, Recover, ReleaseLease, PushUnsavedState, ConfirmRecovery}, r.Operation)
+	return !r.NewValues && slices.Contains([]Operation{LiftHold, Recover, ReleaseLease, PushUnsavedState, ConfirmRecovery}, r.Operation)
 }
 
 var risks = map[Operation]string{

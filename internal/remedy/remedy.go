@@ -49,6 +49,11 @@ type Remedy struct {
 	Anyway bool
 	// Returns marks a lift that ends the hold of a rollback, or the deployment that follows such a lift.
 	Returns bool
+	// NewValues marks the LiftHold, the Converge and the KeepRestored that give a rolled-back Unit the present values of its producers.
+	// They are steps of one remedy, for one environment. AfterRevert is set if the release must be reverted before that lift.
+	NewValues, AfterRevert bool
+	// Overrides marks the Promote of Settings that have been moved from a var file to the document.
+	Overrides bool
 	// Resumes limits a Converge to the published state. The form needs no entry for that.
 	Resumes bool
 	// Remote and Branch make a Converge fetch and deploy that branch, even if a later commit was applied.

@@ -194,7 +194,7 @@ func (res result) emit(units []report.UnitResult) {
 	}
 	res.emitRestrained(units)
 	res.op.Inspect.ReportUnauthored(units)
-	res.op.Report.PinnedInputs(state, units)
+	res.op.Report.PinnedInputs(res.view, units)
 	res.op.Inspect.ReportInvalid(units)
 	if len(res.ledger.restamped) > 0 {
 		res.op.Report.Emit(report.Notef("SAME", "%s re-stamped, as the values are the same: %s",

@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -98,18 +97,6 @@ func (rep Reporter) HoldPlaced(h holds.Hold, when, lift string) {
 // NothingToDo logs that an environment has no Units.
 func (rep Reporter) NothingToDo(s *environment.Scope, toDo string) {
 	rep.Emit(report.Notef("NONE", "nothing to %s: environment %s has no Units", toDo, s.Environment))
-}
-
-// PinnedInputs warns about values that a hold pins and that differ from the live ones.
-func (rep Reporter) PinnedInputs(state *observed.State, results []report.UnitResult) {
-	for i := range results {
-		r := &results[i]
-		for _, in := range state.OutdatedInputs(r.Unit, observed.LiftHold) {
-			e := report.Explain("this Unit keeps its old values until the hold is lifted").Quoting(in.Change).Concerning(r.Unit)
-			r.AddWarning(e)
-			rep.Emit(report.Notef("WARN", "%s: %s", r.Unit, e))
-		}
-	}
 }
 
 // HoldNotices returns a notice for each hold of a view, with the command that lifts it.

@@ -25,10 +25,7 @@ type holdPlacer struct {
 
 // place pushes the hold, unless an earlier attempt did and nothing has changed since.
 func (h *holdPlacer) place(ctx context.Context, view *environment.View, b *Builder, c *publish.Change) error {
-	hold := b.hold(c)
-	hold.At = h.at
-	hold.By = h.op.Runner.Controller.By
-	hold.Nonce = h.nonce
+	hold := h.signed(b.hold(c))
 	when := ""
 	if view.Gated() {
 		tree, err := b.Store.Committer.BuildTree(view.Desired, c.Edits)
@@ -49,6 +46,14 @@ func (h *holdPlacer) place(ctx context.Context, view *environment.View, b *Build
 	// Lifting only the new hold would not release a service that has been rolled back before.
 	h.op.Report.HoldPlaced(hold, when, view.Holds.LiftCommandWith(hold, selection.OfState(view.State).WholeServices(hold.Units)))
 	return nil
+}
+
+// signed returns a hold with the time, the user and the nonce of the rollback, which its ID covers.
+func (h *holdPlacer) signed(hold holds.Hold) holds.Hold {
+	hold.At = h.at
+	hold.By = h.op.Runner.Controller.By
+	hold.Nonce = h.nonce
+	return hold
 }
 
 // withdraw removes the hold of a failed rollback. It keeps the hold if the desired branch has moved, because the push

@@ -30,6 +30,7 @@ type steps struct {
 	repeats *holds.Rollback
 	// asksToDeploy is set if the question also covers the converge that follows.
 	asksToDeploy bool
+	hold         holdPlacer
 	warn         warner
 	images       imageCheck
 }
@@ -40,6 +41,8 @@ type draft struct {
 	change  *publish.Change
 	// after is the view with the change.
 	after *environment.View
+	// advised is after with the holds that its warnings may offer to lift.
+	advised *environment.View
 	// changes are the files and fields that it restores, by Unit.
 	changes map[string][]report.UnitChange
 	older   olderSecrets
@@ -58,6 +61,7 @@ type publication struct {
 func (op *Operation) newSteps(r Request, view *environment.View, repeats *holds.Rollback, start time.Time) *steps {
 	return &steps{
 		op: op, request: r, start: start, repeats: repeats, asksToDeploy: r.ConfirmsDeployment && !view.Gated(),
+		hold:   holdPlacer{op: op, at: start, nonce: cmp.Or(r.SharedID, rand.Text())},
 		warn:   warner{report: op.Report, logged: map[string]bool{}},
 		images: imageCheck{op: op, preview: r.previews(), rehearsals: map[string]rehearsal{}},
 	}
@@ -70,7 +74,12 @@ func (s *steps) build(ctx context.Context, view *environment.View) (draft, error
 		return draft{}, err
 	}
 	restored := d.after.State
-	s.warn.announce(d.builder, restored, d.change.Units)
+	d.advised = d.after.WithHolds(nil)
+	if placesHold := !s.request.previews() && !view.Gated(); placesHold {
+		earlier := view.Holds.After(holds.Lift{IDs: []string{s.hold.placed}}) // an attempt replaces the hold of the one before
+		d.advised = d.after.WithHolds(earlier.With(s.hold.signed(d.builder.hold(d.change))))
+	}
+	s.warn.announce(d.builder, d.advised, d.change.Units)
 	s.warn.problems(d.notices)
 	if !s.asksToDeploy {
 		return d, nil
@@ -140,14 +149,13 @@ func (s *steps) repetitionNotices() []report.Problem {
 // publish builds the change, asks the user, places the hold and pushes. If that fails, it withdraws the hold.
 func (s *steps) publish(ctx context.Context, view *environment.View) (publication, error) {
 	var p publication
-	hold := holdPlacer{op: s.op, at: s.start, nonce: cmp.Or(s.request.SharedID, rand.Text())}
 	editor := apply.Editor{
 		Build: func(view *environment.View) (_ *publish.Change, err error) {
 			p.draft, err = s.build(ctx, view)
 			return p.draft.change, err
 		},
 		BeforePush: func(view *environment.View, c *publish.Change) error {
-			return hold.place(ctx, view, p.draft.builder, c)
+			return s.hold.place(ctx, view, p.draft.builder, c)
 		},
 	}
 	if s.asksToDeploy {
@@ -158,7 +166,7 @@ func (s *steps) publish(ctx context.Context, view *environment.View) (publicatio
 	}
 	done, err := s.op.Apply.Edit(ctx, view, editor)
 	if err != nil {
-		return publication{}, errors.Join(err, hold.withdraw(context.WithoutCancel(ctx), done.View))
+		return publication{}, errors.Join(err, s.hold.withdraw(context.WithoutCancel(ctx), done.View))
 	}
 	p.outcome = done
 	return p, nil
@@ -230,6 +238,6 @@ func (s *steps) finish(d draft, outcome operation.Outcome, state *observed.State
 // addFindings adds the notices and warnings about a draft to a run and its Units.
 func (s *steps) addFindings(d draft, run *report.Run) {
 	run.Problems = append(run.Problems, d.notices...)
-	s.warn.pinnedInputs(d.after.State, run.Units)
+	s.warn.pinnedInputs(d.advised, run.Units)
 	s.op.warnAboutSecrets(d.older, run.Units)
 }

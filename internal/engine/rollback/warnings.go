@@ -26,7 +26,7 @@ func (w warner) problems(problems []report.Problem) {
 }
 
 // pinnedInputs logs the restored values that their producers no longer have, and adds them to the results.
-func (w warner) pinnedInputs(restored *observed.State, results []report.UnitResult) {
+func (w warner) pinnedInputs(restored *environment.View, results []report.UnitResult) {
 	once := w.report
 	once.Emit = w.emit
 	once.PinnedInputs(restored, results)
@@ -40,7 +40,7 @@ func (w warner) emit(event report.Event) {
 }
 
 // announce logs the producers that a rollback adds to the changed Units, and the outdated values of all Units that it restores.
-func (w warner) announce(b *Builder, restored *observed.State, changed []string) {
+func (w warner) announce(b *Builder, restored *environment.View, changed []string) {
 	for _, added := range b.producers {
 		if slices.Contains(changed, added.Unit) {
 			w.emit(report.Notef("INCLUDES", "%s is rolled back too, because %s", added.Unit, added.Why()))
@@ -58,20 +58,13 @@ func (b *Builder) bypassWarnings(view *environment.View, restored *observed.Stat
 	}
 	for _, name := range b.materialized {
 		producers := slices.Concat(selection.Desired(restored, name).Producers, restored.Unit(name).ExternalProducers())
-		producers = slices.DeleteFunc(producers, func(producer string) bool { return b.restores(producer) || !isUnfinished(restored, producer) })
+		producers = slices.DeleteFunc(producers, func(producer string) bool {
+			return b.restores(producer) || !operation.IsUnfinished(restored, producer)
+		})
 		if len(producers) > 0 {
 			e := report.Explain("this Unit does not wait for %s, whose last change is not deployed", report.AllNames(producers))
 			warnings = append(warnings, e.Advising("check that the restored values still work").UnitProblem(report.Warning, name))
 		}
 	}
 	return warnings
-}
-
-// isUnfinished reports whether a Unit of any environment has a change that failed, is blocked or has yet to run.
-func isUnfinished(state *observed.State, name string) bool {
-	owner, unit := state.Locate(name)
-	if owner == nil || owner.Unit(unit) == nil {
-		return false
-	}
-	return owner.Blocks[unit] != "" || (owner.Unit(unit).Reconciles() && willRun(owner, unit))
 }

@@ -34,7 +34,8 @@ func (l layout) warnsOfHeldService(p report.Problem) bool {
 	return slices.ContainsFunc(l.run.LeftOut, func(s report.LeftOut) bool { return l.run.Emptied.Holds(s.Service) && p.SameAs(s.Problem()) })
 }
 
-func isLift(r remedy.Remedy) bool { return r.Operation == remedy.LiftHold }
+// isLift reports whether a remedy lifts a hold in order to release its Units.
+func isLift(r remedy.Remedy) bool { return r.Operation == remedy.LiftHold && !r.NewValues }
 
 // releaseSteps says how to release the held services. It ends with the other remedies of the warnings that the table replaces.
 func (l layout) releaseSteps() (steps []string) {

@@ -129,7 +129,9 @@ func liftedBy(p report.Problem) (holds []string) {
 		return nil
 	}
 	for _, r := range p.Explanation.Remedies {
-		holds = append(holds, r.Holds...)
+		if isLift(r) {
+			holds = append(holds, r.Holds...)
+		}
 	}
 	return holds
 }

@@ -53,6 +53,8 @@ func (m Member) inStage(r remedy.Remedy) remedy.Remedy {
 	switch {
 	case m.Stage == "", r.Environment != m.Environment, r.Approval != "": // a code approves the plan of one environment
 		return r
+	case r.NewValues: // the values of the other members may still work, and only this one would be held again
+		return r
 	case r.Operation == remedy.LiftHold:
 		all := m.HoldsOf(r)
 		if len(all) == 0 {

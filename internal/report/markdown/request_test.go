@@ -20,17 +20,18 @@ func TestLinesContinueTheRun(t *testing.T) {
 		offer remedy.Remedy
 		want  string
 	}{
-		"a new promotion is a plan":      {dispatch.Run{}, others, "plan-promotion unit=web"},
-		"it keeps the services":          {ofShop(dispatch.Status), remedy.Remedy{Operation: remedy.Promote, Selectable: true}, "plan-promotion service=shop"},
-		"unless the target takes none":   {ofShop(dispatch.Status), remedy.Remedy{Operation: remedy.Promote}, "plan-promotion"},
-		"settings keep them too":         {ofShop(dispatch.Status), remedy.Remedy{Operation: remedy.Promote, Settings: true}, "plan-promotion service=shop from=@last"},
-		"a plan is released by its ID":   {ofShop(dispatch.PlanPromotion), remedy.Remedy{Operation: remedy.Promote, PlanID: "8"}, "promote id=8"},
-		"a narrower plan stays a plan":   {ofShop(dispatch.PlanPromotion), others, "plan-promotion unit=web"},
-		"a narrower hotfix stays one":    {hotfix, others, "promote unit=web revision=fix id=7"},
-		"a stopped run follows the lift": {hotfix, lift, "lift-hold; promote service=shop revision=fix id=7"},
-		"codes that select have no line": {ofShop(dispatch.Converge).With(dispatch.Approve, "db:1"), lift, "lift-hold"},
-		"kept resources stay":            {ofShop(dispatch.Delete).With(dispatch.Approve, "keep-resources"), lift, "lift-hold; delete service=shop approve=keep-resources"},
-		"a placeholder has no line":      {dispatch.Run{}, remedy.Remedy{Operation: remedy.Converge, Approval: remedy.SomeCode}, ""},
+		"a new promotion is a plan":       {dispatch.Run{}, others, "plan-promotion unit=web"},
+		"it keeps the services":           {ofShop(dispatch.Status), remedy.Remedy{Operation: remedy.Promote, Selectable: true}, "plan-promotion service=shop"},
+		"unless the target takes none":    {ofShop(dispatch.Status), remedy.Remedy{Operation: remedy.Promote}, "plan-promotion"},
+		"settings keep them too":          {ofShop(dispatch.Status), remedy.Remedy{Operation: remedy.Promote, Settings: true}, "plan-promotion service=shop from=@last"},
+		"a plan is released by its ID":    {ofShop(dispatch.PlanPromotion), remedy.Remedy{Operation: remedy.Promote, PlanID: "8"}, "promote id=8"},
+		"a narrower plan stays a plan":    {ofShop(dispatch.PlanPromotion), others, "plan-promotion unit=web"},
+		"a narrower hotfix stays one":     {hotfix, others, "promote unit=web revision=fix id=7"},
+		"a stopped run follows the lift":  {hotfix, lift, "lift-hold; promote service=shop revision=fix id=7"},
+		"codes that select have no line":  {ofShop(dispatch.Converge).With(dispatch.Approve, "db:1"), lift, "lift-hold"},
+		"kept resources stay":             {ofShop(dispatch.Delete).With(dispatch.Approve, "keep-resources"), lift, "lift-hold; delete service=shop approve=keep-resources"},
+		"the steps to new values are all": {ofShop(dispatch.Rollback), remedy.Remedy{Operation: remedy.LiftHold, NewValues: true}, "lift-hold"},
+		"a placeholder has no line":       {dispatch.Run{}, remedy.Remedy{Operation: remedy.Converge, Approval: remedy.SomeCode}, ""},
 	} {
 		o := Options{Workflow: Workflow{Generated: true, Run: c.run, Dispatch: Dispatch{File: "a.yml", Repository: "acme/shop", Branch: "main"}}}
 		c.offer.Environment = "prod"
@@ -43,6 +44,17 @@ func TestLinesContinueTheRun(t *testing.T) {
 		}
 		if got := strings.Join(lines, "; "); got != c.want {
 			t.Errorf("%s: want %q, got %q", name, c.want, got)
+		}
+	}
+}
+
+func TestStepsToNewValuesStayWithOneMember(t *testing.T) {
+	w := Workflow{Member: Member{Environment: "eu", Stage: "stage of eu", HoldsOf: func(remedy.Remedy) []string { return []string{"shared"} }}}
+	for _, operation := range []remedy.Operation{remedy.LiftHold, remedy.Converge} {
+		for newValues, want := range map[bool]string{true: "eu", false: "stage of eu"} {
+			if got := w.runOf(remedy.Remedy{Operation: operation, Environment: "eu", NewValues: newValues}).Environment(); got != want {
+				t.Errorf("operation %d with NewValues = %v: want %q, got %q", operation, newValues, want, got)
+			}
 		}
 	}
 }
