@@ -51,8 +51,10 @@ type source struct {
 	policy  *environment.Policy
 	// awaitsPromotion is that of apply.PolicyEffects.
 	awaitsPromotion bool
-	selection       workset.Selection
-	startRules      *startcheck.Rules
+	// ignoresLift is set if the request has --lift-hold, and no Applier that lifts holds.
+	ignoresLift bool
+	selection   workset.Selection
+	startRules  *startcheck.Rules
 
 	mode mode
 	// applier builds the candidates. It is nil in desiredOnly.
@@ -117,6 +119,7 @@ func (s *source) open(ctx context.Context, op *Operation, scope *environment.Sco
 		return err
 	}
 	s.use(a)
+	s.ignoresLift = s.request.LiftHold && (a == nil || !a.Builder.Request.LiftHold)
 	if s.selection, err = op.Selection(ctx, s.request, s.view); err != nil {
 		return err
 	}
@@ -331,6 +334,7 @@ func (s *source) report(run *report.Run) {
 	default:
 		s.request.background(s.apply.Report).Emit(unread)
 	}
+	s.noteIgnoredLift()
 	if skipped := s.units(s.view.State).ExplainSkipped(); skipped != nil {
 		s.note(report.Warning, skipped.Note("SKIP"))
 	}
