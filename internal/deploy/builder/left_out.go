@@ -130,7 +130,8 @@ func (r Result) heldServices(ctx context.Context, view *environment.View) (held 
 // waitingForTemplate returns the Stacks that share a template with a left-out Stack which its edit does not fit.
 func (e Expansion) waitingForTemplate(view *environment.View, conflict *desired.TemplateConflictError) selection.Exclusions {
 	units := slices.DeleteFunc(e.knownUnits(view), func(name string) bool { return !slices.Contains(conflict.Others, resource.StackOf(name)) })
-	because := report.Explain("the new version of its template does not fit another service that is left out").Folding(conflict.Error())
+	because := report.Explain("the new version of its template does not fit another service that is left out").Folding(conflict.Error()).
+		Advising("to release it alone, let its Stack use a copy of the template under another name, which recreates nothing")
 	return selection.Obstacle{Cause: selection.SharesTemplate, Because: because}.Exclude(e.servicesOf(view, units)...)
 }
 

@@ -110,6 +110,13 @@ func TestHeldService(t *testing.T) {
 			Says:      "blog is left out: the new version of its template does not fit another service that is left out: the change to the StackTemplate service cannot be applied without shop",
 			Allows:    "live dev/blog/api v1; deploy dev --lift-hold; live dev/blog/api v1 size=big",
 		}, {
+			Name:      "with a template that loses a Unit, until the other Stack uses a copy",
+			Given:     "unset template spec.unitTemplates.web; release blog v2; push",
+			LeavesOut: "converge -e dev --yes",
+			Says:      "blog is left out…let its Stack use a copy of the template under another name",
+			Allows: `copy template deployment/stack-templates/next.yaml; set deployment/stack-templates/next.yaml metadata.name next
+				set dev/blog spec.template next; deploy dev; live dev/blog/api v2; live dev/shop/web v1 input=v1`,
+		}, {
 			Name: "with an output that another needs",
 			Given: `set dev/shop spec.overrides.api.terraform {variables: {size: 2}, observeOutputs: [release, size]}; unit dev/app
 				var dev/app input {fromReceipt: {unit: shop/api, pointer: /outputs/size}}; push`,

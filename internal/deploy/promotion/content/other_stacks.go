@@ -70,7 +70,9 @@ func (d *draft) checkUsers(t desired.TemplateInput, current *observed.Root, rele
 	if len(regrouped) > 0 {
 		slices.Sort(regrouped)
 		return fmt.Errorf("the new text of the template %s would also change %s that this promotion leaves out: %s; "+
-			"a Stack keeps its text only if the new one accepts its parameters and has the same Units and dependencies, so promote them together",
+			"a Stack keeps its text only if the new one accepts its parameters and has the same Units and dependencies, so promote them together; "+
+			"to release one alone, let it use a copy of the template under another name in both environments, which recreates nothing, "+
+			"or ship a hotfix without the new text",
 			t.Name, wording.Count(len(regrouped), "Stack"), wording.List(regrouped))
 	}
 	if len(keeping) > 0 {

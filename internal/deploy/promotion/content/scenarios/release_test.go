@@ -116,6 +116,21 @@ func TestTextOfSharedTemplate(t *testing.T) {
 			Says:    "would also change 1 Stack that this promotion leaves out: billing",
 			Allows:  "ship --stack orders,billing; live prod/billing/job z1",
 		}, {
+			Name:    "a copy of the template releases one Stack, and recreates nothing",
+			Given:   "hold -e prod --stack billing --reason errors; add-job; deploy dev",
+			Refuses: "promote -e prod --stack orders --plan",
+			Says:    "use a copy of the template under another name",
+			Allows: `copy template deployment/stack-templates/next.yaml; set deployment/stack-templates/next.yaml metadata.name next
+				set dev/orders spec.template next; set prod/orders spec.template next; deploy dev
+				ship --stack orders; ran prod/orders/job; live prod/billing/job none`,
+		}, {
+			Name:    "a hotfix does not need the new text",
+			Given:   "add-job; deploy dev; checkout fix released; release orders-app fixed; finish Fix",
+			Refuses: "promote -e prod --stack orders --plan",
+			Says:    "ship a hotfix",
+			Allows: `ship-blocked --stack orders --hotfix fix; converge -e prod --yes --approve ${code}
+				live prod/orders/app fixed disk=t1 input=z1 size=1; live prod/orders/job none`,
+		}, {
 			Name:    "a waiting Unit that is left out would get the new text",
 			Given:   "release net z2; deploy dev; promote -e prod; replace template t1 t2; deploy dev",
 			Refuses: "promote -e prod --stack orders",
