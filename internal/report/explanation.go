@@ -127,14 +127,19 @@ func withTexts(list, more []string) []string {
 
 // Problem returns the problem. Its Message has the fact, the quotes and the details. Its Fix has the remedies, as commands, and the advice.
 func (e *Explanation) Problem(severity Severity) Problem {
-	var fixes []string
+	fix, separator := "", ""
 	for _, r := range e.Remedies {
-		fixes = append(fixes, r.String())
+		fix += separator + r.String()
+		separator = "; "
+		if r.Preparation != "" { // its lines are pasted into a shell
+			separator = "\n"
+		}
 	}
 	for _, advice := range slices.Concat(e.Advice, e.Hints) {
-		fixes = append(fixes, advice.String())
+		fix += separator + advice.String()
+		separator = "; "
 	}
-	return Problem{Severity: severity, Message: e.message(), Fix: strings.Join(fixes, "; "), Explanation: e}
+	return Problem{Severity: severity, Message: e.message(), Fix: fix, Explanation: e}
 }
 
 // message puts the quotes and the details after the fact, or below it if one of them has several lines.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
@@ -116,7 +117,7 @@ func (s *setting) withCoupling(ctx context.Context, e strandedEdit) (strandedEdi
 func (s *setting) strandedError() error {
 	refusal := &StrandedError{}
 	for _, e := range s.stranded {
-		refusal.Edits = append(refusal.Edits, s.explain(e).Concerning(e.units...))
+		refusal.Edits = append(refusal.Edits, s.explain(e).Offering(s.overriding(e)...).Concerning(e.units...))
 	}
 	return refusal
 }
@@ -140,6 +141,16 @@ func (s *setting) explain(e strandedEdit) *report.Explanation {
 	promotion.Preparation = s.branchScript(e, promotion.Hotfix)
 	return report.Explain("the edit of %s waits, because every commit with it also has unreleased changes to %s",
 		report.Names(e.own), report.Names(e.shared)).Offering(promotion)
+}
+
+// overriding returns the promotion of a setting that is moved from an edited var file to the document, or nil if no var file is edited.
+func (s *setting) overriding(e strandedEdit) []remedy.Remedy {
+	isVarFile := func(file string) bool { return strings.HasSuffix(strings.TrimSuffix(file, ".json"), ".tfvars") }
+	if !slices.ContainsFunc(e.own, isVarFile) {
+		return nil
+	}
+	return []remedy.Remedy{{Operation: remedy.Promote, Environment: s.Target.Environment, Source: s.From.Environment, Units: e.units,
+		Settings: true, Overrides: true, Converges: true}}
 }
 
 // branchScript returns the Git commands that push an edit to a new branch. They work in any directory of a shallow clone, commit no other

@@ -19,6 +19,7 @@ func adviceSteps() map[string]enginetest.Step {
 			w.Check(errors.New("no command follows " + purpose))
 		}
 		command, _, _ := strings.Cut(rest, "\n")
+		command, _, _ = strings.Cut(command, ";")
 		w.Do(command + " --yes")
 	}
 	// page runs the Action with some inputs, and prints its page.

@@ -56,6 +56,13 @@ func TestSettingWhileTheSourceIsAhead(t *testing.T) {
 			Allows: "paste; omits UNMERGED; ran prod/app; " + scaled + "; status -e prod; omits prod.tfvars; " +
 				release + "; omits DROPS; omits RESTORES; live prod/app v1 linked=v1 shared=v2 zone=b",
 		}, {
+			Name:    "a variable in place of the edit",
+			Given:   edit,
+			Refuses: settings,
+			Says:    "¶to deploy a value in one step",
+			Allows: `zone prod/app a; var prod/app size 2; push; follow which override the file, and then
+				live prod/app v1 linked=v1 shared=v1 size=2 zone=a`,
+		}, {
 			Name:    "Units of one commit share the branch",
 			Given:   "zone prod/shop c; " + edit,
 			Refuses: settings,

@@ -28,6 +28,7 @@ func TestSettingKeepsTheSharedContent(t *testing.T) {
 				live prod/web v1 image=i1 input=z1 size=small; limit high; write limits/prod higher; push`,
 			Refuses: "promote -e prod --unit web --settings --plan",
 			Says:    "the edit of limits/prod waits…unreleased changes to modules/web/release…--hotfix",
+			Then:    "omits in one step",
 			Allows: `branch-from limit web; write limits/prod higher; finish Raise the limit; ship --unit web --hotfix limit
 				live prod/web v1 image=i1 input=z1 size=small; limit higher`,
 		}, {
