@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -203,5 +204,26 @@ resource "terraform_data" "rule" { %s }`, network.StateFile, instances)})
 				t.Errorf("want an inexact plan that replaces the server, got %v and %q:\n%s", err, plan.Warnings, plan.Text)
 			}
 		})
+	}
+}
+
+func TestUnknownInstancesHideNoReplacementWithTerragrunt(t *testing.T) {
+	hosttest.Long(t)
+	t.Parallel()
+	d := newDriver(t, nil)
+	f := newTerragruntFixture(t, dependencyOn("../net")+"inputs = { v = dependency.d.outputs.id }\n")
+	f.write(map[string]string{"../net/outputs.tf": `output "id" { value = timestamp() }`,
+		"more.tf": "resource \"terraform_data\" \"server\" { triggers_replace = var.v }\nresource \"terraform_data\" \"rule\" { for_each = toset([var.v]) }"})
+	mustReconcile(t, d, f.with(terragruntSpec))
+	net := f.with(terragruntSpec)
+	net.QualifiedName, net.Spec = "net", net.Spec.WithAt("/source/path", document.NewString("net"))
+	produced, err := d.Plan(t.Context(), net)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.unit.Upstream = driver.Upstream{States: []driver.PlannedState{produced.State}, ShowUnknown: true}
+	plan, err := d.Plan(t.Context(), f.with(terragruntSpec))
+	if err != nil || plan.Changes.String() != "1 to update, 1 to replace" || plan.Inexact == "" {
+		t.Errorf("want an inexact plan that replaces the server, got %v and %q:\n%s", err, plan.Warnings, plan.Text)
 	}
 }
