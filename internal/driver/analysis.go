@@ -16,7 +16,8 @@ type Analysis struct {
 	// Invalid is a value of the spec that the driver will refuse although the schema allows it. It fails validation.
 	Invalid error
 	// Broken is a defect of the source that will fail the run. It is a warning, unless another Unit would be destroyed first.
-	Broken   *Error
+	Broken *Error
+	// Warnings have no Pointer if they are about a file that Units may share. Those are reported once.
 	Warnings []*Error
 	// Claim is nil if the Unit claims nothing, or if that is only known at run time.
 	Claim *Claim

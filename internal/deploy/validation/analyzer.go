@@ -37,8 +37,11 @@ func (a *unitAnalyzer) check(u *resource.AuthoredUnit) error {
 		warnings = append(warnings, analysis.Broken)
 	}
 	for _, w := range warnings {
-		line, column := u.Spec.Locate(w.Pointer)
-		at := report.Position{File: u.File, Line: int(line), Column: int(column), Pointer: u.At + "/spec" + w.Pointer}
+		var at report.Position
+		if w.Pointer != "" {
+			line, column := u.Spec.Locate(w.Pointer)
+			at = report.Position{File: u.File, Line: int(line), Column: int(column), Pointer: u.At + "/spec" + w.Pointer}
+		}
 		a.problems.add(report.Problem{Severity: report.Warning, Position: at, Message: w.Detail, Fix: w.Fix, OfImageBuild: w.OfImageBuild})
 	}
 	return ownership.ErrorsAt(u, analysis)

@@ -45,8 +45,22 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	}
 	a.tofu = d.tools.ExpectsTofu(a.spec.Terraform.toolRequest(), s.Tree, a.dir)
 	out.DeclaresString = a.declaresString
+	out.Warnings = a.versionFileWarnings("")
 	a.checkModule(&out)
 	return out
+}
+
+// versionFileWarnings reports a version file that the run will ignore or refuse. The warning has no Pointer, because many Units may share
+// the file. preferred is the program that runs if nothing chooses one and PATH has it, or "".
+func (a *analyzer) versionFileWarnings(preferred string) []*driver.Error {
+	pin, err := a.driver.tools.Requested(a.spec.Terraform.toolRequest(), a.subject.Tree, a.dir)
+	switch {
+	case err != nil:
+		return []*driver.Error{{Detail: err.Error()}}
+	case pin.Ignored != nil:
+		return []*driver.Error{{Detail: pin.Warning(a.driver.tools.Expected(pin, preferred))}}
+	}
+	return nil
 }
 
 func (a *analyzer) module(dir string) *config.Module {

@@ -110,6 +110,39 @@ func TestAnalyzeFaults(t *testing.T) {
 	}
 }
 
+func TestUnusableVersionFileIsWarnedOf(t *testing.T) {
+	t.Parallel()
+	const (
+		inexact = `.terraform-version asks for Terraform "1.11", which is not an exact version`
+		both    = "terraform tofu"
+	)
+	for name, test := range map[string]struct{ file, text, fields, installed, want string }{
+		"only OpenTofu is installed": {".terraform-version", "1.11", "", "tofu", inexact + ", so OpenTofu from PATH runs instead"},
+		"both are installed":         {".opentofu-version", "1.11", "", both, `OpenTofu "1.11", which is not an exact version, so Terraform from PATH`},
+		"the Unit names the tool":    {".opentofu-version", "1.11", "tool: opentofu", both, "so OpenTofu from PATH"},
+		"Terragrunt chooses":         {".terraform-version", "1.11", "terragrunt: {}", both, inexact + ", so OpenTofu from PATH"},
+		"none is installed":          {".terraform-version", "1.11", "", "", inexact + ", so the tool from PATH"},
+		"the module's own file":      {"app/.terraform-version", "1.11", "", both, "app/" + inexact + ";"},
+		"an exact version":           {".terraform-version", "1.11.4", "", both, ""},
+		"the file of the other tool": {".terraform-version", "1.11", "tool: opentofu", both, ""},
+		"the Unit has a version":     {".terraform-version", "1.11", "tool: terraform, version: 1.11.4", both, ""},
+	} {
+		bin := t.TempDir()
+		for _, p := range strings.Fields(test.installed) {
+			program(t, bin, p, p, "1.5.0")
+		}
+		tree := treeOf(map[string]string{"app/main.tf": "", "app/terragrunt.hcl": "", test.file: test.text})
+		d := terraform.New(terraform.Options{Env: []string{"PATH=" + bin}})
+		got := ""
+		for _, w := range d.Analyze(driver.Subject{Spec: analyzedSpec(t, "{backend: {}, "+test.fields+"}"), Tree: tree}).Warnings {
+			got += w.Detail
+		}
+		if (got == "") != (test.want == "") || !strings.Contains(got, test.want) {
+			t.Errorf("%s: want the warning %q, got %q", name, test.want, got)
+		}
+	}
+}
+
 func TestClaims(t *testing.T) {
 	t.Parallel()
 	type side struct {

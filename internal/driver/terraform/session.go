@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 const (
@@ -39,8 +40,8 @@ type session struct {
 	initialized schemacache.Fingerprint
 	// download is set if the root module of a Terragrunt unit is remote.
 	download *terragrunt.Download
-	// toolChosen reports that the Unit, the run or a version file selects the tool.
-	toolChosen bool
+	// pin is the tool that the Unit, the run or a version file asks for.
+	pin tools.Pin
 	// resolution describes the substitutes, such as mock outputs, for the outputs of Terragrunt dependencies.
 	resolution terragrunt.Resolution
 	// planDeployment creates the plan that Reconcile applies.
@@ -78,6 +79,7 @@ func (s *session) begin(ctx context.Context) error {
 	if err != nil {
 		return &driver.Error{Op: "read the Terraform source", Err: err}
 	}
+	s.warned.add(s.pin.Warning(c.tool.Product))
 	s.warned.add(c.exposedVariables()...)
 	s.warned.add(c.overriddenVariables()...)
 	s.openSchemaCache(ctx)
@@ -106,8 +108,7 @@ func (s *session) prepare(ctx context.Context) error {
 	if s.cli.tool, err = s.driver.tools.Find(ctx, s.cli.env, s.cli.dir, wanted); err != nil {
 		return err
 	}
-	s.toolChosen = wanted.Product != ""
-	s.warned.add(wanted.Warning)
+	s.pin = wanted
 	s.cli.readModule()
 	s.cli.maskVariables()
 	if err := errors.Join(s.cli.writeVariables(), clearReport(s.unit)); err != nil {

@@ -139,7 +139,7 @@ func (s *session) openTerragrunt(ctx context.Context, dir string, p purpose) (*t
 	c := s.cli
 	tree := os.DirFS(s.unit.Checkout.Dir)
 	own := path.Join(dir, s.spec.Terraform.generatedUnit())
-	if !s.toolChosen {
+	if s.pin.Product == "" {
 		if err := s.followTerragrunt(predictBinary(tree, dir, own, c.env)); err != nil {
 			return nil, err
 		}
@@ -159,12 +159,10 @@ func (s *session) openTerragrunt(ctx context.Context, dir string, p purpose) (*t
 // followTerragrunt makes the session use the program that Terragrunt itself would run as terraform. It does nothing if the Unit, the
 // run's options or a version file has chosen the tool. binary is the setting terraform_binary, or "".
 func (s *session) followTerragrunt(binary string) error {
-	if s.toolChosen {
+	if s.pin.Product != "" {
 		return nil
 	}
-	current, _ := driver.Lookup(s.cli.env, "TG_TF_PATH")
-	former, _ := driver.Lookup(s.cli.env, "TERRAGRUNT_TFPATH")
-	name := cmp.Or(current, former, binary)
+	name := configuredTool(s.cli.env, binary)
 	found, err := driver.LookPath(s.cli.env, cmp.Or(name, string(tools.OpenTofu)))
 	switch {
 	case err == nil:
@@ -174,6 +172,13 @@ func (s *session) followTerragrunt(binary string) error {
 			"install it, or set terraform.tool and terraform.version to download a tool")
 	}
 	return nil
+}
+
+// configuredTool returns the program that Terragrunt's variables or its setting terraform_binary name, or "".
+func configuredTool(env []string, binary string) string {
+	current, _ := driver.Lookup(env, "TG_TF_PATH")
+	former, _ := driver.Lookup(env, "TERRAGRUNT_TFPATH")
+	return cmp.Or(current, former, binary)
 }
 
 // enter makes later commands run in the directory and environment in which Terragrunt called terraform. It reads the module there,

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // A terragruntAnalyzer analyzes a Unit whose source is a Terragrunt unit. It evaluates the Terragrunt files without running Terragrunt,
@@ -61,6 +62,7 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 		}
 	}
 	unit := t.read(t.dir, t.own, t.env)
+	out.Warnings = a.versionFileWarnings(cmp.Or(configuredTool(a.driver.options.Env, unit.Binary), string(tools.OpenTofu)))
 	out.ExternalInputs = func() []driver.Part { return t.externalInputs(unit) }
 	out.Protection = func() string {
 		return config.Protection(a.subject.Tree, slices.Concat([]string{dir, unit.Template}, unit.Modules, expand(a.subject.Tree, unit.Files))...)

@@ -79,8 +79,8 @@ func TestChoiceOfTheTool(t *testing.T) {
 		"a version without a tool":           {in{path: []string{"terraform", "tofu"}, fetch: true, fields: "version: 1.6.0, "}, "needs terraform.tool", nil},
 		"two inputs":                         {in{options: terraform.Options{TerraformVersion: "1.5.0", TofuVersion: "1.8.0"}}, "both the input terraform-version and the input opentofu-version are given", nil},
 		"two files":                          {in{files: map[string]string{".terraform-version": "1.5.0", ".opentofu-version": "1.8.0"}}, "both infra/.terraform-version and infra/.opentofu-version are given", nil},
-		"a range":                            {in{files: map[string]string{".terraform-version": "latest:^1.5"}}, `infra/.terraform-version asks for "latest:^1.5", which is not an exact version`, nil},
-		"an empty file":                      {in{files: map[string]string{".terraform-version": "\n"}}, `infra/.terraform-version asks for "", which is not an exact version`, nil},
+		"a range":                            {in{files: map[string]string{".terraform-version": "latest:^1.5"}}, `infra/.terraform-version asks for Terraform "latest:^1.5", which is not an exact version`, nil},
+		"an empty file":                      {in{files: map[string]string{".terraform-version": "\n"}}, `infra/.terraform-version asks for Terraform "", which is not an exact version`, nil},
 		"another version, nothing fetched":   {in{path: []string{"terraform"}, files: map[string]string{".terraform-version": "1.6.0"}}, "infra/.terraform-version asks for version 1.6.0; PATH has 1.5.0, and downloads are disabled; put that version in PATH", nil},
 		"a refused download":                 {in{options: terraform.Options{TerraformVersion: "1.9.9"}, fetch: true, refuse: errors.New("checksum mismatch")}, "cannot download terraform 1.9.9, which the input terraform-version asks for: checksum mismatch; put that version in PATH, or use an image that carries it", []string{"terraform 1.9.9"}},
 	} {

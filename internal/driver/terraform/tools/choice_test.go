@@ -21,7 +21,7 @@ func TestVersionFileMustPinOneExactVersion(t *testing.T) {
 		want, warning, failure string
 	}{
 		"an exact version":            {files: files{"app/.terraform-version": "v1.11.4 # pinned\n"}, want: "1.11.4"},
-		"a range":                     {files: files{"app/.terraform-version": "~> 1.11"}, failure: `app/.terraform-version asks for "~> 1.11", which is not an exact version`},
+		"a range":                     {files: files{"app/.terraform-version": "~> 1.11"}, failure: `app/.terraform-version asks for Terraform "~> 1.11", which is not an exact version`},
 		"a range in a parent":         {files: files{".terraform-version": "latest"}, warning: `"latest", which is not an exact version`},
 		"both tools":                  {files: both, failure: "both app/.terraform-version and app/.opentofu-version are given"},
 		"both tools, and a choice":    {files: both, product: OpenTofu, want: "1.9.0"},
@@ -35,7 +35,7 @@ func TestVersionFileMustPinOneExactVersion(t *testing.T) {
 		if (err != nil) != (test.failure != "") || !strings.Contains(fmt.Sprint(err), test.failure) {
 			t.Errorf("%s: want the error %q, got %v", name, test.failure, err)
 		}
-		if pin.Version != test.want || (pin.Warning == "") != (test.warning == "") || !strings.Contains(pin.Warning, test.warning) {
+		if pin.Version != test.want || (pin.Ignored == nil) != (test.warning == "") || !strings.Contains(fmt.Sprint(pin.Ignored), test.warning) {
 			t.Errorf("%s: want the version %q and the warning %q, got %+v", name, test.want, test.warning, pin)
 		}
 	}

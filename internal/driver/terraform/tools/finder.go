@@ -3,6 +3,7 @@
 package tools
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -71,6 +72,19 @@ func NewFinder(o Options) *Finder {
 func (f *Finder) ExpectsTofu(unit Request, tree fs.FS, dir string) bool {
 	p, _ := f.Requested(unit, tree, dir) // the driver reports an invalid pin when it runs
 	return p.Product == OpenTofu || (p.Product == "" && f.onlyTofu())
+}
+
+// Expected predicts the product that runs for p, or returns "" if PATH has none. preferred is a program to try first, or "".
+func (f *Finder) Expected(p Pin, preferred string) Product {
+	if p.Product != "" {
+		return p.Product
+	}
+	for _, name := range []string{cmp.Or(preferred, string(Terraform)), string(Terraform), string(OpenTofu)} {
+		if _, err := driver.LookPath(f.options.Env, name); err == nil {
+			return productAt(name)
+		}
+	}
+	return ""
 }
 
 // Find returns a program that satisfies p: the configured one, else one on PATH, else a download.

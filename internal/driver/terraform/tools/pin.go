@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -21,8 +22,17 @@ type Pin struct {
 	Version string
 	// From names the file, field or input that makes the request.
 	From string
-	// Warning explains why a version file was ignored.
-	Warning string
+	// Ignored is the error of a version file that was ignored, or nil.
+	Ignored *driver.Error
+}
+
+// Warning says that a version file was ignored, and which product runs instead. runs is "" if that is unknown. It returns "" if no file
+// was ignored.
+func (p Pin) Warning(runs Product) string {
+	if p.Ignored == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s, so %s from PATH runs instead; %s", p.Ignored.Detail, cmp.Or(runs.title(), "the tool"), p.Ignored.Fix)
 }
 
 // A Request holds the fields tool and version of a Unit, which may be empty.
@@ -64,10 +74,10 @@ func FindVersionFile(tree fs.FS, dir string, product Product) (Pin, error) {
 				continue
 			}
 			p, err := onlyPin(pins)
-			if err != nil && (at != dir || names[0] == toolVersionsFile) {
+			if unusable, ok := errors.AsType[*driver.Error](err); ok && (at != dir || names[0] == toolVersionsFile) {
 				// The pin is ambiguous or not exact. That is only a warning in a parent directory or in .tool-versions, because
 				// such a file also serves other programs, and a version manager on PATH may be able to resolve it.
-				return Pin{Product: product, Warning: "The tool on PATH is used instead of a pinned version: " + err.Error()}, nil
+				return Pin{Product: product, Ignored: unusable}, nil
 			}
 			return p, err
 		}
@@ -126,7 +136,7 @@ func onlyPin(pins []Pin) (Pin, error) {
 	m := exactVersion.FindStringSubmatch(p.Version)
 	if m == nil {
 		return Pin{}, &driver.Error{Op: string(p.Product),
-			Detail: fmt.Sprintf("%s asks for %q, which is not an exact version", p.From, p.Version),
+			Detail: fmt.Sprintf("%s asks for %s %q, which is not an exact version", p.From, p.Product.title(), p.Version),
 			Fix:    `write a version such as 1.11.4; ranges and "latest" would make runs differ`}
 	}
 	p.Version = m[1]

@@ -25,6 +25,11 @@ func ProductNamed(name string) Product {
 	return map[string]Product{"terraform": Terraform, "opentofu": OpenTofu}[name]
 }
 
+// title returns the name of the product in prose, or "".
+func (p Product) title() string {
+	return map[Product]string{Terraform: "Terraform", OpenTofu: "OpenTofu"}[p]
+}
+
 // productAt infers the product from a file name.
 func productAt(path string) Product {
 	if strings.Contains(filepath.Base(path), string(OpenTofu)) {
