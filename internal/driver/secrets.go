@@ -18,7 +18,7 @@ func SecretsFromEnv(parent []string) []string {
 		if !ok || len(value) < minSecret {
 			continue
 		}
-		if secretName(name) {
+		if SuggestsSecret(name) {
 			secrets = append(secrets, value)
 		}
 		secrets = append(secrets, secretsInside(value)...)
@@ -26,8 +26,8 @@ func SecretsFromEnv(parent []string) []string {
 	return secrets
 }
 
-// secretName reports whether a variable's name suggests a secret.
-func secretName(name string) bool {
+// SuggestsSecret reports whether a variable's name suggests a secret.
+func SuggestsSecret(name string) bool {
 	name = strings.ToUpper(name)
 	for _, suffix := range []string{"_FILE", "_PATH", "_DIR", "_URI", "_ENDPOINT", "_HOST", "_SOCK"} {
 		if strings.HasSuffix(name, suffix) {

@@ -78,23 +78,31 @@ func addQuotedStrings(hidden *plans.Secrets, value string) {
 	}
 }
 
-// exposedVariables returns a warning for each variable that gets a secret from fromOutput or fromSops but is not sensitive. It skips
-// values from the job's variables, because those also carry settings that are not secret.
+// exposedVariables returns a warning for each variable that gets a secret but is not sensitive. The warning must come while the run has
+// the secret, because a later plan that removes it cannot redact its old value.
 func (c *cli) exposedVariables() (warnings []string) {
-	for _, entry := range c.spec.SecretEnv {
-		name, isVariable := strings.CutPrefix(entry.Name, "TF_VAR_")
-		v, declared := c.module.Variable(name)
-		exposed := declared && !v.Secret && !v.Ephemeral
-		fromJob := entry.Value.Variable != ""
-		if !isVariable || !exposed || fromJob {
-			continue
-		}
-		if value := c.unit.Secrets[entry.Value].Text(); c.options.Mask.String(value) != value {
-			warnings = append(warnings, fmt.Sprintf("The variable %q gets a secret but is not sensitive, so plans and logs show values "+
-				"that are computed from it. Set `sensitive = true` in its declaration.", name))
+	for _, v := range c.module.Variables {
+		name := "TF_VAR_" + v.Name
+		value, _ := driver.Lookup(c.env, name)
+		isRedacted := c.options.Mask.String(value) != value
+		if isRedacted && !v.Secret && !v.Ephemeral && c.carriesSecret(name) {
+			warnings = append(warnings, fmt.Sprintf("The variable %q gets a secret but is not sensitive, so plans show values that are "+
+				"computed from it, and its old value once it is removed. Set `sensitive = true` in its declaration.", v.Name))
 		}
 	}
 	return warnings
+}
+
+// carriesSecret reports whether an environment variable of the tool is meant for a secret. The job's variables also carry settings, so
+// they count only if a name suggests it.
+func (c *cli) carriesSecret(name string) bool {
+	for _, entry := range c.spec.SecretEnv {
+		fromJob := entry.Value.Variable
+		if entry.Name == name && (fromJob == "" || driver.SuggestsSecret(fromJob)) {
+			return true
+		}
+	}
+	return driver.SuggestsSecret(name)
 }
 
 // Secrets implements driver.SecretLister. A Receipt can contain sensitive outputs if the source allows that (see optIn). Secrets

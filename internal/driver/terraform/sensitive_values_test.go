@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
@@ -55,6 +56,36 @@ func TestSensitiveVariablesAreRedactedBeforeTheToolRuns(t *testing.T) {
 		c.maskVariables()
 		if got := c.options.Mask.String("hidden-value shown-value"); got != "*** shown-value" {
 			t.Errorf("%s: want only the sensitive value redacted, got %q", name, got)
+		}
+	}
+}
+
+func TestSecretInAVariableThatIsNotSensitiveIsWarnedOf(t *testing.T) {
+	t.Parallel()
+	const value = "hidden-value"
+	for name, test := range map[string]struct {
+		variable, declaration, spec string
+		unmasked, warns             bool
+	}{
+		"an output":                  {variable: "mail", spec: "secretEnv: {TF_VAR_mail: {fromOutput: {unit: db, name: mail}}}", warns: true},
+		"the job's name suggests it": {variable: "mail", spec: "secretEnv: {TF_VAR_mail: MAIL_KEY}", warns: true},
+		"the module's name does":     {variable: "mail_key", spec: "secretEnv: {TF_VAR_mail_key: MAIL}", warns: true},
+		"a setting from the job":     {variable: "region", spec: "secretEnv: {TF_VAR_region: REGION}"},
+		"a sensitive variable":       {variable: "mail_key", declaration: "sensitive = true", spec: "secretEnv: {TF_VAR_mail_key: MAIL_KEY}"},
+		"an ephemeral variable":      {variable: "mail_key", declaration: "ephemeral = true", spec: "secretEnv: {TF_VAR_mail_key: MAIL_KEY}"},
+		"a secret without secretEnv": {variable: "mail_key", spec: "{}", warns: true},
+		"a setting without it":       {variable: "region", spec: "{}"},
+		"a value that is no secret":  {variable: "mail_key", spec: "{}", unmasked: true},
+	} {
+		declaration := fmt.Sprintf("variable %q { %s }", test.variable, test.declaration)
+		c := &cli{options: &Options{Mask: driver.NewMasker()}, env: []string{"TF_VAR_" + test.variable + "=" + value},
+			spec:   document.As[spec](decodeMapping(t, test.spec)),
+			module: config.ReadModule(fstest.MapFS{"main.tf": {Data: []byte(declaration)}}, ".", false)}
+		if !test.unmasked {
+			c.options.Mask.Add(value)
+		}
+		if got := c.exposedVariables(); (len(got) == 1) != test.warns {
+			t.Errorf("%s: want a warning: %t, got %q", name, test.warns, got)
 		}
 	}
 }
