@@ -1,44 +1,51 @@
 package notify
 
 import (
+	"io/fs"
 	"maps"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // The runner masks the forge's secrets in the log and the job summary, but not in a comment or an issue. It does not tell a step which
-// values those are, so this file finds them in the workflow files. They are no secrets of the engine, because many are account IDs and
-// names, which outputs and review records must keep.
+// values those are, so this file finds them in the workflows and local actions. They are no secrets of the engine, because many are
+// account IDs and names, which outputs and review records must keep.
 
 // masked returns a run without the values that the workflows take from secrets. Call it before the run is rendered, because a page
 // escapes and cuts text, and has links and markers that must stay whole.
 func (n Notifier) masked(run report.Run) report.Run {
 	mask := driver.NewMasker()
-	for _, f := range n.projectWorkflows() {
-		for _, name := range secretVariables(f.data) {
-			mask.Add(n.Getenv(name))
-		}
+	for _, name := range n.secretVariables() {
+		mask.Add(n.Getenv(name))
 	}
 	return report.MaskedRun(run, mask.String)
 }
 
-// projectWorkflows returns the workflows in the Project's directory and in its parents, because a job may check the repository out
-// below the workspace.
-func (n Notifier) projectWorkflows() (found []workflowFile) {
-	if n.Workspace == "" {
+// secretVariables returns the variables that a workflow, or a local action that it may call, sets from a secret. It searches the Project's
+// directory and its parents, because a job may check the repository out below the workspace.
+func (n Notifier) secretVariables() (names []string) {
+	workspace, err := os.OpenRoot(n.Workspace)
+	if err != nil {
 		return nil
 	}
+	defer func() { _ = workspace.Close() }() // it was only read from
 	for dir := n.Directory; ; dir = path.Dir(dir) {
-		found = append(found, workflowsIn(filepath.Join(n.Workspace, dir))...)
+		actions, _ := fs.Glob(workspace.FS(), path.Join(dir, ".github/actions/*")) // the directory is optional
+		for _, f := range workflowsIn(filepath.Join(n.Workspace, dir)) {
+			names = append(names, fromSecrets(variablesOf(f.data, workspace.FS(), actions))...)
+		}
 		if dir == path.Dir(dir) {
-			return found
+			return names
 		}
 	}
 }
@@ -50,18 +57,46 @@ var (
 	assignment = lazyregexp.New(`([A-Za-z_][\w-]*)=("[^"\n]*"|(?:\$\{\{.*?\}\}|\S)*)`)
 	// readsVariable matches $NAME, ${NAME} and env.NAME.
 	readsVariable = lazyregexp.New(`(?:\$\{?|\benv\.)(\w+)`)
+	// readsInput matches inputs.NAME and inputs['NAME'].
+	readsInput = lazyregexp.New(`(?i)\binputs(?:\.|\[\s*')([\w-]+)`)
+	// localAction matches "uses: ./DIR", and captures a directory of the workspace.
+	localAction = lazyregexp.New(`\buses:\s*["']?(\./[^\s"',}]*)`)
 )
 
-// A variable is one place in a workflow that sets an environment variable. value is the text with its expressions.
+// A variable is one place in a workflow or an action that sets an environment variable, or the input of an action. value is the text with
+// its expressions.
 type variable struct{ name, value string }
 
-// secretVariables returns the names of the variables that a workflow sets from a secret, or from another such variable, sorted.
-func secretVariables(workflow []byte) []string {
-	var file any
-	if err := yaml.Unmarshal(workflow, &file); err != nil {
-		return nil // the forge does not run it
+// inputVariable returns the name of an input as a variable. Inputs ignore case.
+func inputVariable(name string) string { return "inputs." + strings.ToLower(name) }
+
+// variablesOf returns the variables of a workflow, of the actions in some directories of the workspace, and of the local actions that any
+// of them calls.
+func variablesOf(workflow []byte, workspace fs.FS, actions []string) (found []variable) {
+	actions = slices.Clone(actions)
+	add := func(data []byte) {
+		var file any
+		if err := yaml.Unmarshal(data, &file); err != nil {
+			return // the forge does not run it
+		}
+		found = append(found, variablesIn(file)...)
+		for _, match := range localAction.FindAllStringSubmatch(string(data), -1) {
+			actions = lists.AppendNew(actions, path.Clean(match[1]))
+		}
 	}
-	variables, secret := variablesIn(file), map[string]bool{}
+	add(workflow)
+	for i := 0; i < len(actions); i++ { // add extends the list
+		for _, name := range []string{"action.yml", "action.yaml"} {
+			data, _ := fs.ReadFile(workspace, path.Join(actions[i], name)) // a missing file sets nothing
+			add(data)
+		}
+	}
+	return found
+}
+
+// fromSecrets returns the names of the variables that are set from a secret, or from another such variable, sorted.
+func fromSecrets(variables []variable) []string {
+	secret := map[string]bool{}
 	for found := true; found; {
 		found = false
 		for _, v := range variables {
@@ -73,14 +108,16 @@ func secretVariables(workflow []byte) []string {
 	return slices.Sorted(maps.Keys(secret))
 }
 
-// hasSecret reports whether the value reads a secret of the forge, or a variable that is known to have one.
+// hasSecret reports whether the value reads a secret of the forge, or a variable or input that is known to have one.
 func (v variable) hasSecret(known map[string]bool) bool {
 	isKnown := func(match []string) bool { return known[match[1]] }
+	isKnownInput := func(match []string) bool { return known[inputVariable(match[1])] }
 	return slices.ContainsFunc(expression.FindAllString(v.value, -1), readsSecrets.MatchString) ||
-		slices.ContainsFunc(readsVariable.FindAllStringSubmatch(v.value, -1), isKnown)
+		slices.ContainsFunc(readsVariable.FindAllStringSubmatch(v.value, -1), isKnown) ||
+		slices.ContainsFunc(readsInput.FindAllStringSubmatch(v.value, -1), isKnownInput)
 }
 
-// variablesIn returns the entries of all env mappings in a part of a workflow, and the assignments in all its strings.
+// variablesIn returns the entries of all env and with mappings in a part of a file, and the assignments in all its strings.
 func variablesIn(node any) (found []variable) {
 	switch node := node.(type) {
 	case map[string]any:
@@ -88,6 +125,11 @@ func variablesIn(node any) (found []variable) {
 		for name, value := range env {
 			text, _ := value.(string) // other types have no expression
 			found = append(found, variable{name, text})
+		}
+		with, _ := node["with"].(map[string]any)
+		for name, value := range with {
+			text, _ := value.(string)
+			found = append(found, variable{inputVariable(name), text})
 		}
 		for _, child := range node {
 			found = append(found, variablesIn(child)...)

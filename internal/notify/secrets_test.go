@@ -116,6 +116,40 @@ func TestVariablesThatWorkflowsSetFromSecrets(t *testing.T) {
 	}
 }
 
+func TestSecretsThatLocalActionsPassOn(t *testing.T) {
+	t.Parallel()
+	const (
+		deploy = ".github/actions/deploy"
+		secret = "with: {subscription-id: '${{ secrets.ID }}'}"
+		input  = "env: {TF_VAR_id: '${{ inputs.subscription-id }}'}"
+	)
+	for _, test := range []struct {
+		name, caller, file, step string
+		masked                   bool
+	}{
+		{"an input", "uses: ./" + deploy + ", " + secret, deploy + "/action.yml", input, true},
+		{"an action in another directory", "uses: ./ci/deploy, " + secret, "ci/deploy/action.yaml", input, true},
+		{"an action that is named by its repository", "uses: acme/shop/" + deploy + "@main, " + secret, deploy + "/action.yml", input, true},
+		{"an action that another one calls", "uses: ./outer, with: {id: '${{ secrets.ID }}'}", "inner/action.yml", input, true},
+		{"another spelling of the input", secret, deploy + "/action.yml", `env: {TF_VAR_id: "${{ inputs['Subscription-ID'] }}"}`, true},
+		{"a variable of the caller", "env: {ID: '${{ secrets.ID }}'}", deploy + "/action.yml", "env: {TF_VAR_id: '${{ env.ID }}'}", true},
+		{"an input that is no secret", "with: {subscription-id: '${{ vars.ID }}', subscription: '${{ secrets.ID }}'}", deploy + "/action.yml", input, false},
+		{"an action that nothing calls", secret, "ci/deploy/action.yml", input, false},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			t.Parallel()
+			server := forgetest.New(t)
+			n := jobWith(t, server, ".", "jobs: {deploy: {steps: [{"+test.caller+"}]}}", subscription)
+			gittest.Write(t, filepath.Join(n.Workspace, test.file), "runs: {steps: [{"+test.step+"}]}")
+			gittest.Write(t, filepath.Join(n.Workspace, "outer/action.yml"),
+				"runs: {steps: [{uses: ./inner, with: {subscription-id: '${{ inputs.id }}'}}, {uses: ./outer}]}")
+			if got := planMasks(t, server, n, subscription); got != test.masked {
+				t.Errorf("want the value masked: %t, got %q", test.masked, commentsOn(server, 1))
+			}
+		})
+	}
+}
+
 func planMasks(t *testing.T, server *forgetest.Server, n notify.Notifier, value string) bool {
 	t.Helper()
 	server.AddIssue(pullRequest(1))
