@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	states "github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
@@ -59,7 +60,7 @@ func newStateAddress(backend string, settings map[string]string, workspace strin
 	switch {
 	case workspace == "" || workspace == defaultWorkspace:
 	case backend == "s3":
-		s["key"] = cmp.Or(s["workspace_key_prefix"], "env:") + "/" + workspace + "/" + s["key"]
+		s["key"] = states.State{Settings: s, Workspace: workspace}.S3Key()
 	case backend == "azurerm":
 		s["key"] += "env:" + workspace
 	case backend == "local":

@@ -27,7 +27,7 @@ func (st State) Addresses() []config.StateAddress {
 	case st.Workspace == "":
 		return []config.StateAddress{own}
 	case st.Type == "s3":
-		direct.Settings["key"] = spellings(path.Join(cmp.Or(st.Settings["workspace_key_prefix"], "env:"), st.Workspace, st.Settings["key"]))
+		direct.Settings["key"] = spellings(st.S3Key())
 		delete(direct.Settings, "workspace_key_prefix")
 	case st.Type == "azurerm":
 		direct.Settings["key"] = spellings(st.Settings["key"] + "env:" + st.Workspace)

@@ -114,7 +114,7 @@ func (st State) Claim(s driver.Subject) *driver.Claim {
 	if st.Workspace != "" && st.Type != "local" && st.Workspace != st.Settings["workspaces.name"] {
 		add("workspace", st.Workspace)
 		if backend.prefix != "" {
-			add("workspaces below", cmp.Or(st.Settings[backend.prefix], "env:"))
+			add("workspaces below", st.workspacePrefix())
 		}
 		shown = append(shown, "workspace "+st.Workspace)
 	}

@@ -13,9 +13,13 @@ func (st State) S3Key() string {
 	if st.Workspace == "" {
 		return st.Settings["key"]
 	}
-	prefix, set := st.Settings["workspace_key_prefix"]
-	if !set {
-		prefix = "env:"
+	return path.Join(st.workspacePrefix(), st.Workspace, st.Settings["key"])
+}
+
+// workspacePrefix returns the setting workspace_key_prefix. An empty one is not the default: it puts workspaces at the top of the bucket.
+func (st State) workspacePrefix() string {
+	if prefix, set := st.Settings["workspace_key_prefix"]; set {
+		return prefix
 	}
-	return path.Join(prefix, st.Workspace, st.Settings["key"])
+	return "env:"
 }

@@ -33,7 +33,7 @@ func (st State) location() driver.Location {
 		l["path"] = path.Join(platform.RealPath(st.Settings["workspace_dir"]), st.Workspace, "terraform.tfstate")
 		delete(l, "workspace")
 	case st.Type == "s3" && l["key"] != "":
-		l["key"] = path.Join(cmp.Or(st.Settings[backend.prefix], "env:"), st.Workspace, l["key"])
+		l["key"] = slashless(st.S3Key())
 		delete(l, "workspace")
 	case st.Type == "azurerm" && l["key"] != "":
 		l["key"] += "env:" + st.Workspace
