@@ -136,6 +136,20 @@ terraform {
 	}
 }
 
+func TestTerragruntDependencyThatOnlyOrdersNeedsNoLink(t *testing.T) {
+	t.Parallel()
+	for setting, warnings := range map[string]int{"skip_outputs = true": 0, "skip_outputs = false": 1} {
+		t.Run(setting, func(t *testing.T) {
+			t.Parallel()
+			f := newTerragruntFixture(t, dependencyOn("../net", setting))
+			plan, err := newDriver(t, nil).Plan(t.Context(), f.with(terragruntSpec+"\n  dependsOn: [net]"))
+			if err != nil || len(plan.Warnings) != warnings {
+				t.Errorf("want %d warnings, got %q and %v", warnings, plan.Warnings, err)
+			}
+		})
+	}
+}
+
 func TestTerragruntDeploymentUsesTheSettingsOfPlan(t *testing.T) {
 	t.Parallel()
 	block := func(kind, name, commands, settings string) string {

@@ -61,7 +61,7 @@ func (c Config) Dependencies() []string {
 func (c Config) ReadDependencies() []string {
 	return slices.DeleteFunc(c.Dependencies(), func(dir string) bool {
 		return !slices.ContainsFunc(c.dependencies(), func(d dependency) bool {
-			return c.unit.relative(d.dir) == dir && !isTrue(d.block.Get("skip_outputs"))
+			return c.unit.relative(d.dir) == dir && !d.skipsOutputs()
 		})
 	})
 }
