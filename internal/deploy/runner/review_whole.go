@@ -11,7 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
 // maxListedFiles limits the size of a plan record. More changed files are compared as one value.
@@ -112,19 +111,9 @@ func (w *Session) inputFiles(ctx context.Context, spec *document.Node) (map[stri
 	}
 	files := map[string]string{".": path.Clean(src.Path)}
 	for _, input := range inputs {
-		if f := input.File; !w.isDocument(f.Path) {
+		if f := input.File; !w.scope.Project.IsDocument(f.Path) {
 			files[f.Path] = fmt.Sprintf("%o %s", f.Mode, f.Blob)
 		}
 	}
 	return files, nil
-}
-
-// isDocument reports whether a path of the repository is in one of the directories of Units, Stacks and StackTemplates.
-func (w *Session) isDocument(name string) bool {
-	project := w.scope.Project
-	dir := path.Dir(name)
-	inEnvironment := path.Dir(path.Dir(dir)) == path.Clean(project.EnvironmentsPath) &&
-		slices.Contains([]string{"units", "stacks", "stack-templates"}, path.Base(dir))
-	_, isDocument := authored.Stem(path.Base(name))
-	return isDocument && (inEnvironment || dir == path.Clean(project.StackTemplatesPath))
 }
