@@ -24,14 +24,15 @@ type requested struct {
 func decodeRequested(file string, n *document.Node, data []byte) (requested, error) {
 	kind := n.Get("kind").Str()
 	api := n.Get("apiVersion").Str()
-	switch {
-	case api == resource.CoreAPI && kind == "StackTemplate":
+	_, isUnit := resource.UnitKindOf(kind)
+	switch { // the decoder of a known kind reports a wrong apiVersion
+	case kind == "StackTemplate":
 		t, err := templateInput(file, n, data)
 		return requested{template: t}, err
-	case api == resource.CoreAPI && kind == "Stack":
+	case kind == "Stack":
 		s, err := stackInput(file, n, data)
 		return requested{stack: s}, err
-	case api != resource.UnitAPI:
+	case api != resource.UnitAPI && !isUnit:
 		line, column := n.Locate("/kind")
 		return requested{}, &document.Error{File: file, Line: line, Column: column, Pointer: "/kind",
 			Message: fmt.Sprintf("apply takes Units, Stacks and StackTemplates, not %s", strings.Trim(api+" "+kind, " ")),

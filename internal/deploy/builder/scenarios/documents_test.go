@@ -25,6 +25,18 @@ func TestInvalidDocument(t *testing.T) {
 			Says:    "apply takes Units, Stacks and StackTemplates, not gitopsctr.io/v1 Environment",
 			Allows:  "apply -e dev -f deployment/environments/dev/units",
 		}, {
+			Name:    "a Unit with the apiVersion of an Environment",
+			Given:   "set dev/db apiVersion gitopsctr.io/v1; push",
+			Refuses: "apply -e dev --authored",
+			Says:    "/apiVersion…unit.gitopsctr.io/v1",
+			Allows:  "set dev/db apiVersion unit.gitopsctr.io/v1; push; apply -e dev --authored",
+		}, {
+			Name:    "a Stack with the apiVersion of a Unit",
+			Given:   "stack dev/shop; set dev/shop apiVersion unit.gitopsctr.io/v1; push",
+			Refuses: "apply -e dev --authored",
+			Says:    "/apiVersion…gitopsctr.io/v1",
+			Allows:  "set dev/shop apiVersion gitopsctr.io/v1; push; apply -e dev --authored",
+		}, {
 			Name: "a desired Stack with a deletion mark",
 			Given: `stack dev/shop; push; apply -e dev --authored; delete stack shop -e dev --yes; export stacks/shop.yaml; push
 				delete stack shop -e dev --yes --cancel`,
