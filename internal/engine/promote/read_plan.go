@@ -30,7 +30,7 @@ func (op *Operation) atReadDocuments(ctx context.Context, r Request) (_ Request,
 	refusal := report.Explain("the plan was made from commit `%s`, which the branch has never had as its head", r.Read.Documents).
 		Advising("start the run with the entries that the plan's summary gives, or make a new plan")
 	if r.SpecificationRevision, err = store.ResolveIn(ctx, head, r.Read.Documents); err != nil {
-		return r, nil, refusal.Quoting(err.Error()).Err()
+		return r, nil, cmp.Or(gitstate.UnlessLost(ctx, err), refusal.Quoting(err.Error()).Err())
 	}
 	if r.SpecificationRevision == head || r.Hotfix {
 		return r, nil, nil
@@ -111,8 +111,11 @@ func (in *incoming) revertedSetting(ctx context.Context, later []gitstate.LogEnt
 			continue // nothing of a new Unit was there before
 		}
 		file, err := in.revertedFile(ctx, contents, has.Document, later)
-		if file != "" || err != nil {
-			return fmt.Sprintf("since the plan, a commit has reverted the change of %s for %s", file, name), err
+		if err != nil {
+			return "", err
+		}
+		if file != "" {
+			return fmt.Sprintf("since the plan, a commit has reverted the change of %s for %s", file, name), nil
 		}
 	}
 	return "", nil
