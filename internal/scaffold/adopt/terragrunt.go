@@ -178,7 +178,6 @@ func (in *instance) inPlaceValues() config.Values {
 // runInPlace adds the Terragrunt settings to the document of a unit that runs in place.
 func (in *instance) runInPlace(u *scaffold.TerraformUnit) {
 	u.Terragrunt = &scaffold.Terragrunt{Version: in.terragruntPin}
-	u.ExtraInputs = in.configuration.Files
 	u.OtherOutputs = nil
 	if in.generated() {
 		in.generateFromStack(u)
@@ -202,7 +201,9 @@ func (in *instance) runInPlace(u *scaffold.TerraformUnit) {
 // file. If the unit's configuration could not be read, the whole directory stays an input, unless it is the whole repository.
 func (in *instance) generateFromStack(u *scaffold.TerraformUnit) {
 	u.Terragrunt.Unit = relative(in.dir, in.home)
-	u.ExtraInputs = filter(u.ExtraInputs, func(name string) bool { return name != path.Join(in.dir, terragrunt.StackFile) })
+	if in.configuration.Uncommitted { // otherwise each run finds these files itself
+		u.ExtraInputs = filter(in.configuration.Files, func(name string) bool { return name != path.Join(in.dir, terragrunt.StackFile) })
+	}
 	if !in.configuration.Assumed || in.dir == "." {
 		u.Inputs = []string{terragrunt.StackFile}
 	}

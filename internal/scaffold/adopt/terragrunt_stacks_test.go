@@ -23,7 +23,7 @@ func TestTerragruntStacks(t *testing.T) {
 		return inPlace(more)
 	}
 	local := func(name, dir, needs string) string {
-		return name + " terragrunt unit=" + dir + needs + " extra=modules/m,root.hcl,units/m inputs=" + stackFile
+		return name + " terragrunt unit=" + dir + needs + " inputs=" + stackFile
 	}
 	a := local("dev/a", ".terragrunt-stack/a", "")
 	one := files{"dev/" + stackFile: block("unit", "a", template, "")}
@@ -42,8 +42,8 @@ func TestTerragruntStacks(t *testing.T) {
 				"envs/" + stackFile:     block("stack", "blue", "../stacks/s", `values = { m = "m" }`) + block("stack", "green", "../stacks/s", `values = { m = "m" }`),
 				"stacks/s/" + stackFile: block("unit", "a", template, "values = { module = values.m }")}),
 			units: list(
-				"blue/a terragrunt unit=.terragrunt-stack/blue/.terragrunt-stack/a extra=modules/m,root.hcl,stacks/s/"+stackFile+",units/m inputs="+stackFile,
-				"green/a terragrunt unit=.terragrunt-stack/green/.terragrunt-stack/a extra=modules/m,root.hcl,stacks/s/"+stackFile+",units/m inputs="+stackFile),
+				"blue/a terragrunt unit=.terragrunt-stack/blue/.terragrunt-stack/a inputs="+stackFile,
+				"green/a terragrunt unit=.terragrunt-stack/green/.terragrunt-stack/a inputs="+stackFile),
 		},
 		"a unit with the name of another environment": {
 			files: withTemplate(files{"management/org/" + stackFile: block("unit", "prod", template, "")}),
@@ -68,13 +68,13 @@ func TestTerragruntStacks(t *testing.T) {
 		},
 		"a plain unit depends on a generated one": {
 			files: withTemplate(files{"dev/s/" + stackFile: one["dev/"+stackFile], "dev/b/terragrunt.hcl": usesModule("m") + needs("../s/.terragrunt-stack/a")}),
-			units: list("dev/b terragrunt needs=s-a extra=modules/m,root.hcl", local("dev/s-a", ".terragrunt-stack/a", "")),
+			units: list("dev/b terragrunt needs=s-a", local("dev/s-a", ".terragrunt-stack/a", "")),
 		},
 		"a remote catalog": {
 			files: inPlace(files{"dev/env.hcl": "", "dev/dns/terragrunt.hcl": usesModule("m"), "dev/s/" + stackFile: block("unit", "a", catalog+"a", "") +
 				block("unit", "b", catalog+"b", `values = { name = "a", paths = { a = "../a", dns = "../../../dns" } }`)}),
-			units: list("dev/dns terragrunt extra=modules/m,root.hcl", "dev/s-a terragrunt unit=.terragrunt-stack/a extra=dev/env.hcl,root.hcl",
-				"dev/s-b terragrunt unit=.terragrunt-stack/b needs=dns needs=s-a extra=dev/env.hcl,root.hcl"),
+			units: list("dev/dns terragrunt", "dev/s-a terragrunt unit=.terragrunt-stack/a",
+				"dev/s-b terragrunt unit=.terragrunt-stack/b needs=dns needs=s-a"),
 			notes: list(noteAssumed),
 		},
 		"a remote stack": {files: inPlace(files{"dev/" + stackFile: block("stack", "s", catalog+"s", "")}), notes: list(askStack)},
@@ -84,6 +84,19 @@ func TestTerragruntStacks(t *testing.T) {
 				"dev/.terragrunt-stack/s/.terragrunt-stack/a/terragrunt.hcl": usesModule("${values.module}"),
 				"dev/.terragrunt-stack/removed/terragrunt.hcl":               usesModule("m")}),
 			units: list("dev/s-a terragrunt unit=.terragrunt-stack/s/.terragrunt-stack/a extra=modules/m,root.hcl inputs=" + stackFile),
+		},
+		"a remote unit, generated already": {
+			files: inPlace(files{"dev/" + stackFile: block("unit", "a", catalog+"a", ""), "dev/.terragrunt-stack/a/terragrunt.hcl": usesModule("m")}),
+			units: list("dev/a terragrunt unit=.terragrunt-stack/a extra=modules/m,root.hcl inputs=" + stackFile),
+		},
+		"a remote stack with a local template, generated already": {
+			files: withTemplate(files{"dev/" + stackFile: block("stack", "s", catalog+"s", ""),
+				"dev/.terragrunt-stack/s/" + stackFile: block("unit", "a", template, "")}),
+			units: list("dev/s-a terragrunt unit=.terragrunt-stack/s/.terragrunt-stack/a extra=modules/m,root.hcl,units/m inputs=" + stackFile),
+		},
+		"a local template, generated already": {
+			files: withTemplate(files{"dev/" + stackFile: one["dev/"+stackFile], "dev/.terragrunt-stack/a/terragrunt.hcl": usesModule("m")}),
+			units: list(a),
 		},
 		"a computed path":    {files: withTemplate(files{"dev/" + stackFile: "unit \"a\" {\nsource = \"../units/m\"\npath = run_cmd(\"x\")\n}"}), notes: list(askStack)},
 		"a missing template": {files: inPlace(one), notes: list(askUnreadableUnit)},

@@ -29,13 +29,13 @@ func inPlace(more files) files {
 
 func TestTerragruntInPlace(t *testing.T) {
 	t.Parallel()
-	const unit = " terragrunt extra=modules/m,root.hcl"
+	const unit = " terragrunt"
 	one := inPlace(files{"dev/app/terragrunt.hcl": usesModule("m")})
 	checkLayouts(t, map[string]layout{
 		"dependencies, also on another environment": {
 			files: inPlace(files{"eu/dev/app/terragrunt.hcl": usesModule("m") + needs("../db") + `dependencies { paths = ["../../shared/dns"] }`,
 				"eu/dev/db/terragrunt.hcl": usesModule("m"), "eu/shared/dns/terragrunt.hcl": usesModule("m")}),
-			units: list("dev/app terragrunt needs=db needs=shared:dns extra=modules/m,root.hcl", "dev/db"+unit, "shared/dns"+unit),
+			units: list("dev/app terragrunt needs=db needs=shared:dns", "dev/db"+unit, "shared/dns"+unit),
 		},
 		"a nested unit is not an input": {
 			files: inPlace(files{"dev/app/terragrunt.hcl": usesModule("m"), "dev/app/dns/terragrunt.hcl": usesModule("m")}),
@@ -59,7 +59,7 @@ func TestTerragruntInPlace(t *testing.T) {
 			files: inPlace(files{"dev/db/terragrunt.hcl": usesModule("m"), "dev/app/terragrunt.hcl.json": `{"locals": [{"m": "m"}],
 				"include": {"path": "${find_in_parent_folders(\"root.hcl\")}"}, "terraform": {"source": "../../modules/${local.m}"},
 				"dependency": {"db": {"config_path": "../db"}}}`}),
-			units: list("dev/app terragrunt needs=db extra=modules/m,root.hcl", "dev/db"+unit),
+			units: list("dev/app terragrunt needs=db", "dev/db"+unit),
 		},
 		"malformed JSON": {files: files{"app/terragrunt.hcl.json": "{"}, notes: list(askUnreadableUnit)},
 		"a Terraform root reads a unit's state": {
@@ -69,7 +69,7 @@ func TestTerragruntInPlace(t *testing.T) {
 		},
 		"tools": {
 			files: inPlace(files{"dev/app/terragrunt.hcl": usesModule("m") + `terraform_binary = "tofu"`, "a.sh": "TG_VERSION=v1.0.6"}),
-			units: list("dev/app opentofu terragrunt1.0.6 extra=modules/m,root.hcl"),
+			units: list("dev/app opentofu terragrunt1.0.6"),
 		},
 		"a version file keeps the version": {
 			files: inPlace(files{"dev/app/terragrunt.hcl": usesModule("m"), ".terragrunt-version": "1.0.7", "a.sh": "TG_VERSION=v1.0.6"}),
@@ -97,7 +97,7 @@ func TestTerragruntEnvironmentByVariable(t *testing.T) {
 		return inPlace(files{"root.hcl": stateAt("${" + call + "}/${path_relative_to_include()}"), "env/cloud/app/terragrunt.hcl": usesModule("m")})
 	}
 	unit := func(environment, value string) string {
-		return environment + "/app terragrunt STAGE=" + value + " extra=modules/m,root.hcl"
+		return environment + "/app terragrunt STAGE=" + value
 	}
 	staged := by(`get_env("STAGE", "Dev")`)
 	checkLayouts(t, map[string]layout{
@@ -118,7 +118,7 @@ func TestTerragruntEnvironmentByVariable(t *testing.T) {
 		},
 		"a variable that leaves the state alone": {
 			files: inPlace(files{"app/terragrunt.hcl": usesModule("m") + `inputs = { size = get_env("STAGE", "dev") }`}),
-			units: list("production/app terragrunt extra=modules/m,root.hcl"), notes: list(noteJobVariables),
+			units: list("production/app terragrunt"), notes: list(noteJobVariables),
 		},
 	})
 }

@@ -59,9 +59,12 @@ func (s *stack) read(c *component) (*evaluation, *Unit, error) {
 	u.Decrypted = keys(e.decrypted)
 	// Replace each generated path with the committed path that it is copied from.
 	clear(e.files)
+	u.Uncommitted = c.template == "" && !u.Assumed
 	for name := range read {
-		if name, ok := s.committed(name); ok {
-			e.files[name] = true
+		if source, ok := s.committed(name); ok {
+			e.files[source] = true
+		} else if path.Base(name) == StackFile {
+			u.Uncommitted = true
 		}
 	}
 	u.Template = c.template

@@ -49,6 +49,8 @@ type Unit struct {
 	Stack, Template string
 	// Assumed reports that the configuration of a generated unit is not available, so the other fields follow from conventions.
 	Assumed bool
+	// Uncommitted reports that a generated copy of a remote unit or stack was read. A checkout lacks it, and so yields other Files.
+	Uncommitted bool
 	// Module is the directory of the root module. It is Dir without terraform.source, and "" for a remote or computed source.
 	Module string
 	// Modules are the directories of the local modules that the unit uses, even if they do not exist.
