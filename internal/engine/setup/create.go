@@ -52,8 +52,15 @@ func (op *Operation) Create(ctx context.Context, r CreateRequest) (created Creat
 		if err != nil {
 			return CreatedFile{}, err
 		}
-		created.Notes = fitted.Notes.Distinct()
-		r.Document = adopt.Fit(ownership.Worktree{FS: op.Work, Dir: op.Root}, fitted.Unit)
+		var workflow string
+		if dir := op.WorkflowsOf(); dir != "" {
+			workflow = op.workflowPath(dir)
+		}
+		var toolNotes scaffold.Notes
+		if r.Document, toolNotes, err = adopt.Fit(ownership.Worktree{FS: op.Work, Dir: op.Root}, fitted.Unit, workflow); err != nil {
+			return CreatedFile{}, err
+		}
+		created.Notes = append(fitted.Notes.Distinct(), toolNotes...)
 	}
 	if created.Path, created.Data, err = op.create(r); err != nil {
 		return created, err

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -32,21 +32,28 @@ func Existing(environment string, units map[string]*resource.AuthoredUnit) (exis
 	return existing
 }
 
-// Fit adds the variables and outputs of the module at its source path to a new Terraform Unit. It returns the Unit unchanged if it
-// is of another kind, or if the module is not readable.
-func Fit(tree driver.Tree, u scaffold.Unit) scaffold.Document {
+// Fit adds the tool, the variables and the outputs of the module at its source path to a new Terraform Unit. It chooses the tool as Propose
+// does, and returns the notes on that choice. workflow is the path of the generated workflow, or "" if the forge runs none.
+//
+// It returns the Unit unchanged if it is of another kind, or if neither the module nor its tool is known.
+func Fit(tree config.Tree, u scaffold.Unit, workflow string) (scaffold.Document, scaffold.Notes, error) {
 	dir := path.Clean(u.SourcePath)
-	if _, exists := tree.Real(dir); u.Kind != "Terraform" || !exists {
-		return u
+	finder := newRootFinder(tree, nil, nil)
+	if u.Kind != "Terraform" || !finder.exists(dir) {
+		return u, nil, nil
 	}
-	r := newRepository(tree).root(dir)
-	if !r.module.Complete {
-		return u
+	chooser, err := finder.toolChooser(workflow, workflow != "")
+	if err != nil {
+		return nil, nil, err
 	}
-	in := &instance{root: r, environment: u.Environment, name: u.Name}
-	if r.tofuDirs[r.dir] {
-		in.tool = openTofuProgram
+	found := finder.rootsIn(dir)[0]
+	choice := &instance{root: found, configuration: found.terragrunt}
+	chooser.choose(choice)
+	// The Unit has all files of the directory as inputs, and runs without Terragrunt.
+	in := &instance{root: finder.root(dir), environment: u.Environment, name: u.Name, tool: choice.tool, version: choice.version}
+	if !in.module.Complete && in.tool == "" {
+		return u, nil, nil
 	}
 	in.completeVariables()
-	return in.unit()
+	return in.unit(), choice.remarks, nil
 }

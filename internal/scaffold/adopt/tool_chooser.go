@@ -14,10 +14,11 @@ const lockFile = ".terraform.lock.hcl"
 // Notes on the tool of a Unit.
 const (
 	noteUnknownTool = "the repository does not show whether you use Terraform or OpenTofu, so the Action runs OpenTofu. " +
-		"For Terraform, write its version to .terraform-version"
+		"Write the version of your tool to .terraform-version or .opentofu-version"
 	noteOldTerragrunt = "the repository uses this version, but gitopsctr needs 0.67 or later. " +
 		"Upgrade it, and set terraform.terragrunt.version in the Units or in .terragrunt-version"
 	noteTerraformVersion = "the Action needs a version to install Terraform. Write it to .terraform-version"
+	noteOpenTofuVersion  = "the Action runs OpenTofu 1.12 unless you pin a version. Write the one that you use to .opentofu-version"
 )
 
 // oldTerragrunt matches the versions before 0.67.
@@ -78,11 +79,14 @@ func (c *toolChooser) choose(in *instance) {
 	if !c.forAction {
 		return
 	}
+	lacksVersion := needsVersion && in.version == ""
 	switch {
 	case in.tool == "":
 		in.remarks.Add(noteUnknownTool, in.home)
-	case in.tool == terraformProgram && needsVersion && in.version == "":
+	case in.tool == terraformProgram && lacksVersion:
 		in.remarks.Add(noteTerraformVersion, in.home)
+	case in.tool == openTofuProgram && lacksVersion:
+		in.remarks.Add(noteOpenTofuVersion, in.home)
 	}
 }
 

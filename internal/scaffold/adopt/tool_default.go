@@ -1,6 +1,7 @@
 package adopt
 
 import (
+	"io/fs"
 	"slices"
 	"strings"
 
@@ -29,24 +30,39 @@ func ChooseTools(tree config.Tree, dirs []string, workflow string) (ToolChoice, 
 		return ToolChoice{}, nil
 	}
 	finder := newRootFinder(tree, nil, nil)
-	if err := finder.findRoots(); err != nil {
+	chooser, err := finder.toolChooser(workflow, false)
+	if err != nil {
 		return ToolChoice{}, err
 	}
-	finder.readAtlantis()
-	chooser := newToolChooser(finder.repository, filter(finder.jobFiles(), func(file string) bool { return file != workflow }), false)
 	var choice ToolChoice
 	for _, dir := range dirs {
-		roots := filter(finder.roots, func(r *root) bool { return r.dir == dir })
-		if len(roots) == 0 { // it has no backend block, or is hidden
-			roots = []*root{finder.root(dir)}
-		}
-		for _, r := range roots {
+		for _, r := range finder.rootsIn(dir) {
 			in := &instance{root: r, configuration: r.terragrunt}
 			chooser.choose(in)
 			choice.instances = append(choice.instances, in)
 		}
 	}
 	return choice, nil
+}
+
+// toolChooser finds the roots, and returns a chooser with the evidence of all files except the generated workflow.
+func (f *rootFinder) toolChooser(workflow string, forAction bool) (*toolChooser, error) {
+	if err := f.findRoots(); err != nil {
+		return nil, err
+	}
+	f.readAtlantis()
+	return newToolChooser(f.repository, filter(f.jobFiles(), func(file string) bool { return file != workflow }), forAction), nil
+}
+
+// rootsIn returns the roots with a source path. A directory that findRoots has passed over, because it is hidden or has no backend block,
+// counts as a root too.
+func (f *rootFinder) rootsIn(dir string) []*root {
+	if roots := filter(f.roots, func(r *root) bool { return r.dir == dir }); len(roots) > 0 {
+		return roots
+	}
+	entries, _ := f.tree.ReadDir(dir) // a missing directory has no files
+	f.tofuDirs[dir] = slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return extensionOf(e.Name()) == ".tofu" })
+	return []*root{f.root(dir)}
 }
 
 // Common returns the tool of all modules whose tool is known, and its version if they agree on that too. Otherwise it returns the zero value.
@@ -73,6 +89,8 @@ func (c ToolChoice) Notes(provided map[string][]workflowfile.DefaultTool, isNew 
 				notes.Add(noteOtherTool, in.place(toolLabel(string(in.tool), in.version), "not "+toolLabel(t.Name, t.Version)))
 			case in.tool == "" && t == workflowfile.DefaultTool{Name: string(openTofuProgram)}:
 				notes.Add(noteUnknownTool, in.home)
+			case t == workflowfile.DefaultTool{Name: string(openTofuProgram)}:
+				notes.Add(noteOpenTofuVersion, in.home)
 			case t == workflowfile.DefaultTool{Name: string(terraformProgram)}:
 				notes.Add(noteLatestTerraform, in.home)
 			case isNew && t.Version != "":

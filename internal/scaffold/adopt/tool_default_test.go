@@ -26,18 +26,18 @@ func TestToolOfExistingUnits(t *testing.T) {
 	}{
 		"nothing":                   {files{}, tool{}, container, noteUnknownTool},
 		"the generated workflow":    {files{own: "uses: opentofu/setup-opentofu@v2"}, tool{}, container, noteUnknownTool},
-		"OpenTofu":                  {files{"app/" + lockFile: tofuLock}, container, container, ""},
+		"OpenTofu":                  {files{"app/" + lockFile: tofuLock}, container, container, noteOpenTofuVersion},
 		"Terraform":                 {files{"app/" + lockFile: terraformLock}, latest, latest, noteLatestTerraform},
 		"a version in CI":           {files{other: "terraform_version: 1.9.0"}, pinned, pinned, noteInstalledTool},
 		"Atlantis":                  {files{atlantisFile: "projects: [{dir: app, terraform_version: v1.9.0}]"}, pinned, pinned, noteInstalledTool},
 		"Terragrunt":                {files{"app/terragrunt.hcl": `terraform_binary = "terraform"`}, latest, latest, noteLatestTerraform},
-		"two tools":                 {files{"app/" + lockFile: terraformLock, "db/" + lockFile: tofuLock}, tool{}, container, noteOtherTool},
+		"two tools":                 {files{"app/" + lockFile: terraformLock, "db/" + lockFile: tofuLock}, tool{}, container, noteOtherTool + noteOpenTofuVersion},
 		"two versions":              {files{"app/mise.toml": `terraform = "1.9.0"`, "db/mise.toml": `terraform = "1.8.0"`}, latest, latest, noteOtherTool},
 		"the jobs run another tool": {files{other: "terraform_version: 1.9.0"}, pinned, container, noteOtherTool},
 		"the jobs have a range":     {files{other: "terraform_version: 1.9.0"}, pinned, tool{Name: "terraform", Version: "1.9.x"}, noteInstalledTool},
 		"the team's own program":    {files{"app/" + lockFile: terraformLock}, latest, tool{}, ""},
 		"required_version": {files{"app/v.tf": `terraform { required_version = "1.9.0" }`, "app/" + lockFile: tofuLock},
-			container, container, noteRequiredOfTerraform},
+			container, container, noteOpenTofuVersion + noteRequiredOfTerraform},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
