@@ -18,43 +18,46 @@ func newInit(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "init",
 		Short: "Adopt an existing repository",
-		Long: `Init finds the Terraform and OpenTofu root modules and the Terragrunt units in
-the repository. It writes gitopsctr.yaml, the Environments, one Unit per state,
-and a workflow if the forge is known. It runs nothing and commits nothing.
-Until you edit or commit its documents, running it again with the flags that it
-advises replaces them. It overwrites nothing else.
+		Long: `Init writes the documents for a repository that has Terraform, OpenTofu or
+Terragrunt code: gitopsctr.yaml, the Environments, one Unit for each state, and
+a workflow if it knows your forge. It runs no tool and commits nothing.
 
-With --registry, --kube-context and --namespace, it also writes and connects the
-Units of Dockerfiles, Helm charts, Kustomize overlays and plain manifests, in
-every environment. Without them, it prints the command that does, and --verbose
-lists the create unit command of each.
+Environments
+Init finds them in the names of directories, var files, backend files and
+workspaces, in atlantis.yaml, and in the variable with which Terragrunt selects
+a state. If it finds none, it creates those that --promote-from names. Failing
+that, a first init with --kube-context takes them from the names of overlays and
+values files, unless these would deploy the same objects. In a Project that has
+Environments already, --environments chooses the ones to add.
 
-Environments come from directories, var files, backend files, workspaces,
-atlantis.yaml and the variable with which Terragrunt selects a state. A root
-that reads another root's state with terraform_remote_state depends on it.
-If the Project has Environments, --environments limits those that are added.
-If nothing names other environments, those of --promote-from are created.
-If nothing names any, a first init with --kube-context takes them from the names
-of overlays and values files, unless they would deploy the same objects.
+Units
+A root that reads another root's state with terraform_remote_state runs after
+that root. A Terragrunt unit keeps running through Terragrunt, unless it has a
+terragrunt.rendered.json; init converts such a unit to plain Terraform.
 
-A Terragrunt unit keeps running through Terragrunt. If it has a
-terragrunt.rendered.json, it is converted to plain Terraform instead.
+To get Units for Dockerfiles, Helm charts, Kustomize overlays and manifests too,
+pass --registry, --kube-context and --namespace. Without these flags, init
+prints that command, and --verbose prints a create unit command for each Unit.
 
-If the repository does not determine a root's state or var files, init skips
-the root and prints a LOOK AT line. Answer with a flag and run init again.
---verbose lists every affected root.
+Resources that already exist
+If the repository has CI or Atlantis configuration, init assumes that its roots
+are deployed, and gives their Units existing: true. It does the same for charts
+and manifests if a job, Argo CD or Flux seems to deploy them. The first
+deployment of such a Unit is blocked if it would make a change that nobody has
+reviewed or approved. Directories and environments that you add later are not
+marked.
 
-In a repository with CI or Atlantis configuration, the Units of roots get
-existing: true. So do those of charts and manifests if a job, Argo CD or Flux
-seems to deploy to Kubernetes. Their first deployment is blocked if its plan
-changes anything that was neither reviewed nor approved. Directories and
-environments that you add later are not marked.
+When init needs an answer
+If init cannot work out a root's state or var files, it skips the root and
+prints a LOOK AT line that names a flag. --verbose lists every such root. Run
+init again with that flag. The new run replaces the documents of the last one,
+as long as you have not edited or committed them. It overwrites nothing else.
 
-The answer flags can be repeated. Prefix a value with ROOT: or
-ROOT@ENVIRONMENT: to limit it; ROOT is a directory or a pattern. The narrower
-answer wins. Values may contain {environment}, {path} (the root's path), {dir}
-(its last element) and {1}, {2}, ... (its elements). Files are relative to the
-root.`,
+You can repeat these flags. To limit a value to some roots, prefix it with ROOT:
+or ROOT@ENVIRONMENT:, where ROOT is a directory or a pattern. The narrower
+answer wins. A value may contain {environment}, {path} for the root's path,
+{dir} for the last element of that path, and {1}, {2}, ... for its elements.
+File names are relative to the root.`,
 		Example: `  gitopsctr init --dry-run
   gitopsctr init
   gitopsctr init --registry ghcr.io/acme --kube-context main --namespace 'shop-{environment}'
