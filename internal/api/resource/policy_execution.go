@@ -51,7 +51,7 @@ func executionFields() []shape.Field {
 	return []shape.Field{
 		shape.Added("maxRunning", shape.Integer(0, 1),
 			"Maximum number of Units that run at once, including those that only wait for a cloud or a cluster. "+
-				"The default and the lowest effective value is the number of CPUs."),
+				"The default is the number of CPUs."),
 		shape.Added("rollout", shape.Object(rollout,
 			shape.Omitted("stableSeconds", shape.Count(), "How long a new container must run without a restart."),
 			shape.Omitted("restarts", shape.Count(), "Number of restarts after which a new container that exits again fails the deployment."),

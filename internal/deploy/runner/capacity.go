@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"runtime"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
@@ -23,7 +24,8 @@ func (e *Executor) capacity(maxRunning int) capacity {
 		return capacity{computing: e.MaxParallel, running: e.MaxParallel, available: e.available}
 	}
 	cpus := runtime.GOMAXPROCS(0) // unlike NumCPU, it follows a container's limit
-	return capacity{computing: cpus, running: max(cpus, maxRunning), available: e.available}
+	running := cmp.Or(maxRunning, cpus)
+	return capacity{computing: min(cpus, running), running: running, available: e.available}
 }
 
 func (e *Executor) available() int64 {
