@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -47,6 +48,31 @@ func (c *cli) overriddenVariables() (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// idleInputs warns about each key of the Unit's inputs that names a variable without a value. Unlike in Terragrunt or in a Command Unit,
+// such a key sets nothing, so the variable silently keeps its default.
+func (c *cli) idleInputs() (warnings []string) {
+	if c.spec.Terraform.Terragrunt != nil {
+		return nil
+	}
+	for _, f := range c.unit.Spec.Get("inputs").Fields() {
+		if _, declared := c.module.Variable(f.Key); declared && !c.setsVariable(f.Key) {
+			warnings = append(warnings, fmt.Sprintf("The Unit's inputs.%s sets no variable, and nothing else sets the variable %[1]s. "+
+				"To pass the value to the module, move it to terraform.variables.", f.Key))
+		}
+	}
+	return warnings
+}
+
+// setsVariable reports whether the Unit, the job or a var file gives a variable a value.
+func (c *cli) setsVariable(name string) bool {
+	_, inEnvironment := driver.Lookup(slices.Concat(c.options.Env, c.unit.Env), "TF_VAR_"+name)
+	assigns := func(file string) bool {
+		data, err := os.ReadFile(platform.Absolute(c.dir, file))
+		return err == nil && slices.Contains(config.VariableNames(file, data), name) // the tool reports a missing file
+	}
+	return inEnvironment || slices.ContainsFunc(slices.Concat(c.varFiles, config.AutoVarFiles(os.DirFS(c.dir), ".")), assigns)
 }
 
 // variableFlags returns the -var-file flags for a subcommand and its nested one, or nil if it does not need or accept them.
