@@ -76,14 +76,22 @@ func isAPIAddress(u *url.URL) bool {
 	return isHTTP && u.Host != "" && u.User == nil
 }
 
-// authorized is an HTTP transport that adds the token to requests for one host, and to no others.
+// apiVersion is the version of GitHub's REST API that this package reads. Version 2026-03-10 drops merge_commit_sha, by which the reviewed
+// plan of a commit is found, and an update of go-github may make that its default.
+const apiVersion = "2022-11-28"
+
+// authorized is an HTTP transport that adds the token and the API version to requests for one host, and to no others.
 type authorized struct {
 	token, scheme, host string
 }
 
 func (a authorized) RoundTrip(req *http.Request) (*http.Response, error) {
-	if a.token != "" && req.URL.Host == a.host && req.URL.Scheme == a.scheme {
-		req = req.Clone(req.Context())
+	if req.URL.Host != a.host || req.URL.Scheme != a.scheme {
+		return http.DefaultTransport.RoundTrip(req)
+	}
+	req = req.Clone(req.Context())
+	req.Header.Set("X-GitHub-Api-Version", apiVersion)
+	if a.token != "" {
 		req.Header.Set("Authorization", "Bearer "+a.token)
 	}
 	return http.DefaultTransport.RoundTrip(req)

@@ -44,6 +44,8 @@ type Merge struct {
 	Time time.Time
 
 	opened time.Time
+	// rank decides among the pull requests of one commit; see add.
+	rank int
 }
 
 type branchCommit struct{ branch, commit string }
@@ -118,14 +120,14 @@ func (m *Merges) lookUp(ctx context.Context, key branchCommit) (err error) {
 		return nil
 	}
 	const op = "find the pull request of a commit"
-	var found []*github.PullRequest
+	var found []stackedPull
 	if !m.gitea {
 		_, err = m.repo.get(ctx, op, "commits/"+key.commit+"/pulls?per_page="+strconv.Itoa(pageSize), &found)
 		m.gitea = m.lookups == 0 && errors.Is(err, ErrNotFound)
 	}
 	if m.gitea {
-		found = []*github.PullRequest{{}}
-		_, err = m.repo.get(ctx, op, "commits/"+key.commit+"/pull", found[0])
+		found = []stackedPull{{}}
+		_, err = m.repo.get(ctx, op, "commits/"+key.commit+"/pull", &found[0])
 	}
 	// GitHub calls the request invalid if it does not have the commit, such as the local one of a preview.
 	if err != nil && !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrInvalid) {
@@ -133,32 +135,53 @@ func (m *Merges) lookUp(ctx context.Context, key branchCommit) (err error) {
 	}
 	m.lookups++
 	m.known[key] = Merge{}
-	for _, p := range found {
-		m.add(key, p)
+	for i := range found {
+		m.add(key, &found[i])
 	}
 	return nil
 }
 
 // list caches the merged ones among the branch's most recently updated pull requests. It reads one page per branch, and only on GitHub.
+// If that has a stack, it also reads a page of all branches, because the upper pull requests may have kept their own bases.
 func (m *Merges) list(ctx context.Context, key branchCommit) error {
 	if m.gitea || m.listed[key.branch] {
 		return nil
 	}
 	query := url.Values{"state": {"closed"}, "base": {key.branch}, "sort": {"updated"}, "direction": {"desc"}, "per_page": {strconv.Itoa(pageSize)}}
-	var found []*github.PullRequest
-	if _, err := m.repo.get(ctx, "list merged pull requests", "pulls?"+query.Encode(), &found); err != nil {
-		return err
+	hasStack, err := m.addPage(ctx, key.branch, query)
+	if hasStack {
+		query.Del("base")
+		_, err = m.addPage(ctx, key.branch, query)
 	}
-	m.listed[key.branch] = true
-	for _, p := range found {
-		m.add(branchCommit{key.branch, p.GetMergeCommitSHA()}, p)
-	}
-	return nil
+	m.listed[key.branch] = err == nil
+	return err
 }
 
-// add caches a pull request under key, if it was merged into that branch and no other is cached there.
-func (m *Merges) add(key branchCommit, p *github.PullRequest) {
-	if p.GetBase().GetRef() == key.branch && !p.GetMergedAt().IsZero() && m.known[key].Number == 0 {
-		m.known[key] = Merge{Number: p.GetNumber(), Head: p.GetHead().GetSHA(), Time: p.GetMergedAt().Time, opened: p.GetCreatedAt().Time}
+// addPage caches the pull requests of a query that were merged into a branch, and reports whether any belongs to a stack.
+func (m *Merges) addPage(ctx context.Context, branch string, query url.Values) (hasStack bool, _ error) {
+	var found []stackedPull
+	if _, err := m.repo.get(ctx, "list merged pull requests", "pulls?"+query.Encode(), &found); err != nil {
+		return false, err
+	}
+	for i := range found {
+		p := &found[i]
+		m.add(branchCommit{branch, p.GetMergeCommitSHA()}, p)
+		hasStack = hasStack || p.Stack.Base.Ref != ""
+	}
+	return hasStack, nil
+}
+
+// add caches a pull request under key, if it was merged into that branch. Of several, one whose merge is that very commit counts. If a
+// stack shares the commit, that is its top, whose plan has all its changes.
+func (m *Merges) add(key branchCommit, p *stackedPull) {
+	if p.target() != key.branch || p.GetMergedAt().IsZero() {
+		return
+	}
+	rank := 1
+	if p.GetMergeCommitSHA() == key.commit {
+		rank = 2 + p.Stack.Position
+	}
+	if rank > m.known[key].rank {
+		m.known[key] = Merge{Number: p.GetNumber(), Head: p.GetHead().GetSHA(), Time: p.GetMergedAt().Time, opened: p.GetCreatedAt().Time, rank: rank}
 	}
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -73,8 +74,11 @@ func readCandidateEvent(file string) (gate.CandidateCheck, error) {
 	}
 	type side struct{ Sha, Ref string }
 	var payload struct {
-		PullRequest *struct{ Head, Base side } `json:"pull_request"`
-		MergeGroup  *struct {
+		PullRequest *struct {
+			Head, Base side
+			Stack      struct{ Base side }
+		} `json:"pull_request"`
+		MergeGroup *struct {
 			HeadSHA string `json:"head_sha"`
 			BaseSHA string `json:"base_sha"`
 			BaseRef string `json:"base_ref"`
@@ -86,7 +90,8 @@ func readCandidateEvent(file string) (gate.CandidateCheck, error) {
 	switch {
 	case payload.PullRequest != nil:
 		p := payload.PullRequest
-		return gate.CandidateCheck{Head: p.Head.Sha, Base: p.Base.Sha, HeadRef: p.Head.Ref, BaseRef: p.Base.Ref}, nil
+		base := cmp.Or(p.Stack.Base, p.Base) // a pull request in one of GitHub's stacks is merged into the base of that stack
+		return gate.CandidateCheck{Head: p.Head.Sha, Base: base.Sha, HeadRef: p.Head.Ref, BaseRef: base.Ref}, nil
 	case payload.MergeGroup != nil:
 		return gate.CandidateCheck{Head: payload.MergeGroup.HeadSHA, Base: payload.MergeGroup.BaseSHA,
 			BaseRef: strings.TrimPrefix(payload.MergeGroup.BaseRef, "refs/heads/")}, nil
