@@ -214,7 +214,9 @@ for each successful deployment.`,
 		if err := refuseEmptyFlags(c); err != nil {
 			return err
 		}
-		options.warnAboutRepeatedFlags(c)
+		if err := options.checkRepeatedFlags(c); err != nil {
+			return err
+		}
 		return options.defaultEnvironment(c)
 	}
 	for _, c := range root.Commands() {

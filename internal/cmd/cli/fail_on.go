@@ -24,6 +24,9 @@ func (o *globalOptions) setFailOn(c *cobra.Command, op params.Operation, names [
 	if failOn.Destroy && onlyPublishes {
 		return &params.Error{Kind: params.Conflict, Option: "fail-on", Problem: "destroy requires --converge"}
 	}
+	if failOn.Drift && !flagIsSet(c, "repair-drift") {
+		o.warnOfFlags("--fail-on drift has no effect, because this command does not look for drift; run gitopsctr verify afterwards")
+	}
 	o.failOn = failOn
 	o.review.ForbidDestroy = o.review.ForbidDestroy || failOn.Destroy
 	return nil

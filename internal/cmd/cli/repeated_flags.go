@@ -12,8 +12,8 @@ import (
 )
 
 // repeatedFlags returns a warning for each flag that takes one value, but has different ones in args. It is not an error, because
-// scripts override their defaults in this way.
-func repeatedFlags(c *cobra.Command, args []string) []string {
+// scripts override their defaults in this way. A second --unit is one, because other commands take several.
+func repeatedFlags(c *cobra.Command, args []string) ([]string, error) {
 	flags := pflag.NewFlagSet(c.Name(), pflag.ContinueOnError)
 	flags.SetNormalizeFunc(c.Flags().GetNormalizeFunc())
 	flags.AddFlagSet(c.Flags())
@@ -30,19 +30,31 @@ func repeatedFlags(c *cobra.Command, args []string) []string {
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		values := given[name]
 		last := values[len(values)-1]
-		if ignored := slices.DeleteFunc(values, func(value string) bool { return value == last }); len(ignored) > 0 {
+		ignored := slices.DeleteFunc(values, func(value string) bool { return value == last })
+		switch {
+		case len(ignored) == 0:
+		case name == "unit":
+			return nil, usageError(c, "--unit takes one value in this command; run it once for each Unit")
+		default:
 			warnings = append(warnings, fmt.Sprintf("--%s takes one value; using %s and ignoring %s", name, last, strings.Join(ignored, ", ")))
 		}
 	}
-	return warnings
+	return warnings, nil
 }
 
-// warnAboutRepeatedFlags prints the warnings of repeatedFlags, except while the shell asks for completions.
-func (o *globalOptions) warnAboutRepeatedFlags(c *cobra.Command) {
+// checkRepeatedFlags prints the warnings of repeatedFlags and returns its error, except while the shell asks for completions.
+func (o *globalOptions) checkRepeatedFlags(c *cobra.Command) error {
 	if c.DisableFlagParsing {
-		return
+		return nil
 	}
-	for _, warning := range repeatedFlags(c, o.args) {
-		_, _ = fmt.Fprintf(o.io.Err, "    WARN     %s\n", warning)
+	warnings, err := repeatedFlags(c, o.args)
+	for _, warning := range warnings {
+		o.warnOfFlags(warning)
 	}
+	return err
+}
+
+// warnOfFlags prints a warning about the command line, before the command has started its log.
+func (o *globalOptions) warnOfFlags(warning string) {
+	_, _ = fmt.Fprintf(o.io.Err, "    WARN     %s\n", warning)
 }

@@ -26,8 +26,9 @@ func TestRepeatedFlags(t *testing.T) {
 		if err := c.ParseFlags(rest); err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.Join(repeatedFlags(c, args), "\n"); got != want {
-			t.Errorf("%s: want %q, got %q", line, want, got)
+		warnings, err := repeatedFlags(c, args)
+		if got := strings.Join(warnings, "\n"); got != want || err != nil {
+			t.Errorf("%s: want %q, got %q, %v", line, want, got, err)
 		}
 	}
 }
