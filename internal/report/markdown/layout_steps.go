@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // stepsMark is the hidden line above the next steps, and earlierStepsMark their heading in the comments of earlier releases. After
@@ -219,7 +220,7 @@ func (l layout) approvingCommand(u report.UnitResult) string {
 	}
 	r := remedy.Remedy{Operation: remedy.Converge, Environment: l.run.Environment, Approval: u.NeededApproval,
 		Resumes: l.run.Operation != report.OpConverge} // the documents would undo a rollback or a deletion
-	if l.run.Operation == report.OpReconcile && u.Action != report.Destroy {
+	if (l.run.Operation == report.OpReconcile && u.Action != report.Destroy) || isBlockedReapply(u) {
 		r.Operation, r.Name = remedy.Reapply, u.Unit
 	}
 	return ", or " + l.advising(prose).Run(r)
@@ -380,6 +381,9 @@ func (l layout) teardownApproval() section {
 func (l layout) approvingRun() (words string, run dispatch.Run) {
 	words, run = "start a manual run", l.approvingEntries()
 	if !l.Workflow.Generated && run.Operation() == dispatch.Converge { // a step does that by default, and names its own environment
+		if slices.ContainsFunc(l.run.Units, isBlockedReapply) {
+			words += " that reapplies the same Units,"
+		}
 		return words + " with `approve` set to", run
 	}
 	if l.Workflow.Generated {
@@ -387,6 +391,11 @@ func (l layout) approvingRun() (words string, run dispatch.Run) {
 	}
 	entries := append(l.formEntries(prose, run, longestArgument), "`approve` set to")
 	return words + " for " + codeSpan(shorten(l.run.Environment, 100)) + " with " + wording.All(entries), run
+}
+
+// isBlockedReapply reports whether a blocked Unit has no pending work, so that only another reapply would make the same plan.
+func isBlockedReapply(u report.UnitResult) bool {
+	return u.Is(report.Blocked) && u.Reason.Has(reason.ReapplyRequested)
 }
 
 // approvingEntries returns that run without its codes. A converge continues any blocked deployment, but it neither runs an unchanged Unit
@@ -401,6 +410,8 @@ func (l layout) approvingEntries() dispatch.Run {
 	awaitsDeletion := func(u report.UnitResult) bool { return u.NeededApproval != "" && u.DeleteWith != nil }
 	switch blocked := report.Named(l.run, report.Blocked); {
 	case slices.Contains([]dispatch.Operation{dispatch.ReplaceResource, dispatch.RebuildWithoutState}, l.Workflow.Run.Operation()): // no other operation would make the same plan
+		return l.Workflow.Run.With(dispatch.Approve, "")
+	case l.Workflow.Run.Operation() == dispatch.Reapply && l.run.Operation == report.OpConverge: // of several Units
 		return l.Workflow.Run.With(dispatch.Approve, "")
 	case l.run.Operation == report.OpReconcile && len(blocked) == 1:
 		return run(dispatch.Reapply, report.OpReconcile).With(dispatch.Unit, blocked[0])

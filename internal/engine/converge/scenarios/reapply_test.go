@@ -121,3 +121,20 @@ func TestFormReappliesSeveralUnits(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestBlockedReapplyAdvisesAnotherReapply(t *testing.T) {
+	enginetest.Table{
+		Steps: reapplySteps,
+		Given: "set dev spec.policy {destroy: approve}; unit dev/db; unit dev/app db; deploy dev; drift dev/db v1 size=2; ! reconcile -e dev --unit db --reapply --yes",
+		Rows: []enginetest.Row{{
+			Name: "a team's own workflow", Given: "step reapply=true units=db,app",
+			Succeeds: "prints a manual run that reapplies the same Units, with `approve` set to `${code}`…--unit db --reapply --approve…exit 1",
+			Then:     "step reapply=true units=db,app approve=${code}; ran dev/db dev/app; live dev/db v1",
+		}, {
+			Name:     "the generated workflow",
+			Given:    "write .github/workflows/gitopsctr.yml on: workflow_dispatch # reapply, delete-removed; push; deliver unit=db,app",
+			Succeeds: "prints the operation `reapply`, `unit` set to `db,app` and `approve` set to `${code}`…exit 1",
+			Then:     "deliver unit=db,app approve=${code}; ran dev/db dev/app; live dev/db v1",
+		}},
+	}.Run(t)
+}
