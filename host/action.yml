@@ -83,8 +83,9 @@ inputs:
       Comma-separated outcomes that fail the step. Replaces the default, but failed always counts. unpublished: a hold
       blocked the documents, or no pull request could be opened. stuck: a Unit is locked by a killed run or needs state
       recovery. stale: a newer commit was already applied. waiting: any Unit is waiting. drift: a Unit has drifted,
-      which always fails an explicit verify. unplanned: a changed Unit could not be planned. destroy: unplanned, or a
-      plan (even an approximate one) destroys or replaces resources; a deployment blocks the Unit before its apply.
+      which always fails an explicit verify; on schedule, converge then verifies too. unplanned: a changed Unit could
+      not be planned. destroy: unplanned, or a plan (even an approximate one) destroys or replaces resources; a
+      deployment blocks the Unit before its apply.
     default: failed,unpublished,stuck
   working-directory:
     description: >-
@@ -113,8 +114,8 @@ inputs:
     default: ""
   source-revision:
     description: >-
-      Commit to read documents and sources from. Converge and plan default to the workflow's commit. For promote, an
-      alias of source-desired-revision.
+      Commit to read documents and sources from. Converge and plan default to the workflow's commit; on workflow_run,
+      converge defaults to the checked-out one. For promote, an alias of source-desired-revision.
     default: ""
   source-desired-revision:
     description: >-
@@ -123,8 +124,9 @@ inputs:
     default: ""
   specification-revision:
     description: >-
-      Branch, tag or commit to read the target environment's documents from. Defaults to the workflow's commit. Under
-      promote: proven, setting it makes a hotfix with the files of that commit.
+      Branch, tag or commit to read the target environment's documents from. Defaults to the workflow's commit, or on
+      workflow_run to the checked-out one. Under promote: proven, setting it makes a hotfix with the files of that
+      commit.
     default: ""
   desired-revision:
     description: >-
@@ -179,7 +181,7 @@ inputs:
   max-parallel:
     description: >-
       Maximum number of Units to run in parallel. By default, the number of CPUs limits the Units that compute, and the
-      Environment's policy.maxRunning lets further Units wait beside them.
+      Environment's policy.maxRunning limits all, including those that wait.
     default: ""
   max-steps:
     description: >-

@@ -73,6 +73,20 @@ func (e Event) deployedBranch() string {
 	return cmp.Or(e.Candidate.BaseRef, e.DefaultBranch)
 }
 
+// sourceBranch returns the branch that environments follow, given the input source-branch.
+func (e Event) sourceBranch(input string) string {
+	return cmp.Or(strings.TrimPrefix(input, "refs/heads/"), e.DefaultBranch)
+}
+
+// revision returns the commit that a step deploys by default. On workflow_run, SHA is the head of the default branch, which may be
+// untested, and the other run may have added a commit to its own. So the job's checkout decides.
+func (e Event) revision() string {
+	if e.Name == "workflow_run" {
+		return "HEAD"
+	}
+	return e.SHA
+}
+
 // trigger returns the occasion of the run, which decides whether it repeats failed deployments.
 func (e Event) trigger() startcheck.Trigger {
 	cause := cmp.Or(e.Run.Event, e.Name) // a workflow_run is as routine as the run that it follows
@@ -140,16 +154,19 @@ func numberOf(value any) int {
 	return 0
 }
 
-// candidateOf returns the head and base of the payload's pull request or merge group, or the zero value if it has neither.
+// candidateOf returns the head and base of the payload's pull request or merge group, or the zero value if it has neither. A pull request
+// in one of GitHub's stacks has the base of that stack, into which it will be merged.
 func candidateOf(payload map[string]any) gate.CandidateCheck {
 	text := func(keys ...string) string { return strings.TrimPrefix(textAt(payload, keys...), "refs/heads/") }
 	if valueAt(payload, "merge_group") != nil {
 		return gate.CandidateCheck{Head: text("merge_group", "head_sha"), Base: text("merge_group", "base_sha"),
 			BaseRef: text("merge_group", "base_ref")}
 	}
+	base := func(key string) string {
+		return cmp.Or(text("pull_request", "stack", "base", key), text("pull_request", "base", key))
+	}
 	return gate.CandidateCheck{
-		Head: text("pull_request", "head", "sha"), HeadRef: text("pull_request", "head", "ref"),
-		Base: text("pull_request", "base", "sha"), BaseRef: text("pull_request", "base", "ref"),
+		Head: text("pull_request", "head", "sha"), HeadRef: text("pull_request", "head", "ref"), Base: base("sha"), BaseRef: base("ref"),
 	}
 }
 
@@ -186,6 +203,9 @@ func textAt(value any, keys ...string) string {
 	return text
 }
 
+// defaultOperations are the defaults of all events.
+var defaultOperations = []params.Operation{params.Converge, params.Verify, params.Plan}
+
 // defaults returns the operations to run if the step's operation input is empty.
 func (e Event) defaults() ([]params.Operation, error) {
 	switch e.Name {
@@ -197,7 +217,7 @@ func (e Event) defaults() ([]params.Operation, error) {
 		return []params.Operation{params.Plan}, nil
 	}
 	fix := map[string]string{
-		"workflow_run":  "set it: comment posts the plan that the other run left, plan makes one of its commit",
+		"workflow_run":  "set it: comment posts the plan that the other run left, plan makes one of its commit, converge deploys the checkout",
 		"issue_comment": "set it, for example to plan, which plans the pull request that the comment is on",
 		"release":       "set it, for example to converge, which applies the documents of the release's commit",
 		"":              "set it, or start the step in a workflow",
@@ -208,7 +228,7 @@ func (e Event) defaults() ([]params.Operation, error) {
 // idleReason returns the reason why the step has nothing to do on this event, or "". byEvent reports that the input operation is empty,
 // so that the operations are the event's defaults. A push then deploys only the source branch, whereas a named operation runs on any.
 func (e Event) idleReason(operations []params.Operation, byEvent bool, sourceBranch string) string {
-	follows := cmp.Or(strings.TrimPrefix(sourceBranch, "refs/heads/"), e.DefaultBranch)
+	follows := e.sourceBranch(sourceBranch)
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
 	readsDocuments := slices.ContainsFunc(operations, func(op params.Operation) bool { return appliesDocuments(op) || op == params.Plan })
 	defaultOnPush := e.Name == "push" && byEvent
@@ -221,9 +241,21 @@ func (e Event) idleReason(operations []params.Operation, byEvent bool, sourceBra
 	case defaultOnPush && otherBranch:
 		return "the push was to " + branch + ", and environments follow " + follows + "; if this one follows " + branch + ", set source-branch to it"
 	case e.Closed && slices.Contains(operations, params.Plan):
-		return fmt.Sprintf("pull request #%d is closed, so there is nothing to plan; to deploy the merged change, set operation to converge", e.PullRequest)
+		return fmt.Sprintf("pull request #%d is closed, so there is nothing to plan", e.PullRequest) + e.adviceAfterMerge(follows)
 	}
 	return ""
+}
+
+// adviceAfterMerge returns the clause that says how a step deploys the event's pull request, or "" if that is not merged.
+func (e Event) adviceAfterMerge(sourceBranch string) string {
+	const advice = "; to deploy the merged change, set operation to converge"
+	switch {
+	case !e.Proposal.Merged:
+		return ""
+	case e.Candidate.BaseRef != sourceBranch: // a desired branch has no documents
+		return advice
+	}
+	return advice + ` and authored to "true", in a job that runs only for merged pull requests`
 }
 
 // appliesDocuments reports whether an operation publishes desired state from the documents of a commit.

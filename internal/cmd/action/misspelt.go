@@ -1,24 +1,25 @@
 package action
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/workflow"
 )
 
 // inputPrefix starts the environment variables that hold inputs.
 const inputPrefix = "INPUT_"
 
-// misspelt returns an error for an unknown input whose name resembles a strict input, such as unit. Ignoring the typo would widen
-// the operation. Other unknown inputs are accepted, because they may be variables of the job.
-func misspelt(environ []string) error {
+// misspelt returns an error for an unknown input whose name resembles a strict input, such as unit, or is that of a strict flag of the
+// step's operations. Ignoring it would widen the operation. Other unknown inputs are accepted, because they may be variables of the job.
+func misspelt(environ []string, operations []params.Operation, input params.Values) error {
+	const ifVariable = "If it is a variable of your job, give it a name that does not begin with " + inputPrefix
 	var all, strict []string
 	for _, in := range params.Inputs {
 		all = append(all, in.Name)
-		if in.Strict {
+		if in.Strict || in.Guards {
 			strict = append(strict, in.Name)
 		}
 	}
@@ -29,11 +30,25 @@ func misspelt(environ []string) error {
 		if !isInput || value == "" || slices.Contains(all, name) {
 			continue
 		}
-		meant := wording.Nearest(strings.ReplaceAll(name, "_", "-"), all)
-		if slices.Contains(strict, meant) {
-			return &params.InputError{Input: name, Problem: "does not exist",
-				Fix: fmt.Sprintf("did you mean %q? If it is a variable of your job, give it a name that does not begin with %s", meant, inputPrefix)}
+		hyphenated := strings.ReplaceAll(name, "_", "-")
+		if meant := wording.Nearest(hyphenated, all); slices.Contains(strict, meant) {
+			return &params.InputError{Input: name, Problem: "does not exist", Fix: wording.Suggestion(meant) + " " + ifVariable}
+		}
+		if advice := params.AdviceForFlag(hyphenated, operations, input); advice != "" && value != "false" {
+			return &params.InputError{Input: name, Problem: "is a flag of the CLI, and no input of the Action", Fix: advice + ". " + ifVariable}
 		}
 	}
 	return nil
+}
+
+// operations returns those that the step runs, or nil if its event has no default.
+func (s *step) operations() []params.Operation {
+	if s.inWorkflow() {
+		return workflow.Operations(s.event.Form)
+	}
+	if named := s.gh.GetInput("operation"); named != "" {
+		return []params.Operation{params.Operation(named)}
+	}
+	defaults, _ := s.event.defaults() // Parse reports the error
+	return defaults
 }

@@ -25,7 +25,7 @@ func TestMisspeltInputsAreNotIgnored(t *testing.T) {
 		"INPUT_BUILD_NUMBER=7":         "",
 		"UNTIS=web":                    "",
 	} {
-		err := misspelt([]string{"PATH=/bin", entry})
+		err := misspelt([]string{"PATH=/bin", entry}, nil, nil)
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: want %q, got %v", entry, want, err)
 		}

@@ -27,8 +27,8 @@ func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 	if byEvent && p.err == nil {
 		operations, p.err = event.defaults()
 	}
-	if slices.Equal(operations, []params.Operation{params.Converge}) && p.repairsDrift() {
-		operations = append(operations, params.Verify) // reports the remaining drift
+	if slices.Equal(operations, []params.Operation{params.Converge}) && p.reportsDrift() {
+		operations = append(operations, params.Verify)
 	}
 	// All inputs are checked for use at the end. These four are also checked now, so that their errors take precedence.
 	for _, name := range []string{"plan", "dry", "files", "partition"} {
@@ -74,9 +74,7 @@ type parser struct {
 
 // checkUsed refuses, or warns about, an input that is set although no operation of the step uses it.
 func (p *parser) checkUsed(in params.Option, operations []params.Operation) {
-	value := p.get(in.Name)
-	isSet := value != "" && value != in.Default
-	if !isSet || len(operations) == 0 || in.InputOf(operations...) {
+	if !in.IsSetTo(p.get(in.Name)) || len(operations) == 0 || in.UsedBy(operations...) {
 		return
 	}
 	users := slices.Concat(in.For, in.ActionOnly)
@@ -89,9 +87,11 @@ func (p *parser) checkUsed(in params.Option, operations []params.Operation) {
 	case in.Name == "environment" && operations[0] == params.Promote:
 		fix = "promote takes from-environment and to-environment"
 	}
-	if in.RefusedBy(operations...) {
+	servesAnotherEvent := p.get("operation") == "" && in.InputOf(defaultOperations...)
+	switch {
+	case in.RefusedBy(operations...):
 		p.fail(in.Name, fmt.Sprintf("cannot be used with the operation %s", operations[0]), fix)
-	} else {
+	case !servesAnotherEvent:
 		p.warnings = append(p.warnings, fmt.Sprintf("input %q is ignored: %s", in.Name, why))
 	}
 }
@@ -141,6 +141,12 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 // pushes are still deployed in full.
 func (p *parser) repairsDrift() bool {
 	return p.boolean("repair-drift") && (p.get("operation") != "" || p.event.Name == "schedule")
+}
+
+// reportsDrift reports whether a drift check follows the step's converge: to report what a repair has left, or on the schedule because
+// drift is to fail the step.
+func (p *parser) reportsDrift() bool {
+	return p.repairsDrift() || (p.event.Name == "schedule" && params.FailsOn(p.get, "drift"))
 }
 
 // forcedBranch returns the branch that the event force-pushed to a revision, or "".

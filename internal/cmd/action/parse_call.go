@@ -66,7 +66,8 @@ func (in inputs) call() Call {
 		return in.callDelete()
 	case params.Verify:
 		r := bound(in, params.VerifyFields)
-		r.SkipUnverifiable = len(r.Units) == 0 // the CLI refuses Units that cannot be verified
+		namedForConverge := in.get("operation") == string(params.Converge)
+		r.SkipUnverifiable = len(r.Units) == 0 || namedForConverge // the CLI refuses Units that cannot be verified
 		return &verifyCall{Request: r}
 	case params.Recover:
 		return &recoverCall{Request: bound(in, params.RecoverFields)}
@@ -118,8 +119,13 @@ func (in inputs) callConverge() Call {
 	}
 	// By default a step deploys the documents of its own commit. On a pull request's event it does not, because that pull request may go
 	// into a desired branch, whose commits have no documents.
-	if len(r.Files) == 0 && in.text("authored") == "" && !in.event.isPullRequest() {
+	switch {
+	case len(r.Files) > 0 || in.text("authored") != "":
+	case !in.event.isPullRequest():
 		r.Authored = true
+	case in.event.Candidate.BaseRef == in.event.sourceBranch(in.text("source-branch")):
+		in.warnings = append(in.warnings, `input "authored" is not set, so on the event of a pull request converge deploys none of its changes; `+
+			`set it to "true" to deploy them, or to "false" to deploy only the desired branch`)
 	}
 	in.selectRevision(&r.ApplyRequest, r.Authored || len(r.Files) > 0)
 	return &convergeCall{Request: r}
@@ -142,7 +148,7 @@ func (in inputs) callPromote() Call {
 	r := bound(in, params.PromoteFields)
 	r.SourceDesiredRevision = cmp.Or(r.SourceDesiredRevision, in.text("source-revision"))
 	r.Hotfix = r.SpecificationRevision != ""
-	r.SpecificationRevision = cmp.Or(r.SpecificationRevision, in.event.SHA)
+	r.SpecificationRevision = cmp.Or(r.SpecificationRevision, in.event.revision())
 	r.ForcedBranch = in.forcedBranch(r.SpecificationRevision)
 	return &promoteCall{Request: r}
 }
@@ -228,7 +234,7 @@ func (in inputs) query(selector string) Call {
 // commit.
 func (in inputs) selectRevision(r *apply.Request, atEvent bool) {
 	if atEvent {
-		r.SourceRevision = cmp.Or(r.SourceRevision, in.event.SHA)
+		r.SourceRevision = cmp.Or(r.SourceRevision, in.event.revision())
 	}
 	r.ForcedBranch = in.forcedBranch(r.SourceRevision)
 }

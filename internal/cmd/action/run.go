@@ -83,13 +83,13 @@ func (b *batch) run(ctx context.Context, ops Operations) int {
 	if err != nil {
 		return b.end(report.RunFailed, err)
 	}
-	if err := misspelt(b.process.Environ); err != nil {
+	b.event = event
+	if err := misspelt(b.process.Environ, b.operations(), b.gh.GetInput); err != nil {
 		return b.end(report.RunFailed, err)
 	}
-	b.event = event
 	b.event.lookupErr = b.lookUpPullRequest(ctx)
 	if b.inWorkflow() {
-		return b.adopt(b.decide(ctx, ops))
+		return b.runInWorkflow(ctx, ops)
 	}
 	job, err := Parse(b.gh.GetInput, b.event, b.process.Dir)
 	return b.runJob(ctx, ops, job, err)

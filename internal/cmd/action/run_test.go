@@ -85,7 +85,7 @@ func read(t *testing.T, path string) string {
 
 func TestRunOfAPush(t *testing.T) {
 	t.Parallel()
-	j := newJob(t, map[string]string{"GITHUB_EVENT_NAME": "push", "GITHUB_SHA": "abc", "INPUT_ENVIRONMENT": "dev", "INPUT_GITHUB-TOKEN": "ghs_secret", "INPUT_REPORT": "r"})
+	j := newJob(t, map[string]string{"GITHUB_EVENT_NAME": "push", "GITHUB_SHA": "abc", "INPUT_ENVIRONMENT": "dev", "INPUT_GITHUB-TOKEN": "ghs_secret", "INPUT_REASON": "r"})
 	run := report.Run{
 		Operation: "converge", Environment: "dev", Result: report.RunFailed,
 		Units: []report.UnitResult{{Unit: "net", Outcome: report.Failed, Action: report.Apply, Err: "boom ##[x]", Position: report.Position{File: "units/net.yaml", Line: 4}}},
@@ -106,7 +106,7 @@ func TestRunOfAPush(t *testing.T) {
 ==> Convergence result for dev
     RESULT   FAILED: net; 0/1 units clean; no drivers ran
 ::error file=units/net.yaml,line=4,title=net in dev failed::boom ## [x]
-::warning title=Warning for dev::input "report" is ignored%3A the operation converge does not use it
+::warning title=Warning for dev::input "reason" is ignored%3A the operation converge does not use it
 `
 	if diff := cmp.Diff(strings.ReplaceAll(wantLog, "%3A", ":"), j.log.String()); diff != "" {
 		t.Errorf("log (-want +got):\n%s", diff)

@@ -26,7 +26,20 @@ func (s *step) inWorkflow() bool {
 // usesForm reports whether the user has started the step with the form, and so can set neither inputs nor flags.
 func (s *step) usesForm() bool { return s.inWorkflow() && !s.event.Form.IsZero() }
 
-// decide runs the operation route or deliver.
+// runInWorkflow runs the operation route or deliver, unless it would drop a strict input, and returns the exit code.
+func (b *batch) runInWorkflow(ctx context.Context, ops Operations) int {
+	p := &parser{get: b.gh.GetInput}
+	for _, in := range params.Inputs {
+		p.checkUsed(in, []params.Operation{params.Operation(p.get("operation"))})
+	}
+	b.all.Problems = append(b.all.Problems, Job{Warnings: p.warnings}.problems()...)
+	if p.err != nil {
+		return b.end(report.RunFailed, p.err)
+	}
+	return b.adopt(b.decide(ctx, ops))
+}
+
+// decide returns the Decision of the operation route or deliver.
 func (s *step) decide(ctx context.Context, ops Operations) workflow.Decision {
 	if s.gh.GetInput("operation") == string(params.Route) {
 		return workflow.Route(ctx, s.workflowJob(), taskRunner{s, ops})

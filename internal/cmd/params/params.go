@@ -68,6 +68,8 @@ var (
 	deploying = ops{Converge, Reconcile, Promote, Rollback}
 	// publishing operations write to the desired branch.
 	publishing = ops{Apply, Converge, Promote, Rollback, Delete}
+	// delegated operations are those that Route and Deliver run, with the step's inputs.
+	delegated = ops{Converge, Reconcile, Promote, Rollback, Hold, LiftHold, Delete, Recover, UnlockState, PushUnsavedState, Status}
 	// thenConverging are the operations that are followed by a converge in the Action, but not in the CLI.
 	thenConverging = ops{Rollback, Delete}
 )
@@ -94,6 +96,10 @@ type Option struct {
 	// Strict marks an input that limits what an operation does, such as unit or dry. Ignoring it could change more than the user meant,
 	// so an operation that does not use it fails. For other unused inputs, it only warns.
 	Strict bool
+	// Guards marks an input that adds a check. Like that of a Strict input, a misspelling of its name is an error.
+	Guards bool
+	// NotDelegated marks an input that Route and Deliver do not use, because the form decides it or their converge lacks it.
+	NotDelegated bool
 	// IgnoredBy lists operations that only warn about a Strict input, because released workflows pass it to them.
 	IgnoredBy []Operation
 	// Text describes the input, and Help the flag.
@@ -146,9 +152,18 @@ func (o Option) InputOf(operations ...Operation) bool {
 	return overlap(o.For, operations) || overlap(o.ActionOnly, operations)
 }
 
+// UsedBy is InputOf for the operations of a whole step. Route and Deliver also use the inputs that they pass to other operations.
+func (o Option) UsedBy(operations ...Operation) bool {
+	delegates := overlap(ops{Route, Deliver}, operations) && !o.NotDelegated
+	return o.InputOf(operations...) || (delegates && o.InputOf(delegated...))
+}
+
+// IsSetTo reports whether the value of an input is the user's. The runner passes the default for any other.
+func (o Option) IsSetTo(value string) bool { return value != "" && value != o.Default }
+
 // RefusedBy reports whether setting the input is an error in a step with these operations.
 func (o Option) RefusedBy(operations ...Operation) bool {
-	return o.Strict && !o.InputOf(operations...) && !overlap(o.IgnoredBy, operations)
+	return o.Strict && !o.UsedBy(operations...) && !overlap(o.IgnoredBy, operations)
 }
 
 func overlap(a, b []Operation) bool {

@@ -86,6 +86,17 @@ func deploymentPresets(f dispatch.Run, environment string) []Preset {
 	return []Preset{p}
 }
 
+// Operations returns the operations of the Action that carry out a form.
+func Operations(f dispatch.Run) (operations []params.Operation) {
+	if f.Operation() == dispatch.PlanPromotion {
+		return []params.Operation{params.Promote}
+	}
+	for _, p := range deploymentPresets(f, "") {
+		operations = append(operations, p.operation())
+	}
+	return operations
+}
+
 // reapplyPreset returns the operation that runs the form's Units again, as they are on the desired branch. One Unit gets a reconcile,
 // which can also replace an invalid Receipt.
 func reapplyPreset(f dispatch.Run, environment string) Preset {
