@@ -29,6 +29,9 @@ func (p *Plan) add(r *tfjson.ResourceChange) {
 		p.addLocalFile(r)
 	case "update":
 		c.Update++
+		if onlyBecomesUnknown(r.Change) {
+			p.unknownUpdates++
+		}
 	case "replace":
 		c.Replace++
 		if hasUnknownTrigger(r) {

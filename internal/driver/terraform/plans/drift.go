@@ -13,7 +13,7 @@ import (
 )
 
 // Drifted reports whether a resource or a known output would change. Reading a data source again is not drift, and neither is writing a
-// temporary file again, or a trigger that only becomes unknown.
+// temporary file again, or a trigger or an attribute that only becomes unknown.
 func (p *Plan) Drifted() bool {
 	if lasting := p.LastingChanges(); lasting.ChangesResources() || (p.Origin == FromText && lasting.Any()) {
 		return true
@@ -26,11 +26,15 @@ func (p *Plan) Drifted() bool {
 	return false
 }
 
-// LastingChanges returns Changes with counts that leave out what every plan has: the files of MarkTemporaryFiles, and unknown triggers.
+// LastingChanges returns Changes with counts that leave out what every plan has: the files of MarkTemporaryFiles, unknown triggers, and
+// updates that change no known value. Those count if the refresh has found a notable change, which an unknown value may overwrite.
 func (p *Plan) LastingChanges() driver.Changes {
 	lasting := p.Changes
 	lasting.Create -= p.temporaryFiles
 	lasting.Replace -= p.unknownTriggers
+	if len(p.Changes.NotableExternal()) == 0 {
+		lasting.Update -= p.unknownUpdates
+	}
 	return lasting
 }
 

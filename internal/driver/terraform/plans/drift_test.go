@@ -59,6 +59,28 @@ func TestUnknownTriggerIsNoDrift(t *testing.T) {
 	}
 }
 
+func TestUpdateOfUnknownValuesIsNoDrift(t *testing.T) {
+	t.Parallel()
+	const stored = `{"hash": "1", "size": 1, "seen": 1}`
+	for name, c := range map[string]struct {
+		live, after, unknown string
+		drifted              bool
+	}{
+		"only an unknown value":        {stored, `{"size": 1, "seen": 1}`, `{"hash": true}`, false},
+		"a known value too":            {stored, `{"size": 2, "seen": 1}`, `{"hash": true}`, true},
+		"nothing is unknown":           {stored, stored, `{}`, true},
+		"an edit under that value":     {`{"hash": "2", "size": 1, "seen": 1}`, `{"size": 1, "seen": 1}`, `{"hash": true}`, true},
+		"an incidental outside change": {`{"hash": "1", "size": 1, "seen": 2}`, `{"size": 1, "seen": 2}`, `{"hash": true}`, false},
+	} {
+		p := planWithFields(t, fmt.Sprintf(`"resource_drift": [{"address": "a.b", "change": {"actions": ["update"], "before": %s, "after": %s}}],
+			"resource_changes": [{"address": "a.b", "change": {"before": %[2]s, "actions": ["update"], "after": %s, "after_unknown": %s}}]`,
+			stored, c.live, c.after, c.unknown), nil)
+		if p.Drifted() != c.drifted || p.Changes.Update != 1 {
+			t.Errorf("%s: want drift %t and one update, got %t and %+v", name, c.drifted, p.Drifted(), p.Changes)
+		}
+	}
+}
+
 func TestFileInTheCheckoutIsNoDrift(t *testing.T) {
 	t.Parallel()
 	checkout := t.TempDir()

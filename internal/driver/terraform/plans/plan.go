@@ -57,8 +57,8 @@ type Plan struct {
 	// localFiles holds the names of the files that the plan creates, by address. temporaryFiles counts those that end with the run.
 	localFiles     map[string]string
 	temporaryFiles int
-	// unknownTriggers counts the replacements of hasUnknownTrigger.
-	unknownTriggers int
+	// unknownTriggers counts the replacements of hasUnknownTrigger, and unknownUpdates the updates of onlyBecomesUnknown.
+	unknownTriggers, unknownUpdates int
 	// outputs holds the output changes without their values, and Values the planned values with exact numbers.
 	outputs map[string]*tfjson.Change
 	Values  map[string]*document.Node

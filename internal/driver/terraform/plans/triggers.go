@@ -16,6 +16,12 @@ func hasUnknownTrigger(r *tfjson.ResourceChange) bool {
 	return found && forcedBy(r.Change) == trigger && equalWhereKnown(r.Change.Before, r.Change.After, r.Change.AfterUnknown)
 }
 
+// onlyBecomesUnknown reports whether an update changes no known value. Every plan has one for a resource that reads the result of such a
+// replacement.
+func onlyBecomesUnknown(c *tfjson.Change) bool {
+	return anyTrue(c.AfterUnknown) && equalWhereKnown(c.Before, c.After, c.AfterUnknown)
+}
+
 // equalWhereKnown reports whether two values differ only in the parts that a mask marks as unknown.
 func equalWhereKnown(before, after, unknown any) bool {
 	if !anyTrue(unknown) {
