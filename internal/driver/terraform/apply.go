@@ -57,6 +57,9 @@ func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 	if err != nil {
 		return err
 	}
+	if !p.Destroy { // the result of a teardown has no warnings
+		s.addApplyWarnings(ctx, progress.warnings.Warnings())
+	}
 	if progress.incomplete {
 		p.Partial = cmp.Or(p.Partial, targeting)
 	}

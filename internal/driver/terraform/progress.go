@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // progress reads the output of apply and destroy in whole lines, and reports to the Unit when resource changes begin and end.
@@ -12,6 +13,7 @@ type progress struct {
 	unit driver.Unit
 	// incomplete reports that the tool warned of targeting, which a wrapper or a remote workspace can add.
 	incomplete bool
+	warnings   plans.WarningReader
 }
 
 // addressPrefix matches the resource address that starts a line of progress, so that the output of a provisioner is never taken for one.
@@ -28,6 +30,7 @@ var (
 
 func (p *progress) Write(lines []byte) (int, error) {
 	for line := range bytes.Lines(lines) {
+		p.warnings.Line(string(line))
 		p.incomplete = p.incomplete || bytes.HasPrefix(line, []byte("Warning: Applied changes may be incomplete"))
 		if startedLine.Match(line) {
 			p.unit.Waiting()

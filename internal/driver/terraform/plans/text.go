@@ -58,7 +58,7 @@ func (p *Plan) Actions() string {
 
 // An Output collects facts from the output of one plan command. It takes whole lines.
 type Output struct {
-	warnings warningReader
+	warnings WarningReader
 	errors   errorReader
 	ExitCode int
 	// Refreshed counts the resources that the tool began to refresh.
@@ -88,7 +88,7 @@ func (o *Output) FoundResources() bool {
 
 func (o *Output) Write(p []byte) (int, error) {
 	line := strings.TrimRight(colorCode.ReplaceAllString(string(p), ""), "\r\n")
-	o.warnings.line(line)
+	o.warnings.Line(line)
 	o.errors.line(line)
 	switch {
 	case strings.HasPrefix(line, "Running plan in "):

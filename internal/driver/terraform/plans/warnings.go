@@ -1,6 +1,10 @@
 package plans
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+)
 
 // Limits for the tool's warnings.
 const (
@@ -8,15 +12,21 @@ const (
 	maxWarningSize = 4 << 10
 )
 
-// A warningReader extracts the warnings from the tool's output, as "summary: explanation".
-type warningReader struct {
+// progressLine matches a line of progress or of a provisioner, which starts with the address of a resource. The warning of a backend
+// comes before those lines.
+var progressLine = lazyregexp.New(`^[\pL_][\pL\pN_-]*\.(?:[\pL\pN_.-]|\[\d+\]|\["(?:[^"\\]|\\.)*"\])+(?: \([^)]*\))?: `)
+
+// A WarningReader extracts the warnings from the tool's output, as "summary: explanation".
+type WarningReader struct {
 	found   []string
 	current []string
 	size    int
 	open    bool
 }
 
-func (w *warningReader) line(line string) {
+// Line reads the next line of the output.
+func (w *WarningReader) Line(line string) {
+	line = strings.TrimRight(colorCode.ReplaceAllString(line, ""), "\r\n")
 	if summary, ok := strings.CutPrefix(line, "Warning: "); ok {
 		w.end()
 		w.open = true
@@ -27,7 +37,11 @@ func (w *warningReader) line(line string) {
 	if !w.open {
 		return
 	}
-	for _, other := range []string{"Error: ", "───", "Releasing state lock", "Apply complete!", "Destroy complete!", "Outputs:"} {
+	if progressLine.MatchString(line) || planHeading.MatchString(line) {
+		w.end()
+		return
+	}
+	for _, other := range []string{"Error: ", "───", "Acquiring state lock", "Releasing state lock", "Apply complete!", "Destroy complete!", "Outputs:"} {
 		if strings.HasPrefix(line, other) {
 			w.end()
 			return
@@ -40,7 +54,7 @@ func (w *warningReader) line(line string) {
 }
 
 // end closes the warning that is being read.
-func (w *warningReader) end() {
+func (w *WarningReader) end() {
 	if !w.open {
 		return
 	}
@@ -55,8 +69,11 @@ func (w *warningReader) end() {
 	w.found = append(w.found, text)
 }
 
-// Warnings returns the tool's warnings.
-func (o *Output) Warnings() []string {
-	o.warnings.end()
-	return o.warnings.found
+// Warnings returns the warnings of the whole output.
+func (w *WarningReader) Warnings() []string {
+	w.end()
+	return w.found
 }
+
+// Warnings returns the tool's warnings.
+func (o *Output) Warnings() []string { return o.warnings.Warnings() }
