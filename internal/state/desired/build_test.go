@@ -172,12 +172,16 @@ func TestPromotedUnitsStayWithTheirValues(t *testing.T) {
 // Hints are reported but not stored.
 func TestHints(t *testing.T) {
 	t.Parallel()
-	s := setting{source: plane{"net/main.tf": "", "a/main.tf": "", "b/main.tf": "", "c/main.tf": "", "d/main.tf": ""}, authored: plane{
+	s := setting{source: plane{"net/main.tf": "", "a/main.tf": "", "b/main.tf": "", "c/main.tf": "", "d/main.tf": "",
+		"e/main.tf": "", "f/main.tf": "", "g/main.tf": ""}, authored: plane{
 		"net.yaml": netUnit,
 		"a.yaml":   terraformUnit("a", "v: {fromReceipt: {unit: net}}"),
 		"b.yaml":   terraformUnit("b", "v: {fromReceipt: {unit: a}}"),
 		"c.yaml":   terraformUnit("c", "v: {fromReceipt: {unit: nte}}"),
 		"d.yaml":   terraformUnit("d", "v: {fromReceipt: {unit: d}}"),
+		"e.yaml":   terraformUnit("e", "v: {fromReceipt: {unit: f}}"),
+		"f.yaml":   terraformUnit("f", "v: {fromReceipt: {unit: e}}"),
+		"g.yaml":   terraformUnit("g", "v: {fromReceipt: {unit: e}}"),
 	}}
 	c := s.build(t)
 	got := map[string]string{}
@@ -185,13 +189,14 @@ func TestHints(t *testing.T) {
 		got[d.Unit] = d.Waits[0].Hint
 	}
 	want := map[string]string{
-		"a": "", "b": `Unit "a" waits itself`, "c": `no Unit "nte" is known; correct the name, or apply that Unit`,
-		"d": "a Unit cannot read its own Receipt or artifacts",
+		"a": "", "b": "", "c": `no Unit "nte" is known; correct the name, or apply that Unit`,
+		"d": "a Unit cannot read its own Receipt or artifacts", "e": `Unit "f" waits itself`, "f": `Unit "e" waits itself`, "g": "",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("hints (-want +got):\n%s", diff)
 	}
-	blocks := resource.TransitionBlocks{"a": "receipt does not exist: net", "b": "receipt does not exist: a", "c": "receipt does not exist: nte", "d": "receipt does not exist: d"}
+	blocks := resource.TransitionBlocks{"a": "receipt does not exist: net", "b": "receipt does not exist: a", "c": "receipt does not exist: nte", "d": "receipt does not exist: d",
+		"e": "receipt does not exist: f", "f": "receipt does not exist: e", "g": "receipt does not exist: e"}
 	if diff := cmp.Diff(blocks, c.Blocks, cmpopts.EquateEmpty()); diff != "" {
 		t.Errorf("blocks (-want +got):\n%s", diff)
 	}
@@ -199,7 +204,7 @@ func TestHints(t *testing.T) {
 	s = pair(t)
 	s.becomesImages()
 	d, _ := s.build(t).Decision("app")
-	if diff := cmp.Diff(`Unit "net" waits itself`, d.Waits[0].Hint); diff != "" {
+	if diff := cmp.Diff("", d.Waits[0].Hint); diff != "" {
 		t.Errorf("a producer whose kind changes (-want +got):\n%s", diff)
 	}
 }

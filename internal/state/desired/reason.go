@@ -92,10 +92,22 @@ func (r *resolver) hint(in *unitInput, wait *expression.Unavailable) string {
 		return fmt.Sprintf("Unit %q cannot be rendered", wait.Producer)
 	case producer != nil && producer.refused != nil:
 		return fmt.Sprintf("Unit %q reads a value that cannot be stored", wait.Producer)
-	case producer != nil && (len(producer.waits) > 0 || producer.blocked != ""):
+	case r.waitsFor(wait.Producer, in.name, map[string]bool{}): // any other wait ends without a correction
 		return fmt.Sprintf("Unit %q waits itself", wait.Producer)
 	}
 	return ""
+}
+
+// waitsFor reports whether a Unit waits for a producer, directly or through Units that are not yet visited.
+func (r *resolver) waitsFor(unit, producer string, visited map[string]bool) bool {
+	in := r.inputs[unit]
+	if in == nil || visited[unit] {
+		return false
+	}
+	visited[unit] = true
+	return slices.ContainsFunc(in.waits, func(w *expression.Unavailable) bool {
+		return w.Producer == producer || r.waitsFor(w.Producer, producer, visited)
+	})
 }
 
 // mentions reports whether text has name as a whole word.
