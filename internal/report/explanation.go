@@ -29,6 +29,8 @@ type Explanation struct {
 	At Position
 	// OffPage is set for a problem that pages omit, because their other parts say the same.
 	OffPage bool
+	// Unannotated is set for a problem that gets no annotation, because other annotations give its cause.
+	Unannotated bool
 	// Starts is the manual run that the last Advice words, or nil. A page adds its command.
 	Starts *dispatch.Run
 	// Approval is set if the problem is that the deployment of a plan will need one.
@@ -118,6 +120,12 @@ func (e Explanation) NamingOptions(name func(option string) Text) *Explanation {
 // OmittedFromPages returns a copy that is OffPage.
 func (e Explanation) OmittedFromPages() *Explanation {
 	e.OffPage = true
+	return &e
+}
+
+// OmittedFromAnnotations returns a copy that is Unannotated.
+func (e Explanation) OmittedFromAnnotations() *Explanation {
+	e.Unannotated = true
 	return &e
 }
 

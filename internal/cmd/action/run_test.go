@@ -177,7 +177,8 @@ func TestRunExitCodes(t *testing.T) {
 			if len(j.requests) != tt.requests {
 				t.Errorf("%d requests, want %d", len(j.requests), tt.requests)
 			}
-			if failed := strings.Contains(j.log.String(), "::error "); failed != (tt.want != 0 && (tt.answers == nil || tt.answers[0].run.Result != report.RunFailed)) {
+			failed := strings.Contains(j.log.String(), "::error ") || strings.Contains(j.log.String(), "ERROR    fail-on fails")
+			if failed != (tt.want != 0 && (tt.answers == nil || tt.answers[0].run.Result != report.RunFailed)) {
 				t.Errorf("log does not fit:\n%s", j.log.String())
 			}
 		})

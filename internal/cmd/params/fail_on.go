@@ -70,14 +70,14 @@ func (f FailOn) problems(done operation.Outcome, subject string, option report.T
 	case f.Waiting && run.Result == report.RunWaiting:
 		add(because("Units wait: %s", report.AllNames(waiting)))
 	case f.Stuck && len(stuck) > 0:
-		add(because("Units need recovery by hand: %s", report.AllNames(stuck)))
+		add(because("Units need recovery by hand: %s", report.AllNames(stuck)).OmittedFromAnnotations())
 	case f.Idle && onlyWaited && run.Operation == report.OpRecover:
 		add(report.Explain("Units are still locked: %s", report.AllNames(waiting)))
 	case f.Idle && onlyWaited:
 		add(report.Explain("nothing was deployed, because Units wait: %s", report.AllNames(waiting)))
 	}
 	if f.Drift && run.Result == report.RunDrifted {
-		add(because("Units have drifted: %s", report.AllNames(report.Named(run, report.Drifted))).OmittedFromPages())
+		add(because("Units have drifted: %s", report.AllNames(report.Named(run, report.Drifted))).OmittedFromPages().OmittedFromAnnotations())
 	}
 	if f.Stale && run.Result == report.RunStale {
 		add(because("a newer commit was already deployed"))
@@ -87,7 +87,7 @@ func (f FailOn) problems(done operation.Outcome, subject string, option report.T
 		exempt := f.ExceptHeld || (f.ExceptLeftOut && deployedOthers)
 		switch p := done.Publication; {
 		case run.Result == report.RunHeld && !exempt:
-			add(because("some changes were not deployed"))
+			add(because("some changes were not deployed").OmittedFromAnnotations())
 		case p.CandidateRef != "" && p.Status == "manual":
 			add(because("no pull request was opened for `%s`", p.CandidateRef).Advising("open it by hand, or grant the permission named in the log"))
 		}

@@ -95,7 +95,7 @@ func overview(run report.Run) []remark {
 		}
 	}
 	add("first destroyed", report.Matching(run, func(u report.UnitResult) bool { return u.Earlier.Deleted }))
-	add("applied", report.Matching(run, report.UnitResult.WasApplied))
+	add("applied", report.Matching(run, func(u report.UnitResult) bool { return u.WasApplied() && !phrase.IsIdle(u) }))
 	add("published", report.Matching(run, report.UnitResult.OnlyPublished))
 	add("destroyed", report.Named(run, report.Destroyed))
 	r := remark{level: report.Notice, one: "changed"}
@@ -121,7 +121,7 @@ func problemRemarks(run report.Run) (remarks []remark) {
 	prefixes := map[report.Severity]string{report.Error: "Error in ", report.Warning: "Warning for ", report.Notice: "Note on "}
 	losing := slices.DeleteFunc(slices.Clone(run.Units), func(u report.UnitResult) bool { return !hasLossRemark(u) })
 	for _, p := range phrase.Problems(run) {
-		if phrase.IsLossApproval(p, losing) {
+		if isRestated := p.Explanation != nil && p.Explanation.Unannotated; isRestated || phrase.IsLossApproval(p, losing) {
 			continue
 		}
 		message := phrase.Fields(report.Problem{Position: report.Position{Pointer: p.Position.Pointer}, Message: p.Message, Fix: p.Fix}.String())

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
@@ -28,6 +29,28 @@ func TestAnnotations(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, Annotations(run)); diff != "" {
 		t.Errorf("Annotations (-want +got):\n%s", diff)
+	}
+}
+
+func TestNoticeOmitsUnitsThatChangedNothing(t *testing.T) {
+	t.Parallel()
+	run := report.Run{Operation: report.OpConverge, Environment: "dev", Units: []report.UnitResult{
+		{Unit: "app", Outcome: report.Applied}, {Unit: "db", Outcome: report.Restamped}, {Unit: "net", Outcome: report.Applied, Changes: driver.Changes{Update: 1}},
+	}}
+	if diff := cmp.Diff([]Annotation{{Level: report.Notice, Title: "dev changed", Message: "applied net"}}, Annotations(run)); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestEarlierFailureLinksItsRun(t *testing.T) {
+	t.Parallel()
+	const address = "https://forge.test/acme/shop/actions/runs/7"
+	for _, why := range []reason.List{reason.FailedEarlier.List(), nil} {
+		u := report.UnitResult{Unit: "app", Outcome: report.Failed, Reason: why, Err: "it failed", LastFailure: &report.Failure{RunURL: address}}
+		got := Annotations(report.Run{Operation: report.OpConverge, Environment: "dev", Units: []report.UnitResult{u}})
+		if len(got) != 1 || strings.HasSuffix(got[0].Message, address) != u.FailedEarlier() {
+			t.Errorf("want the link only for an earlier failure; the reason is %q, got %+v", why, got)
+		}
 	}
 }
 

@@ -22,6 +22,9 @@ func failureRemarks(run report.Run) (remarks []remark) {
 			continue
 		}
 		at, message := locate(u)
+		if u.FailedEarlier() && u.LastFailure != nil && u.LastFailure.RunURL != "" {
+			message += "\nThe log of that run has the error: " + u.LastFailure.RunURL
+		}
 		i, known := causes[message]
 		if !known {
 			i = slices.IndexFunc(remarks, func(r remark) bool { return onSameLine(r.at, at) && at != u.Position })

@@ -56,6 +56,43 @@ func TestOutcomeCallsUnchangedOnlyWhatRanBeforeTheMerge(t *testing.T) {
 	}
 }
 
+func TestOutcomeCallsARestampedUnitUnchanged(t *testing.T) {
+	t.Parallel()
+	run := reporttest.CleanRun(1)
+	run.Units[0].Outcome = report.Restamped
+	if page, err := reporttest.ReadPage(Outcome(run, time.Unix(1e9, 0), Options{})); err != nil || page.Says["u"] != "is unchanged" {
+		t.Errorf("want an unchanged Unit, got %q, %v", page.Says["u"], err)
+	}
+}
+
+func TestErrorOfASharedModuleIsShownOnce(t *testing.T) {
+	t.Parallel()
+	diagnostic := func(file, detail string) string {
+		return "\nError: Invalid value\n  on " + file + " line 2:\n" + detail
+	}
+	first := diagnostic("../m/main.tf", "a")
+	for name, c := range map[string]struct {
+		second, file string
+		copies       int
+	}{
+		"a deeper root":  {diagnostic("../../m/main.tf", "a"), "m/main.tf", 1},
+		"two calls":      {first + first, "m/main.tf", 1},
+		"another value":  {diagnostic("../m/main.tf", "b"), "m/main.tf", 2},
+		"another module": {diagnostic("../n/main.tf", "a"), "n/main.tf", 2},
+	} {
+		failed := func(unit, text, file string) report.UnitResult {
+			return report.UnitResult{Unit: unit, Outcome: report.Failed, Action: report.Plan, Err: "terraform init: exit status 1:" + text,
+				ToolErrAt: report.Position{File: file, Line: 2}}
+		}
+		run := report.Run{Operation: report.OpPlan, Environment: "dev", Result: report.RunFailed,
+			Units: []report.UnitResult{failed("a", first, "m/main.tf"), failed("b", c.second, c.file)}}
+		page := JobSummary(Options{}, Result(run, Options{}))
+		if hasTable := strings.Contains(page, "| Unit |"); strings.Count(page, "Error: ") != c.copies || hasTable != (c.copies > 1) {
+			t.Errorf("%s: want %d errors, and a table only for two:\n%s", name, c.copies, page)
+		}
+	}
+}
+
 func TestMergeBehindAGateOnlyProposes(t *testing.T) {
 	t.Parallel()
 	run := report.Run{Operation: "plan", Gated: true, Units: []report.UnitResult{{Unit: "db", Outcome: report.Planned}}}

@@ -98,7 +98,7 @@ func (l layout) namesOnlyTheFailure() bool {
 func (l layout) hasOnlyOneError(units []report.UnitResult) bool {
 	rows := l.rows(units)
 	saysMore := func(u report.UnitResult) bool {
-		return !u.Is(report.Failed) || u.Err == "" || u.Err != rows[0].Err
+		return !u.Is(report.Failed) || u.Err == "" || errorKey(u.Err, u.ToolErrAt) != errorKey(rows[0].Err, rows[0].ToolErrAt)
 	}
 	return len(rows) <= namedWithError && !slices.ContainsFunc(rows, saysMore)
 }

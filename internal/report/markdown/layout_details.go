@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -15,27 +17,38 @@ const namedWithError = 10
 
 // errors shows each distinct error once, expanded. It says which Units have the error, unless the reader knows.
 func (l layout) errors(units []report.UnitResult, unitIsKnown bool) section {
-	var texts []string
-	names := map[string][]string{}
+	var keys []string
+	texts, names := map[string]string{}, map[string][]string{}
 	for _, u := range units {
 		if u.Err == "" || u.Is(report.Waiting) {
 			continue
 		}
 		text := l.errorText(u)
-		if names[text] == nil {
-			texts = append(texts, text)
+		key := errorKey(text, u.ToolErrAt)
+		if names[key] == nil {
+			keys, texts[key] = append(keys, key), text
 		}
-		names[text] = append(names[text], codeHTML(u.Unit))
+		names[key] = append(names[key], codeHTML(u.Unit))
 	}
 	s := section{name: "error", open: "\n"}
-	for _, text := range texts {
-		block := l.block(text, "", min(60_000, max(1000, l.Limit/4/len(texts))))
+	for _, key := range keys {
+		block := l.block(texts[key], "", min(60_000, max(1000, l.Limit/4/len(keys))))
 		if !unitIsKnown {
-			block = expanded(wording.Some(names[text], namedWithError)+": the error", block)
+			block = expanded(wording.Some(names[key], namedWithError)+": the error", block)
 		}
 		s.parts = append(s.parts, part{block, rankFailed})
 	}
 	return s
+}
+
+// moduleDirectory matches the directory in the location of a Terraform diagnostic. It is relative to the root module.
+var moduleDirectory = lazyregexp.New(`(?m)^ *on \S+/`)
+
+// errorKey returns a text that is equal for two copies of an error, which is at a place in the repository. The copies of a shared module
+// differ in the path from each root, and the tool repeats them for each call of the module.
+func errorKey(text string, at report.Position) string {
+	text = moduleDirectory.ReplaceAllLiteralString(text, at.File+" ")
+	return strings.Join(lists.Unique(strings.Split(text, "\n")), "\n")
 }
 
 // errorText returns a Unit's error. It omits the output of a plan check, which has its own section, and a last line with the approval

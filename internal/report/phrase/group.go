@@ -150,6 +150,8 @@ func (g Grouping) restingGroup(u report.UnitResult) Group {
 		return Waits
 	case g.postponed[u.Unit]:
 		return Postponed
+	case u.Is(report.Restamped): // this run has found that its last result stands
+		return Unchanged
 	case g.Merge != nil && (u.LastSuccess.IsZero() || !u.LastSuccess.Before(*g.Merge)):
 		return AppliedEarlier
 	}
