@@ -4,6 +4,7 @@
 # With $LAB/killed they die, and with $LAB/unsaved they leave an errored.tfstate.
 # $LAB/commands lists all invocations. The one resource has the type x, or the TYPE of a state that is named NAME.TYPE.
 # With $LAB/label, the resource has that label and the sensitive value "ledger", and each change is a replacement.
+# With $LAB/provider, init locks a provider in the version that this file has.
 command=$1 data=${TF_DATA_DIR:-.terraform} changed=0
 if [ "$command" = version ]; then
 	echo '{"terraform_version":"1.11.0"}'
@@ -43,7 +44,10 @@ if [ "$command" = apply ] && [ -f "$data/destroy" ]; then
 	command=destroy
 fi
 case $command in
-init) echo '{"version":3,"backend":{"type":"consul","config":{"path":"'"$state"'"}}}' >"$data/terraform.tfstate" ;;
+init)
+	echo '{"version":3,"backend":{"type":"consul","config":{"path":"'"$state"'"}}}' >"$data/terraform.tfstate"
+	[ ! -f "$LAB/provider" ] || printf 'provider "registry.invalid/lab/x" {\n  version = "%s"\n}\n' "$(cat "$LAB/provider")" >.terraform.lock.hcl
+	;;
 plan) [ -z "$(action)" ] || exit "$changed" ;;
 show)
 	change=$(action | sed 's/.*/{"address":"'"$type"'.y","mode":"managed","type":"'"$type"'","name":"y","change":{"actions":["&"]}}/')
