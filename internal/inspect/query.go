@@ -1,7 +1,6 @@
 package inspect
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -172,8 +171,14 @@ func (q *Query) reads(plane func(Family, bool) bool) bool {
 	return slices.ContainsFunc(q.chosen(), func(f Family) bool { return plane(f, q.rows()) })
 }
 
-// Family is the family that is asked for; the first one for "all".
-func (q *Query) Family() Family { return cmp.Or(q.chosen()...) }
+// Family returns the family that is asked for, the first one for "all", and "" for an unknown selector.
+func (q *Query) Family() Family {
+	chosen := q.chosen()
+	if len(chosen) == 0 {
+		return ""
+	}
+	return chosen[0]
+}
 
 // OfEnvironments reports whether the Environments themselves are asked for.
 func (q *Query) OfEnvironments() bool {

@@ -90,7 +90,11 @@ type UnitResult struct {
 
 // UnitNames returns the names of some results, in order. The result is never nil.
 func UnitNames(units []UnitResult) []string {
-	return Matching(Run{Units: units}, func(UnitResult) bool { return true })
+	names := make([]string, len(units))
+	for i, u := range units {
+		names[i] = u.Unit
+	}
+	return names
 }
 
 // FailedToApply reports whether the Unit's deployment has failed. A Unit whose plan was blocked, or whose state is locked, has not

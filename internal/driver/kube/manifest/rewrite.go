@@ -16,14 +16,24 @@ type Replacer func(pointer string, value any) (any, bool)
 // Rewrite replaces fields of an unstructured object in place.
 func Rewrite(fields map[string]any, replace Replacer) { replace.parts("", fields) }
 
-// EachString calls visit with every string in an unstructured object and its JSON Pointer.
+// EachString calls visit with every string in an unstructured object and its JSON Pointer. It only reads the object.
 func EachString(fields map[string]any, visit func(pointer, text string)) {
-	Rewrite(fields, func(pointer string, value any) (any, bool) {
-		if text, ok := value.(string); ok {
-			visit(pointer, text)
+	eachString("", fields, visit)
+}
+
+func eachString(pointer string, value any, visit func(pointer, text string)) {
+	switch v := value.(type) {
+	case string:
+		visit(pointer, v)
+	case map[string]any:
+		for key, child := range v {
+			eachString(pointer+"/"+document.PointerToken(key), child, visit)
 		}
-		return value, false
-	})
+	case []any:
+		for i, child := range v {
+			eachString(pointer+"/"+strconv.Itoa(i), child, visit)
+		}
+	}
 }
 
 func (replace Replacer) parts(pointer string, value any) {
