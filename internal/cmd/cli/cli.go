@@ -2,6 +2,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -107,6 +108,9 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 	isOurs := errors.As(err, &usage) || errors.As(err, &exit)
 	if err != nil && !options.started && !isOurs { // cobra refused the command line
 		err = parseError(root, args, err)
+	}
+	if errors.As(err, &usage) {
+		err = cmp.Or(singleDashError(root, args), err)
 	}
 	switch {
 	case err == nil, readerGone(err):

@@ -37,6 +37,36 @@ var commandSynonyms = []struct {
 // flagSynonyms maps the flags of other tools to ours.
 var flagSynonyms = map[string]string{"env": "environment", "auto-approve": "yes", "target": "unit", "parallelism": "max-parallel", "force": "reapply"}
 
+// terraformFlags says where the values of Terraform's flags belong, for the commands that lack such a flag.
+var terraformFlags = map[string]string{
+	"var":            "set the variable in terraform.variables of the Unit's document, or as TF_VAR_NAME in the environment",
+	"var-file":       "list the file in terraform.varFiles of the Unit's document",
+	"backend-config": "put the setting in terraform.backend of the Unit's document, or list its file in terraform.backendFiles",
+	"out":            "plan --out FILE saves the plans of all Units, and converge --reviewed FILE deploys them",
+	"replace":        "to replace a resource: gitopsctr reconcile -e ENVIRONMENT --unit UNIT --replace ADDRESS",
+}
+
+// singleDashError returns the usage error for the first long flag that has only one dash, as Terraform spells them, or nil. The parser
+// takes such a flag for a group of one-letter flags, so its own error names another flag: -var is -v and -a, and -out=x is -o.
+func singleDashError(root *cobra.Command, args []string) error {
+	c, _, err := root.Find(args)
+	if err != nil {
+		return nil //nolint:nilerr // the caller reports the unknown command
+	}
+	for _, arg := range args {
+		if arg == "--" {
+			break
+		}
+		flag, _, _ := strings.Cut(arg, "=")
+		name, hasDash := strings.CutPrefix(flag, "-")
+		isLong := flagSynonyms[name] != "" || terraformFlags[name] != "" || c.Flags().Lookup(name) != nil
+		if hasDash && isLong {
+			return usageError(c, "unknown flag: "+flag+suggestFlag(c, name))
+		}
+	}
+	return nil
+}
+
 // flagCaveat returns a line that says how a synonym differs from the flag of the other tool, or "".
 func flagCaveat(c *cobra.Command, name string) string {
 	switch {
@@ -70,11 +100,14 @@ func suggestCommand(c *cobra.Command, name string) string {
 	return ""
 }
 
-// suggestFlag returns the end of the message about an unknown flag, or "" if it has no suggestion. It tries a synonym, then the only
-// flag that the name abbreviates, and then a similar spelling.
+// suggestFlag returns the end of the message about an unknown flag, or "" if it has no suggestion. It tries a synonym or a flag of
+// Terraform, then the only flag that the name abbreviates, and then a similar spelling.
 func suggestFlag(c *cobra.Command, name string) string {
 	if f := c.Flags().Lookup(flagSynonyms[name]); f != nil {
 		return didYouMean("--"+f.Name) + flagCaveat(c, name)
+	}
+	if advice := terraformFlags[name]; advice != "" && c.Flags().Lookup(name) == nil {
+		return "\n" + advice
 	}
 	deploysChanges := c.Name() == "converge" || c.Name() == "apply"
 	if deploysChanges && (name == "force" || name == "reapply") {

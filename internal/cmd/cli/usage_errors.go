@@ -31,7 +31,7 @@ func flagError(c *cobra.Command, err error) error {
 		return unknownCommand(c, c.Flags().Args()[0])
 	case errors.As(err, &unknown):
 		if short := unknown.GetSpecifiedShortnames(); short != "" {
-			return usageError(c, unknownShorthand(c, short))
+			return usageError(c, "unknown flag: -"+short[:1])
 		}
 		name := unknown.GetSpecifiedName()
 		return usageError(c, fmt.Sprintf("unknown flag: --%s%s", name, suggestFlag(c, name)))
@@ -41,16 +41,6 @@ func flagError(c *cobra.Command, err error) error {
 		return usageError(c, invalidValue(invalid))
 	}
 	return usageError(c, err.Error())
-}
-
-// unknownShorthand describes a group of one-letter flags whose first is unknown. The group may be a long flag with one dash, as Terraform
-// spells them.
-func unknownShorthand(c *cobra.Command, letters string) string {
-	name, _, _ := strings.Cut(letters, "=")
-	if isLong := flagSynonyms[name] != "" || c.Flags().Lookup(name) != nil; isLong {
-		return "unknown flag: -" + name + suggestFlag(c, name)
-	}
-	return "unknown flag: -" + letters[:1]
 }
 
 // invalidValue describes the value that a flag expects.
