@@ -67,7 +67,11 @@ func kindOf(file string, n *document.Node, api string, kinds []string) (string, 
 			continue
 		}
 		c.In(f.name)
-		c.Check(shape.OneOf(f.allowed...), v)
+		if advice := ToolAdvice(v.Str()); advice != "" && f.name == "kind" && api == UnitAPI {
+			c.AddError(v, v.Str()+" is not a kind of its own", advice)
+		} else {
+			c.Check(shape.OneOf(f.allowed...), v)
+		}
 		c.Out()
 	}
 	return n.Get("kind").Str(), c.Err()

@@ -38,6 +38,8 @@ func TestFaultsOfAuthoredUnits(t *testing.T) {
 			[]string{`u.yaml:5:3: /metadata/labels: unknown field "labels"; known here: name`}},
 		{"unknown kind", "apiVersion: unit.gitopsctr.io/v1\nkind: Teraform\n",
 			[]string{`u.yaml:2:7: /kind: must be "Command", "FrontendS3Cloudfront", "HelmRelease", "KubernetesManifests", "OciImages", "Terraform" or "ViteOciBundle", not "Teraform"`}},
+		{"a tool as the kind", "apiVersion: unit.gitopsctr.io/v1\nkind: Terragrunt\n",
+			[]string{`u.yaml:2:7: /kind: Terragrunt is not a kind of its own; use the kind Terraform, and set spec.terraform.terragrunt to {}`}},
 		{"other API version", "apiVersion: v1\nkind: Terraform\n",
 			[]string{`u.yaml:1:13: /apiVersion: must be "unit.gitopsctr.io/v1", not "v1"`}},
 		{"no envelope", "a: 1\n",

@@ -90,6 +90,17 @@ func unitKindOf(kind string) *UnitKind {
 	return nil
 }
 
+// ToolAdvice says how a Unit runs a tool that users take for a kind, such as Terragrunt. It returns "" for any other name.
+func ToolAdvice(kind string) string {
+	switch strings.ToLower(kind) {
+	case "terragrunt":
+		return "use the kind Terraform, and set spec.terraform.terragrunt to {}"
+	case "opentofu", "tofu":
+		return "use the kind Terraform, and set spec.terraform.tool to opentofu"
+	}
+	return ""
+}
+
 // UnitKinds lists the installed Unit kinds in code point order.
 func UnitKinds() []string {
 	names := make([]string, len(unitKinds))

@@ -81,6 +81,9 @@ func applicationFlags(c *cobra.Command, answers *application.Answers) {
 }
 
 func unknownKind(name string) error {
+	if advice := resource.ToolAdvice(name); advice != "" {
+		return fmt.Errorf("no Unit kind %q; %s", name, advice)
+	}
 	hint := ""
 	if near := wording.Nearest(name, resource.UnitKinds()); near != "" {
 		hint = fmt.Sprintf(", did you mean %s?", near)

@@ -67,6 +67,7 @@ func (v *validation) checkReferences(env *resource.Environment, units map[string
 		owner := resource.StackOf(name)
 		v.problems.failOnce(owner, u.LocateErrors(desired.CheckReferences(u, known, true)))
 		v.problems.failOnce(owner, v.checkOutputs(env.Name, u))
+		v.checkInterpolations(name, units)
 		for _, err := range desired.CheckEnvironmentReferences(u, env) {
 			v.problems.failOnce(owner, u.LocateErrors(err))
 		}

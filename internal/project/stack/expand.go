@@ -1,6 +1,7 @@
 package stack
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -55,7 +56,7 @@ func (e Expansion) Check() ([]Unit, []*document.Error, error) {
 			DependsOn: f.Value.Get("dependsOn").Strs()}
 		if _, installed := resource.UnitKindOf(u.Kind); u.APIVersion != resource.UnitAPI || !installed {
 			errs.add(f.Value.Get("kind"), at+"/kind",
-				fmt.Sprintf("this version has no Unit kind %s %s", u.APIVersion, u.Kind), "correct apiVersion and kind")
+				fmt.Sprintf("this version has no Unit kind %s %s", u.APIVersion, u.Kind), cmp.Or(resource.ToolAdvice(u.Kind), "correct apiVersion and kind"))
 			continue
 		}
 		if selected != nil && !selected[f.Key] {

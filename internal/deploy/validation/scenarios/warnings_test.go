@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -225,4 +227,55 @@ func TestReferencesToOtherEnvironments(t *testing.T) {
 			Allows:  "replace dev/app ../prod prod; validate -e dev",
 		}},
 	}.Run(t)
+}
+
+// The rows write the dollar sign as \x24, which YAML decodes, because steps expand ${…} themselves.
+func TestReferenceInTheSyntaxOfTerraform(t *testing.T) {
+	enginetest.Table{
+		Steps: warningSteps,
+		Given: "unit dev/net; unit dev/app; stack dev/shop",
+		Rows: []enginetest.Row{{
+			Name:     "to a Unit",
+			Given:    `var dev/app input "\x24{net.outputs.release}"; push`,
+			Succeeds: "validate",
+			Then: `stderr app.yaml:…/variables/input: …net.outputs.release} is deployed as text…{fromReceipt: {unit: net, pointer: /outputs/release}}
+				plan -e dev; prints is deployed as text
+				var dev/app input {fromReceipt: {unit: net, pointer: /outputs/release}}; deploy dev; omits as text; live dev/app v1 input=v1`,
+		}, {
+			Name:     "to a recorded output, without the word outputs",
+			Given:    `var dev/app input "id-\x24{net.release}"`,
+			Succeeds: "validate",
+			Then:     "count 1 pointer: /outputs/release",
+		}, {
+			Name:     "to a Unit of the same template",
+			Given:    `set template spec.unitTemplates.web.spec.terraform.variables.size "\x24{api.outputs.release}"; stack dev/blog`,
+			Succeeds: "validate",
+			Then:     "count 1 {fromReceipt: {unit: api, pointer: /outputs/release}}",
+		}, {
+			Name:     "the placeholders of other programs",
+			Given:    `var dev/app input "\x24{net.timeout} \x24{other.outputs.id} \x24\x24{net.outputs.release} \x24{app.release}"`,
+			Succeeds: "validate",
+			Then:     "omits WARN",
+		}},
+	}.Run(t)
+}
+
+func TestToolAsTheKindOfAUnit(t *testing.T) {
+	const hint = "use the kind Terraform, and set spec.terraform.tool to opentofu"
+	enginetest.Table{
+		Rows: []enginetest.Row{
+			{Name: "in a template", Given: "stack dev/shop; set template spec.unitTemplates.api.kind OpenTofu", Succeeds: "! validate", Then: "prints " + hint},
+			{Name: "for create", Succeeds: "! create unit app -e dev --kind opentofu", Then: "prints " + hint},
+		},
+	}.Run(t)
+}
+
+func TestSharedVersionFileIsWarnedOfOnce(t *testing.T) {
+	w := enginetest.New(t)
+	w.Configure = func(c *engine.Config) { c.Drivers["Terraform"] = terraform.New(terraform.Options{}) }
+	w.Do("unit dev/net; unit dev/app; write .terraform-version 1.11")
+	w.Command("validate")
+	if got := strings.Count(w.Stderr, `.terraform-version asks for Terraform "1.11"`); got != 1 {
+		t.Errorf("want one warning, got:\n%s", w.Stderr)
+	}
 }

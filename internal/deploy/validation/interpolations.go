@@ -1,0 +1,43 @@
+package validation
+
+import (
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// interpolation matches ${UNIT.outputs.NAME} and ${UNIT.NAME}, unless a second dollar sign escapes them.
+var interpolation = lazyregexp.New(`(?:^|[^$])(\$\{\s*([a-z0-9/-]+)\.(outputs?\.)?([\w-]+)[^{}]*\})`)
+
+// checkInterpolations warns about the strings of a Unit that read the output of another Unit in the syntax of Terraform. Nothing expands
+// them. name is the Unit's qualified name, and units are those of its environment.
+func (v *validation) checkInterpolations(name string, units map[string]*resource.AuthoredUnit) {
+	u := units[name]
+	for _, pointer := range u.Spec.Find(func(n *document.Node) bool { return interpolation.MatchString(n.Str()) }) {
+		value, _ := u.Spec.At(pointer) // Find has returned the pointer
+		for _, match := range interpolation.FindAllStringSubmatch(value.Str(), -1) {
+			text, unit, saysOutput, output := match[1], match[2], match[3] != "", match[4]
+			producer := units[unit]
+			if sibling := units[resource.StackOf(name)+"/"+unit]; sibling != nil {
+				producer = sibling
+			}
+			if producer == nil || producer == u {
+				continue
+			}
+			// Other programs have such placeholders too, as Spring has ${db.timeout}.
+			if !saysOutput && resource.CheckResultPointer(producer.Kind, producer.Spec, "/outputs/"+output) != nil {
+				continue
+			}
+			warning := &document.Error{File: u.File, Line: value.Line, Column: value.Column, Pointer: "/spec" + pointer,
+				Message: text + " is deployed as text, because gitopsctr does not interpolate outputs",
+				Fix:     fmt.Sprintf("replace the whole value with {fromReceipt: {unit: %s, pointer: /outputs/%s}}", unit, output)}
+			for _, p := range report.Problems(u.LocateErrors(warning)) {
+				p.Severity = report.Warning
+				v.problems.add(p)
+			}
+		}
+	}
+}
