@@ -11,7 +11,8 @@ import (
 // An Outcome says how a run ended for one Unit. Some outcomes are special cases of a general one, as Blocked is of Failed. Test for a
 // general outcome and all its cases with UnitResult.Is; == excludes the special cases.
 //
-// An output with words of its own for the outcomes has one table of them all, which the linter keeps complete. Other outputs ask Is.
+// An output with words of its own for the outcomes has one table of them all, which the linter keeps complete. Other outputs ask Is,
+// and their tests have such a table.
 type Outcome string
 
 // The general outcomes, with their values in JSON.
@@ -80,6 +81,9 @@ func (u UnitResult) Is(outcomes ...Outcome) bool {
 
 // NeedsRecovery reports whether the Unit waits for an operator.
 func (u UnitResult) NeedsRecovery() bool { return u.Is(Abandoned, Stuck) }
+
+// NeedsRepair reports whether the Unit has drifted, and is not about to be deleted.
+func (u UnitResult) NeedsRepair() bool { return u.Is(Drifted) && u.DeleteWith == nil }
 
 // Rejected reports whether the review has stopped the Unit's plan, even if that does not fail the run.
 func (u UnitResult) Rejected() bool { return u.Is(Blocked, BlockedUnrelated) }

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -335,6 +336,9 @@ func (s *source) report(run *report.Run) {
 		s.request.background(s.apply.Report).Emit(unread)
 	}
 	s.noteIgnoredLift()
+	if s.awaitsPromotion && s.view.Desired.Revision() == "" {
+		s.note(report.Notice, firstPromotion(s.view).Note("NOTE"))
+	}
 	if skipped := s.units(s.view.State).ExplainSkipped(); skipped != nil {
 		s.note(report.Warning, skipped.Note("SKIP"))
 	}
@@ -348,6 +352,16 @@ func (s *source) report(run *report.Run) {
 		s.applier.ReportLeftOut(run)
 		run.MarkHeld()
 	}
+}
+
+// firstPromotion advises the promotion that gives an environment its first Units.
+func firstPromotion(view *environment.View) *report.Explanation {
+	promotion := remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Converges: true}
+	if sources := view.Rules.AllowedSources(); len(sources) > 1 {
+		promotion.Source = sources[0]
+	}
+	return report.Explain("nothing has been promoted to `%s` yet", view.Environment).
+		Advising("to promote the first release: %s", promotion.Short()).OmittedFromPages()
 }
 
 // units returns the Units that the run covers in a state.

@@ -158,6 +158,9 @@ func (t *Terminal) nextSteps(run report.Run) (steps []string) {
 	if step := t.brief.afterFailure(run); step != "" {
 		steps = append(steps, step)
 	}
+	if step := afterDrift(run); step != "" {
+		steps = append(steps, step)
+	}
 	if _, idle := report.NoOp(run); idle && run.Operation == report.OpPlan && len(run.Units) > 0 {
 		steps = append(steps, "no tool ran; to check the live resources: gitopsctr verify -e "+run.Environment)
 	}
@@ -193,4 +196,18 @@ func (b *briefState) afterFailure(run report.Run) string {
 	}
 	unfinished := report.Named(run, report.Failed, report.Skipped, report.Waiting)
 	return run.Services.Selecting(remedy.Remedy{Operation: remedy.Converge, Environment: run.Environment}, unfinished).Short()
+}
+
+// afterDrift returns the command that repairs the drifted Units, or "" if there are none. It leaves out those that Argo CD must sync.
+func afterDrift(run report.Run) string {
+	drifted := report.Matching(run, func(u report.UnitResult) bool { return u.NeedsRepair() && !u.Delivery.Observed })
+	repair := remedy.Remedy{Operation: remedy.Reapply, Environment: run.Environment}
+	switch len(drifted) {
+	case 0:
+		return ""
+	case 1:
+		repair.Name = drifted[0]
+		return "to undo the drift: " + repair.Short()
+	}
+	return "to undo the drift of each Unit: " + repair.Short()
 }

@@ -103,9 +103,8 @@ func (f DriftFacts) age(u report.UnitResult) string {
 
 // driftSteps says how to repair the drift, or to keep it. A Unit whose document was removed is to be deleted instead.
 func (l layout) driftSteps() (steps []string) {
-	needsRepair := func(u report.UnitResult) bool { return u.Is(report.Drifted) && u.DeleteWith == nil }
-	drifted := report.Matching(l.run, func(u report.UnitResult) bool { return needsRepair(u) && !u.Delivery.Observed })
-	unsynced := report.Matching(l.run, func(u report.UnitResult) bool { return needsRepair(u) && u.Delivery.Observed })
+	drifted := report.Matching(l.run, func(u report.UnitResult) bool { return u.NeedsRepair() && !u.Delivery.Observed })
+	unsynced := report.Matching(l.run, func(u report.UnitResult) bool { return u.NeedsRepair() && u.Delivery.Observed })
 	if len(report.Named(l.run, report.Failed)) > 0 {
 		steps = append(steps, "Fix the cause of the error, or "+link("run the job again", l.FullText)+".")
 	}
