@@ -81,9 +81,10 @@ func addQuotedStrings(hidden *plans.Secrets, value string) {
 // exposedVariables returns a warning for each variable that gets a secret but is not sensitive. The warning must come while the run has
 // the secret, because a later plan that removes it cannot redact its old value.
 func (c *cli) exposedVariables() (warnings []string) {
+	env := c.unit.Env.Apply(c.options.Env) // c.env also has the inputs of Terragrunt
 	for _, v := range c.module.Variables {
 		name := "TF_VAR_" + v.Name
-		value, _ := driver.Lookup(c.env, name)
+		value, _ := driver.Lookup(env, name)
 		isRedacted := c.options.Mask.String(value) != value
 		if isRedacted && !v.Secret && !v.Ephemeral && c.carriesSecret(name) {
 			warnings = append(warnings, fmt.Sprintf("The variable %q gets a secret but is not sensitive, so plans show values that are "+

@@ -78,7 +78,7 @@ func TestSecretInAVariableThatIsNotSensitiveIsWarnedOf(t *testing.T) {
 		"a value that is no secret":  {variable: "mail_key", spec: "{}", unmasked: true},
 	} {
 		declaration := fmt.Sprintf("variable %q { %s }", test.variable, test.declaration)
-		c := &cli{options: &Options{Mask: driver.NewMasker()}, env: []string{"TF_VAR_" + test.variable + "=" + value},
+		c := &cli{options: &Options{Mask: driver.NewMasker(), Env: []string{"TF_VAR_" + test.variable + "=" + value}},
 			spec:   document.As[spec](decodeMapping(t, test.spec)),
 			module: config.ReadModule(fstest.MapFS{"main.tf": {Data: []byte(declaration)}}, ".", false)}
 		if !test.unmasked {
