@@ -72,8 +72,8 @@ func TestOnlyAGapOfThePlanExcusesItsError(t *testing.T) {
 			plan, err := d.Plan(t.Context(), u)
 			said := fmt.Sprint(err, plan.Warnings)
 			switch {
-			case strings.Contains(said, "gitopsctr_"):
-				t.Errorf("want only the user's names, got %s", said)
+			case strings.Contains(said, "gitopsctr_"), strings.Contains(f.Log.String(), "local.gitopsctr_"):
+				t.Errorf("want only the user's names, got %s and the log:\n%s", said, f.Log)
 			case c.fails == "" && (err != nil || plan.Inexact == ""):
 				t.Errorf("want an inexact plan, got %s", said)
 			case c.fails != "" && (!plan.FailsAnyway || !strings.Contains(said, c.fails)):

@@ -48,6 +48,7 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 	if err := os.WriteFile(in.EmptyState, []byte(emptyState), privateFile); err != nil {
 		return nil, err
 	}
+	pl.unit.Log = userNames{pl.unit.Log} // diagnostics quote the rewritten module
 	return pl.previewInputs(ctx, in, gaps)
 }
 

@@ -2,6 +2,7 @@ package terraform
 
 import (
 	"errors"
+	"io"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
@@ -16,11 +17,23 @@ var (
 	// generatedState those in place of a remote state.
 	generatedName  = lazyregexp.New(`local\.gitopsctr_(?:known_)?(var|local)_`)
 	generatedState = lazyregexp.New(`local\.gitopsctr_(?:known_)?data_terraform_remote_state_`)
+	// generatedValue matches the other generated local values, which stand for nothing that the user wrote.
+	generatedValue = lazyregexp.New(`local\.gitopsctr_\w+(\[\d+\])?`)
 )
 
 // withUserNames restores the references that config.Rewrite has replaced, in a text of the tool.
 func withUserNames(text string) string {
-	return generatedState.ReplaceAllString(generatedName.ReplaceAllString(text, "$1."), remoteStatePrefix)
+	text = generatedName.ReplaceAllString(text, "$1.")
+	text = generatedState.ReplaceAllString(text, remoteStatePrefix)
+	return generatedValue.ReplaceAllString(text, "(planned value)")
+}
+
+// userNames is a writer that applies withUserNames. It takes whole lines.
+type userNames struct{ to io.Writer }
+
+func (w userNames) Write(line []byte) (int, error) {
+	_, err := io.WriteString(w.to, withUserNames(string(line)))
+	return len(line), err
 }
 
 // inUserTerms rewords the failed plan of a rewritten module, whose text the user has never seen. If the tool has only rejected unknown

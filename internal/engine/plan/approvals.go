@@ -1,6 +1,10 @@
 package plan
 
-import "github.com/gitopsctr/gitopsctr/internal/report"
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
+)
 
 // approvals finds the Units that may need a manual approval when they are deployed. A converge compares each Unit's changes
 // with the reviewed plan, so it can stop at a Unit whose plan was incomplete or missing.
@@ -26,13 +30,28 @@ func (s *summary) approvalWarnings(units []report.UnitResult, order []string, re
 		u := s.known.next.Unit(name)
 		isReviewed := u == nil || !u.DeliveredExternally()
 		if a.reasons[name] = a.reason(results[name]); a.reasons[name] != "" && isReviewed {
-			warning := report.Explain("the plan of this Unit is incomplete, so a change that it does not show will need approval").
-				Quoting(a.reasons[name]).UnitProblem(report.Warning, name)
+			e := report.Explain("the plan of this Unit is incomplete, so a change that it does not show will need approval").Quoting(a.reasons[name])
+			if a.repeatsRow(results[name]) {
+				e = e.OmittedFromPages().OmittedFromAnnotations()
+			}
+			warning := e.UnitProblem(report.Warning, name)
 			s.report.Emit(warning)
 			warnings = append(warnings, warning)
 		}
 	}
 	return warnings
+}
+
+// repeatsRow reports whether the warning adds nothing to a Unit's row in the table, which says that it is not planned or may change. It
+// does add a cause that its driver or another environment gives, and the fact that the policy will stop the deployment.
+func (a approvals) repeatsRow(u report.UnitResult) bool {
+	plan := a.known.plans[u.Unit]
+	hasOwnCause := (plan != nil && plan.inexact != "") || a.known.externalGap(u.Unit) != ""
+	policy, _ := a.known.view.Rules.Policy() // the session has read it
+	if hasOwnCause || policy.ReviewedPlan == resource.ReviewRequire {
+		return false
+	}
+	return u.Unplanned() || phrase.IsUncertain(u)
 }
 
 // reason explains why a Unit may do more than its plan shows, or returns "". The reasons of its producers must be set

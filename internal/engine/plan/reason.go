@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -78,9 +79,13 @@ func assuming(unknown bool) reason.List {
 // awaitedValues lists the awaited values with their causes, without duplicates.
 func awaitedValues(awaited []report.Awaited) (values reason.List) {
 	for _, a := range awaited {
-		isListed := func(value reason.Reason) bool { return value.Detail == a.Value && value.Causes.Equal(a.Cause) }
+		name := a.Value
+		if producer, field, _ := strings.Cut(name, "."); strings.HasPrefix(field, "applied.") {
+			name = "the result of " + producer // init writes such a reference for a reader of remote state
+		}
+		isListed := func(value reason.Reason) bool { return value.Detail == name && value.Causes.Equal(a.Cause) }
 		if !slices.ContainsFunc(values, isListed) {
-			values = append(values, reason.Reason{Kind: reason.Value, Detail: a.Value, Causes: a.Cause})
+			values = append(values, reason.Reason{Kind: reason.Value, Detail: name, Causes: a.Cause})
 		}
 	}
 	return values
