@@ -14,7 +14,6 @@ import (
 	"k8s.io/cli-runtime/pkg/resource"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/inuse"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -74,7 +73,7 @@ func (c writingClient) Update(originals, targets kube.ResourceList, options ...k
 // updateAndPrune is Helm's Update, except that it deletes obsolete ConfigMaps and Secrets last, and only if no Job needs them. Until the
 // writes are done, a CronJob may start another Job with the old ones.
 func (c writingClient) updateAndPrune(originals, targets kube.ResourceList, options []kube.ClientUpdateOption) (*kube.Result, error) {
-	settings := originals.Difference(targets).Filter(func(info *resource.Info) bool { return inuse.IsSettings(c.idOf(info)) })
+	settings := originals.Difference(targets).Filter(func(info *resource.Info) bool { return c.idOf(info).IsSettings() })
 	result, err := c.Client.Update(originals.Difference(settings), targets, options...)
 	if err != nil {
 		return result, err

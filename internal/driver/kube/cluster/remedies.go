@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -65,6 +66,15 @@ func Remedy(err error) string {
 			"to rename a Service and keep its port, remove the old Service in one deployment, and add the new one in the next"
 	}
 	return ""
+}
+
+// Kubectl returns a command for a remedy. kubeContext may be "".
+func Kubectl(arguments, namespace, kubeContext string) string {
+	command := "kubectl " + arguments + " --namespace " + namespace
+	if kubeContext != "" {
+		command += " --context " + wording.ShellWord(kubeContext)
+	}
+	return command
 }
 
 // NamePortHolder adds the Service that holds a node port to the error of an apply that needs this port. It returns other errors as

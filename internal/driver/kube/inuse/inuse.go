@@ -25,9 +25,6 @@ func (j Job) Note() string { return "it stays until " + string(j) + " has finish
 // Reason says why such an object was not deleted.
 func (j Job) Reason() string { return "the unfinished " + string(j) + " needs it" }
 
-// IsSettings reports whether an object is a ConfigMap or Secret.
-func IsSettings(id manifest.ID) bool { return id.Is("", "ConfigMap", "Secret") }
-
 // ByJobs returns an unfinished Job for each of the obsolete objects that one needs. A Job does not count if it is obsolete too, or its
 // owner is. Neither do those that the credentials cannot list.
 func ByJobs(ctx context.Context, c *cluster.Cluster, obsolete []manifest.ID) (map[manifest.Key]Job, error) {
@@ -35,7 +32,7 @@ func ByJobs(ctx context.Context, c *cluster.Cluster, obsolete []manifest.ID) (ma
 	var namespaces []string
 	for _, id := range obsolete {
 		isObsolete[id.Key()] = true
-		if IsSettings(id) && !slices.Contains(namespaces, id.Namespace) {
+		if id.IsSettings() && !slices.Contains(namespaces, id.Namespace) {
 			namespaces = append(namespaces, id.Namespace)
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -64,10 +63,7 @@ func claimTemplateRemedy(live, next *unstructured.Unstructured, kubeContext stri
 	if same || !keeps("/spec/selector") {
 		return ""
 	}
-	command := fmt.Sprintf("kubectl delete statefulset %s --namespace %s", live.GetName(), live.GetNamespace())
-	if kubeContext != "" {
-		command += " --context " + wording.ShellWord(kubeContext)
-	}
+	command := cluster.Kubectl("delete statefulset "+live.GetName(), live.GetNamespace(), kubeContext)
 	return "keep the live volumeClaimTemplates, or run " + command + " --cascade=orphan and deploy again; " +
 		"that keeps its pods and claims, and existing claims keep their size and class"
 }

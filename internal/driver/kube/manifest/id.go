@@ -83,6 +83,9 @@ func (i ID) IsCRD() bool { return i.Is("apiextensions.k8s.io", "CustomResourceDe
 // IsSecret reports whether the object is a Secret.
 func (i ID) IsSecret() bool { return i.Is("", "Secret") }
 
+// IsSettings reports whether the object is a ConfigMap or Secret.
+func (i ID) IsSettings() bool { return i.Is("", "ConfigMap", "Secret") }
+
 // IsJob reports whether the object is a Job.
 func (i ID) IsJob() bool { return i.Is("batch", "Job") }
 

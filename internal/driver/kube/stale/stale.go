@@ -17,7 +17,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/inuse"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -48,7 +47,7 @@ func Warnings(u driver.Unit, declared manifest.Objects, changes []diff.Change) (
 
 // changedKeys returns the keys that a change adds to an existing ConfigMap or Secret, edits or removes.
 func changedKeys(c diff.Change) map[string]bool {
-	if !inuse.IsSettings(c.ID) || c.Before == nil || c.After == nil {
+	if !c.IsSettings() || c.Before == nil || c.After == nil {
 		return nil
 	}
 	dataOf := func(state *unstructured.Unstructured) map[string]any {
