@@ -182,6 +182,8 @@ func (c *comparer) addStoredObjects(all []*effect) ([]*effect, error) {
 		c.intent.writer.remember(stored.objects, current)
 		if current {
 			pairHooks(all, stored.hooksOf(c.intent.step))
+		} else if mayExist && c.intent.step == rollback {
+			pairOverwrittenSettings(all, stored)
 		}
 		for _, obj := range stored.objects {
 			e := byKey[obj.Key()]

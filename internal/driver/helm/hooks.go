@@ -65,6 +65,29 @@ func pairHooks(all []*effect, stored []object) {
 	}
 }
 
+// pairOverwrittenSettings corrects storedHook for the settings that a failed revision has written. The deployed revision is often the
+// target of the rollback, so a comparison with that would call them unchanged.
+func pairOverwrittenSettings(all []*effect, failed *rendering) {
+	for _, written := range failed.hooks {
+		ran := func(hook *release.Hook) bool {
+			return written.isRecordedAs(hook) && !hook.LastRun.StartedAt.Before(beginningOf(failed.revision))
+		}
+		if !written.IsSettings() || !slices.ContainsFunc(failed.revision.Hooks, ran) {
+			continue
+		}
+		for _, e := range all {
+			if e.next != nil && e.next.hook != "" && e.Key() == written.Key() {
+				e.storedHook = &written
+			}
+		}
+	}
+}
+
+// isRecordedAs reports whether a hook of a stored revision is the object.
+func (obj *object) isRecordedAs(hook *release.Hook) bool {
+	return hook.Kind == obj.Kind && hook.Name == obj.Name
+}
+
 // deletionsByHook checks whether the delete policy of a hook removes a live object that holds data. If it does so before the hook
 // runs, the effect becomes a replacement. If it does so afterwards, that deletion is returned.
 func (c *comparer) deletionsByHook(ctx context.Context, e *effect) ([]diff.Change, error) {

@@ -2,13 +2,24 @@ package helm
 
 import (
 	"context"
+	"slices"
 
 	"helm.sh/helm/v4/pkg/action"
 	"helm.sh/helm/v4/pkg/kube"
+	releaser "helm.sh/helm/v4/pkg/release"
+	release "helm.sh/helm/v4/pkg/release/v1"
+	helmstorage "helm.sh/helm/v4/pkg/storage/driver"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // rollBack deploys the manifests of a stored revision again: an earlier one for a rollback, or the deployed one to repair drift.
 func (d *deployer) rollBack(ctx context.Context) error {
+	revisions := d.helm.config.Releases
+	stored := revisions.Driver
+	revisions.Driver = restoringStorage{stored, d.intent.rendering.hooks}
+	defer func() { revisions.Driver = stored }()
+
 	a := action.NewRollback(d.helm.config)
 	a.Version = d.intent.target.Version
 	a.DisableHooks = d.intent.step == restore
@@ -27,4 +38,30 @@ func (d *deployer) rollBack(ctx context.Context) error {
 		return nil
 	}
 	return d.claim()
+}
+
+// A restoringStorage makes Helm run the settings that a rollback restores (see manifest.Object.IsRestoredIn). Helm takes the events of a
+// hook from the stored revision, so they are added as it reads that. The record of that revision stays as it is.
+type restoringStorage struct {
+	helmstorage.Driver
+	// hooks are those of the rollback's target.
+	hooks []object
+}
+
+// Get implements helmstorage.Queryor.
+func (s restoringStorage) Get(key string) (releaser.Releaser, error) {
+	stored, err := s.Driver.Get(key)
+	revision, ok := stored.(*release.Release)
+	if err != nil || !ok {
+		return stored, err
+	}
+	for _, hook := range revision.Hooks {
+		for _, event := range []release.HookEvent{release.HookPreRollback, release.HookPostRollback} {
+			isRestored := func(obj object) bool { return obj.isRecordedAs(hook) && obj.IsRestoredIn(manifest.Phase(event)) }
+			if slices.ContainsFunc(s.hooks, isRestored) && !slices.Contains(hook.Events, event) { // an earlier rollback may have added it
+				hook.Events = append(hook.Events, event)
+			}
+		}
+	}
+	return revision, nil
 }

@@ -168,8 +168,9 @@ func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.V
 // mayEnd reports whether an objection may be gone when Helm writes the object, for a reason that the judge does not know.
 func (c *comparer) mayEnd(e *effect, err error) bool {
 	if c.judge.Planning {
-		hookMayDelete := cluster.IsImmutable(err) && len(c.intent.rendering.hooksOf(c.intent.step)) > 0
-		valueMayCure := len(e.next.unknown) > 0 && cluster.IsInvalid(err) && !c.judge.FailsAnyway(err)
+		hookMayDelete := cluster.IsImmutable(err) && c.intent.hasPreHook()
+		awaitsValue := len(c.intent.values.unknown) > 0 && len(e.next.unknown) > 0 // without a producer, such fields are only generated
+		valueMayCure := awaitsValue && cluster.IsInvalid(err) && !c.judge.FailsAnyway(err)
 		return hookMayDelete || valueMayCure || cluster.IsNamespaceMissing(err) // another Unit may create the Namespace
 	}
 	if c.rolledBack {
@@ -186,9 +187,13 @@ func (c *comparer) mayEnd(e *effect, err error) bool {
 
 // hookMayCure reports whether a pre hook may remove the cause of a refusal, for example by deleting the object or upgrading its CRD.
 func (c *comparer) hookMayCure(ctx context.Context, e *effect) bool {
-	runsFirst := func(hook object) bool { return hook.RunsIn(manifest.Phase("pre-" + c.intent.step)) }
-	if !slices.ContainsFunc(c.intent.rendering.hooks, runsFirst) {
+	if !c.intent.hasPreHook() {
 		return false
 	}
 	return !cluster.IsAlwaysInvalid(e.ID, c.cluster.ValidateNew(ctx, c.spec.owned(e.next.Body()), c.judge.ClientSide))
+}
+
+// hasPreHook reports whether the chart has a hook that runs before the step's writes. The settings that a rollback restores do not count.
+func (in *intent) hasPreHook() bool {
+	return slices.ContainsFunc(in.rendering.hooks, func(hook object) bool { return hook.Names(manifest.Phase("pre-" + in.step)) })
 }

@@ -90,7 +90,18 @@ func (o Objects) In(phases ...Phase) Objects {
 
 // RunsIn reports whether the hook runs in any of the phases.
 func (o Object) RunsIn(phases ...Phase) bool {
-	return slices.ContainsFunc(phases, func(p Phase) bool { return listed(o.annotation(hookAnnotation), string(p)) })
+	return slices.ContainsFunc(phases, func(p Phase) bool { return o.Names(p) || o.IsRestoredIn(p) })
+}
+
+// Names reports whether the hook's annotation has a phase.
+func (o Object) Names(p Phase) bool { return listed(o.annotation(hookAnnotation), string(p)) }
+
+// IsRestoredIn reports whether a phase of a rollback runs the hook although its annotation lacks that phase. Charts make a ConfigMap or
+// Secret an upgrade hook so that a migration can read it. The pods read it too, so a rollback must restore it, which Helm does not.
+// One that is deleted after its phase has nothing to restore.
+func (o Object) IsRestoredIn(p Phase) bool {
+	ofUpgrade := (p == PreRollback && o.Names(PreUpgrade)) || (p == PostRollback && o.Names(PostUpgrade))
+	return ofUpgrade && o.IsSettings() && !o.Names(p) && !o.HasPolicy(OnSuccess)
 }
 
 // HasPolicy reports whether the hook has a delete policy. The default is BeforeCreation.

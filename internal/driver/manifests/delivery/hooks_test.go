@@ -10,11 +10,11 @@ import (
 func TestWhichHooksRun(t *testing.T) {
 	var hooks string
 	for _, phase := range []string{"install", "upgrade", "rollback"} {
-		hooks += configMap(hook(phase, "post-"+phase, ""))
+		hooks += object("v1", "ServiceAccount", hook(phase, "post-"+phase, ""), "")
 	}
 	runs := func(phase, action, deployed string, given func(*fixture)) row {
-		return row{chart: true, deployed: deployed, given: given, next: changed("a") + hooks, plan: action + " ConfigMap a; create ConfigMap " + phase,
-			writes: "apply ConfigMap a; apply ConfigMap " + phase}
+		return row{chart: true, deployed: deployed, given: given, next: changed("a") + hooks, plan: action + " ConfigMap a; create ServiceAccount " + phase,
+			writes: "apply ConfigMap a; apply ServiceAccount " + phase}
 	}
 	byHelm := runs("upgrade", "update", "", func(f *fixture) { f.Apply("helm", configMap("a, annotations: {meta.helm.sh/release-name: web}")) })
 	byHelm.writes = "patch ConfigMap a; " + byHelm.writes
@@ -25,12 +25,16 @@ func TestWhichHooksRun(t *testing.T) {
 		"a rollback":                    runs("rollback", "update", a, func(f *fixture) { f.unit.Mode.RolledBack = true }),
 		"after Helm":                    byHelm,
 		"after the records were lost":   runs("upgrade", "update", "", func(f *fixture) { f.Apply(manager, a) }),
-		"after a failed installation":   runs("install", "update", "", func(f *fixture) { f.interrupt(reconcile, a+hooks, "apply ConfigMap shop/install") }),
+		"after a failed installation":   runs("install", "update", "", func(f *fixture) { f.interrupt(reconcile, a+hooks, "apply ServiceAccount shop/install") }),
 		"beside an object that is kept": runs("install", "update", "", func(f *fixture) { f.Apply(manager, configMap("a"+kept)) }),
 		"none without a change":         {chart: true, deployed: a + hooks, next: a + hooks, then: func(f *fixture) { f.wantAttempts(0) }},
 		"none in a drift check":         {chart: true, deployed: a, next: a + hooks, run: verify, says: "drifted: false"},
 		"a definition is served before its objects": {chart: true, next: strings.Replace(things, "things.example.test, ", hook("things.example.test", "pre-install", ""), 1) +
 			thing(hook("z", "pre-install", "")), plan: "create " + crd + "; create Thing z", writes: "apply " + crd + "; apply Thing z"},
+		"a rollback restores settings": {chart: true, deployed: a, given: func(f *fixture) { f.unit.Mode.RolledBack = true },
+			next: changed("a") + configMap(hook("pre", "pre-upgrade", "")) + secret(hook("post", "post-upgrade", "")) + secret(hook("key", "pre-install", "")) +
+				configMap(hook("transient", "pre-upgrade", "hook-succeeded")) + job(hook("migrate", "pre-upgrade", ""), "Complete"),
+			plan: "create ConfigMap pre; update ConfigMap a; create Secret post", writes: "apply ConfigMap pre; apply ConfigMap a; apply Secret post"},
 		"no tests": {chart: true, next: a + test, plan: "create ConfigMap a", writes: "apply ConfigMap a"},
 		"a test that is awaited": {chart: true, settings: "wait: [{resource: job/test, namespace: shop, condition: Current}]", next: test, run: plan,
 			plan: "create Job test; create ConfigMap fixture"},

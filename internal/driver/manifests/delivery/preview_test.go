@@ -126,6 +126,7 @@ func TestFailedDryRuns(t *testing.T) {
 	plans := func(says string, given func(*fixture)) row {
 		return row{given: given, next: inTeam, run: plan, plan: "create ConfigMap team/a", says: says}
 	}
+	immutable := failing("try apply ConfigMap shop/a", kubetest.ErrImmutable)
 	overQuota := failing("try apply ConfigMap shop/app", kubetest.ErrQuota)
 	runRows(t, map[string]row{
 		"an invalid object stops all": {given: failing("try apply ConfigMap", kubetest.ErrInvalid), next: team + a, fails: "correct the manifest"},
@@ -181,6 +182,15 @@ func TestFailedDryRuns(t *testing.T) {
 		}},
 		"a quota after a pre hook": {chart: true, given: overQuota, next: a + app + configMap(hook("h", "pre-install", "")),
 			plan: "create ConfigMap h; create ConfigMap a; create ConfigMap app", writes: "apply ConfigMap h", fails: "exceeded quota"},
+		"an immutable field that a hook may free": {chart: true, deployed: a, given: immutable, next: changed("a") + job(hook("h", "pre-upgrade", ""), "Complete"),
+			run: plan, plan: "create Job h; update ConfigMap a", says: "may fail too"},
+		"whose hook runs too late": {chart: true, deployed: a, given: immutable, next: changed("a") + job(hook("h", "post-upgrade", ""), "Complete"),
+			run: plan, fails: "immutable"},
+		"whose rollback only restores a setting": {chart: true, deployed: a, next: changed("a") + configMap(hook("h", "pre-upgrade", "")), fails: "immutable",
+			given: func(f *fixture) {
+				immutable(f)
+				f.unit.Mode.RolledBack = true
+			}},
 		"a policy that stays": {deployed: team, given: failing("try apply ConfigMap", kubetest.ErrPolicy), next: team + inTeam, run: plan, fails: "denied the request"},
 		"a missing type":      {next: thing("t"), run: plan, fails: "add the CustomResourceDefinition"},
 		"that a peer defines": {given: func(f *fixture) { f.peer("db", things, "") }, next: thing("t"), run: plan, plan: "create Thing t", says: unchecked},

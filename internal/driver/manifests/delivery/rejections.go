@@ -116,12 +116,13 @@ func (v *previewer) prospect(ctx context.Context, set *changeSet, w *write, mode
 	updatesNamespace := func(other *write) bool {
 		return other.IsNamespace() && other.Name == w.Namespace && other.Action == diff.Update
 	}
+	hasPreHook := slices.ContainsFunc(set.preHooks, func(h hookRun) bool { return !h.object.IsRestoredIn(h.phase) })
 	switch {
 	case (mode == forPlan || isNew) && v.prerequisiteComes(ctx, w):
 		return judge.Ends
 	case isNew && cluster.IsAlwaysInvalid(w.ID, err):
 		return judge.Stays
-	case len(set.preHooks) > 0 && (mode == forApply || cluster.IsKindMissing(err)): // a hook may remove the cause
+	case hasPreHook && (mode == forApply || cluster.IsKindMissing(err) || cluster.IsImmutable(err)): // a hook may remove the cause
 	case cluster.IsMissingPrerequisite(err) && v.peers.unpredictable(): // another Unit may create the prerequisite
 	case isNew && cluster.IsAdmissionDenial(err) && slices.ContainsFunc(set.writes, updatesNamespace): // new labels may select other policies
 	default:
