@@ -43,6 +43,8 @@ type Inventory struct {
 	// Digest is that of the deployed payload.
 	Digest  string           `json:"digest"`
 	Entries []InventoryEntry `json:"entries"`
+	// Shared are the IDs of objects that the Unit applies without owning them. Only Adopter.Declares sets them.
+	Shared []string `json:"-"`
 }
 
 // An InventoryEntry is one object, identified in a format of the driver's choice.
@@ -78,7 +80,7 @@ type Neighbor struct {
 	Spec  *document.Node
 	State NeighborState
 	// Declares returns the objects of that document, or none if the Unit cannot declare the object with the ID. It may call the Unit's
-	// driver, so use it only before a deletion.
+	// driver, so use it only before a deletion or a refusal.
 	Declares func(ctx context.Context, id string) (Inventory, error)
 }
 

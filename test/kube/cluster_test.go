@@ -59,7 +59,9 @@ func connect(t testing.TB, change ...func(*manifests.Options)) *cluster {
 	client, err := dynamic.NewForConfig(config)
 	check(t, err)
 	c := &cluster{t: t, kubeconfig: kubeconfig, config: config, client: client, log: &transcript{}}
-	c.options = manifests.Options{Env: []string{"KUBECONFIG=" + kubeconfig}, Mask: driver.NewMasker()}
+	program, err := os.Executable()
+	check(t, err)
+	c.options = manifests.Options{Program: program, Env: []string{"KUBECONFIG=" + kubeconfig}, Mask: driver.NewMasker()}
 	for _, f := range change {
 		f(&c.options)
 	}
@@ -117,7 +119,13 @@ func (c *cluster) unit(text, delivery string, previous *document.Node) driver.Un
 	c.t.Helper()
 	source := c.t.TempDir()
 	check(c.t, os.WriteFile(filepath.Join(source, "all.yaml"), []byte(c.fill(text)), 0o644))
-	spec, err := document.Decode("spec.yaml", []byte("source: {path: .}\nmaterialize: {type: plain, paths: null, allowSecrets: true}\ndelivery: "+c.fill(delivery)+"\n"))
+	return c.renderedUnit(source, "{type: plain, paths: null, allowSecrets: true}", delivery, previous)
+}
+
+// renderedUnit is unit for the files of a directory.
+func (c *cluster) renderedUnit(source, materialize, delivery string, previous *document.Node) driver.Unit {
+	c.t.Helper()
+	spec, err := document.Decode("spec.yaml", []byte(c.fill("source: {path: .}\nmaterialize: "+materialize+"\ndelivery: "+delivery+"\n")))
 	check(c.t, err)
 	payload, err := c.driver.Materialize(c.t.Context(), driver.Rendering{Spec: spec, SourceDir: source, TempDir: c.t.TempDir(), Log: io.Discard})
 	check(c.t, err)

@@ -23,7 +23,7 @@ type prediction struct {
 	fails   string
 	lenient bool
 	// unnoticed are the gaps with which the plan passes although the deployment fails.
-	unnoticed gap
+	unnoticed, unnoticedByHelm3 gap
 }
 
 // A gap is a set of things that a plan lacks.
@@ -45,7 +45,7 @@ func predictions() []prediction {
 		{name: "a number as a variable", container: "env: [{name: PORT, value: 8080}]", fails: "string", unnoticed: noCluster},
 		{name: "a changed selector", edit: [2]string{"app: web", "app: web, team: a"}, fails: "immutable", unnoticed: noCluster | pendingProducer},
 		{name: "a port out of range", container: "ports: [{containerPort: 99999}]", fails: "65535", unnoticed: noCluster | noDryRuns},
-		{name: "a malformed custom resource", more: thing("a", "v1", "size: big"), fails: "size", unnoticed: noCluster | noDryRuns | pendingProducer},
+		{name: "a malformed custom resource", more: thing("a", "v1", "size: big"), fails: "size", unnoticed: noCluster | pendingProducer, unnoticedByHelm3: noDryRuns},
 		{name: "a malformed hook", more: job("migrate", "one", hook, "parallelism: many"), fails: "parallelism", unnoticed: noCluster},
 		{name: "misindented limits", container: "limits: {memory: 1Gi}", fails: "limits", lenient: true, unnoticed: noCluster},
 		{name: "a sound change", container: "resources: {limits: {cpu: 0.5, memory: 1Gi}}, env: null, readinessProbe: {httpGet: {port: web}}"},
@@ -119,6 +119,9 @@ func (p *predictor) writeApp(row prediction) {
 func (p *predictor) compare(row prediction, pending gap) {
 	if row.lenient && p.kind == helm3Kind {
 		row.fails = ""
+	}
+	if p.kind == helm3Kind {
+		row.unnoticed |= row.unnoticedByHelm3
 	}
 	p.writeApp(row)
 	p.push()

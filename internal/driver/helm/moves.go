@@ -135,5 +135,10 @@ func (o *operation) declares(ctx context.Context) (driver.Inventory, error) {
 	for _, obj := range in.rendering.objects {
 		inventory.Entries = append(inventory.Entries, driver.InventoryEntry{ID: obj.Encode()})
 	}
+	if o.spec.CRDs == upgradeCRDs {
+		for _, crd := range in.rendering.crds {
+			inventory.Shared = append(inventory.Shared, crd.Encode())
+		}
+	}
 	return inventory, nil
 }

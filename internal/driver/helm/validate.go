@@ -23,7 +23,7 @@ import (
 
 // newJudge returns the judge of an intent's writes.
 func (o *operation) newJudge(in *intent) judge.Judge {
-	return judge.Judge{Cluster: o.cluster, Schemas: precheck.NewSchemas(o.cluster), RolledBack: o.unit.Mode.RolledBack,
+	return judge.Judge{Cluster: o.cluster, Schemas: precheck.NewSchemas(o.cluster), Deployers: o.deployers, RolledBack: o.unit.Mode.RolledBack,
 		MadeUp: in.values.madeUp, ClientSide: !in.writer.serverSide, Pending: o.unit.Upstream.Pending, Deployed: maps.Keys(in.writer.deployed),
 		KubeContext: o.spec.Cluster.KubeContext, Explain: explainRefusal, Warn: o.out.Warn}
 }
@@ -53,7 +53,7 @@ func (c *comparer) validatePlan(ctx context.Context) error {
 	for i := range c.intent.effects {
 		e := &c.intent.effects[i]
 		if e.next != nil && e.next.hook != "" {
-			e.tried = c.tryHook(e)
+			e.tried = c.tryHook(ctx, e)
 		}
 		verdict := c.decide(ctx, e, e.tried)
 		if verdict.Unchecked != "" {
@@ -138,12 +138,12 @@ func (w write) failedWith(e *effect, err error) judge.Write {
 
 // tryHook is tryWrite for a hook, which is created anew and gets no dry run. Helm reads a hook only when it runs, so the release may
 // have added its type by then.
-func (c *comparer) tryHook(e *effect) judge.Write {
+func (c *comparer) tryHook(ctx context.Context, e *effect) judge.Write {
 	w := judge.Write{ID: e.ID, Body: e.next.Body()}
 	if c.lacksType(e.ID) && !judge.Redefines(c.intent.rawChanges(), e.ID) {
 		c.out.Warn("the hook %s was not checked, and fails unless the cluster gets its kind first", e.ID)
 	}
-	w.Err = c.judge.Precheck(w)
+	w.Err = c.judge.Precheck(ctx, w)
 	return w
 }
 

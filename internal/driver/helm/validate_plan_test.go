@@ -16,6 +16,11 @@ func TestRefusalsInAPlan(t *testing.T) {
 	set := func(service string) string {
 		return manifestOf("apps/v1 StatefulSet", "name: db", "spec: {serviceName: "+service+"}")
 	}
+	claim := func(size string) string {
+		return manifestOf(claimKind, "name: data", "spec: {resources: {requests: {storage: "+size+"}}}")
+	}
+	bound := edited("controller", manifestOf(claimKind, "name: data", "status: {capacity: {storage: 2Gi}}"))
+	immutable := []string{"error:", "field is immutable"}
 	hook := hookOf("Pod", "clean", "pre-upgrade", "")
 	runScenarios(t, planning, map[string]scenario{
 		"an unknown kind":                  {chart: database, want: wantFailure},
@@ -42,7 +47,12 @@ func TestRefusalsInAPlan(t *testing.T) {
 		"of a custom resource":          {given: given(applied("operator", definition("v1")), readOnly), chart: annotated("example.test/v1 Database", "a", "x: 600"), want: wantFailure},
 		"of a release of Helm 3":        {given: given(deployed(aOne, ""), clientSide), chart: annotated("ConfigMap", "a", "x: 600"), want: wantFailure},
 		"an annotation without a value": {given: given(readOnly), chart: annotated("ConfigMap", "a", "x: null"), want: []string{"not validated"}},
-		"that a hook may delete":        {given: given(deployed(set("a"), ""), readOnly), chart: set("b") + hook, want: []string{"WARN", "immutable"}},
+		"whose hook runs too late":      {given: given(deployed(set("a"), ""), readOnly), chart: set("b") + hookOf("Pod", "clean", "post-upgrade", ""), want: immutable},
+		"beside a random value":         {given: given(deployed(set("a"), ""), readOnly), chart: set("b, x: {{ randAlpha 9 }}"), want: immutable},
+		"beside a value of a producer": {given: given(deployed(set("a"), ""), failing("try", kubetest.ErrImmutable)), chart: set("'{{ .Values.x }}'"),
+			fields: "values: {x: b}", unit: with(func(u *driver.Unit) { u.Unknown = []string{"/values/x"} }), want: []string{"WARN", "immutable"}},
+		"a smaller claim, read-only": {given: given(deployed(claim("2Gi"), ""), bound, readOnly), chart: claim("1Gi"), want: []string{"error:", "commit 2Gi"}},
+		"that a hook may delete":     {given: given(deployed(set("a"), ""), readOnly), chart: set("b") + hook, want: []string{"WARN", "immutable"}},
 	})
 }
 

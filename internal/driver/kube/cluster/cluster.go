@@ -72,6 +72,15 @@ func (c *Cluster) Resource(id manifest.ID) (dynamic.ResourceInterface, error) {
 	return c.Dynamic.Resource(mapping.Resource).Namespace(id.Namespace), nil
 }
 
+// DefinitionOf returns the ID that the CustomResourceDefinition of an object's type would have. It fails for an unknown type.
+func (c *Cluster) DefinitionOf(id manifest.ID) (manifest.ID, error) {
+	mapping, err := c.mapper.RESTMapping(id.GVK().GroupKind())
+	if err != nil {
+		return manifest.ID{}, err
+	}
+	return manifest.ID{APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition", Name: mapping.Resource.GroupResource().String()}, nil
+}
+
 // servedResource is like Resource, but falls back to another API version if the cluster no longer serves the object's own. Objects
 // outlive the version in which they were applied.
 func (c *Cluster) servedResource(id manifest.ID) (dynamic.ResourceInterface, error) {

@@ -43,6 +43,37 @@ func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructur
 	return reason
 }
 
+// Redefiner describes another Unit that has yet to be deployed and applies the CustomResourceDefinition of an object, or returns "". A Unit
+// whose objects are unknown does not count, because its own plan fails.
+func (f *Finder) Redefiner(ctx context.Context, id manifest.ID) string {
+	crd, err := f.cluster.DefinitionOf(id)
+	if err != nil {
+		return ""
+	}
+	isDefinition := func(entry driver.InventoryEntry) bool {
+		declared, err := manifest.DecodeID(entry.ID)
+		return err == nil && declared.IsCRD() && declared.Name == crd.Name
+	}
+	for _, n := range f.Neighbors() {
+		if n.State == driver.NeighborDeployed {
+			continue
+		}
+		inventory, err := n.Declares(ctx, crd.Encode())
+		if err != nil || f.isElsewhere(inventory) {
+			continue
+		}
+		if slices.ContainsFunc(inventory.Entries, isDefinition) || slices.Contains(inventory.Shared, crd.Encode()) {
+			return f.describe(n)
+		}
+	}
+	return ""
+}
+
+// isElsewhere reports whether the objects of an inventory are known to be in another cluster.
+func (f *Finder) isElsewhere(inventory driver.Inventory) bool {
+	return inventory.Location != "" && !f.identity.Same(cluster.Identity(inventory.Location))
+}
+
 // describe names a neighbor in a message.
 func (f *Finder) describe(n driver.Neighbor) string {
 	switch {
@@ -63,8 +94,7 @@ func (f *Finder) declaredBy(ctx context.Context, n driver.Neighbor, id manifest.
 	}
 	inventory, err := n.Declares(ctx, id.Encode())
 	// An unknown cluster or namespace counts as the object's, which can only prevent a deletion.
-	elsewhere := inventory.Location != "" && !f.identity.Same(cluster.Identity(inventory.Location))
-	if err != nil || elsewhere {
+	if err != nil || f.isElsewhere(inventory) {
 		return nil, err
 	}
 	for _, entry := range inventory.Entries {

@@ -83,3 +83,27 @@ func TestReasonToKeep(t *testing.T) {
 		})
 	}
 }
+
+func TestRedefiner(t *testing.T) {
+	t.Parallel()
+	const crd = "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: things.example.test}, " +
+		"spec: {group: example.test, scope: Namespaced, names: {plural: things, kind: Thing}, versions: [{name: v1, served: true}]}}"
+	for name, c := range map[string]struct {
+		state                     driver.NeighborState
+		location, manifests, want string
+	}{
+		"pending":            {driver.NeighborPending, "here@server", crd, "Unit db"},
+		"waiting":            {driver.NeighborWaiting, "", crd, "Unit db"},
+		"deployed":           {driver.NeighborDeployed, "here@server", crd, ""},
+		"in another cluster": {driver.NeighborPending, "there@server", crd, ""},
+		"another definition": {driver.NeighborPending, "here@server", strings.ReplaceAll(crd, "things", "others"), ""},
+	} {
+		f := newFixture(t, nil)
+		f.Apply("operator", crd)
+		f.neighbors = f.neighbor("db", c.state, c.location, c.manifests, nil)
+		thing := kubetest.Parse(t, "{apiVersion: example.test/v1, kind: Thing, metadata: {name: a}}")[0]
+		if got := f.finder().Redefiner(t.Context(), thing.ID); got != c.want {
+			t.Errorf("%s: want %q, got %q", name, c.want, got)
+		}
+	}
+}

@@ -21,6 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/forbidden"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -31,6 +32,8 @@ import (
 type Judge struct {
 	Cluster *cluster.Cluster
 	Schemas *precheck.Schemas
+	// Deployers knows the other Units.
+	Deployers *deployers.Finder
 	// Planning is set in a plan, whose credentials may have fewer rights than those of the deployment.
 	Planning bool
 	// RolledBack is set while the Unit deploys a rollback, which should restore as much as it can.

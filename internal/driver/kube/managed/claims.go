@@ -42,6 +42,12 @@ func ShrinksClaim(body, live *unstructured.Unstructured) bool {
 	return err == nil && wanted.Cmp(present) < 0
 }
 
+// RequestsMoreThan reports whether the storage request of a PersistentVolumeClaim exceeds a size.
+func RequestsMoreThan(claim *unstructured.Unstructured, size resource.Quantity) bool {
+	wanted, err := resource.ParseQuantity(requestOf(claim))
+	return err == nil && wanted.Cmp(size) > 0
+}
+
 // ClaimSizeRemedy returns the remedy for a refused manifest that shrinks a claim, or "" for any other.
 func ClaimSizeRemedy(body, live *unstructured.Unstructured) string {
 	if !ShrinksClaim(body, live) {

@@ -33,3 +33,25 @@ func TestRemovalOfAnImmutableField(t *testing.T) {
 		}
 	}
 }
+
+func TestClaimSize(t *testing.T) {
+	for name, row := range map[string]struct {
+		live, capacity, next string
+		refused              bool
+	}{
+		"below the capacity":          {"16Gi", "16Gi", "10Gi", true},
+		"back to the capacity":        {"900Gi", "16Gi", "16Gi", true},
+		"a withdrawn expansion":       {"900Gi", "16Gi", "32Gi", false},
+		"unchanged on a large volume": {"1Gi", "16Gi", "1Gi", false},
+		"larger on a large volume":    {"1Gi", "16Gi", "2Gi", false},
+		"no volume":                   {"16Gi", "null", "10Gi", false},
+	} {
+		claim := func(size, status string) *unstructured.Unstructured {
+			return kubetest.Parse(t, "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a}, spec: {resources: {requests: {storage: "+size+"}}}, "+status+"}")[0].Content
+		}
+		err := precheck.ClaimSize(claim(row.next, ""), claim(row.live, "status: {capacity: {storage: "+row.capacity+"}}"))
+		if (err != nil) != row.refused {
+			t.Errorf("%s: want refused to be %t, got %v", name, row.refused, err)
+		}
+	}
+}

@@ -1,5 +1,5 @@
 // Package precheck stands in for the dry run of an object that a plan cannot send, mostly because its credentials may only read. It finds the
-// two commonest refusals of built-in kinds: a manifest that does not fit the schema, and a change to an immutable field.
+// commonest refusals: a manifest that does not fit the schema, a change to an immutable field of a built-in kind, and a shrunk claim.
 //
 // Its errors have the form of the server's, so that package judge treats them as those of a dry run. An object without an error may still be
 // invalid: the package knows neither the rules for values nor admission policies.
@@ -37,15 +37,20 @@ func NewSchemas(c *cluster.Cluster) *Schemas {
 // it checks only the Types.
 func (s *Schemas) Check(body *unstructured.Unstructured) error {
 	kind := body.GroupVersionKind()
-	if !scheme.Scheme.Recognizes(kind) {
-		return Types(body)
-	}
-	if converter := s.converter(kind.GroupVersion()); converter != nil {
+	if converter := s.converter(kind.GroupVersion()); converter != nil && describes(converter, kind) {
 		if _, err := converter.ObjectToTyped(body); err != nil {
 			return apierrors.NewBadRequest(cluster.WithoutValues(err.Error()))
 		}
 	}
 	return Types(body)
+}
+
+// describes reports whether the schemas of an API version have a kind. The server publishes a new one only after a moment.
+func describes(converter managedfields.TypeConverter, kind schema.GroupVersionKind) bool {
+	empty := &unstructured.Unstructured{}
+	empty.SetGroupVersionKind(kind)
+	_, err := converter.ObjectToTyped(empty)
+	return err == nil
 }
 
 // Types returns the error for a value of the wrong type, or nil. A client-side apply refuses only those, and drops unknown fields.

@@ -179,6 +179,7 @@ func (d *Delivery) attach(ctx context.Context, identity cluster.Identity) {
 	manager := d.peers.manager
 	d.history = &history{cluster: c, identity: identity, owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
 	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out, waiting: d.unit.Waiting}
+	d.peers.deployers = deployers.New(d.unit, c, identity)
 	versions := d.versions()
 	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.Mode, versions)
 	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, judge: d.newJudge(), versions: versions,
@@ -190,7 +191,6 @@ func (d *Delivery) attach(ctx context.Context, identity cluster.Identity) {
 	d.pruner.waiter = d.waiter
 	d.peers.cluster = c
 	d.peers.identity = identity
-	d.peers.deployers = deployers.New(d.unit, c, identity)
 }
 
 // place assigns the default namespace to the objects that need one.

@@ -27,7 +27,7 @@ func (e *rejectedError) Unwrap() error { return e.error }
 // newJudge returns the judge of the Unit's writes.
 func (d *Delivery) newJudge() judge.Judge {
 	madeUp := len(d.unit.MadeUp) > 0 || len(expression.Placeholders(d.unit.Spec)) > 0
-	return judge.Judge{Cluster: d.cluster, Schemas: precheck.NewSchemas(d.cluster), RolledBack: d.unit.Mode.RolledBack,
+	return judge.Judge{Cluster: d.cluster, Schemas: precheck.NewSchemas(d.cluster), Deployers: d.peers.deployers, RolledBack: d.unit.Mode.RolledBack,
 		MadeUp: madeUp, Recreates: d.spec.Delivery.Recreate, Pending: d.unit.Upstream.Pending, Deployed: maps.Keys(d.history.owned),
 		KubeContext: d.spec.Delivery.KubeContext, Warn: d.out.Warn,
 		Explain: func(id manifest.ID, err error) *driver.Error { return applyError(d.spec, id, err) }}
