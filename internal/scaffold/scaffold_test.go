@@ -68,6 +68,14 @@ func TestNewUnitsDeleteTheirResources(t *testing.T) {
 	}
 }
 
+func TestNewChartWaitsForItsJobs(t *testing.T) {
+	t.Parallel()
+	u := decode(t, "a.yaml", []byte(Unit{Name: "a", Kind: "HelmRelease", SourcePath: "."}.YAML()))
+	if !document.As[bool](u.Path("spec", "waitForJobs")) {
+		t.Error("want waitForJobs to be true")
+	}
+}
+
 func TestNewEnvironmentShowsServiceUnitsInAComment(t *testing.T) {
 	t.Parallel()
 	e := Environment{Name: "dev", ChangeGate: "none"}

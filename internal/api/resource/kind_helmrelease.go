@@ -40,6 +40,7 @@ var helmRelease = UnitKind{
   releaseName: "RELEASE"
   namespace: "NAMESPACE"
   createNamespace: true
+  waitForJobs: true  # a Job that fails, such as a migration, fails the deployment
 VALUES
   # secretValues:
   #   /auth/password: {fromOutput: {unit: database, name: password}}

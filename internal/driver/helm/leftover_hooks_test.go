@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
 
-const leftoverAdvice = "add before-hook-creation"
+const leftoverAdvice = "delete that Job, or add before-hook-creation"
 
 func migration(policy, image string) string {
 	return hookOf("batch/v1 Job", "migrate", "pre-upgrade", policy) + "spec: {template: {image: " + image + "}}\n"

@@ -158,6 +158,7 @@ func (o *operation) warnAboutStep(ctx context.Context, in *intent) {
 	o.warnAboutAdoption(in)
 	o.warnAboutForeignReleases(in)
 	o.warnAboutUnready(in)
+	o.warnAboutFailedJobs(in)
 	o.warnAboutStaleVariables(in)
 }
 

@@ -20,6 +20,7 @@ func (o *operation) verify(ctx context.Context) (driver.Drift, error) {
 		return driver.Drift{}, err
 	}
 	o.warnAboutManualRevision(in)
+	o.warnAboutFailedJobs(in)
 	plan := o.out.Plan(in.changes(o.liveRelease, o.secrets))
 	return driver.Drift{Drifted: plan.Changes.Any(), Changes: plan.Changes, Text: plan.Text, Warnings: plan.Warnings}, nil
 }

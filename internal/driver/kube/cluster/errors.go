@@ -53,15 +53,18 @@ func Error(op string, err error) *driver.Error {
 	return e
 }
 
-// These match the messages in which the server repeats a value of the wrong type, and the whole object of a malformed patch.
+// These match the messages in which the server repeats a value of the wrong type, the whole object of a malformed patch, and the whole pod
+// template of a Job.
 var (
 	mistypedValue = lazyregexp.New(`(: expected [a-z ()]+), got .*`)
 	quotedPatch   = lazyregexp.New(`(patch: Invalid value): "(?:[^"\\]|\\.)*"`)
+	quotedPod     = lazyregexp.New(`(spec\.template): Invalid value: [\w.]*\{.*?\}(: field is immutable)`)
 )
 
 // WithoutValues removes the values that could not be decoded from a message of the server. Redaction would miss a secret among them,
-// because YAML has changed its form: an unquoted {password} becomes a map.
+// because YAML has changed its form: an unquoted {password} becomes a map. It also removes a pod template, which buries the cause.
 func WithoutValues(message string) string {
+	message = quotedPod.ReplaceAllString(message, "$1$2")
 	return quotedPatch.ReplaceAllString(mistypedValue.ReplaceAllString(message, "$1"), "$1")
 }
 

@@ -48,3 +48,24 @@ func TestRefusalNamesItsCause(t *testing.T) {
 		t.Errorf("want no advice on permissions for a quota, got %q", got)
 	}
 }
+
+func TestRefusalOfAChangedJob(t *testing.T) {
+	const job, immutable = `Job.batch "migrate" is invalid: `, ": field is immutable"
+	for _, row := range []struct {
+		message, want string
+		deletes       bool
+	}{
+		{job + `spec.template: Invalid value: {"Spec":{"Containers":[{"Name":"a"}]}}` + immutable, job + "spec.template" + immutable, true},
+		{job + `[spec.template: Invalid value: core.PodTemplateSpec{Spec:{}}` + immutable + `, spec.selector: Invalid value: {}` + immutable + "]",
+			job + "[spec.template" + immutable + ", spec.selector: Invalid value: {}" + immutable + "]", true},
+		{job + "spec.template.spec.restartPolicy: Required value", job + "spec.template.spec.restartPolicy: Required value", false},
+		{`Deployment.apps "a" is invalid: spec.selector` + immutable, `Deployment.apps "a" is invalid: spec.selector` + immutable, false},
+	} {
+		if got := WithoutValues(row.message); got != row.want {
+			t.Errorf("want %q, got %q", row.want, got)
+		}
+		if got := Remedy(errors.New(row.message)); strings.Contains(got, "delete the old Job") != row.deletes {
+			t.Errorf("%s: want the advice to delete to be %t, got %q", row.message, row.deletes, got)
+		}
+	}
+}

@@ -21,6 +21,7 @@ var (
 	deniedRequest    = lazyregexp.New(`User "([^"]*)" cannot (\w+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?`)
 	digestInLabel    = lazyregexp.New(`(?i)(labels|selector): Invalid value: "[^"]*@sha256`)
 	repeatedVariable = lazyregexp.New(`\.env: duplicate entries for key \[name="([^"]+)"\]`)
+	changedJob       = lazyregexp.New(`\bJob\.batch "[^"]+" is invalid: .*field is immutable`)
 	allocatedPort    = lazyregexp.New(`nodePort: Invalid value: (\d+): provided port is already allocated`)
 )
 
@@ -64,6 +65,8 @@ func Remedy(err error) string {
 	case allocatedPort.MatchString(text):
 		return "choose another nodePort, or correct the namespace if the Unit is meant to adopt that Service; " +
 			"to rename a Service and keep its port, remove the old Service in one deployment, and add the new one in the next"
+	case changedJob.MatchString(text):
+		return "delete the old Job and deploy again, or give the new one another name"
 	}
 	return ""
 }

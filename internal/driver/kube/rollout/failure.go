@@ -42,7 +42,7 @@ func hookNotes(hooks []workload) (notes []string) {
 		case hook.HasPolicy(manifest.OnFailure): // the driver deletes it now
 		case w.hasFailed() && hook.HasPolicy(manifest.BeforeCreation):
 		case w.hasFailed():
-			notes = append(notes, w.id.String()+" stays and blocks the next run, so "+replaceHookAdvice)
+			notes = append(notes, w.id.String()+" stays and blocks the next run, so "+leftoverAdvice(w.id))
 		case hook.HasPolicy(manifest.BeforeCreation):
 			notes = append(notes, w.id.String()+" may still be running, and a new run replaces it")
 		default:

@@ -13,7 +13,20 @@ import (
 
 // This file explains the Jobs and Pods that an earlier run has left. They run only once, so applying them again starts nothing.
 
-const replaceHookAdvice = "add " + string(manifest.BeforeCreation) + " to its annotation helm.sh/hook-delete-policy"
+// leftoverAdvice returns the remedy for the leftover of a hook. The deletion comes first, because users cannot edit a published chart.
+func leftoverAdvice(hook manifest.ID) string {
+	return fmt.Sprintf("delete that %s, or add %s to its annotation helm.sh/hook-delete-policy", hook.Kind, manifest.BeforeCreation)
+}
+
+// IsFailedJob reports whether a live object is a Job that has failed and is not being deleted. live may be nil.
+func IsFailedJob(live *unstructured.Unstructured) bool {
+	return live != nil && manifest.IDOf(live).IsJob() && HasFailed(live) && live.GetDeletionTimestamp() == nil
+}
+
+// FailedJobWarning returns the warning for a failed Job that a run leaves in place. advice says how to run it again.
+func FailedJobWarning(job manifest.ID, advice string) string {
+	return fmt.Sprintf("%s has failed, and this run does not start it again; %s", job, advice)
+}
 
 // MayMeetLeftover reports whether a hook is a Job or Pod whose earlier object is not deleted before it runs.
 func MayMeetLeftover(hook manifest.Object) bool {
@@ -42,7 +55,7 @@ func ExplainHookError(hook manifest.Object, err error) error {
 }
 
 func leftoverError(hook manifest.ID) error {
-	return fmt.Errorf("the hook %s cannot run, because the %s of an earlier run still exists; %s", hook, hook.Kind, replaceHookAdvice)
+	return fmt.Errorf("the hook %s cannot run, because the %s of an earlier run still exists; %s", hook, hook.Kind, leftoverAdvice(hook))
 }
 
 // failedEarlier reports whether a Job or Pod had already failed before the release.

@@ -12,14 +12,14 @@ import (
 
 // planFailedJobs replaces the failed Jobs that a release is to run again, and warns about the others. A Job runs only once, so applying
 // its unchanged manifest starts nothing.
-func (d *Delivery) planFailedJobs(ctx context.Context, set *changeSet) {
+func (d *Delivery) planFailedJobs(ctx context.Context, set *changeSet, mode purpose) {
 	d.waiter.reruns = map[manifest.Key]string{}
 	for _, w := range set.writes {
 		if !w.keepsFailedJob() {
 			continue
 		}
-		if advice := d.rerunAdvice(ctx, w); advice != "" {
-			d.out.Warn("%s has failed, and this run does not start it again; %s", w.ID, advice)
+		if advice := d.rerunAdvice(ctx, w, mode); advice != "" {
+			d.out.WarnAll(rollout.FailedJobWarning(w.ID, advice))
 			d.waiter.reruns[w.Key()] = advice
 			continue
 		}
@@ -34,20 +34,17 @@ func (d *Delivery) planFailedJobs(ctx context.Context, set *changeSet) {
 
 // keepsFailedJob reports whether a valid write would leave a failed Job in place.
 func (w *write) keepsFailedJob() bool {
-	if !w.IsJob() || !rollout.HasFailed(w.live) {
-		return false
-	}
-	return w.dryRunErr == nil && w.Action != diff.Replace && !terminating(w.live)
+	return rollout.IsFailedJob(w.live) && w.dryRunErr == nil && w.Action != diff.Replace
 }
 
 // rerunAdvice says how to run a failed Job again. It returns "" if this release does so.
-func (d *Delivery) rerunAdvice(ctx context.Context, w *write) string {
-	switch mode := d.unit.Mode; {
+func (d *Delivery) rerunAdvice(ctx context.Context, w *write, mode purpose) string {
+	switch {
 	case !d.previewer.mayReplace(ctx, w):
 		return "to run it again, rename it, because a protected or shared Job is never recreated"
 	case !d.spec.Delivery.Recreate:
 		return "to run it again, set delivery.recreate to true"
-	case mode.Preserve, d.isDeployed(w) && !mode.Reapply:
+	case mode == forVerify, d.unit.Mode.Preserve, d.isDeployed(w) && !d.unit.Mode.Reapply:
 		return "to run it again, use " + d.unit.Remedy(remedy.Reapply).CommandOrForm()
 	}
 	return ""

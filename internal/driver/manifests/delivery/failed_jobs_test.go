@@ -46,6 +46,9 @@ func TestFailedJob(t *testing.T) {
 		"their reapply":      {settings: recreate, deployed: migration, given: ends("Failed", reapply), next: migration, plan: replaces, writes: runs},
 		"their repair":       {settings: recreate, deployed: migration, given: ends("Failed", repair), next: migration},
 		"their drift check":  {settings: recreate, deployed: migration, given: ends("Failed", reapply), next: migration, run: verify, says: "drifted: false"},
+		"which names it":     {settings: recreate, deployed: migration, given: ends("Failed", ordinary), next: migration, run: verify, says: "Job j has failed"},
+		"with a remedy":      {settings: recreate, given: failure, next: migration, run: verify, says: "--reapply", omits: "replace"},
+		"a changed Job":      {deployed: migration, next: migration, run: plan, fails: "delete the old Job", given: failing("try apply Job", kubetest.ErrImmutable)},
 		"a failed return to them": {settings: recreate, deployed: migration, next: migration, plan: replaces, writes: runs, given: func(f *fixture) {
 			f.Delete("Job shop/j")
 			failure(f)
@@ -54,7 +57,7 @@ func TestFailedJob(t *testing.T) {
 }
 
 func TestLeftoverHook(t *testing.T) {
-	const advice = "add before-hook-creation"
+	const advice = "delete that Job, or add before-hook-creation"
 	migration := func(policy, condition string) string { return job(hook("j", "pre-install", policy), condition) }
 	left := func(f *fixture) { f.Apply(manager, migration("hook-succeeded", "Failed")) }
 	fix := migration("hook-succeeded", "Complete")

@@ -241,6 +241,8 @@ func applyError(spec *config.Spec, id manifest.ID, err error) *driver.Error {
 	case !cluster.IsImmutable(err): // keep the general remedy
 	case spec.Delivery.Recreate || irreplaceable(id):
 		e.Fix = "revert the change or delete the object yourself; volumes, Namespaces, CRDs, and protected or shared objects are never recreated"
+	case id.IsJob():
+		e.Fix = "delete the old Job and deploy again, or set delivery.recreate to true to replace it at each change"
 	default:
 		e.Fix = "revert the change, or set delivery.recreate to true to delete and create the object"
 	}

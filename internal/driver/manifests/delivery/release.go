@@ -54,8 +54,8 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 	if err := cluster.Each(ctx, set.writes, func(w *write) error { return d.previewer.preview(ctx, w, mode) }); err != nil {
 		return nil, err
 	}
+	d.planFailedJobs(ctx, set, mode)
 	if mode != forVerify {
-		d.planFailedJobs(ctx, set)
 		if d.found, err = d.survey(ctx, set); err != nil {
 			return nil, err
 		}
