@@ -2,6 +2,7 @@ package kube
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -38,7 +39,9 @@ func TestAdoptionLeavesUndeclaredFields(t *testing.T) {
 		s.contains(s.value("filled", "token"), "issued")
 
 		s.set(web("three", "", "env: [{name: PORT, value: http}]"), noWait)
-		s.lacks(s.converge(0), "WARN")
+		out := s.converge(0)
+		s.contains(out, `not in its manifest: .spec.template.spec.containers[name="web"].env[name="REGION"];`)
+		s.lacks(strings.Replace(out, "WARN", "", 1), "WARN")
 		s.contains(spec(s.get(deployments, "web")), "REGION")
 		s.lacks(spec(s.get(deployments, "web")), "MODE")
 		s.wantOnly(configMaps)

@@ -3,6 +3,7 @@ package kube
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -209,7 +210,9 @@ func TestReadOnlyDriftCheck(t *testing.T) {
 			`{"spec": {"template": {"spec": {"containers": [{"name": "sidecar", "image": "example.test/sidecar"}]}}}}`)
 		s.verify(0)
 		reader := s.asReader()
-		s.lacks(reader.verify(0), "WARN")
+		out := reader.verify(0)
+		s.contains(out, `not in its manifest: .spec.template.spec.containers[name="sidecar"]`)
+		s.lacks(strings.Replace(out, "WARN", "", 1), "WARN")
 
 		s.tool("kubectl", "", "set", "image", "deployment/web", "web=example.test/web:by-hand", "--namespace", s.namespace)
 		s.tool("kubectl", "", "patch", "deployment", "web", "--namespace", s.namespace, "--type=json", "--patch",

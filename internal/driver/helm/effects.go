@@ -54,6 +54,8 @@ type effect struct {
 	tried judge.Write
 	// unadopted are the GitOps tools that keep fields of the object although its manifest has them.
 	unadopted []string
+	// edits are the warnings about the manual edits that the step leaves in the object.
+	edits []string
 }
 
 // A comparer finds the effects of a step before it runs. It compares three states of each object: the manifest that the step would
@@ -127,6 +129,7 @@ func (c *comparer) findEffects(ctx context.Context) error {
 		}
 		conflicts = append(conflicts, e.conflict)
 		c.intent.unadopted.Add(e.ID, e.unadopted)
+		c.out.WarnAll(e.edits...)
 	}
 	if !slices.ContainsFunc(c.intent.effects, func(e effect) bool { return !e.finishedJob }) {
 		c.intent.effects = nil
@@ -249,9 +252,12 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 	if !adopts && !e.shared {
 		e.unadopted = managed.Adoptable(managed.GitOpsManagers, w.body, e.live)
 	}
+	takeover := w.takeover
 	if e.clash = c.findClash(ctx, e, w); e.clash != nil {
 		w.undone = append(w.undone, e.clash.Undone...)
+		takeover.Fields = slices.Concat(takeover.Fields, e.clash.Fields)
 	}
+	e.edits = takeover.EditWarnings(e.next.Body(), w.original, e.live, c.spec.Cluster.KubeContext)
 	keepsSize := w.keptSize != ""
 	if keepsSize {
 		c.out.Warn("%s", w.keptSize)

@@ -8,7 +8,7 @@
 //   - A deployer applies manifests for a user: a Unit, kubectl apply or Helm. A [Takeover] passes the fields of earlier deployers
 //     to the present one. From Argo CD and Flux it takes only some fields, in an [Adoption].
 //   - A controller, such as an autoscaler, maintains a field by itself. An [Arbiter] leaves that field to it.
-//   - An editor changes an object by hand, for example with kubectl edit. See [Arbiter.ReclaimEdits].
+//   - An editor changes an object by hand, for example with kubectl edit. See [Arbiter.ReclaimEdits] and [Takeover.EditWarnings].
 //
 // Throughout the package, body is the manifest that is about to be applied, and live is the object in the cluster.
 package managed

@@ -55,6 +55,7 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 		return nil, err
 	}
 	d.planFailedJobs(ctx, set, mode)
+	d.warnAboutEdits(set)
 	if mode != forVerify {
 		if d.found, err = d.survey(ctx, set); err != nil {
 			return nil, err

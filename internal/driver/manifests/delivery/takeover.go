@@ -72,10 +72,23 @@ func (v *previewer) redundantFields(ctx context.Context, live *unstructured.Unst
 func (d *Delivery) warnAboutUnadopted(set *changeSet) {
 	unadopted := managed.Unadopted{}
 	for _, w := range set.writes {
-		updated := w.live != nil && !terminating(w.live) && w.Action != diff.Replace
-		if updated && !w.left && len(w.takeover.Adoption.Tools()) == 0 {
+		if w.keepsObject() && len(w.takeover.Adoption.Tools()) == 0 {
 			unadopted.Add(w.ID, managed.Adoptable(managed.GitOpsManagers, w.object.Body(), w.live))
 		}
 	}
 	d.out.WarnAll(unadopted.Warnings(d.unit)...)
+}
+
+// warnAboutEdits names the manual edits that the release leaves in its objects.
+func (d *Delivery) warnAboutEdits(set *changeSet) {
+	for _, w := range set.writes {
+		if w.keepsObject() {
+			d.out.WarnAll(w.takeover.EditWarnings(w.object.Body(), nil, w.live, d.spec.Delivery.KubeContext)...)
+		}
+	}
+}
+
+// keepsObject reports whether the write applies to a live object that stays.
+func (w *write) keepsObject() bool {
+	return w.live != nil && !terminating(w.live) && w.Action != diff.Replace && !w.left
 }
