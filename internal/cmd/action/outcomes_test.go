@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
@@ -41,7 +42,8 @@ var treatments = map[report.Outcome]treatment{
 func TestTreatmentOfEachOutcome(t *testing.T) {
 	t.Parallel()
 	for outcome, want := range treatments {
-		run := report.Run{Operation: report.OpVerify, Environment: "dev", Units: []report.UnitResult{{Unit: "app", Outcome: outcome}}}
+		app := report.UnitResult{Unit: "app", Outcome: outcome, Changes: driver.Changes{Update: 1}}
+		run := report.Run{Operation: report.OpVerify, Environment: "dev", Units: []report.UnitResult{app}}
 		run.Result = report.ResultOf(run.Operation, run.Units)
 		var sum tally
 		sum.add(run)
