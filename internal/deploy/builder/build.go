@@ -130,14 +130,13 @@ func (r Result) input(ctx context.Context, view *environment.View, from *desired
 		Partial:           documents.partial,
 		FinishesDeletions: b.Request.Deploys,
 		Runnable:          r.runnable,
+		Repaired:          b.Request.Drifted,
 		Dry:               b.Request.Dry,
 		Previous:          r.reusable,
 		Predictions:       values,
 	}
 	input.Source.Stays = func(unit string, next *resource.Source) bool { return b.keepsUnit(ctx, view, unit, next) }
-	input.Unsettled = func(unit string) bool {
-		return view.Origins().Hold(unit).Frozen() || slices.Contains(b.Request.Drifted, unit)
-	}
+	input.Held = func(unit string) bool { return view.Origins().Hold(unit).Frozen() }
 	if documents.byPromotion || (documents.FromDesiredState && followsHolds(view)) {
 		r.addFollowers(ctx, view, &input)
 	}

@@ -46,8 +46,9 @@ type Input struct {
 	Frozen []string
 	// Follows lists, for some frozen Units, the recorded references that still get new values.
 	Follows map[string]references.Record
-	// Unsettled, if set, reports whether a Unit may run again for a reason that State does not show: a hold or a drift repair.
-	Unsettled func(unit string) bool
+	// Held, if set, reports whether a hold freezes a Unit. Repaired are the Units that run although their Receipts are current.
+	Held     func(unit string) bool
+	Repaired []string
 	// FinishesDeletions is set if the caller also carries out deletions. A declaration for a Unit that is marked for deletion then
 	// waits until the Unit is gone. Otherwise it is an error.
 	FinishesDeletions bool

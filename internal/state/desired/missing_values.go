@@ -9,22 +9,22 @@ import (
 )
 
 // excuseMissing returns the error of the first missing value that is not excused, after all references of a Unit were read. A value is
-// excused while some reference of the Unit waits and its producer may still run, because that run may bring it
-// (docs/spec/apply-references.md, section 5.3). A Unit with an excused value always waits.
+// excused if a run of its producer may bring it (docs/spec/apply-references.md, section 5.3). A Unit with an excused value always waits.
+//
+// A run that nothing has requested yet counts only while another reference waits. Otherwise a misspelt key would wait forever.
 func (r *resolver) excuseMissing(ctx context.Context, in *unitInput, missing []expression.MissingValue) error {
 	if len(missing) == 0 {
 		return nil
 	}
 	waits := len(in.waits) > 0
-	if !waits && !r.waitsInRealRun(in) {
-		return missing[0].Err
-	}
+	anotherWaits := waits || r.waitsInRealRun(in)
+	mayRun := func(name string) bool { return r.hasWork(ctx, name) || (anotherWaits && r.isOutOfReach(name)) }
 	for _, m := range missing {
-		if !r.mayRun(ctx, m.Reference.Unit, map[string]bool{}) {
+		if !r.isOrFollows(m.Reference.Unit, mayRun, map[string]bool{}) {
 			return m.Err
 		}
 		if !waits {
-			in.waits = append(in.waits, &expression.Unavailable{Reference: m.Reference, Cause: expression.NotPlanned, Producer: m.Reference.Unit})
+			in.waits = append(in.waits, &expression.Unavailable{Reference: m.Reference, Cause: expression.StaleReceipt, Producer: m.Reference.Unit})
 		}
 	}
 	in.excused = true
@@ -40,20 +40,29 @@ func (r *resolver) waitsInRealRun(in *unitInput) bool {
 	})
 }
 
-// mayRun reports whether a Unit may get a new Receipt, for a reason of its own or because of a Unit that it follows. seen holds the Units
-// that the search has visited.
-func (r *resolver) mayRun(ctx context.Context, name string, seen map[string]bool) bool {
+// isOrFollows reports whether a Unit matches, or follows one that does, directly or not. seen holds the Units that the search has visited.
+func (r *resolver) isOrFollows(name string, matches func(string) bool, seen map[string]bool) bool {
 	if seen[name] {
 		return false
 	}
 	seen[name] = true
-	in := r.inputs[name]
-	requested := in != nil && !in.doc.Published
-	unsettled := r.Unsettled != nil && r.Unsettled(name)
-	if !requested || unsettled || !r.staysDeployed(ctx, name) {
+	if matches(name) {
 		return true
 	}
-	return slices.ContainsFunc(r.State.Unit(name).Follows(), func(followed string) bool { return r.mayRun(ctx, followed, seen) })
+	u := r.State.Unit(name)
+	return u != nil && slices.ContainsFunc(u.Follows(), func(followed string) bool { return r.isOrFollows(followed, matches, seen) })
+}
+
+// hasWork reports whether a Unit of this environment has work left, or is repaired by this run.
+func (r *resolver) hasWork(ctx context.Context, name string) bool {
+	exists := r.inputs[name] != nil || r.State.Unit(name) != nil
+	return exists && (slices.Contains(r.Repaired, name) || !r.staysDeployed(ctx, name))
+}
+
+// isOutOfReach reports whether a Unit may have changes that this build does not see: the request lacks its document, or it is on hold.
+func (r *resolver) isOutOfReach(name string) bool {
+	in := r.inputs[name]
+	return in == nil || in.doc.Published || (r.Held != nil && r.Held(name))
 }
 
 // staysDeployed reports whether the candidate keeps a Unit's document, and that document has no work left.

@@ -15,11 +15,12 @@ func TestMissingValueOfAWaitingUnit(t *testing.T) {
 		missing  = "{fromReceipt: {unit: net, pointer: /outputs/release/private}}"
 		waiting  = "{fromReceipt: {unit: db, pointer: /outputs/release}}"
 		fallback = "{fromReceipt: {unit: db, pointer: /outputs/release, dryFallback: v0}}"
-		refusal  = "app.yaml:…fromReceipt net /outputs/release/private cannot be resolved"
+		refusal  = "app.yaml:…fromReceipt …net /outputs/release/private cannot be resolved"
 		// The values of the first field are read before those of the second.
 		first, second = "set dev/app spec.terraform.variables.input ", "set dev/app spec.inputs {value: "
 		waitsFirst    = "unit dev/db; unit dev/app; " + first + waiting + "; " + second + missing + "}; "
 		waitsLast     = "unit dev/db; unit dev/app; " + first + missing + "; " + second + waiting + "}; "
+		alone         = "unit dev/db; unit dev/app; set dev/app spec.dependsOn [db]; " + first + missing + "; "
 		corrected     = "replace dev/app /release/private /release; deploy dev; live dev/db v1"
 	)
 	fails := func(name, given string) enginetest.Row {
@@ -38,8 +39,15 @@ func TestMissingValueOfAWaitingUnit(t *testing.T) {
 			fails("the producer follows an unchanged Unit", "set dev/net spec.rerunAfter [base]; deploy dev; "+waitsFirst),
 			fails("the producer follows an unchanged Unit that is only published",
 				"manifests dev/site; set dev/net spec.rerunAfter [site]; deploy dev; "+waitsFirst),
-			fails("no reference waits", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; "+
-				"unit dev/db; unit dev/app; set dev/app spec.dependsOn [db]; "+first+missing+"; "),
+			fails("no reference waits, and the producer is on hold", "hold -e dev --unit net --reason test; "+alone),
+			fails("no reference waits, and the producer follows an unchanged Unit", "set dev/net spec.rerunAfter [base]; deploy dev; "+alone),
+			fails("no reference waits, and the producer reads another environment", "unit prod/dns; deploy prod; "+
+				"var dev/net input {fromReceipt: {environment: prod, unit: dns, pointer: /outputs/release}}; deploy dev; "+alone),
+			fails("no reference waits, and the producer is in another environment", "unit prod/net; deploy prod; "+alone+
+				"set dev/app spec.terraform.variables.input.fromReceipt.environment prod; "),
+			waits("no reference waits", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; "+alone),
+			waits("no reference waits, and the producer is due to run again", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; "+
+				"deploy dev --unit base; "+alone),
 			fails("another Unit is on hold", "hold -e dev --unit base --reason test; "+waitsFirst),
 			waits("the producer follows a changed Unit", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; "+waitsLast),
 			waits("the producer reads a Unit that follows a changed Unit", "unit dev/relay; set dev/relay spec.rerunAfter [base]; "+
@@ -67,6 +75,11 @@ func TestMissingValueOfAWaitingUnit(t *testing.T) {
 			}, {
 				Name:     "the run repairs the producer",
 				Given:    "drift dev/net manual; " + waitsLast + "remove dev/db; push",
+				Succeeds: converge + " --repair-drift",
+				Then:     "live dev/net v1; ! " + converge + "; stderr " + refusal,
+			}, {
+				Name:     "no reference waits, and the run repairs the producer",
+				Given:    "drift dev/net manual; " + alone + "push",
 				Succeeds: converge + " --repair-drift",
 				Then:     "live dev/net v1; ! " + converge + "; stderr " + refusal,
 			}, {
