@@ -99,8 +99,8 @@ type Unit struct {
 
 	// Inputs of a plan.
 
-	// Unknown lists the JSON Pointers in Spec whose values are placeholders. It is set only for a plan that is recorded, which
-	// should show everything that the real values could change.
+	// Unknown lists the JSON Pointers in Spec whose values are placeholders. The plan should
+	// show everything that the real values could change.
 	Unknown []string
 	// Guessed lists the JSON Pointers in Spec whose real values are known only after an apply. They hold placeholders, last values or
 	// dryFallbacks.

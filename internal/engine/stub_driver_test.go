@@ -133,7 +133,7 @@ func TestPlanner(t *testing.T) {
 		},
 		"an output is known after the apply": {
 			func(driver.Unit) (driver.Plan, error) { return driver.Plan{}, nil },
-			map[string]string{"net": "planned, exact", "app": "waiting, deferred", "web": "waiting, deferred"},
+			map[string]string{"net": "planned, exact", "app": "planned, approximate", "web": "planned, approximate"},
 		},
 		"a plan fails": {
 			func(u driver.Unit) (driver.Plan, error) {

@@ -154,8 +154,8 @@ type Run struct {
 	Emptied *EmptiedPromotion
 	// Proposed is set if a run with documents has pushed a candidate for a change gate. The result RunHeld does not show that.
 	Proposed bool
-	// Gated is set for a plan of documents whose deployment needs a second review. Recorded is set for a plan that counts as a review.
-	Gated, Recorded bool
+	// Gated is set for a plan of documents whose deployment needs a second review.
+	Gated bool
 	// Trial is set for the plan of an environment that gitopsctr has never deployed, if no known job will deploy it.
 	Trial bool
 	// Next is the operation that should follow the run, as its own preview has found, or nil.

@@ -44,6 +44,12 @@ func LacksPlanned(result *document.Node, pointer string) bool {
 	return inKnownOutput && PlannedAt(result, pointer) == nil
 }
 
+// AbsentError returns the error of a reference for which LacksPlanned holds. It is the one that the producer's Receipt will cause.
+func AbsentError(ref *Reference, result *document.Node) error {
+	_, err := valueAt(result, ref.Pointer)
+	return resolveError(ref.At, ref, err)
+}
+
 // awaitPlanned returns the reason to wait if a producer's plan does not fully know the value at a pointer. Otherwise it returns nil. A
 // plan counts as evidence only for single outputs, so a pointer to /outputs or to the whole result always waits.
 func awaitPlanned(e Evidence, pointer, producer string) *Unavailable {

@@ -73,6 +73,12 @@ func (r *Reference) Overlaps(pointer string) bool {
 // ReadsProducer reports whether the reference reads a Unit's Receipt or artifact.
 func (r *Reference) ReadsProducer() bool { return r.Kind == FromReceipt || r.Kind == FromArtifact }
 
+// DeclaresStateRead reports whether the reference reads /applied of a Receipt. Such a reference passes no value that the consumer needs; it
+// declares that the consumer reads the producer's Terraform state.
+func (r *Reference) DeclaresStateRead() bool {
+	return r.Kind == FromReceipt && strings.HasPrefix(r.Pointer+"/", "/applied/")
+}
+
 // String formats the reference for messages: "fromReceipt infrastructure /outputs/api_url".
 func (r *Reference) String() string {
 	parts := []string{string(r.Kind)}

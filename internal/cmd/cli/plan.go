@@ -28,11 +28,10 @@ func newPlan(o *globalOptions) *cobra.Command {
 first. It writes no branch, takes no state lock and changes no infrastructure.
 By default it reads the environment's documents at HEAD.
 
-A consumer is planned with its producer's planned outputs. If an output is
-unknown until apply, plan uses the reference's dryFallback, or else the last
-recorded value, which makes the plan approximate. With neither, the Unit is not
-planned. The report names each such value. A plan that is recorded for a review
-keeps these values unknown instead.
+A consumer is planned with its producer's planned outputs. An output that is
+known only after the apply stays unknown, which makes the plan approximate.
+Where a tool needs a value, it gets the last recorded one, or else the
+reference's dryFallback. The report names each such value.
 
 --candidate previews the effect of merging a pull request into the desired
 branch.

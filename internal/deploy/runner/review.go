@@ -49,7 +49,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 		return call
 	}
 	return func(ctx context.Context, d driver.Driver, u driver.Unit) (outcome callReport, err error) {
-		if policy.Mode != review.Off || t.Shown != nil {
+		if policy.Mode != review.Off || t.Shown != nil { // also in the preview of a rollback, which otherwise uses last values
 			u.Unknown = t.preview().Unknown
 		}
 		w.attachAdoption(t, &u)

@@ -27,9 +27,8 @@ type Deployment struct {
 	Shown *review.Shown
 }
 
-// PlanDeployment returns the plans of the Units that have something to do, for the question of a converge. It plans like a promotion, with
-// unknown values for the outputs that an apply will produce. It runs no guard, because the converge has, and it reads other environments
-// as they are deployed.
+// PlanDeployment returns the plans of the Units that have something to do, for the question of a converge. It runs no guard, because the
+// converge has, and it reads other environments as they are deployed.
 func (op *Operation) PlanDeployment(ctx context.Context, d Deployment) ([]report.UnitResult, error) {
 	view := cmp.Or(d.After, d.View)
 	request := Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: d.Units, WithoutDependencies: true}
@@ -44,7 +43,6 @@ func (op *Operation) PlanDeployment(ctx context.Context, d Deployment) ([]report
 	p.shown = d.Shown
 	p.reapplied = d.Reapplied
 	p.equalInputs = d.EqualInputs
-	p.known.recorded = true
 	if err := p.runDeployment(ctx, d); err != nil {
 		return nil, err
 	}

@@ -21,7 +21,7 @@ import (
 )
 
 // A Unit can read outputs of a Unit in another environment: for example, app in prod reads network in shared. A commit that
-// changes network then changes app too. So a recorded plan of prod starts with a nested plan of network. Only its outputs
+// changes network then changes app too. So a plan of prod starts with a nested plan of network. Only its outputs
 // are used here; its changes are reviewed and reported in the plan of shared. If only documents are compared, so are those of network.
 // All its outputs are then unknown.
 
@@ -96,10 +96,10 @@ func (p *planning) planEnvironment(ctx context.Context, env string, read, needed
 			return err
 		}
 	}
-	for _, unit := range unplanned {
-		if err := p.known.keepLastValues(ctx, resource.ExternalName(env, unit)); err != nil {
-			return err
-		}
+	for _, unit := range unplanned { // their readers wait for the second round; see keepsLastValue
+		name := resource.ExternalName(env, unit)
+		p.known.external[name] = externalProducer{}
+		p.known.predicted[name] = document.NewMap()
 	}
 	return nil
 }
@@ -144,7 +144,7 @@ func (op *Operation) nested(prefix string) *Operation {
 	nested := *op
 	config := op.Runner.Config
 	config.Emit = withExternalNames(prefix, config.Emit)
-	config.Review = review.Policy{Mode: review.Warn} // makes it a recorded plan, in which unknown values stay unknown
+	config.Review = review.Policy{Mode: review.Warn} // records the plan after a lift, and applies no rule of the outer plan
 	nested.Runner = runner.New(config)
 	nested.Report.Emit = withExternalNames(prefix, op.Report.Emit)
 	return &nested
@@ -179,22 +179,6 @@ func (k *forecast) leavesUnplanned(unit string, selected bool) bool {
 		return false
 	}
 	return len(d.Waits) > 0 || (d.Changed && !selected)
-}
-
-// keepLastValues lets consumers read the last recorded values of a producer that was not planned. Other values are unknown.
-func (k *forecast) keepLastValues(ctx context.Context, name string) error {
-	view, err := k.view.WithProducers(ctx, []string{name})
-	if err != nil {
-		return err
-	}
-	owner, unit := view.State.Locate(name)
-	receipt, err := owner.Receipt(unit)
-	k.external[name] = externalProducer{}
-	k.predicted[name] = document.NewMap()
-	if receipt != nil {
-		k.predicted[name] = receipt.Result
-	}
-	return err
 }
 
 // externalProducers returns the Units of other environments that a Unit is planned with.

@@ -20,6 +20,8 @@ type forecast struct {
 	drivers driver.Registry
 	// recorded is set if the drivers' plans are recorded for a review, and static if no driver may run.
 	recorded, static bool
+	// previewsRollback is set if the candidate restores Units.
+	previewsRollback bool
 
 	// candidate is rebuilt whenever plans predict new outputs. next is its state, with the current Receipts.
 	candidate *desired.Candidate
@@ -47,6 +49,8 @@ type unitPlan struct {
 	carried, carriedIfEmpty bool
 	// inexact says why the apply may do more than the plan shows, or is "".
 	inexact string
+	// precedesProducers is set if a producer may change resources first, so that the Unit's lookups may find something else.
+	precedesProducers bool
 	// failsAnyway is set if the plan has failed, and would with any other values.
 	failsAnyway bool
 	result      report.UnitResult
@@ -56,6 +60,10 @@ type unitPlan struct {
 func (p *unitPlan) isExact() bool {
 	return p != nil && p.result.Outcome == report.Planned && p.inexact == ""
 }
+
+// keepsUnknown reports whether the values that are known only after an apply stay unknown. A comparison of documents and the preview of
+// a rollback use their last values instead.
+func (k *forecast) keepsUnknown() bool { return !k.static && !k.previewsRollback }
 
 // decision returns the decision for a Unit, or nil.
 func (k *forecast) decision(name string) *desired.Decision {
@@ -81,19 +89,24 @@ func (k *forecast) current(name string) *observed.Unit {
 	return k.view.State.Unit(name)
 }
 
-// locate returns the state that has a producer's records, and the producer's name in it. For a renamed Unit that is
-// the candidate's state, since the published one lacks the new name.
-func (k *forecast) locate(producer string) (*observed.State, string) {
+// stateWith returns the state in which a producer's records can be located. For a renamed Unit that is the candidate's state, since the
+// published one lacks the new name.
+func (k *forecast) stateWith(producer string) *observed.State {
 	if k.next != nil && len(k.next.Predecessors(producer)) > 0 {
-		return k.next, producer
+		return k.next
 	}
-	return k.view.State.Locate(producer)
+	return k.view.State
+}
+
+// locate returns the state that has a producer's records, and the producer's name in it.
+func (k *forecast) locate(producer string) (*observed.State, string) {
+	return k.stateWith(producer).Locate(producer)
 }
 
 // evidence returns a producer's planned outputs in the form that the builder reads in place of a Receipt.
 func (k *forecast) evidence(unit string) (expression.Evidence, bool) {
 	result := k.predicted[unit]
-	return expression.Evidence{Document: result, Fingerprint: builder.PlannedBlob, KeepPartial: k.recorded}, result != nil
+	return expression.Evidence{Document: result, Fingerprint: builder.PlannedBlob, KeepPartial: k.keepsUnknown()}, result != nil
 }
 
 // cause explains why a value is unavailable.

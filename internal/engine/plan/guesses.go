@@ -16,12 +16,8 @@ func (k *forecast) guessedValues(name string) (guessed, madeUp []string) {
 	if d == nil {
 		return nil, nil
 	}
-	refs := slices.Clone(d.Fallbacks)
-	for _, wait := range slices.Concat(d.Assumed, d.Waits) {
-		refs = append(refs, wait.Reference)
-	}
 	a := assumption{k}
-	for _, ref := range refs {
+	for _, ref := range substituted(d) {
 		unknown := expression.Placeholders(a.planned(ref))
 		if !a.survives(ref.Unit) || lacksParts(a.last(ref), unknown) {
 			madeUp = append(madeUp, ref.At)
@@ -34,6 +30,15 @@ func (k *forecast) guessedValues(name string) (guessed, madeUp []string) {
 		}
 	}
 	return guessed, madeUp
+}
+
+// substituted returns the references of a Unit that lack their real values.
+func substituted(d *desired.Decision) []*expression.Reference {
+	refs := slices.Clone(d.Fallbacks)
+	for _, wait := range slices.Concat(d.Assumed, d.Waits) {
+		refs = append(refs, wait.Reference)
+	}
+	return refs
 }
 
 // lacksParts reports whether there is no last value, or one of its parts is absent, null or empty.

@@ -34,7 +34,6 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	}
 	s.reportCarried(run.Units)
 	run.Gated = p.view.Gated() && p.proposed == nil
-	run.Recorded = p.known.recorded
 	s.reportApproximate(run)
 	op.Inspect.ReportUnauthored(run.Units)
 	op.Inspect.ReportInvalid(run.Units)
@@ -114,6 +113,9 @@ func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult
 		p.completePayload(ctx, r, certainty == report.DocumentOnly)
 		s.complete(ctx, r, certainty)
 		s.completeSecrets(r)
+		if err := p.known.absentValue(r.Unit); err != nil {
+			r.FailWith(err)
+		}
 		s.warnOfUntestedBuild(r)
 		p.explainStartVerdict(ctx, r)
 	}

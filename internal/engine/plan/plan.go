@@ -2,10 +2,11 @@
 //
 // A converge applies a producer, and then builds its consumers' documents from the new Receipt. A plan follows the same
 // order, but uses the producer's planned outputs in place of the Receipt. It does so in two rounds. The first plans the
-// Units whose input values are all known. The second assumes values for the inputs that are known only after an apply, and
-// its plans are approximate.
+// Units whose input values are all known. The second plans the others, whose inputs stay unknown where they are known only
+// after an apply. Its plans are approximate.
 //
-// A plan is recorded if it is saved for review, so that a later converge can compare its own changes with it.
+// A plan is recorded if it is saved for review, so that a later converge can compare its own changes with it. The policy decides
+// that, and not how the plan is made.
 package plan
 
 import (
@@ -86,9 +87,6 @@ type Request struct {
 }
 
 // Plan previews a converge of the documents. It changes neither branches nor live infrastructure.
-//
-// In a recorded plan, an input that is known only after an apply stays unknown. Other plans use its last recorded value, and
-// leave the Unit unplanned if there is none.
 func (op *Operation) Plan(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := op.Report.Now()
 	s, err := op.Environments.Open(ctx, r.Target)
@@ -230,13 +228,13 @@ func (p *planning) prepare(ctx context.Context) error {
 	return p.units().CheckUnits(p.scope)
 }
 
-// openSession prepares the driver runs. If they are recorded, it plans the producers in other environments, and if no driver may run, it
-// compares their documents.
+// openSession prepares the driver runs. It plans the producers in other environments or, if no driver may run, compares
+// their documents.
 func (p *planning) openSession(ctx context.Context) (err error) {
 	if p.session, err = p.op.Runner.NewSession(p.view); err != nil {
 		return err
 	}
-	// The plan of an approval code must treat unknown values as the plan that is published with the promotion does.
+	// An approval code is computed from the recorded changes.
 	if guards := p.session.Policy(); p.promotion != nil && (guards.Active() || guards.Adoption) {
 		p.session.RecordPlans(p.view.Rules)
 	}
@@ -246,9 +244,9 @@ func (p *planning) openSession(ctx context.Context) (err error) {
 		return err
 	}
 	p.equalInputs = runner.EqualInputs(policy.EqualInputs)
-	p.known.recorded = !p.request.Static && len(p.request.RolledBack) == 0 && p.session.Record() != nil
-	coversExternal := p.known.recorded || p.request.Static
-	if !coversExternal || p.proposed != nil { // a proposed candidate pins the Receipts that it read
+	p.known.previewsRollback = len(p.request.RolledBack) > 0
+	p.known.recorded = p.known.keepsUnknown() && p.session.Record() != nil
+	if p.known.previewsRollback || p.proposed != nil { // a proposed candidate pins the Receipts that it read
 		return nil
 	}
 	return p.planExternal(ctx)
@@ -333,7 +331,7 @@ func (p *planning) rebuild(ctx context.Context) error {
 			return nil // an existing candidate is fixed, unless it approves later levels that have yet to be built
 		}
 	}
-	values := builder.Predictions{Planned: p.known.evidence, Changed: p.newOutputs}
+	values := builder.Predictions{Planned: p.known.evidence, Changed: p.newOutputs, PrefersLastValues: !p.known.previewsRollback}
 	if p.known.assumed != nil && !p.unassumable {
 		values.Assumed = p.known.assumerFor
 	}
@@ -365,7 +363,7 @@ func (p *planning) useExternal(e observed.External) {
 func (p *planning) settle(name string, predicted *document.Node) {
 	plan := p.known.plans[name]
 	secondRound := p.known.assumed != nil
-	if p.known.recorded && secondRound && plan.result.Outcome == report.Planned {
+	if p.known.keepsUnknown() && secondRound && plan.result.Outcome == report.Planned {
 		// Force a rebuild even without outputs: now that this Unit is planned, its consumers can assume unknown values.
 		predicted = cmp.Or(predicted, document.NewMap())
 	}
@@ -376,7 +374,7 @@ func (p *planning) settle(name string, predicted *document.Node) {
 		return
 	}
 	// The outputs of a plan that used last values are guesses too. Keep them apart, so that their consumers are not called exact.
-	if guessed := secondRound && (!p.known.recorded || plan.inexact != ""); guessed {
+	if secondRound && p.known.usesLastValues(name) {
 		p.known.assumed[name] = predicted
 	} else {
 		p.known.predicted[name] = predicted

@@ -102,12 +102,17 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 			s.setPosition(ctx, r, d, d.Draft)
 			s.leadWithOwnChange(ctx, r, d, d.Draft)
 		}
+	case f.Certainty == report.Deferred:
+		f.Awaited = s.known.awaited(s.known.fallbacksOfFailed(r.Unit))
 	case len(d.Assumed) > 0:
 		f.Awaited = s.known.awaited(d.Assumed)
 		s.completeApproximate(r)
 	case f.Certainty == report.DocumentOnly:
 	case len(f.Fallbacks) > 0:
 		f.Certainty = report.WithFallbacks
+		if gap := s.known.stateGap(r.Unit); gap != "" {
+			r.AddWarning(report.Explain("changes and replacements may be missing from this plan").Quoting(gap))
+		}
 	case s.readsPlannedOutputs(r):
 		f.Certainty = report.ExactPlanned
 	}
@@ -163,10 +168,10 @@ func (s *summary) completeApproximate(r *report.UnitResult) {
 	default:
 		f.Certainty = report.Approximate
 		unknown := s.known.leavesUnknown(r.Unit) && plan != nil && plan.inexact == ""
-		for i := range f.Awaited {
-			f.Awaited[i].Unknown = unknown
+		for i, w := range s.known.decision(r.Unit).Assumed {
+			f.Awaited[i].Unknown = unknown && !assumption{s.known}.keepsLastValue(w.Reference)
 		}
-		r.Reason = plannedWith(f.Awaited, unknown)
+		r.Reason = plannedWith(f.Awaited, slices.ContainsFunc(f.Awaited, func(a report.Awaited) bool { return a.Unknown }))
 	}
 }
 

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
@@ -58,7 +59,7 @@ func (p *planning) stateOf(ctx context.Context, name string) (schedule.State, er
 	}
 	d := p.known.decision(name)
 	waits := d != nil && len(d.Waits) > 0
-	if waits && p.known.recorded && p.known.assumed == nil {
+	if waits && p.known.keepsUnknown() && p.known.assumed == nil {
 		// This Unit is planned in the second round. Until then it blocks its consumers, which could otherwise be planned with
 		// their dryFallback values instead of its planned outputs.
 		return schedule.Busy, nil
@@ -131,7 +132,13 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		t.Reason = reason.Replaces.Naming(p.request.Replace...)
 	}
 	if p.known.approximates(name) {
-		t.Reason = t.Reason.And(assuming(p.known.leavesUnknown(name)))
+		t.Reason = t.Reason.And(assuming(p.known.leavesUnknown(name) && len(t.Preview.Unknown) > 0))
+	}
+	if waits := p.known.fallbacksOfFailed(name); len(waits) > 0 && t.Receipt() != nil { // made-up values would announce replacements
+		awaited := p.known.awaited(waits)
+		p.known.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Waiting,
+			Reason: waitsOn(awaited), Forecast: &report.Forecast{Certainty: report.Deferred}}}
+		return nil
 	}
 	equal := p.equalInputsOf(ctx, t)
 	if equal == runner.CarryEqual {
@@ -144,7 +151,8 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 			Forecast: &report.Forecast{Certainty: report.DocumentOnly}}}
 		return nil
 	}
-	p.known.plans[name] = &unitPlan{running: true, unit: t.Unit.Unit, receipt: t.Receipt(), carriedIfEmpty: equal == runner.PlanEqual}
+	p.known.plans[name] = &unitPlan{running: true, unit: t.Unit.Unit, receipt: t.Receipt(), carriedIfEmpty: equal == runner.PlanEqual,
+		precedesProducers: t.Preview.Upstream.WritesResources || t.Preview.Upstream.Inexact}
 	p.ran = append(p.ran, name)
 	p.workers.Start(ctx, t)
 	return nil
@@ -159,7 +167,7 @@ func (p *planning) collect(results []runner.Result) {
 		plan.failsAnyway = r.Plan.FailsAnyway
 		if r.Outcome == report.Planned {
 			predicted = predict(plan.unit, r.Plan, plan.receipt)
-			plan.inexact = r.Plan.Inexact
+			plan.inexact = cmp.Or(r.Plan.Inexact, p.known.stateGap(r.Unit))
 			if p.equalInputs == runner.CarryEqual {
 				predicted = withAppliedPath(predicted, plan.unit, r.Plan)
 			}
@@ -167,7 +175,7 @@ func (p *planning) collect(results []runner.Result) {
 				p.known.states[r.Unit] = r.Plan.State
 			}
 		}
-		if plan.carriedIfEmpty && r.Plan.Inexact == "" && r.Confirms(plan.receipt) {
+		if plan.carriedIfEmpty && plan.inexact == "" && r.Confirms(plan.receipt) {
 			plan.carried = true
 			predicted = plan.receipt.Result
 		}

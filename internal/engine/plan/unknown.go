@@ -11,7 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // An assumption supplies the values for the second round of a plan. A producer's plan has placeholders for the outputs that
@@ -20,18 +19,18 @@ import (
 type assumption struct{ known *forecast }
 
 // Assume implements expression.Assumer. It returns the planned value, with its unknown parts taken from the last recorded
-// value. If unknown parts remain, only a recorded plan can use the result. Other plans get the last value as a whole. The
+// value. If unknown parts remain, and the plan does not keep values unknown, it returns the last value as a whole. The
 // result is false if there is nothing to assume.
 func (a assumption) Assume(ref *expression.Reference) (expression.Evidence, bool) {
 	wholeResult := ref.Kind == expression.FromReceipt && strings.Count(ref.Pointer, "/") < 2 // such as /outputs
-	if !a.survives(ref.Unit) || (wholeResult && !a.known.recorded) {
+	if !a.survives(ref.Unit) || (wholeResult && !a.known.keepsUnknown()) {
 		return expression.Evidence{}, false
 	}
 	last := a.last(ref)
 	value := fillPlaceholders(a.planned(ref), last)
 	switch {
 	case len(expression.Placeholders(value)) == 0: // the value is complete
-	case !a.known.recorded, !a.willExist(ref):
+	case !a.known.keepsUnknown(), !a.willExist(ref):
 		value = last
 	case ref.Fallback != nil && value.Str() == expression.Placeholder: // nothing is known, so leave it to the dryFallback
 		value = last
@@ -48,6 +47,9 @@ func (a assumption) result(unit string) *document.Node {
 
 // planned returns the value of a reference as far as its producer's plan knows it.
 func (a assumption) planned(ref *expression.Reference) *document.Node {
+	if a.keepsLastValue(ref) {
+		return a.last(ref)
+	}
 	value := expression.PlannedAt(a.result(ref.Unit), ref.Pointer)
 	if ref.Kind != expression.FromReceipt || value == nil {
 		return document.NewString(expression.Placeholder)
@@ -61,17 +63,7 @@ func (a assumption) planned(ref *expression.Reference) *document.Node {
 
 // last returns the last recorded value of a reference, or nil.
 func (a assumption) last(ref *expression.Reference) *document.Node {
-	owner, local := a.known.locate(ref.Unit)
-	if ref.Kind == expression.FromArtifact {
-		kind := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
-		payload, _ := observed.ArtifactsOf(owner).LastValue(local, ref.Name, kind) // nil if unreadable
-		return partOf(resource.ArtifactFor(payload, ref.Pointer), ref.Pointer)
-	}
-	receipt, err := owner.LastReceipt(local)
-	if err != nil || receipt == nil {
-		return nil // the producer's own status reports an invalid Receipt
-	}
-	return partOf(receipt.Result, ref.Pointer)
+	return a.known.stateWith(ref.Unit).LastValue(ref)
 }
 
 // survives reports whether a producer still exists after the converge.
@@ -138,7 +130,7 @@ func (k *forecast) unknownValues(name string) []string {
 			pointers = append(pointers, wait.Reference.At+part)
 		}
 	}
-	if k.recorded && d.Declaration != nil && d.Declaration.Unit != nil {
+	if k.keepsUnknown() && d.Declaration != nil && d.Declaration.Unit != nil {
 		pointers = append(pointers, k.plannedCommits(d.Declaration.Unit)...)
 	}
 	return pointers
@@ -147,7 +139,7 @@ func (k *forecast) unknownValues(name string) []string {
 // leavesUnknown reports whether a Unit with assumed values is planned with unknown ones, and not with their last values.
 func (k *forecast) leavesUnknown(name string) bool {
 	u := k.next.Unit(name)
-	return k.recorded || (u != nil && len(expression.Placeholders(u.Spec)) > 0)
+	return k.keepsUnknown() || (u != nil && len(expression.Placeholders(u.Spec)) > 0)
 }
 
 // plannedCommits returns the pointers in a spec that read a producer's new source commit. Their values count as
@@ -173,7 +165,7 @@ func (k *forecast) plannedCommits(u *resource.AuthoredUnit) (pointers []string) 
 // upstream returns the planned states of a Unit and its transitive producers, and the changes of those producers that no state shows. A
 // driver uses them if the Unit reads a producer's Terraform state directly.
 func (k *forecast) upstream(set workset.Set, name string) driver.Upstream {
-	upstream := driver.Upstream{ShowUnknown: k.recorded}
+	upstream := driver.Upstream{ShowUnknown: k.keepsUnknown()}
 	if k.static {
 		return upstream
 	}
@@ -185,8 +177,8 @@ func (k *forecast) upstream(set workset.Set, name string) driver.Upstream {
 			e, changed := k.external[external]
 			upstream.States = append(upstream.States, e.states...)
 			upstream.WritesResources = upstream.WritesResources || changed
-			// Only a recorded plan looks at the changes of other environments.
-			upstream.Inexact = upstream.Inexact || !k.recorded || k.externalGap(producer) != ""
+			// The preview of a rollback does not look at the changes of other environments.
+			upstream.Inexact = upstream.Inexact || k.previewsRollback || k.externalGap(producer) != ""
 		}
 		if plan := k.plans[producer]; plan != nil {
 			changes := plan.result.Changes

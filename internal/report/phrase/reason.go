@@ -196,8 +196,8 @@ func oneLine(text string) string {
 	return strings.Join(strings.Fields(line), " ")
 }
 
-// OldValues warns that a plan has used the present values of producers in place of future ones, or returns "". A recorded plan does so
-// only for a tool that cannot plan with unknown values.
+// OldValues warns that a plan has used the present values of producers in place of future ones, or returns "". A plan does so if the tool
+// cannot plan with unknown values, or if the producer has no plan.
 func (s Style) OldValues(run report.Run) string {
 	consumers := report.Matching(run, func(u report.UnitResult) bool {
 		return u.Approximate() && slices.ContainsFunc(u.Forecast.Awaited, func(a report.Awaited) bool { return !a.Unknown })
@@ -205,10 +205,6 @@ func (s Style) OldValues(run report.Run) string {
 	if len(consumers) == 0 {
 		return ""
 	}
-	text := "The plan of " + s.Names(consumers, namedValues) + " uses old values for those that are known after apply, so changes and " +
+	return "The plan of " + s.Names(consumers, namedValues) + " uses old values for those that are known after apply, so changes and " +
 		"replacements may be missing."
-	if run.Recorded {
-		return text
-	}
-	return text + " With " + s.Code("reviewedPlan") + " in the Environment's policy, Terraform's plans show them."
 }

@@ -57,6 +57,20 @@ func (s plannedLookup) Artifact(ref *expression.Reference) (expression.Evidence,
 	return s.Lookup.Artifact(ref)
 }
 
+// awaitLastValues withdraws the dryFallback of each reference that has a last value, so that the reference waits until it is assumed. A
+// reference to /applied keeps its fallback: it only declares that the consumer reads the producer's state.
+func (r *resolver) awaitLastValues(in *unitInput) {
+	var kept []*expression.Reference
+	for _, ref := range in.fallbacks {
+		if !ref.ReadsProducer() || ref.DeclaresStateRead() || r.State.LastValue(ref) == nil {
+			kept = append(kept, ref)
+			continue
+		}
+		in.waits = append(in.waits, &expression.Unavailable{Reference: ref, Cause: expression.NotPlanned, Producer: ref.Unit})
+	}
+	in.fallbacks = kept
+}
+
 // assume resolves a waiting Unit again with assumed values. If a value is missing or has the wrong type, the Unit keeps waiting
 // and gets a draft spec with placeholders. Errors may concern values that are only assumed, so it keeps only that of a rendering.
 func (r *resolver) assume(ctx context.Context, in *unitInput, lookup expression.Lookup) {

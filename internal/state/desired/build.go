@@ -71,6 +71,8 @@ type Predictions struct {
 	Changed []string
 	// Assumed supplies a consumer with the values that no plan knows.
 	Assumed func(consumer string) expression.Assumer
+	// PrefersLastValues makes a reference that has a last value wait for Assumed, instead of taking its dryFallback.
+	PrefersLastValues bool
 	// Payloads are earlier renderings that the Materializer may keep.
 	Payloads ProposedPayloads
 }

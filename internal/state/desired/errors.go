@@ -10,6 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
+// Locate adds the position of the declaration to an error about one of its references.
+func (d *Declaration) Locate(err error) error { return d.Placed(newUnitInput(d).locate(err)) }
+
 // Placed moves the errors of a Stack's Unit to their position in the StackTemplate.
 func (d *Declaration) Placed(err error) error {
 	if d.Unit == nil {

@@ -30,6 +30,10 @@ func TestMissingValueOfAWaitingUnit(t *testing.T) {
 	waits := func(name, given string) enginetest.Row {
 		return enginetest.Row{Name: name, Given: given + "push", Succeeds: plan, Then: apply + "; omits cannot be resolved"}
 	}
+	// The exact plan of the producer shows that its run will not bring the value.
+	isForeseen := func(name, given string) enginetest.Row {
+		return enginetest.Row{Name: name, Given: given + "push", Succeeds: apply, Then: "omits cannot be resolved; ! " + plan + "; stderr " + refusal}
+	}
 	enginetest.Table{
 		Given: "unit dev/base; unit dev/net; deploy dev",
 		Rows: []enginetest.Row{
@@ -46,7 +50,7 @@ func TestMissingValueOfAWaitingUnit(t *testing.T) {
 			fails("no reference waits, and the producer is in another environment", "unit prod/net; deploy prod; "+alone+
 				"set dev/app spec.terraform.variables.input.fromReceipt.environment prod; "),
 			waits("no reference waits", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; "+alone),
-			waits("no reference waits, and the producer is due to run again", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; "+
+			isForeseen("no reference waits, and the producer is due to run again", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; "+
 				"deploy dev --unit base; "+alone),
 			fails("another Unit is on hold", "hold -e dev --unit base --reason test; "+waitsFirst),
 			waits("the producer follows a changed Unit", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; "+waitsLast),
@@ -54,7 +58,7 @@ func TestMissingValueOfAWaitingUnit(t *testing.T) {
 				"unit dev/net relay; deploy dev; release base v2; "+waitsLast),
 			waits("the producer reads a secret of a changed Unit", "set dev/net spec.secretEnv {KEY: {fromOutput: {unit: base, name: release}}}; "+
 				"deploy dev; release base v2; "+waitsLast),
-			waits("the producer is due to run again", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; deploy dev --unit base; "+waitsLast),
+			isForeseen("the producer is due to run again", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; deploy dev --unit base; "+waitsLast),
 			waits("the producer is on hold", "hold -e dev --unit net --reason test; "+waitsLast),
 			waits("the producer follows a Unit on hold", "set dev/net spec.rerunAfter [base]; deploy dev; hold -e dev --unit base --reason test; "+waitsLast),
 			waits("the waiting reference has a dryFallback", "set dev/net spec.rerunAfter [base]; deploy dev; release base v2; "+

@@ -28,6 +28,7 @@ func (d upstreamReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan,
 }
 
 func TestChangesOfProducersThatNoStateShows(t *testing.T) {
+	const external = "unit prod/dns; deploy prod; var dev/db input {fromReceipt: {environment: prod, unit: dns, pointer: /outputs/release}}"
 	row := func(name, steps, want string) enginetest.Row {
 		return enginetest.Row{Name: name, Given: "release app v2; report-upstream; " + steps + "; push", Succeeds: "plan -e dev", Says: "app: " + want}
 	}
@@ -41,8 +42,8 @@ func TestChangesOfProducersThatNoStateShows(t *testing.T) {
 			row("an indirect producer", "release net v2", "inexact=false writes=true"),
 			row("an inexact plan", "release net v2; report-upstream net", "inexact=true"),
 			row("a producer without a plan", "unit dev/queue later; var dev/app input {fromReceipt: {unit: queue, pointer: /outputs/release, dryFallback: a}}", "inexact=true"),
-			row("another environment", "unit prod/dns; deploy prod; var dev/db input {fromReceipt: {environment: prod, unit: dns, pointer: /outputs/release}}",
-				"inexact=true"),
+			row("another environment", external, "inexact=false"),
+			row("an inexact plan in another environment", external+"; release dns v2; report-upstream dns", "inexact=true"),
 		},
 	}.Run(t)
 }

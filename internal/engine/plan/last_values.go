@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A producer that changes may get no plan. This file decides when its consumers are planned with its last values, and not with unknown ones.
+
+// keepsLastValue reports whether a reference is planned with its last value, although its producer changes. An unknown value would announce
+// replacements only because that producer has an error, or because this job cannot plan another environment.
+func (a assumption) keepsLastValue(ref *expression.Reference) bool {
+	e, external := a.known.external[ref.Unit]
+	skipped := external && !e.planned && ref.Kind == expression.FromReceipt
+	return (skipped || a.known.failsCheck(ref.Unit)) && a.last(ref) != nil
+}
+
+// failsCheck reports whether a Unit has an error that no unknown value excuses, or is not planned because of such an error in a producer.
+func (k *forecast) failsCheck(name string) bool { return k.hasFinalError(name, map[string]bool{}) }
+
+// hasFinalError is failsCheck. seen holds the Units that the search has visited.
+func (k *forecast) hasFinalError(name string, seen map[string]bool) bool {
+	d, plan := k.decision(name), k.plans[name]
+	if d == nil || seen[name] {
+		return false
+	}
+	seen[name] = true
+	switch {
+	case d.Err != nil, k.absentValue(name) != nil:
+		return true
+	case plan == nil, plan.result.Is(report.Waiting):
+		return slices.ContainsFunc(substituted(d), func(ref *expression.Reference) bool { return k.hasFinalError(ref.Unit, seen) })
+	case !plan.result.Is(report.Failed):
+		return false
+	}
+	hasUnknownInputs := k.approximates(name) || len(k.changingOutputs(name)) > 0
+	return plan.failsAnyway || plan.result.Is(report.Blocked) || !hasUnknownInputs
+}
+
+// absentValue returns an error if a Unit reads a key that the exact plan of its producer rules out. Its deployment would fail with that
+// error, after the producer's.
+func (k *forecast) absentValue(name string) error {
+	d := k.decision(name)
+	if d == nil || d.Declaration == nil || !k.keepsUnknown() {
+		return nil
+	}
+	for _, ref := range substituted(d) {
+		plan := k.plans[ref.Unit]
+		knowsKeys := plan.isExact() && !plan.precedesProducers && k.drivers.Capabilities(plan.result.Kind).ProposesChanges
+		if knowsKeys && expression.LacksPlanned(k.predicted[ref.Unit], ref.Pointer) {
+			return d.Declaration.Locate(expression.AbsentError(ref, k.predicted[ref.Unit]))
+		}
+	}
+	return nil
+}
+
+// fallbacksOfFailed returns the references of a Unit that have taken their dryFallback in place of a value of a failed producer.
+func (k *forecast) fallbacksOfFailed(name string) (waits []*expression.Unavailable) {
+	d := k.decision(name)
+	if d == nil || !k.keepsUnknown() {
+		return nil
+	}
+	for _, ref := range d.Fallbacks {
+		if !ref.DeclaresStateRead() && k.failsCheck(ref.Unit) {
+			waits = append(waits, &expression.Unavailable{Reference: ref, Cause: expression.NotPlanned, Producer: ref.Unit})
+		}
+	}
+	return waits
+}
+
+// usesLastValues reports whether the finished plan of a Unit with assumed values has used a last value in place of an unknown one.
+func (k *forecast) usesLastValues(name string) bool {
+	if !k.keepsUnknown() || k.plans[name].inexact != "" {
+		return true
+	}
+	d := k.decision(name)
+	return d != nil && slices.ContainsFunc(d.Assumed, func(w *expression.Unavailable) bool { return assumption{k}.keepsLastValue(w.Reference) })
+}
+
+// stateGap explains why a Unit was planned with the stored state of a producer that will change, or returns "". No unknown value can
+// take the place of that state.
+func (k *forecast) stateGap(name string) string {
+	d := k.decision(name)
+	if d == nil || !k.keepsUnknown() {
+		return ""
+	}
+	for _, ref := range substituted(d) {
+		plan := k.plans[ref.Unit]
+		hasPlan := plan != nil && plan.result.Outcome == report.Planned
+		if ref.DeclaresStateRead() && !hasPlan && !(assumption{k}).keepsLastValue(ref) {
+			return "it reads the state of " + ref.Unit + ", which is not planned"
+		}
+	}
+	return ""
+}
