@@ -23,6 +23,7 @@ jobs:
           - model
           - model-seeds
           - differential
+          - pull-requests
           - newest-terraform
           - newest-tofu
           - first-converge

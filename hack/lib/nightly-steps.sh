@@ -43,6 +43,8 @@ step_differential() {
     go test -timeout 80m ./test/differential -seeds "$(sized 3 200)" -seed "$(first_seed)"
 }
 
+step_pull-requests() { bash hack/test.sh --all ./test/pullrequests -seeds "$(sized 3 45)" -pulls "$(sized 4 12)" -seed "$(first_seed)"; }
+
 # New releases of the tools, before users meet them. Tests run terraform if PATH has it, and otherwise tofu.
 step_newest-terraform() { test_newest terraform; }
 step_newest-tofu() {

@@ -2,7 +2,7 @@
 # Divides the packages among the steps of .ci/run. internal/architecture tests that each belongs to one.
 
 # The drivers that the light build leaves out, the libraries that only they use, and the tests that need them.
-heavy_packages='/internal/(driver/(helm|kube|manifests|oci|ociimages|s3frontend|vitebundle)(/|$)|scaffold/workflowfile$)|/test/interop$'
+heavy_packages='/internal/(driver/(helm|kube|manifests|oci|ociimages|s3frontend|vitebundle)(/|$)|scaffold/workflowfile$)|/test/(interop|pullrequests)$'
 
 # The suites that have their own script in hack/suites, or their own nightly step.
 separate_suites='/test/(bench|e2e|frontend|gitea|kube|pods|shop)$'

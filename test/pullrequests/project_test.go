@@ -1,0 +1,236 @@
+package pullrequests
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"path"
+	"slices"
+	"strings"
+)
+
+// A setup is the part of a project that its pull requests do not change.
+type setup struct {
+	tool   string
+	layout layout
+	way    way
+	policy bool
+}
+
+// A layout says where the Units are declared.
+type layout string
+
+const (
+	direct  layout = "direct"
+	stacked layout = "stack"  // all Units belong to one Stack
+	shared  layout = "shared" // net is in another environment
+)
+
+// A way is the means by which a root reads its producer.
+type way string
+
+const (
+	byReference way = "fromReceipt"
+	byFallback  way = "dryFallback"
+	byState     way = "state"
+)
+
+// setupOf returns the setup of a seed. Nine consecutive seeds have each layout with each way.
+func setupOf(seed uint64, tools []string) setup {
+	random := rand.New(rand.NewPCG(seed, 0))
+	return setup{tool: tools[seed%uint64(len(tools))], policy: random.IntN(2) == 0,
+		layout: []layout{direct, stacked, shared}[seed%3], way: []way{byReference, byFallback, byState}[(seed+seed/3)%3]}
+}
+
+// environments returns the environments in the order of their deployment.
+func (s setup) environments() []string {
+	if s.layout == shared {
+		return []string{"shared", "dev"}
+	}
+	return []string{"dev"}
+}
+
+// A project has the roots net, db and app, each of which reads the one before. The Command job and the chart site read db.
+type project struct {
+	setup
+	net, db, app *root
+	job, site    *reader
+}
+
+// A reader is a Unit that takes values from a producer.
+type reader struct {
+	name, producer string
+	// reads has the path of an output, such as zones/a, for each of the reader's own names.
+	reads map[string]string
+	// text is appended to the reader's main file.
+	text string
+}
+
+// A root is a Terraform module and its Unit. Its code has each value that it reads as a local value.
+type root struct {
+	reader
+	// size is the value of the variable, or nil for its default.
+	size               any
+	resources, outputs map[string]string
+	zones              map[string]string // the expressions of the output zones
+	// subject is the value that the pull request is about.
+	subject string
+}
+
+func newProject(s setup) *project {
+	return &project{setup: s, net: newRoot("net", ""), db: newRoot("db", "net"), app: newRoot("app", "db"),
+		job: newReader("job", "db"), site: newReader("site", "db")}
+}
+
+func newReader(name, producer string) *reader {
+	r := &reader{name: name, producer: producer, reads: map[string]string{}}
+	if producer != "" {
+		r.reads = map[string]string{"id": "id", "label": "label", "zone": "zones/a"}
+	}
+	return r
+}
+
+func newRoot(name, producer string) *root {
+	r := &root{reader: *newReader(name, producer), subject: "label", zones: map[string]string{"a": `"north"`, "b": `"south"`},
+		resources: map[string]string{"server": "triggers_replace = [1]", "spare": "input = var.size"},
+		outputs:   map[string]string{"id": "terraform_data.server.id", "label": `"` + name + `"`}}
+	if producer != "" {
+		r.resources["server"] = "triggers_replace = [1, local.id]"
+		r.resources["record"] = `triggers_replace = "${local.label}.test"`
+		r.resources["subnet"] = "triggers_replace = local.zone"
+	}
+	return r
+}
+
+func (p *project) roots() []*root { return []*root{p.net, p.db, p.app} }
+
+// readersOf returns the Units that read a root.
+func (p *project) readersOf(producer *root) []*reader {
+	all := []*reader{&p.db.reader, &p.app.reader, p.job, p.site}
+	return slices.DeleteFunc(all, func(r *reader) bool { return r.producer != producer.name })
+}
+
+type object = map[string]any
+
+// files returns the repository, whose roots keep their states in a directory.
+func (p *project) files(states string) map[string]string {
+	files := map[string]string{
+		"gitopsctr.yaml":  document("gitopsctr.io/v1", "Project", "shop", object{"effectLease": nil}),
+		"job/run.sh":      `test -n "$id"` + "\n" + p.job.text,
+		"site/Chart.yaml": "{apiVersion: v2, name: site, version: 1.0.0}\n",
+		"site/templates/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: site}\ndata:\n" +
+			"  id: {{ .Values.id | upper | quote }}\n  label: {{ .Values.label | default \"\" | upper | quote }}\n" + p.site.text,
+	}
+	for _, r := range p.roots() {
+		files[r.name+"/main.tf"] = r.code(p.way, states)
+	}
+	for _, name := range p.environments() {
+		spec := object{"changeGate": "none"}
+		if p.policy { // one that blocks nothing, so that the merge shows every loss
+			spec["policy"] = object{"reviewedPlan": "warn", "equalInputs": "carry"}
+		}
+		files["deployment/environments/"+name+"/environment.yaml"] = document("gitopsctr.io/v1", "Environment", name, spec)
+	}
+	const unitAPI = "unit.gitopsctr.io/v1"
+	templates := object{}
+	for name, spec := range p.specs() {
+		kind := map[string]string{"job": "Command", "site": "KubernetesManifests"}[name]
+		if kind == "" {
+			kind = "Terraform"
+		}
+		if p.layout == stacked {
+			templates[name] = object{"apiVersion": unitAPI, "kind": kind, "spec": spec}
+			continue
+		}
+		files[path.Join("deployment/environments", p.environmentOf(name), "units", name+".yaml")] = document(unitAPI, kind, name, spec)
+	}
+	if p.layout == stacked {
+		files["deployment/stack-templates/service.yaml"] = document("gitopsctr.io/v1", "StackTemplate", "service", object{"unitTemplates": templates})
+		files["deployment/environments/dev/stacks/shop.yaml"] = document("gitopsctr.io/v1", "Stack", "shop", object{"template": "service"})
+	}
+	return files
+}
+
+func (p *project) environmentOf(unit string) string {
+	if p.layout == shared && unit == "net" {
+		return "shared"
+	}
+	return "dev"
+}
+
+// specs returns the spec of each Unit.
+func (p *project) specs() map[string]object {
+	specs := map[string]object{
+		"job": {"source": object{"path": "job"}, "inputs": p.references(p.job), "commands": object{"apply": "sh -e run.sh", "plan": "sh -n run.sh || exit 1; exit 2"}},
+		"site": {"source": object{"path": "site"}, "delivery": object{"mode": "external"},
+			"materialize": object{"type": "helm", "releaseName": "site", "namespace": "shop", "values": p.references(p.site)}},
+	}
+	for _, r := range p.roots() {
+		spec, variables := object{"source": object{"path": r.name}}, object{}
+		if p.way != byState {
+			variables = p.references(&r.reader)
+		} else if r.producer != "" { // as init writes it; nobody declares the outputs that are read later
+			spec["inputs"] = object{"state": p.reference(r.producer, "/applied/sourceRevision"), "id": p.reference(r.producer, "/outputs/id")}
+		}
+		if r.size != nil {
+			variables["size"] = r.size
+		}
+		spec["terraform"] = object{"backend": object{}, "variables": variables, "observeOutputs": append(slices.Sorted(maps.Keys(r.outputs)), "zones")}
+		specs[r.name] = spec
+	}
+	return specs
+}
+
+func (p *project) references(r *reader) object {
+	references := object{}
+	for name, output := range r.reads {
+		references[name] = p.reference(r.producer, "/outputs/"+output)
+	}
+	return references
+}
+
+func (p *project) reference(producer, pointer string) object {
+	target := object{"unit": producer, "pointer": pointer}
+	if p.way == byFallback {
+		target["dryFallback"] = "mock"
+	}
+	if environment := p.environmentOf(producer); environment != "dev" {
+		target["environment"] = environment
+	}
+	return object{"fromReceipt": target}
+}
+
+func document(apiVersion, kind, name string, spec object) string {
+	data, _ := json.MarshalIndent(object{"apiVersion": apiVersion, "kind": kind, "metadata": object{"name": name}, "spec": spec}, "", "  ") // plain values
+	return string(data)
+}
+
+// code returns the root's module.
+func (r *root) code(w way, states string) string {
+	var code strings.Builder
+	fmt.Fprintf(&code, "terraform {\n  backend \"local\" { path = %q }\n}\n", path.Join(states, r.name))
+	code.WriteString("variable \"size\" {\n  type = number\n  default = 1\n" +
+		"  validation {\n    condition = var.size < 10\n    error_message = \"The size is too large.\"\n  }\n}\n")
+	if w == byState && r.producer != "" {
+		fmt.Fprintf(&code, "data \"terraform_remote_state\" \"it\" {\n  backend = \"local\"\n  config = { path = %q }\n}\n", path.Join(states, r.producer))
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.reads)) {
+		if w == byState {
+			fmt.Fprintf(&code, "locals { %s = data.terraform_remote_state.it.outputs.%s }\n", name, strings.ReplaceAll(r.reads[name], "/", "."))
+		} else {
+			fmt.Fprintf(&code, "variable %q {}\nlocals { %[1]s = var.%[1]s }\n", name)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.resources)) {
+		fmt.Fprintf(&code, "resource \"terraform_data\" %q {\n  %s\n}\n", name, r.resources[name])
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.outputs)) {
+		fmt.Fprintf(&code, "output %q {\n  value = %s\n}\n", name, r.outputs[name])
+	}
+	code.WriteString("output \"zones\" {\n  value = {\n")
+	for _, name := range slices.Sorted(maps.Keys(r.zones)) {
+		fmt.Fprintf(&code, "    %s = %s\n", name, r.zones[name])
+	}
+	return code.String() + "  }\n}\n" + r.text
+}

@@ -1,0 +1,117 @@
+// Package pullrequests compares the checks of generated pull requests with their merges, on real Terraform and OpenTofu. The truth is the
+// result of the deployment, the IDs in the states, and the test's own record of the edits.
+//
+//	bash hack/test.sh --all ./test/pullrequests -seed 100 -seeds 30 -pulls 10
+package pullrequests
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+)
+
+var (
+	firstSeed   = flag.Uint64("seed", 1, "the first seed")
+	seeds       = flag.Uint64("seeds", 0, "the number of seeds, each of which is a project (default: by level)")
+	pulls       = flag.Uint64("pulls", 0, "the number of pull requests for each project (default: by level)")
+	programFlag = flag.String("gitopsctr", "", "path of the program to test (default: this build)")
+)
+
+// TestMain runs as gitopsctr if the first argument is a command. The program starts itself in that way too, to render a chart.
+func TestMain(m *testing.M) {
+	if len(os.Args) > 1 && !strings.HasPrefix(os.Args[1], "-") {
+		hosttest.RunUnitsConcurrently()
+		os.Exit(app.Run())
+	}
+	os.Exit(m.Run())
+}
+
+func TestCheckPredictsTheMerge(t *testing.T) {
+	hosttest.Long(t)
+	tools := []string{hosttest.Tool(t, "tofu")}
+	if path, err := exec.LookPath("terraform"); err == nil { // the test setup installs only OpenTofu
+		tools = append(tools, path)
+	}
+	for i := range cmp.Or(*seeds, hosttest.Sized[uint64](t, 0, 9, 27)) {
+		seed := *firstSeed + i
+		s := setupOf(seed, tools)
+		t.Run(fmt.Sprintf("%d-%s-%s-%s", seed, s.layout, s.way, filepath.Base(s.tool)), func(t *testing.T) {
+			t.Parallel()
+			w := deploy(t, s)
+			for number := range cmp.Or(*pulls, hosttest.Sized[uint64](t, 0, 4, 12)) {
+				t.Run(fmt.Sprint(number), func(t *testing.T) { testPullRequest(w.restored(t), rand.New(rand.NewPCG(seed, number+1))) })
+			}
+		})
+	}
+}
+
+func testPullRequest(w workspace, random *rand.Rand) {
+	p := newProject(w.setup)
+	asked := p.edit(random)
+	w.commit(p)
+	check := w.plan()
+	before := w.ids()
+	merge := w.merge()
+	after := w.ids()
+	var lost []instance
+	for r, id := range before {
+		if after[r] != id {
+			lost = append(lost, r)
+		}
+	}
+	faults := slices.Concat(wrongVerdict(check, merge, asked), wrongLosses(check, asked, lost, merge.passed), wrongReasons(check, changesOf(w, p)))
+	if len(faults) > 0 {
+		w.t.Errorf("%s\nedits: %s; policy: %t\n%s\nthe merge:\n%s", strings.Join(faults, "\n"), strings.Join(asked.edits, "; "), w.policy, check.text, merge.text)
+	}
+}
+
+// wrongVerdict compares the colour of a check with the result of the merge. While net changes, a lookup of db might still bring a key
+// that its plan lacks. The check may then pass, if it says that the reader of that key was not planned.
+func wrongVerdict(check, merge run, asked request) []string {
+	admitted := check.passed && asked.twoLevels && (check.admitsGap("job") || check.admitsGap("site"))
+	if check.passed == merge.passed || admitted {
+		return nil
+	}
+	return []string{fmt.Sprintf("the check passed: %t, and the merge: %t", check.passed, merge.passed)}
+}
+
+// wrongLosses compares the losses that a check announces with those that were asked for, and with those of the merge.
+func wrongLosses(check run, asked request, lost []instance, deployed bool) (faults []string) {
+	announced := map[instance]bool{}
+	for name, u := range check.units {
+		for _, change := range u.Changes.Resources {
+			if change.Action != "replace" && change.Action != "destroy" {
+				continue
+			}
+			r := instance{name, change.Address}
+			announced[r] = true
+			certain := deployed && strings.HasPrefix(u.Foresight.Certainty, "exact")
+			if !asked.loses || (certain && !slices.Contains(lost, r)) {
+				faults = append(faults, fmt.Sprint("a false alarm about ", r))
+			}
+		}
+	}
+	for _, r := range lost {
+		if check.passed && !announced[r] && !check.admitsGap(r.unit) {
+			faults = append(faults, fmt.Sprint("a missed loss of ", r))
+		}
+	}
+	return faults
+}
+
+// admitsGap reports whether the page says that a Unit's plan may lack replacements.
+func (r run) admitsGap(unit string) bool {
+	usesOldValues := regexp.MustCompile("The plan of [^.]*" + unit + "`[^.]* replacements may be missing")
+	return r.units[unit].Foresight.Certainty == "deferred" || usesOldValues.MatchString(r.text)
+}
