@@ -202,7 +202,9 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 			return verdict, err
 		}
 	}
-	verdict.RunWarning = r.once(found.runWarning)
+	if !s.Asked { // a user who has just confirmed the plan needs no warning that nobody has read it
+		verdict.RunWarning = r.once(found.runWarning)
+	}
 	return verdict, nil
 }
 
