@@ -2,6 +2,7 @@ package enginetest
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -44,5 +45,6 @@ func (w *World) InTerminal(agrees func(screen string) bool, args ...string) int 
 	}
 	w.Check(program.Close())
 	w.Stdout, w.Stderr = strings.TrimSuffix(screen.String(), end), ""
+	w.code = cmp.Or(approvalCode.FindString(w.Stdout), w.code)
 	return <-exit
 }

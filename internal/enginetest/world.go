@@ -120,6 +120,9 @@ func (w *World) Command(args ...string) int {
 	return exit
 }
 
+// Code returns the approval code that was printed last.
+func (w *World) Code() string { return w.code }
+
 // Output returns both streams of the last command.
 func (w *World) Output() string { return w.Stdout + w.Stderr }
 

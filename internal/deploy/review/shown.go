@@ -1,11 +1,13 @@
 package review
 
 import (
+	"errors"
 	"slices"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
@@ -46,6 +48,8 @@ type shownPlan struct {
 	data []string
 	// incomparable is set if the user was warned that the apply may do more than the plan.
 	incomparable bool
+	// blocked is the error with which the policy will stop the Unit, whatever the user answers, or nil.
+	blocked error
 }
 
 // NewShown returns a Shown without plans.
@@ -69,6 +73,28 @@ func (s *Shown) Add(unit string, p driver.Proposal) {
 	plan.data = append(plan.data, lossOf(p).data().names(s.redact)...)
 	plan.incomparable = plan.incomparable || p.Incomparable != ""
 	s.plans[unit] = plan
+}
+
+// Block records the error with which the policy will stop a Unit, whatever the user answers. It is nil if there is none.
+func (s *Shown) Block(unit string, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	plan := s.plans[unit]
+	plan.blocked = err
+	s.plans[unit] = plan
+}
+
+// Judge returns the result of a Unit's plan as Blocked, with its approval code, if Block has recorded that it needs one.
+func (s *Shown) Judge(plan report.UnitResult) (_ report.UnitResult, blocked bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	err := s.plans[plan.Unit].blocked
+	needed, blocked := errors.AsType[*ApprovalError](err)
+	if !blocked || plan.Is(report.Failed) {
+		return plan, false
+	}
+	plan.Outcome, plan.Err, plan.NeededApproval = report.Blocked, err.Error(), needed.Code
+	return plan, true
 }
 
 // Forget removes the plans of a Unit that has carried them out, so that they allow nothing a second time.

@@ -32,6 +32,18 @@ func (r *Reviewer) TeardownCode(ctx context.Context, s Subject, p driver.Proposa
 	return r.code(s, r.changesOf(p))
 }
 
+// UnapprovedTeardown returns the error of Admit for a teardown whose losses need a code that the run lacks, or nil. No reviewed plan and
+// no answer lifts that block, so a preview can be sure of it.
+func (r *Reviewer) UnapprovedTeardown(ctx context.Context, s Subject, p driver.Proposal) error {
+	p.Resources = effectsOf(p)
+	o := r.checkLoss(s, p)
+	if o == nil {
+		return nil
+	}
+	_, err := r.approval(ctx, s, p, []objection{*o})
+	return err
+}
+
 // reviewCanBlock reports whether the effects of a teardown may need an approval for lack of a review. In mode Deletions it asks the
 // guard, because that mode refuses a code which is not needed.
 func (r *Reviewer) reviewCanBlock(ctx context.Context, s Subject, p driver.Proposal) bool {

@@ -237,6 +237,9 @@ func (r *unitReview) previewApproval(ctx context.Context, subject review.Subject
 		return nil
 	}
 	r.teardownCode, err = r.session.reviewer.TeardownCode(ctx, subject, p)
+	if r.teardownCode != "" && r.task.Shown != nil {
+		r.task.Shown.Block(r.task.Unit.Name, r.session.reviewer.UnapprovedTeardown(ctx, subject, p))
+	}
 	return err
 }
 

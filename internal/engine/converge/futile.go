@@ -3,24 +3,35 @@ package converge
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// refuseFutile ends a run before its first question if failed plans leave nothing to approve. A yes would only publish documents that
-// cannot be deployed. A blocked plan does not count, because only its real run yields the approval code.
-func (l *loop) refuseFutile(p preview, acts []report.PlannedAction, plans []report.UnitResult) error {
-	failures := slices.DeleteFunc(slices.Clone(plans), func(r report.UnitResult) bool { return r.Outcome != report.Failed })
-	failed := report.Named(report.Run{Units: failures}, report.Failed)
+// refuseFutile ends a run before its first question if failed plans, and teardowns that lack their approval codes, leave nothing to
+// approve. A yes would only publish documents that cannot be deployed. Other blocked plans do not count, because only their real run
+// yields the code.
+func (l *loop) refuseFutile(p preview, acts []report.PlannedAction, plans []report.UnitResult, unapproved []string) error {
+	failed := report.Matching(report.Run{Units: plans}, func(r report.UnitResult) bool { return r.Outcome == report.Failed })
+	stopped := slices.Concat(failed, unapproved)
 	p.next.Unordered = l.ledger.rollbacks.bypass
-	if len(failed) == 0 || p.proceedsWithout(failed, acts) {
+	if len(stopped) == 0 || p.proceedsWithout(stopped, acts) {
 		return nil
 	}
-	for _, r := range failures {
-		l.ledger.records[r.Unit] = &record{blob: l.ledger.blob(r.Unit), result: r}
-		l.op.Report.Emit(report.UnitFinished{Result: r})
+	var codes []string
+	for _, r := range plans {
+		if slices.Contains(unapproved, r.Unit) {
+			codes = append(codes, r.NeededApproval)
+		}
+		if slices.Contains(stopped, r.Unit) {
+			l.ledger.records[r.Unit] = &record{blob: l.ledger.blob(r.Unit), result: r}
+			l.op.Report.Emit(report.UnitFinished{Result: r})
+		}
+	}
+	if len(failed) == 0 {
+		return &operation.RefusedError{Cause: fmt.Errorf("the teardown needs an approval: repeat the command with --approve %s", strings.Join(codes, ","))}
 	}
 	return &operation.RefusedError{Cause: fmt.Errorf("no Unit can proceed, because the plan of %s failed", wording.Some(failed, 10))}
 }

@@ -30,8 +30,15 @@ func (l *loop) askFirst(ctx context.Context, p preview, acts []report.PlannedAct
 		return err
 	}
 	l.shown = shown
+	var unapproved []string
+	for i := range plans {
+		var blocked bool
+		if plans[i], blocked = shown.Judge(plans[i]); blocked {
+			unapproved = append(unapproved, plans[i].Unit)
+		}
+	}
 	if !l.confirm.Begun() && !l.request.FollowsPublication {
-		if err := l.refuseFutile(p, acts, plans); err != nil {
+		if err := l.refuseFutile(p, acts, plans, unapproved); err != nil {
 			return err
 		}
 	}

@@ -25,7 +25,12 @@ func (op *Operation) runConfirmed(ctx context.Context, session *runner.Session, 
 		return session.Run(ctx, t).UnitResult, nil
 	}
 	t.Shown = op.Runner.NewShown(review.AllChanges)
-	result := session.Run(ctx, t.AsPlan()).UnitResult
+	result, blocked := t.Shown.Judge(session.Run(ctx, t.AsPlan()).UnitResult)
+	if blocked { // no answer can approve this teardown
+		result.Action = report.Destroy
+		op.Report.Emit(report.UnitFinished{Result: result})
+		return result, nil
+	}
 	for ctx.Err() == nil {
 		_, err := confirmation.Settle(ctx, view, func(now *environment.View) error {
 			if now == view {

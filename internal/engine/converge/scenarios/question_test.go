@@ -29,6 +29,7 @@ const (
 	appIsPublished = "DECLINED no ref was moved and nothing was run, but the change of app is published…gitopsctr rollback"
 	appStays       = "converge -e dev --yes --authored=false; live dev/app v1 input=v1"
 	markCache      = "delete unit cache -e dev --yes"
+	guardCache     = "set dev spec.policy.destroy approve; var dev/cache disk big; deploy dev; " + markCache
 	cacheIsMarked  = "the deletion of cache is published, and the next run applies it…--cancel"
 	promoteCache   = "unit prod/cache; push; promote -e prod --converge --yes; release cache v2; deploy dev; promote -e prod"
 )
@@ -95,6 +96,25 @@ var dialogues = []dialogue{
 	{name: "--yes needs no plan", given: unplannable, command: "converge --yes",
 		exit: 1, then: "! converge -e dev --yes --authored=false"},
 
+	{name: "a teardown that needs a code", given: guardCache, command: "converge --authored=false",
+		exit: 1, prints: "BLOCKED cache…repeat the command with --approve cache:…no ref was moved",
+		then: "live dev/cache v1 disk=big; converge -e dev --yes --authored=false --approve ${code}; live dev/cache none"},
+	{name: "such a teardown with its code", given: guardCache + "; ! converge -e dev --yes --authored=false",
+		command: "converge --authored=false --approve CODE", answers: []string{"y"}, prints: "DESTROY 1 unit", then: "live dev/cache none"},
+	{name: "such a teardown by reconcile", given: guardCache, command: "reconcile --unit cache",
+		exit: 1, prints: "BLOCKED cache…repeat the command with --approve cache:", then: "converge -e dev --yes --authored=false --approve ${code}; live dev/cache none"},
+	{name: "such a teardown beside other work", given: guardCache + "; remove dev/cache; release db v2", command: "converge",
+		answers: []string{"y"}, exit: 1, prints: "--approve…cache:…APPROVE Publish", then: "deploy dev --approve ${code}; live dev/cache none"},
+	{name: "a confirmed plan needs no warning", given: "set dev spec.policy.reviewedPlan warn; unit dev/queue", command: "converge",
+		answers: []string{"y"}, prints: "DONE queue", then: "omits without a reviewed plan"},
+	{name: "an unconfirmed plan does", given: "set dev spec.policy.reviewedPlan warn; unit dev/queue", command: "converge --yes",
+		prints: "deployed without a reviewed plan"},
+
+	{name: "drift names its repair", given: "drift dev/cache manual", command: "verify",
+		exit: 1, prints: "NEXT to undo the drift", then: "live dev/cache v1"},
+	{name: "prod before its first promotion", given: "unit prod/cache; set prod spec.policy.promote proven", command: "converge -e prod",
+		prints: "nothing has been promoted", then: "live prod/cache v1; release cache v2; push; converge -e prod --yes; omits nothing has been"},
+
 	{name: "a rollback needs no review", given: "release db v2; deploy dev; set dev spec.policy.reviewedPlan require",
 		command: "rollback --to previous --reason slow --converge",
 		answers: []string{"y"}, prints: "PLAN db…PLAN app…RESTORE…APPROVE", then: "live dev/app v1 input=v1"},
@@ -103,7 +123,15 @@ var dialogues = []dialogue{
 		answers: []string{"y"}, prints: "PROPOSE", then: "omits PLAN; live dev/db v2"},
 }
 
-var recommended = regexp.MustCompile(`(?m)to prevent that[^:]*:\s+gitopsctr (.*)$`)
+var recommended = regexp.MustCompile(`(?m)to (?:prevent that|undo the drift|promote)[^:]*:\s+gitopsctr (.*)$`)
+
+// yesFor returns the flag that a recommended deployment needs without a terminal.
+func yesFor(command string) string {
+	if strings.HasPrefix(command, "reconcile") || strings.HasPrefix(command, "promote") {
+		return " --yes"
+	}
+	return ""
+}
 
 func TestDialogues(t *testing.T) {
 	hosttest.Long(t)
@@ -116,7 +144,7 @@ func TestDialogues(t *testing.T) {
 			w := start.Fork(t)
 			w.Do(d.given + "\npush")
 			asked := 0
-			args := strings.Fields(d.command)
+			args := strings.Fields(strings.ReplaceAll(d.command, "CODE", w.Code()))
 			if !slices.Contains(args, "-e") {
 				args = append(args, "-e", "dev")
 			}
@@ -133,7 +161,7 @@ func TestDialogues(t *testing.T) {
 			}
 			w.Do("prints " + d.prints)
 			for _, match := range recommended.FindAllStringSubmatch(w.Output(), -1) {
-				w.Do(match[1])
+				w.Do(match[1] + yesFor(match[1]))
 			}
 			w.Do(d.then)
 		})
