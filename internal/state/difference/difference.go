@@ -98,7 +98,7 @@ func Between(before, after Version) Unit {
 		isIdle := func(key string) bool { return !readsFrom(renewed, key) }
 		results, artifacts = slices.DeleteFunc(results, isIdle), slices.DeleteFunc(artifacts, isIdle)
 	}
-	d.Results, d.Artifacts = results, append(artifacts, imported...)
+	d.Results, d.Artifacts = results, slices.Concat(artifacts, imported)
 	d.SameValues = after.References != nil && len(renewed)+len(imported) == 0
 	old, next := resource.SpecSettings(before.Spec), resource.SpecSettings(after.Spec)
 	d.Fields = Fields(old, next, followed...)
