@@ -31,7 +31,7 @@ var notProse = []*lazyregexp.Regexp{
 	// Terraform's own phrase
 	lazyregexp.New(`known after apply`),
 	// the message of a tool or a check, in the row of its Unit
-	lazyregexp.New(`(?m)(\| \*\*(?:fail|fails|failed|blocked|be blocked)\*\* \|).*`),
+	lazyregexp.New(`(?m)(\| \*\*(?:fail|fails|failed|cancelled|blocked|be blocked)\*\* \|).*`),
 	// the reason that a user gave for a hold or a rollback
 	lazyregexp.New(`(?m)(^Reason:| on \d+ [A-Z]\w+:)[^|\n]*`),
 }
