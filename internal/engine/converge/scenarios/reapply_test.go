@@ -23,6 +23,10 @@ var reapplySteps = map[string]enginetest.Step{
 	"rotate": func(w *enginetest.World, _ string) {
 		w.Configure = func(c *engine.Config) { c.Drivers["Terraform"] = rotating{c.Drivers["Terraform"]} }
 	},
+	// build-differently gives each later image another digest.
+	"build-differently": func(w *enginetest.World, _ string) {
+		w.Configure = func(c *engine.Config) { c.Drivers["OciImages"] = irreproducible{c.Drivers["OciImages"]} }
+	},
 	// route FIELD=VALUE... is the first job of the generated workflow's operation reapply, and deliver is the job that follows it.
 	"route": func(w *enginetest.World, fields string) {
 		printJob(w, w.FormJob(reapplyForm(fields), "operation=route", "source-branch=main"))
@@ -38,6 +42,13 @@ func (d rotating) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, 
 	result, err := d.Driver.Reconcile(ctx, u)
 	result.Result = result.Result.With("outputs", document.NewMap().With("release", document.NewString("rotated")))
 	return result, err
+}
+
+type irreproducible struct{ driver.Driver }
+
+func (d irreproducible) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
+	u.Mode.Rebuild = true
+	return d.Driver.Reconcile(ctx, u)
 }
 
 func reapplyForm(fields string) map[string]string {
@@ -88,6 +99,14 @@ func TestConvergeReappliesItsNamedUnits(t *testing.T) {
 		}, {
 			Name: "a Unit whose values are outdated", Given: "rotate; reconcile -e dev --unit db --reapply --yes",
 			Succeeds: reapply + "unit=app authored=false", Then: "ran dev/app; live dev/app v1 input=v1",
+		}, {
+			Name:     "but not a restored one that waits for its producer",
+			Given:    "release shop v2; deploy dev; rollback -e dev --service shop --to previous --reason errors",
+			Succeeds: reapply + "unit=shop/web authored=false with-dependencies=false", Then: "ran none; live dev/shop/web v2 input=v2",
+		}, {
+			Name: "a new image needs accept-new-result", Given: "image dev/build; deploy dev; build-differently",
+			Succeeds: reapply + "unit=build", Prints: "exit 1",
+			Then: reapply + "unit=build accept-new-result=true; prints exit 0; live dev/build v1-rebuilt",
 		}, {
 			Name: "a new output reaches the named consumer in one run", Given: "rotate",
 			Succeeds: reapply + "units=app,db", Then: "ran dev/db dev/app; live dev/app v1 input=rotated",

@@ -46,6 +46,8 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		excused    = "deploy dev; release net computed; release db broken"
 		newValue   = "var dev/net size small; set dev/net spec.terraform.observeOutputs [release, size]; " +
 			"write modules/net/size.tf output \"size\" { value = 1 }; var dev/db input {fromReceipt: {unit: net, pointer: /outputs/size"
+		script = `{apiVersion: unit.gitopsctr.io/v1, kind: Command, metadata: {name: script}, spec: {observeOutputs: [zones], ` +
+			`commands: {apply: "true", plan: 'echo {\"zones\":{\"a\":1}} > $GITOPSCTR_OUTPUTS && exit 2'}}}`
 		absentKey = "var dev/db input {fromReceipt: {unit: net, pointer: /outputs/release/private}}"
 		external  = "unit prod/dns; deploy prod; var dev/net input {fromReceipt: {environment: prod, unit: dns, pointer: /outputs/release}}; deploy dev; "
 	)
@@ -72,6 +74,10 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		red("a failed producer of a new value", "release net broken; "+newValue+"}}", "app: input=v1 unknown=false"),
 		red("a failed producer of a new value with a dryFallback", "release net broken; "+newValue+", dryFallback: a}}",
 			"drivers ran for net, app"),
+		red("a new reader of a failed producer takes its dryFallback", "unit dev/queue; release queue broken; unit dev/worker; "+
+			"var dev/worker input {fromReceipt: {unit: queue, pointer: /outputs/release, dryFallback: a}}", "worker: input=a unknown=true"),
+		green("a key that a script's plan lacks", "write deployment/environments/dev/units/script.yaml "+script+"; "+
+			"var dev/db input {fromReceipt: {unit: script, pointer: /outputs/zones/b}}", "", "prints 1 not planned"),
 		red("a key that the producer's plan lacks", "release net v2; "+absentKey, "db.yaml:…/outputs/release/private cannot be resolved"),
 		red("the reader of a Unit with such a key", "release net v2; "+absentKey, "app: input=v1 unknown=false"),
 		green("a key of an unknown output", "release net computed; "+absentKey, "", "omits cannot be resolved"),
