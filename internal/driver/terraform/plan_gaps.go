@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
@@ -21,8 +22,8 @@ type planGaps struct {
 	code bool
 	// inexact is set if a producer has no exact plan, or if the module cannot read the planned values everywhere.
 	inexact bool
-	// outputs is set if a planned output is unknown, or is sensitive and so planned as unknown.
-	outputs bool
+	// unknown has the JSON Pointers of the unknown parts of planned outputs, and of the sensitive outputs, which are planned as unknown.
+	unknown []string
 	// resources is set if a producer creates, updates or replaces resources.
 	resources bool
 	// removed has the producer of each output that an exact plan removes.
@@ -40,8 +41,8 @@ var (
 	missingKey = lazyregexp.New(`(?:an attribute named|no attribute|find key|with the key) "([^"]+)"|\["([^"]+)"\].* does not identify an element`)
 	// literalIndex matches an index in a snippet.
 	literalIndex = lazyregexp.New(`\["([^"]+)"\]`)
-	// shownOutputs matches the description of all outputs of a remote state.
-	shownOutputs = lazyregexp.New(`│ data\.terraform_remote_state\.\S+\.outputs is object with `)
+	// shownOutputs matches the description of all outputs of a remote state, or of a mapping in them, and captures the path to that.
+	shownOutputs = lazyregexp.New(`│ data\.terraform_remote_state\.\S+\.outputs((?:\.[\w-]+)*) is (?:object|map of \w+) with `)
 )
 
 // gaps returns the gaps of the session's plan. With Terragrunt, it needs the resolved dependencies.
@@ -67,7 +68,7 @@ func (s *session) gaps() planGaps {
 	for _, planned := range plannedStates(u) {
 		for _, output := range planned.state.Changes {
 			if !output.After.IsNull() {
-				g.outputs = g.outputs || output.Sensitive || len(expression.Placeholders(output.After)) > 0
+				g.unknown = append(g.unknown, unknownParts(output)...)
 				g.added = append(g.added, addedNames(output.Name, output.Before, output.After)...)
 			} else if planned.exact {
 				g.removed[output.Name] = planned.producer
@@ -75,6 +76,14 @@ func (s *session) gaps() planGaps {
 		}
 	}
 	return g
+}
+
+// unknownParts returns the entries of planGaps.unknown for an output.
+func unknownParts(output config.OutputChange) []string {
+	if output.Sensitive {
+		return []string{"/" + output.Name}
+	}
+	return expression.Placeholders(document.NewMap(document.NewField(output.Name, output.After)))
 }
 
 // addedNames returns the name of a value if it is new, and the new keys in it at any depth.
@@ -97,7 +106,7 @@ func (g planGaps) lacksInputs() bool { return len(g.variables) > 0 || g.settings
 
 // excuse reports whether the gaps can explain all errors of a failed plan.
 func (g planGaps) excuse(diagnostics []plans.Diagnostic) bool {
-	anyGap := g.lacksInputs() || g.outputs || g.resources
+	anyGap := g.lacksInputs() || len(g.unknown) > 0 || g.resources
 	return anyGap && !slices.ContainsFunc(diagnostics, g.contradicts)
 }
 
@@ -116,10 +125,18 @@ func (g planGaps) contradicts(d plans.Diagnostic) bool {
 		return true
 	case g.lacksInputs():
 		return false
-	case missingName(d) != "" && shownOutputs.MatchString(detail): // the names of the outputs are known, even if their values are not
+	case missingName(d) != "" && g.knowsKeys(detail):
 		return true
 	}
-	return !g.outputs && isAboutRemoteStates(detail)
+	return len(g.unknown) == 0 && isAboutRemoteStates(detail)
+}
+
+// knowsKeys reports whether a diagnostic shows a mapping of a remote state whose keys are known, even if their values are not.
+func (g planGaps) knowsKeys(detail string) bool {
+	match := shownOutputs.FindStringSubmatch(detail)
+	return match != nil && !slices.ContainsFunc(g.unknown, func(part string) bool {
+		return strings.HasPrefix(strings.ReplaceAll(match[1], ".", "/")+"/", part+"/")
+	})
 }
 
 // awaitsName reports whether a diagnostic misses an output or a key that a producer adds. The module may read that producer's state in a

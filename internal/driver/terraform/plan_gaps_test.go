@@ -29,6 +29,7 @@ func TestOnlyAGapOfThePlanExcusesItsError(t *testing.T) {
 	known := planned(fmt.Sprintf(host, `"db"`))
 	unknown := planned(fmt.Sprintf(host, `"db"`) + `output "id" { value = timestamp() }`)
 	sensitive := planned(fmt.Sprintf(host, `"db"`) + "output \"key\" {\nvalue = 1\nsensitive = true\n}")
+	partly := planned(fmt.Sprintf(host, `"db"`) + `output "zones" { value = { a = timestamp() } }`)
 	const inJSON = `{"//": "terraform_remote_state"}` // such a file cannot get planned outputs, which makes a plan inexact
 	producer.write(map[string]string{"more.tf.json": inJSON})
 	producer.unit.Upstream.States = known
@@ -49,6 +50,7 @@ func TestOnlyAGapOfThePlanExcusesItsError(t *testing.T) {
 		"a removed output":    {value: "local.db.port", upstream: driver.Upstream{States: unknown, Inexact: true}, fails: `infra removes the output "port"`},
 		"a removed key":       {value: `local.db["port"]`, upstream: driver.Upstream{States: unknown}, fails: `infra removes the output "port"`},
 		"a misspelt output":   {value: "STATE.idd", upstream: driver.Upstream{States: unknown}, fails: "data.terraform_remote_state.db.outputs is object"},
+		"a misspelt key":      {value: "STATE.zones.b", upstream: driver.Upstream{States: partly}, fails: "outputs.zones is object"},
 		"unchanged outputs":   {value: "STATE.idd", upstream: driver.Upstream{WritesResources: true}, fails: `"idd"`},
 		"no gap":              {value: throughLocal, upstream: driver.Upstream{States: known}, guessed: "/inputs/db", fails: "cannot convert"},
 		"new resources":       {value: throughLocal, upstream: driver.Upstream{States: known, WritesResources: true}},
