@@ -76,10 +76,12 @@ func testPullRequest(w workspace, random *rand.Rand) {
 	}
 }
 
+var lacksKey = regexp.MustCompile("absent from the plan of|[Tt]he plan of `[^`]*db` lacks")
+
 // wrongVerdict compares the colour of a check with the result of the merge. While net changes, a lookup of db might still bring a key
-// that its plan lacks. The check may then pass, if it says that the reader of that key was not planned.
+// that its plan lacks. The check may then pass, if it says that the plan lacks the key.
 func wrongVerdict(check, merge run, asked request) []string {
-	admitted := check.passed && asked.twoLevels && (check.admitsGap("job") || check.admitsGap("site"))
+	admitted := check.passed && asked.twoLevels && lacksKey.MatchString(check.text)
 	if check.passed == merge.passed || admitted {
 		return nil
 	}

@@ -44,7 +44,7 @@ func LacksPlanned(result *document.Node, pointer string) bool {
 	return inKnownOutput && PlannedAt(result, pointer) == nil
 }
 
-// AbsentError returns the error of a reference for which LacksPlanned holds. It is the one that the producer's Receipt will cause.
+// AbsentError returns the error of a reference whose value a planned result lacks. It is the one that the producer's Receipt will cause.
 func AbsentError(ref *Reference, result *document.Node) error {
 	_, err := valueAt(result, ref.Pointer)
 	return resolveError(ref.At, ref, err)

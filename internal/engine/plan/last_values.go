@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -39,7 +41,26 @@ func (k *forecast) hasFinalError(name string, seen map[string]bool) bool {
 	return plan.failsAnyway || plan.result.Is(report.Blocked) || !hasUnknownInputs
 }
 
-// absentValue returns an error if a Unit reads a key that the exact plan of its producer rules out. Its deployment would fail with that
+// reportAbsentValues fails a Unit whose value is ruled out. It warns if a dryFallback hides that the producer's plan lacks the value; the
+// reason of any other reference says so.
+func (k *forecast) reportAbsentValues(r *report.UnitResult) {
+	if err := k.absentValue(r.Unit); err != nil {
+		r.FailWith(err)
+		return
+	}
+	d := k.decision(r.Unit)
+	if d == nil {
+		return
+	}
+	for _, ref := range d.Fallbacks {
+		if expression.LacksPlanned(assumption{k}.result(ref.Unit), ref.Pointer) {
+			r.AddWarning(report.Explain("the plan of `%s` lacks `%s`, so the deployment fails unless that value appears", ref.Unit, ref.Pointer).
+				Advising("check the reference for a misspelt key"))
+		}
+	}
+}
+
+// absentValue returns an error if a Unit reads a value that the plan of its producer rules out. Its deployment would fail with that
 // error, after the producer's.
 func (k *forecast) absentValue(name string) error {
 	d := k.decision(name)
@@ -47,13 +68,37 @@ func (k *forecast) absentValue(name string) error {
 		return nil
 	}
 	for _, ref := range substituted(d) {
-		plan := k.plans[ref.Unit]
-		knowsKeys := plan.isExact() && !plan.precedesProducers && k.drivers.Capabilities(plan.result.Kind).ProposesChanges
-		if knowsKeys && expression.LacksPlanned(k.predicted[ref.Unit], ref.Pointer) {
+		if ref.Kind == expression.FromReceipt && k.rulesOut(ref) {
 			return d.Declaration.Locate(expression.AbsentError(ref, k.predicted[ref.Unit]))
 		}
 	}
 	return nil
+}
+
+// rulesOut reports whether a producer has an exact plan that lacks the key of a fromReceipt, or is in another environment and does not
+// observe the output. The builder finds the latter for the producers of this environment.
+func (k *forecast) rulesOut(ref *expression.Reference) bool {
+	plan, result := k.plans[ref.Unit], k.predicted[ref.Unit]
+	if !plan.isExact() || plan.unit == nil || expression.PlannedAt(result, ref.Pointer) != nil {
+		return false
+	}
+	if resource.IsExternal(ref.Unit) && resource.CheckResultPointer(plan.unit.Kind, plan.unit.Spec, ref.Pointer) != nil {
+		return true
+	}
+	knowsKeys := !plan.precedesProducers && k.drivers.Capabilities(plan.unit.Kind).ProposesChanges
+	return knowsKeys && expression.LacksPlanned(result, ref.Pointer)
+}
+
+// withoutPlan returns the result of a Unit whose driver is not asked, because an error has left one of its values unknown. That plan would
+// announce replacements which the corrected commit does not make. A Unit that has never run has nothing to replace.
+func (k *forecast) withoutPlan(t runner.Task) (_ report.UnitResult, skipped bool) {
+	name := t.Unit.Name
+	waits := k.fallbacksOfFailed(name)
+	if t.Receipt() == nil || (len(waits) == 0 && k.absentValue(name) == nil) {
+		return report.UnitResult{}, false
+	}
+	return report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Waiting, Reason: waitsOn(k.awaited(waits)),
+		Forecast: &report.Forecast{Certainty: report.Deferred}}, true
 }
 
 // fallbacksOfFailed returns the references of a Unit that have taken their dryFallback in place of a value of a failed producer.

@@ -113,9 +113,7 @@ func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult
 		p.completePayload(ctx, r, certainty == report.DocumentOnly)
 		s.complete(ctx, r, certainty)
 		s.completeSecrets(r)
-		if err := p.known.absentValue(r.Unit); err != nil {
-			r.FailWith(err)
-		}
+		p.known.reportAbsentValues(r)
 		s.warnOfUntestedBuild(r)
 		p.explainStartVerdict(ctx, r)
 	}

@@ -134,10 +134,8 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	if p.known.approximates(name) {
 		t.Reason = t.Reason.And(assuming(p.known.leavesUnknown(name) && len(t.Preview.Unknown) > 0))
 	}
-	if waits := p.known.fallbacksOfFailed(name); len(waits) > 0 && t.Receipt() != nil { // made-up values would announce replacements
-		awaited := p.known.awaited(waits)
-		p.known.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Waiting,
-			Reason: waitsOn(awaited), Forecast: &report.Forecast{Certainty: report.Deferred}}}
+	if result, skipped := p.known.withoutPlan(t); skipped {
+		p.known.plans[name] = &unitPlan{result: result}
 		return nil
 	}
 	equal := p.equalInputsOf(ctx, t)

@@ -79,15 +79,22 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("a key that a script's plan lacks", "write deployment/environments/dev/units/script.yaml "+script+"; "+
 			"var dev/db input {fromReceipt: {unit: script, pointer: /outputs/zones/b}}", "", "prints 1 not planned"),
 		red("a key that the producer's plan lacks", "release net v2; "+absentKey, "db.yaml:…/outputs/release/private cannot be resolved"),
+		red("its reader is not planned with a dryFallback", "release net v2; "+absentKey+"; set dev/db spec.terraform.variables.input.fromReceipt.dryFallback a",
+			"drivers ran for net, app"),
 		red("the reader of a Unit with such a key", "release net v2; "+absentKey, "app: input=v1 unknown=false"),
 		green("a key of an unknown output", "release net computed; "+absentKey, "", "omits cannot be resolved"),
 		green("a key that a lookup of the producer may bring", "unit dev/base; set dev/net spec.dependsOn [base]; release net v2; "+absentKey, "", "prints 1 not planned"),
+		green("such a key with a dryFallback", "unit dev/base; set dev/net spec.dependsOn [base]; release net v2; "+absentKey+
+			"; set dev/db spec.terraform.variables.input.fromReceipt.dryFallback a", "",
+			"plan -e dev -o json; stdout the plan of net lacks /outputs/release/private"),
 		green("a producer whose failure is excused", "release net computed; release db broken", "app: input=v1 unknown=true", ""),
 		green("the state of a producer whose failure is excused", readsState+"}}}; "+excused, "", "prints The plan of app "+oldValues),
 		green("the state of such a producer, with a dryFallback", readsState+", dryFallback: a}}}; unset dev/app spec.terraform.variables; "+excused,
 			"may be missing from this plan…it reads the state of db", ""),
 		green("the state of a planned producer", readsState+"}}}; deploy dev; release net computed; release db computed", "", "omits may be missing"),
 		green("a known output of another environment", external+"release dns v2", "net: input=v2 unknown=false", "omits "+oldValues),
+		red("an output that a changed producer of another environment lacks", external+"release dns v2; replace dev/net /release /relase",
+			"net.yaml:…/outputs/relase cannot be resolved"),
 		green("a computed output of another environment", external+"release dns computed", "net: input=v1 unknown=true", ""),
 		green("a last value of another environment beats the dryFallback", external+
 			"set dev/net spec.terraform.variables.input.fromReceipt.dryFallback mock; deploy dev; release dns computed", "net: input=v1 unknown=true", ""),
