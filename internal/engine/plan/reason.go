@@ -45,6 +45,17 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 	r.Reason = slices.Concat(edited, others, r.Reason[1:])
 }
 
+// draftWithDefaults returns the draft of a waiting Unit with the defaults that its desired document has, so that they do not count as edits.
+func draftWithDefaults(d *desired.Decision) *document.Node {
+	draft := *d.Declaration.Unit
+	draft.Spec = d.Draft
+	spec, err := draft.Normal(nil)
+	if err != nil { // a placeholder may have the wrong type
+		return d.Draft
+	}
+	return spec
+}
+
 func isMap(n *document.Node) bool { return n != nil && n.Kind == document.Map }
 
 // waitsOn returns the reason of a Unit that is not planned for want of values.

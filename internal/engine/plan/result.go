@@ -100,7 +100,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		if d.Draft != nil {
 			f.Diff, f.Changed = s.applier.DraftDiff(s.known.view, d)
 			s.setPosition(ctx, r, d, d.Draft)
-			s.leadWithOwnChange(ctx, r, d, d.Draft)
+			s.leadWithOwnChange(ctx, r, d, draftWithDefaults(d))
 		}
 	case f.Certainty == report.Deferred:
 		f.Awaited = s.known.awaited(s.known.fallbacksOfFailed(r.Unit))
