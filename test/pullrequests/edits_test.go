@@ -16,6 +16,8 @@ type edit struct {
 	apply func(p *project, r *root)
 }
 
+const changedType = "changed type"
+
 var (
 	anyRoot = []edit{
 		{"comment", "text", false, addText("# A comment")},
@@ -47,7 +49,7 @@ var (
 	producerMistakes = slices.Concat(anyRootMistakes, []edit{
 		{"removed output", "label", false, func(_ *project, r *root) { delete(r.outputs, "label") }},
 		{"renamed output", "label", false, renameLabel},
-		{"changed type", "label", true, nestLabel},
+		{changedType, "label", true, nestLabel},
 		{"removed key", "zones", false, func(_ *project, r *root) { delete(r.zones, "a") }},
 	})
 	readerEdits = slices.Concat(anyRoot, []edit{
@@ -121,6 +123,8 @@ type request struct {
 	loses bool
 	// twoLevels is set if it edits net and a reader of db.
 	twoLevels bool
+	// changesType is set if it changes the type of an output without its readers.
+	changesType bool
 }
 
 // edit makes a pull request: one or two edits of a producer, up to two of the root that reads it, and at most one of another reader.
@@ -138,6 +142,7 @@ func (p *project) edit(random *rand.Rand) (made request) {
 				e.apply(p, r)
 				made.edits = append(made.edits, r.name+": "+e.name)
 				made.loses = made.loses || e.loses
+				made.changesType = made.changesType || e.name == changedType
 			}
 		}
 	}

@@ -78,14 +78,30 @@ func testPullRequest(w workspace, random *rand.Rand) {
 
 var lacksKey = regexp.MustCompile("absent from the plan of|[Tt]he plan of `[^`]*db` lacks")
 
-// wrongVerdict compares the colour of a check with the result of the merge. While net changes, a lookup of db might still bring a key
-// that its plan lacks. The check may then pass, if it says that the plan lacks the key.
+// wrongVerdict compares the colour of a check with the result of the merge. Two mistakes may pass, if the page says what it has not checked:
+//   - While net changes, a lookup of db might still bring a key that its plan lacks.
+//   - The error about a changed type might come from another input, which is unknown.
 func wrongVerdict(check, merge run, asked request) []string {
-	admitted := check.passed && asked.twoLevels && lacksKey.MatchString(check.text)
-	if check.passed == merge.passed || admitted {
+	admitsKey := asked.twoLevels && lacksKey.MatchString(check.text)
+	admitsType := asked.changesType && failedOnlyUnplanned(check, merge)
+	if check.passed == merge.passed || (check.passed && (admitsKey || admitsType)) {
 		return nil
 	}
 	return []string{fmt.Sprintf("the check passed: %t, and the merge: %t", check.passed, merge.passed)}
+}
+
+// failedOnlyUnplanned reports whether the merge has failed for some Units, and the check has called all of them not planned.
+func failedOnlyUnplanned(check, merge run) (found bool) {
+	for name, u := range merge.units {
+		if u.Outcome != "failed" {
+			continue
+		}
+		if check.units[name].Foresight.Certainty != "deferred" {
+			return false
+		}
+		found = true
+	}
+	return found
 }
 
 // wrongLosses compares the losses that a check announces with those that were asked for, and with those of the merge.

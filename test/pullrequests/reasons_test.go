@@ -53,7 +53,7 @@ func changedFields(before, after object) (keys []string) {
 
 var (
 	namedFile     = regexp.MustCompile(`\w+\.(tf|sh|yaml)\b`)
-	namedField    = regexp.MustCompile(`\b(?:variables|inputs|values|terraform)\.(?:variables\.)?(\w+)|\bvariable (\w+)`)
+	namedField    = regexp.MustCompile(`\b(?:inputs|terraform|materialize|delivery|commands)\.(?:variables\.|values\.)?(\w+)|\bvariable (\w+)`)
 	namedSettings = regexp.MustCompile(`specification changed|settings changed`)
 	namedUnit     = regexp.MustCompile(`\b(net|db|app|job|site)\b`)
 )
