@@ -49,6 +49,8 @@ type Config struct {
 	Directory string
 	// Git opens the store; its Workspace and Dir are set by the engine.
 	Git gitstate.Options
+	// Job describes the run in a CI job.
+	Job environment.Job
 	// InstallSops installs sops in jobs that do not have it in PATH. It may be nil.
 	InstallSops secrets.Installer
 	// Sink receives the events.
@@ -151,7 +153,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	e.work = authored.Follow(files)
 	e.work = e.work.Of(environment.HomeOf(e.work, directoryWithin(e.root, c.Repository)))
 	e.environments = &environment.Repository{Store: store, Work: e.work, Remote: cmp.Or(options.RemoteName, "origin"),
-		Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner}
+		Job: c.Job, Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner}
 	e.environments.LostPin = func(pin pins.Pin) {
 		e.emit(report.Explain("the commit `%s` is still in use, but is not on the remote, so it cannot be kept", pin.Revision).
 			Quoting(pin.Name).Advising("push it to a branch again, or deploy the template at a commit that is there").Problem(report.Warning))

@@ -143,13 +143,13 @@ func (e *Engine) Converge(ctx context.Context, r converge.Request) (operation.Ou
 func (e *Engine) Plan(ctx context.Context, r plan.Request) (operation.Outcome, error) {
 	r.ReportDir = platform.AbsoluteIfSet(e.Checkout.directory, r.ReportDir)
 	if r.Unmerged {
-		e.environments.PullRequestBase = r.Base
+		r.PullRequestBase = r.Base
 	}
 	if r.MayBeBehind && !e.fetchMergeTarget(ctx, r.Base) {
 		r.Base, r.MayBeBehind = "", false
 	}
 	if r.Unmerged || r.MayBeBehind {
-		e.environments.MergeTarget = r.Base
+		r.MergeTarget = r.Base
 	}
 	return e.plan.Plan(ctx, r)
 }

@@ -27,7 +27,6 @@ func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy
 		options.PullRequests = review.WithoutTrials(options.PullRequests)
 	}
 	e.runner.Review = options
-	e.environments.SourceBranch = options.SourceBranch
 	if len(options.Approvals) == 0 || options.TakesApprovals() {
 		return nil
 	}

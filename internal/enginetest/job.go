@@ -43,8 +43,8 @@ func (w *World) EventJob(event any, more map[string]string, inputs ...string) in
 		variables["INPUT_"+strings.ToUpper(name)] = value
 	}
 	variables["GITHUB_STEP_SUMMARY"] = w.emptySummary()
-	open := func(ctx context.Context, _ action.Request, sink report.Sink) (*engine.Engine, func() error, error) {
-		return w.open(ctx, &cli.IO{}, cli.Settings{Sink: sink})
+	open := func(ctx context.Context, req action.Request, sink report.Sink) (*engine.Engine, func() error, error) {
+		return w.open(ctx, &cli.IO{}, cli.Settings{Sink: sink, Job: req.Job()})
 	}
 	w.cloud.forgetRuns()
 	var log strings.Builder

@@ -22,6 +22,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A World is a remote, a user's clone of it and the infrastructure that its Units manage. Its methods fail the test on an error.
@@ -127,8 +128,11 @@ func (w *World) Code() string { return w.code }
 func (w *World) Output() string { return w.Stdout + w.Stderr }
 
 // Engine opens an engine on the clone, for requests that the command line cannot make.
-func (w *World) Engine() *engine.Engine {
-	e, done, err := w.open(w.T.Context(), &cli.IO{}, cli.Settings{})
+func (w *World) Engine() *engine.Engine { return w.JobEngine(environment.Job{}) }
+
+// JobEngine is Engine for a CI job.
+func (w *World) JobEngine(job environment.Job) *engine.Engine {
+	e, done, err := w.open(w.T.Context(), &cli.IO{}, cli.Settings{Job: job})
 	w.Check(err)
 	w.T.Cleanup(func() { w.Check(done()) })
 	return e
@@ -144,7 +148,7 @@ func (w *World) open(ctx context.Context, streams *cli.IO, s cli.Settings) (*eng
 	config := engine.Config{
 		Repository: w.Dir, Directory: w.Dir,
 		Git:   gitstate.Options{RemoteURL: w.URL, Environ: []string{}, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
-		Stdin: streams.In, Sink: s.Sink, Confirm: s.Confirm, ConfirmPlans: s.ConfirmPlans, Offline: s.Offline,
+		Stdin: streams.In, Sink: s.Sink, Confirm: s.Confirm, ConfirmPlans: s.ConfirmPlans, Offline: s.Offline, Job: s.Job,
 		Settings: runner.Settings{
 			Temp: temp, MaxParallel: 1, LeaseOwner: fmt.Sprint("run-", w.seconds.Add(1)), Now: w.now,
 			Drivers:    driver.NewRegistry(newSimulator(w.cloud), imageBuilder{cloud: w.cloud}, renderer{}, command.New(command.Options{Env: shell})),

@@ -32,8 +32,6 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 		return Result{}, err
 	}
 	defer func() { err = errors.Join(err, done()) }()
-	e.Stages.Environments.FixedProducers = req.FixedProducers
-	e.Stages.Environments.SourceBranchNamed = req.SourceBranchNamed
 	if c, ok := req.Call.(resolver); ok {
 		if err := c.resolve(ctx, e); err != nil {
 			return Result{}, err

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A Request is one validated operation of a step.
@@ -28,6 +29,11 @@ type Request struct {
 	FixedProducers resource.ExternalReceipts
 	Reporting
 	Trust
+}
+
+// Job returns the part of the request with which its engine must be opened.
+func (r Request) Job() environment.Job {
+	return environment.Job{SourceBranch: r.Review.SourceBranch, SourceBranchNamed: r.SourceBranchNamed, FixedProducers: r.FixedProducers}
 }
 
 // Reporting holds the options that control how the step reports a result.

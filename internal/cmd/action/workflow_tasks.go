@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/workflow"
@@ -66,12 +67,14 @@ func (r taskRunner) runBatch(ctx context.Context, job Job, describe func(error) 
 		Run: b.result.Run, Render: render}
 }
 
-func (r taskRunner) Ask(ctx context.Context, preset workflow.Preset, question func(*engine.Engine, stage.Session) error) error {
+func (r taskRunner) Ask(ctx context.Context, preset workflow.Preset, fixed resource.ExternalReceipts,
+	question func(*engine.Engine, stage.Session) error) error {
 	job, err := r.parse(preset)
 	if err != nil || job.Idle != "" {
 		return err
 	}
 	req := job.Requests[0]
+	req.FixedProducers = fixed
 	call, converges := req.Call.(*convergeCall)
 	if !converges {
 		return askAfter(ctx, r.ops, req, func(e *engine.Engine) error { return question(e, stage.Session{}) })

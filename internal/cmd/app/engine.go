@@ -68,6 +68,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 			Environ: driver.Environment(s.Environ, "GITHUB_TOKEN", "GH_TOKEN", "GITHUB_ENTERPRISE_TOKEN",
 				"GH_ENTERPRISE_TOKEN", "GITEA_TOKEN", "FORGEJO_TOKEN"),
 		},
+		Job:          settings.Job,
 		InstallSops:  sopsInstaller(installer),
 		Sink:         settings.Sink,
 		Stdin:        s.In,

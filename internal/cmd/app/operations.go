@@ -39,6 +39,6 @@ func openFor(s *cli.IO, open cli.Open) func(context.Context, action.Request, rep
 		if req.TerraformVersion == "" && req.OpenTofuVersion == "" { // inputs take precedence over the variable
 			req.Terraform = cmp.Or(req.Terraform, s.Getenv("GITOPSCTR_TERRAFORM"))
 		}
-		return open(ctx, &inProject, cli.Settings{Settings: req.Settings, Remote: "origin", Sink: sink, Action: true})
+		return open(ctx, &inProject, cli.Settings{Settings: req.Settings, Remote: "origin", Sink: sink, Action: true, Job: req.Job()})
 	}
 }

@@ -60,7 +60,7 @@ func runAction(ctx context.Context, s *IO, open Open) int {
 	process := action.Process{Getenv: s.Getenv, Environ: s.Environ, Dir: s.Getenv("GITHUB_WORKSPACE"), Stdout: s.Out}
 	return action.Run(ctx, process, action.Engine{
 		Open: func(ctx context.Context, req action.Request, sink report.Sink) (*engine.Engine, func() error, error) {
-			return open(ctx, s, Settings{Settings: req.Settings, Sink: sink})
+			return open(ctx, s, Settings{Settings: req.Settings, Sink: sink, Job: req.Job()})
 		},
 	})
 }

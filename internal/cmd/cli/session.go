@@ -19,6 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // Settings configure the engine of one command.
@@ -36,6 +37,8 @@ type Settings struct {
 	Offline bool
 	// Action reports that the engine serves the GitHub Action.
 	Action bool
+	// Job describes the run of the Action.
+	Job environment.Job
 }
 
 // Open builds an engine from settings. done closes the engine and removes its temporary files.

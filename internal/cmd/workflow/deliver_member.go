@@ -126,7 +126,7 @@ func (p part) sourceCommit(ctx context.Context, offer remedy.Remedy) (commit str
 	defer cancel()
 	request := rollback.Request{Target: environment.Target{Environment: offer.Environment},
 		Selection: rollback.Selection{Units: offer.Units, ToDesiredRevision: offer.Revision}}
-	err = p.runner.Ask(ctx, deploymentPresets(p.form, offer.Environment)[0], func(e *engine.Engine, _ stage.Session) (err error) {
+	err = p.runner.Ask(ctx, deploymentPresets(p.form, offer.Environment)[0], nil, func(e *engine.Engine, _ stage.Session) (err error) {
 		if err := e.Services.ForRollback(ctx, &request, offer.Services); err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
@@ -21,7 +22,8 @@ type Runner interface {
 	// Run runs the operations of a Task until one fails. An error is that of Check, and means that none has started.
 	Run(ctx context.Context, task Task) (Outcome, error)
 	// Ask opens the engine for an operation, and calls question in its place. The Session is zero unless that is a converge.
-	Ask(ctx context.Context, preset Preset, question func(*engine.Engine, stage.Session) error) error
+	// The engine reads the fixed producers of other environments as they were with these Receipts.
+	Ask(ctx context.Context, preset Preset, fixed resource.ExternalReceipts, question func(*engine.Engine, stage.Session) error) error
 	Log(note report.Note)
 }
 
@@ -92,5 +94,5 @@ func (o Outcome) withProblems(lists ...[]report.Problem) Outcome {
 // ask opens the engine of an environment for a question.
 func (p part) ask(ctx context.Context, environment string, question func(*engine.Engine) error) error {
 	status := Preset{"operation": string(params.Status), "environment": environment}
-	return p.runner.Ask(ctx, status, func(e *engine.Engine, _ stage.Session) error { return question(e) })
+	return p.runner.Ask(ctx, status, nil, func(e *engine.Engine, _ stage.Session) error { return question(e) })
 }

@@ -257,7 +257,7 @@ func (b *Builder) revisionUsable(ctx context.Context, revision, other string) (b
 // inHistory reports whether revision is an ancestor of other. The planned commit of a pull request stands for its merge, which will also have
 // the history of the base branch. That branch may be ahead, because GitHub reuses a test merge for up to twelve hours.
 func (b *Builder) inHistory(ctx context.Context, revision, other string) (bool, error) {
-	store, base := b.reader.Store, b.reader.Environments.MergeTarget
+	store, base := b.reader.Store, b.Scope.MergeTarget
 	contained, err := store.History.IsAncestor(ctx, revision, other)
 	willBeMerged := base != "" && other == b.documents.Revision && !b.documents.FromDesiredState
 	if contained || err != nil || !willBeMerged {

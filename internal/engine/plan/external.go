@@ -17,7 +17,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A Unit can read outputs of a Unit in another environment: for example, app in prod reads network in shared. A commit that
@@ -120,7 +119,7 @@ func (p *planning) adoptAll(nested *planning, units, needed []string) (unplanned
 // openNested builds the first candidate of another environment from the planned commit. It returns nil if there is none.
 func (p *planning) openNested(ctx context.Context, env string, units []string, key string) (*planning, error) {
 	r := Request{Units: units, Static: p.request.Static, Unmerged: p.request.Unmerged, Base: p.request.Base, MayBeBehind: p.request.MayBeBehind, ApplyRequest: apply.Request{
-		Target:   environment.Target{Environment: env, Revision: p.request.Revision},
+		Target:   p.request.In(env),
 		Authored: true, Default: true, SourceRevision: p.request.SourceRevision, Dry: true, Untrusted: p.request.Untrusted}}
 	scope, err := p.op.Environments.Open(ctx, r.Target)
 	if err != nil {

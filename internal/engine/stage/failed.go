@@ -20,7 +20,7 @@ func (r Router) Rollbacks(ctx context.Context, index int, name string, failed []
 	if len(failed) == 0 || index+1 >= len(r.Stages) {
 		return nil, nil
 	}
-	err = r.Open(ctx, name, func(s Session) error {
+	err = r.Open(ctx, name, nil, func(s Session) error {
 		if independent, err := s.allIndependent(ctx, append([]string{name}, r.Stages[index+1]...)); !independent {
 			return err
 		}
@@ -41,7 +41,7 @@ func (r Router) Rollbacks(ctx context.Context, index int, name string, failed []
 // next stage as that run would. failed are all Units that have failed there, including the blocked ones.
 func (r Router) OthersWait(ctx context.Context, name string, rollbacks []report.ServiceRollback, failed []string) (bool, error) {
 	var restored []string
-	err := r.Open(ctx, name, func(s Session) error {
+	err := r.Open(ctx, name, nil, func(s Session) error {
 		view, err := s.Environments.View(ctx, s.Converge.Target)
 		if err != nil {
 			return err

@@ -18,8 +18,7 @@ func (r Router) staysBehind(ctx context.Context, index int, work Work, l Limits)
 		return false
 	}
 	skips := false
-	err := r.Open(ctx, work.Environment, func(s Session) (err error) {
-		s.Environments.FixedProducers = l.Producers
+	err := r.Open(ctx, work.Environment, l.Producers, func(s Session) (err error) {
 		skips, err = r.onlyCarries(ctx, s)
 		return err
 	})

@@ -21,7 +21,7 @@ func (r Router) StopsPush(ctx context.Context, next Next, before string) bool {
 func (r Router) mayHaveEdited(ctx context.Context, w Work, before string) bool {
 	concerned := map[string][]string{} // by environment
 	frozen := false
-	err := r.Open(ctx, w.Environment, func(s Session) error {
+	err := r.Open(ctx, w.Environment, nil, func(s Session) error {
 		view, err := s.Environments.View(ctx, s.Converge.Target)
 		if err != nil {
 			return err
@@ -39,7 +39,7 @@ func (r Router) mayHaveEdited(ctx context.Context, w Work, before string) bool {
 	}
 	for environment, units := range concerned {
 		var edited []string
-		err := r.Open(ctx, environment, func(s Session) (err error) {
+		err := r.Open(ctx, environment, nil, func(s Session) (err error) {
 			edited, err = s.EditedSince(ctx, r.commonPart(s.Converge).ApplyRequest, before)
 			return err
 		})

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -22,7 +23,8 @@ type Router struct {
 	// Branch is the source branch. It is "" for a run that is not compared with it, such as a rollback.
 	Branch string
 	// Open calls use with a Session for an environment. Each Session reads the branches anew, because a job changes them.
-	Open func(ctx context.Context, environment string, use func(Session) error) error
+	// It reads the fixed producers of other environments as they were with these Receipts.
+	Open func(ctx context.Context, environment string, fixed resource.ExternalReceipts, use func(Session) error) error
 	// Log receives one line for each environment that is compared.
 	Log func(text string)
 	// Unattended is set for a push or the schedule. Found then receives the unfinished promotions that Limits finds.
@@ -50,7 +52,7 @@ func (r Router) Limits(ctx context.Context, name string, earlier []string) (l Li
 		return l, nil
 	}
 	l.Unattended = r.Unattended
-	err = r.Open(ctx, name, func(s Session) (err error) {
+	err = r.Open(ctx, name, nil, func(s Session) (err error) {
 		job := Job{Documents: s.Converge.ApplyRequest, Branch: r.Branch, Earlier: earlier, Expected: r.expected, Unattended: r.Unattended}
 		if len(s.Codes) == 0 {
 			l.Verdict, err = s.Check(ctx, job)
@@ -106,7 +108,7 @@ func (r Router) LaterStageWaits(ctx context.Context, index int) bool {
 
 // Unlisted returns the environments of the checkout that are neither in a stage nor omitted on purpose.
 func (r Router) Unlisted(ctx context.Context, omitted Sequence) (names []string, err error) {
-	err = r.Open(ctx, r.Stages[0][0], func(s Session) (err error) {
+	err = r.Open(ctx, r.Stages[0][0], nil, func(s Session) (err error) {
 		names, err = s.EnvironmentNames()
 		return err
 	})
@@ -138,8 +140,7 @@ func (r Router) workWithin(ctx context.Context, name string, l Limits) Work {
 // Preview returns the work of an environment's job, whose converge keeps to the limits. No driver runs.
 func (r Router) Preview(ctx context.Context, name string, l Limits) Work {
 	var work Work
-	err := r.Open(ctx, name, func(s Session) error {
-		s.Environments.FixedProducers = l.Producers
+	err := r.Open(ctx, name, l.Producers, func(s Session) error {
 		request := r.commonPart(s.Converge)
 		l.Restrict(&request)
 		predicted, err := s.Predict(ctx, request)

@@ -54,7 +54,7 @@ type Job struct {
 type Verdict struct {
 	// Independent reports that the environment can leave out single services.
 	Independent bool
-	// Producers are the Receipts of other environments that the converge must read; see environment.Repository.FixedProducers.
+	// Producers are the Receipts of other environments that the converge must read; see environment.Job.FixedProducers.
 	Producers resource.ExternalReceipts
 	// LeaveOut are the independent services that must stay as they are.
 	LeaveOut selection.Exclusions

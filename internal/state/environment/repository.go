@@ -22,23 +22,13 @@ type Repository struct {
 	Work *authored.Tree
 	// Remote is the remote's name in the clone.
 	Remote string
-	// SourceBranch is the branch that the run deploys or that its pull request targets, "" if unknown.
-	SourceBranch string
-	// SourceBranchNamed is set if the workflow names that branch. Otherwise it is just the one that the job runs on, and may be a feature branch.
-	SourceBranchNamed bool
-	// PullRequestBase is the branch into which a planned pull request will be merged, or "". The plan shows the deployment after the
-	// merge, so the pull request's change gate replaces that of this branch.
-	PullRequestBase string
-	// MergeTarget is that branch too, or that of a merge request. Its commits are not lost, although the planned commit may lack them.
-	MergeTarget string
+	Job
 	// Offline reads remote-tracking refs instead of the remote.
 	Offline bool
 	// By names the user of this run, and is "" if that is unknown.
 	By string
 	// LeaseOwner is written into effect leases, see lease.Owner.
 	LeaseOwner string
-	// FixedProducers are Units of other environments that are read as they were with these Receipts, whatever has been deployed since.
-	FixedProducers resource.ExternalReceipts
 
 	// LostPin is called for a pinned source commit that no longer exists; see [pins.Keeper].
 	LostPin func(pins.Pin)
@@ -62,6 +52,16 @@ type Repository struct {
 		mu    sync.Mutex
 		state *observed.State
 	}
+}
+
+// A Job is what a CI job knows about its run before it opens the repository. The zero value stands for a run on the command line.
+type Job struct {
+	// SourceBranch is the branch that the run deploys or that its pull request targets, "" if unknown.
+	SourceBranch string
+	// SourceBranchNamed is set if the workflow names that branch. Otherwise it is just the one that the job runs on, and may be a feature branch.
+	SourceBranchNamed bool
+	// FixedProducers are Units of other environments that are read as they were with these Receipts, whatever has been deployed since.
+	FixedProducers resource.ExternalReceipts
 }
 
 // Open reads the configuration from the worktree or from Target.Revision, and resolves the refs.

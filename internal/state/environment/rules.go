@@ -57,7 +57,7 @@ func (r *Repository) readRules(ctx context.Context, s *Scope) (rules Rules, err 
 		return rules, err
 	}
 	for _, d := range rules.declared {
-		if d.scope.ownGate() && d.branch != r.PullRequestBase {
+		if d.scope.ownGate() && d.branch != s.PullRequestBase {
 			rules.gateBranch = cmp.Or(rules.gateBranch, d.branch)
 		}
 	}

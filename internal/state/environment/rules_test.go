@@ -64,10 +64,8 @@ func TestRulesOfTheBranches(t *testing.T) {
 				gittest.Run(t, clone, "push", "--quiet", "origin", "HEAD:refs/heads/"+branch)
 			}
 			configure(test.own)
-			r.SourceBranch = "source"
-			r.SourceBranchNamed = test.named
-			r.PullRequestBase = test.pullRequestBase
-			view, err := r.View(t.Context(), environment.Target{Environment: "dev", DesiredRef: test.flag})
+			r.Job = environment.Job{SourceBranch: "source", SourceBranchNamed: test.named}
+			view, err := r.View(t.Context(), environment.Target{Environment: "dev", DesiredRef: test.flag, PullRequestBase: test.pullRequestBase})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -20,6 +20,16 @@ type Target struct {
 	CandidateRef            string
 	// Revision is the commit that Project and Environment are read from, "" for the worktree.
 	Revision string
+	// PullRequestBase is the branch into which a planned pull request will be merged, or "". The plan shows the deployment after the
+	// merge, so the pull request's change gate replaces that of this branch.
+	PullRequestBase string
+	// MergeTarget is that branch too, or that of a merge request. Its commits are not lost, although the planned commit may lack them.
+	MergeTarget string
+}
+
+// In returns the Target of the same request for an environment, with the refs that its documents name.
+func (t Target) In(environment string) Target {
+	return Target{Environment: environment, Revision: t.Revision, PullRequestBase: t.PullRequestBase, MergeTarget: t.MergeTarget}
 }
 
 // A Scope is the resolved configuration of one environment, as the run's own documents have it. The Rules can be stricter.
