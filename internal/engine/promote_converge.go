@@ -125,7 +125,7 @@ func (e *Engine) deploy(ctx context.Context, published operation.Outcome) (opera
 	r := converge.Request{ApplyRequest: published.Deployment.Request, WithoutDependencies: true, FollowsPublication: true}.Deploying(published, nil)
 	if published.Publication.CandidateRef != "" {
 		e.emit(report.Notef("NOTE", "nothing is deployed before the merge; then run %s",
-			remedy.Remedy{Operation: remedy.Converge, Environment: r.Environment, Resumes: true}.Short()))
+			remedy.Resuming(r.Environment).Short()))
 		return published, nil
 	}
 	outcome, err := e.Converge(ctx, r)

@@ -21,7 +21,7 @@ func invalidEvidence(state *observed.State, status observed.Status) string {
 
 // regeneration returns the operation that writes a Unit's evidence again.
 func regeneration(state *observed.State, unit string) remedy.Remedy {
-	return remedy.Remedy{Operation: remedy.Reapply, Environment: state.Environment, Name: unit}
+	return remedy.Reapplying(state.Environment, unit)
 }
 
 // An InvalidEvidenceError reports the Units whose recorded evidence was changed. The details and the remedy are in the results of those

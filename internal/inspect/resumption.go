@@ -63,7 +63,7 @@ func (r *Reader) AfterLiftOf(ctx context.Context, view *environment.View, freed 
 func (r *Reader) AfterRecovery(ctx context.Context, view *environment.View, unlocked []string) *remedy.Remedy {
 	isPromoted, hasHolds := r.IsPromoted(view), len(view.Holds) > 0
 	if (isPromoted || hasHolds) && hasPublishedWork(view, view.State.Names()) { // a promotion or a rollback is unfinished
-		next := &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+		next := new(remedy.Converging(view.Environment))
 		if isPromoted {
 			unlocked = slices.DeleteFunc(slices.Clone(unlocked), func(name string) bool { return view.State.Unit(name) == nil })
 			if len(unlocked) == 0 {
@@ -79,14 +79,14 @@ func (r *Reader) AfterRecovery(ctx context.Context, view *environment.View, unlo
 			return resumption.Next
 		}
 	}
-	return &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+	return new(remedy.Converging(view.Environment))
 }
 
 // convergeOf returns the converge of some whole services in a promoted environment. Without a selection, it would also deploy the
 // releases that other teams have cancelled.
 func convergeOf(view *environment.View, units []string) *remedy.Remedy {
 	named := selection.NamedServices(view.State).Select(units)
-	next := &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+	next := new(remedy.Converging(view.Environment))
 	if len(unitsBesides(view, units)) > 0 {
 		next.Services, next.Units, next.Covered = named.Services, named.Units, units
 	}
@@ -107,7 +107,7 @@ func resumeByPush(view *environment.View, o outlook) *report.Resumption {
 	case o.applying.Refusal != nil:
 		next.Next = o.applying.Refusal.Others
 	case len(next.Changes) > 0, len(next.Held) == 0:
-		next.Next = &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+		next.Next = new(remedy.Converging(view.Environment))
 		next.OnlyLaterStages = len(next.Changes) == 0 && !hasPublishedWork(view, view.State.Names())
 	}
 	return next
@@ -121,7 +121,7 @@ func resumeByPromotion(view *environment.View, o outlook) *report.Resumption {
 	next := &report.Resumption{Environment: view.Environment, Source: p.Source, Changes: changedUnits(p.Changes),
 		Held: stoppedAt(o.promoting, p.Held), Unclean: p.Unclean, Refused: p.Error != ""}
 	if next.Next = promotionOf(view, o); next.Next == nil && hasPublishedWork(view, view.State.Names()) {
-		next.Next = &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+		next.Next = new(remedy.Converging(view.Environment))
 	}
 	return next
 }

@@ -2,6 +2,45 @@ package remedy
 
 import "slices"
 
+// An Intent is a particular reason for advising an operation. It chooses the words that introduce the remedy.
+type Intent int
+
+// The intents.
+const (
+	// Usual leaves the words to the operation and its arguments.
+	Usual Intent = iota
+	// ReleaseWithSetting promotes a release that a waiting setting may depend on.
+	ReleaseWithSetting
+	// ReleaseTested promotes a release in place of a hotfix with the same commit.
+	ReleaseTested
+	// ReleaseAnyway deploys or promotes a service that waits for another one.
+	ReleaseAnyway
+	// Update brings something up to date, such as the user of a removed output.
+	Update
+	// Replan promotes a stage whose members have planned different states of one source.
+	Replan
+	// RestoreEarlier rolls back to the release before the target of a failed rollback.
+	RestoreEarlier
+	// OverrideFile promotes settings that have been moved from a var file to the document.
+	OverrideFile
+	// NewValues marks the LiftHold, the Converge and the KeepRestored that give a rolled-back Unit the present values of its producers.
+	// They are steps of one remedy, for one environment.
+	NewValues
+	// NewValuesAfterRevert is that LiftHold if the release must be reverted first.
+	NewValuesAfterRevert
+)
+
+// To returns the remedy with an intent.
+func (r Remedy) To(intent Intent) Remedy {
+	r.Intent = intent
+	return r
+}
+
+// GivesNewValues reports whether the remedy is one of the steps of NewValues.
+func (r Remedy) GivesNewValues() bool {
+	return r.Intent == NewValues || r.Intent == NewValuesAfterRevert
+}
+
 // Purpose returns the words that introduce the operation.
 func (r Remedy) Purpose() string {
 	switch {
@@ -11,30 +50,30 @@ func (r Remedy) Purpose() string {
 		return "to release exactly this plan"
 	case r.Preparation != "":
 		return "to deploy only that edit, as a hotfix"
-	case r.WithSetting:
-		return "to release both, once the source runs them"
-	case r.Tested:
-		return "to promote it as a release, which needs no approval for untested files"
-	case r.Updates:
-		return "to bring it up to date"
-	case r.Replans:
-		return "to plan again, because the source has changed between these plans"
-	case r.Anyway:
-		return "to release it anyway"
+	case r.Intent == NewValues:
+		return newValueSteps[r.Operation]
+	case r.Intent != Usual:
+		return intents[r.Intent]
 	case r.Resumes:
 		return "to finish the interrupted work"
-	case r.GoesFurther:
-		return "if that release cannot be deployed, to restore the one before it"
-	case r.AfterRevert:
-		return "if the old values no longer work, first revert the release of this Unit, and then"
-	case r.NewValues:
-		return newValueSteps[r.Operation]
-	case r.Overrides:
-		return "to deploy a value in one step, undo its edit, set it in the Unit's variables, which override the file, and then"
 	case r.Settings:
 		return "to deploy only the settings"
 	}
 	return purposes[r.Operation]
+}
+
+//exhaustive:enforce
+var intents = map[Intent]string{
+	Usual:                "", // see purposes
+	NewValues:            "", // see newValueSteps
+	ReleaseWithSetting:   "to release both, once the source runs them",
+	ReleaseTested:        "to promote it as a release, which needs no approval for untested files",
+	ReleaseAnyway:        "to release it anyway",
+	Update:               "to bring it up to date",
+	Replan:               "to plan again, because the source has changed between these plans",
+	RestoreEarlier:       "if that release cannot be deployed, to restore the one before it",
+	OverrideFile:         "to deploy a value in one step, undo its edit, set it in the Unit's variables, which override the file, and then",
+	NewValuesAfterRevert: "if the old values no longer work, first revert the release of this Unit, and then",
 }
 
 var newValueSteps = map[Operation]string{
@@ -77,9 +116,9 @@ func (r Remedy) Risk() string {
 	return risks[r.Operation]
 }
 
-// Unblocks reports whether the operation only removes a hold or a lock, so that the run which that has stopped must be repeated.
+// Unblocks reports whether the operation only removes a hold or a lock, after which the user must repeat the stopped run.
 func (r Remedy) Unblocks() bool {
-	return !r.NewValues && slices.Contains([]Operation{LiftHold, Recover, ReleaseLease, PushUnsavedState, ConfirmRecovery}, r.Operation)
+	return !r.GivesNewValues() && slices.Contains([]Operation{LiftHold, Recover, ReleaseLease, PushUnsavedState, ConfirmRecovery}, r.Operation)
 }
 
 var risks = map[Operation]string{

@@ -14,6 +14,8 @@ import (
 type Remedy struct {
 	Operation   Operation
 	Environment string
+	// Intent is the reason for advising the operation, if that is not its usual one.
+	Intent Intent
 	// Holds are the IDs of the holds to lift, and Units the selected Units.
 	Holds, Units []string
 	// Services are selected besides the Units, and Covered are the Units of both. WithoutProducers adds no producer to them.
@@ -32,36 +34,20 @@ type Remedy struct {
 	Release, Hotfix string
 	// Preparation is the shell script that pushes the branch of the Hotfix, with one command in each line, or "".
 	Preparation string
-	// WithSetting marks the Promote of a release that a waiting setting may depend on.
-	WithSetting bool
 	// PlanID makes a Promote release only that plan. Only the form takes it.
 	PlanID string
 	// Flags are further arguments of the promotion that the remedy repeats. The form has no fields for them: its job keeps its inputs.
 	Flags []string
-	// Updates marks a Converge or a Promote that brings something up to date, such as the user of a removed output. Settings limits a
-	// Promote to the target's own settings; only the form then needs the Source.
-	Updates, Settings bool
-	// Tested marks the Promote of a release in place of a hotfix with the same commit.
-	Tested bool
-	// Replans marks the Promote of a stage whose members have planned different states of one source.
-	Replans bool
-	// Anyway marks a Converge or a Promote of a service that waits for another one.
-	Anyway bool
+	// Settings limits a Promote to the target's own settings; only the form then needs the Source.
+	Settings bool
 	// Returns marks a lift that ends the hold of a rollback, or the deployment that follows such a lift.
 	Returns bool
-	// NewValues marks the LiftHold, the Converge and the KeepRestored that give a rolled-back Unit the present values of its producers.
-	// They are steps of one remedy, for one environment. AfterRevert is set if the release must be reverted before that lift.
-	NewValues, AfterRevert bool
-	// Overrides marks the Promote of Settings that have been moved from a var file to the document.
-	Overrides bool
 	// Resumes limits a Converge to the published state. The form needs no entry for that.
 	Resumes bool
 	// Remote and Branch make a Converge fetch and deploy that branch, even if a later commit was applied.
 	Remote, Branch string
 	// Revision is the target of a rollback, and Reason the reason of a rollback or a hold.
 	Revision, Reason string
-	// GoesFurther marks a Rollback to the release before the target of a failed one.
-	GoesFurther bool
 	// Kind is "unit" or "stack". Name and UID identify the resource to delete, or the Unit of the other operations on one Unit.
 	// A deletion without a UID is for the resource that has the name when it runs.
 	Kind, Name, UID string

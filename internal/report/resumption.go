@@ -32,7 +32,7 @@ func (r Resumption) Explain() *Explanation {
 	case len(r.Unclean) > 0:
 		return Explain("the next promotion waits until `%s` has deployed %s", r.Source, Names(r.Unclean))
 	case r.Refused:
-		return Explain("%s would be refused", operation).Offering(remedy.Remedy{Operation: remedy.ShowStatus, Environment: r.Environment})
+		return Explain("%s would be refused", operation).Offering(remedy.ShowingStatus(r.Environment))
 	case len(r.Changes) > 0:
 		return Explain("%s changes %s in `%s`", operation, Names(r.Changes), r.Environment)
 	case r.Source != "":

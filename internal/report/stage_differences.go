@@ -58,7 +58,7 @@ func (o Overview) promotionOf(stage, service string) []remedy.Remedy {
 	if len(targets) == 0 {
 		return nil
 	}
-	r := remedy.Remedy{Operation: remedy.Promote, Environment: stage, Converges: true, Updates: true}
+	r := remedy.Remedy{Operation: remedy.Promote, Environment: stage, Converges: true, Intent: remedy.Update}
 	if !slices.ContainsFunc(targets, func(e EnvironmentStatus) bool { return !e.Promotion.Selects }) {
 		r.Services = []string{service}
 	}

@@ -77,7 +77,7 @@ func (n Standings) Left(environment string) string {
 	if len(n.Ready) > 0 {
 		next := "run converge"
 		if n.Restored {
-			next = "the rollback is not deployed yet; run " + remedy.Remedy{Operation: remedy.Converge, Environment: environment, Resumes: true}.Short()
+			next = "the rollback is not deployed yet; run " + remedy.Resuming(environment).Short()
 		}
 		parts = append(parts, fmt.Sprintf("%s ready (%s): %s", wording.Count(len(n.Ready), "unit"), wording.Some(n.Ready, 5), next))
 	}

@@ -29,16 +29,13 @@ func explainUpdateForIDs() *report.Explanation {
 func withReleases(e *report.Explanation, f dispatch.Run, plans []memberPlan, id dispatch.PlanID) *report.Explanation {
 	if !slices.ContainsFunc(plans, func(p memberPlan) bool { return p.TestedAs == "" || p.TestedAs != plans[0].TestedAs }) {
 		tested := promotionOf(f.With(dispatch.Revision, "").With(dispatch.From, plans[0].TestedAs), nil)
-		tested.Tested = true
-		e = e.Offering(tested)
+		e = e.Offering(tested.To(remedy.ReleaseTested))
 	}
 	if !id.IsZero() {
 		return e.Offering(releaseOf(f, id, plans...))
 	}
 	if sourceHasMoved(f, plans) {
-		again := promotionOf(f, nil)
-		again.Replans = true
-		return e.Offering(again)
+		return e.Offering(promotionOf(f, nil).To(remedy.Replan))
 	}
 	for _, plan := range plans {
 		e = e.Offering(releaseOf(f.In(plan.Environment), plan.ID, plan))

@@ -130,7 +130,7 @@ func (r Result) deployingSelection(view *environment.View) *remedy.Remedy {
 	case r.Documents.selected != nil:
 		return nil
 	case p == nil:
-		return &remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment}
+		return new(remedy.Converging(view.Environment))
 	case p.Proven == nil || p.Proven.Selection.Hotfix || p.Proven.Selection.Setting:
 		return nil
 	}
@@ -148,7 +148,7 @@ func deployingAnyway(waiting selection.Exclusions) *remedy.Remedy {
 	}
 	if all != nil {
 		slices.Sort(units)
-		all.Units, all.Covered, all.Anyway = units, units, false
+		all.Units, all.Covered, all.Intent = units, units, remedy.Usual
 	}
 	return all
 }

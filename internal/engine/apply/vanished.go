@@ -36,7 +36,7 @@ func (a *Applier) WarnOfVanished(ctx context.Context, view *environment.View, c 
 
 // update returns the operation that makes a consumer and its producer fit again.
 func (a *Applier) update(ctx context.Context, view *environment.View, c *desired.Candidate, v desired.Vanished) remedy.Remedy {
-	r := remedy.Remedy{Operation: remedy.Converge, Environment: view.Environment, Updates: true, Units: []string{v.Consumer}}
+	r := remedy.Converging(view.Environment, v.Consumer).To(remedy.Update)
 	if policy, err := view.Rules.Policy(); err == nil && policy.ByPromotion() { // the run has reported an invalid policy
 		r.Operation, r.Converges = remedy.Promote, true
 		switch {

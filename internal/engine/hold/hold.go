@@ -194,7 +194,7 @@ func (op *Operation) reportResumption(ctx context.Context, view *environment.Vie
 func (r Request) checkIDs() error {
 	for _, id := range r.IDs {
 		if !holds.IsID(id) {
-			status := remedy.Remedy{Operation: remedy.ShowStatus, Environment: r.Environment}
+			status := remedy.ShowingStatus(r.Environment)
 			return remedy.Offer(&operation.UsageError{Message: fmt.Sprintf("%q is not the ID of a hold; to see the IDs: %s", id, status.Command())}, status)
 		}
 	}

@@ -46,5 +46,5 @@ func (op *Operation) warnOfPushedReleases(ctx context.Context, view *environment
 
 // holdAgain returns the remedy that freezes some Units after their lift.
 func holdAgain(view *environment.View, units ...string) remedy.Remedy {
-	return remedy.Remedy{Operation: remedy.KeepRestored, Environment: view.Environment, Units: units, Reason: "unfixed"}
+	return remedy.Holding(view.Environment, units)
 }

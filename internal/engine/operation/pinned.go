@@ -53,10 +53,13 @@ func stepsToPresentValues(view *environment.View, unit string) []remedy.Remedy {
 		return nil
 	}
 	lift := freezing.Remedy()
-	lift.Units, lift.NewValues, lift.AfterRevert = freed, true, !policy.ByPromotion()
-	steps := []remedy.Remedy{lift, {Operation: remedy.Converge, Environment: view.Environment, Units: units, NewValues: true}}
+	lift.Units, lift.Intent = freed, remedy.NewValuesAfterRevert
 	if policy.ByPromotion() {
-		steps = append(steps, remedy.Remedy{Operation: remedy.KeepRestored, Environment: view.Environment, Units: freed, Reason: "unfixed", NewValues: true})
+		lift.Intent = remedy.NewValues
+	}
+	steps := []remedy.Remedy{lift, remedy.Converging(view.Environment, units...).To(remedy.NewValues)}
+	if policy.ByPromotion() {
+		steps = append(steps, remedy.Holding(view.Environment, freed).To(remedy.NewValues))
 	}
 	return steps
 }

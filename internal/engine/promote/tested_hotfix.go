@@ -22,7 +22,7 @@ func (p *promotion) explainHotfix(ctx context.Context, view *environment.View) (
 		return notices, nil
 	}
 	return notices, &remedy.Remedy{Operation: remedy.Promote, Environment: o.To, Services: o.Stacks, Units: o.Units, Source: from,
-		Release: p.envs.revision, Converges: true, Tested: true}
+		Release: p.envs.revision, Converges: true, Intent: remedy.ReleaseTested}
 }
 
 // sourceHasRun reports whether the source has run the commit of a hotfix. An error only costs the advice.

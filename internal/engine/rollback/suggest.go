@@ -110,7 +110,7 @@ func (op *Operation) SuggestEarlier(ctx context.Context, restored []string, depl
 	}
 	rollback := op.OfPromotion(ctx, view, services, earlier.Revision, failed)
 	if rollback != nil {
-		rollback.Reason, rollback.GoesFurther = "failed rollback", true
+		rollback.Reason, rollback.Intent = "failed rollback", remedy.RestoreEarlier
 		op.Report.Emit(report.Notef("NEXT", "%s", rollback))
 	}
 	return rollback

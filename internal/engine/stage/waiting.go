@@ -17,7 +17,7 @@ func (c *check) waitingWith(ctx context.Context, t *target, r *release, leftOut 
 	if r.pending == nil {
 		r.pending = builder.Pending(ctx, t.view, c.files, r.candidate)
 	}
-	return r.graph.Waiting(leftOut, r.pending, &remedy.Remedy{Operation: remedy.Converge, Environment: t.name})
+	return r.graph.Waiting(leftOut, r.pending, new(remedy.Converging(t.name)))
 }
 
 // withWaiting returns a stoppage of Units in a release of t, together with the Units that wait with them.

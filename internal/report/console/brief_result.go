@@ -192,10 +192,10 @@ func (b *briefState) afterFailure(run report.Run) string {
 		return ""
 	}
 	if !b.PlainConverge || run.Stopped { // status knows which converge the hold allows
-		return remedy.Remedy{Operation: remedy.ShowStatus, Environment: run.Environment}.Short()
+		return remedy.ShowingStatus(run.Environment).Short()
 	}
 	unfinished := report.Named(run, report.Failed, report.Skipped, report.Waiting)
-	return run.Services.Selecting(remedy.Remedy{Operation: remedy.Converge, Environment: run.Environment}, unfinished).Short()
+	return run.Services.Selecting(remedy.Converging(run.Environment), unfinished).Short()
 }
 
 // afterDrift returns the command that repairs the drifted Units, or "" if there are none. It leaves out those that Argo CD must sync.

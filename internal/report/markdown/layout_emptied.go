@@ -35,7 +35,7 @@ func (l layout) warnsOfHeldService(p report.Problem) bool {
 }
 
 // isLift reports whether a remedy lifts a hold in order to release its Units.
-func isLift(r remedy.Remedy) bool { return r.Operation == remedy.LiftHold && !r.NewValues }
+func isLift(r remedy.Remedy) bool { return r.Operation == remedy.LiftHold && !r.GivesNewValues() }
 
 // releaseSteps says how to release the held services. It ends with the other remedies of the warnings that the table replaces.
 func (l layout) releaseSteps() (steps []string) {

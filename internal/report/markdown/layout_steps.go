@@ -176,7 +176,7 @@ func (l layout) deploymentSteps() (steps []string) {
 			steps = append(steps, l.remedyStep(*l.run.Next))
 		}
 	case isUndeployedRollback:
-		deployment := remedy.Remedy{Operation: remedy.Converge, Environment: l.run.Environment, Resumes: true}
+		deployment := remedy.Resuming(l.run.Environment)
 		steps = append(steps, "The rollback is not deployed yet: "+l.advising(prose).Remedy(deployment)+".")
 	case l.run.Result == report.RunHeld:
 		steps = append(steps, "The messages above say why changes were not deployed, and how to release them.")

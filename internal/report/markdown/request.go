@@ -31,7 +31,7 @@ func (w Workflow) promotionOf(r remedy.Remedy) dispatch.Run {
 	r.Entire = false // other services may get changes before the run starts
 	run, own := r.Form(), w.Run
 	wasRead := r.PlanID != "" || r.Approval != ""
-	narrowsOwn := own.Operation().Has(dispatch.Promotes) && len(r.Covered) > 0 && !r.Updates && r.Hotfix == ""
+	narrowsOwn := own.Operation().Has(dispatch.Promotes) && len(r.Covered) > 0 && r.Intent != remedy.Update && r.Hotfix == ""
 	switch {
 	case wasRead:
 		return run
@@ -53,7 +53,7 @@ func (m Member) inStage(r remedy.Remedy) remedy.Remedy {
 	switch {
 	case m.Stage == "", r.Environment != m.Environment, r.Approval != "": // a code approves the plan of one environment
 		return r
-	case r.NewValues: // the values of the other members may still work, and only this one would be held again
+	case r.GivesNewValues(): // the values of the other members may still work, and only this one would be held again
 		return r
 	case r.Operation == remedy.LiftHold:
 		all := m.HoldsOf(r)

@@ -30,7 +30,7 @@ func TestLinesContinueTheRun(t *testing.T) {
 		"a stopped run follows the lift":  {hotfix, lift, "lift-hold; promote service=shop revision=fix id=7"},
 		"codes that select have no line":  {ofShop(dispatch.Converge).With(dispatch.Approve, "db:1"), lift, "lift-hold"},
 		"kept resources stay":             {ofShop(dispatch.Delete).With(dispatch.Approve, "keep-resources"), lift, "lift-hold; delete service=shop approve=keep-resources"},
-		"the steps to new values are all": {ofShop(dispatch.Rollback), remedy.Remedy{Operation: remedy.LiftHold, NewValues: true}, "lift-hold"},
+		"the steps to new values are all": {ofShop(dispatch.Rollback), remedy.Remedy{Operation: remedy.LiftHold, Intent: remedy.NewValues}, "lift-hold"},
 		"a placeholder has no line":       {dispatch.Run{}, remedy.Remedy{Operation: remedy.Converge, Approval: remedy.SomeCode}, ""},
 	} {
 		o := Options{Workflow: Workflow{Generated: true, Run: c.run, Dispatch: Dispatch{File: "a.yml", Repository: "acme/shop", Branch: "main"}}}
@@ -51,9 +51,9 @@ func TestLinesContinueTheRun(t *testing.T) {
 func TestStepsToNewValuesStayWithOneMember(t *testing.T) {
 	w := Workflow{Member: Member{Environment: "eu", Stage: "stage of eu", HoldsOf: func(remedy.Remedy) []string { return []string{"shared"} }}}
 	for _, operation := range []remedy.Operation{remedy.LiftHold, remedy.Converge} {
-		for newValues, want := range map[bool]string{true: "eu", false: "stage of eu"} {
-			if got := w.runOf(remedy.Remedy{Operation: operation, Environment: "eu", NewValues: newValues}).Environment(); got != want {
-				t.Errorf("operation %d with NewValues = %v: want %q, got %q", operation, newValues, want, got)
+		for intent, want := range map[remedy.Intent]string{remedy.NewValues: "eu", remedy.Usual: "stage of eu"} {
+			if got := w.runOf(remedy.Remedy{Operation: operation, Environment: "eu", Intent: intent}).Environment(); got != want {
+				t.Errorf("operation %d with the intent %d: want %q, got %q", operation, intent, want, got)
 			}
 		}
 	}

@@ -133,5 +133,5 @@ func (p *projector) offerCancellation(err error, kind string, m resource.Metadat
 // finishFirst returns the remedy for the document of a root that is being deleted.
 func (p *projector) finishFirst() string {
 	return "remove its document; or finish the deletion with " +
-		remedy.Remedy{Operation: remedy.Converge, Environment: p.Environment, Resumes: true}.Command() + ", and then apply it again"
+		remedy.Resuming(p.Environment).Command() + ", and then apply it again"
 }

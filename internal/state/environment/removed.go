@@ -200,7 +200,7 @@ func deleteCommands(name string, env *resource.Environment, state *observed.Stat
 			steps = append(steps, fmt.Sprintf("for %s in %s; do %s --yes; done", each.kind, strings.Join(each.names, " "), deletion.Command()))
 		}
 	}
-	converge := remedy.Remedy{Operation: remedy.Converge, Environment: name, Resumes: true}.Command() + " --yes"
+	converge := remedy.Resuming(name).Command() + " --yes"
 	if env.ChangeGate == resource.PullRequestGate {
 		return strings.Join(steps, " && ") + ", merge the pull request, run " + converge
 	}

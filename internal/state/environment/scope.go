@@ -116,7 +116,7 @@ func (s *Scope) NoDesired() error {
 	}
 	err := fmt.Errorf("environment %s has no desired state: the branch %s does not exist; apply its Units first (gitopsctr apply --environment %s --authored)",
 		s.Environment, s.Refs.Desired, s.Environment)
-	return remedy.Offer(err, remedy.Remedy{Operation: remedy.Converge, Environment: s.Environment, Updates: true})
+	return remedy.Offer(err, remedy.Converging(s.Environment).To(remedy.Update))
 }
 
 // UnknownPartition returns the error for a partition without Units.

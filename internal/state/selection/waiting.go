@@ -95,7 +95,7 @@ func goesWith(other Exclusion) Obstacle {
 
 // selecting returns an operation for the Units of a service that waits.
 func selecting(deploy remedy.Remedy, units []string) remedy.Remedy {
-	deploy.Units, deploy.Covered, deploy.Anyway = units, units, true
+	deploy.Units, deploy.Covered, deploy.Intent = units, units, remedy.ReleaseAnyway
 	return deploy
 }
 

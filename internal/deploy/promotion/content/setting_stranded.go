@@ -125,7 +125,7 @@ func (s *setting) strandedError() error {
 func (s *setting) explain(e strandedEdit) *report.Explanation {
 	promotion := remedy.Remedy{Operation: remedy.Promote, Environment: s.Target.Environment, Units: e.units, Converges: true}
 	if e.coupling != uncoupled {
-		promotion.Source, promotion.WithSetting = s.From.Environment, true
+		promotion.Source, promotion.Intent = s.From.Environment, remedy.ReleaseWithSetting
 	}
 	if e.coupling == partlyCoupled { // a copy of the whole file would bring the other edit too
 		return report.Explain("the edit of %s waits, because another edit there may depend on unreleased changes to %s",
@@ -150,7 +150,7 @@ func (s *setting) overriding(e strandedEdit) []remedy.Remedy {
 		return nil
 	}
 	return []remedy.Remedy{{Operation: remedy.Promote, Environment: s.Target.Environment, Source: s.From.Environment, Units: e.units,
-		Settings: true, Overrides: true, Converges: true}}
+		Settings: true, Intent: remedy.OverrideFile, Converges: true}}
 }
 
 // branchScript returns the Git commands that push an edit to a new branch. They work in any directory of a shallow clone, commit no other

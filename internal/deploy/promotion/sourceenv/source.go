@@ -266,7 +266,7 @@ func (s *Source) Images() ([]string, error) {
 
 // noDesiredState returns the error for a source without a release. It offers the operation that gives it one.
 func noDesiredState(from *environment.Scope) error {
-	first := remedy.Remedy{Operation: remedy.Converge, Environment: from.Environment, Updates: true}
+	first := remedy.Converging(from.Environment).To(remedy.Update)
 	if sources := from.Configuration.AllowedSources; len(sources) > 0 {
 		first.Operation, first.Converges = remedy.Promote, true
 		if len(sources) > 1 {
