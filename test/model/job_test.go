@@ -18,6 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // An event is something that happens to a job.
@@ -161,6 +162,7 @@ func (w *world) execute(ctx context.Context, j *job, address string, c command) 
 		Repository: w.clone, Directory: w.clone,
 		Git:  gitstate.Options{RemoteURL: address, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
 		Sink: tracer{w, j},
+		Job:  environment.Job{SourceBranch: w.sourceBranch},
 		Settings: runner.Settings{
 			Temp: temp, MaxParallel: 1, LeaseOwner: j.name, Now: w.now,
 			Drivers:    driver.NewRegistry(simulator{cloud: w.cloud, job: j, deferred: w.deferred}, imageBuilder{cloud: w.cloud}),

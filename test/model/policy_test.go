@@ -80,7 +80,6 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 			call((*E).Converge, converge.Request{ApplyRequest: w.documents(), RepairDrift: true}),
 			call((*E).Converge, converge.Request{ApplyRequest: w.documents(), EqualInputs: "carry"})},
 		"Enforce": {withOptions(review.Policy{Mode: review.Warn}, w.deploy()),
-			withOptions(review.Policy{SourceBranch: "old"}, w.deploy()),
 			withOptions(review.Policy{Approvals: []string{"net:0123456789abcdef"}}, w.deploy())},
 		"Reconcile": {replace("net", "id"), call((*E).Reconcile, reconcile.Request{Target: dev, Unit: "net"}),
 			call((*E).Reconcile, reconcile.Request{Target: dev, Unit: "net", Reapply: true})},
@@ -149,6 +148,12 @@ func TestNoOperationAppliesABlockedChange(t *testing.T) {
 			}
 		}
 	}
+	w.sourceBranch = "old"
+	w.start(withOptions(review.Policy{SourceBranch: "old"}, w.deploy()), fault{})
+	if diff := cmp.Diff(want, w.cloud.values()); diff != "" {
+		t.Fatalf("a job of another source branch changed the infrastructure (-want +got):\n%s", diff)
+	}
+	w.sourceBranch = ""
 	w.must(withOptions(review.Policy{Approvals: []string{code}}, convergeIn("dev")))
 	w.expect("net", observed.Clean, "v2()", "v2()")
 }

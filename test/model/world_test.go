@@ -41,6 +41,9 @@ func TestMain(m *testing.M) {
 
 // A world is a repository, its infrastructure and the jobs that have worked on them.
 type world struct {
+	// sourceBranch is the branch that jobs deploy, or "" for runs on the command line.
+	sourceBranch string
+
 	t *testing.T
 	settings
 	versions versions

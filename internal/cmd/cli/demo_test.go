@@ -96,7 +96,7 @@ func openWithMirror(t *testing.T, mirror install.OpenTofuMirror) Open {
 		installer := install.Releases{Dir: t.TempDir(), OpenTofu: mirror}
 		e, err := engine.Open(ctx, engine.Config{
 			Repository: settings.Directory, Directory: settings.Directory,
-			Git: gitstate.Options{Environ: s.Environ}, Sink: settings.Sink,
+			Git: gitstate.Options{Environ: s.Environ}, Sink: settings.Sink, Job: settings.Job,
 			Settings: runner.Settings{
 				Temp: t.TempDir(), LockDir: t.TempDir(), Env: s.Environ,
 				Drivers: driver.NewRegistry(terraform.New(terraform.Options{Env: s.Environ, Tool: settings.Terraform, Installer: installer})),
