@@ -60,8 +60,8 @@ func problemsInForm(err error, f dispatch.Run, definition dispatch.Definition) [
 	return problems
 }
 
-// explainOutdatedPlan gives the entries of the run that replaces a refused promotion. They lack the codes of its plan. Whoever has read that
-// plan gets the next one to read, because its ID may never pass again.
+// explainOutdatedPlan advises the run that replaces a refused promotion, without the approval codes of the outdated plan. If the form
+// named a plan ID, the advice is a new plan, because that ID may never be valid again.
 func explainOutdatedPlan(f dispatch.Run) *report.Explanation {
 	if f.Get(dispatch.ID) != "" {
 		f = f.With(dispatch.ID, "").As(dispatch.PlanPromotion)

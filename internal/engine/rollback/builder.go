@@ -78,10 +78,8 @@ type Builder struct {
 	// covers all Units, and not only the selected ones and their producers.
 	proof       string
 	provenWhole bool
-	// keepWaiting and wholeStacks are set only to replay the candidates of older releases. keepWaiting leaves waiting Units and
-	// their blocks unchanged, as releases up to 3f76089 did.
-	keepWaiting bool
-	// wholeStacks adds all Units of a Stack and of its changed template to the selection, as releases up to a7ca6196 did.
+	// wholeStacks adds all Units of a Stack and of its changed template to the selection. It is set only to replay the candidates of
+	// releases up to a7ca6196.
 	wholeStacks bool
 }
 
@@ -145,8 +143,8 @@ func (b *Builder) replay(ctx context.Context, view *environment.View, r Recorded
 	if err := b.choose(ctx, view); err != nil {
 		return nil, err
 	}
-	for _, b.keepWaiting = range []bool{false, true} {
-		c, err := b.Change()
+	for _, keepWaiting := range []bool{false, true} {
+		c, err := b.change(keepWaiting)
 		if err != nil {
 			return nil, err
 		}
