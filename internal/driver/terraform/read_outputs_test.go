@@ -1,6 +1,7 @@
 package terraform
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -22,6 +23,12 @@ func TestOutputsAreReadOnlyFromTheProducersOwnState(t *testing.T) {
 		u := driver.Unit{Spec: spec, Secrets: driver.Secrets{{Variable: "PRESENT"}: {Value: document.NewString("value")}}}
 		if err := checkStateSelectors(u); (err != nil) != refused {
 			t.Errorf("%s: want refused %t, got %v", secretEnv, refused, err)
+		}
+		if !refused {
+			continue
+		}
+		if _, err := New(Options{}).ReadOutputs(t.Context(), u); err == nil || !strings.Contains(err.Error(), "which this job cannot read") {
+			t.Errorf("%s: want ReadOutputs to refuse before it starts a tool, got %v", secretEnv, err)
 		}
 	}
 }

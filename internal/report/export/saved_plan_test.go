@@ -34,3 +34,26 @@ func TestSavedPlanKeepsItsGate(t *testing.T) {
 		}
 	}
 }
+
+// A fork's job writes the file, so its words for a result or a severity are untrusted.
+func TestSavedPlanHasOnlyKnownValues(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		result   report.Result
+		severity report.Severity
+		refused  bool
+	}{
+		"known values":        {report.RunPlanned, report.Warning, false},
+		"an unknown result":   {"approved", report.Warning, true},
+		"an unknown severity": {report.RunPlanned, "stop-commands", true},
+	} {
+		var file bytes.Buffer
+		run := report.Run{Operation: report.OpPlan, Result: c.result, Problems: []report.Problem{{Severity: c.severity, Message: "text"}}}
+		if err := WriteJSON(&file, run); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := ReadPlan(&file); (err != nil) != c.refused {
+			t.Errorf("%s: want refused %t, got %v", name, c.refused, err)
+		}
+	}
+}

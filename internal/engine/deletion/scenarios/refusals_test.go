@@ -70,6 +70,13 @@ func TestDeleteUnit(t *testing.T) {
 			Says:    "Unit app is not marked for deletion",
 			Allows:  "delete unit app -e dev --yes; delete unit app -e dev --torn-down-by-hand --yes; live dev/app v1 input=v1",
 		}, {
+			Name:   "a manual teardown after another run has withdrawn the mark",
+			Given:  "delete unit app -e dev --yes; mark marked desired/dev; delete unit app -e dev --cancel --yes; lock dev/db; race desired/dev marked",
+			Blocks: "delete unit app -e dev --torn-down-by-hand --yes",
+			Says:   "Unit app: ",
+			Then:   "show observed/dev; omits teardown",
+			Allows: "delete unit app -e dev --yes; delete unit app -e dev --torn-down-by-hand --yes",
+		}, {
 			Name:    "a manual teardown of a producer",
 			Given:   "delete unit db -e dev --yes",
 			Refuses: "delete unit db -e dev --torn-down-by-hand --yes",
