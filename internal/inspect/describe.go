@@ -43,6 +43,10 @@ type Description struct {
 	next report.Instruction
 	// lastSuccess is its last successful run.
 	lastSuccess resource.RunStamp
+	// repetition says why that run deployed the same version again, or is "".
+	repetition string
+	// named are the Events, each with the name of its source commit.
+	named []Event
 }
 
 // lastEvents is the number of changes in a description.
@@ -95,6 +99,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	}
 	if receipt != nil {
 		d.lastSuccess = receipt.LastSuccess()
+		d.repetition = repetitionOf(receipt, len(d.Producers) > 0)
 		if d.Receipt, err = document.Read(view.Observed, receipt.Path, document.DecodeLenient); err != nil {
 			return d, err
 		}
@@ -108,7 +113,37 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	if d.Events, d.EventsTruncated, err = r.lastChanges(ctx, view, u, receipt); err != nil {
 		return d, fmt.Errorf("read the history of %s: %w", view.Refs.Desired, err)
 	}
+	d.named = r.withSourceCommits(ctx, d.Events)
 	return d, nil
+}
+
+// repetitionOf returns the reason for which a Unit's last run deployed the same version again, or "" if the records show no such run.
+func repetitionOf(receipt *observed.Receipt, hasProducers bool) string {
+	rerun := receipt.Deployment.Rerun
+	keptReceipt := rerun.Time != "" && rerun == receipt.LastSuccess()
+	switch {
+	case !keptReceipt && len(receipt.Deployment.Repaired) == 0:
+		return ""
+	case hasProducers:
+		return "for a reapply or a drift repair, or after a producer had run"
+	}
+	return "for a reapply or a drift repair"
+}
+
+// withSourceCommits returns a copy of some events in which What also names the source commit, with its subject if that can be read.
+func (r *Reader) withSourceCommits(ctx context.Context, events []Event) []Event {
+	events = slices.Clone(events)
+	for i, e := range events {
+		if e.Source == "" {
+			continue
+		}
+		name := report.ReleaseName{Revision: e.Source}
+		if commit, err := r.Environments.Store.SourceSnapshot(ctx, e.Source); err == nil {
+			name.Subject = commit.Title()
+		}
+		events[i].What += ", from " + name.Masked(r.redact).Shortened(report.LongestSubject).String()
+	}
+	return events
 }
 
 // Text prints the summary, followed by the documents.
@@ -147,12 +182,15 @@ func (d Description) Text(now time.Time) string {
 	if d.lastSuccess.Time != "" {
 		line("Last run", d.lastSuccess.Time)
 	}
+	if d.repetition != "" {
+		line("Ran again", d.repetition)
+	}
 	if d.lastSuccess.URL != "" {
 		line("Workflow", d.lastSuccess.URL)
 	}
 	if len(d.Events) > 0 {
 		b.WriteString("\nLast changes:\n")
-		for text := range strings.Lines(HistoryTable(d.Events, now)) {
+		for text := range strings.Lines(HistoryTable(d.named, now)) {
 			b.WriteString("  " + text)
 		}
 	}
