@@ -13,18 +13,23 @@ import (
 const bisectLimit = 256 << 10
 
 // locateError improves the position and message of a syntax error. The parser reports the start of the enclosing collection, which may be
-// far from the mistake. It has no error types, so three common mistakes are recognized by its message: an unknown anchor, a tab in the
-// indentation, and a wrongly indented line. Other errors are returned unchanged.
+// far from the mistake. It has no error types, so four common mistakes are recognized by its message: an unknown anchor, a Markdown fence, a
+// tab in the indentation, and a wrongly indented line. Other errors are returned unchanged.
 func locateError(invalid *Error, text []byte) *Error {
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	if m := unknownAnchor.FindStringSubmatch(invalid.Message); m != nil {
 		return locateAlias(invalid, lines, m[1])
 	}
+	const badCharacter = "found character that cannot start any token"
 	reported := int(invalid.Line)
+	at := max(reported, 1) // the parser omits the number of the first line
+	if strings.HasSuffix(invalid.Message, badCharacter) && at <= len(lines) && bytes.HasPrefix(lines[at-1], []byte("```")) {
+		return &Error{File: invalid.File, Line: int32(at), Column: 1, Message: "not valid YAML: a Markdown fence", Fix: "remove the lines with ```"}
+	}
 	if reported < 1 || reported > len(lines) {
 		return invalid
 	}
-	if strings.HasSuffix(invalid.Message, "found character that cannot start any token") || strings.Contains(invalid.Message, "tab character") {
+	if strings.HasSuffix(invalid.Message, badCharacter) || strings.Contains(invalid.Message, "tab character") {
 		return locateTab(invalid, lines)
 	}
 	const noKey, noItem = "did not find expected key", "did not find expected '-' indicator"

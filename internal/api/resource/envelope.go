@@ -2,9 +2,11 @@ package resource
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // SchemaRoot is the prefix of every "$schema" URL. It is never fetched.
@@ -67,9 +69,15 @@ func kindOf(file string, n *document.Node, api string, kinds []string) (string, 
 			continue
 		}
 		c.In(f.name)
-		if advice := ToolAdvice(v.Str()); advice != "" && f.name == "kind" && api == UnitAPI {
-			c.AddError(v, v.Str()+" is not a kind of its own", advice)
-		} else {
+		isUnitKind := f.name == "kind" && api == UnitAPI
+		switch meant := wording.Nearest(v.Str(), f.allowed); {
+		case isUnitKind && ToolAdvice(v.Str()) != "":
+			c.AddError(v, v.Str()+" is not a kind of its own", ToolAdvice(v.Str()))
+		case isUnitKind && strings.EqualFold(v.Str(), "Stack"):
+			c.AddError(v, "a Stack is no Unit", "write kind: Stack and apiVersion: "+CoreAPI+", and move the file to the environment's directory stacks")
+		case meant != v.Str() && strings.EqualFold(meant, v.Str()):
+			c.AddError(v, "must be "+shape.OrQuoted(f.allowed)+", not "+shape.Quote(v.Str()), wording.Suggestion(meant))
+		default:
 			c.Check(shape.OneOf(f.allowed...), v)
 		}
 		c.Out()

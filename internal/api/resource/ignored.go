@@ -126,5 +126,5 @@ func hasEffectAt(place shape.Place, value *document.Node) bool {
 }
 
 func unknownFieldFix(name string, known []string) string {
-	return cmp.Or(wording.Suggestion(wording.Nearest(name, known)), "remove it; known here: "+strings.Join(known, ", "))
+	return cmp.Or(shape.SwitchAdvice(name), wording.Suggestion(wording.Nearest(name, known)), "remove it; known here: "+strings.Join(known, ", "))
 }

@@ -128,12 +128,24 @@ func (c *Checker) unknown(s *Shape, f *document.Field) {
 	if names := s.FieldNames(); len(names) > 0 {
 		fix = cmp.Or(wording.Suggestion(wording.Nearest(f.Key, names)), "known here: "+strings.Join(names, ", "))
 	}
+	if len(c.Path) == 1 && c.Path[0] == "spec" {
+		fix = cmp.Or(SwitchAdvice(f.Key), fix)
+	}
 	if place, found := c.placeOf(f); found {
 		fix = place.Remedy()
 	}
 	c.In(f.Key)
 	c.Add(f.Line, f.Column, fmt.Sprintf("unknown field %s", Quote(f.Key)), fix)
 	c.Out()
+}
+
+// onlyRequiredText returns the name of an object's only required field if that is a string, and otherwise "".
+func (s *Shape) onlyRequiredText() string {
+	required := slices.DeleteFunc(slices.Clone(s.Fields), func(f Field) bool { return f.Presence != IsRequired })
+	if len(required) != 1 || required[0].Shape.Kind != TextKind {
+		return ""
+	}
+	return required[0].Name
 }
 
 // FieldNames returns the declared fields of an object shape.
@@ -264,6 +276,9 @@ func (c *Checker) want(s *Shape, n *document.Node, ok bool) bool {
 		validIfQuoted := s.Allowed == nil || slices.Contains(s.Allowed, n.Text)
 		if s.Kind == TextKind && unquoted && validIfQuoted {
 			fix = "put it in quotes"
+		}
+		if field := s.onlyRequiredText(); field != "" && n.Kind == document.String {
+			fix = fmt.Sprintf("write {%s: %s}", field, Quote(n.Str()))
 		}
 		c.AddError(n, "must be "+s.expects()+", not "+n.Kind.WithArticle(), fix)
 	}

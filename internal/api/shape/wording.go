@@ -40,6 +40,15 @@ func (s *Shape) expects() string {
 	return "a mapping"
 }
 
+// SwitchAdvice returns the remedy for an unknown field with which other tools switch a deployment off, or "" for any other name.
+func SwitchAdvice(field string) string {
+	switch field {
+	case "enabled", "disabled", "suspend", "paused":
+		return "remove it; to pause deployments, run gitopsctr hold, or the workflow's operation hold"
+	}
+	return ""
+}
+
 // OrQuoted lists quoted alternatives.
 func OrQuoted(names []string) string {
 	quoted := make([]string, len(names))

@@ -33,7 +33,7 @@ subcommands apply and destroy are refused: use reconcile and delete.`,
   gitopsctr exec -e dev app -- state mv terraform_data.cache terraform_data.old`,
 		Args: func(c *cobra.Command, args []string) error {
 			if c.ArgsLenAtDash() != 1 || len(args) < 2 {
-				return syntaxError(c, "exec needs one Unit, then -- and a subcommand of its tool")
+				return syntaxError(c, "exec needs one Unit, then -- and a subcommand of its tool, as in: gitopsctr exec -e ENVIRONMENT UNIT -- state list")
 			}
 			return nil
 		},

@@ -43,6 +43,7 @@ var terraformFlags = map[string]string{
 	"var-file":       "list the file in terraform.varFiles of the Unit's document",
 	"backend-config": "put the setting in terraform.backend of the Unit's document, or list its file in terraform.backendFiles",
 	"out":            "plan --out FILE saves the plans of all Units, and converge --reviewed FILE deploys them",
+	"exclude":        "to keep a Unit out of deployments: gitopsctr hold -e ENVIRONMENT --unit UNIT --reason REASON",
 	"replace":        "to replace a resource: gitopsctr reconcile -e ENVIRONMENT --unit UNIT --replace ADDRESS",
 }
 

@@ -93,7 +93,7 @@ func (c *sourceChecker) missingSource(u *resource.AuthoredUnit, problem *source.
 	if problem.Index == source.NoIndex {
 		at = "/source/path"
 		what = fmt.Sprintf("there is no directory %q", problem.Pattern)
-		fix = cmp.Or(wording.Suggestion(c.nearestDirectory(problem.Pattern)),
+		fix = cmp.Or(problem.URLAdvice(), wording.Suggestion(c.nearestDirectory(problem.Pattern)),
 			"a path starts at the repository's root; correct the path; to retire the Unit, remove its document too, and then run the operation delete")
 	}
 	return u.ErrorAt(at, what+", and the Unit cannot be applied without it", fix)

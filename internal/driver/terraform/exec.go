@@ -24,6 +24,10 @@ func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocatio
 		return 0, &driver.Error{Op: "exec", Detail: "the arguments must start with a subcommand", Fix: `for example "state list"`}
 	}
 	command := in.Args[0]
+	if command == "terraform" || command == "tofu" || command == "terragrunt" {
+		return 0, &driver.Error{Op: "exec", Detail: "it runs the Unit's own tool, so the arguments must start with a subcommand",
+			Fix: "leave out " + command}
+	}
 	if command == "apply" || command == "destroy" {
 		return 0, &driver.Error{Op: "exec", Detail: command + " would change the infrastructure without a record on the observed branch",
 			Fix: "use the command reconcile, which can also replace a resource, or delete", Remedies: remedy.ForUnit(remedy.Reapply)}

@@ -3,9 +3,11 @@ package terraform
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -44,6 +46,19 @@ func lostState(why string) *driver.Error {
 		"use a remote backend (a backend or cloud block in the source, its settings in spec.terraform.backend), or for backend \"local\" an absolute path on a persistent disk")
 }
 
+// emptiedRoot returns the error for a root module without files, or nil. Deleting them is how Terraform users retire a root.
+func (s *session) emptiedRoot() *driver.Error {
+	if config.HasFiles(os.DirFS(s.cli.dir), ".") {
+		return nil
+	}
+	removal := "remove its document too, and then run the operation delete"
+	if resource.StackOf(s.unit.QualifiedName) != "" {
+		removal = "remove it from its StackTemplate"
+	}
+	return driver.Invalid("/source/path", s.spec.Source.Path+" has no Terraform files",
+		"if they have moved, correct the path; to retire the Unit and destroy its resources, "+removal)
+}
+
 // claimState reads which state init has selected, and stores it in s.state. It returns an error if that state would be deleted after
 // the run, or if another Unit uses it too.
 func (s *session) claimState() error {
@@ -56,7 +71,7 @@ func (s *session) claimState() error {
 	}
 	s.state = st
 	if why := cmp.Or(st.EphemeralReason(), st.InCheckoutReason(s.unit.Checkout.Dir)); why != "" {
-		return lostState(why)
+		return cmp.Or(s.emptiedRoot(), lostState(why))
 	}
 	if s.unit.Claim == nil {
 		return nil

@@ -47,6 +47,15 @@ type InputError struct {
 	Err error
 }
 
+// URLAdvice returns the remedy for a source.path that is the address of a repository, or "" for any other error.
+func (e *InputError) URLAdvice() string {
+	isURL := strings.Contains(e.Pattern, "://") || strings.HasPrefix(e.Pattern, "git@") || strings.HasPrefix(e.Pattern, "github.com/")
+	if !isURL || e.Index != NoIndex {
+		return ""
+	}
+	return "source.path names a directory of this repository; for a remote Terraform module, add a directory with a module block that calls it"
+}
+
 // Error returns the problem and its remedy. Pointer returns its location.
 func (e *InputError) Error() string {
 	file := ""
@@ -55,6 +64,8 @@ func (e *InputError) Error() string {
 	}
 	s := fmt.Sprintf("%q%s: %v", e.Pattern, file, e.Err)
 	switch {
+	case e.URLAdvice() != "":
+		return s + "; " + e.URLAdvice()
 	case errors.Is(e.Err, ErrUnsafePath):
 		return s + `; use a relative path below the repository, not empty and without ".."`
 	case errors.Is(e.Err, ErrMissing) && e.Index == NoIndex:

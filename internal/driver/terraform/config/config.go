@@ -96,6 +96,9 @@ func (m *Module) Output(name string) (o Output, declared bool) {
 	return Output{}, false
 }
 
+// HasFiles reports whether a directory has a file that Terraform or OpenTofu reads as part of a module.
+func HasFiles(tree fs.FS, dir string) bool { return len(listFiles(tree, dir, true)) > 0 }
+
 // ReadModule reads the module in a directory, which may be missing. If tofu is true, it reads the files as OpenTofu does: NAME.tofu
 // replaces NAME.tf.
 func ReadModule(tree fs.FS, dir string, tofu bool) *Module {
