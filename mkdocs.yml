@@ -77,7 +77,6 @@ nav:
       - guides/own-workflow.md
       - guides/cloud-login.md
       - guides/runners.md
-      - guides/container-image.md
       - guides/other-ci.md
       - guides/pull-requests.md
       - guides/previews.md

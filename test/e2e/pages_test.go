@@ -47,11 +47,11 @@ func TestReadmeWorkflow(t *testing.T) {
 	checkSecrets(t, r, plan, push, schedule)
 }
 
-// TestImagePage runs the blocks of the page about the image in one shell. The suite's own build, which reuses compiled packages,
+// TestImagePage runs the shell blocks of the installation page, all about the image, in one shell. The suite's own build, which reuses compiled packages,
 // replaces the page's.
 func TestImagePage(t *testing.T) {
 	var page strings.Builder
-	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(readFile(t, projectRoot+"/docs/guides/container-image.md"), -1) {
+	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(readFile(t, projectRoot+"/docs/installation.md"), -1) {
 		page.WriteString(block[1])
 	}
 	const tag = "gitopsctr:local"

@@ -20,7 +20,7 @@ const root = "../.."
 const applicationTutorial = "cluster/application.txtar"
 
 // imagePage is the page that needs the container image, so test/e2e runs it.
-const imagePage = "docs/guides/container-image.md"
+const imagePage = "docs/installation.md"
 
 // block is a piece of a page that a reader copies or compares: a fenced block, or one command of a command's examples.
 type block struct {
