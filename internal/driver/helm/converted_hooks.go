@@ -43,6 +43,26 @@ func (c *comparer) keepConvertedHooks(all []*effect) {
 	}
 }
 
+// keepRestoredHooks cancels the removal of each object that the chart of a rollback has as a lasting hook, such as the ServiceAccount
+// of a migration. The rollback does not run that hook, but the restored pods may need the object.
+func (c *comparer) keepRestoredHooks(all []*effect) {
+	if !c.rolledBack || c.intent.step == uninstall {
+		return
+	}
+	for _, hook := range c.intent.rendering.hooks {
+		deploys := hook.RunsIn(manifest.PreInstall, manifest.PostInstall, manifest.PreUpgrade, manifest.PostUpgrade)
+		runs := hook.RunsIn(manifest.Phase("pre-"+c.intent.step), manifest.Phase("post-"+c.intent.step))
+		if !deploys || runs || hook.RunsOnce() || hook.HasPolicy(manifest.OnSuccess) {
+			continue
+		}
+		for _, e := range all {
+			if e.Key() == hook.Key() && e.Action == diff.Destroy {
+				e.leave("the restored chart has it as a hook")
+			}
+		}
+	}
+}
+
 // wasOwnHook reports whether a hook of the release has created a live object. A hook lacks Helm's annotations of ownership, so the
 // revert of such a conversion would otherwise be refused.
 func (c *comparer) wasOwnHook(e *effect) bool {

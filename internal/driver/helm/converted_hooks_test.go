@@ -30,3 +30,20 @@ func TestObjectBecomesAHook(t *testing.T) {
 			chart: aOne + bOne, want: []string{"error:", "does not belong"}},
 	})
 }
+
+func TestRollbackKeepsAnObjectThatWasAHook(t *testing.T) {
+	const deleted = "wrote: delete ServiceAccount shop/web"
+	ordinary := aTwo + manifestOf("ServiceAccount", "name: web", "")
+	rollsBack := func(phases, policy string, release func(*world), want ...string) scenario {
+		good := aOne + hookOf("ServiceAccount", "web", phases, policy)
+		return scenario{given: given(deployed(good, ""), release), chart: good, unit: with(rolledBack), want: append(want, "live: a map[x:one]")}
+	}
+	stays := []string{"!" + deleted, "web: move (it stays, since the restored chart has it as a hook)"}
+	runScenarios(t, deploying, map[string]scenario{
+		"an upgrade hook":           rollsBack("pre-install,pre-upgrade", "", deployed(ordinary, ""), stays...),
+		"an install hook":           rollsBack("post-install", "", deployed(ordinary, ""), stays...),
+		"after a failed release":    rollsBack("pre-install,pre-upgrade", "", attempted(ordinary), stays...),
+		"a hook that does not last": rollsBack("pre-install,pre-upgrade", "hook-succeeded", deployed(ordinary, ""), deleted),
+		"a delete hook":             rollsBack("pre-delete", "", deployed(ordinary, ""), deleted),
+	})
+}

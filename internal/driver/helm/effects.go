@@ -102,6 +102,7 @@ func (c *comparer) findEffects(ctx context.Context) error {
 	}
 	if err == nil {
 		c.keepConvertedHooks(all)
+		c.keepRestoredHooks(all)
 		all, err = c.withLosses(ctx, all)
 	}
 	c.intent.effects = nil
