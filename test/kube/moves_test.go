@@ -71,9 +71,12 @@ func TestRollbackOfAMove(t *testing.T) {
 		s.setDB(data)
 		s.converge(0)
 		s.deploy(app)
+		s.setDB(configMap("data", "x: bad"))
+		s.converge(0)
 
 		s.rollBack(before)
 		s.wantSame("data", uid)
+		s.contains(s.value("data", "x"), "one")
 		s.run(0, "lift-hold", "--environment", "dev")
 		s.setDB("")
 		s.deploy(app + configMap("data", "x: two"))

@@ -245,7 +245,7 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 	case e.shared && (e.IsNamespace() || !c.replacesDefinition(e)):
 		return nil // it exists and stays as it is
 	}
-	if err := c.checkOwner(e); err != nil || e.left {
+	if err := c.checkOwner(ctx, e); err != nil || e.left {
 		return err
 	}
 	w := c.prepare(ctx, e, e.next)

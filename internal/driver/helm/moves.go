@@ -18,7 +18,7 @@ import (
 //
 // If the release had the object and another release or Unit has taken it over, staysWithNewOwner decides. If the object is new to
 // the release, it is adopted if takeOwnership is set, and is an error otherwise.
-func (c *comparer) checkOwner(e *effect) error {
+func (c *comparer) checkOwner(ctx context.Context, e *effect) error {
 	e.foreign = e.stored == nil && !c.spec.owns(e.live)
 	if e.shared {
 		return nil
@@ -28,7 +28,7 @@ func (c *comparer) checkOwner(e *effect) error {
 	if owner == "" || !hadIt {
 		return c.checkForeign(e)
 	}
-	left, err := c.staysWithNewOwner(e)
+	left, err := c.staysWithNewOwner(ctx, e, owner)
 	if left {
 		e.left = true
 		c.out.Warn("%s stays as it is, since %s has taken it over; remove it from one of them", e, owner)
@@ -58,13 +58,16 @@ func (c *comparer) checkForeign(e *effect) (err error) {
 // staysWithNewOwner reports whether an object that was taken over stays with its new owner, although the step's manifests still
 // have it.
 //
-// Another release keeps the object for as long as its own revisions have it. A KubernetesManifests Unit stores no revisions in the
-// cluster that could be checked. It keeps the object, unless this Unit sets takeOwnership and is not deploying a rollback.
-func (c *comparer) staysWithNewOwner(e *effect) (bool, error) {
+// The object returns if the owner's Unit no longer declares it, whichever of the two Units runs first. Otherwise another release keeps
+// it for as long as its own revisions have it. A KubernetesManifests Unit, whose field manager is owner, keeps it unless this Unit sets
+// takeOwnership and is not deploying a rollback.
+func (c *comparer) staysWithNewOwner(ctx context.Context, e *effect, owner string) (bool, error) {
 	if other, found := c.spec.otherRelease(e.live); found {
-		return c.neighbors.stillHas(other, e.ID)
+		has, err := c.neighbors.stillHas(other, e.ID)
+		return has && !c.deployers.ReleaseGivesUp(ctx, other, e.ID), err
 	}
-	return c.rolledBack || !c.spec.TakeOwnership, nil
+	takesBack := c.spec.TakeOwnership && !c.rolledBack
+	return !takesBack && !c.deployers.ManagerGivesUp(ctx, owner, e.ID), nil
 }
 
 // compareRemoval sets the action for an object that the step's manifests no longer have. As in Helm, an upgrade reads the resource
@@ -97,6 +100,9 @@ func (c *comparer) compareRemoval(ctx context.Context, e *effect) error {
 		e.leave("it is also part of " + heir.String())
 	} else if reason := c.deployers.ReasonToKeep(ctx, e.live, c.deployers.Neighbors(), c.out.Warn); reason != "" {
 		e.leave(reason)
+	}
+	if e.left {
+		c.out.WarnAll(c.deployers.IdleHeirWarnings(ctx, e.live)...)
 	}
 	return nil
 }

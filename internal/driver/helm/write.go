@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -147,10 +148,11 @@ func (wr *writer) adopt(ctx context.Context, body, live *unstructured.Unstructur
 // earlierManagers returns the field managers whose fields pass to the release: the KubernetesManifests Units that deployed the
 // object before, and Helm's own client-side entry if the release now uses server-side apply.
 func (wr *writer) earlierManagers(live *unstructured.Unstructured) (names []string) {
+	_, inRelease := deployers.ReleaseOf(live) // false for an object that returns from a Unit
 	for _, entry := range managed.Entries(live) {
 		clientSide := entry.Manager == fieldManager && entry.Operation == metav1.ManagedFieldsOperationUpdate
 		byUnit := strings.HasPrefix(entry.Manager, managed.UnitPrefix)
-		inheritsFromUnit := byUnit && !wr.restores
+		inheritsFromUnit := byUnit && (!wr.restores || !inRelease)
 		becomesServerSide := clientSide && wr.serverSide
 		if inheritsFromUnit || becomesServerSide {
 			names = append(names, entry.Manager)
