@@ -14,6 +14,8 @@ type Previous struct {
 	Result *document.Node
 	// State is the field State of the Result that the last successful run returned, or "" if none was recorded.
 	State string
+	// Dirty is set if a later run has failed or was interrupted after it may have changed the infrastructure.
+	Dirty bool
 	// Spec returns the last deployed spec, or nil if that is unavailable.
 	Spec func(ctx context.Context) *document.Node
 	// WithUnit passes the last deployed version of the Unit to call, in a checkout of its own. call must not change anything.

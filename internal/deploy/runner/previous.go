@@ -19,6 +19,8 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	u.Mode.Reapply = t.Reapply
 	u.Mode.New = t.isNew
 	u.Previous.Routes = func(ctx context.Context) (moved.Routes, error) { return w.routes(ctx, t) }
+	attempt, _ := t.view.State.Attempt(t.Unit.Name) // the Unit's status reports an unreadable record
+	u.Previous.Dirty = attempt.Invalidates()
 	if t.receipt == nil {
 		return nil
 	}

@@ -133,11 +133,14 @@ func (r *rendering) hooksOf(s step) (hooks []object) {
 
 // versionsOf implements managed.History with the release's stored revisions.
 func (p *parser) versionsOf(_ context.Context, key manifest.Key) (versions []managed.Version) {
-	for _, revision := range p.liveRelease.history {
+	h := p.liveRelease.history
+	current := h.current()
+	for _, revision := range h {
+		attempted := slices.Contains(h.live(), revision) && (current == nil || revision.Version > current.Version)
 		objects, _ := p.objectsOf(revision.Manifest) // a damaged revision has none
 		for _, obj := range objects {
 			if obj.Key() == key {
-				versions = append(versions, managed.Version{Body: obj.Body(), Deployed: revision == p.liveRelease.history.current()})
+				versions = append(versions, managed.Version{Body: obj.Body(), Deployed: revision == current, Attempted: attempted})
 			}
 		}
 	}

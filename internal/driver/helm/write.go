@@ -119,6 +119,7 @@ func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstruct
 	wr.adopt(ctx, body, live, &w.takeover)
 	wr.arbiter.KeepReplicas(ctx, body, live, w.takeover)
 	w.keptSize = wr.arbiter.KeepClaimSize(body, live, w.takeover, wr.restores)
+	wr.arbiter.ClearAccount(ctx, body, live, &w.takeover)
 	w.undone = wr.arbiter.ReclaimEdits(ctx, body, live, &w.takeover)
 	w.takeover.Fields = append(w.takeover.Fields, wr.clashing[key]...)
 	w.Outcome = wr.arbiter.Settle(ctx, body, live, &w.takeover)

@@ -19,6 +19,8 @@ type Version struct {
 	Body *unstructured.Unstructured
 	// Deployed marks the last successful release.
 	Deployed bool
+	// Attempted marks a later release, which may have been applied before it failed.
+	Attempted bool
 }
 
 var (

@@ -36,7 +36,7 @@ func TestHasNewValue(t *testing.T) {
 func versionsOf(history string, parse func(string) *unstructured.Unstructured) (versions []Version) {
 	for text := range strings.FieldsSeq(history) {
 		value, deployed := strings.CutSuffix(text, "*")
-		versions = append(versions, Version{parse(value), deployed})
+		versions = append(versions, Version{Body: parse(value), Deployed: deployed})
 	}
 	return versions
 }

@@ -112,6 +112,7 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 	if note := v.arbiter.KeepClaimSize(w.object.Content, w.live, w.takeover, v.history.digest == v.spec.Materialization.Digest); note != "" {
 		v.out.Warn("%s", note)
 	}
+	v.arbiter.ClearAccount(ctx, w.object.Content, w.live, &w.takeover)
 	undone := v.arbiter.ReclaimEdits(ctx, w.object.Body(), w.live, &w.takeover)
 	result, err := v.dryRunUpdate(ctx, w, mode)
 	if w.IsCRD() && v.shareDefinition(w, result) {

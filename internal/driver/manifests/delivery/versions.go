@@ -5,6 +5,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -20,18 +21,37 @@ func (d *Delivery) versions() managed.History {
 }
 
 func (d *Delivery) readVersions(ctx context.Context) map[manifest.Key][]managed.Version {
-	changesNothing := d.history.digest == d.spec.Materialization.Digest && !d.unit.Mode.Approximate
+	changesNothing := d.history.digest == d.spec.Materialization.Digest && !d.unit.Mode.Approximate && !d.unit.Previous.Dirty
 	if changesNothing || d.unit.Previous.Payloads == nil {
 		return nil
 	}
 	namespace := cmp.Or(d.spec.Delivery.Namespace, d.cluster.Namespace)
 	all := map[manifest.Key][]managed.Version{}
-	for _, payload := range d.unit.Previous.Payloads(ctx) {
+	payloads := d.unit.Previous.Payloads(ctx)
+	attempts := d.countAttempts(payloads)
+	for i, payload := range payloads {
 		objects, _ := manifest.Read(payload.Files) // an unreadable payload was never applied
 		for _, o := range objects {
 			o.ID = d.cluster.WithNamespace(o.ID, namespace)
-			all[o.Key()] = append(all[o.Key()], managed.Version{Body: o.Body(), Deployed: payload.Digest == d.history.digest})
+			all[o.Key()] = append(all[o.Key()], managed.Version{Body: o.Body(), Deployed: payload.Digest == d.history.digest, Attempted: i < attempts})
 		}
 	}
 	return all
+}
+
+// countAttempts returns how many of the newest payloads were published since the delivered one, if any run since has failed. The very
+// newest may have the delivered digest again, because it is the rollback or revert of the others.
+func (d *Delivery) countAttempts(payloads []driver.PublishedPayload) int {
+	if !d.unit.Previous.Dirty {
+		return 0
+	}
+	if d.history.digest == "" {
+		return len(payloads)
+	}
+	for i, payload := range payloads {
+		if i > 0 && payload.Digest == d.history.digest {
+			return i
+		}
+	}
+	return 0
 }

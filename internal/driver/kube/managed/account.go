@@ -1,0 +1,76 @@
+package managed
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// accountFields are the two fields of a pod's spec that name its ServiceAccount. The first one has precedence.
+var accountFields = []string{"serviceAccountName", "serviceAccount"}
+
+// ClearAccount makes the apply of body remove the ServiceAccount of a workload's pods, if that account has left the manifest. The
+// server copies serviceAccountName to the deprecated serviceAccount, and restores it from there. So ClearAccount sets both to "".
+//
+// It does so only if the deployed release, or a failed one since, has named the live account. An account that an older release has
+// left stays, because the pods may have relied on it since. So does one that a manager other than kubectl sets too.
+func (a *Arbiter) ClearAccount(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) {
+	id := manifest.IDOf(live)
+	podSpec := podSpecOf(id)
+	if podSpec == nil {
+		return
+	}
+	account := accountOf(live, podSpec)
+	if account == "" || accountOf(body, podSpec) != "" {
+		return
+	}
+	fields := fieldpath.NewSet()
+	for _, name := range accountFields {
+		fields.Insert(append(podSpec.Copy(), fieldpath.PathElement{FieldName: &name}))
+	}
+	var byKubectl []fieldpath.Path
+	for _, entry := range live.GetManagedFields() {
+		switch owned := t.unadopted(entry).Intersection(fields); {
+		case owned.Empty(), t.includes(entry):
+		case isKubectl(entry.Manager):
+			owned.Iterate(func(path fieldpath.Path) { byKubectl = append(byKubectl, path.Copy()) })
+		default:
+			return
+		}
+	}
+	namesAccount := func(v Version) bool { return (v.Deployed || v.Attempted) && accountOf(v.Body, podSpec) == account }
+	spec, hasSpec := FieldAt(body.Object, podSpec).(map[string]any)
+	if !hasSpec || !slices.ContainsFunc(a.history(ctx, id.Key()), namesAccount) {
+		return
+	}
+	for _, name := range accountFields {
+		spec[name] = ""
+	}
+	t.Fields = append(t.Fields, byKubectl...)
+}
+
+// podSpecOf returns the path of the pod's spec in a built-in workload whose pod template can change, or nil.
+func podSpecOf(id manifest.ID) fieldpath.Path {
+	switch {
+	case id.Is("batch", "CronJob"):
+		return fieldpath.MakePathOrDie("spec", "jobTemplate", "spec", "template", "spec")
+	case id.IsWorkload() && !id.RunsOnce():
+		return podSpecPath
+	}
+	return nil
+}
+
+// accountOf returns the ServiceAccount that the pod's spec of a workload names, or "".
+func accountOf(o *unstructured.Unstructured, podSpec fieldpath.Path) string {
+	spec, _ := FieldAt(o.Object, podSpec).(map[string]any)
+	for _, name := range accountFields {
+		if account, _ := spec[name].(string); account != "" {
+			return account
+		}
+	}
+	return ""
+}
