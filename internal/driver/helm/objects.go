@@ -39,16 +39,24 @@ type parser struct {
 // sourceComment precedes the output of each template in a rendered chart.
 const sourceComment = "\n---\n# Source: "
 
-// parse parses a rendered chart. It splits the text before each "# Source:" comment, so that the parts can be cached separately.
+// splitDocuments splits a rendered chart before each "# Source:" comment.
 //
 // The parts are not trimmed, because whitespace at their end may belong to a YAML block scalar. Each loses only its final line
 // feed, which manifest.Read adds again.
-func (p *parser) parse(text string) (all manifest.Objects, _ error) {
+func splitDocuments(text string) (parts []string) {
 	for i, part := range strings.Split("\n"+strings.TrimSuffix(text, "\n"), sourceComment) {
 		if i > 0 {
 			part = sourceComment + part
 		}
-		objects, err := p.reader(strings.TrimPrefix(part, "\n"))()
+		parts = append(parts, strings.TrimPrefix(part, "\n"))
+	}
+	return parts
+}
+
+// parse parses a rendered chart. It caches its documents separately.
+func (p *parser) parse(text string) (all manifest.Objects, _ error) {
+	for _, part := range splitDocuments(text) {
+		objects, err := p.reader(part)()
 		if err != nil {
 			return nil, err
 		}
@@ -88,6 +96,8 @@ func (p *parser) objectsOf(text string) ([]object, error) {
 type rendering struct {
 	revision             *release.Release
 	objects, hooks, crds []object
+	// hidesLookups is set if the chart has looked up a Secret, and the fields that depend on it could not be found.
+	hidesLookups bool
 }
 
 // read parses the objects and hooks of a revision, except test hooks, and registers their secrets for redaction.

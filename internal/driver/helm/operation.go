@@ -46,7 +46,7 @@ func newOperation(d *Driver, u driver.Unit) *operation {
 		owners:   &ownerGuard{liveRelease: s, unit: u}}
 }
 
-// decide loads the values and the chart, and chooses the step. A published chart is downloaded only if the step renders it, so
+// decide loads the values and the chart, and chooses the step. It downloads a published chart only for an installation or upgrade, so
 // drift checks and rollbacks work while the chart repository is unavailable.
 func (o *operation) decide(ctx context.Context) (in *intent, err error) {
 	in = &intent{}
@@ -117,6 +117,9 @@ func (o *operation) loadChart(ctx context.Context, in *intent) (err error) {
 // preview finds the objects of an intent and its effects on the cluster.
 func (o *operation) preview(ctx context.Context, in *intent) error {
 	if err := o.findObjects(ctx, in); err != nil {
+		return err
+	}
+	if err := o.keepPasswords(ctx, in); err != nil {
 		return err
 	}
 	return o.compare(ctx, in)

@@ -36,8 +36,8 @@ type renderer struct {
 	out    *transcript.Transcript
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool
-	// unattended is set for a deployment that has no reviewer to compare it with a plan. Unless it has secret values, it skips the
-	// rendering that finds the unknown fields.
+	// unattended is set for a deployment that has no reviewer to compare it with a plan. Unless the chart gets secret values or looks up
+	// a Secret, it skips the rendering that finds the unknown fields.
 	unattended bool
 	// foundSecret is set once the chart has read a Secret with lookup.
 	foundSecret atomic.Bool
@@ -70,7 +70,8 @@ func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values
 		err, variedErr, lookedUpErr     error
 		group                           sync.WaitGroup
 	)
-	if !rd.unattended || len(v.secret) > 0 {
+	findsUnknown := !rd.unattended || len(v.secret) > 0
+	if findsUnknown {
 		group.Go(func() { later = rd.renderLater(ctx, s, c, v) })
 	}
 	if len(v.secret) > 0 {
@@ -80,6 +81,9 @@ func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values
 	}
 	result, err = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: v.madeUp})
 	if rd.foundSecret.Load() {
+		if !findsUnknown { // random values differ in lookedUp too, and a rollback must tell them from the looked-up ones
+			group.Go(func() { later = rd.renderLater(ctx, s, c, v) })
+		}
 		lookedUp, lookedUpErr = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: true, otherSecrets: true})
 	}
 	group.Wait()
@@ -92,6 +96,7 @@ func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values
 	}
 	// lookedUp is nil if the chart failed on the altered Secret data. No field is marked then, but the data is still redacted.
 	result.compare(lookedUp, (*object).addSensitive)
+	result.hidesLookups = lookedUpErr != nil
 	rd.parser.secrets.addDerived(result)
 	return result, nil
 }

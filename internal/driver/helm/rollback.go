@@ -17,7 +17,7 @@ import (
 func (d *deployer) rollBack(ctx context.Context) error {
 	revisions := d.helm.config.Releases
 	stored := revisions.Driver
-	revisions.Driver = restoringStorage{stored, d.intent.rendering.hooks}
+	revisions.Driver = restoringStorage{stored, d.intent.target, d.intent.rendering.hooks}
 	defer func() { revisions.Driver = stored }()
 
 	a := action.NewRollback(d.helm.config)
@@ -40,11 +40,14 @@ func (d *deployer) rollBack(ctx context.Context) error {
 	return d.claim()
 }
 
-// A restoringStorage makes Helm run the settings that a rollback restores (see manifest.Object.IsRestoredIn). Helm takes the events of a
-// hook from the stored revision, so they are added as it reads that. The record of that revision stays as it is.
+// A restoringStorage adapts the target of a rollback as Helm reads it. The record of that revision stays as it is.
+//
+// It gives Helm the target's content with the present passwords (see keepPasswords). It also adds the rollback's events to the hooks
+// that the rollback restores (see manifest.Object.IsRestoredIn), because Helm takes them from the stored revision.
 type restoringStorage struct {
 	helmstorage.Driver
-	// hooks are those of the rollback's target.
+	target *release.Release
+	// hooks are those of the target.
 	hooks []object
 }
 
@@ -52,9 +55,10 @@ type restoringStorage struct {
 func (s restoringStorage) Get(key string) (releaser.Releaser, error) {
 	stored, err := s.Driver.Get(key)
 	revision, ok := stored.(*release.Release)
-	if err != nil || !ok {
+	if err != nil || !ok || revision.Version != s.target.Version {
 		return stored, err
 	}
+	revision.Chart, revision.Manifest, revision.Hooks = s.target.Chart, s.target.Manifest, copyHooks(s.target.Hooks)
 	for _, hook := range revision.Hooks {
 		for _, event := range []release.HookEvent{release.HookPreRollback, release.HookPostRollback} {
 			isRestored := func(obj object) bool { return obj.isRecordedAs(hook) && obj.IsRestoredIn(manifest.Phase(event)) }
@@ -64,4 +68,14 @@ func (s restoringStorage) Get(key string) (releaser.Releaser, error) {
 		}
 	}
 	return revision, nil
+}
+
+// copyHooks returns copies of a revision's hooks, whose manifests and events may be changed.
+func copyHooks(hooks []*release.Hook) (copies []*release.Hook) {
+	for _, hook := range hooks {
+		copied := *hook
+		copied.Events = slices.Clone(hook.Events)
+		copies = append(copies, &copied)
+	}
+	return copies
 }

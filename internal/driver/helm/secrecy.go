@@ -2,6 +2,7 @@ package helm
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
@@ -16,6 +17,8 @@ type secrecy struct {
 	// Values are JSON Pointers into the revision's values. Fields are JSON Pointers into its objects, by the object's address.
 	Values []string            `json:"values"`
 	Fields map[string][]string `json:"fields"`
+	// Generated are those fields of Secrets that differ in each rendering. They are among Fields without coming from lookup.
+	Generated map[string][]string `json:"generated,omitempty"`
 }
 
 const secrecyAnnotation = "gitopsctr.io/secret-fields"
@@ -25,15 +28,20 @@ func (obj object) generatedName() string { return "* (" + obj.Template + ")" }
 
 func (obj object) hasGeneratedName() bool { return slices.Contains(obj.unknown, "/metadata/name") }
 
-// annotate records the secrets of a rendering in the chart that is about to be deployed.
+// annotate records the secrets of a rendering in the chart that is about to be deployed. The chart of a stored revision keeps the
+// secret fields that it has already.
 func (r *rendering) annotate(c *helmchart.Chart, v values) error {
-	s := secrecy{Values: v.secret, Fields: map[string][]string{}}
+	s := secrecy{Values: v.secret, Fields: map[string][]string{}, Generated: map[string][]string{}}
+	maps.Copy(s.Fields, secrecyOf(&release.Release{Chart: c}).Fields)
 	for _, obj := range slices.Concat(r.objects, r.hooks) {
 		if obj.hasGeneratedName() {
 			obj.Name = obj.generatedName()
 		}
 		if len(obj.sensitive) > 0 {
-			s.Fields[obj.String()] = append(s.Fields[obj.String()], obj.sensitive...)
+			s.Fields[obj.String()] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Fields[obj.String()], obj.sensitive))))
+		}
+		if obj.IsSecret() && len(obj.sensitive) > 0 && len(obj.unknown) > 0 {
+			s.Generated[obj.String()] = obj.unknown
 		}
 	}
 	if len(s.Values)+len(s.Fields) == 0 {

@@ -7,7 +7,8 @@ import (
 )
 
 // verify reports drift. If the deployed revision has the Unit's chart and values, it compares the live objects with that
-// revision's stored manifests and renders nothing. Randomly generated values therefore do not count as drift.
+// revision's stored manifests. Randomly generated values therefore do not count as drift, and neither does a password that the chart
+// looks up (see keepPasswords).
 func (o *operation) verify(ctx context.Context) (driver.Drift, error) {
 	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
 		return driver.Drift{}, err

@@ -1,0 +1,211 @@
+package helm
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	status "helm.sh/helm/v4/pkg/release/common"
+	release "helm.sh/helm/v4/pkg/release/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// This file keeps a rollback or a drift repair from restoring a revoked password. Many charts generate a password once, and then read
+// it from the live Secret with lookup. A stored revision has the password of its day, which may have been rotated since.
+
+// keepPasswords replaces the target of a rollback or restore with a copy whose Secrets have the data that its chart looks up now. It
+// warns and leaves the target as it is if the chart cannot be rendered, because a rollback must work without the chart's repository.
+func (o *operation) keepPasswords(ctx context.Context, in *intent) error {
+	if in.target == nil || o.cluster == nil || !o.mayLookUp(in.target) {
+		return nil
+	}
+	secrets := o.secretsToWrite(ctx, in)
+	if len(secrets) == 0 {
+		return nil
+	}
+	now, err := o.renderTarget(ctx, in)
+	if err != nil {
+		var names []string
+		for _, secret := range secrets {
+			names = append(names, secret.String())
+		}
+		o.out.Warn("%s gets the data of revision %d, because the chart cannot show what it looks up now; "+
+			"set a password again if it was rotated since: %v", wording.Some(names, 5), in.target.Version, err)
+		return ctx.Err()
+	}
+	target, err := o.withLookups(in.target, now)
+	if err != nil {
+		return err
+	}
+	if err := now.annotate(target.Chart, in.values); err != nil {
+		return err
+	}
+	in.target = target
+	return o.findObjects(ctx, in)
+}
+
+// mayLookUp reports whether the chart of a revision may use lookup. Helm does not store the dependencies of a chart.
+func (o *operation) mayLookUp(revision *release.Release) bool {
+	if revision.Chart == nil || revision.Chart.Metadata == nil {
+		return false
+	}
+	hasSecretFields := len(secrecyOf(o.history.last()).Fields) > 0
+	return hasSecretFields || len(revision.Chart.Metadata.Dependencies) > 0 || chart.ReadsCluster(revision.Chart, revision.Config)
+}
+
+// secretsToWrite returns the Secrets of an intent's target that the step may change. For a restore these are the ones that have
+// drifted, so that most drift checks render nothing.
+func (o *operation) secretsToWrite(ctx context.Context, in *intent) []object {
+	return slices.DeleteFunc(slices.Concat(in.rendering.objects, in.rendering.hooksOf(in.step)), func(obj object) bool {
+		if !obj.IsSecret() || in.step == rollback {
+			return !obj.IsSecret()
+		}
+		live, err := o.cluster.Get(ctx, obj.ID)
+		return err != nil || (live != nil && managed.Matches(obj.Body(), live)) // the comparison reports the error
+	})
+}
+
+// renderTarget renders the chart and the values of an intent's target as an upgrade.
+func (o *operation) renderTarget(ctx context.Context, in *intent) (now *rendering, err error) {
+	loaded := in.chart
+	if loaded == nil {
+		if loaded, err = o.loader.fetchChart(ctx, o.history); err != nil {
+			return nil, err
+		}
+	}
+	quiet := &renderer{liveRelease: o.liveRelease, parser: o.parser, out: o.out, rolledBack: true, unattended: true}
+	if now, err = quiet.render(ctx, upgrade, loaded, in.values); err == nil && now.hidesLookups {
+		return nil, errors.New("it parses or checks the data of a Secret")
+	}
+	return now, err
+}
+
+// withLookups returns a copy of a revision whose Secrets have the looked-up data of now, a new rendering of its chart.
+func (o *operation) withLookups(stored *release.Release, now *rendering) (*release.Release, error) {
+	last, err := o.parser.read(o.history.last())
+	if err != nil {
+		return nil, err
+	}
+	l := lookups{parser: o.parser, now: now, last: last}
+	revision, storedChart, metadata := *stored, *stored.Chart, *stored.Chart.Metadata
+	metadata.Annotations = maps.Clone(metadata.Annotations)
+	storedChart.Metadata = &metadata
+	revision.Chart = &storedChart
+	revision.Hooks = copyHooks(stored.Hooks)
+	for _, hook := range revision.Hooks {
+		if hook.Manifest, err = l.rewrite(hook.Manifest); err != nil {
+			return nil, err
+		}
+	}
+	revision.Manifest, err = l.rewrite(stored.Manifest)
+	return &revision, err
+}
+
+// lookups decides which keys of a stored Secret get the value that its chart renders now.
+type lookups struct {
+	parser *parser
+	// now is the new rendering of the stored chart, and last is the newest revision of the release.
+	now, last *rendering
+}
+
+// rewrite returns stored manifests with the looked-up data. The documents that do not change keep their text.
+func (l lookups) rewrite(manifests string) (string, error) {
+	documents := splitDocuments(manifests)
+	changed := false
+	for i, text := range documents {
+		stored, err := l.parser.objectsOf(text + "\n")
+		if err != nil {
+			return "", err
+		}
+		if !slices.ContainsFunc(stored, func(obj object) bool { return len(l.changes(obj)) > 0 }) {
+			continue
+		}
+		if documents[i], err = l.encode(stored); err != nil {
+			return "", err
+		}
+		changed = true
+	}
+	if !changed {
+		return manifests, nil
+	}
+	return strings.Join(documents, "\n") + "\n", nil
+}
+
+// encode returns the objects of one stored document as YAML, with the looked-up data. Only a List has several.
+func (l lookups) encode(stored []object) (string, error) {
+	var text strings.Builder
+	for _, obj := range stored {
+		body := obj.Body()
+		maps.Copy(dataOf(body.Object), l.changes(obj))
+		encoded, err := yaml.Marshal(body.Object)
+		if err != nil {
+			return "", err
+		}
+		if obj.Template != "" { // the manifest of a hook has no such comment
+			text.WriteString("---\n# Source: " + obj.Template + "\n")
+		}
+		text.Write(encoded)
+	}
+	return strings.TrimSuffix(text.String(), "\n"), nil
+}
+
+// changes returns the keys of a stored Secret that get another value, with that value. It returns none for other objects.
+//
+// A key keeps its stored value if the chart would generate a new one, as after the deletion of the Secret. It also does if the last
+// revision has overwritten it, because lookup then finds the very value that the rollback is to undo.
+func (l lookups) changes(stored object) tree {
+	if !stored.IsSecret() {
+		return nil
+	}
+	now := l.now.find(stored.Key())
+	if now == nil {
+		return nil
+	}
+	changes, rendered := tree{}, dataOf(now.Body().Object)
+	for key, value := range dataOf(stored.Body().Object) {
+		pointer := "/data/" + document.PointerToken(key)
+		isLookedUp := below(pointer, now.sensitive) && !below(pointer, now.unknown)
+		present, isRendered := rendered[key].(string)
+		if isLookedUp && isRendered && value != present && !l.overwritten(stored, pointer) {
+			changes[key] = present
+		}
+	}
+	return changes
+}
+
+// overwritten reports whether the last revision has given a field of a stored Secret another value, which it did not look up. A
+// revision that an operator has made does not record its lookups, so the password that the cluster has counts as rotated.
+func (l lookups) overwritten(stored object, pointer string) bool {
+	revision, written := l.last.revision, l.last.find(stored.Key())
+	isManual := revision.Info.Status == status.StatusDeployed && chartOf(revision) == ""
+	if written == nil || isManual {
+		return false
+	}
+	value, isSet := manifest.ValueAt(written.Body().Object, pointer).(string)
+	wasLookedUp := below(pointer, written.sensitive) && !below(pointer, secrecyOf(revision).Generated[written.String()])
+	return isSet && !wasLookedUp && manifest.ValueAt(stored.Body().Object, pointer) != value
+}
+
+// find returns an object or hook of the rendering, or nil.
+func (r *rendering) find(key manifest.Key) *object {
+	for _, obj := range slices.Concat(r.objects, r.hooks) {
+		if obj.Key() == key {
+			return &obj
+		}
+	}
+	return nil
+}
+
+// dataOf returns the data of a Secret's body, or nil.
+func dataOf(body tree) tree {
+	data, _ := body["data"].(tree)
+	return data
+}
