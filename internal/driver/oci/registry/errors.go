@@ -45,6 +45,8 @@ func (s *Session) explain(op string, r Repository, needed permission, err error)
 		case status == http.StatusUnauthorized, status == http.StatusForbidden:
 			failure.Detail += " (access with: " + s.logins[r.Text].source + ")"
 			failure.Fix = s.refusalFix(r, needed, response)
+		case status == http.StatusNotFound && needed == pull:
+			failure.Fix = "check the name and the version, and whether it was removed from " + r.Text
 		case status == http.StatusNotFound:
 			failure.Fix = "create the repository " + r.Text + ", if the registry does not do so by itself"
 		case status == http.StatusTooManyRequests:
