@@ -108,7 +108,7 @@ func (r *repositories) fetch(ctx context.Context, wanted chart.Dependency) ([]by
 		if err != nil || !isHTTP(address) {
 			return nil, &driver.Error{Op: op, Detail: "the repository's index has no HTTP URL for it"}
 		}
-		archive, err := r.get(ctx, op, base, address)
+		archive, err := r.get(ctx, op, base, address, verbatim)
 		if err != nil {
 			return nil, err
 		}
@@ -132,7 +132,7 @@ func (r *repositories) index(ctx context.Context, op string, base *url.URL) (*re
 	if known := r.indexes[base.String()]; known != nil {
 		return known, nil
 	}
-	text, err := r.get(ctx, op, base, base.JoinPath("index.yaml"))
+	text, err := r.get(ctx, op, base, base.JoinPath("index.yaml"), decompressed)
 	if err != nil {
 		return nil, err
 	}
@@ -145,14 +145,26 @@ func (r *repositories) index(ctx context.Context, op string, base *url.URL) (*re
 	return index, nil
 }
 
+// An encoding says how a download treats a response with Content-Encoding: gzip.
+type encoding int
+
+const (
+	decompressed encoding = iota
+	// verbatim is for archives. Servers derive that header from the ending .tgz, and the digest is that of the compressed file.
+	verbatim
+)
+
 // get downloads the file at address, which is the index of a repository or one of its charts.
-func (r *repositories) get(ctx context.Context, op string, repository, address *url.URL) ([]byte, error) {
+func (r *repositories) get(ctx context.Context, op string, repository, address *url.URL, e encoding) ([]byte, error) {
 	entry := r.entry(repository)
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address.String(), http.NoBody)
 	if err != nil {
 		return nil, err
 	}
 	request.Header.Set("User-Agent", "gitopsctr")
+	if e == verbatim {
+		request.Header.Set("Accept-Encoding", "identity") // Go decompresses a response only if it has chosen this header itself
+	}
 	access := r.authorize(request, entry, repository, address)
 	client, err := entry.client()
 	if err != nil {
