@@ -79,14 +79,15 @@ func (a Archive) String() string { return a.Name + "-" + a.Version + "@" + a.Dig
 func (c *Client) Fetch(ctx context.Context, log io.Writer, wanted ...chart.Dependency) ([]Archive, error) {
 	c.mu.Lock() // held during downloads, since concurrent Units often need the same charts
 	defer c.mu.Unlock()
-	repositories := newRepositories(c.options)
+	puller := puller{registry: c.registry, log: log}
+	repositories := newRepositories(c.options, puller)
 	var found []Archive
 	for _, dependency := range wanted {
 		data, known := c.known[dependency]
 		if !known {
 			var err error
 			if at, ok := strings.CutPrefix(dependency.Repository, "oci://"); ok {
-				data, err = c.pull(ctx, dependency, at, log)
+				data, err = puller.pullChart(ctx, dependency, at)
 			} else {
 				data, err = repositories.fetch(ctx, dependency)
 			}

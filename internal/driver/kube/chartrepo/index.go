@@ -28,6 +28,7 @@ import (
 type repositories struct {
 	mask   *driver.Masker
 	logins []registry.Login
+	puller puller
 	// file is the path of repositories.yaml, where "helm repo add" keeps credentials. entries is its content, and err is set if it
 	// cannot be read.
 	file    string
@@ -58,8 +59,8 @@ type repositoryIndex struct {
 	} `json:"entries"`
 }
 
-func newRepositories(o registry.Options) *repositories {
-	r := &repositories{mask: o.Mask, logins: o.Preferred, indexes: map[string]*repositoryIndex{},
+func newRepositories(o registry.Options, p puller) *repositories {
+	r := &repositories{mask: o.Mask, logins: o.Preferred, puller: p, indexes: map[string]*repositoryIndex{},
 		file: configFile(o.Env, "HELM_REPOSITORY_CONFIG", "repositories.yaml")}
 	text, err := os.ReadFile(r.file)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -81,7 +82,8 @@ func newRepositories(o registry.Options) *repositories {
 	return r
 }
 
-// fetch downloads a chart and verifies its digest against the index.
+// fetch downloads a chart and verifies its digest against the index. If the index points to a registry, its digest may also be that of
+// the chart's manifest.
 func (r *repositories) fetch(ctx context.Context, wanted chart.Dependency) ([]byte, error) {
 	op := "fetch the chart " + wanted.String() + " from " + redactURL(wanted.Repository)
 	base, err := url.Parse(wanted.Repository)
@@ -105,21 +107,26 @@ func (r *repositories) fetch(ctx context.Context, wanted chart.Dependency) ([]by
 			continue
 		}
 		address, err := base.Parse(entry.URLs[0])
-		if err != nil || !isHTTP(address) {
-			return nil, &driver.Error{Op: op, Detail: "the repository's index has no HTTP URL for it"}
+		var found download
+		switch {
+		case err == nil && isHTTP(address):
+			found.archive, err = r.get(ctx, op, base, address, verbatim)
+		case err == nil && address.Scheme == "oci":
+			found, err = r.puller.pullAddress(ctx, op, address, entry.Version)
+		default:
+			return nil, &driver.Error{Op: op, Detail: "the repository's index has no HTTP or OCI address for it", Fix: "contact the repository's operator"}
 		}
-		archive, err := r.get(ctx, op, base, address, verbatim)
 		if err != nil {
 			return nil, err
 		}
-		want, got := strings.TrimPrefix(entry.Digest, "sha256:"), document.SHA256Hex(archive)
-		if want != "" && !strings.EqualFold(want, got) {
+		want, got := strings.TrimPrefix(entry.Digest, "sha256:"), document.SHA256Hex(found.archive)
+		if want != "" && !strings.EqualFold(want, got) && !strings.EqualFold(want, found.manifestHash) {
 			return nil, &driver.Error{Op: op,
 				Detail: fmt.Sprintf("%s has the digest sha256:%s, but the repository's index says sha256:%s",
 					redactURL(address.String()), got, want),
 				Fix: "contact the repository's operator; do not use this file"}
 		}
-		return archive, nil
+		return found.archive, nil
 	}
 	return nil, &driver.Error{Op: op, Detail: "the repository's index does not have it",
 		Fix: "check the chart's name, and whether the version was removed"}

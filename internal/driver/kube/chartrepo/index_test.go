@@ -1,6 +1,8 @@
 package chartrepo
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/pem"
 	"fmt"
 	"io"
@@ -58,6 +60,34 @@ func TestChartMustHaveTheDigestOfTheIndex(t *testing.T) {
 			defer server.Close()
 			checkFetch(t, t.TempDir(), server.URL, test.failure)
 		})
+	}
+}
+
+// A web server or a bucket may derive the header from the ending .tgz.
+func TestOnlyTheIndexIsDecompressed(t *testing.T) {
+	t.Parallel()
+	compressed := func(text string) []byte {
+		var data bytes.Buffer
+		w := gzip.NewWriter(&data)
+		_, _ = io.WriteString(w, text)
+		_ = w.Close()
+		return data.Bytes()
+	}
+	archive := compressed(servedChart)
+	files := map[string][]byte{"/web.tgz": archive,
+		"/index.yaml": compressed("entries: {web: [{version: 1.0.0, urls: [moved.tgz], digest: '" + document.SHA256Hex(archive) + "'}]}")}
+	host := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if files[r.URL.Path] == nil {
+			http.Redirect(w, r, "/web.tgz", http.StatusFound)
+			return
+		}
+		w.Header().Set("Content-Encoding", "gzip")
+		_, _ = w.Write(files[r.URL.Path])
+	}))
+	client := New(registry.Options{Env: []string{"HELM_CONFIG_HOME=" + t.TempDir()}})
+	got, err := client.Fetch(t.Context(), io.Discard, chart.Dependency{Name: "web", Version: "1.0.0", Repository: "http://" + host})
+	if err != nil || !bytes.Equal(got[0].Data, archive) {
+		t.Errorf("want the archive as it was sent, got %v and %v", got, err)
 	}
 }
 
