@@ -35,7 +35,9 @@ func TestRemovedAccountLeavesThePods(t *testing.T) {
 		s.deploy(webAs("two", "serviceAccountName: admin"))
 		s.wantAccount("admin")
 		s.set(webAs("two", "serviceAccountName: null"), noWait)
-		s.contains(s.reviewed(), "-      serviceAccountName: admin")
+		file := s.planFile()
+		s.contains(s.asReader().preview(0, "--out", file), "-      serviceAccountName: admin")
+		s.converge(0, "--reviewed", file)
 		s.wantAccount("")
 	})
 }
