@@ -30,7 +30,7 @@ func (p *Plan) add(r *tfjson.ResourceChange) {
 	case "update":
 		c.Update++
 		if onlyBecomesUnknown(r.Change) {
-			p.unknownUpdates++
+			p.addUnknownUpdate(r)
 		}
 	case "replace":
 		c.Replace++

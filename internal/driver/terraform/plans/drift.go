@@ -80,13 +80,15 @@ func (p *Plan) addExternal(address, action string) {
 }
 
 // markIncidental marks the externally updated resources of which the plan changes no drifted attribute. A refresh finds many of those,
-// because applying one resource changes the computed attributes of others.
+// because applying one resource changes the computed attributes of others. An update that only recomputes attributes counts as
+// changing the drifted ones.
 func (p *Plan) markIncidental() {
 	for i, r := range p.Changes.External {
 		isEdited := func(drifted string) bool {
 			return slices.ContainsFunc(p.edited[r.Address], func(edited string) bool { return overlap(drifted, edited) })
 		}
-		p.Changes.External[i].Incidental = r.Action == "update" && !slices.ContainsFunc(p.drifted[r.Address], isEdited)
+		isUndone := slices.ContainsFunc(p.drifted[r.Address], isEdited) || p.onlyRecomputes(r.Address)
+		p.Changes.External[i].Incidental = r.Action == "update" && !isUndone
 	}
 }
 

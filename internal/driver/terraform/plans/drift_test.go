@@ -81,6 +81,36 @@ func TestUpdateOfUnknownValuesIsNoDrift(t *testing.T) {
 	}
 }
 
+// The provider of a.b keeps the live object in the attribute live, and plans its repair by making others unknown.
+func TestUpdateOfComputedValuesAfterAnEditIsDrift(t *testing.T) {
+	t.Parallel()
+	const (
+		block    = `{"resources": [{"address": "a.b", "expressions": {"body": {}}}]}`
+		inModule = `{"resources": [{"address": "a.b", "expressions": {"hash": {}}}], "module_calls": {"m": {"module": ` + block + `}}}`
+		computed = `{"hash": true, "body": false}`
+	)
+	for name, c := range map[string]struct {
+		address, refreshed, module, unknown string
+		drifted                             bool
+	}{
+		"a computed attribute":         {"a.b", "a.b", block, computed, true},
+		"an instance in a module":      {`module.m["x\"].y"].a.b[0]`, `module.m["x\"].y"].a.b[0]`, inModule, computed, true},
+		"its namesake sets the value":  {"a.b", "a.b", inModule, computed, false},
+		"an argument is unknown too":   {"a.b", "a.b", block, `{"hash": true, "body": true}`, false},
+		"a dynamic block may set it":   {"a.b", "a.b", block, `{"hash": true, "rule": [{"at": true}]}`, false},
+		"another resource was changed": {"a.b", "a.c", block, computed, false},
+	} {
+		const object = `{"body": "x", "hash": "1", "rule": [{"at": "1"}], "live": %d}`
+		stored, live := fmt.Sprintf(object, 1), fmt.Sprintf(object, 2)
+		p := planWithFields(t, fmt.Sprintf(`"resource_drift": [{"address": %q, "change": {"actions": ["update"], "before": %s, "after": %s}}],
+			"resource_changes": [{"address": %q, "change": {"actions": ["update"], "before": %[3]s, "after": %[3]s, "after_unknown": %[5]s}}],
+			"configuration": {"root_module": %s}`, c.refreshed, stored, live, c.address, c.unknown, c.module), nil)
+		if listed := len(p.Changes.NotableExternal()) == 1; p.Drifted() != c.drifted || listed != c.drifted {
+			t.Errorf("%s: want drift %t, got %t and %+v", name, c.drifted, p.Drifted(), p.Changes)
+		}
+	}
+}
+
 func TestFileInTheCheckoutIsNoDrift(t *testing.T) {
 	t.Parallel()
 	checkout := t.TempDir()

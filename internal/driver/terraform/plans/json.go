@@ -49,7 +49,7 @@ func (p *Plan) Read(stream *jsonstream.Reader, mask *driver.Masker) error {
 				if key != "root_module" {
 					return stream.Skip(key, nil)
 				}
-				return p.readModule(stream, "configuration.root_module", p.variables, func(name string, sensitive bool) { p.Declared[name] = sensitive })
+				return p.readModule(stream, "configuration.root_module", "", p.variables, func(name string, sensitive bool) { p.Declared[name] = sensitive })
 			})
 		}
 		return stream.Skip(key, nil)
@@ -164,8 +164,8 @@ func (p *Plan) readOutput(stream *jsonstream.Reader, name string, mask *driver.M
 }
 
 // readModule reads a module's configuration and calls output for each declared output. given holds the values of the module's
-// variables. Those of sensitive variables are added to the plan's secrets.
-func (p *Plan) readModule(stream *jsonstream.Reader, label string, given map[string]Secrets, output func(name string, sensitive bool)) error {
+// variables. Those of sensitive variables are added to the plan's secrets. prefix starts the addresses in the module, as in "module.net.".
+func (p *Plan) readModule(stream *jsonstream.Reader, label, prefix string, given map[string]Secrets, output func(name string, sensitive bool)) error {
 	sensitive := func(stream *jsonstream.Reader, label string) (bool, error) {
 		found := false
 		err := stream.Object(label, func(key string) error {
@@ -192,8 +192,10 @@ func (p *Plan) readModule(stream *jsonstream.Reader, label string, given map[str
 				}
 				return err
 			})
+		case "resources":
+			return stream.Array(key, func() error { return p.readArguments(stream, prefix) })
 		case "module_calls":
-			return stream.Object(key, func(name string) error { return p.readCall(stream, "module "+name, given) })
+			return stream.Object(key, func(name string) error { return p.readCall(stream, "module "+name, prefix+"module."+name+".", given) })
 		}
 		return stream.Skip(key, nil)
 	})
@@ -202,7 +204,7 @@ func (p *Plan) readModule(stream *jsonstream.Reader, label string, given map[str
 // readCall reads a module call, to find the values that are passed to sensitive variables of the called module. from holds the values
 // of the calling module's variables. The tool prints the call's arguments ("expressions") before the called module's declarations
 // ("module"), so the arguments are known when readModule needs them.
-func (p *Plan) readCall(stream *jsonstream.Reader, label string, from map[string]Secrets) error {
+func (p *Plan) readCall(stream *jsonstream.Reader, label, prefix string, from map[string]Secrets) error {
 	given := map[string]Secrets{}
 	return stream.Object(label, func(key string) error {
 		switch key {
@@ -213,7 +215,7 @@ func (p *Plan) readCall(stream *jsonstream.Reader, label string, from map[string
 				return err
 			})
 		case "module":
-			return p.readModule(stream, label, given, func(string, bool) {})
+			return p.readModule(stream, label, prefix, given, func(string, bool) {})
 		}
 		return stream.Skip(key, nil)
 	})

@@ -59,6 +59,9 @@ type Plan struct {
 	temporaryFiles int
 	// unknownTriggers counts the replacements of hasUnknownTrigger, and unknownUpdates the updates of onlyBecomesUnknown.
 	unknownTriggers, unknownUpdates int
+	// unknownAttributes holds the names of the attributes that such an update makes unknown, by address. arguments holds the names that each
+	// resource block sets, by its address without indexes.
+	unknownAttributes, arguments map[string][]string
 	// outputs holds the output changes without their values, and Values the planned values with exact numbers.
 	outputs map[string]*tfjson.Change
 	Values  map[string]*document.Node
@@ -95,6 +98,7 @@ func New() *Plan {
 		Declared: map[string]bool{}, variables: map[string]Secrets{}, outputChanges: map[string]*document.Node{},
 		previous: map[string]*document.Node{}, types: map[string]json.RawMessage{},
 		drifted: map[string][]string{}, edited: map[string][]string{}, localFiles: map[string]string{},
+		unknownAttributes: map[string][]string{}, arguments: map[string][]string{},
 	}
 }
 
