@@ -135,6 +135,18 @@ func TestMergeDeletesOnlyWhatAPlanShowed(t *testing.T) {
 			Says:   unread,
 			Allows: "var dev/db size 2; deploy dev; live dev/db v2 image=one size=2",
 		}, {
+			Name: "a direct push after a merge that has left a reader blocked",
+			Given: `unit dev/web db; deploy dev; release db v2; merge-pull; drift dev/web v1 input=v1 size=2; ! converge -e dev --yes
+				write README.md text; push`,
+			Blocks: "converge -e dev --yes",
+			Says:   unread,
+			Allows: "deploy dev --approve ${code}; live dev/web v1 input=v2",
+		}, {
+			Name:     "the retry of a direct push that follows a merge",
+			Given:    "write README.md text; merge-pull; " + removeSize + "push; break dev/db; ! converge -e dev --yes; mend dev/db; write README.md more; push",
+			Succeeds: "converge -e dev --yes",
+			Then:     "live dev/db v1 image=one",
+		}, {
 			Name:     "a run without a forge",
 			Given:    removeSize + "push",
 			Succeeds: "converge -e dev --yes",
@@ -212,7 +224,9 @@ func TestMergeTearsDownOnlyWhatAPlanShowed(t *testing.T) {
 			Given:  "deploy dev --authored --partition all; remove dev/db dev/web; merge-pull",
 			Blocks: "converge -e dev --yes --authored --partition all",
 			Says:   "db:…,web:",
-			Allows: "prints (reviewedPlan: deletions); commit; deploy dev --authored --partition all; live dev/db none",
+			Allows: `prints (reviewedPlan: deletions); commit; push; ! converge -e dev --yes --authored --partition all
+				! converge -e dev --yes --authored=false --approve ${code}; live dev/web none
+				! converge -e dev --yes --authored=false; deploy dev --authored=false --approve ${code}; live dev/db none`,
 		}},
 	}.Run(t)
 }
