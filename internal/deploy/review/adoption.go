@@ -61,7 +61,7 @@ func (r *Reviewer) checkAdoption(ctx context.Context, s Subject, p driver.Propos
 	case p.Adoption != nil:
 		sources, o = r.compareDifferences(ctx, s, p.Adoption)
 	default:
-		sources, o = r.compare(ctx, s, p, reviewedPlan.allChanges)
+		sources, o = r.compare(ctx, s, p, reviewedPlan.readChanges)
 	}
 	if o != nil {
 		o.summary = "the " + premiseOf(s) + o.summary
@@ -109,13 +109,18 @@ func (r *Reviewer) compareDifferences(ctx context.Context, s Subject, a *driver.
 	return nil, o
 }
 
-// shownChanges returns the changes as far as a reviewer has seen them. Otherwise promote --converge --yes would review a wrong guess
-// by itself, in production.
-func (p reviewedPlan) shownChanges() (shown []changeset.Change) {
+// readChanges returns the changes of a plan, unless the command that deploys it has made it. Otherwise promote --converge --yes would review
+// a wrong guess by itself, in production.
+func (p reviewedPlan) readChanges() []changeset.Change {
 	if p.immediate {
 		return nil
 	}
-	for _, c := range p.Changes {
+	return p.Changes
+}
+
+// shownChanges returns the readChanges without the values that the plan has hidden from its reviewer.
+func (p reviewedPlan) shownChanges() (shown []changeset.Change) {
+	for _, c := range p.readChanges() {
 		shown = append(shown, c.OnlyShown())
 	}
 	return shown

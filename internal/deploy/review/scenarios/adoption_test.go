@@ -64,3 +64,26 @@ func TestAdoptionThatDeletes(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+// The old job has deployed v0 to prod, whose first promotion brings v1.
+func TestPromotionDoesNotReviewItsOwnAdoption(t *testing.T) {
+	enginetest.Table{
+		Given: "unit dev/db; deploy dev; unit prod/db; set prod/db spec.existing true; push; drift prod/db v0",
+		Rows: []enginetest.Row{{
+			Name:   "the plan of the same command",
+			Blocks: "promote -e prod --converge --yes",
+			Says:   "marked as existing, but",
+			Allows: "promote -e prod --converge --yes --approve ${code}; live prod/db v1",
+		}, {
+			Name:     "a plan file",
+			Given:    "promote -e prod --plan --out plan.json",
+			Succeeds: "promote -e prod --reviewed plan.json --converge --yes",
+			Then:     "live prod/db v1",
+		}, {
+			Name:     "no change",
+			Given:    "drift prod/db v1",
+			Succeeds: "promote -e prod --converge --yes",
+			Then:     "release db v2; deploy dev; promote -e prod --converge --yes; live prod/db v2",
+		}},
+	}.Run(t)
+}
