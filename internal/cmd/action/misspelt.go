@@ -12,8 +12,16 @@ import (
 // inputPrefix starts the environment variables that hold inputs.
 const inputPrefix = "INPUT_"
 
+// foreignSpellings has the inputs that other actions spell differently, by that spelling. Without them a step would deploy another
+// directory, or rewrite a state with another tool.
+var foreignSpellings = map[string]string{
+	"working_directory": "working-directory", "terraform_version": "terraform-version",
+	"opentofu_version": "opentofu-version", "tofu_version": "opentofu-version",
+}
+
 // misspelt returns an error for an unknown input whose name resembles a strict input, such as unit, or is that of a strict flag of the
-// step's operations. Ignoring it would widen the operation. Other unknown inputs are accepted, because they may be variables of the job.
+// step's operations. Ignoring it would widen the operation. It also refuses the foreignSpellings. Other unknown inputs are accepted, because
+// they may be variables of the job, and so is a misspelling beside the right input.
 func misspelt(environ []string, operations []params.Operation, input params.Values) error {
 	const ifVariable = "If it is a variable of your job, give it a name that does not begin with " + inputPrefix
 	var all, strict []string
@@ -31,7 +39,11 @@ func misspelt(environ []string, operations []params.Operation, input params.Valu
 			continue
 		}
 		hyphenated := strings.ReplaceAll(name, "_", "-")
-		if meant := wording.Nearest(hyphenated, all); slices.Contains(strict, meant) {
+		meant := foreignSpellings[name]
+		if nearest := wording.Nearest(hyphenated, all); meant == "" && slices.Contains(strict, nearest) {
+			meant = nearest
+		}
+		if meant != "" && !isPassedOn(value, params.Named(meant), input) {
 			return &params.InputError{Input: name, Problem: "does not exist", Fix: wording.Suggestion(meant) + " " + ifVariable}
 		}
 		if advice := params.AdviceForFlag(hyphenated, operations, input); advice != "" && value != "false" {
@@ -39,6 +51,12 @@ func misspelt(environ []string, operations []params.Operation, input params.Valu
 		}
 	}
 	return nil
+}
+
+// isPassedOn reports whether a step sets the right input beside the value of a misspelt one. The runner fills in the defaults, so a default
+// counts only if it equals that value.
+func isPassedOn(value string, right params.Option, input params.Values) bool {
+	return right.IsSetTo(input(right.Name)) || input(right.Name) == value
 }
 
 // operations returns those that the step runs, or nil if its event has no default.

@@ -24,8 +24,28 @@ func TestMisspeltInputsAreNotIgnored(t *testing.T) {
 		"INPUT_RELEASE_CANDIDATE_TAG=": "",
 		"INPUT_BUILD_NUMBER=7":         "",
 		"UNTIS=web":                    "",
+
+		"INPUT_TERRAFORM_VERSION=1.9.8":   `did you mean "terraform-version"`,
+		"INPUT_OPENTOFU_VERSION=1.9.0":    `did you mean "opentofu-version"`,
+		"INPUT_TOFU_VERSION=1.9.0":        `did you mean "opentofu-version"`,
+		"INPUT_TERRAGRUNT_VERSION=0.99.0": "",
+		"INPUT_TERRAFORM_DIR=infra":       "",
+		// The runner sets every input that has a default.
+		"INPUT_WORKING_DIRECTORY=infra INPUT_WORKING-DIRECTORY=.": `did you mean "working-directory"`,
+		"INPUT_WORKING_DIRECTORY=. INPUT_WORKING-DIRECTORY=.":     "",
+		"INPUT_WORKING_DIRECTORY=a INPUT_WORKING-DIRECTORY=a/b":   "",
+		"INPUT_TOFU_VERSION=1.9.0 INPUT_OPENTOFU-VERSION=1.9.0":   "",
+		"INPUT_PARTITON=core INPUT_PARTITION=core":                "",
 	} {
-		err := misspelt([]string{"PATH=/bin", entry}, nil, nil)
+		environ := append(strings.Fields(entry), "PATH=/bin")
+		err := misspelt(environ, nil, func(name string) string {
+			for _, variable := range environ {
+				if value, found := strings.CutPrefix(variable, inputPrefix+strings.ToUpper(name)+"="); found {
+					return value
+				}
+			}
+			return ""
+		})
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: want %q, got %v", entry, want, err)
 		}
