@@ -166,7 +166,7 @@ func (op *Operation) propose(ctx context.Context, r InitRequest) (InitResult, er
 // adoptionOptions combines a request with the Environments and Units that the Project already has.
 func (op *Operation) adoptionOptions(ctx context.Context, r InitRequest, layout scaffold.Layout, unmanaged []string,
 	applications *application.Repository, inventories []validation.Inventory) adopt.Options {
-	o := adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
+	o := adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, ForAction: r.Workflow != "" || op.WorkflowsOf() != "",
 		Existing: adopt.ExistingUnits(op.Work, layout), Unmanaged: unmanaged,
 		Applications: adopt.Applications{Paths: applications.Paths(), Found: applications.HasApplication(), Answered: !r.Applications.IsEmpty()}}
 	o.Applications.FindEnvironments = func() []string {

@@ -30,8 +30,9 @@ type Options struct {
 	// Environment is the environment of roots for which nothing else names one.
 	Environment string
 	Answers     Answers
-	// Workflow reports that the GitHub Action will run the Units, so notes about the tool that it installs apply.
-	Workflow bool
+	// ForAction reports that the forge has Actions. The Action then runs the Units, in the generated workflow or in the team's own, so notes
+	// about the tool that it installs apply.
+	ForAction bool
 	// Existing lists the Terraform Units that already have a document.
 	Existing []ExistingUnit
 	// HasMarkedUnit reports that a Unit of any kind has spec.existing.
@@ -126,7 +127,7 @@ func adopt(tree config.Tree, o Options) (*adoption, error) {
 			return nil, err
 		}
 	}
-	tools := newToolChooser(a.repository, a.jobFiles(), a.Workflow)
+	tools := newToolChooser(a.repository, a.jobFiles(), a.ForAction)
 	checker := answerChecker{instanceSet: a.instanceSet, answers: o.Answers, environment: o.Environment, applications: o.Applications}
 	if err := checker.checkAnswers(); err != nil {
 		return nil, err

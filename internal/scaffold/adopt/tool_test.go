@@ -55,7 +55,7 @@ func TestToolFromEvidence(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c.files["app/main.tf"] = s3("app")
-			p, err := Propose(treeOf(c.files), Options{Environment: "prod", Workflow: true})
+			p, err := Propose(treeOf(c.files), Options{Environment: "prod", ForAction: true})
 			if err != nil {
 				t.Fatal(err)
 			}
