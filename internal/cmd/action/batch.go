@@ -38,8 +38,7 @@ func (b *batch) runJob(ctx context.Context, ops Operations, job Job, err error) 
 		return b.end(report.RunFailed, err)
 	}
 	if job.Idle != "" {
-		b.raise(report.Serial(newSink(b.log)), report.Problem{Severity: report.Notice, Message: "nothing to do: " + job.Idle})
-		return b.end(report.RunUnchanged, nil)
+		return b.endIdle(job.Idle)
 	}
 	code := params.ExitOK
 	for _, req := range job.Requests {
@@ -52,6 +51,9 @@ func (b *batch) runJob(ctx context.Context, ops Operations, job Job, err error) 
 		b.last = req
 		result := b.runRequest(ctx, req, ops)
 		code = max(code, result)
+		if b.previous.Idle != "" || b.previous.Withdrawal != nil {
+			break
+		}
 		if req.Operation != params.Converge && b.tally.result == report.RunProposed { // a proposed change is deployed only after its merge
 			break
 		}
@@ -60,6 +62,20 @@ func (b *batch) runJob(ctx context.Context, ops Operations, job Job, err error) 
 		}
 	}
 	return code
+}
+
+// endIdle ends a step that has nothing to do, and returns the exit code.
+func (b *batch) endIdle(reason string) int {
+	b.raise(report.Serial(newSink(b.log)), report.Problem{Severity: report.Notice, Message: "nothing to do: " + reason})
+	return b.end(report.RunUnchanged, nil)
+}
+
+// endDeclined fails a step whose commit has a withdrawn change, with the result and the page of the generated workflow.
+func (b *batch) endDeclined(environment string, why *report.Explanation) int {
+	problem := why.Problem(report.Error)
+	b.raise(report.Serial(newSink(b.log)), problem)
+	b.topics = append(b.topics, markdown.Declined(environment, b.optionsFor(environment), problem))
+	return max(params.ExitFailed, b.end(report.RunStale, nil))
 }
 
 // end writes the outputs of a step that ends without an engine result, and returns the exit code. If err is not nil, the result

@@ -239,11 +239,16 @@ func (e Event) idleReason(operations []params.Operation, byEvent bool, sourceBra
 	case defaultOnPush && e.Ref != "" && !isBranch:
 		return e.Ref + " is not a branch; to converge anyway, set operation to converge"
 	case defaultOnPush && otherBranch:
-		return "the push was to " + branch + ", and environments follow " + follows + "; if this one follows " + branch + ", set source-branch to it"
+		return "the push was to " + notFollowed(branch, follows)
 	case e.Closed && slices.Contains(operations, params.Plan):
 		return fmt.Sprintf("pull request #%d is closed, so there is nothing to plan", e.PullRequest) + e.adviceAfterMerge(follows)
 	}
 	return ""
+}
+
+// notFollowed names a branch that is not the source branch, and says how an environment can follow it.
+func notFollowed(branch, sourceBranch string) string {
+	return branch + ", and environments follow " + sourceBranch + "; if this one follows " + branch + ", set source-branch to it"
 }
 
 // adviceAfterMerge returns the clause that says how a step deploys the event's pull request, or "" if that is not merged.

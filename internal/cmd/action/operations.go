@@ -24,8 +24,8 @@ type Engine struct {
 	Open func(ctx context.Context, req Request, sink report.Sink) (e *engine.Engine, done func() error, err error)
 }
 
-// Run implements Operations. It determines the commit that the request reads, checks that the commit is trusted, runs the Call, and
-// redacts the result.
+// Run implements Operations. It determines the commit that the request reads, checks that the commit is trusted and still wanted, runs
+// the Call, and redacts the result.
 func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result Result, err error) {
 	e, done, err := o.Open(ctx, req, sink)
 	if err != nil {
@@ -40,6 +40,9 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	if err := enforceTrust(ctx, e, req); err != nil {
 		return Result{}, err
 	}
+	if idle, err := req.EventCommit.idleReason(ctx, e.Checkout); idle != "" || err != nil {
+		return Result{Idle: idle}, err
+	}
 	if err := e.Enforce(ctx, req.Environment, req.Review); errors.Is(err, review.ErrNothingBlocked) {
 		return Result{}, &params.InputError{Input: "approve", Problem: "cannot be used: " + err.Error()}
 	} else if err != nil {
@@ -47,6 +50,10 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	}
 	if err := req.Call.expandServices(ctx, e); err != nil {
 		return Result{}, err
+	}
+	if withdrawal, err := req.EventCommit.withdrawal(ctx, e, req.Call); withdrawal != nil || err != nil {
+		_, err = e.Redact(operation.Outcome{}, err)
+		return Result{Withdrawal: withdrawal}, err
 	}
 	result, err = req.Call.run(ctx, e, sink)
 	if result.Run.Focus == nil && len(result.Run.Units) == 0 {

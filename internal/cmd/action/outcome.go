@@ -153,7 +153,7 @@ func (s *step) editsOfPush(ctx context.Context, ops Operations, req Request) fun
 
 // askAfter opens the engine of a finished request for a question.
 func askAfter(ctx context.Context, ops Operations, req Request, question func(*engine.Engine) error) error {
-	req.Queued = QueuedRun{}
+	req.Queued, req.EventCommit = QueuedRun{}, EventCommit{}
 	req.Review.Approvals = nil // the deployment has used them
 	req.Call = readCall{ask: question}
 	_, err := ops.Run(ctx, req, report.Serial())

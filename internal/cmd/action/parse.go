@@ -47,6 +47,7 @@ func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 		p.applyEvent(&req, byEvent)
 		next := req
 		next.Operation = params.Converge
+		next.EventCommit = EventCommit{} // it reads no documents
 		switch next.Call = in.followUp(req.Call); {
 		case next.Call == nil:
 			job.Requests = append(job.Requests, req)
@@ -110,6 +111,7 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 	op := req.Operation
 	req.Trust = p.trust(op)
 	req.Queued = p.event.queuedRun(op)
+	req.EventCommit = p.eventCommit(req.Call)
 	switch c := req.Call.(type) {
 	case *planCall:
 		c.UnderReview = p.review(op, &c.ApplyRequest)

@@ -27,6 +27,8 @@ type Request struct {
 	SourceBranchNamed bool
 	// FixedProducers are the Receipts of other environments that the job of a stage reads.
 	FixedProducers resource.ExternalReceipts
+	// EventCommit is set if the event has chosen the commit that the request deploys.
+	EventCommit EventCommit
 	Reporting
 	Trust
 }
@@ -62,6 +64,10 @@ type Reporting struct {
 // A Result is the outcome of a Request.
 type Result struct {
 	operation.Outcome
+	// Idle and Withdrawal say why the operation has not started: the step has nothing to do, or its commit has a withdrawn change. Either
+	// ends the step.
+	Idle       string
+	Withdrawal *report.Explanation
 	// Prepared reports that the operation was prepare. Outcome.Revision is then the desired commit, or "" for a new environment.
 	Prepared bool
 	// Shards are the independent groups of Units; nil unless requested.

@@ -43,6 +43,12 @@ func (b *batch) runRequest(ctx context.Context, req Request, ops Operations) int
 	}
 	stop()
 	sink.Close()
+	if err == nil && done.Idle != "" {
+		return b.endIdle(done.Idle)
+	}
+	if err == nil && done.Withdrawal != nil {
+		return b.endDeclined(req.Environment, done.Withdrawal)
+	}
 	if run.Operation == "" { // it failed before it began
 		run.Operation = report.Operation(req.Operation)
 		run.Environment = req.Environment

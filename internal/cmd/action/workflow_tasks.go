@@ -99,7 +99,8 @@ func (r taskRunner) parse(presets ...workflow.Preset) (all Job, _ error) {
 			return all, err
 		}
 		for _, req := range job.Requests {
-			req.SourceBranchNamed = true // the job route names it, and stops a run on any other branch
+			req.SourceBranchNamed = true    // the job route names it, and stops a run on any other branch
+			req.EventCommit = EventCommit{} // the router of the stages compares it with the branch
 			all.Requests = append(all.Requests, req)
 		}
 		all.Idle = job.Idle
