@@ -45,9 +45,10 @@ func (p *planning) locateChanges(ctx context.Context, results []report.UnitResul
 }
 
 // runsPullRequestFiles reports whether the pull request deploys a Unit from its own files, and not from those of a pinned commit.
+// The Unit of a Stack always names a commit. Unless it is pinned, that is the commit of the documents.
 func (p *planning) runsPullRequestFiles(r report.UnitResult) bool {
 	d := p.known.decision(r.Unit)
 	deploys := r.Outcome == report.Planned && !r.Teardown() && !r.Unrelated()
 	isDeclared := d != nil && d.Declaration != nil && p.known.next.Unit(r.Unit) != nil
-	return deploys && isDeclared && d.Declaration.SourceRevision() == ""
+	return deploys && isDeclared && slices.Contains([]string{"", p.applier.Documents().Revision}, d.Declaration.SourceRevision())
 }

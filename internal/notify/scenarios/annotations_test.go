@@ -29,7 +29,7 @@ const (
 )
 
 var (
-	annotationLine  = regexp.MustCompile(`(?m)^::(notice|warning) (?:file=([^,]+),line=(\d+),)?title=app in dev [^:]*::(.*)`)
+	annotationLine  = regexp.MustCompile(`(?m)^::(notice|warning) (?:file=([^,]+),line=(\d+),)?title=(?:shop/)?app in dev [^:]*::(.*)`)
 	resourceAddress = regexp.MustCompile(`terraform_data\.r(\d)`)
 )
 
@@ -68,17 +68,31 @@ func writeModules(w *enginetest.World, edits []edit) map[int]string {
 func TestEachAnnotationIsInTheBlockThatItNames(t *testing.T) {
 	hosttest.Long(t)
 	hosttest.Tool(t, "tofu")
+	settings := func() string {
+		return "{variables: {}, observeOutputs: [], backend: {path: " + t.TempDir() + "/state}}"
+	}
+	t.Run("a direct Unit", func(t *testing.T) {
+		checkAnnotations(t, "unit dev/app; set dev/app spec.terraform "+settings(), hosttest.Sized[uint64](t, 0, 3, 30))
+	})
+	t.Run("the Unit of a Stack", func(t *testing.T) {
+		checkAnnotations(t, "stack dev/shop; set template spec.unitTemplates {app: {apiVersion: unit.gitopsctr.io/v1, kind: Terraform, "+
+			"spec: {source: {path: modules/app}, terraform: "+settings()+"}}}", hosttest.Sized[uint64](t, 0, 1, 5))
+	})
+}
+
+// checkAnnotations plans random edits of modules/app. The steps given declare its Unit.
+func checkAnnotations(t *testing.T, given string, seeds uint64) {
 	const blocks = 8
 	withRealTool := func(c *engine.Config) {
 		c.Drivers["Terraform"] = terraform.New(terraform.Options{Env: os.Environ(), Mask: c.Masker})
 	}
 	start := enginetest.New(t)
 	start.Configure = withRealTool
-	start.Do("unit dev/app; set dev/app spec.terraform {variables: {}, observeOutputs: [], backend: {path: " + t.TempDir() + "/state}}")
+	start.Do(given)
 	start.Write("modules/app/main.tf", "terraform {\n  backend \"local\" {}\n}\n")
 	writeModules(start, make([]edit, blocks))
 	start.Do("deploy dev")
-	for seed := range hosttest.Sized[uint64](t, 0, 4, 30) {
+	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			random, edits := rand.New(rand.NewPCG(seed, 0)), make([]edit, blocks)
 			for i := range edits {
