@@ -11,8 +11,17 @@ import (
 	"github.com/spf13/pflag"
 )
 
+// writingCommands change a branch, the infrastructure or a document. Their subcommands do too.
+var writingCommands = []string{"apply", "converge", "create", "delete", "exec", "hold", "init", "lift-hold", "promote", "reconcile", "recover", "rollback"}
+
+// writes reports whether a command belongs to the writingCommands.
+func writes(c *cobra.Command) bool {
+	return c.HasParent() && (slices.Contains(writingCommands, c.Name()) || writes(c.Parent()))
+}
+
 // repeatedFlags returns a warning for each flag that takes one value, but has different ones in args. It is not an error, because
-// scripts override their defaults in this way. A second --unit is one, because other commands take several.
+// scripts override their defaults in this way. A second --unit is one, because other commands take several. So is a second
+// environment in a command that writes, whose success would seem to cover both.
 func repeatedFlags(c *cobra.Command, args []string) ([]string, error) {
 	flags := pflag.NewFlagSet(c.Name(), pflag.ContinueOnError)
 	flags.SetNormalizeFunc(c.Flags().GetNormalizeFunc())
@@ -35,6 +44,8 @@ func repeatedFlags(c *cobra.Command, args []string) ([]string, error) {
 		case len(ignored) == 0:
 		case name == "unit":
 			return nil, usageError(c, "--unit takes one value in this command; run it once for each Unit")
+		case (name == "environment" || name == "to-environment") && writes(c):
+			return nil, usageError(c, "--"+name+" takes one value in this command; run it once for each environment")
 		default:
 			warnings = append(warnings, fmt.Sprintf("--%s takes one value; using %s and ignoring %s", name, last, strings.Join(ignored, ", ")))
 		}
