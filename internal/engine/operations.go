@@ -24,6 +24,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -72,7 +73,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.Setup = &setup.Operation{Store: e.store, Work: e.work, Root: e.root, Directory: e.Directory, Drivers: e.Drivers, Validator: e.validator(),
 		EnvironmentNames: e.Checkout.EnvironmentNames}
 	e.Inspect = &inspect.Reader{Environments: e.environments, Runner: e.runner, Analyzer: e.analyzer, Reviews: e.changes.Reviews, Emit: e.emit,
-		Previewer: e.newPreviewer()}
+		Previewer: e.newPreviewer(), Stages: func() [][]string { return notify.StagesOf(e.Checkout.Root()) }}
 	e.Stages = &stage.Operation{Environments: e.environments, Apply: e.newPreviewer().apply, Inspect: e.Inspect}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}

@@ -23,6 +23,8 @@ type Reader struct {
 	Emit func(report.Event)
 	// Previewer builds the candidates that status compares with the desired state.
 	Previewer Previewer
+	// Stages returns the stages of the generated workflow, or nil. They order the environments of the overview.
+	Stages func() [][]string
 	// OmitNames leaves the names of releases empty. Set it for a report that shows none, because a name may cost a fetch.
 	OmitNames bool
 }

@@ -51,6 +51,17 @@ func HasGeneratedWorkflow(worktree string) bool {
 	return slices.ContainsFunc(manualWorkflows(worktree), workflowFile.isGenerated)
 }
 
+// StagesOf returns the stages of the generated workflow in a worktree, or nil. Those of several such workflows follow each other.
+func StagesOf(worktree string) (stages [][]string) {
+	for _, f := range manualWorkflows(worktree) {
+		var file struct{ Env map[string]string }
+		if err := yaml.Unmarshal(f.data, &file); err == nil {
+			stages = append(stages, dispatch.ParseStages(file.Env[dispatch.StagesVariable])...)
+		}
+	}
+	return stages
+}
+
 type workflowFile struct {
 	name string
 	data []byte

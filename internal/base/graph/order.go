@@ -8,19 +8,23 @@ import (
 
 // Order lists producers before consumers, in depth-first post-order over sorted names. Back edges are ignored
 // (docs/spec/apply-references.md, section 9).
-func (g *Graph) Order() []string {
+func (g *Graph) Order() []string { return g.OrderFrom(nil) }
+
+// OrderFrom is like Order, but visits the given nodes first, in their order. It ignores names that are no nodes.
+func (g *Graph) OrderFrom(first []string) []string {
 	order := make([]string, 0, len(g.producers))
 	seen := map[string]bool{}
 	var visit func(nodes []string)
 	visit = func(nodes []string) {
 		for _, node := range nodes {
-			if !seen[node] {
+			if !seen[node] && g.Has(node) {
 				seen[node] = true
 				visit(g.Producers(node))
 				order = append(order, node)
 			}
 		}
 	}
+	visit(first)
 	visit(g.Nodes())
 	return order
 }
