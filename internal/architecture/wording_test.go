@@ -14,8 +14,7 @@ import (
 
 // textReaders are the files that may look for words in a message, and why.
 var textReaders = map[string]string{
-	"report/plantext/terraform.go": "reads the syntax of Terraform's plans, which is not our wording",
-	"state/lease/since.go":         "finds a lease in the commit messages of any release",
+	"state/lease/since.go": "finds a lease in the commit messages of any release",
 }
 
 // TestNoBranchingOnWording refuses code that compares a reason, a note or an error with words, or an operation with a string. Rewording

@@ -31,3 +31,21 @@ func Find[T any](list []T, matches func(T) bool) *T {
 	}
 	return nil
 }
+
+// RareFirst groups the items that have the same key, and returns the smallest group first. Otherwise it keeps their order. An item whose
+// key is the zero value has a group of its own.
+func RareFirst[T any, K comparable](list []T, key func(T) K) (groups [][]T) {
+	var none K
+	indexOf := map[K]int{}
+	for _, item := range list {
+		k := key(item)
+		if i, found := indexOf[k]; found && k != none {
+			groups[i] = append(groups[i], item)
+			continue
+		}
+		indexOf[k] = len(groups)
+		groups = append(groups, []T{item})
+	}
+	slices.SortStableFunc(groups, func(a, b []T) int { return cmp.Compare(len(a), len(b)) })
+	return groups
+}

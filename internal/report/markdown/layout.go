@@ -35,9 +35,14 @@ func newLayout(run report.Run, o Options, defaultLimit int) layout {
 
 // render returns a comment or an issue.
 func (l layout) render(headline phrase.Headline, body page) string {
+	return l.framed(headline, body).render(l.Limit)
+}
+
+// framed adds the headline and the footer to a page.
+func (l layout) framed(headline phrase.Headline, body page) page {
 	body.head = heading(headline.Mark, headline.Text) + body.head
 	body.sections = append(body.sections, section{name: "footer", parts: []part{{l.footer(), rankRefs}}})
-	return body.render(l.Limit)
+	return body
 }
 
 // page returns the parts between the headline and the footer.

@@ -16,7 +16,8 @@ func readObjects(lines []string) (blocks []Block) {
 	hunk := "" // the heading of the current hunk
 	for _, line := range lines {
 		if m := objectHeading.FindStringSubmatch(line); m != nil {
-			blocks = append(blocks, Block{Role: Resource, Address: m[1], Action: changeset.Action(m[2]), Lines: []Line{{line, Detail}}, signature: m[3:]})
+			blocks = append(blocks, Block{Role: Resource, Address: m[1], Action: changeset.Action(m[2]), Lines: []Line{{line, Detail}},
+				signature: m[3:], isObject: true})
 			hunk = ""
 			continue
 		}

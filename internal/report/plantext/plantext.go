@@ -1,7 +1,8 @@
 // Package plantext divides the redacted text of a plan into blocks of marked lines, for pages and terminals.
 //
 // A character means different things in each format: a dash can be a removal or an item of a YAML list. So the Unit's kind selects the
-// reader, and renderers never interpret the text. The result is only displayed. Counts, reviews and guards use the driver's typed changes.
+// reader, and renderers never interpret the text. The result is only displayed, or compared to group pages.
+// Counts, reviews and guards use the driver's typed changes.
 package plantext
 
 import (
@@ -27,6 +28,8 @@ type Block struct {
 	Lines   []Line
 	// signature identifies the change apart from its resource. It has the notes, the paths and the changed lines.
 	signature []string
+	// isObject is set for the diff of a Kubernetes object.
+	isObject bool
 	// hasOldLines is set if the diff of an object has an earlier version. That of a creation does for a changed hook.
 	hasOldLines bool
 }

@@ -102,8 +102,8 @@ func (b *Block) addTerraform(lines []string) {
 		mark := terraformMark(line)
 		b.add(line, mark)
 		namesResource := i == 0 || strings.HasPrefix(line, "  ~ resource ")
-		describesChange := mark != Context || itemName.MatchString(line)
-		if b.Action == changeset.Update && describesChange && !namesResource {
+		isSignificant := mark != Context || itemName.MatchString(line)
+		if b.Action == changeset.Update && isSignificant && !namesResource {
 			b.signature = append(b.signature, alignment.ReplaceAllString(line, "$1 = "))
 		}
 		for _, text := range heredoc(Line{line, mark}, lines[i+1:]) {
@@ -141,16 +141,16 @@ func terraformMark(line string) Mark {
 //	    + - added
 //	  EOT
 func heredoc(opening Line, following []string) (text []Line) {
-	if !strings.HasSuffix(strings.TrimSuffix(opening.Text, " # forces replacement"), "<<-EOT") {
+	if !opensHeredoc(opening.Text) {
 		return nil
 	}
-	nameColumn := len(opening.Text) - len(strings.TrimLeft(opening.Text, " +-~"))
+	column := nameColumn(opening.Text)
 	for _, line := range following {
-		if line != "" && indentOf(line) <= nameColumn {
+		if !isNested(line, column) {
 			break
 		}
 		mark := Context
-		if indentOf(line) == nameColumn+2 {
+		if indentOf(line) == column+2 {
 			mark = terraformMark(line)
 		}
 		text = append(text, Line{line, mark})
@@ -163,3 +163,16 @@ func heredoc(opening Line, following []string) (text []Line) {
 	}
 	return text
 }
+
+// forcesReplacement ends the line of an attribute that cannot be updated in place.
+const forcesReplacement = " # forces replacement"
+
+func opensHeredoc(line string) bool {
+	return strings.HasSuffix(strings.TrimSuffix(line, forcesReplacement), "<<-EOT")
+}
+
+// isNested reports whether a line continues the value of an attribute whose name starts in a column.
+func isNested(line string, column int) bool { return line == "" || indentOf(line) > column }
+
+// nameColumn returns the column in which a line continues after its symbol.
+func nameColumn(line string) int { return len(line) - len(strings.TrimLeft(line, " +-~")) }

@@ -1,0 +1,127 @@
+package plantext
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+)
+
+// An Edit is a line of a plan that describes a change, in a form that can be compared with the plan of another environment.
+type Edit struct {
+	// Attribute has the symbol and the path of the changed attribute, without any value. It is "" for a line that has only a value.
+	Attribute string
+	// Text is the line without its padding.
+	Text string
+}
+
+// Edits returns the changes of a block. It omits the text that differs between any two deployments of one change: unchanged attributes
+// such as IDs, the old values of a removed resource, and those of attributes that become unknown.
+func (p Plan) Edits(b Block) (edits []Edit) {
+	switch {
+	case p.Plain: // nothing tells its names from its values
+		for _, line := range b.Lines {
+			edits = append(edits, Edit{line.Text, line.Text})
+		}
+	case b.Role == Legend, b.Role == Total:
+	case b.Action == changeset.Destroy, b.Action == changeset.Forget:
+		for _, line := range b.Lines {
+			if indentOf(line.Text) <= resourceIndent && line.Mark == Detail { // the heading and its notes
+				edits = append(edits, Edit{Text: line.Text})
+			}
+		}
+	case b.isObject:
+		return objectEdits(b.Lines)
+	default:
+		return terraformEdits(b.Lines, "")
+	}
+	return edits
+}
+
+const unknown = "(known after apply)"
+
+// attributeStart matches the symbol and the name of a changed attribute or nested block in Terraform's plan.
+var attributeStart = lazyregexp.New(`^ +([-+~]) ([\w-]+|"(?:[^"\\]|\\.)*")(?: += | \{| \()`)
+
+// terraformEdits returns the edits of some attributes, with those of the lines that are nested in each. parent is their path.
+func terraformEdits(lines []Line, parent string) (edits []Edit) {
+	unknownBlock := "" // the old blocks of this path follow the line that calls them unknown
+	for len(lines) > 0 {
+		line, path := lines[0], parent
+		nested, closing, rest := splitValue(lines)
+		lines = rest
+		if !describesChange(line) {
+			edits = append(edits, terraformEdits(nested, path)...)
+			continue
+		}
+		edit := Edit{Text: alignment.ReplaceAllString(line.Text, "$1 = ") + closing}
+		if m := attributeStart.FindStringSubmatch(line.Text); m != nil {
+			path += "." + m[2]
+			edit.Attribute = m[1] + path
+		}
+		switch {
+		case edit.Attribute == "-"+unknownBlock:
+		case line.Mark == Changed && (endsUnknown(line.Text) || endsUnknown(closing)):
+			unknownBlock = path
+			edits = append(edits, Edit{edit.Attribute, path + " = " + unknown})
+		case opensHeredoc(line.Text):
+			edits = append(edits, edit)
+			for _, text := range nested {
+				if text.Mark != Context {
+					edits = append(edits, Edit{Text: text.Text})
+				}
+			}
+		default:
+			edits = append(edits, edit)
+			edits = append(edits, terraformEdits(nested, path)...)
+		}
+	}
+	return edits
+}
+
+// splitValue returns the lines that are nested in the first one, the line that follows them if it gives a new value, and the rest.
+func splitValue(lines []Line) (nested []Line, closing string, rest []Line) {
+	end := 1
+	for end < len(lines) && isNested(lines[end].Text, nameColumn(lines[0].Text)) {
+		end++
+	}
+	if end < len(lines) && valueEnd.MatchString(lines[end].Text) {
+		return lines[1:end], lines[end].Text, lines[end+1:]
+	}
+	return lines[1:end], "", lines[end:]
+}
+
+func endsUnknown(line string) bool {
+	return strings.HasSuffix(strings.TrimSuffix(line, forcesReplacement), unknown)
+}
+
+// describesChange reports whether a line of Terraform's plan changes something, names the item that changes, or is prose.
+func describesChange(line Line) bool {
+	isProse := line.Text != "" && indentOf(line.Text) == 0
+	return line.Mark != Context || isProse || itemName.MatchString(line.Text)
+}
+
+// fieldStart matches the symbol and the key of a changed line in the diff of an object.
+var fieldStart = lazyregexp.New(`^([-+])[ -]*([\w./-]+):(?: |$)`)
+
+func objectEdits(lines []Line) (edits []Edit) {
+	path := ""
+	for _, line := range lines {
+		m := fieldStart.FindStringSubmatch(line.Text)
+		switch {
+		case line.Mark == Hunk:
+			path = hunkPath(line.Text)
+		case line.Mark == Context && indentOf(line.Text) > 0:
+		case m == nil:
+			edits = append(edits, Edit{Text: path + line.Text})
+		default:
+			field := path + "." + m[2]
+			if strings.HasSuffix(line.Text, unknown) {
+				edits = slices.DeleteFunc(edits, func(e Edit) bool { return e.Attribute == "-"+field })
+			}
+			edits = append(edits, Edit{m[1] + field, path + line.Text})
+		}
+	}
+	return edits
+}
