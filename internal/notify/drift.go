@@ -34,7 +34,7 @@ func driftMark(key string) string {
 // UpdateDriftIssue maintains one issue per environment, which is open until every Unit that drifted has passed a check. The issue itself
 // stores the list of those Units in a hidden line (see sinceMark), so a check of only some Units does not forget the others.
 func (n Notifier) UpdateDriftIssue(ctx context.Context, check DriftCheck) (err error) {
-	run := n.masked(check.Run)
+	run := n.Masked(check.Run)
 	if run.Result == report.RunFailed && len(run.Units) == 0 {
 		return nil // the run failed before it checked anything
 	}
@@ -51,7 +51,7 @@ func (n Notifier) UpdateDriftIssue(ctx context.Context, check DriftCheck) (err e
 		return err
 	}
 	title := "Drift in " + n.Environment
-	facts := markdown.DriftFacts{Now: time.Now(), Applied: n.masked(report.Run{Units: check.Repaired}).Units}
+	facts := markdown.DriftFacts{Now: time.Now(), Applied: n.Masked(report.Run{Units: check.Repaired}).Units}
 	var since string
 	facts.Since, since = driftedSince(run, check.Partial, issues, facts.Now)
 	if len(since) > maxSince {

@@ -55,7 +55,7 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 	if err != nil {
 		return "", nil // the token belongs to another forge
 	}
-	deployed.Run = n.masked(deployed.Run)
+	deployed.Run = n.Masked(deployed.Run)
 	d := &delivery{notifier: n, forge: repo, deployed: deployed, seen: map[int]bool{},
 		judge: judge{run: deployed.Run, by: n.runAt(deployed.Commit), selective: n.Selective}}
 	if err = d.announceChangelog(ctx); err == nil {

@@ -194,16 +194,33 @@ func (c *PlanComment) scope(run report.Run) comments.Scope {
 
 // post writes the comment and returns its URL, or "" if a newer run has already reported.
 func (c *PlanComment) post(ctx context.Context, run report.Run) (string, error) {
-	run = c.notifier.masked(run)
+	run = c.notifier.Masked(run)
 	url, err := c.thread.Put(ctx, comments.Text{Key: c.notifier.key(), By: c.by, Record: c.record, Base: c.base, Scope: c.scope(run),
-		Line: markdown.Headline(run), Listed: markdown.Listed(run),
-		Body: func(limit int) string {
-			c.page.Limit = limit
-			return markdown.Comment(run, c.page)
-		}})
+		Line: markdown.Headline(run), Listed: markdown.Listed(run), Comparison: c.comparison(run),
+		Body: func(limit int) string { return markdown.Comment(run, c.within(limit)) }})
 	if errors.As(err, new(*comments.OutdatedError)) {
 		c.notifier.Log(fmt.Sprintf("the comment on pull request #%d stays as it is: %s", c.thread.Number, err))
 		return "", nil
 	}
 	return url, err
+}
+
+// comparison describes a masked plan for the comparison with other environments. Untrusted code could imitate any plan, so its own equals none.
+func (c *PlanComment) comparison(run report.Run) comments.Comparison {
+	if c.page.Untrusted {
+		return comments.Comparison{}
+	}
+	digests := markdown.DigestsOf(run)
+	return comments.Comparison{
+		Plan:   comments.Plan{Name: markdown.Name(c.notifier.Environment), Changes: digests.Changes, Values: digests.Values},
+		IsCut:  func(limit int) bool { return markdown.IsCut(run, c.within(limit)) },
+		Folded: func(limit int) string { return markdown.FoldedComment(run, c.within(limit)) },
+	}
+}
+
+// within returns the options for rendering the comment in at most limit bytes.
+func (c *PlanComment) within(limit int) markdown.Options {
+	page := c.page
+	page.Limit = limit
+	return page
 }

@@ -21,9 +21,9 @@ import (
 // values those are, so this file finds them in the workflows and local actions. They are no secrets of the engine, because many are
 // account IDs and names, which outputs and review records must keep.
 
-// masked returns a run without the values that the workflows take from secrets. Call it before the run is rendered, because a page
+// Masked returns a run without the values that the workflows take from secrets. Call it before the run is rendered, because a page
 // escapes and cuts text, and has links and markers that must stay whole.
-func (n Notifier) masked(run report.Run) report.Run {
+func (n Notifier) Masked(run report.Run) report.Run {
 	mask := driver.NewMasker()
 	for _, name := range n.secretVariables() {
 		mask.Add(n.Getenv(name))

@@ -56,7 +56,10 @@ type Text struct {
 	// Base is the branch that the pull request goes into. With "", the text keeps no record, and no later text keeps its own.
 	Base  string
 	Scope Scope
+	// Comparison is zero unless the text is a plan that may equal others.
+	Comparison Comparison
 
+	compared      Plan                     // for the marker
 	withoutAdvice func(plan string) string // set only by PutOutcome
 }
 

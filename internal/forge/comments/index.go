@@ -1,10 +1,8 @@
 package comments
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -87,36 +85,12 @@ func (p page) lists(n note) bool {
 	if len(p.indexes) == 0 {
 		return len(p.current()) < 2
 	}
-	return len(p.indexes) == 1 && strings.Contains(normal(p.indexes[0].Body), "\n"+n.row()+"\n")
+	_, rows, _ := strings.Cut(p.indexes[0].Body, rowsMark)
+	return len(p.indexes) == 1 && strings.Contains(rows, n.rowDigest())
 }
 
 // indexCurrent reports whether the oldest index matches the comments, by comparing the digest in its marker.
 func (p page) indexCurrent() bool {
 	head, _, _ := strings.Cut(p.index(), "\n")
 	return strings.HasPrefix(normal(p.indexes[0].Body), head+"\n")
-}
-
-// index renders one line per environment, within the size limit.
-func (p page) index() string {
-	var b strings.Builder
-	b.WriteString("### Environments\n\n")
-	current := p.current()
-	for i, n := range current {
-		row := n.row()
-		if b.Len()+len(row) > Limit-reserve {
-			fmt.Fprintf(&b, "- and %d more\n", len(current)-i)
-			break
-		}
-		b.WriteString(row + "\n")
-	}
-	return indexMark + digest(b.String()) + markSuffix + b.String()
-}
-
-// row returns the note's line in the index.
-func (n note) row() string {
-	row := "- " + cmp.Or(n.listed, n.line)
-	if n.URL == "" {
-		return row
-	}
-	return row + " · [details](" + n.URL + ")"
 }

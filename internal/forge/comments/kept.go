@@ -41,12 +41,12 @@ func (t Text) keptFrom(notes []note, number int) string {
 	return plan + r.line(number, t.Key, plan)
 }
 
-// renderAbove returns the text above the plan that it keeps, if any. Like the notice of MarkOutdated, it may use half of the reserve. If that leaves
-// too little room, the earlier plan is dropped.
-func (t Text) renderAbove(kept string, number, limit int) string {
-	available := min(limit, limit+reserve/2-len(kept))
+// roomAbove returns the part of a comment that has the kept plan, if any, and the limit of the text above it. Like the notice of
+// MarkOutdated, that text may use half of the reserve. If that leaves too little room, the earlier plan is dropped.
+func roomAbove(kept string, limit int) (below string, available int) {
+	available = min(limit, limit+reserve/2-len(kept))
 	if kept == "" || available < reserve/4 {
-		return t.render(number, limit)
+		return "", limit
 	}
-	return t.render(number, available) + beforeMark + kept
+	return beforeMark + kept, available
 }

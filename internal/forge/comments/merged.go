@@ -40,7 +40,8 @@ func (t *Thread) FoldPlan(ctx context.Context, key, account, notice string, with
 		return nil
 	}
 	plan := notes[0]
-	folded := noteFor(Text{Key: key, By: plan.by, Line: plan.line, Listed: plan.listed, Scope: plan.scope}, notice+beforeMark+plan.foldedPlan(t.Number, withoutAdvice)+"\n")
+	folded := noteFor(Text{Key: key, By: plan.by, Line: plan.line, Listed: plan.listed, Scope: plan.scope, compared: plan.compared},
+		notice+beforeMark+plan.foldedPlan(t.Number, withoutAdvice)+"\n")
 	ctx, cancel := context.WithDeadline(ctx, writeDeadline(readAt))
 	defer cancel()
 	if _, err := t.Forge.UpdateComment(ctx, plan.ID, folded.Body); !errors.Is(err, forge.ErrNotFound) {

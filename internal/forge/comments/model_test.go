@@ -153,7 +153,12 @@ func TestNothingIsLostOrStale(t *testing.T) {
 							t.Errorf("round %d: begin: %v", round, err)
 						}
 						time.Sleep(plan)
-						if _, err := thread.Put(t.Context(), Text{Key: key, By: by, Line: said, Body: func(int) string { return "the plan of " + said }}); err != nil && !isOutdated(err) {
+						text := Text{Key: key, By: by, Line: said, Body: saying("the plan of " + said)}
+						if round%3 == 0 {
+							text.Comparison = Comparison{Plan{Name: said, Changes: fmt.Sprint(e % 2), Values: fmt.Sprint((e+run)%3, e%2)},
+								func(int) bool { return false }, saying("folded: the plan of " + said)}
+						}
+						if _, err := thread.Put(t.Context(), text); err != nil && !isOutdated(err) {
 							t.Errorf("round %d: put: %v", round, err)
 						}
 					})
@@ -172,11 +177,14 @@ func TestNothingIsLostOrStale(t *testing.T) {
 					stale++
 				}
 				duplicate += max(0, len(notes)-1)
-				if len(page.indexes) == 0 || !strings.Contains(page.indexes[0].Body, "- "+want+" ·") {
+				isListed := func(index forge.Comment) bool {
+					return strings.Contains(index.Body, "- "+want+" ·") || strings.Contains(index.Body, "["+want+"]")
+				}
+				if !slices.ContainsFunc(page.indexes, isListed) {
 					untrue++
 				}
 			}
-			if len(page.indexes) != 1 {
+			if len(page.indexes) != 1 || !page.indexCurrent() {
 				untrue++
 			}
 			requests += f.requests

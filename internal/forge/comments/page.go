@@ -22,6 +22,7 @@ const (
 	markSuffix  = " -->\n"
 	noteMark    = markPrefix + "plan "
 	indexMark   = markPrefix + "index "
+	rowsMark    = "\n" + markPrefix + "rows "               // starts the last line of the index
 	beforeMark  = "\n" + markPrefix + "before" + markSuffix // separates a notice or an outcome from the earlier plan
 )
 
@@ -48,15 +49,17 @@ type note struct {
 	by   Run
 	line string
 	// listed replaces line in the index, unless it is "".
-	listed string
-	scope  Scope
+	listed   string
+	scope    Scope
+	compared Plan
 	// digest identifies the content. Bodies cannot be compared, because forges change white space.
 	digest string
 }
 
 // noteFor builds a note from the marker for t and the rendered text. The marker's values are escaped, so that none can close it.
 func noteFor(t Text, text string) note {
-	n := note{key: t.Key, by: t.By, line: t.Line, listed: t.Listed, scope: t.Scope, digest: digest(t.Line + text)}
+	n := note{key: t.Key, by: t.By, line: t.Line, listed: t.Listed, scope: t.Scope, compared: t.compared,
+		digest: digest(t.Line + t.compared.Values + text)}
 	values := url.Values{
 		"key": {n.key}, "sha": {n.by.SHA}, "run": {strconv.FormatInt(n.by.ID, 10)},
 		"attempt": {strconv.FormatInt(n.by.Attempt, 10)}, "line": {n.line}, "digest": {n.digest},
@@ -65,6 +68,7 @@ func noteFor(t Text, text string) note {
 		values.Set("listed", n.listed)
 	}
 	n.scope.addTo(values)
+	n.compared.addTo(values)
 	n.Body = noteMark + values.Encode() + markSuffix + text
 	return n
 }
@@ -94,7 +98,7 @@ func noteOf(c forge.Comment) (note, bool) {
 	run, runErr := strconv.ParseInt(values.Get("run"), 10, 64)
 	attempt, attemptErr := strconv.ParseInt(values.Get("attempt"), 10, 64)
 	return note{Comment: c, key: values.Get("key"), by: Run{values.Get("sha"), run, attempt}, line: values.Get("line"),
-		listed: values.Get("listed"), scope: scopeOf(values), digest: values.Get("digest")}, runErr == nil && attemptErr == nil
+		listed: values.Get("listed"), scope: scopeOf(values), compared: planOf(values), digest: values.Get("digest")}, runErr == nil && attemptErr == nil
 }
 
 // A page is the result of one read of a pull request's comments: the notes of the environments, and the indexes that list them.

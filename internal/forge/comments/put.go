@@ -32,13 +32,15 @@ func (s *submission) needsNoNotice(notes []note) bool {
 }
 
 // render sets wanted. An outcome is rendered again on every call, because the plan below it may have changed.
-func (s *submission) render(notes []note, number int) {
+func (s *submission) render(p page, notes []note, number int) {
 	switch {
 	case s.text.isOutcome():
 		s.wanted = withOutcome(notes, s.text, number, s.limit)
 	case s.wanted.Body != "": // already rendered
 	case s.final():
-		s.wanted = noteFor(s.text, s.text.renderAbove(s.text.keptFrom(notes, number), number, s.limit))
+		below, limit := roomAbove(s.text.keptFrom(notes, number), s.limit)
+		text := s.text.among(p, s.text.bodyLimit(number, limit))
+		s.wanted = noteFor(text, text.render(number, limit)+below)
 	default:
 		s.wanted = noteFor(s.text, s.rewrite(notes[0], s.limit))
 	}
@@ -61,7 +63,7 @@ func (t *Thread) put(ctx context.Context, text Text, rewrite func(existing note,
 		if !s.final() && s.needsNoNotice(notes) {
 			return "", nil
 		}
-		s.render(notes, t.Number)
+		s.render(page, notes, t.Number)
 		// A newer run has reported. If this job has created comments meanwhile, correct deletes them first.
 		if superseded(notes, text.By) && len(t.madeBy(notes, text.By)) == 0 {
 			return "", &OutdatedError{notes[0].by}

@@ -23,16 +23,21 @@ var jobAuthors = []string{"github-actions[bot]", "gitea-actions", "forgejo-actio
 
 // render returns the text in at most limit bytes, followed by its record.
 func (t Text) render(number, limit int) string {
+	return t.withRecord(number, Escape(t.Body(t.bodyLimit(number, limit))))
+}
+
+// bodyLimit returns the part of a limit that the record leaves for the body.
+func (t Text) bodyLimit(number, limit int) int { return limit - len(t.withRecord(number, "")) }
+
+// withRecord appends the base branch and the record to a body, if the text has a record.
+func (t Text) withRecord(number int, body string) string {
 	if t.Record == "" {
-		return Escape(t.Body(limit))
+		return body
 	}
-	r := record{commit: t.By.SHA, data: t.Record}
-	base := ""
 	if t.Base != "" {
-		base = baseLine(t.Base)
+		body += baseLine(t.Base)
 	}
-	body := Escape(t.Body(limit-len(base)-len(r.line(number, t.Key, "")))) + base
-	return body + r.line(number, t.Key, body)
+	return body + record{commit: t.By.SHA, data: t.Record}.line(number, t.Key, body)
 }
 
 // A record is a packed review record, and the head commit that was planned.

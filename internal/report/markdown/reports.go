@@ -104,6 +104,9 @@ func Listed(run report.Run) string {
 	return prose.NextPromotion(run).String()
 }
 
+// Name returns the name of an environment, for the index of comments.
+func Name(environment string) string { return codeSpan(shorten(environment, 100)) }
+
 // Settled reports whether a headline, also that of an earlier release, leaves nothing to deploy.
 func Settled(headline string) bool { return strings.HasPrefix(headline, string(phrase.Settled)) }
 
