@@ -50,6 +50,8 @@ func (s *step) decide(ctx context.Context, ops Operations) workflow.Decision {
 // workflowJob reads the facts of the step's job.
 func (s *step) workflowJob() workflow.Job {
 	input, e := s.gh.GetInput, s.event
+	var project Request
+	project.Directory = platform.Absolute(s.process.Dir, input("working-directory"))
 	job := workflow.Job{
 		ID:            s.gh.Getenv("GITHUB_JOB"),
 		Trigger:       workflow.Trigger{RunID: e.RunID, Ref: e.Ref, Commit: e.SHA, Scheduled: e.Name == "schedule"},
@@ -62,10 +64,11 @@ func (s *step) workflowJob() workflow.Job {
 		Plans:         input("plan") == "true",
 		RequiresCodes: input(requiresCodes) == "true",
 		Bindings:      workflow.Bindings{Effects: input(workflow.PreviewedEffects), Revision: input(workflow.RollbackRevision)},
-		Directory:     platform.Absolute(s.process.Dir, input("working-directory")),
+		Directory:     project.Directory,
 		Workspace:     s.process.Dir,
 		Page:          s.summaryOptions(),
 		WorkflowOf:    s.workflowOf,
+		Masked:        s.notifier(project).Masked,
 	}
 	if !e.Forced {
 		job.Trigger.Before = e.Before

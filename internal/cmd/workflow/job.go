@@ -40,6 +40,8 @@ type Job struct {
 	// Page has the links of the job's page. WorkflowOf returns the workflow that deploys an environment.
 	Page       markdown.Options
 	WorkflowOf func(environment string) markdown.Workflow
+	// Masked returns a run without the forge's secrets, which the runner does not mask in an artifact.
+	Masked func(report.Run) report.Run
 }
 
 // A Trigger is the event that has started the run.

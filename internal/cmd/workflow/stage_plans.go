@@ -51,8 +51,9 @@ func (p part) newMemberPlan(plan Outcome) memberPlan {
 	if done.Promotion != nil {
 		summary = done.Promotion.Summary
 	}
+	digests := markdown.DigestsOf(p.job.Masked(plan.Run))
 	return memberPlan{Environment: name, Source: source, Idle: done.Idle, Held: p.isMember() && plan.Run.Result == report.RunHeld,
-		Effects: markdown.EffectsOfPlan(plan.Run, summary, p.page(name)), Approvals: plan.Run.Approvals,
+		Effects: markdown.EffectsOfPlan(plan.Run, digests, summary, p.page(name)), Approvals: plan.Run.Approvals,
 		RequiresCodes: p.job.RequiresCodes, ID: done.PlanID, TestedAs: testedAs}
 }
 

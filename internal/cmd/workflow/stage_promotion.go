@@ -128,19 +128,12 @@ func (v verdict) objection() (*report.Explanation, report.Severity) {
 
 // planTopics returns the changes that the form's approval codes allow, and then the effects of the plans, with equal ones listed once.
 func (p part) planTopics(plans []memberPlan) (topics []markdown.Topic) {
-	var distinct []markdown.PlannedEffects
-	members := map[markdown.PlannedEffects][]string{}
+	var members []markdown.MemberEffects
 	for _, plan := range plans {
 		if given := plan.given(p.form); len(given) > 0 {
 			topics = append(topics, markdown.Approvals(plan.Environment, given, p.job.Page))
 		}
-		if members[plan.Effects] == nil {
-			distinct = append(distinct, plan.Effects)
-		}
-		members[plan.Effects] = append(members[plan.Effects], plan.Environment)
+		members = append(members, markdown.MemberEffects{Environment: plan.Environment, PlannedEffects: plan.Effects})
 	}
-	for _, effects := range distinct {
-		topics = append(topics, markdown.EqualEffects(members[effects], effects))
-	}
-	return topics
+	return append(topics, markdown.EqualEffects(members)...)
 }

@@ -1,6 +1,9 @@
 package markdown
 
 import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -18,16 +21,44 @@ type StagePlan struct {
 }
 
 // NextStage renders the commit and the Units that the next stage deploys, for its approvers. plans has an entry for each environment of
-// the stage that has work to do.
+// the stage that has work to do. Environments with the same work share a topic, and the rare work comes first.
 func NextStage(plans []StagePlan, o Options) (topics []Topic) {
-	o.Limit = nextStageLimit / max(1, len(plans))
-	for _, plan := range plans {
-		l := layout{Options: o, run: plan.Run, groups: phrase.Grouping{Subject: phrase.Plan}}
-		risks, remarks := l.problems()
-		body := page{head: l.losses(resultsOf(plan.Effects)) + "\n" + l.nextJob(plan) + "\n", sections: []section{risks, l.effectTable(plan.Effects, plan.Warnings, nil), remarks}}
-		topics = append(topics, newTopic(phrase.Waiting, "Next: deployment to "+codeSpan(plan.Environment), body, o.Limit))
+	o.Limit = nextStageLimit
+	groups := lists.RareFirst(plans, func(plan StagePlan) string {
+		if plan.Result == report.RunFailed {
+			return ""
+		}
+		return plan.withoutLinks().page(o).whole()
+	})
+	o.Limit /= max(1, len(groups))
+	for _, group := range groups {
+		var names []string
+		for _, plan := range group {
+			names = append(names, plan.Environment)
+		}
+		plan := group[0]
+		if len(group) > 1 {
+			plan = plan.withoutLinks()
+		}
+		topics = append(topics, newTopic(phrase.Waiting, "Next: deployment to "+prose.Names(names, namedMembers), plan.page(o), o.Limit))
 	}
 	return topics
+}
+
+func (plan StagePlan) page(o Options) page {
+	l := layout{Options: o, run: plan.Run, groups: phrase.Grouping{Subject: phrase.Plan}}
+	risks, remarks := l.problems()
+	return page{head: l.losses(resultsOf(plan.Effects)) + "\n" + l.nextJob(plan) + "\n",
+		sections: []section{risks, l.effectTable(plan.Effects, plan.Warnings, nil), remarks}}
+}
+
+// withoutLinks returns a copy whose rows do not link to their documents, which belong to one environment.
+func (plan StagePlan) withoutLinks() StagePlan {
+	plan.Effects = slices.Clone(plan.Effects)
+	for i := range plan.Effects {
+		plan.Effects[i].Document = ""
+	}
+	return plan
 }
 
 // nextJob introduces the rows of a plan, or says why it has none.

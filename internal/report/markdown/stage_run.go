@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -90,10 +91,11 @@ func firstLines(body string, limit int) string {
 type PlannedEffects struct {
 	Mark          phrase.Mark
 	Outcome, Body string
+	Digests       Digests
 }
 
 // EffectsOfPlan renders the plan of a promotion for EqualEffects. summary is its PromotionSummary, or "".
-func EffectsOfPlan(run report.Run, summary string, o Options) PlannedEffects {
+func EffectsOfPlan(run report.Run, digests Digests, summary string, o Options) PlannedEffects {
 	run.Units = arrange(run.Units)
 	for i := range run.Units { // a link would name the environment
 		run.Units[i].Document, run.Units[i].Position = "", report.Position{}
@@ -101,16 +103,55 @@ func EffectsOfPlan(run report.Run, summary string, o Options) PlannedEffects {
 	l := newLayout(run, o, nextStageLimit)
 	risks, _ := l.problems()
 	body := page{head: l.losses(run.Units), where: "See the page of the environment's plan.", sections: []section{risks, l.table(run.Units)}}
-	effects := PlannedEffects{Mark: prose.Headline(run).Mark, Outcome: prose.PlanOutcome(run), Body: body.render(l.Limit)}
+	effects := PlannedEffects{Mark: prose.Headline(run).Mark, Outcome: prose.PlanOutcome(run), Body: body.render(l.Limit), Digests: digests}
 	if summary != "" {
 		effects.Body += Promotion(summary).body
 	}
 	return effects
 }
 
-// EqualEffects is the topic of the environments whose plans have the same effects.
-func EqualEffects(environments []string, e PlannedEffects) Topic {
-	return Topic{headline: phrase.Headline{Mark: e.Mark, Text: prose.Names(environments, namedMembers) + ": " + e.Outcome}, body: e.Body}
+// MemberEffects are the PlannedEffects of one environment.
+type MemberEffects struct {
+	Environment string
+	PlannedEffects
+}
+
+// EqualEffects returns a topic for each distinct plan, the rare ones first. Plans that differ only in values share a topic, which says so.
+func EqualEffects(members []MemberEffects) (topics []Topic) {
+	for _, group := range lists.RareFirst(members, MemberEffects.withoutValues) {
+		e, body := group[0], ""
+		hasSameChanges := func(m MemberEffects) bool {
+			return m.Environment != e.Environment && m.Digests.Changes == e.Digests.Changes
+		}
+		isOdd := len(members) > 1 && e.Digests != Digests{} && !slices.ContainsFunc(members, hasSameChanges)
+		if distinct := lists.RareFirst(group, func(m MemberEffects) string { return m.Digests.Values }); len(distinct) > 1 {
+			body = "\n" + bold("These plans change the same attributes, and differ only in values.") + " Each line is one distinct plan:\n\n"
+			for _, equal := range distinct {
+				body += "- " + namesOf(equal) + "\n"
+			}
+		} else if isOdd && e.Mark != phrase.Settled {
+			body = "\n" + bold("This plan differs from all others.") + " The page of its own job shows it in full.\n"
+		}
+		topics = append(topics, Topic{headline: phrase.Headline{Mark: e.Mark, Text: namesOf(group) + ": " + e.Outcome}, body: body + e.Body})
+	}
+	return topics
+}
+
+// withoutValues returns the part of the effects that the members of a topic share. It is zero for a plan that equals no other.
+func (m MemberEffects) withoutValues() PlannedEffects {
+	if m.Digests == (Digests{}) {
+		return PlannedEffects{}
+	}
+	m.Digests.Values = ""
+	return m.PlannedEffects
+}
+
+func namesOf(members []MemberEffects) string {
+	var names []string
+	for _, m := range members {
+		names = append(names, m.Environment)
+	}
+	return prose.Names(names, namedMembers)
 }
 
 // UnfinishedRollback is the topic of an environment whose part of the rollback of a stage has failed.

@@ -180,7 +180,13 @@ func TestPromotionOfAStage(t *testing.T) {
 			Given:  "unit us/cache; unit dev/cache; deploy dev",
 			Skips:  "run operation=plan-promotion",
 			Prints: "¶" + planned + "start¶",
-			Allows: "prints `ap` and `eu`: 1 Unit changes…`us`: 2 Units change; run " + promote + "; live us/cache v1",
+			Allows: "prints `us`: 2 Units change…`ap` and `eu`: 1 Unit changes; run " + promote + "; live us/cache v1",
+		}, {
+			Name:   "a plan with the same counts changes another resource",
+			Given:  "var eu/app size 1; push; drift eu/app v2 size=9",
+			Skips:  "run operation=plan-promotion",
+			Prints: "`eu`: 1 Unit changes…differs from all others…`ap` and `us`: 1 Unit changes",
+			Allows: "run " + promote + "; live eu/app v2 size=1",
 		}, {
 			Name:     "a second run finishes the failed member, and a third has no work",
 			Given:    "break eu/app; run " + promote + "; prints ¶" + planned + "start ap eu:failed us¶; regions v2 v1 v2; mend eu/app",
