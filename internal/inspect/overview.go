@@ -13,10 +13,10 @@ import (
 )
 
 // overview builds the table that status prints without --environment: what is deployed where, with one column per environment
-// (docs/spec/inspection.md, section 6). The columns follow the stages of the workflow, but the source of a promotion always comes before
+// (docs/spec/inspection.md, section 6). The columns follow the given stages, but the source of a promotion always comes before
 // its target. To save round trips, it fetches the branches of all environments together, and then all older commits that it needs. An
 // environment that cannot be read gets an Error, and the others are still shown.
-func (r *Reader) overview(ctx context.Context, names []string) report.Overview {
+func (r *Reader) overview(ctx context.Context, names []string, stages [][]string) report.Overview {
 	views, failures := r.Environments.ReadAll(ctx, names)
 	var order graph.Graph
 	var commits []string
@@ -34,7 +34,7 @@ func (r *Reader) overview(ctx context.Context, names []string) report.Overview {
 		r.Environments.Store.Remote.Prefetch(ctx, commits)
 	}
 	overview := report.Overview{}
-	for _, name := range order.OrderFrom(slices.Concat(r.Stages()...)) {
+	for _, name := range order.OrderFrom(slices.Concat(stages...)) {
 		var status report.EnvironmentStatus
 		err := failures[name]
 		if err == nil {

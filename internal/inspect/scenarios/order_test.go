@@ -18,6 +18,8 @@ func TestOrderOfEnvironments(t *testing.T) {
 		Rows: []enginetest.Row{
 			{Name: "without a workflow", Succeeds: "status", Prints: "¶UNIT ACME DEV PROD QA¶"},
 			{Name: "by stage", Given: "stages dev qa prod,acme", Succeeds: "status", Prints: "¶UNIT DEV QA PROD ACME¶"},
+			{Name: "JSON keeps its order", Given: "stages dev qa prod,acme", Succeeds: "status -o json",
+				Prints: `"environments": [ { "name": "acme"`},
 			{Name: "an environment without a stage is last", Given: "stages qa dev prod", Succeeds: "status", Prints: "¶UNIT QA DEV PROD ACME¶"},
 			{Name: "a source precedes its target", Given: "stages qa prod acme", Succeeds: "status", Prints: "¶UNIT QA DEV PROD ACME¶"},
 		},
