@@ -24,6 +24,10 @@ type diagnosis struct {
 
 var dubiousOwnership = lazyregexp.New(`detected dubious ownership in repository at '([^'\n]+)'`)
 
+// pushProtection matches GitHub's refusal of a secret, which has the same code as that of a ruleset. Only the end of a long message is
+// kept, where a link still shows the cause.
+var pushProtection = lazyregexp.New(`push protection|push cannot contain secrets|/secret-scanning/`)
+
 // diagnose recognizes failures whose remedy depends on more than their kind.
 func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 	var key *knownhosts.KeyError
@@ -68,6 +72,9 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 			return diagnosis{Denied, "", "on the server, that repository is not owned by the login user; change its owner, or run as the login user: " + trust}, true
 		}
 		return diagnosis{Denied, "", "that repository belongs to another user; run as that user, or trust it: " + trust}, true
+	case pushProtection.MatchString(lower):
+		return diagnosis{Protected, "", "the push has a secret; keep the value out of Git: take an output out of observeOutputs and read it with fromOutput, " +
+			"or move a setting to secretEnv"}, true
 	case strings.Contains(lower, "must have verified signatures"), strings.Contains(lower, "must have valid signatures"):
 		return diagnosis{Protected, "", "set the signing-key input or GITOPSCTR_SIGNING_KEY, and commit with the email address of the account that owns the key"}, true
 	case strings.Contains(lower, "denying non-fast-forward"):

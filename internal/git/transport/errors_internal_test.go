@@ -94,6 +94,8 @@ func TestCauses(t *testing.T) {
 		fix  string
 	}{
 		"a repository of another user": {errors.New("unknown error: fatal: detected dubious ownership in repository at '/srv/r.git'"), Denied, "git config --global --add safe.directory /srv/r.git"},
+		"a secret in a pushed file":    {errors.New("error: GH013: Repository rule violations found for refs/heads/b.\n- GITHUB PUSH PROTECTION\n    - Push cannot contain secrets"), Protected, "keep the value out of Git"},
+		"a ruleset":                    {errors.New("error: GH013: Repository rule violations found for refs/heads/b.\n- Cannot update this protected ref."), Protected, "bypass the ruleset"},
 		"a full disk":                  {errors.New("unpack error: unable to write file: No space left on device"), Quota, "the server's disk is full"},
 		"a lock on the server":         {errors.New("error: cannot lock ref 'refs/heads/b': Unable to create '/srv/r.git/refs/heads/b.lock': File exists."), Moved, "remove the stale lock on the server: /srv/r.git/refs/heads/b.lock"},
 	} {
