@@ -183,6 +183,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		},
 	})
 	e.runner.Secrets.InstallSops = c.InstallSops
+	e.runner.Secrets.Directory = c.Directory
 	e.environments.OnRead = e.runner.Secrets.DeclareDesired
 	e.wire(e.newDocumentReader(e.emit))
 	for _, w := range c.Warnings {

@@ -18,6 +18,8 @@ import (
 type Guard struct {
 	// InstallSops provides sops for a job that has none in PATH. It may be nil.
 	InstallSops Installer
+	// Directory is the job's working directory, from which the relative path of a key file is resolved.
+	Directory string
 
 	job     []string
 	mask    *driver.Masker

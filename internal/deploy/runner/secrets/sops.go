@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -107,7 +108,7 @@ func (s sops) run(ctx context.Context, name string, from, to driver.SopsFormat, 
 		return nil, err
 	}
 	var plain, log bytes.Buffer
-	err = driver.Command{Name: "decrypt " + name + " with SOPS", Path: program, Dir: s.tempDir, Env: s.env, ReadOnly: true,
+	err = driver.Command{Name: "decrypt " + name + " with SOPS", Path: program, Dir: s.tempDir, Env: s.withAbsoluteKeyFiles(), ReadOnly: true,
 		Args:   []string{"--decrypt", "--input-type", string(from), "--output-type", string(to), file.Name()},
 		Stdout: &plain, Log: &log, Mask: s.guard.mask}.Run(ctx)
 	const noKey = 128 // CouldNotRetrieveKey
@@ -116,6 +117,17 @@ func (s sops) run(ctx context.Context, name string, from, to driver.SopsFormat, 
 			Fix: "give the job one of these keys, for example with SOPS_AGE_KEY or with access to the KMS key"}
 	}
 	return plain.Bytes(), err
+}
+
+// withAbsoluteKeyFiles returns the environment of sops, which runs in a temporary directory and would not find a relative key file.
+func (s sops) withAbsoluteKeyFiles() []string {
+	env := slices.Clone(s.env)
+	for _, name := range []string{"SOPS_AGE_KEY_FILE", "SOPS_AGE_SSH_PRIVATE_KEY_FILE", "GOOGLE_APPLICATION_CREDENTIALS"} {
+		if file, _ := driver.Lookup(env, name); file != "" {
+			env = append(env, name+"="+platform.Absolute(s.guard.Directory, file))
+		}
+	}
+	return env
 }
 
 // keyErrors returns the part of a message of sops that lists the keys and why each failed.

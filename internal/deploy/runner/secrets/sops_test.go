@@ -37,6 +37,8 @@ func TestFromSopsNeedsAFileThatTheJobCanDecrypt(t *testing.T) {
 			wantErr: "secret is encrypted as a binary file, which has no keys; remove pointer"},
 		{name: "a job without the key", file: mapping, pointer: "/token", sops: lacksKey,
 			wantErr: "the job has no key for it:\nage1example: FAILED"},
+		{name: "a relative key file", file: binary, sops: `printf "$SOPS_AGE_KEY_FILE"`, want: "/job/key.txt"},
+		{name: "an absolute key file", file: binary, sops: `printf "$SOPS_AGE_SSH_PRIVATE_KEY_FILE"`, want: "/keys/ssh"},
 		{name: "another failure of sops", file: mapping, pointer: "/token", sops: "echo MAC mismatch >&2; exit 51", wantErr: "MAC mismatch"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -45,7 +47,8 @@ func TestFromSopsNeedsAFileThatTheJobCanDecrypt(t *testing.T) {
 			program := filepath.Join(dir, "sops")
 			gittest.Program(t, program, "#!"+shell+"\n"+tt.sops+"\n")
 			gittest.Write(t, filepath.Join(dir, "secret"), tt.file)
-			g := NewGuard([]string{"PATH=" + dir}, driver.NewMasker(), nil, nil)
+			g := NewGuard([]string{"PATH=" + dir, "SOPS_AGE_KEY_FILE=key.txt", "SOPS_AGE_SSH_PRIVATE_KEY_FILE=/keys/ssh"}, driver.NewMasker(), nil, nil)
+			g.Directory = "/job"
 			g.InstallSops = func(context.Context) (string, error) { return program, nil }
 
 			source := "file: secret"
