@@ -3,10 +3,13 @@ package s3frontend
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/aws/retry"
 	"github.com/aws/aws-sdk-go-v2/service/cloudfront"
 	"github.com/aws/aws-sdk-go-v2/service/cloudfront/types"
 
@@ -16,50 +19,57 @@ import (
 const (
 	// invalidationTimeout limits the wait for an invalidation. It allows 30 polls, 20 seconds apart.
 	invalidationTimeout = 10 * time.Minute
-	// maxRepeats bounds the invalidations of one desired revision.
-	maxRepeats = 50
+	// cloudFrontAttempts is the least number of attempts of a request. CloudFront is sometimes overloaded for longer than the SDK's three
+	// attempts last, and by then the new files are live.
+	cloudFrontAttempts = 10
 )
 
-// invalidate invalidates the whole site in CloudFront and waits for that to finish. changed reports whether this run changed files.
+// invalidate invalidates the whole site in CloudFront and waits for that to finish.
 //
-// CloudFront identifies an invalidation by a caller reference, and returns the existing one if the reference is used again. Ours is
-// derived from the Unit and the desired revision, so a repeated run starts no second invalidation. But one that has already
-// completed cannot cover the files that this run changed. invalidate then tries the reference with the suffixes -2, -3 and so on.
-func (s *session) invalidate(ctx context.Context, changed bool) error {
+// CloudFront returns an existing invalidation if its caller reference is used again. That may have completed before the last change
+// of the bucket, also one by a failed run. Each call therefore has a reference of its own, which only the retries of its request share.
+func (s *session) invalidate(ctx context.Context) error {
 	if s.spec.Inputs.Distribution == "" {
 		return nil
 	}
-	client := cloudfront.NewFromConfig(s.aws)
-	reference := s.unit.UID + "-" + s.unit.DesiredRevision
+	client := cloudfront.NewFromConfig(s.aws, func(o *cloudfront.Options) {
+		o.RetryMaxAttempts = max(o.RetryMaxAttempts, cloudFrontAttempts)
+		o.Retryer = retry.AddWithMaxBackoffDelay(o.Retryer, s.cloudFrontPause())
+	})
+	reference := s.unit.UID + "-" + s.unit.DesiredRevision + "-" + rand.Text()
 	op := "invalidate CloudFront distribution " + s.spec.Inputs.Distribution
-	for repeat := 1; ; repeat++ {
-		name := reference
-		if repeat > 1 {
-			name = fmt.Sprintf("%s-%d", reference, repeat)
-		}
-		out, err := client.CreateInvalidation(ctx, &cloudfront.CreateInvalidationInput{
-			DistributionId: &s.spec.Inputs.Distribution,
-			InvalidationBatch: &types.InvalidationBatch{
-				CallerReference: &name, Paths: &types.Paths{Quantity: aws.Int32(1), Items: []string{"/*"}},
-			},
-		})
-		if err != nil {
-			return s.awsError(op, err)
-		}
-		if out.Invalidation == nil || aws.ToString(out.Invalidation.Id) == "" {
-			return &driver.Error{Op: op, Detail: "AWS returned no id of the invalidation", Fix: "run again"}
-		}
-		completed := aws.ToString(out.Invalidation.Status) == "Completed"
-		if completed && changed && repeat < maxRepeats {
-			continue
-		}
-		return s.awaitInvalidation(ctx, client, *out.Invalidation.Id)
+	out, err := client.CreateInvalidation(ctx, &cloudfront.CreateInvalidationInput{
+		DistributionId: &s.spec.Inputs.Distribution,
+		InvalidationBatch: &types.InvalidationBatch{
+			CallerReference: &reference, Paths: &types.Paths{Quantity: aws.Int32(1), Items: []string{"/*"}},
+		},
+	})
+	if err != nil {
+		return s.awsError(op, err)
 	}
+	if out.Invalidation == nil || aws.ToString(out.Invalidation.Id) == "" {
+		return &driver.Error{Op: op, Detail: "AWS returned no id of the invalidation", Fix: "run again"}
+	}
+	return s.awaitInvalidation(ctx, client, *out.Invalidation.Id)
+}
+
+// invalidateRemoved invalidates the site again after objects were removed, because a request since the first invalidation may have
+// cached one. An asset may stay in the cache, where it serves only the pages that are still open.
+func (s *session) invalidateRemoved(ctx context.Context, removed []object) error {
+	if !slices.ContainsFunc(removed, func(o object) bool { return !s.isAsset(o.Key) }) {
+		return nil
+	}
+	return s.invalidate(ctx)
+}
+
+// cloudFrontPause returns the interval between polls, which is also the longest wait before a retry.
+func (s *session) cloudFrontPause() time.Duration {
+	return cmp.Or(s.driver.options.Pause, 20*time.Second)
 }
 
 func (s *session) awaitInvalidation(ctx context.Context, client *cloudfront.Client, id string) error {
 	s.access.Logf("INVALIDATE %s: waiting for %s", s.spec.Inputs.Distribution, id)
-	pause := cmp.Or(s.driver.options.Pause, 20*time.Second)
+	pause := s.cloudFrontPause()
 	waiter := cloudfront.NewInvalidationCompletedWaiter(client, func(o *cloudfront.InvalidationCompletedWaiterOptions) {
 		o.MinDelay = pause
 		o.MaxDelay = pause

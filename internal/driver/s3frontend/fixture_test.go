@@ -190,6 +190,8 @@ type cloudFront struct {
 	refusal string // an error code, "" for none
 	known   map[string]*invalidation
 	made    []string // caller references of new invalidations, in order
+	// status, if set, sees each request to create an invalidation. It returns the HTTP status of a failure, or 0.
+	status func() int
 }
 
 type invalidation struct {
@@ -205,6 +207,13 @@ func (c *cloudFront) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusForbidden)
 		_, _ = fmt.Fprintf(w, `<ErrorResponse><Error><Type>Sender</Type><Code>%s</Code><Message>no</Message></Error></ErrorResponse>`, c.refusal)
 		return
+	}
+	if r.Method == http.MethodPost && c.status != nil {
+		if code := c.status(); code != 0 {
+			w.WriteHeader(code)
+			_, _ = io.WriteString(w, `<ErrorResponse><Error><Code>Busy</Code></Error></ErrorResponse>`)
+			return
+		}
 	}
 	var i *invalidation
 	if r.Method == http.MethodPost {

@@ -106,7 +106,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 }
 
 // Reconcile publishes the bundle. It uploads the files, invalidates the distribution and checks the site, and only then removes
-// obsolete objects.
+// obsolete objects, from the bucket and from the cache.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	spec, err := parseSpec(u.Spec)
 	if err != nil {
@@ -137,7 +137,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 			u.Changed(c)
 		}
 	}
-	if err := s.invalidate(ctx, len(diff.added)+len(diff.changed) > 0); err != nil {
+	if err := s.invalidate(ctx); err != nil {
 		return driver.Result{}, err
 	}
 	if err := s.checkSite(ctx); err != nil {
@@ -147,6 +147,9 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		return driver.Result{}, err
 	}
 	if err := s.writeRetained(ctx, diff); err != nil {
+		return driver.Result{}, err
+	}
+	if err := s.invalidateRemoved(ctx, diff.removed); err != nil {
 		return driver.Result{}, err
 	}
 	return driver.Result{Result: document.From(result{spec.published()}), Changes: plan.Changes, Warnings: plan.Warnings}, nil

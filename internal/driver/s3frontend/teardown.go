@@ -57,11 +57,10 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 			return nil, err
 		}
 	}
-	removed := len(site.removed())
-	if err := s.invalidate(ctx, removed > 0); err != nil {
+	if err := s.invalidate(ctx); err != nil {
 		return nil, err
 	}
-	return teardownEvidence(removed), nil
+	return teardownEvidence(len(site.removed())), nil
 }
 
 // PlanTeardown previews Destroy. For a Unit without a deletion policy it shows the deletions, because the job that runs the
