@@ -21,9 +21,11 @@ type attester struct {
 	image  *image
 	digest string
 
-	// collected reports whether referrers and names are filled in.
+	// collected reports whether the following fields are filled in.
 	collected bool
+	// referrers are the attestations of a new image, and originals the stored ones of a copied image.
 	referrers []referrer
+	originals []*remote.Descriptor
 	// names describe the referrers in the log.
 	names []string
 }
@@ -50,7 +52,7 @@ func (a *attester) attest(ctx context.Context, r registry.Repository) error {
 		}
 		a.collected = true
 	}
-	if len(a.referrers) == 0 {
+	if len(a.referrers)+len(a.originals) == 0 {
 		return nil
 	}
 	if err := remote.Push(r.Digest(a.digest), a.image.content, a.access.Remote(ctx, r)...); err != nil {
@@ -59,6 +61,12 @@ func (a *attester) attest(ctx context.Context, r registry.Repository) error {
 	for _, referrer := range a.referrers {
 		if err := a.access.Attach(ctx, r, referrer.subject, referrer.Attached); err != nil {
 			return err
+		}
+	}
+	for _, original := range a.originals {
+		digest := original.Digest.String()
+		if err := remote.Push(r.Digest(digest), original, a.access.Remote(ctx, r)...); err != nil {
+			return a.access.PushError("copy the referrer "+a.image.from.At(digest), r, err)
 		}
 	}
 	a.access.Logf("ATTEST  %s with %s", r.At(a.digest), strings.Join(a.names, ", "))
@@ -120,16 +128,13 @@ func (a *attester) readOriginals(ctx context.Context) error {
 			subjects = append(subjects, platform.Digest.String())
 		}
 	}
-	all := func(registry.Attached) bool { return true }
+	a.names = []string{"the attestations of the original"}
 	for _, subject := range subjects {
-		keep := func(attached registry.Attached) bool {
-			a.referrers = append(a.referrers, referrer{subject, attached})
-			a.names = []string{"the attestations of the original"}
-			return true
-		}
-		if err := a.access.EachAttached(ctx, *a.image.from, subject, all, keep); err != nil {
+		found, err := a.access.Referrers(ctx, *a.image.from, subject)
+		if err != nil {
 			return err
 		}
+		a.originals = append(a.originals, found...)
 	}
 	return nil
 }

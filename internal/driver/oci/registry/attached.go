@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 
 	"github.com/google/go-containerregistry/pkg/name"
@@ -15,7 +14,6 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // An Attached is an OCI referrer: a document that names an image as its subject.
@@ -91,24 +89,19 @@ func (m RawManifest) MediaType() (types.MediaType, error) { return types.OCIMani
 func (s *Session) EachAttached(ctx context.Context, r Repository, digest string, wanted func(Attached) bool,
 	visit func(Attached) bool) error {
 	op := "read the referrers of " + r.At(digest)
-	index, err := remote.Referrers(r.Digest(digest), s.Remote(ctx, r)...)
-	if err != nil {
-		return s.Error(op, r, err)
-	}
-	list, err := index.IndexManifest()
+	listed, err := s.listReferrers(ctx, r, digest)
 	if err != nil {
 		return s.Error(op, r, err)
 	}
 	read := 0
-	for _, d := range list.Manifests {
+	for _, d := range listed {
 		// Some registries list the media type of the empty configuration as the artifact type. Such a referrer has to be read first.
 		if d.ArtifactType != emptyType && !wanted(Attached{Type: d.ArtifactType, Annotations: d.Annotations}) {
 			continue
 		}
 		read++
 		if read > maxAttached {
-			return &driver.Error{Op: op, Detail: fmt.Sprintf("there are more than %d documents of this kind", maxAttached),
-				Fix: "delete the unused ones from the registry"}
+			return tooManyReferrers(op)
 		}
 		a, err := s.readAttached(ctx, r, r.Digest(d.Digest.String()))
 		if err != nil {
