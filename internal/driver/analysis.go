@@ -2,6 +2,8 @@ package driver
 
 import (
 	"io/fs"
+	"path"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
@@ -9,7 +11,7 @@ import (
 // An Analysis holds the findings about a Unit that need no tool run. Every error has a Pointer below spec.
 //
 // Every run analyzes every Unit, so findings that are costly or rarely needed are functions. A driver may leave them nil.
-// ExternalInputs, Files, MissingFiles, Modules and DeclaresString need a Subject with a Tree.
+// ExternalInputs, SoughtInputs, UntaggedInputs, Files, MissingFiles, Modules and DeclaresString need a Subject with a Tree.
 type Analysis struct {
 	// Errors keep the Unit from being published.
 	Errors []*Error
@@ -40,11 +42,18 @@ type Analysis struct {
 	SettingFiles []string
 	// Publishes lists the repositories to which the Unit pushes an image. It depends only on the spec.
 	Publishes []PublishedImage
+	// EmbeddedSecrets lists the variables of secretEnv whose values the build copies into its result. It depends only on the spec.
+	EmbeddedSecrets []string
 	// BaseImages lists the images that the Unit's build names by a tag, so that a newer one starts no build. It needs a Tree.
 	BaseImages []BaseImage
 
 	// ExternalInputs returns the parts of the tree that affect the result although the input hash does not cover them.
 	ExternalInputs func() []Part
+	// SoughtInputs returns the paths and glob patterns that ExternalInputs lists only if they exist; "." stands for any file. If an earlier
+	// tree has a match that this one lacks, the Unit may have lost an input. A result makes every run read that tree, so it should be rare.
+	SoughtInputs func() []string
+	// UntaggedInputs describes the inputs of a build that the tag of its result does not cover.
+	UntaggedInputs func() string
 	// Files returns how the tool will use the file system.
 	Files func() FileUsage
 	// MissingFiles returns a warning about files that the tool needs and the tree lacks, or nil.
@@ -141,4 +150,22 @@ type Part struct {
 	Name string
 	// Relevant, if set, extracts the content that matters to the Unit. An edit that leaves it equal is not a change.
 	Relevant func(Tree) string
+	// Untagged keeps the part out of tags and approval codes, which must stay as earlier releases made them.
+	Untagged bool
+}
+
+// Tagged returns the parts that are not Untagged.
+func Tagged(parts []Part) []Part {
+	return slices.DeleteFunc(slices.Clone(parts), func(p Part) bool { return p.Untagged })
+}
+
+// InParents returns the paths of some names in each directory above dir, for Analysis.SoughtInputs.
+func InParents(dir string, names ...string) (paths []string) {
+	for dir != "." && fs.ValidPath(dir) {
+		dir = path.Dir(dir)
+		for _, name := range names {
+			paths = append(paths, path.Join(dir, name))
+		}
+	}
+	return paths
 }

@@ -30,6 +30,8 @@ type Checkout struct {
 	ExternalInputs func(ctx context.Context) (string, error)
 	// LinkTargets returns a hash of the further files that symbolic links in the inputs lead to, or "" if there are none.
 	LinkTargets func(ctx context.Context) (string, error)
+	// UntaggedInputs returns a hash of the Unit's Analysis.UntaggedInputs at any commit, or "" if the repository does not have that commit.
+	UntaggedInputs func(ctx context.Context, revision string) (string, error)
 	// Incidental adds to FileUsage.Incidental the paths that only the run reveals.
 	Incidental func(paths []string)
 }

@@ -114,15 +114,20 @@ func cmdEngineName(ts *testscript.TestScript, neg bool, args []string) {
 	unique := strings.ToLower("script-" + rand.Text()[:12])
 	ts.Setenv(args[0], unique)
 	ts.Defer(func() {
-		out, err := exec.Command("docker", "image", "ls", "--quiet", unique+"*").Output()
-		if ids := strings.Fields(string(out)); err == nil && len(ids) > 0 {
-			slices.Sort(ids)
-			err = exec.Command("docker", append([]string{"image", "rm", "--force"}, slices.Compact(ids)...)...).Run()
-		}
-		if err != nil {
+		if err := removeImagesOf(unique); err != nil {
 			ts.Logf("remove the images of %s: %v", unique, err)
 		}
 	})
+}
+
+// removeImagesOf removes the images of a Unit from the Docker engine.
+func removeImagesOf(unit string) error {
+	out, err := exec.Command("docker", "image", "ls", "--format", "{{.Repository}}:{{.Tag}}", unit+"*").Output()
+	names := strings.Fields(string(out)) // an ID would also remove the equal image of another test
+	if err != nil || len(names) == 0 {
+		return err
+	}
+	return exec.Command("docker", append([]string{"image", "rm", "--force"}, names...)...).Run()
 }
 
 // fakeDocker is a docker command without an engine, which scripts put into PATH as docker. Its image is one layer with

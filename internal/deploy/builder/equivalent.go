@@ -23,14 +23,3 @@ func (b *Builder) SameUnits(ctx context.Context, ours *desired.Candidate, other 
 	}
 	return true
 }
-
-// sameExternalInputs reports whether a Unit has the same external inputs at two commits. These are the files that its input hash does not
-// cover, such as local modules; the caller has compared the hash. If the Unit has none, the commit from is not read and need not exist
-// any more.
-func (b *Builder) sameExternalInputs(ctx context.Context, d *desired.Declaration, from, to string) bool {
-	tree, err := b.reader.Analyzer.Index(ctx, to)
-	if err != nil {
-		return false
-	}
-	return len(b.files.External(b.inputsOf(d), tree)) == 0 || b.files.Same(ctx, b.inputsOf(d), from, to)
-}

@@ -231,5 +231,5 @@ func (b *Builder) sameSource(ctx context.Context, d desired.Decision, current *r
 	case next.Revision == current.Revision:
 		return true
 	}
-	return b.sameExternalInputs(ctx, d.Declaration, current.Revision, next.Revision)
+	return b.files.SameExternal(ctx, b.inputsOf(d.Declaration), current.Revision, next.Revision)
 }

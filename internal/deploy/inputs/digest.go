@@ -17,7 +17,7 @@ import (
 // change only other files.
 func Digest(drivers driver.Registry, u Unit, tree *source.Index) string {
 	var parts []string
-	for _, part := range external(drivers, u, tree) {
+	for _, part := range driver.Tagged(external(u.analyze(drivers, tree.FileSystem()), u, tree)) {
 		parts = append(parts, part.Path+" "+contentOf(part, tree))
 	}
 	slices.Sort(parts)
@@ -35,23 +35,24 @@ func (c *Comparer) ExternalChanges(ctx context.Context, u Unit, from, to string)
 	if err != nil {
 		return nil, err
 	}
-	parts := c.External(u, after)
-	if len(parts) == 0 {
-		return nil, nil
-	}
-	before, err := c.analyzer.Index(ctx, from)
+	before, parts, err := c.externalSince(ctx, u, from, after)
 	if errors.Is(err, gitstate.ErrNoCommit) {
 		return []string{from}, nil
 	}
-	if err != nil {
+	if err != nil || len(parts) == 0 {
 		return nil, err
 	}
 	hashed := selection{} // a driver may also name files that the hash has, such as var files
 	hashed.addSource(before, u.Source)
 	hashed.addSource(after, u.Source)
 	for _, part := range parts {
+		had, has := contentOf(part, before), contentOf(part, after)
+		if had == has && part.Relevant == nil { // a mode may differ
+			had, has = before.FullID(part.Path), after.FullID(part.Path)
+		}
 		target, _ := after.Real(part.Path)
-		if had, has := contentOf(part, before), contentOf(part, after); had != has && !hashed[cmp.Or(target, part.Path)] {
+		inHash := !part.Untagged && hashed[cmp.Or(target, part.Path)]
+		if had != has && !inHash && (!part.Untagged || differs(part, before, after)) {
 			changes = append(changes, part.Path+" "+had+" "+has)
 		}
 	}

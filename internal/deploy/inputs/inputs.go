@@ -113,7 +113,8 @@ func (c *Comparer) Changed(ctx context.Context, u Unit, from, to string) ([]stri
 		selected.addSource(tree, u.Source)
 		for _, part := range c.External(u, tree) {
 			if differs(part, before, after) {
-				selected.addPart(tree, part)
+				selected.addPart(before, part) // its links may lead elsewhere in each tree
+				selected.addPart(after, part)
 			}
 		}
 	}
@@ -144,39 +145,6 @@ func (c *Comparer) NotRun(ctx context.Context, u Unit, revision string, deployed
 		_, shared := slices.BinarySearch(theirs, file)
 		return !shared
 	}), nil
-}
-
-// External returns the inputs of a Unit in a tree that its input hash does not cover.
-func (c *Comparer) External(u Unit, tree *source.Index) []driver.Part {
-	return external(c.drivers, u, tree)
-}
-
-// ChangedExternal names the external inputs of a Unit in a tree that have other content at a commit. The Unit then leaves that commit,
-// although its input hash is the same (docs/spec/apply-references.md, section 3.4).
-func (c *Comparer) ChangedExternal(ctx context.Context, u Unit, from string, tree *source.Index) (names []string, _ error) {
-	for _, part := range c.External(u, tree) {
-		before, err := c.analyzer.Index(ctx, from)
-		if err != nil {
-			return nil, err
-		}
-		if differs(part, before, tree) {
-			names = append(names, part.Name)
-		}
-	}
-	return names, nil
-}
-
-// differs reports whether the content of a part differs between two trees in a way that matters to its Unit.
-func differs(part driver.Part, a, b *source.Index) bool {
-	return a.ID(part.Path) != b.ID(part.Path) && (part.Relevant == nil || part.Relevant(a.FileSystem()) != part.Relevant(b.FileSystem()))
-}
-
-func external(drivers driver.Registry, u Unit, tree *source.Index) []driver.Part {
-	parts := u.analyze(drivers, tree.FileSystem()).ExternalInputs()
-	for _, target := range tree.LinksOut(u.Source) {
-		parts = append(parts, driver.Part{Path: target, Name: "link target " + target})
-	}
-	return parts
 }
 
 // Exist reports whether a commit can be read and has all inputs that a source names.
@@ -236,8 +204,8 @@ func (s selection) addPart(tree *source.Index, part driver.Part) {
 	if target, found := tree.Real(part.Path); found {
 		s[target] = true
 	}
-	for _, target := range tree.LinkTargets(part.Path) {
-		s[target] = true
+	for _, reached := range slices.Concat(tree.LinkTargets(part.Path), tree.LinksPassed(part.Path)) {
+		s[reached] = true
 	}
 }
 

@@ -29,7 +29,11 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	notes, bases := unhashedInputs(spec.Source, files, s.Tree)
 	analysis.Warnings = inputWarnings(files.dockerfile, notes, bases)
 	analysis.BaseImages = baseImages(files.dockerfile, bases)
-	analysis.ExternalInputs = func() []driver.Part { return externalInputs(path.Clean(spec.Source.Path), files, s.Tree) }
+	untagged := untaggedInputs{source: spec.Source, files: files}
+	analysis.ExternalInputs = func() []driver.Part {
+		return untagged.withIgnoreFile(externalInputs(path.Clean(spec.Source.Path), files, s.Tree))
+	}
+	analysis.UntaggedInputs = func() string { return untagged.describe(s.Tree) }
 	analysis.Files = func() driver.FileUsage { return fileUsage(s.Tree, files) }
 	if !s.Spec.Has("prepare") { // its commands may create any file
 		analysis.MissingFiles = func() *driver.Error { return missingFiles(s.Tree, spec.Build) }
@@ -62,8 +66,8 @@ func externalInputs(dir string, files buildFiles, tree fs.FS) (parts []driver.Pa
 		parts = append(parts, driver.Part{Path: file, Name: "Dockerfile " + file})
 	}
 	for _, companion := range files.companions() {
-		// If the context is the repository root, its .dockerignore counts only together with an external Dockerfile. Counting it for
-		// other Units would change the tags of their published images, and so rebuild them.
+		// If the context is the repository root, its .dockerignore is in the tag only together with an external Dockerfile. For other
+		// Units it is among the untaggedInputs.
 		externalCompanion := files.context != "." && !isWithin(dir, companion)
 		if externalDockerfile || externalCompanion {
 			parts = append(parts, driver.Part{Path: companion, Name: "Dockerfile " + file + "'s " + companion})

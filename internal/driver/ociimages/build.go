@@ -122,7 +122,7 @@ func (b *builder) sharedArgs(buildx bool) []string {
 	}
 	dockerfile := b.read(b.spec.Build.Dockerfile)
 	for _, label := range []struct{ key, value string }{
-		{hashLabel, b.spec.Source.InputHash}, {"org.opencontainers.image.revision", b.spec.Source.Revision},
+		{hashLabel, b.spec.Source.InputHash}, {revisionLabel, b.spec.Source.Revision},
 		{"org.opencontainers.image.source", b.unit.Checkout.Repository},
 	} {
 		if label.value != "" && !bytes.Contains(dockerfile, []byte(label.key)) { // a label that the Dockerfile sets is kept

@@ -49,8 +49,15 @@ func ignoreRules(tree fs.FS, files buildFiles) func(string) bool {
 		text, _ = fs.ReadFile(tree, path.Join(files.context, ".dockerignore")) // it is optional
 	}
 	patterns, _ := ignorefile.ReadAll(bytes.NewReader(text)) // the build reports invalid rules
+	rules, err := patternmatcher.New(patterns)
+	if err != nil {
+		return func(string) bool { return false }
+	}
 	return func(name string) bool {
-		ignored, err := patternmatcher.MatchesOrParentMatches(strings.TrimPrefix(name, files.context+"/"), patterns)
+		if name == "." {
+			return false // Docker never leaves out the whole context
+		}
+		ignored, err := rules.MatchesOrParentMatches(strings.TrimPrefix(name, files.context+"/"))
 		return err == nil && ignored
 	}
 }

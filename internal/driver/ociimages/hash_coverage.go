@@ -66,8 +66,8 @@ func (c hashCoverage) ownBuildFiles(files buildFiles) []string {
 	if !isWithin(path.Clean(c.source.Path), files.dockerfile) {
 		return nil
 	}
-	missing := func(name string) bool { return !isFile(c.tree, name) }
-	return append([]string{files.dockerfile}, slices.DeleteFunc(files.companions(), missing)...)
+	harmless := func(name string) bool { return name == rootIgnoreFile || !isFile(c.tree, name) } // see untaggedInputs
+	return append([]string{files.dockerfile}, slices.DeleteFunc(files.companions(), harmless)...)
 }
 
 // missedMatches returns the paths that match a pattern and are not in the input hash. It leaves out paths within inputs.Sources,
@@ -90,15 +90,19 @@ func (c hashCoverage) covers(name string) bool {
 
 // inInputHash reports whether source.inputs or source.extraInputs selects a file, or anything in a directory.
 func (c hashCoverage) inInputHash(name string) bool {
-	nameIsFile := isFile(c.tree, name)
+	return selects(c.source, name, isFile(c.tree, name))
+}
+
+// selects is inInputHash for a path whose type is known.
+func selects(source resource.Source, name string, nameIsFile bool) bool {
 	selectedBy := func(dir string, patterns []string) bool {
 		return slices.ContainsFunc(patterns, func(pattern string) bool {
 			return patternSelects(splitPath(path.Join(dir, pattern)), splitPath(name), nameIsFile)
 		})
 	}
-	inputs := c.source.Inputs
+	inputs := source.Inputs
 	if inputs == nil {
 		inputs = []string{"**"}
 	}
-	return selectedBy(c.source.Path, inputs) || selectedBy(".", c.source.ExtraInputs)
+	return selectedBy(source.Path, inputs) || selectedBy(".", source.ExtraInputs)
 }

@@ -28,6 +28,9 @@ type lookup struct {
 	err error
 }
 
+// fail marks the state of the tag as unknown.
+func (l *lookup) fail(err error) { l.digest, l.err = "", err }
+
 // newPublisher logs in to the Unit's registries and looks up its tag in all of them concurrently. Errors are kept in the lookups,
 // because a plan tolerates them.
 func (s *session) newPublisher(ctx context.Context) *publisher {
@@ -45,13 +48,16 @@ func (s *session) newPublisher(ctx context.Context) *publisher {
 		})
 	}
 	group.Wait()
-	for _, l := range lookups {
+	p := &publisher{session: s, lookups: lookups}
+	suffix := p.chooseTag(ctx)
+	s.spec.Local += suffix
+	for _, l := range p.lookups {
 		if l.err != nil {
 			continue
 		}
 		s.access.Logf("LOOKUP  %s: %s", l.target.Repository.Tagged(s.spec.Tag), cmp.Or(l.digest, "absent"))
 	}
-	return &publisher{session: s, lookups: lookups}
+	return p
 }
 
 // lookUpTag returns the digest that the Unit's tag has in a repository, or "" if the tag is absent. For a Unit with spec.copy, a
@@ -78,7 +84,8 @@ func (s *session) lookUpTag(ctx context.Context, r registry.Repository, recorded
 	return digest, nil
 }
 
-// lookAgain repeats the lookups that found nothing, because another run may have published during the build.
+// lookAgain repeats the lookups that found nothing, because another run may have published during the build. Its commit may have
+// other untagged inputs, so the tag is chosen again.
 func (p *publisher) lookAgain(ctx context.Context) error {
 	var group errgroup.Group
 	for i := range p.lookups {
@@ -89,7 +96,11 @@ func (p *publisher) lookAgain(ctx context.Context) error {
 			})
 		}
 	}
-	return group.Wait()
+	if err := group.Wait(); err != nil || p.firstWithImage() == nil {
+		return err
+	}
+	p.chooseTag(ctx)
+	return p.requireLookups(ctx)
 }
 
 // recordedDigest returns the digest that the last Receipt of this document has for a target, or "".

@@ -13,6 +13,8 @@ type publisher struct {
 	*session
 	// lookups has one entry for each registry target, in the order of the document.
 	lookups []lookup
+	// usesVariant is set once chooseTag has added its suffix to the Unit's tag.
+	usesVariant bool
 	// built is set once publish has found no image to copy.
 	built bool
 }

@@ -87,7 +87,7 @@ func TestAnalyzeNamesTheBuildContextOutsideOfTheSource(t *testing.T) {
 	for _, part := range ociimages.New(f.Options).Analyze(driver.Subject{Spec: f.unit("{build: {dockerfile: app/Dockerfile, platform: linux/amd64}}").Spec, Tree: tree}).ExternalInputs() {
 		got = append(got, part.Name)
 	}
-	if diff := cmp.Diff([]string{"build context shared/lib", "build context tools"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"build context shared/lib", "build context tools", "file .dockerignore"}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
@@ -105,7 +105,7 @@ func TestAnalyzeNamesTheDockerfileOutsideOfTheSource(t *testing.T) {
 	} {
 		u := f.unit("{build: {dockerfile: " + dockerfile + ", platform: linux/amd64}}")
 		var got []string
-		for _, part := range ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: sourceTree{}}).ExternalInputs() {
+		for _, part := range driver.Tagged(ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: sourceTree{}}).ExternalInputs()) {
 			got = append(got, part.Path)
 		}
 		if strings.Join(got, " ") != want {

@@ -27,7 +27,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 		_, _ = fmt.Fprintf(&text, "  %s\n", line) // never fails
 	}
 	for _, l := range p.lookups {
-		name := l.target.Repository.Tagged(spec.Tag)
+		name := l.target.Repository.Tagged(p.spec.Tag)
 		switch {
 		case l.err != nil:
 			return driver.Drift{}, l.err

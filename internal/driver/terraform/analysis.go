@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -38,7 +39,12 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	}
 	if dir, exists := s.Tree.Real(a.dir); exists {
 		a.dir = dir
-		out.ExternalInputs = a.externalInputs
+		inputs := sync.OnceValues(a.externalInputs)
+		out.ExternalInputs = func() []driver.Part {
+			parts, _ := inputs()
+			return parts
+		}
+		out.SoughtInputs = func() []string { return a.soughtInputs(inputs()) }
 		out.Files = a.files
 		out.Protection = func() string { return config.Protection(s.Tree, dir) }
 		out.Modules = func() []string { return d.modules.LocalModules(s.Tree, dir, a.tofu) }

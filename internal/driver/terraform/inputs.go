@@ -16,13 +16,13 @@ import (
 
 // externalInputs returns the files and directories that affect the Unit's result although source.inputs may not cover them. These are
 // its var files, backend files and version file, and the local modules and files outside its directory that its code names. A change to
-// one of them makes the Unit run again (docs/spec/terraform-runs.md, "Inputs").
-func (a *analyzer) externalInputs() []driver.Part {
+// one of them makes the Unit run again (docs/spec/terraform-runs.md, "Inputs"). missing are the paths that its code names and the tree lacks.
+func (a *analyzer) externalInputs() (parts []driver.Part, missing []string) {
 	tree := a.subject.Tree
 	dir := a.dir
-	parts := a.spec.Terraform.inputs(tree, dir, dir)
+	parts = a.spec.Terraform.inputs(tree, dir, dir)
 	if !a.module(dir).Complete {
-		return parts
+		return parts, nil
 	}
 	addIfOutside := func(at, kind string) {
 		real, exists := tree.Real(at)
@@ -53,12 +53,26 @@ func (a *analyzer) externalInputs() []driver.Part {
 			// it is skipped: as an input, it would make unrelated commits change the Unit.
 			above := at == "." || !fs.ValidPath(at) || strings.HasPrefix(dir+"/", at+"/")
 			known := slices.ContainsFunc(parts, func(p driver.Part) bool { return p.Path == at || strings.HasPrefix(at, p.Path+"/") })
-			if _, exists := tree.Real(at); exists && !above && !known {
+			if above || known {
+				continue
+			}
+			if _, exists := tree.Real(at); exists {
 				addIfOutside(at, "file")
+			} else {
+				missing = append(missing, at)
 			}
 		}
 	}
-	return parts
+	return parts, missing
+}
+
+// soughtInputs implements driver.Analysis.SoughtInputs for the results of externalInputs. Version files alone are no reason to read an
+// earlier commit, because every run would then fetch one for each root that has no such file.
+func (a *analyzer) soughtInputs(parts []driver.Part, missing []string) []string {
+	if len(parts) == 0 {
+		return missing
+	}
+	return slices.Concat(missing, driver.InParents(a.dir, tools.VersionFiles()...))
 }
 
 // inputs returns the Unit's var files, backend files and version file. They count as inputs even if source.inputs leaves them out. dir

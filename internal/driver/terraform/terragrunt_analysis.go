@@ -64,6 +64,7 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 	unit := t.read(t.dir, t.own, t.env)
 	out.Warnings = a.versionFileWarnings(cmp.Or(configuredTool(a.driver.options.Env, unit.Binary), string(tools.OpenTofu)))
 	out.ExternalInputs = func() []driver.Part { return t.externalInputs(unit) }
+	out.SoughtInputs = func() []string { return t.soughtInputs(unit) }
 	out.Protection = func() string {
 		return config.Protection(a.subject.Tree, slices.Concat([]string{dir, unit.Template}, unit.Modules, expand(a.subject.Tree, unit.Files))...)
 	}
@@ -114,6 +115,18 @@ func (t *terragruntAnalyzer) externalInputs(unit *static.Unit) []driver.Part {
 		parts = append(parts, t.stateParts(dir, parts)...)
 	}
 	return parts
+}
+
+// soughtInputs implements driver.Analysis.SoughtInputs. If the unit cannot be read, any deleted file may be the cause.
+func (t *terragruntAnalyzer) soughtInputs(unit *static.Unit) []string {
+	if unreadable := unit.Config == ""; unreadable {
+		return []string{"."}
+	}
+	sought := slices.Concat(unit.Files, unit.Missing, unit.Modules, driver.InParents(t.dir, append(tools.VersionFiles(), ".terragrunt-version")...))
+	for _, dir := range unit.Dependencies {
+		sought = append(sought, path.Join(dir, "*"))
+	}
+	return sought
 }
 
 // stateParts returns, as inputs of this Unit, the files that determine where the state of its dependency in dir is. It leaves out the

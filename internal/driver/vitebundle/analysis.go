@@ -13,13 +13,14 @@ import (
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := document.As[spec](s.Spec)
 	analysis := driver.Analysis{Invalid: spec.check(), HarmlessTeardown: true, Retention: "its published bundles stay",
-		Files: func() driver.FileUsage { return driver.FileUsage{Needs: fileNeed} }}
+		EmbeddedSecrets: embeddedSecrets(s.Spec), Files: func() driver.FileUsage { return driver.FileUsage{Needs: fileNeed} }}
 	dir := path.Clean(spec.Source.Path)
 	if s.Tree == nil || !fs.ValidPath(dir) {
 		return analysis
 	}
 	w := workspaceOf(s.Tree, dir)
 	analysis.ExternalInputs = w.externalInputs
+	analysis.SoughtInputs = w.soughtInputs
 	analysis.Files = func() driver.FileUsage { return driver.FileUsage{Needs: fileNeed, Incidental: w.manifests()} }
 	if spec.Build.Commands == nil {
 		analysis.Broken = w.checkNpm()

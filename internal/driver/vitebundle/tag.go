@@ -2,7 +2,6 @@ package vitebundle
 
 import (
 	"context"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -12,7 +11,7 @@ import (
 // links, and the secrets that the build copies into the bundle. No hash may depend on a secret, so the environment's name stands for those.
 func tagSuffix(ctx context.Context, u driver.Unit) (string, error) {
 	inputs := ""
-	if slices.ContainsFunc(u.Spec.Get("secretEnv").Fields(), func(f document.Field) bool { return isEmbedded(f.Key) }) {
+	if len(embeddedSecrets(u.Spec)) > 0 {
 		inputs = "environment " + u.Environment + "\n"
 	}
 	if u.Checkout.LinkTargets != nil {

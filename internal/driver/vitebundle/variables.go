@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -14,6 +15,16 @@ const withheldPrefix = "VITE_"
 // isEmbedded reports whether Vite, Create React App or Next.js copies a variable into the bundle.
 func isEmbedded(variable string) bool {
 	return slices.ContainsFunc([]string{withheldPrefix, "REACT_APP_", "NEXT_PUBLIC_"}, func(prefix string) bool { return strings.HasPrefix(variable, prefix) })
+}
+
+// embeddedSecrets returns the variables of a spec's secretEnv that are embedded.
+func embeddedSecrets(spec *document.Node) (names []string) {
+	for _, f := range spec.Get("secretEnv").Fields() {
+		if isEmbedded(f.Key) {
+			names = append(names, f.Key)
+		}
+	}
+	return names
 }
 
 // warnAboutVariables names the job's variables that are meant for a bundle, but that no Unit declares.

@@ -85,12 +85,16 @@ func (w workspace) read(dir, name string) *document.Node {
 	return n
 }
 
+// packagePatterns returns the patterns by which the root declares its packages.
+func (w workspace) packagePatterns() []string {
+	declared := w.read(w.root, "package.json").Get("workspaces")
+	return slices.Concat(declared.Strs(), declared.Get("packages").Strs(), w.read(w.root, "pnpm-workspace.yaml").Get("packages").Strs())
+}
+
 // packages returns the directories that the root declares as its packages, sorted.
 func (w workspace) packages() []string {
-	declared := w.read(w.root, "package.json").Get("workspaces")
 	found := map[string]bool{}
-	pnpmPatterns := w.read(w.root, "pnpm-workspace.yaml").Get("packages").Strs()
-	for _, pattern := range slices.Concat(declared.Strs(), declared.Get("packages").Strs(), pnpmPatterns) {
+	for _, pattern := range w.packagePatterns() {
 		pattern, excluded := strings.CutPrefix(pattern, "!")
 		// An invalid pattern matches nothing.
 		manifests, _ := doublestar.Glob(w.tree, path.Join(w.root, pattern, "package.json"), doublestar.WithNoFollow())
@@ -119,11 +123,7 @@ func (w workspace) externalInputs() (parts []driver.Part) {
 	if w.root == w.dir {
 		return nil
 	}
-	names := slices.Clone(rootSettings)
-	for _, m := range packageManagers {
-		names = append(names, m.lockFile)
-	}
-	for _, name := range names {
+	for _, name := range rootFiles() {
 		if file := path.Join(w.root, name); w.has(name) {
 			parts = append(parts, driver.Part{Path: file, Name: "file " + file})
 		}
@@ -132,6 +132,27 @@ func (w workspace) externalInputs() (parts []driver.Part) {
 		parts = append(parts, driver.Part{Path: dir, Name: "directory " + dir})
 	}
 	return parts
+}
+
+// rootFiles returns the names of the inputs in a workspace's root.
+func rootFiles() []string {
+	names := slices.Clone(rootSettings)
+	for _, m := range packageManagers {
+		names = append(names, m.lockFile)
+	}
+	return names
+}
+
+// soughtInputs implements driver.Analysis.SoughtInputs. A package without a lock file of its own may have lost its whole workspace.
+func (w workspace) soughtInputs() []string {
+	if w.root == w.dir && w.hasLockFile() {
+		return nil
+	}
+	sought := driver.InParents(w.dir, rootFiles()...)
+	for _, pattern := range w.packagePatterns() {
+		sought = append(sought, path.Join(w.root, pattern, "package.json"))
+	}
+	return sought
 }
 
 // dependencies returns the directories of the direct and indirect dependencies inside the workspace, sorted.

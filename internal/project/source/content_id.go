@@ -2,6 +2,7 @@ package source
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
@@ -17,6 +18,20 @@ func (x *Index) ID(name string) string {
 		return missing
 	}
 	return x.contentID(e, true)
+}
+
+// FullID is like ID, but also covers the mode of a file at the path, and the content and modes behind any number of links. ID cannot,
+// because the tags of published images are made from it.
+func (x *Index) FullID(name string) string {
+	var id strings.Builder
+	for _, reached := range append(x.LinkTargets(name), name) {
+		id.WriteString(x.ID(reached))
+		if e, err := x.lookup(reached); err == nil && e != nil && e.file.Mode == ModeExecutable {
+			id.WriteString(" executable")
+		}
+		id.WriteString("\n")
+	}
+	return id.String()
 }
 
 // contentID returns an identifier of an entry's content, or "" if the tree has no blob IDs. With follow, the ID of a link covers

@@ -59,17 +59,78 @@ func (x *Index) IsLink(name string) bool {
 	return e != nil && e.file.Symlink()
 }
 
-// LinkTargets returns the resolved targets of the links at and below a path.
+// LinkTargets returns the resolved targets of the links below a path, and of the links below those targets.
 func (x *Index) LinkTargets(name string) (targets []string) {
-	if !x.hasLinks {
-		return nil
-	}
-	for f := range x.Below(name) {
-		if target, exists := x.Real(f.Path); exists && f.Symlink() {
+	for _, link := range x.linksBelow(name) {
+		if target, exists := x.Real(link); exists {
 			targets = append(targets, target)
 		}
 	}
 	return targets
+}
+
+// linksBelow returns the links that a walk from a path meets if it follows them.
+func (x *Index) linksBelow(name string) (links []string) {
+	if !x.hasLinks {
+		return nil
+	}
+	seen := map[string]bool{}
+	for queue := []string{name}; len(queue) > 0; queue = queue[1:] {
+		for f := range x.Below(queue[0]) {
+			if f.Symlink() && !seen[f.Path] {
+				seen[f.Path] = true
+				links = append(links, f.Path)
+				queue = append(queue, f.Path)
+			}
+		}
+	}
+	return links
+}
+
+// LinksPassed returns the links that decide what a path and the links below it lead to.
+func (x *Index) LinksPassed(name string) (links []string) {
+	for _, start := range append(x.linksBelow(name), name) {
+		links = x.appendPassed(links, start)
+	}
+	return links
+}
+
+// appendPassed adds the links that resolving a path passes to a list, unless it has them.
+func (x *Index) appendPassed(links []string, name string) []string {
+	at := "."
+	for part := range strings.SplitSeq(name, "/") {
+		dir, exists := x.Real(at)
+		if !exists || !x.hasLinks {
+			break
+		}
+		at = path.Join(dir, part)
+		if !x.IsLink(at) || slices.Contains(links, at) {
+			continue
+		}
+		links = append(links, at)
+		if text, err := x.linkText(at); err == nil && !path.IsAbs(text) { // an unreadable link is reported when it is hashed or checked out
+			links = x.appendPassed(links, dir+"/"+text)
+		}
+	}
+	return links
+}
+
+// IndirectLinks returns the links among a Unit's inputs that dangle or pass another link. Neither their text nor the content of their
+// present target shows that they led elsewhere in an earlier tree.
+func (x *Index) IndirectLinks(src *resource.Source) (links []string) {
+	if !x.hasLinks {
+		return nil
+	}
+	selected, _ := x.Select(src) // an invalid selection has no links
+	for _, in := range selected {
+		if !in.File.Symlink() {
+			continue
+		}
+		if _, exists := x.Real(in.File.Path); !exists || len(x.appendPassed(nil, in.File.Path)) > 1 {
+			links = append(links, in.File.Path)
+		}
+	}
+	return links
 }
 
 // CheckSource checks that sourcePath exists and that no link at or below it leads out of the tree. The error is an *InputError.

@@ -173,6 +173,9 @@ func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.U
 	u.Checkout.Version = c.call.Version
 	u.Checkout.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
 	u.Checkout.LinkTargets = func(ctx context.Context) (string, error) { return c.sources.linkTargets(ctx, unit) }
+	u.Checkout.UntaggedInputs = func(ctx context.Context, revision string) (string, error) {
+		return c.sources.untaggedInputs(ctx, unit, revision)
+	}
 	u.Checkout.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }
 	if !c.sources.Drivers.Capabilities(u.Kind).BuildContext {
 		return c.prepare(ctx, *u)

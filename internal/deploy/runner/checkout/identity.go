@@ -2,6 +2,7 @@ package checkout
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -11,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
@@ -20,12 +22,36 @@ func (s *Sources) externalInputs(ctx context.Context, u *resource.Unit) (string,
 	if err != nil {
 		return "", err
 	}
-	subject := driver.Subject{Environment: s.Environment, Run: s.Environment, Spec: u.Spec, Tree: index.FileSystem()}
-	parts := s.Drivers.Analyze(u.Kind, subject).ExternalInputs()
+	parts := driver.Tagged(s.analyze(u, index).ExternalInputs())
 	if src := u.Source(); src.Inputs == nil && index.IsLink(src.Path) { // the input hash covers only the link's text
 		parts = append(parts, driver.Part{Path: src.Path})
 	}
 	return hashOf(index, parts), nil
+}
+
+func (s *Sources) analyze(u *resource.Unit, index *source.Index) driver.Analysis {
+	return s.Drivers.Analyze(u.Kind, driver.Subject{Environment: s.Environment, Run: s.Environment, Spec: u.Spec, Tree: index.FileSystem()})
+}
+
+// untaggedInputs implements driver.Checkout.UntaggedInputs for a desired Unit.
+func (s *Sources) untaggedInputs(ctx context.Context, u *resource.Unit, revision string) (string, error) {
+	index, err := s.Index(ctx, revision)
+	if errors.Is(err, gitstate.ErrNoCommit) {
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	var inputs strings.Builder
+	if describe := s.analyze(u, index).UntaggedInputs; describe != nil {
+		inputs.WriteString(describe())
+	}
+	if u.Spec.Has("prepare") { // its commands may follow any link
+		for _, target := range index.LinksOut(u.Source()) {
+			inputs.WriteString(index.FullID(target))
+		}
+	}
+	return document.SHA256Hex([]byte(inputs.String())), nil
 }
 
 // linkTargets implements driver.Checkout.LinkTargets for a desired Unit.
@@ -59,7 +85,7 @@ func hashOf(index *source.Index, parts []driver.Part) string {
 // SameInputs reports whether two Units are known to have the same input files and external inputs.
 func (s *Sources) SameInputs(ctx context.Context, a, b *resource.Unit) bool {
 	var files [2][]source.Input
-	var external [2]string
+	var external, untagged [2]string
 	for i, u := range []*resource.Unit{a, b} {
 		index, err := s.Index(ctx, u.Source().Revision)
 		if err != nil {
@@ -71,8 +97,12 @@ func (s *Sources) SameInputs(ctx context.Context, a, b *resource.Unit) bool {
 		if external[i], err = s.externalInputs(ctx, u); err != nil {
 			return false
 		}
+		if untagged[i], err = s.untaggedInputs(ctx, u, u.Source().Revision); err != nil {
+			return false
+		}
 	}
-	return external[0] == external[1] && slices.EqualFunc(files[0], files[1], func(a, b source.Input) bool { return a.File == b.File })
+	sameOutside := external[0] == external[1] && untagged[0] == untagged[1]
+	return sameOutside && slices.EqualFunc(files[0], files[1], func(a, b source.Input) bool { return a.File == b.File })
 }
 
 // ID identifies the content of a Unit's source directory and of its external inputs.
@@ -139,7 +169,5 @@ func (s *Sources) Claim(ctx context.Context, u *resource.Unit) *driver.Claim {
 	if err != nil {
 		return nil
 	}
-	environment := s.Environment
-	return s.Drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: environment, Spec: u.Spec,
-		Tree: index.FileSystem()}).Claim
+	return s.analyze(u, index).Claim
 }

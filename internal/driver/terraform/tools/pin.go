@@ -85,6 +85,11 @@ func FindVersionFile(tree fs.FS, dir string, product Product) (Pin, error) {
 	return Pin{Product: product}, nil
 }
 
+// VersionFiles returns the names of the files that FindVersionFile looks for.
+func VersionFiles() []string {
+	return []string{".terraform-version", ".opentofu-version", toolVersionsFile}
+}
+
 // readPins reads the version files with the given names in dir.
 func readPins(tree fs.FS, dir string, names []string) ([]Pin, error) {
 	var pins []Pin

@@ -30,7 +30,7 @@ type evaluation struct {
 	// The fields below collect the values for the Unit's fields of the same names. moduleDirs becomes Modules.
 	variables                         map[string]string
 	files, data, external, unresolved map[string]bool
-	moduleDirs, decrypted             map[string]bool
+	moduleDirs, decrypted, missing    map[string]bool
 
 	// configurations are the results of read_terragrunt_config, by file.
 	configurations map[string]cty.Value
@@ -39,7 +39,7 @@ type evaluation struct {
 func (r *Reader) newEvaluation(unit string, env map[string]string) *evaluation {
 	return &evaluation{Reader: r, unit: unit, env: env, variables: map[string]string{}, files: map[string]bool{},
 		data: map[string]bool{}, external: map[string]bool{}, unresolved: map[string]bool{}, moduleDirs: map[string]bool{},
-		decrypted: map[string]bool{}, configurations: map[string]cty.Value{}}
+		decrypted: map[string]bool{}, missing: map[string]bool{}, configurations: map[string]cty.Value{}}
 }
 
 // A file is one configuration file during an evaluation. The result of functions such as get_terragrunt_dir depends on the unit, so a

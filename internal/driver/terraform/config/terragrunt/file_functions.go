@@ -95,6 +95,7 @@ func (f *file) fileSet(dir, glob string) cty.Value {
 	}
 	matches, _ := doublestar.Glob(f.tree, path.Join(base, glob), doublestar.WithFilesOnly(), doublestar.WithNoFollow()) // or none
 	if len(matches) == 0 {
+		f.missing[path.Join(base, glob)] = true
 		return cty.SetValEmpty(cty.String)
 	}
 	var names []cty.Value

@@ -176,6 +176,7 @@ func (f *file) findInParents(arguments []cty.Value) (cty.Value, error) {
 		if f.exists(at) || (isUnknown(at) && len(f.matches(at)) > 0) {
 			return cty.StringVal(absolute(at)), nil
 		}
+		f.missing[pattern(at)] = true
 	}
 	if len(arguments) > 1 {
 		return arguments[1], nil

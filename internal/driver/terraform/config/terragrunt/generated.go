@@ -51,6 +51,7 @@ func (s *stack) read(c *component) (*evaluation, *Unit, error) {
 	read := maps.Clone(e.files)
 	for _, from := range c.origin {
 		maps.Copy(read, from.files)
+		maps.Copy(e.missing, from.missing)
 		maps.Copy(e.decrypted, from.decrypted)
 		for name, fallback := range from.variables {
 			u.Variables[name] = cmp.Or(u.Variables[name], fallback)

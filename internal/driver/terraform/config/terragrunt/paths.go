@@ -75,6 +75,7 @@ func (e *evaluation) read(by, name string, bases ...string) (found []string) {
 				e.files[at] = true
 				return []string{at}
 			}
+			e.missing[pattern(at)] = true
 		case strings.HasPrefix(name, config.Unknown): // the path may lead anywhere
 			e.unresolved[by] = true
 		case strings.HasSuffix(at, config.Unknown) && within(e.unit, path.Dir(at)): // a pattern such as ../* would match other units
@@ -83,6 +84,8 @@ func (e *evaluation) read(by, name string, bases ...string) (found []string) {
 			if matches := e.matches(at); len(matches) > 0 {
 				e.files[at] = true
 				found = append(found, matches...)
+			} else {
+				e.missing[pattern(at)] = true
 			}
 		}
 	}

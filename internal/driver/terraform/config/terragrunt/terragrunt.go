@@ -59,6 +59,8 @@ type Unit struct {
 	Includes []string
 	// Files are the files, directories and patterns outside Dir that a run may read, including modules. Each matches something.
 	Files []string
+	// Missing are the paths and patterns that the configuration looks for in vain. They would be among Files if they existed.
+	Missing []string
 	// Data are the files and patterns whose contents the configuration reads with functions such as file.
 	Data []string
 	// Decrypted are the sorted files that the configuration, or a stack file that generates it, may pass to DecryptFunction.
@@ -167,9 +169,11 @@ func readTwice(name string, env map[string]string, read func(ignoreDefaults bool
 	if slices.ContainsFunc(keys(u.Variables), func(name string) bool { return env[name] == "" }) {
 		if withUnknowns, _, _ := read(true); withUnknowns != nil { // it fails if a variable selects an include
 			maps.Copy(e.files, withUnknowns.files)
+			maps.Copy(e.missing, withUnknowns.missing)
 		}
 	}
 	u.Files = e.outsideFiles()
+	u.Missing = keys(e.missing)
 	return u, nil
 }
 
