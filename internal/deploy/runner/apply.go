@@ -39,7 +39,11 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dep
 		if failure == nil {
 			failure = w.executor.Secrets.CheckOutputs(d, u, evidence.Result.Get("outputs"))
 		}
-		return callReport{changes: appliedChanges(u.Previous.Result, evidence), text: evidence.Text, warnings: evidence.Warnings}, failure
+		outcome := callReport{changes: appliedChanges(u.Previous.Result, evidence), text: evidence.Text, warnings: evidence.Warnings}
+		if failure == nil {
+			outcome.explained = w.embeddedSecretWarnings(t, u.Mode, evidence.Changes)
+		}
+		return outcome, failure
 	})
 	result.Delivery.Observed = t.Unit.DeliveredExternally()
 	w.warnOfOtherVersions(ctx, t, resolved, &result)

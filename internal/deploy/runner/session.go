@@ -31,6 +31,8 @@ type Session struct {
 	outputs sync.Map
 	// declaredObjects holds the driver.Inventory of each neighbor that has been asked, by its name and spec.
 	declaredObjects sync.Map
+	// warnedBundles holds the names of the Units whose embedded secrets the run has warned about.
+	warnedBundles sync.Map
 	// authoredUnits reads the environment's Unit documents once.
 	authoredUnits func() map[string]*resource.AuthoredUnit
 }
