@@ -140,6 +140,11 @@ func (e *Engine) Converge(ctx context.Context, r converge.Request) (operation.Ou
 	return outcome, e.explainRefusal(ctx, r.Target, err)
 }
 
+// WorkLeft returns the Units outside a finished run that still have work; see converge.Operation.WorkLeft.
+func (e *Engine) WorkLeft(ctx context.Context, r converge.Request, run report.Run) ([]string, error) {
+	return e.converge.WorkLeft(ctx, r, run)
+}
+
 // Plan previews a converge.
 func (e *Engine) Plan(ctx context.Context, r plan.Request) (operation.Outcome, error) {
 	r.ReportDir = platform.AbsoluteIfSet(e.Checkout.directory, r.ReportDir)

@@ -102,7 +102,7 @@ func (c change) run() report.Run {
 	})
 	run.Problems = slices.DeleteFunc(slices.Clone(run.Problems), func(p report.Problem) bool { return isOther(p.Unit) })
 	run.Focus = slices.AppendSeq([]string{}, maps.Keys(c.units))
-	run.LeftOut = nil
+	run.LeftOut, run.LeavesWork = nil, false // the change's own pending Units are added below
 	for _, service := range c.whole.LeftOut {
 		if slices.ContainsFunc(service.Units, func(unit string) bool { return c.units[unit] }) {
 			run.LeftOut = append(run.LeftOut, service)

@@ -46,6 +46,9 @@ func (c *convergeCall) run(ctx context.Context, e *engine.Engine, _ report.Sink)
 	if c.Request.Promoted == "" && len(c.Request.Restored) == 0 { // a promotion and a rollback have their own offers
 		e.Stages.OfferRollbacks(ctx, &outcome.Run)
 	}
+	if c.Request.Reapply && err == nil {
+		warnOfWorkLeft(ctx, e, *c.Request, &outcome.Run)
+	}
 	return resultOf(outcome, err)
 }
 
@@ -181,7 +184,11 @@ type reconcileCall struct {
 }
 
 func (c *reconcileCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	return resultOf(e.Reconcile(ctx, *c.Request))
+	outcome, err := e.Reconcile(ctx, *c.Request)
+	if c.Request.Reapply && err == nil {
+		warnOfWorkLeft(ctx, e, converge.Request{ApplyRequest: apply.Request{Target: c.Request.Target}}, &outcome.Run)
+	}
+	return resultOf(outcome, err)
 }
 
 func (c *reconcileCall) makeDry() bool {

@@ -170,7 +170,7 @@ func (s Style) deploymentHeadline(run report.Run) Headline {
 		return Headline{Changes, detailed(title, all)}
 	case len(left) > 0 && run.Result == report.RunPublished:
 		return Headline{Waiting, detailed(title+" is recorded", all)}
-	case len(left) > 0, run.Result == report.RunWaiting:
+	case len(left) > 0, run.Result == report.RunWaiting, run.LeavesWork:
 		return Headline{Waiting, detailed(title+" is incomplete", all)}
 	case len(done) > 0, run.Result == report.RunPublished:
 		return Headline{Settled, detailed(title+" succeeded", all)}

@@ -114,6 +114,51 @@ func TestConvergeReappliesItsNamedUnits(t *testing.T) {
 	}.Run(t)
 }
 
+func TestReapplyWarnsOfTheWorkThatItLeaves(t *testing.T) {
+	const (
+		reapply = "step reapply=true "
+		silent  = "omits ::warning; prints ✅"
+	)
+	warns := func(units string) string {
+		return "::warning…leaves the work of…⏳ Deployment to `dev` is incomplete…this run leaves the work of " + units + " undeployed…" +
+			"start a manual run that names no Units…exit 0"
+	}
+	enginetest.Table{
+		Steps: reapplySteps,
+		Given: "unit dev/db; unit dev/app db; unit dev/cache; stack dev/shop; deploy dev",
+		Rows: []enginetest.Row{{
+			Name: "the reader of a new output", Given: "rotate",
+			Succeeds: reapply + "units=db", Prints: warns("`app`"), Then: "ran dev/db; step; live dev/app v1 input=rotated",
+		}, {
+			Name: "also after a run without documents", Given: "rotate; release cache v2; push",
+			Succeeds: reapply + "units=db authored=false", Prints: warns("`app`"),
+		}, {
+			Name: "and after the form's reapply of one Unit", Given: "rotate; route unit=db",
+			Succeeds: "deliver unit=db", Prints: warns("`app`"),
+		}, {
+			Name: "a merge whose job it has displaced", Given: "release shop v2; push",
+			Succeeds: reapply + "units=cache", Prints: warns("`shop/api` and `shop/web`"), Then: "ran dev/cache; step; live dev/shop/web v2 input=v2",
+		}, {
+			Name: "also between independent services", Given: "set dev spec.policy.services independent; deploy dev; release app v2; push",
+			Succeeds: reapply + "units=cache", Prints: warns("`app`"),
+		}, {
+			Name: "no reader of unchanged outputs", Succeeds: reapply + "units=db", Then: silent,
+		}, {
+			Name: "no Unit on hold", Given: "hold -e dev --unit cache --reason audit; release cache v2; push",
+			Succeeds: reapply + "units=db", Then: "omits leaves the work",
+		}, {
+			Name: "no reader on hold", Given: "hold -e dev --unit app --reason audit; rotate",
+			Succeeds: reapply + "units=db authored=false", Then: "omits leaves the work",
+		}, {
+			Name: "no removed reader", Given: "remove dev/app; push; rotate",
+			Succeeds: reapply + "units=db", Then: "omits leaves the work",
+		}, {
+			Name: "a run that only selects is silent", Given: "release cache v2; release app v2; push",
+			Succeeds: "step units=cache", Then: silent,
+		}},
+	}.Run(t)
+}
+
 func TestFormReappliesSeveralUnits(t *testing.T) {
 	enginetest.Table{
 		Steps: reapplySteps,
