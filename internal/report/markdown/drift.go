@@ -121,16 +121,16 @@ func (l layout) driftSteps() (steps []string) {
 	if !l.Workflow.Generated && l.Workflow.URL != "" {
 		steps = append(steps, "The workflow "+link(inline(shorten(l.Workflow.Name, 100)), l.Workflow.URL)+" can `reapply` a Unit.")
 	}
-	purpose, repair := "To repair a Unit, ", remedy.Remedy{Operation: remedy.Reapply, Environment: l.run.Environment, Name: remedy.SomeUnit}
+	step, unit := "To repair a Unit, ", "it"
+	repair := remedy.Remedy{Operation: remedy.Reapply, Environment: l.run.Environment, Name: remedy.SomeUnit}
 	if len(drifted) == 1 {
-		purpose, repair.Name = "To repair it, ", drifted[0]
+		step, unit, repair.Name = "To repair it, ", codeSpan(shorten(drifted[0], 300)), drifted[0]
 	}
+	if !l.Workflow.Generated { // the team has chosen the fields of its form, so the page names none
+		step += "start a manual run that reapplies " + unit + ", or "
+	}
+	step += l.advising(prose).Run(repair) + "."
 	const keep = "To keep a manual change, make the same change in Git"
-	step := purpose + l.advising(prose).Run(repair)
-	if !l.Workflow.Generated {
-		step += ", or start the Action with the inputs `units` set to " + codeSpan(shorten(repair.Name, 300)) + " and `reapply` set to `true`"
-	}
-	step += "."
 	if l.run.Promotion == nil {
 		return append(steps, step+" "+keep+".")
 	}

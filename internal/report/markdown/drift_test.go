@@ -22,7 +22,7 @@ func TestDriftIssue(t *testing.T) {
 	for _, want := range []string{"1 of 3 Units differs from Git, and 1 Unit was not checked", "!   x\n",
 		"| `app` | update 1 resource | 2026-05-06 09:00 UTC (3 days) |", "- `db` (drifted at its last check): not selected",
 		"[Operate](https://forge.test/o)", "`gitopsctr reconcile --environment dev --unit app --reapply`",
-		"the inputs `units` set to `app` and `reapply` set to `true`"} {
+		"To repair it, start a manual run that reapplies `app`, or run"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("want %q in:\n%s", want, got)
 		}

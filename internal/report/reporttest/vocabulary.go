@@ -28,6 +28,8 @@ var notProse = []*lazyregexp.Regexp{
 	lazyregexp.New(`\[[^\]\n]*\]\([^)\s]*\)|<https?://\S+>`),
 	// the result of a Unit that another controller deploys
 	lazyregexp.New(`(Unit was|Units were|\|) published`),
+	// the input reapply, where the fields of a team's own form are unknown
+	lazyregexp.New(`(a manual run that) reapplies`),
 	// Terraform's own phrase
 	lazyregexp.New(`known after apply`),
 	// the message of a tool or a check, in the row of its Unit
