@@ -56,7 +56,7 @@ var Options = slices.Concat(
 		{Name: "plan", Default: "false", For: ops{Reconcile, Promote, Rollback}, Strict: true,
 			Text: "Show the resource changes without publishing or deploying anything.",
 			Help: "show the resource changes without making them"},
-		{Name: "fail-on", Default: "failed,unpublished,stuck", List: Names, For: deploying, ActionOnly: ops{Apply, Plan, Verify, Hold, LiftHold, Delete, Recover}, Strict: true,
+		{Name: "fail-on", Default: "failed,unpublished,stuck", List: Names, For: deploying, ActionOnly: ops{Apply, Plan, Verify, Hold, LiftHold, Delete, Recover, UnlockState, PushUnsavedState}, Strict: true,
 			Text: "Comma-separated outcomes that fail the step. Replaces the default, but failed always counts. unpublished: a hold blocked the documents, or no pull request could be opened. stuck: a Unit is locked by a killed run or needs state recovery. stale: a newer commit was already applied. waiting: any Unit is waiting. drift: a Unit has drifted, which always fails an explicit verify; on schedule, converge then verifies too. unplanned: a changed Unit could not be planned. destroy: unplanned, or a plan (even an approximate one) destroys or replaces resources; a deployment blocks the Unit before its apply.",
 			Help: "also fail on these outcomes: waiting, stuck, unpublished, stale or destroy"},
 		{Name: "working-directory", Flag: "repository", Default: ".", ActionOnly: Operations,

@@ -78,10 +78,13 @@ func deploymentPresets(f dispatch.Run, environment string) []Preset {
 		}
 	case dispatch.UnlockState:
 		p["id"] = f.Get(dispatch.ID)
+		p["fail-on"] = "" // the job's value is for deployments, and may have destroy
+	case dispatch.PushUnsavedState:
+		p["fail-on"] = ""
 	case dispatch.DeleteRemoved:
 		p["operation"] = string(params.Delete)
 		p["kind"] = "removed"
-	case dispatch.PlanPromotion, dispatch.Recover, dispatch.PushUnsavedState:
+	case dispatch.PlanPromotion, dispatch.Recover:
 	}
 	return []Preset{p}
 }

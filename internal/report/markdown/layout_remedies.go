@@ -24,6 +24,8 @@ func (o Options) advising(s phrase.Style) phrase.Style {
 	s.Run = func(r remedy.Remedy) string {
 		run, command := r.Form(), "run "+whole(s, r.Command(), limitFor(r), "a command that does not fit on this page; the log has it")
 		switch {
+		case !o.Workflow.Generated && (r.Operation == remedy.UnlockState || r.Operation == remedy.PushUnsavedState):
+			return inInputs(s, run) + ", or " + command
 		case run.IsZero() || !o.Workflow.Generated || !o.Workflow.Form.Serves(r.Environment):
 			return command
 		case o.Workflow.Form.Lacks(run.Operation()):
@@ -32,6 +34,18 @@ func (o Options) advising(s phrase.Style) phrase.Style {
 		return o.inForm(s, r)
 	}
 	return s
+}
+
+// inInputs words the repair of a state as inputs of the Action, which a team's own form passes on. Often only jobs may write a state.
+func inInputs(s phrase.Style, run dispatch.Run) string {
+	input := func(name, value string) string {
+		return s.Code(name) + " set to " + s.Code(shorten(value, longestArgument))
+	}
+	inputs := []string{input("operation", string(run.Operation())), input("units", run.Get(dispatch.Unit))}
+	if id := run.Get(dispatch.ID); id != "" {
+		inputs = append(inputs, input("id", id))
+	}
+	return "start the Action with " + wording.All(inputs)
 }
 
 // inForm words a remedy that has entries of the form.

@@ -16,6 +16,9 @@ func TestRemedies(t *testing.T) {
 		service := report.LeftOut{Service: "a", Reason: "it cannot go on", Remedy: r}
 		return report.Run{Result: report.RunHeld, LeftOut: []report.LeftOut{service}, Problems: []report.Problem{service.Problem()}}
 	}
+	failed := func(r remedy.Remedy) report.Run {
+		return report.Run{Result: report.RunFailed, Units: []report.UnitResult{{Unit: "db", Outcome: report.Failed, Remedies: []remedy.Remedy{r}}}}
+	}
 	lease := reason.Lease{Environment: "prod", Unit: "db", UID: "d1-1", Token: "t", Owner: "9001"}
 	abandoned := report.UnitResult{Unit: "db", Outcome: report.Abandoned,
 		Reason: reason.LeasedByEndedWorkflow.Of(lease).And(reason.RecoverWorkflow.Of(lease))}
@@ -34,6 +37,12 @@ func TestRemedies(t *testing.T) {
 			"the operation `converge` and `unit` set to `b/api,b/web`", "run `gitopsctr converge --environment prod --service b`"},
 		{"the form lacks a flag", leftOut(&remedy.Remedy{Operation: remedy.Converge, Environment: "prod", Units: []string{"b"}, WithoutProducers: true}),
 			alone, alone},
+		{"a state lock", failed(remedy.Remedy{Operation: remedy.UnlockState, Environment: "prod", Name: "db", ID: "7c1f"}),
+			"run the workflow for `prod` with the operation `unlock-state`, `unit` set to `db` and `id` set to `7c1f`.",
+			"start the Action with `operation` set to `unlock-state`, `units` set to `db` and `id` set to `7c1f`, or run `gitopsctr exec"},
+		{"an unsaved state", failed(remedy.Remedy{Operation: remedy.PushUnsavedState, Environment: "prod", Name: "db"}),
+			"run the workflow for `prod` with the operation `push-unsaved-state` and `unit` set to `db`.",
+			"start the Action with `operation` set to `push-unsaved-state` and `units` set to `db`, or run `gitopsctr exec"},
 		{"a lease", report.Run{Result: report.RunWaiting, Units: []report.UnitResult{abandoned}},
 			"has ended; once all its processes have stopped, run the workflow for `prod` with the operation `recover` and `unit` set to `db`; " +
 				"if its run has stopped and the lock stays, run the workflow for `prod` with the operation `release-lease`, `unit` set to `db` and `id` set to `t`",
