@@ -26,10 +26,16 @@ func missingProgramFix(env []string, install string) string {
 
 // WithUpdate adds the update of the workflow to the remedy for a missing program, if env is that of a job.
 func WithUpdate(env []string, install string) string {
-	if value, _ := Lookup(env, "GITHUB_ACTIONS"); value == "" {
+	if !inJob(env) {
 		return install
 	}
 	return cmp.Or(install, "install the program in the job") + "; to add the steps for common tools to the generated workflow, run " + UpdateCommand
+}
+
+// inJob reports whether env is that of a workflow's job.
+func inJob(env []string) bool {
+	value, _ := Lookup(env, "GITHUB_ACTIONS")
+	return value != ""
 }
 
 // missingProgram matches the reports of a missing program by Go, client-go, dash and bash, and the exit status that shells use for it.

@@ -70,7 +70,11 @@ func JobSecret(job []string, name string, mask *Masker) (Secret, error) {
 	case matches(Withheld(), name):
 		return Secret{}, fmt.Errorf("the variable %s is withheld from drivers; allow it with driver-env", name)
 	}
-	return Secret{}, fmt.Errorf("the variable %s is unset or empty; set it in the job; if the generated workflow lacks it, run %s", name, UpdateCommand)
+	fix := "export it, or, if only your workflow has that secret, let a manual run finish the work"
+	if inJob(job) {
+		fix = "set it in the job; if the generated workflow lacks it, run " + UpdateCommand
+	}
+	return Secret{}, fmt.Errorf("the variable %s is unset or empty; %s", name, fix)
 }
 
 // CheckOverrides refuses variables that no tool may have, whether as a name or as the source of a secret.

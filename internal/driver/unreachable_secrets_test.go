@@ -28,6 +28,18 @@ func TestJobSecretSaysWhyAVariableIsMissing(t *testing.T) {
 	}
 }
 
+func TestMissingSecretHasTheRemedyOfItsMachine(t *testing.T) {
+	t.Parallel()
+	for variable, want := range map[string]string{
+		"GITHUB_ACTIONS=true": "; set it in the job; if the generated workflow lacks it, run gitopsctr create workflow --force",
+		"USER=ada":            "; export it, or, if only your workflow has that secret, let a manual run finish the work",
+	} {
+		if _, err := JobSecret(Environment([]string{variable}), "PASSWORD", NewMasker()); !strings.HasSuffix(fmt.Sprint(err), want) {
+			t.Errorf("%s: want an error that ends with %q, got %v", variable, want, err)
+		}
+	}
+}
+
 // formatDecrypter returns the format in place of the plaintext.
 type formatDecrypter struct{ Decrypter }
 

@@ -143,7 +143,8 @@ secretEnv:
 		return Output{}, nil
 	}
 	u := driver.Unit{Kind: "Command", Spec: spec}
-	optional, needed := NewGuard(nil, driver.NewMasker(), nil, nil).Resolve(t.Context(), &u, outputs, func(at string) driver.SecretNeed { return needs[at] })
+	optional, needed := NewGuard([]string{"GITHUB_ACTIONS=true"}, driver.NewMasker(), nil, nil).
+		Resolve(t.Context(), &u, outputs, func(at string) driver.SecretNeed { return needs[at] })
 	if optional == nil || optional.Error() != "spec.secretEnv.MAYBE: the variable ABSENT is unset or empty; set it in the job; if the generated workflow lacks it, run gitopsctr create workflow --force" {
 		t.Errorf("optional: want only ABSENT, got %v", optional)
 	}
