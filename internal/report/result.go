@@ -67,7 +67,7 @@ func ResultOf(op Operation, units []UnitResult) Result {
 func (u UnitResult) share(op Operation) Result {
 	s := shares[u.Outcome]
 	resumesLater := u.Is(PartlyApplied) && u.State == Ready
-	if u.State == Wait || resumesLater {
+	if (u.State == Wait && !u.AwaitsDeletion()) || resumesLater {
 		s.converge = significant(s.converge, RunWaiting)
 	}
 	if u.Waits() {

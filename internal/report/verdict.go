@@ -51,9 +51,11 @@ func Standing(results []UnitResult) Standings {
 		case r.Outcome == Destroyed && r.State == "": // the Unit no longer exists
 		case r.Is(Failed):
 			n.Failed = append(n.Failed, r.Unit)
+		case r.AwaitsDeletion():
+			n.Settled++
 		case r.Waits() || r.State == Wait: // includes a clean Unit whose new document is not yet published
 			n.Waits = append(n.Waits, r.Unit)
-		case r.State == Clean || r.State == Materialized, r.AwaitsDeletion():
+		case r.State == Clean || r.State == Materialized:
 			n.Settled++
 		case r.State == Invalid:
 			n.Invalid = append(n.Invalid, r.Unit)

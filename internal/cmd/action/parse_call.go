@@ -210,7 +210,7 @@ func (in inputs) followUp(first Call) Call {
 		}
 		next.WithoutDependencies = true
 		next.Mandate = workset.Finishing() // a converge skips no teardown
-		next.Trigger = startcheck.Routine  // and a deletion asks for no failed release
+		next.Trigger = startcheck.Deletion // and a deletion asks for no failed release
 		if d.OfUnit() {
 			next.Units = []string{d.Name}
 		}

@@ -69,7 +69,7 @@ func (res result) explainStartVerdict(ctx context.Context, r *report.UnitResult)
 		r.Outcome, r.Reason = report.Unchanged, reason.DocumentRemoved.List()
 		r.DeleteWith = res.source.startRules.Deletion(ctx, r.Unit)
 	case startcheck.Failed:
-		r.Retry = report.RetryOnRequest
+		r.Retry = res.requestedRetry(ctx, r.Unit)
 		if !r.Is(report.Failed) { // the error of its next document is more useful
 			r.Reason = reason.FailedEarlier.List()
 			r.Fail(r.Reason.String())
@@ -85,11 +85,20 @@ func (res result) nextRetry(ctx context.Context, name string) report.Retry {
 	case err != nil, ctx.Err() != nil:
 		return report.RetryUnknown
 	case verdict != startcheck.Start:
-		return report.RetryOnRequest
+		return res.requestedRetry(ctx, name)
 	case res.op.Inspect.IsPromoted(res.view), !needsDriver(res.view.State, name):
 		return report.RetryUnknown
 	}
 	return report.RetryRoutinely
+}
+
+// requestedRetry says how a user repeats a failed deployment that no routine run repeats.
+func (res result) requestedRetry(ctx context.Context, name string) report.Retry {
+	verdict, _ := res.source.startRules.NextAttempt().Decide(ctx, res.view, name, false) // an error gives Start
+	if verdict == startcheck.Failed {
+		return report.RetryInNewRun
+	}
+	return report.RetryOnRequest
 }
 
 // emitRestrained logs the Units that the run has left because of an earlier failure or a hold.

@@ -32,6 +32,9 @@ func (p *planning) verdict(ctx context.Context, name string) startcheck.Verdict 
 func (p *planning) explainStartVerdict(ctx context.Context, r *report.UnitResult) {
 	if p.verdict(ctx, r.Unit) == startcheck.Removed {
 		r.Reason = reason.DocumentRemoved.List()
+		if r.Is(report.Waiting) {
+			r.Outcome = report.Unchanged
+		}
 	}
 }
 

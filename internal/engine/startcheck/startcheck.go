@@ -39,9 +39,10 @@ type Trigger int
 
 // The triggers.
 const (
-	Manual  Trigger = iota // a command, a manual run, or any other event
-	Routine                // a push, a schedule, or a run that follows their workflow
-	Rerun                  // a job that a user has started again
+	Manual   Trigger = iota // a command, a manual run, or any other event
+	Routine                 // a push, a schedule, or a run that follows their workflow
+	Rerun                   // a job that a user has started again
+	Deletion                // the converge that follows a deletion, also in a re-run
 )
 
 // A Request has the facts of a run that the rules depend on.
@@ -60,7 +61,7 @@ type Request struct {
 // other team's release. Its re-run also repeats the consumers of its Units, which its first attempt has started.
 func (r Request) retries(state *observed.State, name string) bool {
 	if len(r.Approved) == 0 {
-		return r.Trigger != Routine
+		return r.Trigger == Manual || r.Trigger == Rerun
 	}
 	return r.Trigger == Rerun && slices.Contains(selection.OfState(state).Deployment(r.Approved), name)
 }
@@ -74,7 +75,7 @@ type Rules struct {
 	leases   func() ([]leases.Lease, error)
 }
 
-// New returns the Rules of a run that starts on a view. They read nothing until a Unit has failed or drifted.
+// New returns the Rules of a run that starts on a view. They read nothing until a Unit has failed, has drifted or waits.
 func New(ctx context.Context, reader *inspect.Reader, view *environment.View, r Request) *Rules {
 	var all *builder.Documents
 	if r.Whole {
@@ -93,6 +94,14 @@ func (r Rules) NextRoutine() *Rules {
 	return &r
 }
 
+// NextAttempt returns the Rules of a re-run of the run's job, which has the same inputs.
+func (r Rules) NextAttempt() *Rules {
+	if r.request.Trigger != Deletion {
+		r.request.Trigger = Rerun
+	}
+	return &r
+}
+
 // Deletion returns the remedy for the verdict Removed.
 func (r Rules) Deletion(ctx context.Context, name string) *remedy.Remedy {
 	return r.removals.Deletion(ctx, name)
@@ -107,6 +116,8 @@ func (r Rules) Decide(ctx context.Context, view *environment.View, name string, 
 		return Start, err
 	case status.Condition == observed.Clean && drifted:
 		return r.onRepair(ctx, view, name), nil
+	case status.Condition == observed.Wait && !r.isRequested(view, name) && !r.request.Selects && r.isRemoved(ctx, name):
+		return Removed, nil // no run gives it the values that it waits for
 	case status.Condition != observed.Ready:
 		return Start, nil
 	}
@@ -137,9 +148,8 @@ func (r Rules) onRetry(ctx context.Context, view *environment.View, name string)
 	if attempt == nil || err != nil {
 		return Start, err
 	}
-	isRequested := slices.Contains(r.request.Approved, name) || slices.Contains(r.request.Released, name)
 	switch {
-	case isRequested, view.Origins().Hold(name).RolledBack:
+	case r.isRequested(view, name):
 		return Start, nil
 	case !r.request.Selects && r.isRemoved(ctx, name):
 		return Removed, nil
@@ -166,6 +176,11 @@ func (r Rules) waitsAfterFailure(ctx context.Context, view *environment.View, na
 		return past.RepeatsFailure(ctx, r.files, view.Environment, name, history.FailedReleases)
 	}
 	return false, nil
+}
+
+// isRequested reports whether a person has asked for the deployment of a Unit, with an approval, a promotion or a rollback.
+func (r Rules) isRequested(view *environment.View, name string) bool {
+	return slices.Contains(r.request.Approved, name) || slices.Contains(r.request.Released, name) || view.Origins().Hold(name).RolledBack
 }
 
 func (r Rules) isRemoved(ctx context.Context, name string) bool {

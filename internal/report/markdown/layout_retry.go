@@ -1,13 +1,32 @@
 package markdown
 
-import "github.com/gitopsctr/gitopsctr/internal/report"
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// retrying words the run that repeats the failed deployments. That is a re-run, unless it would repeat none of them.
+func (l layout) retrying() string {
+	failed := slices.DeleteFunc(slices.Clone(l.run.Units), func(u report.UnitResult) bool { return !u.Is(report.Failed) })
+	rerunHelps := func(u report.UnitResult) bool { return u.Retry != report.RetryInNewRun && !u.Is(report.Blocked) }
+	needsNewRun := func(u report.UnitResult) bool { return u.Retry == report.RetryInNewRun }
+	switch {
+	case slices.ContainsFunc(failed, rerunHelps), !slices.ContainsFunc(failed, needsNewRun):
+		return link("run the job again", l.FullText)
+	case l.Workflow.Generated:
+		return l.advising(prose).Run(remedy.Remedy{Operation: remedy.Converge, Environment: l.run.Environment})
+	}
+	return "start a manual run with an empty form"
+}
 
 // retrySteps say whether later runs repeat the failed deployments, for a reader who may restore a Unit with its own tool.
 func (l layout) retrySteps() (steps []string) {
-	with := func(retry report.Retry) []string {
-		return report.Matching(l.run, func(u report.UnitResult) bool { return u.Retry == retry && !u.LeftUnsavedState() })
+	with := func(retries ...report.Retry) []string {
+		return report.Matching(l.run, func(u report.UnitResult) bool { return slices.Contains(retries, u.Retry) && !u.LeftUnsavedState() })
 	}
-	if units := with(report.RetryOnRequest); len(units) > 0 {
+	if units := with(report.RetryOnRequest, report.RetryInNewRun); len(units) > 0 {
 		steps = append(steps, "Pushes and scheduled runs do not try "+prose.Names(units, 5)+" again, unless they bring a new version or change a dependency. "+
 			"A manual deployment without approval codes does.")
 	}

@@ -251,7 +251,7 @@ func (l layout) resumeStep() string {
 
 // fixStep returns the remedy for a failed deployment. unfinished are the Units that may have changed something before they failed.
 func (l layout) fixStep(unfinished []string) string {
-	step := "Fix the cause, and " + link("run the job again", l.FullText) + "."
+	step := "Fix the cause, and " + l.retrying() + "."
 	switch op := l.run.Operation; {
 	case l.run.OnlyCancelled():
 		step = "To continue, " + link("run the job again", l.FullText) + "."
@@ -265,7 +265,7 @@ func (l layout) fixStep(unfinished []string) string {
 	case l.run.Promotion != nil && (op == report.OpConverge || op == report.OpPromote):
 		step += " If the fix needs a pull request, " + l.promotionStep(report.Named(l.run, report.Failed))
 	case op == report.OpConverge: // a merge would not continue a rollback, a promotion or a reapply
-		step = "Fix the cause in a new pull request, or " + link("run the job again", l.FullText) + "."
+		step = "Fix the cause in a new pull request, or " + l.retrying() + "."
 	}
 	if l.run.LeftUnsavedState() {
 		step = "Deal with the other failures once the state is recovered."

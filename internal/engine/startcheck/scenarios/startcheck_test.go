@@ -103,6 +103,18 @@ func TestRemovedDocument(t *testing.T) {
 			"! " + converge + " --file other/search.yaml; mend dev/search",
 		Succeeds: converge, Then: "live dev/search v1; drift dev/search manual; " + repair + "; live dev/search v1",
 	}, {
+		Name: "it does not wait for the new values of a producer", Given: "unit dev/web app; deploy dev; remove dev/web; release app v2; push",
+		Succeeds: "pushed passes fail-on=waiting", Prints: "✅…`web`…stays deployed…gitopsctr delete unit",
+		Then: "omits retries; live dev/web v1 input=v1; night passes; prints ✅; omits waits; " + converge + " --fail-on waiting; omits WAIT",
+	}, {
+		Name:     "nor in a plan",
+		Given:    "unit dev/web app; deploy dev; remove dev/web; release app v2; deploy dev; branch next HEAD; checkout next; release app v3; commit",
+		Succeeds: "check passes fail-on=waiting", Prints: "removed Unit stays deployed", Then: "omits waits",
+	}, {
+		Name:     "its restored document gets those values",
+		Given:    "unit dev/web app; deploy dev; remove dev/web; release app v2; deploy dev; unit dev/web app; push",
+		Succeeds: "pushed passes", Then: "live dev/web v1 input=v2",
+	}, {
 		Name: "a Unit that was never tried runs", Given: "unit dev/search; push; apply -e dev --authored; remove dev/search; push",
 		Succeeds: converge, Then: "live dev/search v1",
 	}, {
@@ -177,11 +189,16 @@ func TestFailedRelease(t *testing.T) {
 			Name: "an approval retries only its Units",
 			Given: "set dev spec.policy.destroy approve; var dev/other disk 1; deploy dev; unset dev/other spec.terraform.variables.disk; " +
 				"release app v2; break dev/app; push; ! " + converge + "; mend dev/app",
-			Succeeds: "manual fails approve=${code}", Then: "ran dev/other; rerun-manual fails approve=${code}; ran none",
+			Succeeds: "manual fails approve=${code}", Prints: "Fix the cause in a new pull request, or start a manual run with an empty form",
+			Then: "omits run the job again; ran dev/other; rerun-manual fails approve=${code}; ran none; omits run the job again; manual passes; ran dev/app dev/web",
+		}, {
+			Name: "nor does the re-run of a deletion repeat a failure", Given: "stack dev/shop; deploy dev; remove dev/shop; " + failed,
+			Succeeds: "rerun-manual fails operation=delete kind=stack name=shop", Prints: "start a manual run with an empty form",
+			Then: "omits run the job again; manual passes; ran dev/app dev/web",
 		}, {
 			Name: "its re-run also retries their consumers",
 			Given: "set dev spec.policy.destroy approve; var dev/db disk 1; deploy dev; unset dev/db spec.terraform.variables.disk; " +
-				"release db v2; push; ! " + converge + "; break dev/app; manual fails approve=${code}; mend dev/app",
+				"release db v2; push; ! " + converge + "; break dev/app; manual fails approve=${code}; prints run the job again; mend dev/app",
 			Succeeds: "rerun-manual passes approve=${code}", Then: "live dev/app v1 input=v2",
 		}, {
 			Name:     "so does the command on its page",
