@@ -24,6 +24,7 @@ jobs:
           - model-seeds
           - differential
           - pull-requests
+          - incidents
           - newest-terraform
           - newest-tofu
           - first-converge
