@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 // expects describes the values that the shape accepts, for error messages: "a list", "an integer of at least 1".
@@ -44,7 +45,8 @@ func (s *Shape) expects() string {
 func SwitchAdvice(field string) string {
 	switch field {
 	case "enabled", "disabled", "suspend", "paused":
-		return "remove it; to pause deployments, run gitopsctr hold, or the workflow's operation hold"
+		hold := remedy.Remedy{Operation: remedy.KeepRestored, Units: []string{remedy.SomeUnit}, Reason: "REASON"}
+		return "remove it; to pause deployments, run " + hold.CommandOrForm()
 	}
 	return ""
 }
