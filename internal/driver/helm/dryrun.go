@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 // This file has the comparisons that need the server. They send the write of an object as a dry run, to learn its result, its
@@ -54,7 +53,7 @@ func (c *comparer) findClash(ctx context.Context, e *effect, w write) *managed.C
 func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 	result, err := c.dryRun(ctx, e, w)
 	if len(result.Conflicts) > 0 && !c.forces(e) {
-		e.conflict = conflictError(e, result.Conflicts)
+		e.conflict = c.conflictError(e, result.Conflicts)
 	}
 	if err != nil { // Helm may still succeed, for example after a hook or with a new definition
 		if !cluster.IsDenied(err) {
@@ -87,7 +86,7 @@ func (c *comparer) findConflicts(ctx context.Context, e *effect, w write) {
 	}
 	switch result, err := c.dryRun(ctx, e, w); {
 	case len(result.Conflicts) > 0:
-		e.conflict = conflictError(e, result.Conflicts)
+		e.conflict = c.conflictError(e, result.Conflicts)
 	case err != nil:
 		c.warnAboutConflicts(e, w)
 	}
@@ -98,7 +97,7 @@ func (c *comparer) findConflicts(ctx context.Context, e *effect, w write) {
 func (c *comparer) warnAboutConflicts(e *effect, w write) {
 	mayFail := c.intent.writer.serverSide && !c.forces(e) && c.intent.step != restore
 	if mayFail && len(w.Conflicts) > 0 && e.conflict == nil {
-		c.out.Warn("the deployment will probably fail: %v", conflictError(e, w.Conflicts))
+		c.out.Warn("the deployment will probably fail: %v", c.conflictError(e, w.Conflicts))
 	}
 }
 
@@ -125,14 +124,14 @@ func (c *comparer) forces(e *effect) bool {
 	return e.foreign
 }
 
-const conflictRemedy = "leave the fields out of the chart, or take them back with forceConflicts"
+const conflictRemedy = "commit the live values, leave the fields out of the chart, or take them back with forceConflicts"
 
-func conflictError(e *effect, conflicts []cluster.Conflict) error {
+func (c *comparer) conflictError(e *effect, conflicts []cluster.Conflict) error {
 	var fields []string
 	for _, conflict := range conflicts {
 		fields = append(fields, conflict.String())
 	}
-	fix, remedies := conflictRemedy, remedy.ForUnit(remedy.Reapply)
+	fix, remedies := conflictRemedy, c.judge.ConflictRemedies()
 	if e.shared {
 		remedies = nil
 		fix = "set crds to skip if something else manages the definitions, or forceConflicts to true"

@@ -26,6 +26,8 @@ type operation struct {
 	*liveRelease
 	driver *Driver
 	unit   driver.Unit
+	// planning is set in a plan.
+	planning bool
 
 	out      *transcript.Transcript
 	secrets  *redactor

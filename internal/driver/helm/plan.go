@@ -24,6 +24,7 @@ import (
 // A plan may run before the Units that this one depends on are applied. So it tolerates a cluster that does not exist yet, and a
 // chart that may render later (judgeRendering). Plan.Inexact then gives the reason if the apply may make changes that the plan lacks.
 func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
+	o.planning = true
 	if o.loader.chartUnknown() {
 		return driver.Plan{Inexact: "its chart is known only after an apply"}, nil
 	}

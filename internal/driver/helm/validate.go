@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/judge"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 // This file has the judge decide about the changed objects, to find those that the server refuses. Helm applies the other objects all the
@@ -25,7 +26,7 @@ import (
 func (o *operation) newJudge(in *intent) judge.Judge {
 	return judge.Judge{Cluster: o.cluster, Schemas: precheck.NewSchemas(o.cluster), Deployers: o.deployers, RolledBack: o.unit.Mode.RolledBack,
 		MadeUp: in.values.madeUp, ClientSide: !in.writer.serverSide, Pending: o.unit.Upstream.Pending, Deployed: maps.Keys(in.writer.deployed),
-		KubeContext: o.spec.Cluster.KubeContext, Explain: explainRefusal, Warn: o.out.Warn}
+		Planning: o.planning, KubeContext: o.spec.Cluster.KubeContext, Reapply: o.unit.Remedy(remedy.Reapply), Explain: explainRefusal, Warn: o.out.Warn}
 }
 
 // explainRefusal implements judge.Judge.Explain.
@@ -44,7 +45,6 @@ func explainRefusal(id manifest.ID, err error) *driver.Error {
 
 // validatePlan fails a plan if the server will refuse one of its objects or hooks, and notes those that were not checked.
 func (c *comparer) validatePlan(ctx context.Context) error {
-	c.judge.Planning = true
 	err := cluster.Each(ctx, c.intent.writes(), func(e *effect) error {
 		e.tried = c.tryWrite(ctx, e)
 		return nil

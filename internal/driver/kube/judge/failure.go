@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 // Failure returns the error for the objection to a write, with its remedy. It names the other managers that may have caused it.
@@ -30,6 +31,15 @@ func (j Judge) Failure(ctx context.Context, w Write) error {
 // Warning returns the warning for an objection that need not fail the deployment.
 func (j Judge) Warning(ctx context.Context, w Write) error {
 	return fmt.Errorf("the dry run failed, and the deployment may fail too: %w", j.Failure(ctx, w))
+}
+
+// ConflictRemedies returns the operations that end a conflict with another field manager. A plan advises none: before the merge, a reapply
+// would replace a hotfix with the published manifests, which it may have corrected.
+func (j Judge) ConflictRemedies() []remedy.Remedy {
+	if j.Planning {
+		return nil
+	}
+	return []remedy.Remedy{j.Reapply}
 }
 
 // onlyImmutableSpec matches the causes of a StatefulSet's refusal if a change to its immutable fields is the only one. The server names

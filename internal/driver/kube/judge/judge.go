@@ -26,6 +26,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/forbidden"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 // A Judge judges the writes of one plan or deployment. It is safe for concurrent use.
@@ -50,6 +51,8 @@ type Judge struct {
 	Deployed iter.Seq[manifest.Key]
 	// KubeContext names the cluster in a printed command. It may be "".
 	KubeContext string
+	// Reapply is the remedy that overwrites the manual edits of the Unit's objects.
+	Reapply remedy.Remedy
 	// Explain returns the error of a failed write, with the remedy that names the settings of the Unit's kind.
 	Explain func(manifest.ID, error) *driver.Error
 	Warn    func(format string, args ...any)

@@ -36,11 +36,23 @@ func (t *Transcript) print(line string) {
 // Warn adds a warning to the result and to the transcript, once. It redacts the arguments that are errors.
 func (t *Transcript) Warn(format string, args ...any) {
 	for i, arg := range args {
-		if err, ok := arg.(error); ok && t.RedactError != nil {
+		if failure, ok := arg.(*driver.Error); ok {
+			args[i] = withRemediesAsText(*failure)
+		}
+		if err, ok := args[i].(error); ok && t.RedactError != nil {
 			args[i] = t.RedactError(err.Error())
 		}
 	}
 	t.WarnAll(fmt.Sprintf(format, args...))
+}
+
+// withRemediesAsText words the remedies of an error for both terminals and pages, because a warning is only text.
+func withRemediesAsText(e driver.Error) error {
+	for _, r := range e.Remedies {
+		e.Fix += "; " + r.Purpose() + ": " + r.CommandOrForm()
+	}
+	e.Remedies = nil
+	return &e
 }
 
 // WarnAll is Warn for finished texts.

@@ -29,12 +29,14 @@ type previewer struct {
 	manager string
 	// adoptsAgain is set if the objects that the Unit has delivered before are adopted from Argo CD and Flux too.
 	adoptsAgain bool
-	arbiter     *managed.Arbiter
-	history     *history
-	versions    managed.History
-	peers       *peers
-	out         *transcript.Transcript
-	judge       judge.Judge
+	// answersForConflicts is set if a conflict fails the plan. See Delivery.answersForConflicts.
+	answersForConflicts bool
+	arbiter             *managed.Arbiter
+	history             *history
+	versions            managed.History
+	peers               *peers
+	out                 *transcript.Transcript
+	judge               judge.Judge
 }
 
 // A write is the planned apply of one object.
@@ -57,7 +59,9 @@ type write struct {
 	superseded bool
 
 	// conflict is the error that conflicts with other field managers would cause.
-	conflict error
+	conflict *driver.Error
+	// predicted is set if the write's change and conflict come from no dry run.
+	predicted bool
 	// dryRunErr is the error of the dry run. judgeDryRuns decides whether it stops the release.
 	dryRunErr error
 	// irreversible are the conflicts of a manifest that the server rejects. They may be edits that cannot be reverted, such as the
@@ -124,6 +128,7 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 		return nil
 	}
 	if readOnly {
+		w.predicted = true
 		err = v.precheckUpdate(ctx, w, result.Object, err)
 	} else if clash := v.arbiter.FindClash(ctx, w.object.Body(), w.live, w.takeover, err); clash != nil {
 		w.takeover.Fields = append(w.takeover.Fields, clash.Fields...)
@@ -175,6 +180,7 @@ func (v *previewer) recordUpdate(w *write, result managed.Outcome, undone []clus
 		w.Notes = append(w.Notes, "forced: "+cluster.DescribeConflicts(conflicts))
 	default:
 		w.conflict = conflictError(w.ID, conflicts)
+		w.conflict.Remedies = v.judge.ConflictRemedies()
 	}
 }
 
@@ -253,7 +259,7 @@ func applyError(spec *config.Spec, id manifest.ID, err error) *driver.Error {
 func conflictError(id manifest.ID, conflicts []cluster.Conflict) *driver.Error {
 	return &driver.Error{Op: "apply " + id.String(), Detail: "conflict with another field manager: " + cluster.DescribeConflicts(conflicts),
 		Remedies: remedy.ForUnit(remedy.Reapply),
-		Fix:      "remove the fields from the manifest, or take them back with delivery.forceConflicts"}
+		Fix:      "commit the live values, remove the fields from the manifest, or take them back with delivery.forceConflicts"}
 }
 
 func terminating(o metav1.Object) bool { return o.GetDeletionTimestamp() != nil }

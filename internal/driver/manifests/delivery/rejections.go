@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 // A rejectedError lists the manifests that the server refuses.
@@ -29,7 +30,7 @@ func (d *Delivery) newJudge() judge.Judge {
 	madeUp := len(d.unit.MadeUp) > 0 || len(expression.Placeholders(d.unit.Spec)) > 0
 	return judge.Judge{Cluster: d.cluster, Schemas: precheck.NewSchemas(d.cluster), Deployers: d.peers.deployers, RolledBack: d.unit.Mode.RolledBack,
 		MadeUp: madeUp, Recreates: d.spec.Delivery.Recreate, Pending: d.unit.Upstream.Pending, Deployed: maps.Keys(d.history.owned),
-		KubeContext: d.spec.Delivery.KubeContext, Warn: d.out.Warn,
+		KubeContext: d.spec.Delivery.KubeContext, Reapply: d.unit.Remedy(remedy.Reapply), Warn: d.out.Warn,
 		Explain: func(id manifest.ID, err error) *driver.Error { return applyError(d.spec, id, err) }}
 }
 
@@ -40,12 +41,7 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 	var rejections []error
 	for _, w := range set.writes {
 		w.redefined = judge.Redefines(changes, w.ID)
-		switch {
-		case w.conflict != nil && mode == forApply:
-			rejections = append(rejections, w.conflict)
-		case w.conflict != nil:
-			v.out.Warn("%v", w.conflict)
-		}
+		rejections = append(rejections, v.judgeConflict(w, mode))
 		switch {
 		case w.dryRunErr == nil:
 		case mode == forVerify:
@@ -61,6 +57,28 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 		return &rejectedError{err}
 	}
 	return nil
+}
+
+// judgeConflict returns the conflict of a write if that stops the operation, and otherwise warns about it.
+func (v *previewer) judgeConflict(w *write, mode purpose) error {
+	switch {
+	case w.conflict == nil:
+	case mode == forVerify:
+		v.out.Warn("%v", w.conflict)
+	case mode == forApply, v.answersForConflicts && !w.predicted:
+		return w.conflict
+	default:
+		v.out.Warn("the deployment will probably fail: %v", w.conflict)
+	}
+	return nil
+}
+
+// answersForConflicts reports whether the planned change alters the manifests, and its deployment will meet the conflicts of today's dry
+// run. A producer may release the field first, and its next value may be the live one. A rollback must go on for the other Units.
+func (d *Delivery) answersForConflicts() bool {
+	u := d.unit
+	awaitsProducer := len(u.Guessed)+len(u.Unknown)+len(u.Upstream.Pending) > 0
+	return d.rendersAgain() && !awaitsProducer && !u.Mode.RolledBack
 }
 
 // judgeDryRun returns the error of a write's failed dry run if the apply would fail too. Otherwise it returns nil, and notes that
