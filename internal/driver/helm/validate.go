@@ -80,7 +80,7 @@ func (c *comparer) validateDeployment(ctx context.Context) error {
 		if verdict.Warning != nil && (c.rolledBack || cluster.IsPolicyDenial(w.Err)) {
 			c.out.Warn("%v", verdict.Warning)
 		}
-		if verdict.Refusal == nil || !c.hookMayCure(ctx, e) {
+		if verdict.Refusal == nil || !c.hookMayCure(ctx, e, w.Err) {
 			return verdict.Refusal
 		}
 		mu.Lock()
@@ -168,7 +168,7 @@ func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.V
 // mayEnd reports whether an objection may be gone when Helm writes the object, for a reason that the judge does not know.
 func (c *comparer) mayEnd(e *effect, err error) bool {
 	if c.judge.Planning {
-		hookMayDelete := cluster.IsImmutable(err) && c.intent.hasPreHook()
+		hookMayDelete := cluster.IsImmutable(err) && c.hookMayDelete()
 		awaitsValue := len(c.intent.values.unknown) > 0 && len(e.next.unknown) > 0 // without a producer, such fields are only generated
 		valueMayCure := awaitsValue && cluster.IsInvalid(err) && !c.judge.FailsAnyway(err)
 		return hookMayDelete || valueMayCure || cluster.IsNamespaceMissing(err) // another Unit may create the Namespace
@@ -186,11 +186,25 @@ func (c *comparer) mayEnd(e *effect, err error) bool {
 }
 
 // hookMayCure reports whether a pre hook may remove the cause of a refusal, for example by deleting the object or upgrading its CRD.
-func (c *comparer) hookMayCure(ctx context.Context, e *effect) bool {
-	if !c.intent.hasPreHook() {
+func (c *comparer) hookMayCure(ctx context.Context, e *effect, refusal error) bool {
+	if !c.intent.hasPreHook() || (cluster.IsImmutable(refusal) && !c.hookMayDelete()) {
 		return false
 	}
 	return !cluster.IsAlwaysInvalid(e.ID, c.cluster.ValidateNew(ctx, c.spec.owned(e.next.Body()), c.judge.ClientSide))
+}
+
+// hookMayDelete reports whether a pre hook of the step may delete an object whose immutable field changes.
+func (c *comparer) hookMayDelete() bool {
+	var next, deployed manifest.Objects
+	for _, hook := range c.intent.rendering.hooks {
+		next = append(next, hook.Object)
+	}
+	for _, e := range c.intent.effects {
+		if e.storedHook != nil {
+			deployed = append(deployed, e.storedHook.Object)
+		}
+	}
+	return c.judge.HookMayDelete(manifest.Phase("pre-"+c.intent.step), next, deployed)
 }
 
 // hasPreHook reports whether the chart has a hook that runs before the step's writes. The settings that a rollback restores do not count.

@@ -5,7 +5,7 @@
 // package precheck. A dry run sees the cluster as it is, so the second step asks whether the deployment removes the cause of that
 // objection, and gives the [Verdict].
 //
-// The package does not know the order in which a tool writes, nor its hooks. A driver passes what follows from those as a [Prospect].
+// The package does not know the order in which a tool writes, nor when its hooks run. A driver passes what follows from those as a [Prospect].
 package judge
 
 import (

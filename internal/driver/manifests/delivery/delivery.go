@@ -183,7 +183,8 @@ func (d *Delivery) attach(ctx context.Context, identity cluster.Identity) {
 	versions := d.versions()
 	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.Mode, versions)
 	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, judge: d.newJudge(), versions: versions,
-		adoptsAgain: managed.AdoptsAgain(ctx, d.unit), answersForConflicts: d.answersForConflicts(), history: d.history, peers: d.peers, out: d.out}
+		adoptsAgain: managed.AdoptsAgain(ctx, d.unit), answersForConflicts: d.answersForConflicts(), deployed: d.deployedObjects,
+		history: d.history, peers: d.peers, out: d.out}
 	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, waiter: d.waiter, out: d.out, changed: d.unit.Changed,
 		applied: map[manifest.Key]*unstructured.Unstructured{}}
 	d.hookRunner = &hookRunner{cluster: c, applier: d.applier, waiter: d.waiter, peers: d.peers, out: d.out}

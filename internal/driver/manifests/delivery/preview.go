@@ -34,6 +34,7 @@ type previewer struct {
 	arbiter             *managed.Arbiter
 	history             *history
 	versions            managed.History
+	deployed            func(context.Context) manifest.Objects
 	peers               *peers
 	out                 *transcript.Transcript
 	judge               judge.Judge

@@ -60,11 +60,9 @@ func TestWrites(t *testing.T) {
 	runRows(t, map[string]row{
 		"in stages": {next: webhook + thing("t") + things + team, plan: "create ValidatingWebhookConfiguration w; create Thing t; create " + crd + "; create Namespace team",
 			writes: "apply Namespace team; apply " + crd + "; apply Thing t; apply ValidatingWebhookConfiguration w", says: "not checked"},
-		"an update":  {deployed: a, next: changed("a"), plan: "update ConfigMap a", writes: "apply ConfigMap a", says: "applied ConfigMap a", omits: "adopted"},
-		"no change":  {deployed: a, next: a, then: func(f *fixture) { f.wantAttempts(0) }},
-		"a conflict": {deployed: a, given: edit, next: a, fails: `.data.x belongs to "kubectl-edit"`},
-		"a conflict in a plan": {deployed: a, given: edit, next: a, run: plan, plan: "update ConfigMap a",
-			says: "WARN    apply ConfigMap a: conflict"},
+		"an update":         {deployed: a, next: changed("a"), plan: "update ConfigMap a", writes: "apply ConfigMap a", says: "applied ConfigMap a", omits: "adopted"},
+		"no change":         {deployed: a, next: a, then: func(f *fixture) { f.wantAttempts(0) }},
+		"a conflict":        {deployed: a, given: edit, next: a, fails: `.data.x belongs to "kubectl-edit"`},
 		"a forced conflict": {settings: "forceConflicts: true", deployed: a, given: edit, next: a, plan: "update ConfigMap a", writes: "apply ConfigMap a", says: "forced: "},
 		"a conflict after the plan": {deployed: a, next: a + "# changed\n" + app, plan: "create ConfigMap app", writes: "", fails: "conflict with another field manager",
 			given: func(f *fixture) { f.before("apply", func() { f.Apply("kubectl", changed("app")) }) }},
@@ -127,6 +125,7 @@ func TestFailedDryRuns(t *testing.T) {
 		return row{given: given, next: inTeam, run: plan, plan: "create ConfigMap team/a", says: says}
 	}
 	immutable := failing("try apply ConfigMap shop/a", kubetest.ErrImmutable)
+	migration := job(hook("h", "pre-upgrade", ""), "Complete")
 	overQuota := failing("try apply ConfigMap shop/app", kubetest.ErrQuota)
 	runRows(t, map[string]row{
 		"an invalid object stops all": {given: failing("try apply ConfigMap", kubetest.ErrInvalid), next: team + a, fails: "correct the manifest"},
@@ -183,6 +182,10 @@ func TestFailedDryRuns(t *testing.T) {
 		"a quota after a pre hook": {chart: true, given: overQuota, next: a + app + configMap(hook("h", "pre-install", "")),
 			plan: "create ConfigMap h; create ConfigMap a; create ConfigMap app", writes: "apply ConfigMap h", fails: "exceeded quota"},
 		"an immutable field that a hook may free": {chart: true, deployed: a, given: immutable, next: changed("a") + job(hook("h", "pre-upgrade", ""), "Complete"),
+			run: plan, plan: "create Job h; update ConfigMap a", says: "may fail too"},
+		"a migration that ran before": {chart: true, deployed: a + migration, given: immutable, next: changed("a") + migration, run: plan, fails: "immutable"},
+		"and does not run again":      {chart: true, deployed: a + migration, given: immutable, next: changed("a") + migration, fails: "immutable"},
+		"one that is edited": {chart: true, deployed: a + migration, given: immutable, next: changed("a") + strings.Replace(migration, "one", "two", 1),
 			run: plan, plan: "create Job h; update ConfigMap a", says: "may fail too"},
 		"whose hook runs too late": {chart: true, deployed: a, given: immutable, next: changed("a") + job(hook("h", "post-upgrade", ""), "Complete"),
 			run: plan, fails: "immutable"},

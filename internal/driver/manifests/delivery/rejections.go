@@ -134,19 +134,36 @@ func (v *previewer) prospect(ctx context.Context, set *changeSet, w *write, mode
 	updatesNamespace := func(other *write) bool {
 		return other.IsNamespace() && other.Name == w.Namespace && other.Action == diff.Update
 	}
-	hasPreHook := slices.ContainsFunc(set.preHooks, func(h hookRun) bool { return !h.object.IsRestoredIn(h.phase) })
 	switch {
 	case (mode == forPlan || isNew) && v.prerequisiteComes(ctx, w):
 		return judge.Ends
 	case isNew && cluster.IsAlwaysInvalid(w.ID, err):
 		return judge.Stays
-	case hasPreHook && (mode == forApply || cluster.IsKindMissing(err) || cluster.IsImmutable(err)): // a hook may remove the cause
+	case v.hookMayCure(ctx, set.preHooks, err, mode):
 	case cluster.IsMissingPrerequisite(err) && v.peers.unpredictable(): // another Unit may create the prerequisite
 	case isNew && cluster.IsAdmissionDenial(err) && slices.ContainsFunc(set.writes, updatesNamespace): // new labels may select other policies
 	default:
 		return judge.Stays
 	}
 	return judge.MayEnd
+}
+
+// hookMayCure reports whether one of the pre hooks may remove the cause of a failed dry run. A plan expects only that a hook deletes the
+// object or adds its kind.
+func (v *previewer) hookMayCure(ctx context.Context, preHooks []hookRun, refusal error, mode purpose) bool {
+	var hooks manifest.Objects
+	for _, h := range preHooks {
+		if !h.object.IsRestoredIn(h.phase) {
+			hooks = append(hooks, h.object)
+		}
+	}
+	switch {
+	case len(hooks) == 0:
+		return false
+	case cluster.IsImmutable(refusal):
+		return v.judge.HookMayDelete(preHooks[0].phase, hooks, v.deployed(ctx))
+	}
+	return mode == forApply || cluster.IsKindMissing(refusal)
 }
 
 // prerequisiteComes reports whether the cause of a failed dry run will be removed: another Unit creates the missing Namespace,

@@ -55,3 +55,17 @@ func (d *Delivery) countAttempts(payloads []driver.PublishedPayload) int {
 	}
 	return 0
 }
+
+// deployedObjects returns the objects and hooks of the last complete delivery, or none if its payload is unavailable. It may fetch.
+func (d *Delivery) deployedObjects(ctx context.Context) manifest.Objects {
+	if d.unit.Previous.Payloads == nil {
+		return nil
+	}
+	for _, payload := range d.unit.Previous.Payloads(ctx) {
+		if payload.Digest == d.history.digest {
+			objects, _ := manifest.Read(payload.Files) // it was read when it was applied
+			return objects
+		}
+	}
+	return nil
+}
