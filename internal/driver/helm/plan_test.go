@@ -81,7 +81,6 @@ func TestPlanSendsDryRuns(t *testing.T) {
 		"invalid with an unknown value": {given: rejected(kubetest.ErrInvalid), chart: configMap("a", "{{ .Values.x }}"), fields: "values: {x: " + expression.Placeholder + "}", want: []string{"WARN    the dry run failed", "apply ConfigMap shop/a", "(not checked)"}},
 		"an immutable field":            {given: rejected(kubetest.ErrImmutable), chart: aTwo, want: []string{"error:", "immutable"}},
 		"immutable, after a hook":       {given: rejected(kubetest.ErrImmutable), chart: aTwo + hookOf("Pod", "clean", "pre-upgrade", ""), want: []string{"WARN    the dry run"}},
-		"a hook gets no dry run":        {given: rejected(kubetest.ErrInvalid), chart: aOne + hookOf("ConfigMap", "b", "pre-upgrade", ""), want: []string{"!WARN"}},
 		"a failure of the server":       {given: rejected(kubetest.ErrInternal), chart: aTwo, want: []string{"WARN    the dry run"}},
 		"a quota":                       {given: rejected(kubetest.ErrQuota), chart: aTwo, want: []string{"WARN    the deployment will probably fail: apply ConfigMap shop/a"}},
 		"a quota that it raises":        {given: rejected(kubetest.ErrQuota), chart: aTwo + manifestOf("ResourceQuota", "name: a", ""), want: []string{"!WARN"}},

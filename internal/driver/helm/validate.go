@@ -136,14 +136,21 @@ func (w write) failedWith(e *effect, err error) judge.Write {
 	return judge.Write{ID: e.ID, Body: w.body, Live: e.live, Edits: slices.Concat(w.Conflicts, w.undone), Err: err}
 }
 
-// tryHook is tryWrite for a hook, which is created anew and gets no dry run. Helm reads a hook only when it runs, so the release may
-// have added its type by then.
+// tryHook is tryWrite for a hook. Helm reads a hook only when it runs, and the release may have added its type or changed a policy by then.
+// So a dry run counts only if it violates the rules of a built-in type. A hook that Helm may apply to a live object gets none, because
+// its manifest need not be complete.
 func (c *comparer) tryHook(ctx context.Context, e *effect) judge.Write {
 	w := judge.Write{ID: e.ID, Body: e.next.Body()}
 	if c.lacksType(e.ID) && !judge.Redefines(c.intent.rawChanges(), e.ID) {
 		c.out.Warn("the hook %s was not checked, and fails unless the cluster gets its kind first", e.ID)
 	}
-	w.Err = c.judge.Precheck(ctx, w)
+	if isCreated := e.RunsOnce() || e.next.HasPolicy(manifest.BeforeCreation); isCreated && !c.judge.MadeUp {
+		w.Err = c.cluster.ValidateNew(ctx, w.Body, c.judge.ClientSide)
+		w.Err = c.judge.Objection(ctx, w)
+	}
+	if !cluster.IsAlwaysInvalid(w.ID, w.Err) {
+		w.Err = c.judge.Precheck(ctx, w)
+	}
 	return w
 }
 
