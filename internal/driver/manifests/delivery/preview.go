@@ -133,10 +133,9 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 		err = v.precheckUpdate(ctx, w, result.Object, err)
 	} else if clash := v.arbiter.FindClash(ctx, w.object.Body(), w.live, w.takeover, err); clash != nil {
 		w.takeover.Fields = append(w.takeover.Fields, clash.Fields...)
-		result.Object = clash.Object
+		result.Object, err = clash.Object, nil
 		result.Conflicts = append(result.Conflicts, clash.Conflicts...)
-		v.recordUpdate(w, result, slices.Concat(undone, clash.Undone))
-		return nil
+		undone = slices.Concat(undone, clash.Undone)
 	}
 	if err != nil {
 		w.Action = diff.Update
