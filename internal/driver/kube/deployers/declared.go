@@ -8,8 +8,10 @@ import (
 	status "helm.sh/helm/v4/pkg/release/common"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -118,4 +120,26 @@ func (f *Finder) deployedBy(n driver.Neighbor, id manifest.ID) ([]manifest.Key, 
 		}
 	}
 	return nil, err
+}
+
+// OtherUnitDeletes reports whether a live object belongs to another Unit that has yet to be deployed, and will then delete it.
+func (f *Finder) OtherUnitDeletes(ctx context.Context, live *unstructured.Unstructured) bool {
+	id := manifest.IDOf(live)
+	release, _ := ReleaseOf(live)
+	deletes := func(n driver.Neighbor) bool {
+		prunes := document.As[bool](n.Spec.Path("delivery", "prune"))
+		isOwner := prunes && slices.Contains(managed.Appliers(live), managed.UnitManager(f.unit.Environment, n.Name))
+		if n.Kind == ReleaseKind {
+			isOwner = releaseOfUnit(n) == release
+		}
+		if !isOwner || n.State == driver.NeighborDeployed {
+			return false
+		}
+		declared, err := f.declaredBy(ctx, n, id)
+		return err == nil && !slices.Contains(declared, id.Key())
+	}
+	if manifest.Protection(live) != "" || !slices.ContainsFunc(f.Neighbors(), deletes) {
+		return false
+	}
+	return f.ReasonToKeep(ctx, live, f.Neighbors(), func(string, ...any) {}) == "" // that Unit's own run has the warnings
 }

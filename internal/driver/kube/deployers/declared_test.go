@@ -107,3 +107,35 @@ func TestRedefiner(t *testing.T) {
 		}
 	}
 }
+
+func TestOtherUnitDeletes(t *testing.T) {
+	t.Parallel()
+	ofRelease := func(name, more string) string {
+		return object("ConfigMap", "settings, namespace: shop, annotations: {meta.helm.sh/release-name: "+name+", meta.helm.sh/release-namespace: shop"+more+"}")
+	}
+	db := func(state driver.NeighborState, manifests string, err error) func(*fixture) {
+		return func(f *fixture) { f.neighbors = f.neighbor("db", state, "", manifests, err) }
+	}
+	dropped := db(driver.NeighborPending, "", nil)
+	for name, c := range map[string]struct {
+		live  string
+		given func(*fixture)
+		want  bool
+	}{
+		"its Unit has dropped it":    {ofRelease("db", ""), dropped, true},
+		"its Unit still declares it": {ofRelease("db", ""), db(driver.NeighborPending, settings, nil), false},
+		"its Unit does not run":      {ofRelease("db", ""), db(driver.NeighborDeployed, "", nil), false},
+		"its chart is broken":        {ofRelease("db", ""), db(driver.NeighborPending, "", errors.New("broken")), false},
+		"it is protected":            {ofRelease("db", ", helm.sh/resource-policy: keep"), dropped, false},
+		"it is of another release":   {ofRelease("cache", ""), dropped, false},
+		"it moves to a third Unit": {ofRelease("db", ""), func(f *fixture) {
+			dropped(f)
+			f.unpublished = f.neighbor("cache", driver.NeighborUnpublished, "", settings, nil)
+		}, false},
+	} {
+		f := newFixture(t, c.given)
+		if got := f.finder().OtherUnitDeletes(t.Context(), f.live(c.live)); got != c.want {
+			t.Errorf("%s: want %t, got %t", name, c.want, got)
+		}
+	}
+}
