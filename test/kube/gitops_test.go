@@ -124,8 +124,7 @@ func TestConflictWithPreviousToolNamesTheRemedy(t *testing.T) {
 		s.deploy(configMap("a", "x: one, old: set"))
 		s.deployWith(tool, configMap("a", "x: one, old: set"))
 		s.set(configMap("a", "x: two"), noWait)
-		planExit := map[string]int{manifestsKind: 0, releaseKind: 1}[s.kind]
-		s.contains(s.preview(planExit), "kustomize-controller still owns fields of ConfigMap NS/a", remedy)
+		s.contains(s.preview(1), "kustomize-controller still owns fields of ConfigMap NS/a", remedy)
 		s.contains(s.converge(1), `.data.x belongs to "kustomize-controller"`, remedy)
 
 		s.run(0, repairAction...)
