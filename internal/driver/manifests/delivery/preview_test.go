@@ -247,6 +247,15 @@ func TestAdoption(t *testing.T) {
 				f.Apply("kubectl", both)
 				f.ownership.Inventory = nil
 			}, then: wantKeys(2)},
+		"a former field fails the dry run, and a read-only plan can still review it": {next: a, plan: "update ConfigMap a", writes: "patch ConfigMap a; apply ConfigMap a",
+			given: func(f *fixture) {
+				f.Apply("kubectl", both)
+				f.Fail("try apply", kubetest.ErrInvalid)
+			}, then: func(f *fixture) {
+				if f.proposal.Resources[0].Predicted == nil {
+					f.t.Error("want a prediction beside the dry run")
+				}
+			}},
 		"a failed takeover": {next: a, plan: "import ConfigMap a", fails: "take over the fields of ConfigMap a", given: func(f *fixture) {
 			f.Apply("kubectl", a)
 			f.Fail("patch", kubetest.ErrInternal)
