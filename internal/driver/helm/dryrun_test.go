@@ -9,7 +9,8 @@ import (
 
 func TestPlanOfAMove(t *testing.T) {
 	first := deployed(bOne, "")
-	byUnit := applied("gitopsctr-dev-other", manifestOf("ConfigMap", "name: a", "data: {x: one, old: set}"))
+	former := manifestOf("ConfigMap", "name: a", "data: {x: one, old: set}")
+	byUnit, byRelease := applied("gitopsctr-dev-other", former), deployedBy("dev/other", former, "releaseName: other")
 	web := func(replicas string) string {
 		return manifestOf("apps/v1 Deployment", "name: web", "spec: {replicas: "+replicas+"}")
 	}
@@ -23,8 +24,10 @@ func TestPlanOfAMove(t *testing.T) {
 	})
 	const taking = "takeOwnership: true"
 	runScenarios(t, planning, map[string]scenario{
-		"a removed field, read-only": {given: given(first, byUnit, readOnly), chart: aOne + bOne, fields: taking, want: []string{"-  old: set"}},
-		"with Helm 3":                {given: given(first, clientSide, byUnit, readOnly), chart: aOne + bOne, fields: taking, want: []string{"-  old: set"}},
+		"a removed field, read-only":      {given: given(first, byUnit, readOnly), chart: aOne + bOne, fields: taking, want: []string{"-  old: set"}},
+		"with Helm 3":                     {given: given(first, clientSide, byUnit, readOnly), chart: aOne + bOne, fields: taking, want: []string{"-  old: set"}},
+		"from another release, read-only": {given: given(first, byRelease, readOnly), chart: aOne + bOne, fields: taking, want: []string{"-  old: set"}},
+		"to a release of Helm 3":          {given: given(first, clientSide, byRelease), chart: aOne + bOne, fields: taking, want: []string{"-  old: set"}},
 		"a field of another tool": {given: given(first, byUnit, applied("other", manifestOf("ConfigMap", "name: a", "data: {old: set}")), readOnly),
 			chart: aOne + bOne, fields: taking, want: []string{"!-  old: set"}},
 		"an autoscaler that stays":             {given: autoscaled, chart: bOne + web("3"), fields: taking, want: []string{"!replicas: 3"}},

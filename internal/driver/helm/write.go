@@ -27,6 +27,7 @@ import (
 // or an earlier deployer of the object has set.
 type writer struct {
 	arbiter *managed.Arbiter
+	spec    spec
 	// serverSide is set if Helm will use server-side apply. Helm keeps a release's apply method, so a release from Helm 3 stays
 	// client-side.
 	serverSide bool
@@ -66,7 +67,7 @@ func newWriter(ctx context.Context, s *liveRelease, in *intent, u driver.Unit, h
 		return !kept(live, in.step)
 	}
 	revision := cmp.Or(in.target, s.history.last())
-	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes, u.Mode, history), next: in.rendering.objects,
+	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes, u.Mode, history), next: in.rendering.objects, spec: s.spec,
 		first:     !s.history.deployedByGitopsctr() && s.takesRelease(u),
 		adoptsAll: !s.history.deployedByGitopsctr() || managed.AdoptsAgain(ctx, u),
 		restores:  in.step == restore, left: map[manifest.Key]bool{}, clashing: map[manifest.Key][]fieldpath.Path{},
@@ -152,15 +153,19 @@ func (wr *writer) adopt(ctx context.Context, body, live *unstructured.Unstructur
 }
 
 // earlierManagers returns the field managers whose fields pass to the release: the KubernetesManifests Units that deployed the
-// object before, and Helm's own client-side entry if the release now uses server-side apply.
+// object before, Helm's entry if that does not stem from the deployed revision, and its client-side entry if the release now uses
+// server-side apply. All releases and their hooks share Helm's manager.
 func (wr *writer) earlierManagers(live *unstructured.Unstructured) (names []string) {
+	_, isDeployed := wr.deployed[manifest.IDOf(live).Key()]
+	isOwn := isDeployed && wr.spec.owns(live)
 	_, inRelease := deployers.ReleaseOf(live) // false for an object that returns from a Unit
 	for _, entry := range managed.Entries(live) {
 		clientSide := entry.Manager == fieldManager && entry.Operation == metav1.ManagedFieldsOperationUpdate
 		byUnit := strings.HasPrefix(entry.Manager, managed.UnitPrefix)
 		inheritsFromUnit := byUnit && (!wr.restores || !inRelease)
+		inheritsFromHelm := entry.Manager == fieldManager && !isOwn
 		becomesServerSide := clientSide && wr.serverSide
-		if inheritsFromUnit || becomesServerSide {
+		if inheritsFromUnit || inheritsFromHelm || becomesServerSide {
 			names = append(names, entry.Manager)
 		}
 	}
