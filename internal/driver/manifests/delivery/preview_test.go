@@ -185,6 +185,10 @@ func TestFailedDryRuns(t *testing.T) {
 			run: plan, plan: "create Job h; update ConfigMap a", says: "may fail too"},
 		"a migration that ran before": {chart: true, deployed: a + migration, given: immutable, next: changed("a") + migration, run: plan, fails: "immutable"},
 		"and does not run again":      {chart: true, deployed: a + migration, given: immutable, next: changed("a") + migration, fails: "immutable"},
+		"no hook makes an update valid": {chart: true, deployed: a, next: changed("a") + migration, fails: "malformed", given: func(f *fixture) {
+			f.Fail("try apply ConfigMap", kubetest.ErrInvalid)
+			f.Fail("try create ConfigMap", kubetest.ErrInvalid)
+		}},
 		"one that is edited": {chart: true, deployed: a + migration, given: immutable, next: changed("a") + strings.Replace(migration, "one", "two", 1),
 			run: plan, plan: "create Job h; update ConfigMap a", says: "may fail too"},
 		"whose hook runs too late": {chart: true, deployed: a, given: immutable, next: changed("a") + job(hook("h", "post-upgrade", ""), "Complete"),

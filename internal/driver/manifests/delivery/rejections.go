@@ -139,7 +139,7 @@ func (v *previewer) prospect(ctx context.Context, set *changeSet, w *write, mode
 		return judge.Ends
 	case isNew && cluster.IsAlwaysInvalid(w.ID, err):
 		return judge.Stays
-	case v.hookMayCure(ctx, set.preHooks, err, mode):
+	case v.hookMayCure(ctx, set.preHooks, w, mode):
 	case cluster.IsMissingPrerequisite(err) && v.peers.unpredictable(): // another Unit may create the prerequisite
 	case isNew && cluster.IsAdmissionDenial(err) && slices.ContainsFunc(set.writes, updatesNamespace): // new labels may select other policies
 	default:
@@ -150,7 +150,8 @@ func (v *previewer) prospect(ctx context.Context, set *changeSet, w *write, mode
 
 // hookMayCure reports whether one of the pre hooks may remove the cause of a failed dry run. A plan expects only that a hook deletes the
 // object or adds its kind.
-func (v *previewer) hookMayCure(ctx context.Context, preHooks []hookRun, refusal error, mode purpose) bool {
+func (v *previewer) hookMayCure(ctx context.Context, preHooks []hookRun, w *write, mode purpose) bool {
+	refusal := w.dryRunErr
 	var hooks manifest.Objects
 	for _, h := range preHooks {
 		if !h.object.IsRestoredIn(h.phase) {
@@ -162,6 +163,8 @@ func (v *previewer) hookMayCure(ctx context.Context, preHooks []hookRun, refusal
 		return false
 	case cluster.IsImmutable(refusal):
 		return v.judge.HookMayDelete(preHooks[0].phase, hooks, v.deployed(ctx))
+	case mode == forApply && cluster.IsAlwaysInvalid(w.ID, refusal): // it may be valid once a hook has deleted the live object
+		return !cluster.IsAlwaysInvalid(w.ID, v.cluster.ValidateNew(ctx, w.object.Body(), false))
 	}
 	return mode == forApply || cluster.IsKindMissing(refusal)
 }
