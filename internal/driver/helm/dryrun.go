@@ -169,7 +169,7 @@ func (c *comparer) predict(e *effect, w write) *unstructured.Unstructured {
 	if managed.ShrinksClaim(w.body, e.live) { // after a rollback, Helm owns a size that the deployed revision does not have
 		unchanged = fieldpath.NewSet()
 	}
-	takeover := managed.Takeover{From: w.earlierManagers, Adoption: w.takeover.Adoption} // its other fields may depend on a dry run
+	takeover := managed.Takeover{From: w.takeover.From, Adoption: w.takeover.Adoption} // its other fields may depend on a dry run
 	after := managed.Predict(w.body, takeover.WithoutRemoved(w.body, e.live), unchanged)
 	// The apply removes a deployed field unless the write still sets it or another manager owns it too.
 	keep := managed.Declared(w.body, own).Union(managed.FieldsOfOthers(e.live, append([]string{fieldManager}, takeover.From...)))

@@ -34,3 +34,11 @@ func TestPlanOfAMove(t *testing.T) {
 		"one that the former Unit will delete": {given: autoscaled, chart: bOne + web("3"), fields: taking, unit: pruning, want: []string{"+  replicas: 3"}},
 	})
 }
+
+// The former Unit would otherwise take Helm's later writes for manual edits, if the move is undone.
+func TestMoveToHelm3TakesTheFormerUnitsFields(t *testing.T) {
+	runScenarios(t, deploying, map[string]scenario{
+		"an equal object": {given: given(deployed(bOne, ""), clientSide, applied("gitopsctr-dev-other", aOne)), chart: aOne + bOne,
+			fields: "takeOwnership: true", want: []string{"wrote: patch ConfigMap shop/a\nwrote: patch ConfigMap shop/a"}},
+	})
+}

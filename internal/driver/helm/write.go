@@ -94,8 +94,6 @@ type write struct {
 	body *unstructured.Unstructured
 	// takeover transfers fields of other managers to Helm before a server-side apply.
 	takeover managed.Takeover
-	// earlierManagers lose all their fields to the release, with either apply method.
-	earlierManagers []string
 	// original is set only for a client-side apply. That apply removes the fields that are in original but not in body.
 	original *unstructured.Unstructured
 	// inherits is set if the object may have fields of a failed revision or of an earlier field manager.
@@ -119,7 +117,7 @@ func (w write) revived(live *unstructured.Unstructured) *fieldpath.Set {
 func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstructured) write {
 	earlierManagers := wr.earlierManagers(live)
 	key := manifest.IDOf(live).Key()
-	w := write{body: body, earlierManagers: earlierManagers, takeover: managed.NewTakeover(fieldManager, earlierManagers, body, live)}
+	w := write{body: body, takeover: managed.NewTakeover(fieldManager, earlierManagers, body, live)}
 	failedWithOtherContent := slices.ContainsFunc(wr.failed[key], func(obj object) bool { return obj.Content != wr.deployed[key].Content })
 	w.inherits = !wr.restores && (len(earlierManagers) > 0 || failedWithOtherContent)
 	wr.adopt(ctx, body, live, &w.takeover)

@@ -75,10 +75,10 @@ func SecretKeys(applied *fieldpath.Set) *fieldpath.Set {
 // Needed reports whether any field changes its owner.
 func (t Takeover) Needed() bool { return len(t.From)+len(t.Fields)+len(t.Adoption.taken) > 0 }
 
-// ClientSide returns the takeover for a client-side apply. That ignores field ownership, so only the adoption remains, which shows
-// later runs that the GitOps tools have lost the object.
+// ClientSide returns the takeover for a client-side apply. That ignores field ownership, so it takes no single fields. The rest shows
+// later runs that the previous deployers and the GitOps tools have lost the object.
 func (t Takeover) ClientSide() Takeover {
-	return Takeover{Manager: t.Manager, Adoption: t.Adoption, clientSide: true}
+	return Takeover{Manager: t.Manager, From: t.From, Adoption: t.Adoption, clientSide: true}
 }
 
 // Owned returns the fields of the manager and of the previous deployers, and the adopted ones.
