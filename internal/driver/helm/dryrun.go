@@ -159,6 +159,9 @@ func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result manag
 // predict computes the result of a write locally, for when the dry run failed or the credentials cannot send one. A field that
 // Helm owns keeps its live value if the write has the same value for it as the deployed revision.
 func (c *comparer) predict(e *effect, w write) *unstructured.Unstructured {
+	if w.original != nil && e.stored != nil {
+		w.body = managed.WithoutDropped(w.body, e.stored.Body())
+	}
 	own := managed.Fields(e.live, fieldManager)
 	deployed := fieldpath.NewSet()  // the fields that the deployed revision sets and Helm still owns
 	unchanged := fieldpath.NewSet() // those of them to which the write gives the same value

@@ -2,6 +2,7 @@ package managed
 
 import (
 	"maps"
+	"reflect"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -31,6 +32,44 @@ func storedForm(body *unstructured.Unstructured) any {
 		return nil
 	}
 	return stored
+}
+
+// WithoutDropped returns a copy of body without the unknown fields that the deployed manifest has too. The server has dropped those from a
+// client-side apply, so their absence is no drift. A new unknown field stays, because the server may be newer than this program.
+func WithoutDropped(body, deployed *unstructured.Unstructured) *unstructured.Unstructured {
+	body = body.DeepCopy()
+	if stored, isKnown := storedForm(body).(map[string]any); isKnown {
+		stored["metadata"] = body.Object["metadata"]
+		removeDropped(body.Object, stored, deployed.Object)
+	}
+	return body
+}
+
+func removeDropped(written, stored, deployed any) {
+	switch written := written.(type) {
+	case map[string]any:
+		kept, _ := stored.(map[string]any)
+		earlier, _ := deployed.(map[string]any)
+		for name, value := range written {
+			if kept[name] == nil && !isEmpty(value) && reflect.DeepEqual(value, earlier[name]) {
+				delete(written, name)
+			}
+			removeDropped(value, kept[name], earlier[name])
+		}
+	case []any:
+		kept, _ := stored.([]any)
+		earlier, _ := deployed.([]any)
+		for i := range min(len(written), len(kept), len(earlier)) {
+			removeDropped(written[i], kept[i], earlier[i])
+		}
+	}
+}
+
+// isEmpty reports whether a JSON value is one that the server may omit from a known field.
+func isEmpty(value any) bool {
+	v := reflect.ValueOf(value)
+	isCollection := v.Kind() == reflect.Map || v.Kind() == reflect.Slice
+	return value == nil || v.IsZero() || (isCollection && v.Len() == 0)
 }
 
 // atomicDefaults are the values that the server adds inside the atomic values of built-in types.
