@@ -227,6 +227,13 @@ func TestAdoption(t *testing.T) {
 				}
 			}}
 	}
+	takenByRelease := func(manifests string) func(*fixture) {
+		return func(f *fixture) {
+			f.Delete("ConfigMap shop/a")
+			f.Apply("helm", object("v1", "ConfigMap", "a, annotations: {meta.helm.sh/release-name: db, meta.helm.sh/release-namespace: shop}", "data: {x: one, z: one}"))
+			f.StoreRelease("db", "deployed", "gitopsctr.io/environment: dev, gitopsctr.io/unit: db", manifests)
+		}
+	}
 	shares := func(given func(*fixture)) row {
 		return row{next: a, writes: "apply ConfigMap a", omits: "applied", then: wantKeys(2), given: func(f *fixture) {
 			f.Apply("gitopsctr-dev-db", both)
@@ -260,6 +267,9 @@ func TestAdoption(t *testing.T) {
 					f.t.Error("want a prediction beside the dry run")
 				}
 			}},
+		"back from a release that has given it up": {deployed: a, given: takenByRelease(""), next: a, plan: "update ConfigMap a",
+			writes: "patch ConfigMap a; apply ConfigMap a", says: "adopted from helm", then: wantKeys(1)},
+		"not from one that has it": {deployed: a, given: takenByRelease(both), next: a, writes: "apply ConfigMap a", then: wantKeys(2)},
 		"a failed takeover": {next: a, plan: "import ConfigMap a", fails: "take over the fields of ConfigMap a", given: func(f *fixture) {
 			f.Apply("kubectl", a)
 			f.Fail("patch", kubetest.ErrInternal)

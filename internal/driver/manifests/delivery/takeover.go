@@ -37,6 +37,8 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 	first := !updated && delivered.Empty() // afterwards, a change by kubectl or Helm is a manual edit
 	if first {
 		from = append(from, tools...)
+	} else if delivered.Empty() && v.returnsFromRelease(ctx, live) {
+		from = append(from, "helm")
 	}
 	t := managed.NewTakeover(v.manager, from, o.Body(), live)
 	if first {
@@ -53,6 +55,15 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 		v.redundantFields(ctx, live, delivered, t.From).Iterate(func(p fieldpath.Path) { t.Fields = append(t.Fields, p.Copy()) })
 	}
 	return t
+}
+
+// returnsFromRelease reports whether a live object has moved to the release of another Unit, which has given it up again or is about to.
+func (v *previewer) returnsFromRelease(ctx context.Context, live *unstructured.Unstructured) bool {
+	owner, err := v.peers.deployers.OwnerOf(live)
+	if err != nil || !owner.Ours { // Helm's fields then stay, or are conflicts
+		return false
+	}
+	return !owner.Current || v.peers.deployers.ReleaseGivesUp(ctx, owner.Release, manifest.IDOf(live))
 }
 
 // redundantFields returns the fields of kubectl and Helm that can pass to the Unit without changing the object: those that
