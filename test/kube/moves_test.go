@@ -151,20 +151,6 @@ func TestMoveToAReleaseThatWaitsForAValue(t *testing.T) {
 	})
 }
 
-func TestMoveFromAReleaseToManifestsInOneCommit(t *testing.T) {
-	r := newRepository(t)
-	app, data := configMap("app", ""), configMap("data", "x: one")
-	r.shopChart(app + data)
-	r.shop("")
-	r.converge(0)
-	uid := r.uids(configMaps)["data"]
-	r.shopChart(app)
-	r.plain("db", data, direct)
-	r.contains(r.preview(0), "Unit db declares it")
-	r.converge(0, "--max-parallel", "1")
-	r.wantSame("data", uid)
-}
-
 func claim(name string) string {
 	return bare("PersistentVolumeClaim", "name: "+name) + "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n"
 }

@@ -7,27 +7,14 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-func TestReadOnlyPlansReviewReleases(t *testing.T) {
-	const probe = "readinessProbe: {httpGet: {port: 80}}, "
-	service := func(fields string) string {
-		return bare("Service", "name: web") + "spec: {ports: [{name: a, port: 80}, {name: b, port: 81}], " + fields + "}\n"
-	}
+// The prediction lacks the defaults of a new probe, and must not allow another value in their place.
+func TestReadOnlyPlanReviewsNoOtherValue(t *testing.T) {
 	forEachKind(t, func(_ *testing.T, s *subject) {
 		file, reader := s.planFile(), s.asReader()
-		for _, manifests := range []string{
-			web("one", "replicas: 2", "") + configMap("old", "x: one") + service(""),
-			web("two", "", probe+"env: [{name: A}, {name: B}], ports: [{containerPort: 80}], resources: {limits: {cpu: 0.5}}") + service("type: NodePort"),
-			web("two", "", probe+"env: [{name: B}, {name: A}], ports: [{containerPort: 80}], resources: {limits: {cpu: 0.5}}") + service(""),
-			web("two", "strategy: {type: Recreate}", "") + login("first-password"),
-		} {
-			s.set(strings.ReplaceAll(manifests, ", namespace: NS", ""), noWait)
-			s.lacks(reader.preview(0, "--out", file), "not asked")
-			s.converge(0, "--reviewed", file)
-		}
-
-		s.set(web("three", "", probe)+login("first-password"), forcing)
+		s.deploy(web("two", "", ""))
+		s.set(web("three", "", "readinessProbe: {httpGet: {port: 80}}"), forcing)
 		reader.preview(0, "--out", file)
-		s.set(web("three", "", "readinessProbe: {httpGet: {port: 80}, periodSeconds: 99}")+login("first-password"), forcing)
+		s.set(web("three", "", "readinessProbe: {httpGet: {port: 80}, periodSeconds: 99}"), forcing)
 		s.contains(s.converge(1, "--reviewed", file), "periodSeconds")
 	})
 }

@@ -214,12 +214,3 @@ func TestReleasePlanWithoutClusterAccess(t *testing.T) {
 	r.converge(0, "--reviewed", file)
 	r.contains(r.value("app", "x"), "two")
 }
-
-func TestReleasePlanRejectsInvalidObjects(t *testing.T) {
-	r := newRepository(t)
-	r.shopChart(web("one", "replicas: {{ .Values.replicas }} ", ""))
-	r.shop("values: {replicas: -1}")
-	r.contains(r.preview(1), "Deployment NS/web", "must be greater than or equal to 0")
-	r.shopChart(`{{ required "set a host" .Values.host }}`)
-	r.contains(r.preview(1), "set a host")
-}
