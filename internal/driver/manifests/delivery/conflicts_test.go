@@ -28,6 +28,10 @@ func TestConflictInAPlan(t *testing.T) {
 		"a value may change":              warns(func(f *fixture) { f.unit.Guessed = []string{"/materialize/values/x"} }),
 		"a producer is deployed first":    warns(func(f *fixture) { f.unit.Upstream.Pending = []string{"db"} }),
 		"no dry run confirms it":          warns(failing("try", kubetest.ErrDenied)),
+		"its other Unit waits, and may give it up": warns(func(f *fixture) {
+			f.Apply("gitopsctr-dev-db", object("v1", "ConfigMap", "a", "data: {x: three}"))
+			f.peer("db", a, "").Waiting = true
+		}),
 		"a rollback": warns(func(f *fixture) {
 			f.Apply("operator", object("v1", "ConfigMap", "a", "data: {x: three}"))
 			f.unit.Mode.RolledBack = true

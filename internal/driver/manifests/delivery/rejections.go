@@ -65,12 +65,17 @@ func (v *previewer) judgeConflict(w *write, mode purpose) error {
 	case w.conflict == nil:
 	case mode == forVerify:
 		v.out.Warn("%v", w.conflict)
-	case mode == forApply, v.answersForConflicts && !w.predicted:
+	case mode == forApply, v.answersForConflicts && !w.predicted && !v.hasWaitingApplier(w):
 		return w.conflict
 	default:
 		v.out.Warn("the deployment will probably fail: %v", w.conflict)
 	}
 	return nil
+}
+
+// hasWaitingApplier reports whether a Unit that waits for a value has applied the object of a write. Its next manifests may lack the object.
+func (v *previewer) hasWaitingApplier(w *write) bool {
+	return slices.ContainsFunc(v.peers.all, func(p *peer) bool { return p.Waiting && slices.Contains(managed.Appliers(w.live), p.manager) })
 }
 
 // answersForConflicts reports whether the planned change alters the manifests, and its deployment will meet the conflicts of today's dry
