@@ -54,11 +54,11 @@ func Repeated(body *unstructured.Unstructured, fields *fieldpath.Set, earlier ..
 }
 
 // Foresees reports whether a prediction changes every field of live that the actual result changes. Tracking fields do not count, nor
-// do fields without an owner, which the server maintains.
+// do fields without an owner or without a live value, which the server fills in.
 func Foresees(live, predicted, actual *unstructured.Unstructured) bool {
 	owned := FieldsOfOthers(live, nil).Leaves().Difference(Tracking(live)).Difference(metadataMaps)
 	missed := selectFields(owned, func(path fieldpath.Path) bool {
-		return !isStatus(path) && !sameAt(live, actual, path) && sameAt(live, predicted, path)
+		return !isStatus(path) && FieldAt(live.Object, path) != nil && !sameAt(live, actual, path) && sameAt(live, predicted, path)
 	})
 	return missed.Empty()
 }
