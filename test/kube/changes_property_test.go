@@ -249,6 +249,7 @@ func (s *storefront) leavesHelm3(before snapshot, e edition) bool {
 }
 
 var (
+	keptForGit       = regexp.MustCompile(`(\w+) \S+/(\S+) stays, since Unit \S+ declares it`)
 	restoringCommand = regexp.MustCompile(`to restore it, run gitopsctr reconcile --environment dev --unit (\S+) --reapply`)
 	approvalCode     = regexp.MustCompile(`set to\s+(\S+:[0-9a-f]{16})`)
 	refusesChange    = regexp.MustCompile(`immutable|updates to statefulset spec|can not be less than`)
@@ -263,6 +264,8 @@ func (s *storefront) checkFailure(output string, turns []turn) {
 	case slices.ContainsFunc(turns, turn.isMistake):
 	case slices.ContainsFunc(turns, func(t turn) bool { return t.immutable }) && refusesChange.MatchString(output):
 	case len(s.byHand) > 0 && strings.Contains(output, `belongs to "kubectl-patch"`):
+	case s.hasProducer && strings.Contains(output, `belongs to "gitopsctr-dev-`) && slices.ContainsFunc(turns, func(t turn) bool { return t.name == "tag" }):
+		// A Unit that waits for its producer still has the objects that leave it, so their new Unit may run too early.
 	default:
 		s.fail("the deployment of valid changes fails")
 	}
@@ -336,6 +339,9 @@ func (s *storefront) restore(revision string, first edition, installed snapshot,
 		return
 	}
 	s.followAdvice(output)
+	for _, kept := range keptForGit.FindAllStringSubmatch(output, -1) { // the source branch still has the move
+		s.tolerated = append(s.tolerated, kept[1]+" "+kept[2]+": is left behind")
+	}
 	live := s.observe()
 	for name, o := range installed {
 		if isHookObject(o) && o.GetKind() != "ConfigMap" && o.GetKind() != "Secret" { // a rollback runs no other upgrade hooks
