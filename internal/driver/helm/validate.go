@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/judge"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 // This file has the judge decide about the changed objects, to find those that the server refuses. Helm applies the other objects all the
@@ -25,7 +26,7 @@ import (
 func (o *operation) newJudge(in *intent) judge.Judge {
 	return judge.Judge{Cluster: o.cluster, Schemas: precheck.NewSchemas(o.cluster), Deployers: o.deployers, RolledBack: o.unit.Mode.RolledBack,
 		MadeUp: in.values.madeUp, ClientSide: !in.writer.serverSide, Pending: o.unit.Upstream.Pending, Deployed: maps.Keys(in.writer.deployed),
-		KubeContext: o.spec.Cluster.KubeContext, Explain: explainRefusal, Warn: o.out.Warn}
+		Planning: o.planning, KubeContext: o.spec.Cluster.KubeContext, Reapply: o.unit.Remedy(remedy.Reapply), Explain: explainRefusal, Warn: o.out.Warn}
 }
 
 // explainRefusal implements judge.Judge.Explain.
@@ -44,7 +45,6 @@ func explainRefusal(id manifest.ID, err error) *driver.Error {
 
 // validatePlan fails a plan if the server will refuse one of its objects or hooks, and notes those that were not checked.
 func (c *comparer) validatePlan(ctx context.Context) error {
-	c.judge.Planning = true
 	err := cluster.Each(ctx, c.intent.writes(), func(e *effect) error {
 		e.tried = c.tryWrite(ctx, e)
 		return nil
@@ -80,7 +80,7 @@ func (c *comparer) validateDeployment(ctx context.Context) error {
 		if verdict.Warning != nil && (c.rolledBack || cluster.IsPolicyDenial(w.Err)) {
 			c.out.Warn("%v", verdict.Warning)
 		}
-		if verdict.Refusal == nil || !c.hookMayCure(ctx, e) {
+		if verdict.Refusal == nil || !c.hookMayCure(ctx, e, w.Err) {
 			return verdict.Refusal
 		}
 		mu.Lock()
@@ -136,14 +136,21 @@ func (w write) failedWith(e *effect, err error) judge.Write {
 	return judge.Write{ID: e.ID, Body: w.body, Live: e.live, Edits: slices.Concat(w.Conflicts, w.undone), Err: err}
 }
 
-// tryHook is tryWrite for a hook, which is created anew and gets no dry run. Helm reads a hook only when it runs, so the release may
-// have added its type by then.
+// tryHook is tryWrite for a hook. Helm reads a hook only when it runs, and the release may have added its type or changed a policy by then.
+// So a dry run counts only if it violates the rules of a built-in type. A hook that Helm may apply to a live object gets none, because
+// its manifest need not be complete.
 func (c *comparer) tryHook(ctx context.Context, e *effect) judge.Write {
 	w := judge.Write{ID: e.ID, Body: e.next.Body()}
 	if c.lacksType(e.ID) && !judge.Redefines(c.intent.rawChanges(), e.ID) {
 		c.out.Warn("the hook %s was not checked, and fails unless the cluster gets its kind first", e.ID)
 	}
-	w.Err = c.judge.Precheck(ctx, w)
+	if isCreated := e.RunsOnce() || e.next.HasPolicy(manifest.BeforeCreation); isCreated && !c.judge.MadeUp {
+		w.Err = c.cluster.ValidateNew(ctx, w.Body, c.judge.ClientSide)
+		w.Err = c.judge.Objection(ctx, w)
+	}
+	if !cluster.IsAlwaysInvalid(w.ID, w.Err) {
+		w.Err = c.judge.Precheck(ctx, w)
+	}
 	return w
 }
 
@@ -168,7 +175,7 @@ func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.V
 // mayEnd reports whether an objection may be gone when Helm writes the object, for a reason that the judge does not know.
 func (c *comparer) mayEnd(e *effect, err error) bool {
 	if c.judge.Planning {
-		hookMayDelete := cluster.IsImmutable(err) && c.intent.hasPreHook()
+		hookMayDelete := cluster.IsImmutable(err) && c.hookMayDelete()
 		awaitsValue := len(c.intent.values.unknown) > 0 && len(e.next.unknown) > 0 // without a producer, such fields are only generated
 		valueMayCure := awaitsValue && cluster.IsInvalid(err) && !c.judge.FailsAnyway(err)
 		return hookMayDelete || valueMayCure || cluster.IsNamespaceMissing(err) // another Unit may create the Namespace
@@ -186,11 +193,25 @@ func (c *comparer) mayEnd(e *effect, err error) bool {
 }
 
 // hookMayCure reports whether a pre hook may remove the cause of a refusal, for example by deleting the object or upgrading its CRD.
-func (c *comparer) hookMayCure(ctx context.Context, e *effect) bool {
-	if !c.intent.hasPreHook() {
+func (c *comparer) hookMayCure(ctx context.Context, e *effect, refusal error) bool {
+	if !c.intent.hasPreHook() || (cluster.IsImmutable(refusal) && !c.hookMayDelete()) {
 		return false
 	}
 	return !cluster.IsAlwaysInvalid(e.ID, c.cluster.ValidateNew(ctx, c.spec.owned(e.next.Body()), c.judge.ClientSide))
+}
+
+// hookMayDelete reports whether a pre hook of the step may delete an object whose immutable field changes.
+func (c *comparer) hookMayDelete() bool {
+	var next, deployed manifest.Objects
+	for _, hook := range c.intent.rendering.hooks {
+		next = append(next, hook.Object)
+	}
+	for _, e := range c.intent.effects {
+		if e.storedHook != nil {
+			deployed = append(deployed, e.storedHook.Object)
+		}
+	}
+	return c.judge.HookMayDelete(manifest.Phase("pre-"+c.intent.step), next, deployed)
 }
 
 // hasPreHook reports whether the chart has a hook that runs before the step's writes. The settings that a rollback restores do not count.

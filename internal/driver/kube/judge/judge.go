@@ -5,7 +5,7 @@
 // package precheck. A dry run sees the cluster as it is, so the second step asks whether the deployment removes the cause of that
 // objection, and gives the [Verdict].
 //
-// The package does not know the order in which a tool writes, nor its hooks. A driver passes what follows from those as a [Prospect].
+// The package does not know the order in which a tool writes, nor when its hooks run. A driver passes what follows from those as a [Prospect].
 package judge
 
 import (
@@ -26,6 +26,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/forbidden"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 // A Judge judges the writes of one plan or deployment. It is safe for concurrent use.
@@ -50,6 +51,8 @@ type Judge struct {
 	Deployed iter.Seq[manifest.Key]
 	// KubeContext names the cluster in a printed command. It may be "".
 	KubeContext string
+	// Reapply is the remedy that overwrites the manual edits of the Unit's objects.
+	Reapply remedy.Remedy
 	// Explain returns the error of a failed write, with the remedy that names the settings of the Unit's kind.
 	Explain func(manifest.ID, error) *driver.Error
 	Warn    func(format string, args ...any)

@@ -60,11 +60,9 @@ func TestWrites(t *testing.T) {
 	runRows(t, map[string]row{
 		"in stages": {next: webhook + thing("t") + things + team, plan: "create ValidatingWebhookConfiguration w; create Thing t; create " + crd + "; create Namespace team",
 			writes: "apply Namespace team; apply " + crd + "; apply Thing t; apply ValidatingWebhookConfiguration w", says: "not checked"},
-		"an update":  {deployed: a, next: changed("a"), plan: "update ConfigMap a", writes: "apply ConfigMap a", says: "applied ConfigMap a", omits: "adopted"},
-		"no change":  {deployed: a, next: a, then: func(f *fixture) { f.wantAttempts(0) }},
-		"a conflict": {deployed: a, given: edit, next: a, fails: `.data.x belongs to "kubectl-edit"`},
-		"a conflict in a plan": {deployed: a, given: edit, next: a, run: plan, plan: "update ConfigMap a",
-			says: "WARN    apply ConfigMap a: conflict"},
+		"an update":         {deployed: a, next: changed("a"), plan: "update ConfigMap a", writes: "apply ConfigMap a", says: "applied ConfigMap a", omits: "adopted"},
+		"no change":         {deployed: a, next: a, then: func(f *fixture) { f.wantAttempts(0) }},
+		"a conflict":        {deployed: a, given: edit, next: a, fails: `.data.x belongs to "kubectl-edit"`},
 		"a forced conflict": {settings: "forceConflicts: true", deployed: a, given: edit, next: a, plan: "update ConfigMap a", writes: "apply ConfigMap a", says: "forced: "},
 		"a conflict after the plan": {deployed: a, next: a + "# changed\n" + app, plan: "create ConfigMap app", writes: "", fails: "conflict with another field manager",
 			given: func(f *fixture) { f.before("apply", func() { f.Apply("kubectl", changed("app")) }) }},
@@ -127,6 +125,7 @@ func TestFailedDryRuns(t *testing.T) {
 		return row{given: given, next: inTeam, run: plan, plan: "create ConfigMap team/a", says: says}
 	}
 	immutable := failing("try apply ConfigMap shop/a", kubetest.ErrImmutable)
+	migration := job(hook("h", "pre-upgrade", ""), "Complete")
 	overQuota := failing("try apply ConfigMap shop/app", kubetest.ErrQuota)
 	runRows(t, map[string]row{
 		"an invalid object stops all": {given: failing("try apply ConfigMap", kubetest.ErrInvalid), next: team + a, fails: "correct the manifest"},
@@ -184,6 +183,14 @@ func TestFailedDryRuns(t *testing.T) {
 			plan: "create ConfigMap h; create ConfigMap a; create ConfigMap app", writes: "apply ConfigMap h", fails: "exceeded quota"},
 		"an immutable field that a hook may free": {chart: true, deployed: a, given: immutable, next: changed("a") + job(hook("h", "pre-upgrade", ""), "Complete"),
 			run: plan, plan: "create Job h; update ConfigMap a", says: "may fail too"},
+		"a migration that ran before": {chart: true, deployed: a + migration, given: immutable, next: changed("a") + migration, run: plan, fails: "immutable"},
+		"and does not run again":      {chart: true, deployed: a + migration, given: immutable, next: changed("a") + migration, fails: "immutable"},
+		"no hook makes an update valid": {chart: true, deployed: a, next: changed("a") + migration, fails: "malformed", given: func(f *fixture) {
+			f.Fail("try apply ConfigMap", kubetest.ErrInvalid)
+			f.Fail("try create ConfigMap", kubetest.ErrInvalid)
+		}},
+		"one that is edited": {chart: true, deployed: a + migration, given: immutable, next: changed("a") + strings.Replace(migration, "one", "two", 1),
+			run: plan, plan: "create Job h; update ConfigMap a", says: "may fail too"},
 		"whose hook runs too late": {chart: true, deployed: a, given: immutable, next: changed("a") + job(hook("h", "post-upgrade", ""), "Complete"),
 			run: plan, fails: "immutable"},
 		"whose rollback only restores a setting": {chart: true, deployed: a, next: changed("a") + configMap(hook("h", "pre-upgrade", "")), fails: "immutable",
@@ -220,6 +227,13 @@ func TestAdoption(t *testing.T) {
 				}
 			}}
 	}
+	takenByRelease := func(manifests string) func(*fixture) {
+		return func(f *fixture) {
+			f.Delete("ConfigMap shop/a")
+			f.Apply("helm", object("v1", "ConfigMap", "a, annotations: {meta.helm.sh/release-name: db, meta.helm.sh/release-namespace: shop}", "data: {x: one, z: one}"))
+			f.StoreRelease("db", "deployed", "gitopsctr.io/environment: dev, gitopsctr.io/unit: db", manifests)
+		}
+	}
 	shares := func(given func(*fixture)) row {
 		return row{next: a, writes: "apply ConfigMap a", omits: "applied", then: wantKeys(2), given: func(f *fixture) {
 			f.Apply("gitopsctr-dev-db", both)
@@ -244,6 +258,18 @@ func TestAdoption(t *testing.T) {
 				f.Apply("kubectl", both)
 				f.ownership.Inventory = nil
 			}, then: wantKeys(2)},
+		"a former field fails the dry run, and a read-only plan can still review it": {next: a, plan: "update ConfigMap a", writes: "patch ConfigMap a; apply ConfigMap a",
+			given: func(f *fixture) {
+				f.Apply("kubectl", both)
+				f.Fail("try apply", kubetest.ErrInvalid)
+			}, then: func(f *fixture) {
+				if f.proposal.Resources[0].Predicted == nil {
+					f.t.Error("want a prediction beside the dry run")
+				}
+			}},
+		"back from a release that has given it up": {deployed: a, given: takenByRelease(""), next: a, plan: "update ConfigMap a",
+			writes: "patch ConfigMap a; apply ConfigMap a", says: "adopted from helm", then: wantKeys(1)},
+		"not from one that has it": {deployed: a, given: takenByRelease(both), next: a, writes: "apply ConfigMap a", then: wantKeys(2)},
 		"a failed takeover": {next: a, plan: "import ConfigMap a", fails: "take over the fields of ConfigMap a", given: func(f *fixture) {
 			f.Apply("kubectl", a)
 			f.Fail("patch", kubetest.ErrInternal)

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 // A rejectedError lists the manifests that the server refuses.
@@ -29,7 +30,7 @@ func (d *Delivery) newJudge() judge.Judge {
 	madeUp := len(d.unit.MadeUp) > 0 || len(expression.Placeholders(d.unit.Spec)) > 0
 	return judge.Judge{Cluster: d.cluster, Schemas: precheck.NewSchemas(d.cluster), Deployers: d.peers.deployers, RolledBack: d.unit.Mode.RolledBack,
 		MadeUp: madeUp, Recreates: d.spec.Delivery.Recreate, Pending: d.unit.Upstream.Pending, Deployed: maps.Keys(d.history.owned),
-		KubeContext: d.spec.Delivery.KubeContext, Warn: d.out.Warn,
+		KubeContext: d.spec.Delivery.KubeContext, Reapply: d.unit.Remedy(remedy.Reapply), Warn: d.out.Warn,
 		Explain: func(id manifest.ID, err error) *driver.Error { return applyError(d.spec, id, err) }}
 }
 
@@ -40,12 +41,7 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 	var rejections []error
 	for _, w := range set.writes {
 		w.redefined = judge.Redefines(changes, w.ID)
-		switch {
-		case w.conflict != nil && mode == forApply:
-			rejections = append(rejections, w.conflict)
-		case w.conflict != nil:
-			v.out.Warn("%v", w.conflict)
-		}
+		rejections = append(rejections, v.judgeConflict(w, mode))
 		switch {
 		case w.dryRunErr == nil:
 		case mode == forVerify:
@@ -61,6 +57,33 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 		return &rejectedError{err}
 	}
 	return nil
+}
+
+// judgeConflict returns the conflict of a write if that stops the operation, and otherwise warns about it.
+func (v *previewer) judgeConflict(w *write, mode purpose) error {
+	switch {
+	case w.conflict == nil:
+	case mode == forVerify:
+		v.out.Warn("%v", w.conflict)
+	case mode == forApply, v.answersForConflicts && !w.predicted && !v.hasWaitingApplier(w):
+		return w.conflict
+	default:
+		v.out.Warn("the deployment will probably fail: %v", w.conflict)
+	}
+	return nil
+}
+
+// hasWaitingApplier reports whether a Unit that waits for a value has applied the object of a write. Its next manifests may lack the object.
+func (v *previewer) hasWaitingApplier(w *write) bool {
+	return slices.ContainsFunc(v.peers.all, func(p *peer) bool { return p.Waiting && slices.Contains(managed.Appliers(w.live), p.manager) })
+}
+
+// answersForConflicts reports whether the planned change alters the manifests, and its deployment will meet the conflicts of today's dry
+// run. A producer may release the field first, and its next value may be the live one. A rollback must go on for the other Units.
+func (d *Delivery) answersForConflicts() bool {
+	u := d.unit
+	awaitsProducer := len(u.Guessed)+len(u.Unknown)+len(u.Upstream.Pending) > 0
+	return d.rendersAgain() && !awaitsProducer && !u.Mode.RolledBack
 }
 
 // judgeDryRun returns the error of a write's failed dry run if the apply would fail too. Otherwise it returns nil, and notes that
@@ -116,19 +139,39 @@ func (v *previewer) prospect(ctx context.Context, set *changeSet, w *write, mode
 	updatesNamespace := func(other *write) bool {
 		return other.IsNamespace() && other.Name == w.Namespace && other.Action == diff.Update
 	}
-	hasPreHook := slices.ContainsFunc(set.preHooks, func(h hookRun) bool { return !h.object.IsRestoredIn(h.phase) })
 	switch {
 	case (mode == forPlan || isNew) && v.prerequisiteComes(ctx, w):
 		return judge.Ends
 	case isNew && cluster.IsAlwaysInvalid(w.ID, err):
 		return judge.Stays
-	case hasPreHook && (mode == forApply || cluster.IsKindMissing(err) || cluster.IsImmutable(err)): // a hook may remove the cause
+	case v.hookMayCure(ctx, set.preHooks, w, mode):
 	case cluster.IsMissingPrerequisite(err) && v.peers.unpredictable(): // another Unit may create the prerequisite
 	case isNew && cluster.IsAdmissionDenial(err) && slices.ContainsFunc(set.writes, updatesNamespace): // new labels may select other policies
 	default:
 		return judge.Stays
 	}
 	return judge.MayEnd
+}
+
+// hookMayCure reports whether one of the pre hooks may remove the cause of a failed dry run. A plan expects only that a hook deletes the
+// object or adds its kind.
+func (v *previewer) hookMayCure(ctx context.Context, preHooks []hookRun, w *write, mode purpose) bool {
+	refusal := w.dryRunErr
+	var hooks manifest.Objects
+	for _, h := range preHooks {
+		if !h.object.IsRestoredIn(h.phase) {
+			hooks = append(hooks, h.object)
+		}
+	}
+	switch {
+	case len(hooks) == 0:
+		return false
+	case cluster.IsImmutable(refusal):
+		return v.judge.HookMayDelete(preHooks[0].phase, hooks, v.deployed(ctx))
+	case mode == forApply && cluster.IsAlwaysInvalid(w.ID, refusal): // it may be valid once a hook has deleted the live object
+		return !cluster.IsAlwaysInvalid(w.ID, v.cluster.ValidateNew(ctx, w.object.Body(), false))
+	}
+	return mode == forApply || cluster.IsKindMissing(refusal)
 }
 
 // prerequisiteComes reports whether the cause of a failed dry run will be removed: another Unit creates the missing Namespace,
