@@ -31,7 +31,7 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	analysis.BaseImages = baseImages(files.dockerfile, bases)
 	untagged := untaggedInputs{source: spec.Source, files: files}
 	analysis.ExternalInputs = func() []driver.Part {
-		return untagged.withIgnoreFile(externalInputs(path.Clean(spec.Source.Path), files, s.Tree))
+		return untagged.withIgnoreFile(s.Tree, externalInputs(path.Clean(spec.Source.Path), files, s.Tree))
 	}
 	analysis.UntaggedInputs = func() string { return untagged.describe(s.Tree) }
 	analysis.Files = func() driver.FileUsage { return fileUsage(s.Tree, files) }

@@ -90,14 +90,14 @@ func (c hashCoverage) covers(name string) bool {
 
 // inInputHash reports whether source.inputs or source.extraInputs selects a file, or anything in a directory.
 func (c hashCoverage) inInputHash(name string) bool {
-	return selects(c.source, name, isFile(c.tree, name))
+	return selects(c.source, name, isFile(c.tree, name), mayMatch)
 }
 
 // selects is inInputHash for a path whose type is known.
-func selects(source resource.Source, name string, nameIsFile bool) bool {
+func selects(source resource.Source, name string, nameIsFile bool, matches componentMatcher) bool {
 	selectedBy := func(dir string, patterns []string) bool {
 		return slices.ContainsFunc(patterns, func(pattern string) bool {
-			return patternSelects(splitPath(path.Join(dir, pattern)), splitPath(name), nameIsFile)
+			return patternSelects(splitPath(path.Join(dir, pattern)), splitPath(name), nameIsFile, matches)
 		})
 	}
 	inputs := source.Inputs

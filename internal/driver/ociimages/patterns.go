@@ -9,7 +9,7 @@ import (
 // patternSelects reports whether a glob pattern selects a file, or anything in a directory. Both are given as their path
 // components. For example, src/*.go selects the file src/main.go and the directory src. The root directory counts as selected only
 // if the pattern is empty or starts with "**".
-func patternSelects(pattern, name []string, nameIsFile bool) bool {
+func patternSelects(pattern, name []string, nameIsFile bool, matches componentMatcher) bool {
 	switch {
 	case len(pattern) == 0:
 		return true // selecting a directory selects its content
@@ -18,21 +18,23 @@ func patternSelects(pattern, name []string, nameIsFile bool) bool {
 	case len(name) == 0:
 		return pattern[0] == "**"
 	case pattern[0] == "**": // it matches no component, or the first one and possibly more
-		return patternSelects(pattern[1:], name, nameIsFile) || patternSelects(pattern, name[1:], nameIsFile)
-	case !componentMatches(pattern[0], name[0]):
+		return patternSelects(pattern[1:], name, nameIsFile, matches) || patternSelects(pattern, name[1:], nameIsFile, matches)
+	case !matches(pattern[0], name[0]):
 		return false
 	case len(name) == 1 && !nameIsFile:
 		return true // the rest of the pattern selects something in this directory
 	}
-	return patternSelects(pattern[1:], name[1:], nameIsFile)
+	return patternSelects(pattern[1:], name[1:], nameIsFile, matches)
 }
 
-// componentMatches reports whether one component of a pattern matches one of a path. A path from a Dockerfile may have wildcards
-// itself, and such a component is assumed to match. Otherwise an invalid pattern matches nothing.
-func componentMatches(pattern, name string) bool {
-	if hasWildcard(name) {
-		return true
-	}
+// A componentMatcher reports whether one component of a pattern matches one of a path.
+type componentMatcher func(pattern, name string) bool
+
+// mayMatch is the componentMatcher for a path from a Dockerfile. That may have wildcards itself, and such a component is assumed to match.
+func mayMatch(pattern, name string) bool { return hasWildcard(name) || matchesName(pattern, name) }
+
+// matchesName is the componentMatcher for the path of a file, such as pages/[id].tsx. An invalid pattern matches nothing.
+func matchesName(pattern, name string) bool {
 	matched, err := path.Match(pattern, name)
 	return err == nil && matched
 }

@@ -23,13 +23,15 @@ type untaggedInputs struct {
 	files  buildFiles
 }
 
-// withIgnoreFile adds the root's .dockerignore to the external inputs of a Unit, unless its tag covers that file.
-func (u untaggedInputs) withIgnoreFile(parts []driver.Part) []driver.Part {
+// withIgnoreFile adds the root's .dockerignore to the external inputs of a Unit, unless its tag covers that file. The rules of every
+// other tree are applied to the files of this one, so that a new ignored file does not count as an edit of the rules.
+func (u untaggedInputs) withIgnoreFile(tree driver.Tree, parts []driver.Part) []driver.Part {
 	isListed := slices.ContainsFunc(parts, func(p driver.Part) bool { return p.Path == rootIgnoreFile })
-	if u.files.context != "." || isListed || selects(u.source, rootIgnoreFile, true) {
+	if u.files.context != "." || isListed || selects(u.source, rootIgnoreFile, true, matchesName) {
 		return parts
 	}
-	return append(parts, driver.Part{Path: rootIgnoreFile, Name: "file " + rootIgnoreFile, Relevant: u.leftOut, Untagged: true})
+	leftOut := func(rules driver.Tree) string { return u.leftOut(tree, rules) }
+	return append(parts, driver.Part{Path: rootIgnoreFile, Name: "file " + rootIgnoreFile, Relevant: leftOut, Untagged: true})
 }
 
 // describe returns a text that is equal for two trees with the same tag if they give the same image.
@@ -48,7 +50,7 @@ func (u untaggedInputs) describe(tree driver.Tree) string {
 		}
 	}
 	if u.files.context == "." {
-		text.WriteString(u.leftOut(tree))
+		text.WriteString(u.leftOut(tree, tree))
 	}
 	return text.String()
 }
@@ -66,7 +68,7 @@ func (u untaggedInputs) copiedPaths(tree driver.Tree) (names []string) {
 // isOwn reports whether the input hash or an external input covers a file, or anything in a directory.
 func (u untaggedInputs) isOwn(inputs dockerfile.Inputs, name string, nameIsFile bool) bool {
 	dir := path.Clean(u.source.Path)
-	return selects(u.source, name, nameIsFile) || slices.ContainsFunc(inputs.Sources, func(source dockerfile.Operand) bool {
+	return selects(u.source, name, nameIsFile, matchesName) || slices.ContainsFunc(inputs.Sources, func(source dockerfile.Operand) bool {
 		return isExternal(dir, source.Text) && (isWithin(source.Text, name) || isWithin(name, source.Text))
 	})
 }
@@ -80,12 +82,12 @@ func (u untaggedInputs) isLinked(tree driver.Tree, name string) bool {
 	return exists && target != name && !followsSource
 }
 
-// leftOut lists the Unit's files that the Dockerfile would copy and the ignore rules of a root context leave out. Rules for the files
-// of other Units so build no image.
-func (u untaggedInputs) leftOut(tree driver.Tree) string {
+// leftOut lists the Unit's files in tree that the Dockerfile would copy from a root context, and that the ignore file in rules leaves
+// out. Rules for the files of other Units so build no image.
+func (u untaggedInputs) leftOut(tree, rules driver.Tree) string {
 	inputs, _ := u.files.readInputs(tree) // the build reports a missing or invalid Dockerfile
 	sources := slices.Concat(inputs.Sources, inputs.ComputedSources)
-	ignored := ignoreRules(tree, u.files)
+	ignored := ignoreRules(rules, u.files)
 	var text strings.Builder
 	var walk func(dir string)
 	walk = func(dir string) {

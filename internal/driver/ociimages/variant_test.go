@@ -110,6 +110,24 @@ func TestVariantOfTheTag(t *testing.T) {
 	}
 }
 
+// A release may add an ignored file while another commit edits the rules of another Unit.
+func TestRootIgnoreFileIsComparedOnTheSameFiles(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, nil)
+	u := f.unit("{source: {path: app}, build: {dockerfile: app/Dockerfile, platform: linux/amd64}}")
+	tree := func(rules, file string) sourceTree {
+		return sourceTree{fstest.MapFS{"app/Dockerfile": {Data: []byte("FROM scratch\nCOPY app /x")}, file: {}, ".dockerignore": {Data: []byte(rules)}}}
+	}
+	before := tree("**/*_test.go", "app/main.go")
+	for rules, want := range map[string]bool{"**/*_test.go\nweb": false, "web": true} {
+		after := tree(rules, "app/fix_test.go")
+		relevant := ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: after}).ExternalInputs()[0].Relevant
+		if got := relevant(before) != relevant(after); got != want {
+			t.Errorf("%q: want a change: %t, got %q and %q", rules, want, relevant(before), relevant(after))
+		}
+	}
+}
+
 func TestRootIgnoreFileCountsByTheFilesThatItLeavesOut(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -126,6 +144,8 @@ func TestRootIgnoreFileCountsByTheFilesThatItLeavesOut(t *testing.T) {
 		{"an extra input", "path: app, extraInputs: [lib]", ".", "lib/log.go", true},
 		{"a file outside source.inputs", "path: app, inputs: ['*.go']", "app", "**/*.md", false},
 		{"a source at the root", "path: ., inputs: ['app/**']", "app", "**/*.md", true},
+		{"a file of another Unit with brackets in its name", "path: ., inputs: ['**/*.go']", ".", "web", false},
+		{"a file of the Unit with brackets in its name", "path: ., inputs: ['**/*.tsx']", ".", "web", true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -133,7 +153,7 @@ func TestRootIgnoreFileCountsByTheFilesThatItLeavesOut(t *testing.T) {
 			u := f.unit("{source: {" + tt.source + "}, build: {dockerfile: app/Dockerfile, platform: linux/amd64}}")
 			describe := func(rule string) (relevant, untagged string) {
 				tree := sourceTree{fstest.MapFS{"app/Dockerfile": {Data: []byte("FROM scratch\nCOPY " + tt.copied + " /x")}, "app/main.go": {},
-					"app/mail.md": {}, "lib/log.go": {}, "web/notes.txt": {}, ".dockerignore": {Data: []byte(rule)}}}
+					"app/mail.md": {}, "lib/log.go": {}, "web/notes.txt": {}, "web/[id].tsx": {}, ".dockerignore": {Data: []byte(rule)}}}
 				analysis := ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: tree})
 				parts := analysis.ExternalInputs()
 				return parts[len(parts)-1].Relevant(tree), analysis.UntaggedInputs()
