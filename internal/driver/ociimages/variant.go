@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // revisionLabel is the label with the commit that an image was built from.
@@ -59,7 +60,7 @@ func (p *publisher) lookUpVariant(ctx context.Context, tag string) []lookup {
 }
 
 // isTagOutdated reports whether the usual tag holds an image that was built from other untagged inputs, given their present hash. An
-// image is trusted if its label names no commit of the repository.
+// image is trusted if its label names no commit of the repository, or if the account may not read it.
 func (p *publisher) isTagOutdated(ctx context.Context, inputs string) bool {
 	l := p.firstWithImage()
 	if l == nil {
@@ -69,6 +70,11 @@ func (p *publisher) isTagOutdated(ctx context.Context, inputs string) bool {
 		return false
 	}
 	revision, err := p.revisionOf(ctx, *l)
+	if registry.IsRefusal(err) { // an account that pushes need not be allowed to download blobs
+		p.warn(l.target.Repository.At(l.digest) + " is reused although an edit behind a link, of a mode or of .dockerignore may be missing, " +
+			"because this account may not read its label; allow it to pull from " + l.target.Repository.Text)
+		return false
+	}
 	if err != nil {
 		l.fail(p.access.Error("read "+l.target.Repository.At(l.digest), l.target.Repository, err))
 		return false

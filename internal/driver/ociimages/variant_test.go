@@ -3,6 +3,7 @@ package ociimages_test
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -107,6 +108,38 @@ func TestVariantOfTheTag(t *testing.T) {
 				t.Errorf("want no drift, got %q, %v", drift.Text, err)
 			}
 		})
+	}
+}
+
+// Some accounts may push an image and look up its tag, but download no blob, which the label is in.
+func TestImageWithAnUnreadableLabel(t *testing.T) {
+	t.Parallel()
+	for status, wantTrust := range map[int]bool{http.StatusForbidden: true, http.StatusUnauthorized: true, http.StatusBadRequest: false} {
+		image, digest := randomImage(t)
+		f := newFixture(t, nil)
+		s := newServer(t, func(w http.ResponseWriter, r *http.Request) bool {
+			refuses := r.Method == http.MethodGet && strings.Contains(r.URL.Path, "/blobs/sha256:")
+			if refuses {
+				w.WriteHeader(status)
+			}
+			return refuses
+		})
+		if err := remote.Write(s.ref("app").Tag(tag), image); err != nil {
+			t.Fatal(err)
+		}
+		u := f.with("{app: {type: registry, repository: " + s.Host + "/app}}")
+		u.Checkout.UntaggedInputs = func(context.Context, string) (string, error) { return strings.Repeat("a", 64), nil }
+		result, err := f.reconcile(u)
+		if (err == nil) != wantTrust || f.built() {
+			t.Fatalf("%d: want no build, and success: %t, got %v", status, wantTrust, err)
+		}
+		if !wantTrust {
+			continue
+		}
+		got := result.Artifacts["containers"].Path("images", "app", "uri").Str()
+		if got != s.Host+"/app@"+digest || !strings.Contains(strings.Join(result.Warnings, "\n"), "may not read its label") {
+			t.Errorf("%d: want the image %s and a warning, got %s and %q", status, digest, got, result.Warnings)
+		}
 	}
 }
 

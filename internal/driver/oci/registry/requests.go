@@ -120,6 +120,11 @@ func (s *Session) describeDigest(ctx context.Context, r Repository, digest strin
 
 func isNotFound(err error) bool { return hasStatus(err, http.StatusNotFound) }
 
+// IsRefusal reports whether a registry has refused a request for lack of a login or a permission.
+func IsRefusal(err error) bool {
+	return hasStatus(err, http.StatusUnauthorized) || hasStatus(err, http.StatusForbidden)
+}
+
 func hasStatus(err error, status int) bool {
 	var response *transport.Error
 	return errors.As(err, &response) && response.StatusCode == status
