@@ -26,7 +26,8 @@ func Digest(drivers driver.Registry, u Unit, tree *source.Index) string {
 }
 
 // ExternalChanges identifies the changes of a Unit between two commits that its input hash does not show. It returns the path and both
-// contents of each local module and link target that differs, sorted. If the commit from is lost, its ID stands for its contents.
+// contents of each local module and link target that differs, sorted. If the commit from is lost, its ID stands for the contents of
+// those that the Unit still has.
 func (c *Comparer) ExternalChanges(ctx context.Context, u Unit, from, to string) (changes []string, _ error) {
 	if from == to {
 		return nil, nil
@@ -37,6 +38,9 @@ func (c *Comparer) ExternalChanges(ctx context.Context, u Unit, from, to string)
 	}
 	before, parts, err := c.externalSince(ctx, u, from, after)
 	if errors.Is(err, gitstate.ErrNoCommit) {
+		if len(driver.Tagged(c.External(u, after))) == 0 { // as in SameExternal
+			return nil, nil
+		}
 		return []string{from}, nil
 	}
 	if err != nil || len(parts) == 0 {

@@ -116,8 +116,16 @@ func TestEditsOfExternalInputs(t *testing.T) {
 	if names, err := files.ChangedExternal(t.Context(), plain, without, latest); err != nil || len(names) > 0 || analyses != 1 {
 		t.Errorf("want no change and one analysis, got %q, %v and %d", names, err, analyses)
 	}
+
+	// A lost commit is in the ID of a plan only if the Unit has inputs such as local modules.
+	lost := strings.Repeat("ab", 20)
+	for to, want := range map[string]string{first: lost, without: ""} {
+		if changes, err := files.ExternalChanges(t.Context(), plain, lost, to); err != nil || strings.Join(changes, " ") != want {
+			t.Errorf("want the changes %q since a lost commit, got %q and %v", want, changes, err)
+		}
+	}
 	plain.Kind = "Command"
-	if _, err := files.ChangedExternal(t.Context(), plain, strings.Repeat("ab", 20), latest); err != nil {
+	if _, err := files.ChangedExternal(t.Context(), plain, lost, latest); err != nil {
 		t.Errorf("want a lost commit not to be read, got %v", err)
 	}
 }
