@@ -2,11 +2,13 @@ package helm
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
 	"strings"
 
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	status "helm.sh/helm/v4/pkg/release/common"
 	release "helm.sh/helm/v4/pkg/release/v1"
 	"sigs.k8s.io/yaml"
@@ -41,7 +43,7 @@ func (o *operation) keepPasswords(ctx context.Context, in *intent) error {
 			"set a password again if it was rotated since: %v", wording.Some(names, 5), in.target.Version, err)
 		return ctx.Err()
 	}
-	target, err := o.withLookups(in.target, now)
+	target, err := o.withLookups(ctx, in.target, now)
 	if err != nil {
 		return err
 	}
@@ -81,20 +83,51 @@ func (o *operation) renderTarget(ctx context.Context, in *intent) (now *renderin
 			return nil, err
 		}
 	}
-	quiet := &renderer{liveRelease: o.liveRelease, parser: o.parser, out: o.out, rolledBack: true, unattended: true}
-	if now, err = quiet.render(ctx, upgrade, loaded, in.values); err == nil && now.hidesLookups {
+	if now, err = o.quietRenderer().render(ctx, upgrade, loaded, in.values); err == nil && now.hidesLookups {
 		return nil, errors.New("it parses or checks the data of a Secret")
 	}
 	return now, err
 }
 
+func (o *operation) quietRenderer() *renderer {
+	return &renderer{liveRelease: o.liveRelease, parser: o.parser, out: o.out, rolledBack: true, unattended: true}
+}
+
+// generatedIn returns secrecy.Generated for a revision. Revisions of earlier releases of gitopsctr lack that record, so the stored chart
+// is rendered again. That finds nothing in its dependencies, which Helm does not store.
+func (o *operation) generatedIn(ctx context.Context, revision *release.Release) map[string][]string {
+	recorded := secrecyOf(revision)
+	if len(recorded.Generated) > 0 || len(recorded.Fields) == 0 {
+		return recorded.Generated
+	}
+	stored := &loadedChart{id: chartOf(revision), load: func() (copied *helmchart.Chart, _ error) {
+		data, err := json.Marshal(revision.Chart)
+		if err == nil {
+			err = json.Unmarshal(data, &copied)
+		}
+		return copied, err
+	}}
+	again, err := o.quietRenderer().render(ctx, upgrade, stored, values{tree: revision.Config})
+	if err != nil { // it may need the templates of a dependency
+		return nil
+	}
+	generated := map[string][]string{}
+	for _, obj := range slices.Concat(again.objects, again.hooks) {
+		generated[obj.String()] = obj.unknown
+	}
+	return generated
+}
+
 // withLookups returns a copy of a revision whose Secrets have the looked-up data of now, a new rendering of its chart.
-func (o *operation) withLookups(stored *release.Release, now *rendering) (*release.Release, error) {
+func (o *operation) withLookups(ctx context.Context, stored *release.Release, now *rendering) (*release.Release, error) {
 	last, err := o.parser.read(o.history.last())
 	if err != nil {
 		return nil, err
 	}
 	l := lookups{parser: o.parser, now: now, last: last}
+	if last.revision.Version != stored.Version {
+		l.generated = o.generatedIn(ctx, last.revision)
+	}
 	revision, storedChart, metadata := *stored, *stored.Chart, *stored.Chart.Metadata
 	metadata.Annotations = maps.Clone(metadata.Annotations)
 	storedChart.Metadata = &metadata
@@ -114,6 +147,8 @@ type lookups struct {
 	parser *parser
 	// now is the new rendering of the stored chart, and last is the newest revision of the release.
 	now, last *rendering
+	// generated are the fields of last that differ in each rendering, by the object's address.
+	generated map[string][]string
 }
 
 // rewrite returns stored manifests with the looked-up data. The documents that do not change keep their text.
@@ -190,7 +225,7 @@ func (l lookups) overwritten(stored object, pointer string) bool {
 		return false
 	}
 	value, isSet := manifest.ValueAt(written.Body().Object, pointer).(string)
-	wasLookedUp := below(pointer, written.sensitive) && !below(pointer, secrecyOf(revision).Generated[written.String()])
+	wasLookedUp := below(pointer, written.sensitive) && !below(pointer, l.generated[written.String()])
 	return isSet && !wasLookedUp && manifest.ValueAt(stored.Body().Object, pointer) != value
 }
 

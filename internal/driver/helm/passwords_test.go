@@ -47,6 +47,13 @@ func rolledBackTo(chart, fields string) func(*world) {
 	}
 }
 
+// forgetGenerated turns a revision into one of a release of gitopsctr that did not tell generated fields from looked-up ones.
+func forgetGenerated(r *release.Release) {
+	annotations := r.Chart.Metadata.Annotations
+	fields, _, _ := strings.Cut(annotations[secrecyAnnotation], `,"generated":`)
+	annotations[secrecyAnnotation] = fields + "}"
+}
+
 const (
 	firstHost, goodHost, badHost = "values: {host: first}", "values: {host: good}", "values: {host: bad}"
 	oldPassword, newPassword     = "revoked-password", "rotated-password"
@@ -91,6 +98,9 @@ func TestStoredRevisionKeepsLookedUpPasswords(t *testing.T) {
 		"the release has generated another": rollsBack(chart, oldPassword, known(chart), deployed(loginChart("misspelt", ""), badHost+", forceConflicts: true")),
 		"the release has set another":       rollsBack(chart, oldPassword, known(chart), deployed(literal, badHost+", forceConflicts: true")),
 		"the release has deleted it":        rollsBack(chart, oldPassword, known(chart), deployed(aTwo, badHost)),
+
+		"it has generated another without a record": rollsBack(chart, oldPassword, known(chart),
+			deployed(loginChart("misspelt", ""), badHost+", forceConflicts: true"), lastRevision("", forgetGenerated)),
 
 		"the chart fails now":     warns(hasB),
 		"it refuses altered data": warns("and " + hasB + " (ne (b64dec " + password + ") `" + newPassword + "`)"),
