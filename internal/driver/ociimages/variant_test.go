@@ -3,6 +3,7 @@ package ociimages_test
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -110,6 +111,56 @@ func TestVariantOfTheTag(t *testing.T) {
 	}
 }
 
+// Some accounts may push an image and look up its tag, but download no blob, which the label is in.
+func TestImageWithAnUnreadableLabel(t *testing.T) {
+	t.Parallel()
+	for status, wantTrust := range map[int]bool{http.StatusForbidden: true, http.StatusUnauthorized: true, http.StatusBadRequest: false} {
+		image, digest := randomImage(t)
+		f := newFixture(t, nil)
+		s := newServer(t, func(w http.ResponseWriter, r *http.Request) bool {
+			refuses := r.Method == http.MethodGet && strings.Contains(r.URL.Path, "/blobs/sha256:")
+			if refuses {
+				w.WriteHeader(status)
+			}
+			return refuses
+		})
+		if err := remote.Write(s.ref("app").Tag(tag), image); err != nil {
+			t.Fatal(err)
+		}
+		u := f.with("{app: {type: registry, repository: " + s.Host + "/app}}")
+		u.Checkout.UntaggedInputs = func(context.Context, string) (string, error) { return strings.Repeat("a", 64), nil }
+		result, err := f.reconcile(u)
+		if (err == nil) != wantTrust || f.built() {
+			t.Fatalf("%d: want no build, and success: %t, got %v", status, wantTrust, err)
+		}
+		if !wantTrust {
+			continue
+		}
+		got := result.Artifacts["containers"].Path("images", "app", "uri").Str()
+		if got != s.Host+"/app@"+digest || !strings.Contains(strings.Join(result.Warnings, "\n"), "may not read its label") {
+			t.Errorf("%d: want the image %s and a warning, got %s and %q", status, digest, got, result.Warnings)
+		}
+	}
+}
+
+// A release may add an ignored file while another commit edits the rules of another Unit.
+func TestRootIgnoreFileIsComparedOnTheSameFiles(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, nil)
+	u := f.unit("{source: {path: app}, build: {dockerfile: app/Dockerfile, platform: linux/amd64}}")
+	tree := func(rules, file string) sourceTree {
+		return sourceTree{fstest.MapFS{"app/Dockerfile": {Data: []byte("FROM scratch\nCOPY app /x")}, file: {}, ".dockerignore": {Data: []byte(rules)}}}
+	}
+	before := tree("**/*_test.go", "app/main.go")
+	for rules, want := range map[string]bool{"**/*_test.go\nweb": false, "web": true} {
+		after := tree(rules, "app/fix_test.go")
+		relevant := ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: after}).ExternalInputs()[0].Relevant
+		if got := relevant(before) != relevant(after); got != want {
+			t.Errorf("%q: want a change: %t, got %q and %q", rules, want, relevant(before), relevant(after))
+		}
+	}
+}
+
 func TestRootIgnoreFileCountsByTheFilesThatItLeavesOut(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -126,6 +177,8 @@ func TestRootIgnoreFileCountsByTheFilesThatItLeavesOut(t *testing.T) {
 		{"an extra input", "path: app, extraInputs: [lib]", ".", "lib/log.go", true},
 		{"a file outside source.inputs", "path: app, inputs: ['*.go']", "app", "**/*.md", false},
 		{"a source at the root", "path: ., inputs: ['app/**']", "app", "**/*.md", true},
+		{"a file of another Unit with brackets in its name", "path: ., inputs: ['**/*.go']", ".", "web", false},
+		{"a file of the Unit with brackets in its name", "path: ., inputs: ['**/*.tsx']", ".", "web", true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -133,7 +186,7 @@ func TestRootIgnoreFileCountsByTheFilesThatItLeavesOut(t *testing.T) {
 			u := f.unit("{source: {" + tt.source + "}, build: {dockerfile: app/Dockerfile, platform: linux/amd64}}")
 			describe := func(rule string) (relevant, untagged string) {
 				tree := sourceTree{fstest.MapFS{"app/Dockerfile": {Data: []byte("FROM scratch\nCOPY " + tt.copied + " /x")}, "app/main.go": {},
-					"app/mail.md": {}, "lib/log.go": {}, "web/notes.txt": {}, ".dockerignore": {Data: []byte(rule)}}}
+					"app/mail.md": {}, "lib/log.go": {}, "web/notes.txt": {}, "web/[id].tsx": {}, ".dockerignore": {Data: []byte(rule)}}}
 				analysis := ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: tree})
 				parts := analysis.ExternalInputs()
 				return parts[len(parts)-1].Relevant(tree), analysis.UntaggedInputs()
