@@ -2,6 +2,7 @@ package markdown
 
 import (
 	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"regexp"
 	"slices"
@@ -21,7 +22,7 @@ type Digests struct {
 	Changes, Values string
 }
 
-// DigestsOf returns the Digests of a plan. They cover only text that its page shows, so the run must be redacted.
+// DigestsOf returns the Digests of a plan. They cover the text of its page and the settings of its scripts, so the run must be redacted.
 func DigestsOf(run report.Run) Digests {
 	l := newLayout(run, Options{}, SummaryLimit)
 	if !l.isComparable() {
@@ -110,7 +111,7 @@ func (d *digester) addUnit(place string, u report.UnitResult) {
 	}
 	switch {
 	case phrase.HidesEffects(u):
-		d.add(place, "", prose.Because(u))
+		d.addScript(place, u)
 	case showsPlan(u):
 		plan := plantext.Read(u.Kind, u.PlanText)
 		for _, b := range plan.Blocks {
@@ -124,6 +125,20 @@ func (d *digester) addUnit(place string, u report.UnitResult) {
 			if strings.IndexAny(line, "+-") == 0 {
 				d.add(place, "", line)
 			}
+		}
+	}
+}
+
+// addScript records the edited files and settings of a script without a plan. Its reason is encoded, so that the paths in it keep
+// the environment's name: the files of two environments may have any content.
+func (d *digester) addScript(place string, u report.UnitResult) {
+	d.add(place, "", hex.EncodeToString([]byte(prose.Because(u))))
+	if u.Forecast == nil {
+		return
+	}
+	for line := range strings.Lines(u.Forecast.Diff) {
+		if strings.IndexAny(line, "+-") == 0 && !digestLine.MatchString(line) {
+			d.add(place, "", line)
 		}
 	}
 }

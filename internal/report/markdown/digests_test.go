@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // tenantPlan returns the plan of one Unit, with the environment's name in place of ENV.
@@ -141,6 +142,31 @@ func TestDigestsOfPlanTexts(t *testing.T) {
 			t.Errorf("%s: the plan has no %q", name, c.old)
 		}
 		if got := relation(DigestsOf(tenantPlan("acme", c.kind, texts[c.kind])), DigestsOf(tenantPlan("bank", c.kind, edited))); got != c.want {
+			t.Errorf("%s: want %s, got %s", name, c.want, got)
+		}
+	}
+}
+
+// A script has no plan, so its files and its settings stand for one.
+func TestDigestsOfScripts(t *testing.T) {
+	t.Parallel()
+	const diff = "--- units/app.yaml\n+++ units/app.yaml\n+    inputHash: sha256:0123456789abcdef0123456789abcdef\n     cwd: here\n+    apply: migrate ENV\n"
+	script := func(environment, file, diff string) Digests {
+		run := tenantPlan(environment, "Command", "")
+		u := &run.Units[0]
+		u.Changes.Unplanned = "it has no plan command"
+		u.Reason = reason.Text(strings.ReplaceAll(file, "ENV", environment) + " changed")
+		u.Forecast = &report.Forecast{Certainty: report.Exact, Diff: strings.ReplaceAll(diff, "ENV", environment)}
+		return DigestsOf(run)
+	}
+	for name, c := range map[string]struct{ file, old, new, want string }{
+		"a shared file":              {"run.sh", "", "", equal},
+		"another input hash":         {"run.sh", "0123", "3210", equal},
+		"an unchanged setting":       {"run.sh", "here", "there", equal},
+		"another command":            {"run.sh", "migrate", "drop", otherValues},
+		"a file of each environment": {"ENV/run.sh", "", "", otherValues},
+	} {
+		if got := relation(script("acme", c.file, diff), script("bank", c.file, strings.ReplaceAll(diff, c.old, c.new))); got != c.want {
 			t.Errorf("%s: want %s, got %s", name, c.want, got)
 		}
 	}
