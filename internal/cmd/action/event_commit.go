@@ -19,6 +19,8 @@ type EventCommit struct {
 	// OtherPush is the run that a workflow_run event follows, if that was for a push to a tag, or to another branch than SourceBranch.
 	OtherPush    *WorkflowRun
 	SourceBranch string
+	// SourceBranchNamed is set if an input names that branch.
+	SourceBranchNamed bool
 }
 
 // eventCommit returns the EventCommit of a call.
@@ -28,6 +30,7 @@ func (p *parser) eventCommit(call Call) (c EventCommit) {
 	}
 	e := p.event
 	c.SourceBranch = e.sourceBranch(p.get("source-branch"))
+	c.SourceBranchNamed = p.get("source-branch") != ""
 	if e.Run.Event == "push" && c.SourceBranch != "" && e.Run.HeadBranch != c.SourceBranch {
 		c.OtherPush = &e.Run
 	}
@@ -88,8 +91,7 @@ func (c EventCommit) withdrawal(ctx context.Context, e *engine.Engine, call Call
 	if err != nil || branch == "" {
 		return nil, err
 	}
-	// Most jobs are for the head, and need only this one request.
-	if head, exists, err := e.Checkout.RemoteHead(ctx, branch); err != nil || !exists || head == commit {
+	if late, err := c.isLate(ctx, e.Checkout, commit); err != nil || !late {
 		return nil, err
 	}
 	findings, err := e.StageSession(r, nil).Withdrawn(ctx, branch)
@@ -98,4 +100,18 @@ func (c EventCommit) withdrawal(ctx context.Context, e *engine.Engine, call Call
 	}
 	return report.Explain("commit `%s` is not deployed, because `%s` has taken back one of its changes", report.Abbreviate(commit), branch).
 		Quoting(stage.Describe(findings)).Advising("to deploy the changes that remain, start a manual run with an empty form"), nil
+}
+
+// isLate reports whether the branch of a commit has moved on. The head of a named source branch is never late, even if the event is that
+// of another branch. Most jobs are for the head, and need only one request.
+func (c EventCommit) isLate(ctx context.Context, checkout *engine.Checkout, commit string) (bool, error) {
+	branch := c.Branches[commit]
+	if head, exists, err := checkout.RemoteHead(ctx, branch); err != nil || !exists || head == commit {
+		return false, err
+	}
+	if !c.SourceBranchNamed || c.SourceBranch == branch {
+		return true, nil
+	}
+	head, _, err := checkout.RemoteHead(ctx, c.SourceBranch)
+	return head != commit, err
 }

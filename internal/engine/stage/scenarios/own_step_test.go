@@ -66,6 +66,8 @@ func TestOwnStepDeploysNoWithdrawnChange(t *testing.T) {
 			deployed("a tag", reverted+"; tag v2", "tagged passes operation=converge"),
 			deployed("a chosen commit", reverted, "pushed passes source-revision=${job}"),
 			deployed("an older commit on purpose", reverted, "pushed passes allow-older-source=true"),
+			deployed("the head of the source branch", "checkout stable job; push; checkout main; "+reverted, "after passes push main job source-branch=stable"),
+			refused("a named source branch", reverted, "after fails push main job source-branch=main"),
 			deployed("the CLI", reverted, "converge -e dev --yes"),
 			{
 				Name:     "another Unit is named",
