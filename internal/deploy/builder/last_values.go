@@ -1,9 +1,7 @@
 package builder
 
 import (
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -21,22 +19,6 @@ type lastValues struct{ state *observed.State }
 
 // Assume implements expression.Assumer. An unreadable record has no values.
 func (l lastValues) Assume(ref *expression.Reference) (expression.Evidence, bool) {
-	var recorded *document.Node
-	switch ref.Kind {
-	case expression.FromReceipt:
-		if receipt, _ := l.state.Receipt(ref.Unit); receipt != nil {
-			recorded = receipt.Result
-		}
-	case expression.FromArtifact:
-		artifacts, _ := observed.ArtifactsOf(l.state).Last(ref.Unit)
-		recorded = resource.ArtifactFor(artifacts[ref.Name], ref.Pointer)
-	}
-	if recorded == nil {
-		return expression.Evidence{}, false
-	}
-	value, err := recorded.At(ref.Pointer)
-	if err != nil {
-		return expression.Evidence{}, false
-	}
-	return expression.Evidence{Document: value, Fingerprint: PlannedBlob}, true
+	value := l.state.LastValue(ref)
+	return expression.Evidence{Document: value, Fingerprint: PlannedBlob}, value != nil
 }

@@ -34,7 +34,8 @@ func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
 	u.Mode.RolledBack = t.preview().RolledBack
 	u.Mode.Preserve = t.Preserve
-	u.Mode.Approximate = len(t.preview().Unknown) > 0
+	u.Unknown = t.preview().Unknown
+	u.Mode.Approximate = len(u.Unknown) > 0
 	if t.receipt != nil {
 		u.Previous.Spec = func(ctx context.Context) *document.Node {
 			if previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.receipt.Subject.QualifiedName); previous != nil {

@@ -15,9 +15,6 @@ func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 	var plan driver.Plan
 	var resolved driver.Resolved
 	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
-		if t.preview().Upstream.ShowUnknown {
-			u.Unknown = t.preview().Unknown
-		}
 		u.Guessed = t.preview().Guessed
 		u.MadeUp = t.preview().MadeUp
 		u.Upstream = t.preview().Upstream

@@ -49,9 +49,6 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 		return call
 	}
 	return func(ctx context.Context, d driver.Driver, u driver.Unit) (outcome callReport, err error) {
-		if policy.Mode != review.Off || t.Shown != nil { // also in the preview of a rollback, which otherwise uses last values
-			u.Unknown = t.preview().Unknown
-		}
 		w.attachAdoption(t, &u)
 		r := &unitReview{session: w, task: t, unit: u, preview: t.action == report.Plan}
 		switch can := d.Capabilities(); {

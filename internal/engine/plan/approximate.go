@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -18,12 +17,12 @@ import (
 // approximate starts the second round: it rebuilds the candidate with assumed values. It returns false if that round has run
 // already, or if no selected Unit waits.
 func (p *planning) approximate(ctx context.Context) (bool, error) {
-	if p.known.assumed != nil || !p.known.anyWaits(p.units().Covered()) {
+	if p.known.secondRound || !p.known.anyWaits(p.units().Covered()) {
 		return false, nil
 	}
 	p.certain = p.known.candidate
 	p.certainNext = p.known.next
-	p.known.assumed = map[string]*document.Node{}
+	p.known.secondRound = true
 	p.tracker.Touch(p.units().Covered()...) // waiting Units no longer block their consumers
 	if err := p.rebuild(ctx); err != nil {
 		if ctx.Err() != nil {

@@ -22,22 +22,23 @@ func (k *forecast) testsBuild(name string) bool {
 // assumerFor returns the source of a consumer's values in the second round.
 func (k *forecast) assumerFor(consumer string) expression.Assumer {
 	if k.testsBuild(consumer) {
-		return buildAssumption{assumption{k}}
+		return buildAssumption{k}
 	}
-	return assumption{k}
+	return k
 }
 
 // A buildAssumption also supplies a placeholder for a value that has never existed, unless it is known to stay missing.
-type buildAssumption struct{ assumption }
+type buildAssumption struct{ known *forecast }
 
 // Assume implements expression.Assumer.
 func (a buildAssumption) Assume(ref *expression.Reference) (expression.Evidence, bool) {
-	if evidence, assumed := a.assumption.Assume(ref); assumed {
+	if evidence, assumed := a.known.Assume(ref); assumed {
 		return evidence, true
 	}
 	producer := a.known.decision(ref.Unit)
 	waitsToo := producer != nil && len(producer.Waits) > 0
-	return expression.Evidence{Document: a.planned(ref), Fingerprint: builder.PlannedBlob}, waitsToo || (a.survives(ref.Unit) && a.willExist(ref))
+	willExist := a.known.survives(ref.Unit) && a.known.willExist(ref)
+	return expression.Evidence{Document: a.known.valueOf(ref).planned, Fingerprint: builder.PlannedBlob}, waitsToo || willExist
 }
 
 // warnOfUntestedBuild adds a warning to a Unit that was to be built, and has no plan.

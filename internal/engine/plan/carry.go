@@ -42,7 +42,7 @@ func (p *planning) equalInputsOf(ctx context.Context, t runner.Task) runner.Equa
 // returns true.
 func (k *forecast) mayChangeUnrecordedOutputs(producer string) bool {
 	plan := k.plans[producer]
-	if e, changed := k.external[producer]; changed && (!e.planned || e.inexact) {
+	if e := k.predictions[producer].external; e != nil && (!e.planned || e.inexact) {
 		return true
 	}
 	if plan == nil {
@@ -58,7 +58,7 @@ func (k *forecast) mayChangeUnrecordedOutputs(producer string) bool {
 	}
 	receipt, _ := owner.LastReceipt(unit) // the producer's own status reports an invalid one
 	changes := plan.result.Changes
-	planned := assumption{k}.result(producer).Get("outputs")
+	planned := k.predictions[producer].result.Get("outputs")
 	namesTruncated := changes.Outputs > len(changes.OutputNames)
 	hasNoPlannedValue := func(output string) bool { return !planned.Has(output) }
 	return receipt == nil || namesTruncated || slices.ContainsFunc(changes.OutputNames, hasNoPlannedValue)
@@ -68,7 +68,7 @@ func (k *forecast) mayChangeUnrecordedOutputs(producer string) bool {
 func (p *planning) carry(t runner.Task) {
 	name := t.Unit.Name
 	p.known.plans[name] = &unitPlan{carried: true, result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned}}
-	p.settle(name, t.Receipt().Result)
+	p.settle(name, prediction{result: t.Receipt().Result})
 }
 
 // carried reports whether a converge will record a Unit's last result again.

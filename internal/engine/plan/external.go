@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -30,7 +29,6 @@ type externalProducer struct {
 	planned bool
 	// inexact is set if its apply may change outputs that its plan does not show.
 	inexact bool
-	states  []driver.PlannedState
 }
 
 // planExternal predicts the outputs of producers in other environments. It precedes the first candidate, whose documents may read
@@ -77,43 +75,35 @@ func (p *planning) planExternal(ctx context.Context) error {
 // needed those that the selected Units read. Only needed is planned. A producer that changes but gets no plan is given its
 // last recorded values.
 func (p *planning) planEnvironment(ctx context.Context, env string, read, needed []string) error {
-	unplanned := read
+	all := read
 	if len(p.callers) > 0 {
 		read = needed // environments may read each other, so a nested plan follows only its own dependencies
 	}
 	key := resource.ExternalName(env, strings.Join(read, " "))
-	if inProgress := slices.Contains(p.callers, key); len(read) > 0 && !inProgress {
-		nested, err := p.openNested(ctx, env, read, key)
-		if nested == nil || err != nil {
-			return ctx.Err() // that environment's own plan reports errors in its documents
-		}
-		nested.request.Units = needed
-		if len(needed) == 0 || nested.planUnits(ctx) == nil { // after a failed plan, all Units keep their last values
-			unplanned = p.adoptAll(nested, unplanned, needed)
-		}
-		if err := p.noteImpacts(ctx, nested, needed); err != nil {
-			return err
+	if inProgress := slices.Contains(p.callers, key); len(read) == 0 || inProgress {
+		p.leaveUnplanned(env, all...)
+		return nil
+	}
+	nested, err := p.openNested(ctx, env, read, key)
+	if nested == nil || err != nil {
+		return ctx.Err() // that environment's own plan reports errors in its documents
+	}
+	nested.request.Units = needed
+	failed := len(needed) > 0 && nested.planUnits(ctx) != nil
+	for _, unit := range all {
+		if failed || (!p.adopt(nested, unit) && nested.known.leavesUnplanned(unit, slices.Contains(needed, unit))) {
+			p.leaveUnplanned(env, unit)
 		}
 	}
-	for _, unit := range unplanned { // their readers wait for the second round; see keepsLastValue
-		name := resource.ExternalName(env, unit)
-		p.known.external[name] = externalProducer{}
-		p.known.predicted[name] = document.NewMap()
-	}
-	return nil
+	return p.noteImpacts(ctx, nested, needed)
 }
 
-// adoptAll copies the planned outputs of Units from a nested plan. It returns the Units that may change but have no plan there.
-func (p *planning) adoptAll(nested *planning, units, needed []string) (unplanned []string) {
+// leaveUnplanned records that Units of another environment may change, and have no plan. Their readers wait for the second round, and
+// then get their last values.
+func (p *planning) leaveUnplanned(env string, units ...string) {
 	for _, unit := range units {
-		if p.adopt(nested, unit) {
-			continue
-		}
-		if nested.known.leavesUnplanned(unit, slices.Contains(needed, unit)) {
-			unplanned = append(unplanned, unit)
-		}
+		p.known.predictions[resource.ExternalName(env, unit)] = prediction{result: document.NewMap(), external: &externalProducer{}}
 	}
-	return unplanned
 }
 
 // openNested builds the first candidate of another environment from the planned commit. It returns nil if there is none.
@@ -158,12 +148,12 @@ func (p *planning) adopt(nested *planning, unit string) bool {
 	}
 	name := resource.ExternalName(nested.scope.Environment, unit)
 	p.known.plans[name] = plan
-	p.known.predicted[name] = cmp.Or(assumption{nested.known}.result(unit), document.NewMap())
-	p.known.external[name] = externalProducer{planned: true, states: nested.known.upstream(nested.units(), unit).States,
-		inexact: slices.ContainsFunc(withProducers(nested.units(), unit), func(producer string) bool {
-			plan := nested.known.plans[producer]
-			return (plan != nil && plan.inexact != "") || nested.known.externalGap(producer) != ""
-		})}
+	inexact := slices.ContainsFunc(withProducers(nested.units(), unit), func(producer string) bool {
+		plan := nested.known.plans[producer]
+		return (plan != nil && plan.inexact != "") || nested.known.externalGap(producer) != ""
+	})
+	p.known.predictions[name] = prediction{result: cmp.Or(nested.known.predictions[unit].result, document.NewMap()),
+		states: nested.known.upstream(nested.units(), unit).States, external: &externalProducer{planned: true, inexact: inexact}}
 	return true
 }
 
@@ -191,11 +181,11 @@ func (k *forecast) externalProducers(name string) []string {
 // externalGap explains why a Unit may get other values from another environment than it was planned with, or returns "".
 func (k *forecast) externalGap(name string) string {
 	for _, producer := range k.externalProducers(name) {
-		switch e, changed := k.external[producer]; {
-		case changed && !e.planned:
+		switch next := k.predictions[producer]; {
+		case next.unplanned():
 			return "it is planned with the deployed values of " + producer + ", which this commit changes but this job could not plan; " +
 				"give the job read access to that Unit, or merge its change first"
-		case e.inexact:
+		case next.external != nil && next.external.inexact:
 			return "it reads " + producer + ", whose plan is incomplete"
 		}
 	}

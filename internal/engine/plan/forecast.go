@@ -27,17 +27,35 @@ type forecast struct {
 	candidate *desired.Candidate
 	next      *observed.State
 	plans     map[string]*unitPlan
-	// predicted has the known part of each planned Unit's next Receipt, mainly its outputs.
-	predicted map[string]*document.Node
-	// assumed is like predicted, for the plans that used last values for their inputs. It is nil until the second round begins.
-	assumed map[string]*document.Node
-	// states has the tools' planned states, for consumers that read a producer's state directly.
-	states map[string]driver.PlannedState
-	// external has the producers in other environments that the commit changes. They use the same key in plans and predicted.
-	external map[string]externalProducer
-	// externalImpacts has the impact of the pull request on the producers that were planned in other environments.
-	externalImpacts map[string]impact
+	// predictions has an entry for each Unit whose plan predicts something, and for each producer in another environment that the commit
+	// may change. Those have their external names here and in plans.
+	predictions map[string]prediction
+	// secondRound is set once the Units that wait for values are planned with assumed ones.
+	secondRound bool
 }
+
+// A prediction is the expected result of a producer's deployment, with which its consumers are planned.
+type prediction struct {
+	// result is the known part of the next Receipt, mainly its outputs. It may be nil.
+	result *document.Node
+	// guessed is set if the plan used last values for its inputs. Its consumers can then only assume the result.
+	guessed bool
+	// states has the tool's planned state, for consumers that read it directly. An external producer adds those of its own producers.
+	states []driver.PlannedState
+	// external is nil for a Unit of this environment.
+	external *externalProducer
+}
+
+// firm returns the result unless it is guessed.
+func (p prediction) firm() *document.Node {
+	if p.guessed {
+		return nil
+	}
+	return p.result
+}
+
+// unplanned reports whether the producer is in another environment, may change, and has no plan in this job.
+func (p prediction) unplanned() bool { return p.external != nil && !p.external.planned }
 
 // unitPlan tracks the plan of one Unit.
 type unitPlan struct {
@@ -60,10 +78,6 @@ type unitPlan struct {
 func (p *unitPlan) isExact() bool {
 	return p != nil && p.result.Outcome == report.Planned && p.inexact == ""
 }
-
-// keepsUnknown reports whether the values that are known only after an apply stay unknown. A comparison of documents and the preview of
-// a rollback use their last values instead.
-func (k *forecast) keepsUnknown() bool { return !k.static && !k.previewsRollback }
 
 // decision returns the decision for a Unit, or nil.
 func (k *forecast) decision(name string) *desired.Decision {
@@ -105,8 +119,8 @@ func (k *forecast) locate(producer string) (*observed.State, string) {
 
 // evidence returns a producer's planned outputs in the form that the builder reads in place of a Receipt.
 func (k *forecast) evidence(unit string) (expression.Evidence, bool) {
-	result := k.predicted[unit]
-	return expression.Evidence{Document: result, Fingerprint: builder.PlannedBlob, KeepPartial: k.keepsUnknown()}, result != nil
+	result := k.predictions[unit].firm()
+	return expression.Evidence{Document: result, Fingerprint: builder.PlannedBlob, KeepPartial: !k.static}, result != nil
 }
 
 // cause explains why a value is unavailable.
@@ -117,7 +131,7 @@ func (k *forecast) cause(w *expression.Unavailable) reason.List {
 		return reason.ProducerPlanFailed.About(w.Producer)
 	case w.Cause == expression.OutputRemoved, w.Cause == expression.OutputRolledBack:
 		return reason.WaitOf(w).List()
-	case plan != nil && expression.LacksPlanned(assumption{k}.result(w.Producer), w.Reference.Pointer):
+	case plan != nil && expression.LacksPlanned(k.predictions[w.Producer].result, w.Reference.Pointer):
 		return reason.AbsentFromPlan.About(w.Producer)
 	case plan != nil:
 		return reason.KnownAfterApply.About(w.Producer)

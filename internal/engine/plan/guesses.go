@@ -16,10 +16,10 @@ func (k *forecast) guessedValues(name string) (guessed, madeUp []string) {
 	if d == nil {
 		return nil, nil
 	}
-	a := assumption{k}
 	for _, ref := range substituted(d) {
-		unknown := expression.Placeholders(a.planned(ref))
-		if !a.survives(ref.Unit) || lacksParts(a.last(ref), unknown) {
+		v := k.valueOf(ref)
+		unknown := expression.Placeholders(v.planned)
+		if !k.survives(ref.Unit) || lacksParts(v.last, unknown) {
 			madeUp = append(madeUp, ref.At)
 		}
 		if len(unknown) == 0 || slices.Contains(d.Fallbacks, ref) { // the whole value is a guess

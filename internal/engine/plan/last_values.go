@@ -9,15 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A producer that changes may get no plan. This file decides when its consumers are planned with its last values, and not with unknown ones.
-
-// keepsLastValue reports whether a reference is planned with its last value, although its producer changes. An unknown value would announce
-// replacements only because that producer has an error, or because this job cannot plan another environment.
-func (a assumption) keepsLastValue(ref *expression.Reference) bool {
-	e, external := a.known.external[ref.Unit]
-	skipped := external && !e.planned && ref.Kind == expression.FromReceipt
-	return (skipped || a.known.failsCheck(ref.Unit)) && a.last(ref) != nil
-}
+// A producer that changes may get no plan. This file decides whether its error is final, and how its consumers are planned then.
 
 // failsCheck reports whether a Unit has an error that no unknown value excuses, or is not planned because of such an error in a producer.
 func (k *forecast) failsCheck(name string) bool { return k.hasFinalError(name, map[string]bool{}) }
@@ -34,11 +26,8 @@ func (k *forecast) hasFinalError(name string, seen map[string]bool) bool {
 		return true
 	case plan == nil, plan.result.Is(report.Waiting):
 		return slices.ContainsFunc(substituted(d), func(ref *expression.Reference) bool { return k.hasFinalError(ref.Unit, seen) })
-	case !plan.result.Is(report.Failed):
-		return false
 	}
-	hasUnknownInputs := k.approximates(name) || len(k.changingOutputs(name)) > 0
-	return plan.failsAnyway || plan.result.Is(report.Blocked) || !hasUnknownInputs
+	return plan.result.Is(report.Failed) && !k.excuses(name)
 }
 
 // reportAbsentValues fails a Unit whose value is ruled out. It warns if a dryFallback hides that the producer's plan lacks the value; the
@@ -53,7 +42,7 @@ func (k *forecast) reportAbsentValues(r *report.UnitResult) {
 		return
 	}
 	for _, ref := range d.Fallbacks {
-		if expression.LacksPlanned(assumption{k}.result(ref.Unit), ref.Pointer) {
+		if expression.LacksPlanned(k.predictions[ref.Unit].result, ref.Pointer) {
 			r.AddWarning(report.Explain("the plan of `%s` lacks `%s`, so the deployment fails unless that value appears", ref.Unit, ref.Pointer).
 				Advising("check the reference for a misspelt key"))
 		}
@@ -64,12 +53,12 @@ func (k *forecast) reportAbsentValues(r *report.UnitResult) {
 // error, after the producer's.
 func (k *forecast) absentValue(name string) error {
 	d := k.decision(name)
-	if d == nil || d.Declaration == nil || !k.keepsUnknown() {
+	if d == nil || d.Declaration == nil || k.static {
 		return nil
 	}
 	for _, ref := range substituted(d) {
 		if ref.Kind == expression.FromReceipt && k.rulesOut(ref) {
-			return d.Declaration.Locate(expression.AbsentError(ref, k.predicted[ref.Unit]))
+			return d.Declaration.Locate(expression.AbsentError(ref, k.predictions[ref.Unit].firm()))
 		}
 	}
 	return nil
@@ -78,7 +67,7 @@ func (k *forecast) absentValue(name string) error {
 // rulesOut reports whether a producer has an exact plan that lacks the key of a fromReceipt, or is in another environment and does not
 // observe the output. The builder finds the latter for the producers of this environment.
 func (k *forecast) rulesOut(ref *expression.Reference) bool {
-	plan, result := k.plans[ref.Unit], k.predicted[ref.Unit]
+	plan, result := k.plans[ref.Unit], k.predictions[ref.Unit].firm()
 	if !plan.isExact() || plan.unit == nil || expression.PlannedAt(result, ref.Pointer) != nil {
 		return false
 	}
@@ -104,7 +93,7 @@ func (k *forecast) withoutPlan(t runner.Task) (_ report.UnitResult, skipped bool
 // fallbacksOfFailed returns the references of a Unit that have taken their dryFallback in place of a value of a failed producer.
 func (k *forecast) fallbacksOfFailed(name string) (waits []*expression.Unavailable) {
 	d := k.decision(name)
-	if d == nil || !k.keepsUnknown() {
+	if d == nil || k.static {
 		return nil
 	}
 	for _, ref := range d.Fallbacks {
@@ -117,24 +106,24 @@ func (k *forecast) fallbacksOfFailed(name string) (waits []*expression.Unavailab
 
 // usesLastValues reports whether the finished plan of a Unit with assumed values has used a last value in place of an unknown one.
 func (k *forecast) usesLastValues(name string) bool {
-	if !k.keepsUnknown() || k.plans[name].inexact != "" {
+	if k.static || k.plans[name].inexact != "" {
 		return true
 	}
 	d := k.decision(name)
-	return d != nil && slices.ContainsFunc(d.Assumed, func(w *expression.Unavailable) bool { return assumption{k}.keepsLastValue(w.Reference) })
+	return d != nil && slices.ContainsFunc(d.Assumed, func(w *expression.Unavailable) bool { return k.valueOf(w.Reference).keepsLast })
 }
 
 // stateGap explains why a Unit was planned with the stored state of a producer that will change, or returns "". No unknown value can
 // take the place of that state.
 func (k *forecast) stateGap(name string) string {
 	d := k.decision(name)
-	if d == nil || !k.keepsUnknown() {
+	if d == nil || k.static {
 		return ""
 	}
 	for _, ref := range substituted(d) {
 		plan := k.plans[ref.Unit]
 		hasPlan := plan != nil && plan.result.Outcome == report.Planned
-		if ref.DeclaresStateRead() && !hasPlan && !(assumption{k}).keepsLastValue(ref) {
+		if ref.DeclaresStateRead() && !hasPlan && !k.valueOf(ref).keepsLast {
 			return "it reads the state of " + ref.Unit + ", which is not planned"
 		}
 	}

@@ -113,6 +113,7 @@ func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult
 		p.completePayload(ctx, r, certainty == report.DocumentOnly)
 		s.complete(ctx, r, certainty)
 		s.completeSecrets(r)
+		s.excuse(r)
 		p.known.reportAbsentValues(r)
 		s.warnOfUntestedBuild(r)
 		p.explainStartVerdict(ctx, r)

@@ -20,7 +20,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -179,6 +178,8 @@ type planning struct {
 	unassumable bool
 	// callers identifies the nested plans that lead to this one, so that environments which read each other do not recurse forever.
 	callers []string
+	// externalImpacts has the impact of the pull request on the producers of nested plans, also on those that do not change.
+	externalImpacts map[string]impact
 	// others caches planningOf.
 	others map[string]*planning
 	// ran lists the Units whose drivers were called.
@@ -198,10 +199,9 @@ type planning struct {
 
 func (op *Operation) newPlanning(s *environment.Scope, r Request, a *apply.Applier, view *environment.View) *planning {
 	return &planning{
-		op: op, scope: s, request: r, applier: a, view: view, others: map[string]*planning{},
+		op: op, scope: s, request: r, applier: a, view: view, others: map[string]*planning{}, externalImpacts: map[string]impact{},
 		known: &forecast{view: view, drivers: op.Runner.Drivers, static: r.Static, plans: map[string]*unitPlan{},
-			predicted: map[string]*document.Node{}, states: map[string]driver.PlannedState{}, external: map[string]externalProducer{},
-			externalImpacts: map[string]impact{}},
+			predictions: map[string]prediction{}},
 	}
 }
 
@@ -245,7 +245,7 @@ func (p *planning) openSession(ctx context.Context) (err error) {
 	}
 	p.equalInputs = runner.EqualInputs(policy.EqualInputs)
 	p.known.previewsRollback = len(p.request.RolledBack) > 0
-	p.known.recorded = p.known.keepsUnknown() && p.session.Record() != nil
+	p.known.recorded = !p.known.static && !p.known.previewsRollback && p.session.Record() != nil
 	if p.known.previewsRollback || p.proposed != nil { // a proposed candidate pins the Receipts that it read
 		return nil
 	}
@@ -331,8 +331,8 @@ func (p *planning) rebuild(ctx context.Context) error {
 			return nil // an existing candidate is fixed, unless it approves later levels that have yet to be built
 		}
 	}
-	values := builder.Predictions{Planned: p.known.evidence, Changed: p.newOutputs, PrefersLastValues: !p.known.previewsRollback}
-	if p.known.assumed != nil && !p.unassumable {
+	values := builder.Predictions{Planned: p.known.evidence, Changed: p.newOutputs}
+	if p.known.secondRound && !p.unassumable {
 		values.Assumed = p.known.assumerFor
 	}
 	candidate, err := p.applier.Predict(ctx, base, values)
@@ -358,26 +358,21 @@ func (p *planning) useExternal(e observed.External) {
 	p.known.view = p.view
 }
 
-// settle records the outputs of a finished plan for the next rebuild. predicted is nil if the plan predicts none. If there
-// are outputs, the Unit keeps counting as running until useOutputs has put them into the candidate.
-func (p *planning) settle(name string, predicted *document.Node) {
+// settle records the prediction of a finished plan for the next rebuild. If that has a result, the Unit keeps counting as running until
+// useOutputs has put it into the candidate.
+func (p *planning) settle(name string, next prediction) {
 	plan := p.known.plans[name]
-	secondRound := p.known.assumed != nil
-	if p.known.keepsUnknown() && secondRound && plan.result.Outcome == report.Planned {
+	if p.known.secondRound && plan.result.Outcome == report.Planned {
 		// Force a rebuild even without outputs: now that this Unit is planned, its consumers can assume unknown values.
-		predicted = cmp.Or(predicted, document.NewMap())
+		next.result = cmp.Or(next.result, document.NewMap())
+		next.guessed = p.known.usesLastValues(name)
 	}
-	plan.running = predicted != nil
+	p.known.predictions[name] = next
+	plan.running = next.result != nil
 	p.tracker.Touch(p.known.next.Consumers(name)...) // a clean consumer may have to run too, if it reads a changing output
-	if predicted == nil {
+	if next.result == nil {
 		p.tracker.Touch(name)
 		return
-	}
-	// The outputs of a plan that used last values are guesses too. Keep them apart, so that their consumers are not called exact.
-	if secondRound && p.known.usesLastValues(name) {
-		p.known.assumed[name] = predicted
-	} else {
-		p.known.predicted[name] = predicted
 	}
 	p.newOutputs = append(p.newOutputs, name)
 }

@@ -16,10 +16,12 @@ import (
 // newReach returns the reach of the planned pull request, given its edits. Call it after the plans have run.
 func (p *planning) newReach(ctx context.Context, edited edits) reach {
 	impacts := map[string]impact{}
-	for name := range p.known.external { // without a plan of its own, it may change anything
-		impacts[name] = impact{downstream: true, reached: true, changes: true}
+	for name, next := range p.known.predictions {
+		if next.external != nil { // without a plan of its own, it may change anything
+			impacts[name] = impact{downstream: true, reached: true, changes: true}
+		}
 	}
-	maps.Copy(impacts, p.known.externalImpacts)
+	maps.Copy(impacts, p.externalImpacts)
 	set := p.units()
 	unit := func(name string) plannedUnit {
 		if resource.IsExternal(name) {
@@ -33,7 +35,7 @@ func (p *planning) newReach(ctx context.Context, edited edits) reach {
 			edit:         edited.units[name],
 			producers:    slices.Concat(set.Producers(name), known.externalProducers(name)),
 			changes:      known.mayChange(name),
-			changesState: known.states[name] != nil && known.plans[name].result.Changes.Outputs > 0,
+			changesState: len(known.predictions[name].states) > 0 && known.plans[name].result.Changes.Outputs > 0,
 		}
 	}
 	return reach{unit: unit, pending: p.pendingOn(ctx, edited.base), impacts: impacts}
@@ -51,7 +53,7 @@ func (p *planning) noteImpacts(ctx context.Context, nested *planning, producers 
 	}
 	reached := nested.newReach(ctx, edited)
 	for _, name := range producers {
-		p.known.externalImpacts[resource.ExternalName(nested.scope.Environment, name)] = reached.impactOn(name)
+		p.externalImpacts[resource.ExternalName(nested.scope.Environment, name)] = reached.impactOn(name)
 	}
 	return nil
 }
@@ -86,7 +88,7 @@ func (k *forecast) mayChange(name string) bool {
 		return true
 	}
 	// An empty plan still supplies a new value if the Unit starts to observe an output.
-	return slices.ContainsFunc(assumption{k}.result(name).Get("outputs").Fields(), func(output document.Field) bool {
+	return slices.ContainsFunc(k.predictions[name].result.Get("outputs").Fields(), func(output document.Field) bool {
 		return !document.Equal(output.Value, plan.receipt.Result.Path("outputs", output.Key))
 	})
 }

@@ -71,14 +71,6 @@ func plannedWith(awaited []report.Awaited, unknown bool) reason.List {
 	return reason.PlannedWithLastValues.Quoting(awaitedValues(awaited))
 }
 
-// failsWith is plannedWith for a plan that has failed.
-func failsWith(awaited []report.Awaited, unknown bool) reason.List {
-	if unknown {
-		return waitsOn(awaited).And(reason.FailsWithUnknownValues.List())
-	}
-	return waitsOn(awaited).And(reason.FailsWithLastValues.List())
-}
-
 // assuming is plannedWith for a plan that starts.
 func assuming(unknown bool) reason.List {
 	if unknown {

@@ -36,7 +36,7 @@ func (k *forecast) recordsOtherResult(name string) bool {
 	if path := last.Path("applied", "path").Str(); path != "" && path != resource.AppliedPath(plan.unit.Spec) {
 		return true
 	}
-	planned, recorded := assumption{k}.result(name).Get("outputs"), last.Get("outputs")
+	planned, recorded := k.predictions[name].result.Get("outputs"), last.Get("outputs")
 	hasOutputs := len(planned.Fields())+len(recorded.Fields()) > 0
 	return hasOutputs && !document.Equal(planned, recorded)
 }

@@ -151,28 +151,26 @@ func (s *summary) addDestroyPlan(r *report.UnitResult) {
 
 // readsPlannedOutputs reports whether a Unit has a producer, in any environment, whose outputs come from a plan.
 func (s *summary) readsPlannedOutputs(r *report.UnitResult) bool {
-	return slices.ContainsFunc(r.Producers, func(producer string) bool { return s.known.predicted[producer] != nil }) ||
-		slices.ContainsFunc(s.known.externalProducers(r.Unit), func(producer string) bool { return s.known.external[producer].planned })
+	isPlanned := func(producer string) bool {
+		next := s.known.predictions[producer]
+		return next.firm() != nil && !next.unplanned()
+	}
+	return slices.ContainsFunc(slices.Concat(r.Producers, s.known.externalProducers(r.Unit)), isPlanned)
 }
 
-// completeApproximate marks a plan with assumed values as approximate, or as deferred if they may have made it fail.
+// completeApproximate marks a successful plan with assumed values as approximate.
 func (s *summary) completeApproximate(r *report.UnitResult) {
 	f := r.Forecast
-	plan := s.known.plans[r.Unit]
-	switch {
-	case f.Certainty == report.DocumentOnly, plan != nil && plan.failsAnyway:
-	case r.Outcome == report.Failed:
-		r.Outcome = report.Waiting
-		f.Certainty = report.Deferred
-		r.Reason = failsWith(f.Awaited, s.known.leavesUnknown(r.Unit))
-	default:
-		f.Certainty = report.Approximate
-		unknown := s.known.leavesUnknown(r.Unit) && plan != nil && plan.inexact == ""
-		for i, w := range s.known.decision(r.Unit).Assumed {
-			f.Awaited[i].Unknown = unknown && !assumption{s.known}.keepsLastValue(w.Reference)
-		}
-		r.Reason = plannedWith(f.Awaited, slices.ContainsFunc(f.Awaited, func(a report.Awaited) bool { return a.Unknown }))
+	if f.Certainty == report.DocumentOnly || r.Outcome == report.Failed {
+		return
 	}
+	f.Certainty = report.Approximate
+	plan := s.known.plans[r.Unit]
+	unknown := s.known.leavesUnknown(r.Unit) && plan != nil && plan.inexact == ""
+	for i, w := range s.known.decision(r.Unit).Assumed {
+		f.Awaited[i].Unknown = unknown && !s.known.valueOf(w.Reference).keepsLast
+	}
+	r.Reason = plannedWith(f.Awaited, slices.ContainsFunc(f.Awaited, func(a report.Awaited) bool { return a.Unknown }))
 }
 
 // teardownReason describes the pending deletion of a Unit.

@@ -59,7 +59,7 @@ func (p *planning) stateOf(ctx context.Context, name string) (schedule.State, er
 	}
 	d := p.known.decision(name)
 	waits := d != nil && len(d.Waits) > 0
-	if waits && p.known.keepsUnknown() && p.known.assumed == nil {
+	if waits && !p.known.static && !p.known.secondRound {
 		// This Unit is planned in the second round. Until then it blocks its consumers, which could otherwise be planned with
 		// their dryFallback values instead of its planned outputs.
 		return schedule.Busy, nil
@@ -160,24 +160,24 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 func (p *planning) collect(results []runner.Result) {
 	for _, r := range results {
 		plan := p.known.plans[r.Unit]
-		var predicted *document.Node
+		var next prediction
 		plan.result = r.UnitResult
 		plan.failsAnyway = r.Plan.FailsAnyway
 		if r.Outcome == report.Planned {
-			predicted = predict(plan.unit, r.Plan, plan.receipt)
+			next.result = predict(plan.unit, r.Plan, plan.receipt)
 			plan.inexact = cmp.Or(r.Plan.Inexact, p.known.stateGap(r.Unit))
 			if p.equalInputs == runner.CarryEqual {
-				predicted = withAppliedPath(predicted, plan.unit, r.Plan)
+				next.result = withAppliedPath(next.result, plan.unit, r.Plan)
 			}
 			if r.Plan.State != nil {
-				p.known.states[r.Unit] = r.Plan.State
+				next.states = []driver.PlannedState{r.Plan.State}
 			}
 		}
 		if plan.carriedIfEmpty && plan.inexact == "" && r.Confirms(plan.receipt) {
 			plan.carried = true
-			predicted = plan.receipt.Result
+			next.result = plan.receipt.Result
 		}
-		p.settle(r.Unit, predicted)
+		p.settle(r.Unit, next)
 	}
 }
 

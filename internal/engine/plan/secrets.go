@@ -44,7 +44,7 @@ func (k *forecast) fateOf(source resource.OutputSource) outputFate {
 	attempt, _ := owner.Attempt(unit)
 	recorded := receipt.Result.Get("outputs")
 	changes := plan.result.Changes
-	planned := assumption{k}.result(producer).Get("outputs")
+	planned := k.predictions[producer].result.Get("outputs")
 	if recorded.Has(source.Name) { // the Receipt has the value, so it can be compared
 		if changes.Any() && !document.Equal(recorded.Get(source.Name), planned.Get(source.Name)) {
 			return outputChanges
@@ -103,7 +103,7 @@ func (k *forecast) changingOutputs(name string) (sources []resource.OutputSource
 	return sources
 }
 
-// completeSecrets marks a plan with unknown secrets as approximate, or as deferred if it failed.
+// completeSecrets adds the unknown secrets of a plan to its awaited values, and marks a successful one as approximate.
 func (s *summary) completeSecrets(r *report.UnitResult) {
 	f := r.Forecast
 	plan := s.known.plans[r.Unit]
@@ -118,9 +118,6 @@ func (s *summary) completeSecrets(r *report.UnitResult) {
 	}
 	f.Awaited = append(f.Awaited, awaited...)
 	if r.Outcome == report.Failed {
-		r.Outcome = report.Waiting
-		f.Certainty = report.Deferred
-		r.Reason = failsWith(f.Awaited, true)
 		return
 	}
 	f.Certainty = report.Approximate

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -13,78 +12,71 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// An assumption supplies the values for the second round of a plan. A producer's plan has placeholders for the outputs that
-// are known only after its apply, such as the ID of a new network. The assumption decides what a consumer is planned with in
-// their place.
-type assumption struct{ known *forecast }
+// A value is the resolved form of a reference to a producer that is not deployed yet.
+type value struct {
+	// planned is the value as far as the producer's plan knows it, with placeholders for the rest. last is the last recorded one, or nil.
+	planned, last *document.Node
+	// keepsLast is set if planned is the last value, although the producer changes. An unknown value would announce replacements only
+	// because that producer has an error, or because this job cannot plan another environment.
+	keepsLast bool
+}
 
-// Assume implements expression.Assumer. It returns the planned value, with its unknown parts taken from the last recorded
-// value. If unknown parts remain, and the plan does not keep values unknown, it returns the last value as a whole. The
-// result is false if there is nothing to assume.
-func (a assumption) Assume(ref *expression.Reference) (expression.Evidence, bool) {
+// valueOf resolves a reference.
+func (k *forecast) valueOf(ref *expression.Reference) value {
+	next := k.predictions[ref.Unit]
+	last := k.stateWith(ref.Unit).LastValue(ref)
+	readsReceipt := ref.Kind == expression.FromReceipt
+	if last != nil && ((next.unplanned() && readsReceipt) || k.failsCheck(ref.Unit)) {
+		return value{planned: last, last: last, keepsLast: true}
+	}
+	planned := expression.PlannedAt(next.result, ref.Pointer)
+	noOutputs := ref.Pointer == "/outputs" && len(planned.Fields()) == 0
+	if !readsReceipt || planned == nil || ref.Pointer == "/applied" || noOutputs {
+		planned = document.NewString(expression.Placeholder)
+	}
+	return value{planned: planned, last: last}
+}
+
+// Assume implements expression.Assumer for the second round of a plan. It returns the planned value, with its unknown parts, such as the ID
+// of a new network, taken from the last recorded value. The result is false if there is nothing to assume.
+func (k *forecast) Assume(ref *expression.Reference) (expression.Evidence, bool) {
 	wholeResult := ref.Kind == expression.FromReceipt && strings.Count(ref.Pointer, "/") < 2 // such as /outputs
-	if !a.survives(ref.Unit) || (wholeResult && !a.known.keepsUnknown()) {
+	if !k.survives(ref.Unit) || (wholeResult && k.static) {
 		return expression.Evidence{}, false
 	}
-	last := a.last(ref)
-	value := fillPlaceholders(a.planned(ref), last)
+	v := k.valueOf(ref)
+	assumed := fillPlaceholders(v.planned, v.last)
 	switch {
-	case len(expression.Placeholders(value)) == 0: // the value is complete
-	case !a.known.keepsUnknown(), !a.willExist(ref):
-		value = last
-	case ref.Fallback != nil && value.Str() == expression.Placeholder: // nothing is known, so leave it to the dryFallback
-		value = last
+	case len(expression.Placeholders(assumed)) == 0: // the value is complete
+	case k.static, !k.willExist(ref):
+		assumed = v.last
+	case ref.Fallback != nil && assumed.Str() == expression.Placeholder: // nothing is known, so leave it to the dryFallback
+		assumed = v.last
 	case isLiteral(ref.Fallback):
-		value = fillPlaceholders(value, ref.Fallback)
+		assumed = fillPlaceholders(assumed, ref.Fallback)
 	}
-	return expression.Evidence{Document: value, Fingerprint: builder.PlannedBlob}, value != nil
-}
-
-// result returns a producer's planned result, or nil.
-func (a assumption) result(unit string) *document.Node {
-	return cmp.Or(a.known.assumed[unit], a.known.predicted[unit])
-}
-
-// planned returns the value of a reference as far as its producer's plan knows it.
-func (a assumption) planned(ref *expression.Reference) *document.Node {
-	if a.keepsLastValue(ref) {
-		return a.last(ref)
-	}
-	value := expression.PlannedAt(a.result(ref.Unit), ref.Pointer)
-	if ref.Kind != expression.FromReceipt || value == nil {
-		return document.NewString(expression.Placeholder)
-	}
-	noOutputs := ref.Pointer == "/outputs" && len(value.Fields()) == 0
-	if ref.Pointer == "/applied" || noOutputs {
-		return document.NewString(expression.Placeholder)
-	}
-	return value
-}
-
-// last returns the last recorded value of a reference, or nil.
-func (a assumption) last(ref *expression.Reference) *document.Node {
-	return a.known.stateWith(ref.Unit).LastValue(ref)
+	return expression.Evidence{Document: assumed, Fingerprint: builder.PlannedBlob}, assumed != nil
 }
 
 // survives reports whether a producer still exists after the converge.
-func (a assumption) survives(unit string) bool {
-	if _, changed := a.known.external[unit]; changed {
+func (k *forecast) survives(unit string) bool {
+	if k.predictions[unit].external != nil {
 		return true
 	}
-	owner, local := a.known.next.Locate(unit)
+	owner, local := k.next.Locate(unit)
 	if owner == nil {
 		return false
 	}
 	u := owner.Unit(local)
-	return (u != nil && u.Metadata.Deletion == nil) || a.known.recreated(unit)
+	return (u != nil && u.Metadata.Deletion == nil) || k.recreated(unit)
 }
 
 // willExist reports whether the producer was planned, and its plan does not rule out the value.
-func (a assumption) willExist(ref *expression.Reference) bool {
-	if e, changed := a.known.external[ref.Unit]; changed && !e.planned {
+func (k *forecast) willExist(ref *expression.Reference) bool {
+	if k.predictions[ref.Unit].unplanned() {
 		return true // it has no plan that could rule out the value
 	}
-	plan, result := a.known.plans[ref.Unit], a.result(ref.Unit)
+	plan, result := k.plans[ref.Unit], k.predictions[ref.Unit].result
 	readsOutput := ref.Kind == expression.FromReceipt && strings.HasPrefix(ref.Pointer, "/outputs/")
 	absent := readsOutput && len(result.Get("outputs").Fields()) > 0 && expression.PlannedAt(result, ref.Pointer) == nil
 	return plan != nil && plan.result.Outcome == report.Planned && !absent
@@ -126,11 +118,11 @@ func (k *forecast) unknownValues(name string) []string {
 		pointers = append(pointers, ref.At)
 	}
 	for _, wait := range d.Assumed {
-		for _, part := range expression.Placeholders(assumption{k}.planned(wait.Reference)) {
+		for _, part := range expression.Placeholders(k.valueOf(wait.Reference).planned) {
 			pointers = append(pointers, wait.Reference.At+part)
 		}
 	}
-	if k.keepsUnknown() && d.Declaration != nil && d.Declaration.Unit != nil {
+	if !k.static && d.Declaration != nil && d.Declaration.Unit != nil {
 		pointers = append(pointers, k.plannedCommits(d.Declaration.Unit)...)
 	}
 	return pointers
@@ -139,7 +131,7 @@ func (k *forecast) unknownValues(name string) []string {
 // leavesUnknown reports whether a Unit with assumed values is planned with unknown ones, and not with their last values.
 func (k *forecast) leavesUnknown(name string) bool {
 	u := k.next.Unit(name)
-	return k.keepsUnknown() || (u != nil && len(expression.Placeholders(u.Spec)) > 0)
+	return !k.static || (u != nil && len(expression.Placeholders(u.Spec)) > 0)
 }
 
 // plannedCommits returns the pointers in a spec that read a producer's new source commit. Their values count as
@@ -152,8 +144,7 @@ func (k *forecast) plannedCommits(u *resource.AuthoredUnit) (pointers []string) 
 			if !holdsCommit || ref.Kind != expression.FromReceipt {
 				return nil
 			}
-			a := assumption{k}
-			if a.result(ref.Unit) != nil && !document.Equal(a.planned(ref), a.last(ref)) {
+			if v := k.valueOf(ref); k.predictions[ref.Unit].result != nil && !document.Equal(v.planned, v.last) {
 				pointers = append(pointers, ref.At+below)
 			}
 			return nil
@@ -165,18 +156,16 @@ func (k *forecast) plannedCommits(u *resource.AuthoredUnit) (pointers []string) 
 // upstream returns the planned states of a Unit and its transitive producers, and the changes of those producers that no state shows. A
 // driver uses them if the Unit reads a producer's Terraform state directly.
 func (k *forecast) upstream(set workset.Set, name string) driver.Upstream {
-	upstream := driver.Upstream{ShowUnknown: k.keepsUnknown()}
+	upstream := driver.Upstream{ShowUnknown: !k.static && !k.previewsRollback}
 	if k.static {
 		return upstream
 	}
 	for _, producer := range withProducers(set, name) {
-		if state := k.states[producer]; state != nil {
-			upstream.States = append(upstream.States, state)
-		}
+		upstream.States = append(upstream.States, k.predictions[producer].states...)
 		for _, external := range k.externalProducers(producer) {
-			e, changed := k.external[external]
-			upstream.States = append(upstream.States, e.states...)
-			upstream.WritesResources = upstream.WritesResources || changed
+			next := k.predictions[external]
+			upstream.States = append(upstream.States, next.states...)
+			upstream.WritesResources = upstream.WritesResources || next.external != nil
 			// The preview of a rollback does not look at the changes of other environments.
 			upstream.Inexact = upstream.Inexact || k.previewsRollback || k.externalGap(producer) != ""
 		}

@@ -67,12 +67,11 @@ type Input struct {
 // Predictions stand in for Receipts in a plan. A candidate with planned or assumed values must not be published.
 type Predictions struct {
 	// Planned returns the result that a producer's plan predicts. Changed are the Units whose answer differs from the previous build.
+	// With Planned, a reference that has a last value waits for Assumed instead of taking its dryFallback.
 	Planned func(unit string) (expression.Evidence, bool)
 	Changed []string
 	// Assumed supplies a consumer with the values that no plan knows.
 	Assumed func(consumer string) expression.Assumer
-	// PrefersLastValues makes a reference that has a last value wait for Assumed, instead of taking its dryFallback.
-	PrefersLastValues bool
 	// Payloads are earlier renderings that the Materializer may keep.
 	Payloads ProposedPayloads
 }

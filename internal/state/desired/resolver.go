@@ -78,9 +78,7 @@ func sameRequest(previous, next *Input) bool {
 		return false
 	case (previous.Predictions.Assumed == nil) != (next.Predictions.Assumed == nil):
 		return false
-	case previous.Predictions.PrefersLastValues != next.Predictions.PrefersLastValues:
-		return false
-	case previous.Predictions.Planned != nil && next.Predictions.Planned == nil:
+	case (previous.Predictions.Planned == nil) != (next.Predictions.Planned == nil):
 		return false
 	}
 	return sameSlice(previous.Declarations, next.Declarations)

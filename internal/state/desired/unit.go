@@ -183,7 +183,7 @@ func (r *resolver) fill(ctx context.Context, in *unitInput, lookup expression.Lo
 			values[template.Pointer] = result.Value
 		}
 	}
-	if _, assumes := lookup.(expression.Assumer); r.Predictions.PrefersLastValues && !assumes {
+	if _, assumes := lookup.(expression.Assumer); r.Predictions.Planned != nil && !assumes {
 		r.awaitLastValues(in)
 	}
 	if err := r.excuseMissing(ctx, in, missing); err != nil {
