@@ -8,7 +8,7 @@ import (
 )
 
 // Previous holds the results of a Unit's earlier runs. Drivers use it to reuse an image that they have built, or to find the objects
-// that they deployed and that the Unit no longer has. Result, Spec, WithUnit and MovedFrom are nil if the Unit has no Receipt.
+// that they deployed and that the Unit no longer has. Result, Spec, SameInputs, WithUnit and MovedFrom are nil if the Unit has no Receipt.
 type Previous struct {
 	// Result is status.result of the Unit's last Receipt.
 	Result *document.Node
@@ -16,6 +16,8 @@ type Previous struct {
 	State string
 	// Spec returns the last deployed spec, or nil if that is unavailable.
 	Spec func(ctx context.Context) *document.Node
+	// SameInputs reports whether the input files are known to be those of the last deployment.
+	SameInputs func(ctx context.Context) bool
 	// WithUnit passes the last deployed version of the Unit to call, in a checkout of its own. call must not change anything.
 	WithUnit func(ctx context.Context, call func(Unit) error) error
 	// Payloads returns the Unit's last payloads on the desired branch, newest first and as far as they can be read. It may fetch,

@@ -32,6 +32,10 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	}
 	u.Previous.Result = t.receipt.Result
 	u.Previous.State = t.receipt.Deployment.State
+	u.Previous.SameInputs = func(ctx context.Context) bool {
+		prior := w.previousUnit(ctx, t)
+		return prior != nil && prior.Source() != nil && t.Unit.Source() != nil && w.checkouts.SameInputs(ctx, prior, t.Unit.Unit)
+	}
 	u.Previous.WithUnit = func(ctx context.Context, call func(driver.Unit) error) error { return w.withPrevious(ctx, t, call) }
 	u.Previous.Earlier = func(ctx context.Context) map[string]*document.Node {
 		if artifacts == nil || !w.sameBuild(ctx, t) {
@@ -53,6 +57,17 @@ func (w *Session) previousUnit(ctx context.Context, t Task) *resource.Unit {
 		return nil
 	}
 	return previous
+}
+
+// AsDeployed returns a copy of a task for the last deployed version of its Unit. It returns false if that is unavailable.
+func (w *Session) AsDeployed(ctx context.Context, t Task) (Task, bool) {
+	if t.receipt == nil {
+		return t, false
+	}
+	deployed := *t.Unit
+	deployed.Unit, deployed.Blob = w.previousUnit(ctx, t), t.receipt.UnitBlob
+	t.Unit, t.checkout = &deployed, t.receipt.Deployment.CheckoutVersion
+	return t, deployed.Unit != nil
 }
 
 // withPrevious implements driver.Previous.WithUnit.

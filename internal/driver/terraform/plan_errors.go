@@ -51,7 +51,7 @@ func (c *cli) failsInitAnyway(output string, gaps planGaps) bool {
 
 // failsAnyway reports whether the last plan has an error that no value of a producer can cure.
 func (pl *planner) failsAnyway(ctx context.Context, gaps planGaps) bool {
-	refusesRealValue := func(d plans.Diagnostic) bool { return pl.refusesRealValue(d, gaps) }
+	refusesRealValue := func(d plans.Diagnostic) bool { return pl.refusesRealValue(ctx, d, gaps) }
 	return slices.ContainsFunc(pl.diagnostics, refusesRealValue) || pl.failsValidation(ctx, gaps)
 }
 
@@ -86,11 +86,11 @@ func identity(d plans.Diagnostic) string {
 
 // refusesRealValue reports whether a diagnostic is about a missing or invalid variable, and involves only root variables that have their
 // real values. Terragrunt, secrets and other settings may set any variable.
-func (pl *planner) refusesRealValue(d plans.Diagnostic, gaps planGaps) bool {
+func (pl *planner) refusesRealValue(ctx context.Context, d plans.Diagnostic, gaps planGaps) bool {
 	if gaps.settings || pl.settings.Terragrunt != nil {
 		return false
 	}
-	isGuessed := func(name string) bool { return slices.Contains(gaps.variables, name) }
+	isGuessed := func(name string) bool { return slices.Contains(gaps.variables, name) || pl.cli.leavesToJob(ctx, name) }
 	if match := unusableVariable.FindStringSubmatch(d.Detail); match != nil {
 		return !isGuessed(match[1] + match[2])
 	}

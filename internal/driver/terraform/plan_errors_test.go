@@ -2,7 +2,9 @@ package terraform_test
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -226,4 +228,45 @@ func TestUnknownInstancesHideNoReplacementWithTerragrunt(t *testing.T) {
 	if err != nil || plan.Changes.String() != "1 to update, 1 to replace" || plan.Inexact == "" {
 		t.Errorf("want an inexact plan that replaces the server, got %v and %q:\n%s", err, plan.Warnings, plan.Text)
 	}
+}
+
+// The variable id is unknown in each row, and the Unit was deployed before.
+func TestVariableThatOnlyTheDeploymentSets(t *testing.T) {
+	hosttest.Long(t)
+	t.Parallel()
+	const missing, refused = `variable "owner" {}`, "Refused."
+	password := validated("owner", `var.owner != ""`)
+	for name, c := range map[string]struct {
+		source, job, variable, before, says string
+		edited, final                       bool
+	}{
+		"a missing variable":         {source: missing, says: `"owner"`},
+		"an empty secret":            {source: password, job: "TF_VAR_owner=", says: refused},
+		"an expression that uses it": {source: missing + "\noutput \"o\" { value = jsondecode(var.owner) }", job: "TF_VAR_owner=", says: "jsondecode"},
+		"edited files":               {source: missing, edited: true, says: `"owner"`, final: true},
+		"a value of the Unit":        {source: password, variable: `, owner: ""`, says: refused, final: true},
+		"a value of a var file":      {source: validated("zone", `var.zone == "west"`), says: refused, final: true},
+		"a deleted variable":         {source: missing, before: "/terraform/variables/owner", says: `"owner"`, final: true},
+		"a deleted var file":         {source: missing, before: "/terraform/varFiles", says: `"owner"`, final: true},
+	} {
+		since{tools.OpenTofu: "1.9"}.run(t, name, func(t *testing.T, tool string) {
+			f := newFixture(t, map[string]string{"main.tf": backendBlock + "variable \"id\" {}\n" + c.source, "terraform.tfvars": `zone = "east"`})
+			u := f.with("{backend: BACKEND, variables: {id: last" + c.variable + "}, observeOutputs: []}")
+			u.Unknown, u.Upstream.ShowUnknown = []string{"/terraform/variables/id"}, true
+			deployed := u.Spec
+			if c.before != "" {
+				deployed = deployed.WithAt(path.Dir(c.before), partAt(deployed, path.Dir(c.before)).With(path.Base(c.before), document.NewString("set")))
+			}
+			u.Previous.Spec = func(context.Context) *document.Node { return deployed }
+			u.Previous.SameInputs = func(context.Context) bool { return !c.edited }
+			d := newDriver(t, func(o *terraform.Options) { o.Tool, o.Env = tool, append(o.Env, strings.Fields(c.job)...) })
+			plan, err := d.Plan(t.Context(), u)
+			wantFailure(t, plan, err, c.says, c.final)
+		})
+	}
+}
+
+func partAt(n *document.Node, pointer string) *document.Node {
+	part, _ := n.At(pointer)
+	return part
 }

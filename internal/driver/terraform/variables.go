@@ -68,11 +68,32 @@ func (c *cli) idleInputs() (warnings []string) {
 // setsVariable reports whether the Unit, the job or a var file gives a variable a value.
 func (c *cli) setsVariable(name string) bool {
 	_, inEnvironment := driver.Lookup(slices.Concat(c.options.Env, c.unit.Env), "TF_VAR_"+name)
+	return inEnvironment || c.inVarFile(name)
+}
+
+// inVarFile reports whether a var file, or the Unit's variables, assign a variable.
+func (c *cli) inVarFile(name string) bool {
 	assigns := func(file string) bool {
 		data, err := os.ReadFile(platform.Absolute(c.dir, file))
 		return err == nil && slices.Contains(config.VariableNames(file, data), name) // the tool reports a missing file
 	}
-	return inEnvironment || slices.ContainsFunc(slices.Concat(c.varFiles, config.AutoVarFiles(os.DirFS(c.dir), ".")), assigns)
+	return c.spec.Terraform.Variables.Has(name) || slices.ContainsFunc(slices.Concat(c.varFiles, config.AutoVarFiles(os.DirFS(c.dir), ".")), assigns)
+}
+
+// leavesToJob reports whether the job that deploys may give a variable a value that this job lacks. That is so if nothing else sets the
+// variable, and the Unit was last deployed with the same files and without setting it either.
+func (c *cli) leavesToJob(ctx context.Context, name string) bool {
+	value, _ := driver.Lookup(c.env, "TF_VAR_"+name)
+	ofJob, _ := driver.Lookup(c.options.Env, "TF_VAR_"+name)
+	isSet := c.inVarFile(name) || (value != "" && value != ofJob)
+	previous := c.unit.Previous
+	if isSet || previous.SameInputs == nil || !previous.SameInputs(ctx) {
+		return false
+	}
+	deployed := previous.Spec(ctx)
+	differs := func(field []string) bool { return !document.Equal(deployed.Path(field...), c.unit.Spec.Path(field...)) }
+	otherSources := [][]string{{"env"}, {"secretEnv"}, {"prepare"}, {"terraform", "varFiles"}}
+	return deployed != nil && !deployed.Path("terraform", "variables").Has(name) && !slices.ContainsFunc(otherSources, differs)
 }
 
 // variableFlags returns the -var-file flags for a subcommand and its nested one, or nil if it does not need or accept them.

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Unit can read outputs of a Unit in another environment: for example, app in prod reads network in shared. A commit that
@@ -29,6 +30,8 @@ type externalProducer struct {
 	planned bool
 	// inexact is set if its apply may change outputs that its plan does not show.
 	inexact bool
+	// stopped is set if it is not planned because it is blocked or on hold.
+	stopped bool
 }
 
 // planExternal predicts the outputs of producers in other environments. It precedes the first candidate, whose documents may read
@@ -89,13 +92,36 @@ func (p *planning) planEnvironment(ctx context.Context, env string, read, needed
 		return ctx.Err() // that environment's own plan reports errors in its documents
 	}
 	nested.request.Units = needed
-	failed := len(needed) > 0 && nested.planUnits(ctx) != nil
-	for _, unit := range all {
-		if failed || (!p.adopt(nested, unit) && nested.known.leavesUnplanned(unit, slices.Contains(needed, unit))) {
+	if len(needed) > 0 && nested.planUnits(ctx) != nil {
+		p.leaveUnplanned(env, all...)
+	} else if err := p.adoptAll(ctx, nested, all, needed); err != nil {
+		return err
+	}
+	return p.noteImpacts(ctx, nested, needed)
+}
+
+// adoptAll predicts the outputs of some Units from a finished nested plan. needed are those that it was asked to plan.
+func (p *planning) adoptAll(ctx context.Context, nested *planning, units, needed []string) error {
+	stopped, err := nested.stoppedProducers(ctx, units)
+	if err != nil {
+		return err
+	}
+	env, dependsOnJob := nested.scope.Environment, nested.jobDependence(ctx)
+	for _, unit := range units {
+		switch {
+		case slices.Contains(stopped, unit):
+			// The readers of a clean Unit need no prediction. Those of any other would wait for its Receipt.
+			if status, err := nested.view.State.Status(unit); err != nil || status.Condition != observed.Clean {
+				p.known.predictions[resource.ExternalName(env, unit)] = prediction{result: document.NewMap(), external: &externalProducer{stopped: true}}
+			}
+		case dependsOnJob(unit):
+			p.leaveUnplanned(env, unit)
+		case p.adopt(nested, unit):
+		case nested.known.leavesUnplanned(unit, slices.Contains(needed, unit)):
 			p.leaveUnplanned(env, unit)
 		}
 	}
-	return p.noteImpacts(ctx, nested, needed)
+	return nil
 }
 
 // leaveUnplanned records that Units of another environment may change, and have no plan. Their readers wait for the second round, and
@@ -182,6 +208,8 @@ func (k *forecast) externalProducers(name string) []string {
 func (k *forecast) externalGap(name string) string {
 	for _, producer := range k.externalProducers(name) {
 		switch next := k.predictions[producer]; {
+		case next.unplanned() && next.external.stopped:
+			return "it is planned with the deployed values of " + producer + ", whose change is blocked or on hold"
 		case next.unplanned():
 			return "it is planned with the deployed values of " + producer + ", which this commit changes but this job could not plan; " +
 				"give the job read access to that Unit, or merge its change first"

@@ -18,6 +18,7 @@ import (
 
 // An inputReporter adds a warning with the variable input of each Unit that it plans, and says whether that is unknown. The output of a
 // Unit whose release is "computed" is known only after an apply. The plan of the release "broken" fails, and that of "typo" fails with any values.
+// The output of a Unit whose size is "per-job" depends on the job, so its plan has another value than its deployment.
 type inputReporter struct{ driver.Driver }
 
 func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
@@ -31,6 +32,9 @@ func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, er
 		return driver.Plan{FailsAnyway: string(release) == "typo"}, errors.New("the plan has an error")
 	case "computed":
 		plan.Outputs = plan.Outputs.With("release", document.NewString(expression.Placeholder))
+	}
+	if u.Spec.Path("terraform", "variables", "size").Str() == "per-job" {
+		plan.Outputs = plan.Outputs.With("release", document.NewString("of-this-job"))
 	}
 	plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s: input=%s unknown=%t", u.QualifiedName,
 		u.Spec.Path("terraform", "variables", "input").Str(), slices.Contains(u.Unknown, "/terraform/variables/input")))
@@ -50,6 +54,9 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 			`commands: {apply: "true", plan: 'echo {\"zones\":{\"a\":1}} > $GITOPSCTR_OUTPUTS && exit 2'}}}`
 		absentKey = "var dev/db input {fromReceipt: {unit: net, pointer: /outputs/release/private}}"
 		external  = "unit prod/dns; deploy prod; var dev/net input {fromReceipt: {environment: prod, unit: dns, pointer: /outputs/release}}; deploy dev; "
+		perJob    = "var prod/dns size per-job; deploy prod; deploy dev; "
+		held      = external + "hold -e prod --unit dns --reason window; release dns v2; push; checkout topic main; "
+		blocked   = external + "set prod spec.policy.reviewedPlan require; release dns v2; push; ! converge -e prod --yes; checkout topic main; "
 	)
 	green := func(name, steps, says, then string) enginetest.Row {
 		return enginetest.Row{Name: name, Given: steps + "; push; report-inputs", Succeeds: plan, Says: says, Then: then}
@@ -101,6 +108,15 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("a producer of another environment that cannot be planned", external+"release dns broken", "net: input=v1 unknown=false",
 			"prints "+oldValues),
 		green("the failure of its reader is excused", external+"release dns broken; release net broken", "", "prints 1 not planned"),
+		green("an output that depends on the job", external+perJob+"release dns v2", "net: input=v1 unknown=false", "prints "+oldValues),
+		green("such an output of an indirect producer", external+"unit prod/zone; var prod/zone size per-job; "+
+			"var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; deploy prod; deploy dev; release zone v2; release dns v2",
+			"net: input=v1 unknown=false", "prints "+oldValues),
+		green("a held producer of another environment", held+"release app v2", "app: input=v1", "omits net: input"),
+		green("a change of that held producer", held+"release dns v3", "net: input=v3", ""),
+		green("a blocked producer of another environment", blocked+"release app v2", "net: input=v1 unknown=false", ""),
+		green("a change of that blocked producer", blocked+"release dns v3", "net: input=v3", ""),
+		green("a pending producer of another environment", external+"release dns v2; push; checkout topic main; release app v2", "net: input=v2", ""),
 	}
 	for name, policy := range map[string]string{"no policy": "", "reviewed plans": "set dev spec.policy {reviewedPlan: warn}; "} {
 		t.Run(name, func(t *testing.T) {
