@@ -25,6 +25,8 @@ type Plan struct {
 	// FailsAnyway is set beside an error that would remain after the Unit's producers are deployed, with the real values of its Guessed
 	// values and unknown secrets.
 	FailsAnyway bool
+	// NoLookups is set if the Unit is known to read none of the resources that its producers write, apart from their outputs.
+	NoLookups bool
 }
 
 // A PlannedState describes a tool's own state after a planned apply. Only the driver that made it can read it. It may hold secrets,
@@ -40,6 +42,8 @@ type Upstream struct {
 	Inexact bool
 	// WritesResources reports that a producer creates, updates or replaces resources, which the Unit may look up.
 	WritesResources bool
+	// Provisional reports that a producer may look up resources that its own producers have yet to write, so its outputs may differ from its plan.
+	Provisional bool
 	// Pending names the producers, in any environment, that are deployed before the Unit and do more than build an artifact. It is set only for
 	// a driver with Capabilities.ReadsPending.
 	Pending []string

@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -49,6 +50,9 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 	s := &session{driver: d, unit: u, spec: spec, cli: c}
 	s.planDeployment = func(ctx context.Context) (*plans.Plan, error) { return s.planner.plan(ctx, planMode{}) }
 	if err := s.prepare(ctx); err != nil {
+		if spec.Terraform.Terragrunt != nil {
+			err = s.judgeTerragruntError(op, err, terragrunt.NoStandIns)
+		}
 		return result, driver.Uninitialized(err)
 	}
 	run := func() (err error) {

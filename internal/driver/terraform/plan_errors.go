@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"os"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
@@ -34,6 +36,8 @@ var (
 	missingOutsideFile = lazyregexp.New(` no file exists at "?/`)
 	// unusableVariable matches the name of a root variable that has no value, or one of a wrong type.
 	unusableVariable = lazyregexp.New(` root module input variable "([^"]+)" is not set| value (?:is not suitable )?for var\.(\S+) `)
+	// protectedResource matches the address of a resource that the plan may not destroy.
+	protectedResource = lazyregexp.New(` Resource (?:instance )?(\S.*?) has (?:lifecycle\.)?prevent_destroy set`)
 	// failedRule matches the line of a validation rule that is not met, or that cannot be evaluated.
 	failedRule = lazyregexp.New(` validation rule at (\S+):(\d+),|^ on (\S+) line (\d+), in variable "`)
 )
@@ -52,7 +56,73 @@ func (c *cli) failsInitAnyway(output string, gaps planGaps) bool {
 // failsAnyway reports whether the last plan has an error that no value of a producer can cure.
 func (pl *planner) failsAnyway(ctx context.Context, gaps planGaps) bool {
 	refusesRealValue := func(d plans.Diagnostic) bool { return pl.refusesRealValue(ctx, d, gaps) }
-	return slices.ContainsFunc(pl.diagnostics, refusesRealValue) || pl.failsValidation(ctx, gaps)
+	refusesLastValues := len(protectedResources(pl.diagnostics)) > 0 && !gaps.madeUp && !gaps.settings && !gaps.code
+	return refusesLastValues || slices.ContainsFunc(pl.diagnostics, refusesRealValue) || pl.failsValidation(ctx, gaps)
+}
+
+// evaluationErrors are the summaries of the errors that an unknown value never causes: an expression with such an operand is unknown too.
+var evaluationErrors = []string{
+	"Attempt to get attribute from null value", "Attempt to index null value", "Duplicate object key", "Error in function call",
+	"Incorrect attribute value type", "Invalid function argument", "Invalid index", "Invalid operand", "Invalid template interpolation value",
+	"Invalid value for input variable", "Invalid value for variable", "Iteration over non-iterable value", "Iteration over null value",
+	"Missing map element", "Module output value precondition failed", "Resource precondition failed", "Unsupported attribute",
+}
+
+// failsEvaluation reports whether a plan in which all missing values are unknown has failed on the known ones.
+func (pl *planner) failsEvaluation(ctx context.Context, gaps planGaps) bool {
+	return gaps.onlyUnknown() && slices.ContainsFunc(pl.diagnostics, func(d plans.Diagnostic) bool {
+		if !slices.Contains(evaluationErrors, d.Summary) || gaps.awaitsName(d) || missingOutsideFile.MatchString(d.Detail) {
+			return false
+		}
+		// config.Rewrite leaves variable blocks as they are, so they read the last values of root variables, and the stored states.
+		file, line, inRule := ruleOf(d)
+		switch {
+		case unusableVariable.MatchString(d.Detail), inRule && path.Dir(file) == ".":
+			return pl.refusesRealValue(ctx, d, gaps)
+		case inRule:
+			module := os.DirFS(platform.Absolute(pl.cli.dir, path.Dir(file)))
+			_, onlyVariables := config.RuleVariables(module, pl.cli.tool.Product == tools.OpenTofu, path.Base(file), line)
+			return onlyVariables
+		}
+		return true
+	})
+}
+
+// ruleOf returns the place of the validation rule that a diagnostic is about.
+func ruleOf(d plans.Diagnostic) (file string, line int, found bool) {
+	match := failedRule.FindStringSubmatch(d.Detail)
+	if match == nil {
+		return "", 0, false
+	}
+	line, _ = strconv.Atoi(match[2] + match[4]) // it matched digits
+	return match[1] + match[3], line, true
+}
+
+// protectedResources returns the addresses of the resources whose prevent_destroy has refused a plan.
+func protectedResources(diagnostics []plans.Diagnostic) (addresses []string) {
+	for _, d := range diagnostics {
+		if match := protectedResource.FindStringSubmatch(d.Detail); match != nil {
+			addresses = append(addresses, match[1])
+		}
+	}
+	return addresses
+}
+
+// losesProtected reports whether the last plan was refused for the loss of a protected resource, and that loss is certain. The tool saves
+// such a plan despite its error.
+func (pl *planner) losesProtected(ctx context.Context, gaps planGaps) bool {
+	protected := protectedResources(pl.diagnostics)
+	if _, err := os.Stat(pl.planFile); err != nil || len(protected) == 0 || gaps.code || gaps.settings {
+		return false
+	}
+	show := pl.showStep()
+	show.planFile = pl.planFile
+	p, err := pl.readPlan(ctx, show)
+	if err != nil {
+		return false // the error of the plan is reported
+	}
+	lost, _ := p.CertainLosses(gaps.lostIDs)
+	return slices.ContainsFunc(protected, func(address string) bool { return slices.Contains(lost, address) })
 }
 
 // failsValidation reports whether the command validate, which uses no values and no state, finds an error of the last plan too.
@@ -85,21 +155,21 @@ func identity(d plans.Diagnostic) string {
 }
 
 // refusesRealValue reports whether a diagnostic is about a missing or invalid variable, and involves only root variables that have their
-// real values. Terragrunt, secrets and other settings may set any variable.
+// real values. Secrets and other settings may set any variable, and so may Terragrunt's dependencies.
 func (pl *planner) refusesRealValue(ctx context.Context, d plans.Diagnostic, gaps planGaps) bool {
-	if gaps.settings || pl.settings.Terragrunt != nil {
+	unsureOfInputs := pl.settings.Terragrunt != nil && (gaps.code || !gaps.knowsProducers())
+	if gaps.settings || unsureOfInputs {
 		return false
 	}
 	isGuessed := func(name string) bool { return slices.Contains(gaps.variables, name) || pl.cli.leavesToJob(ctx, name) }
 	if match := unusableVariable.FindStringSubmatch(d.Detail); match != nil {
 		return !isGuessed(match[1] + match[2])
 	}
-	match := failedRule.FindStringSubmatch(d.Detail)
-	if match == nil {
+	file, line, inRule := ruleOf(d)
+	if !inRule {
 		return false
 	}
-	line, _ := strconv.Atoi(match[2] + match[4]) // it matched digits
-	names, onlyVariables := config.RuleVariables(os.DirFS(pl.cli.dir), pl.cli.tool.Product == tools.OpenTofu, match[1]+match[3], line)
+	names, onlyVariables := config.RuleVariables(os.DirFS(pl.cli.dir), pl.cli.tool.Product == tools.OpenTofu, file, line)
 	return onlyVariables && !slices.ContainsFunc(names, isGuessed)
 }
 

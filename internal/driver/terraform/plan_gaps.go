@@ -2,14 +2,19 @@ package terraform
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // planGaps describes the things that a Unit's deployment has and its plan lacks, because its producers are not applied yet. An error of
@@ -26,6 +31,14 @@ type planGaps struct {
 	unknown []string
 	// resources is set if a producer creates, updates or replaces resources.
 	resources bool
+	// lookups is set if the Unit may read those resources, and provisional if a producer may read those of its own producers.
+	lookups, provisional bool
+	// standIns is set if a value that the plan lacks is not planned as unknown, but with a last value or an empty variable of the job.
+	standIns bool
+	// madeUp is set if a value has no last value, so that the last attempt to plan uses a mock, a dryFallback or a placeholder.
+	madeUp bool
+	// lostIDs are the IDs of the resources that the producers are certain to destroy or replace.
+	lostIDs []string
 	// removed has the producer of each output that an exact plan removes.
 	removed map[string]string
 	// added holds the names of the outputs, and of the keys in outputs, that a plan adds.
@@ -45,27 +58,54 @@ var (
 	shownOutputs = lazyregexp.New(`│ data\.terraform_remote_state\.\S+\.outputs((?:\.[\w-]+)*) is (?:object|map of \w+) with `)
 )
 
-// gaps returns the gaps of the session's plan. With Terragrunt, it needs the resolved dependencies.
+// gaps returns the gaps of the session's plan, apart from lookups. With Terragrunt, it needs the resolved dependencies.
 func (s *session) gaps() planGaps {
-	u := s.unit
-	g := planGaps{inexact: u.Upstream.Inexact, resources: u.Upstream.WritesResources, removed: map[string]string{}}
-	for _, pointer := range slices.Concat(u.Unknown, u.Guessed) {
-		if below, inVariable := strings.CutPrefix(pointer, "/terraform/variables/"); inVariable {
-			name, _, _ := strings.Cut(below, "/")
-			g.variables = append(g.variables, name)
-		} else if !strings.HasPrefix(pointer+"/", "/inputs/") { // the tool does not get those
-			g.settings = true
-		}
-	}
-	for _, secret := range u.Secrets {
-		g.settings = g.settings || secret.Unknown
-	}
+	g := unitGaps(s.unit)
 	generatesFiles := s.spec.Prepare != nil || s.spec.Terraform.Terragrunt != nil
 	g.code = s.resolution.BeyondInputs || (generatesFiles && g.settings)
 	for _, input := range s.resolution.Inputs {
 		g.variables = append(g.variables, input.Name)
 	}
+	for _, substitute := range s.resolution.Substitutes {
+		g.madeUp = g.madeUp || substitute.Kind != terragrunt.Old
+	}
+	for _, v := range s.cli.module.Variables { // a secret that the job of a pull request does not get is empty
+		value, set := driver.Lookup(s.cli.options.Env, "TF_VAR_"+v.Name)
+		g.standIns = g.standIns || (set && value == "")
+	}
+	return g
+}
+
+// looksUp reports whether the initialized Unit may read a resource of a producer in another way than through its outputs.
+func (s *session) looksUp() bool {
+	mayLookUp := func(m *config.Module) bool { return m.LooksUp || !m.Complete }
+	if s.spec.Prepare != nil || s.hookPrepares || mayLookUp(s.cli.module) {
+		return true
+	}
+	return slices.ContainsFunc(s.cli.installedModules(), func(dir string) bool {
+		return mayLookUp(config.ReadModule(os.DirFS(platform.Absolute(s.cli.dir, dir)), ".", s.cli.tool.Product == tools.OpenTofu))
+	})
+}
+
+// unitGaps returns the gaps that do not depend on the Unit's files.
+func unitGaps(u driver.Unit) planGaps {
+	g := planGaps{inexact: u.Upstream.Inexact, resources: u.Upstream.WritesResources, provisional: u.Upstream.Provisional,
+		standIns: !u.Upstream.ShowUnknown, removed: map[string]string{}}
+	for _, pointer := range slices.Concat(u.Unknown, u.Guessed) {
+		if below, inVariable := strings.CutPrefix(pointer, "/terraform/variables/"); inVariable {
+			name, _, _ := strings.Cut(below, "/")
+			g.variables = append(g.variables, name)
+			g.standIns = g.standIns || !slices.Contains(u.Unknown, pointer)
+		} else if !isInput(pointer) {
+			g.settings = true
+		}
+	}
+	g.madeUp = slices.ContainsFunc(u.MadeUp, func(pointer string) bool { return !isInput(pointer) })
+	for _, secret := range u.Secrets {
+		g.settings = g.settings || secret.Unknown
+	}
 	for _, planned := range plannedStates(u) {
+		g.lostIDs = append(g.lostIDs, planned.lostIDs...)
 		for _, output := range planned.state.Changes {
 			if !output.After.IsNull() {
 				g.unknown = append(g.unknown, unknownParts(output)...)
@@ -76,6 +116,17 @@ func (s *session) gaps() planGaps {
 		}
 	}
 	return g
+}
+
+// isInput reports whether a pointer leads into spec.inputs, which the tool does not get.
+func isInput(pointer string) bool { return strings.HasPrefix(pointer+"/", "/inputs/") }
+
+// knowsProducers reports whether the known parts of all planned outputs are those that the deployment will get.
+func (g planGaps) knowsProducers() bool { return !g.inexact && !g.provisional && !g.standIns }
+
+// onlyUnknown reports whether the first attempt to plan has the same code and values as the deployment, except those that are unknown.
+func (g planGaps) onlyUnknown() bool {
+	return g.knowsProducers() && !g.settings && !g.code && !g.lookups
 }
 
 // unknownParts returns the entries of planGaps.unknown for an output.

@@ -17,6 +17,8 @@ type plannedState struct {
 	// producer is the name of the Unit. exact reports that its apply does no more than its plan shows.
 	producer string
 	exact    bool
+	// lostIDs is that of planGaps.
+	lostIDs []string
 }
 
 // String implements driver.PlannedState.
@@ -29,6 +31,9 @@ func (s *session) plannedState(p *plans.Plan, exact bool) driver.PlannedState {
 		return nil
 	}
 	planned := plannedState{state: p.PlannedState(s.state.Addresses()), producer: s.unit.QualifiedName, exact: exact}
+	if exact {
+		_, planned.lostIDs = p.CertainLosses(unitGaps(s.unit).lostIDs)
+	}
 	if s.spec.Terraform.Terragrunt != nil {
 		planned.terragruntDir = path.Join(s.spec.Source.Path, s.spec.Terraform.Terragrunt.Unit)
 	}

@@ -44,6 +44,10 @@ type session struct {
 	pin tools.Pin
 	// resolution describes the substitutes, such as mock outputs, for the outputs of Terragrunt dependencies.
 	resolution terragrunt.Resolution
+	// hookPrepares is set if a hook of Terragrunt runs before the plan. Like spec.prepare, it may look up resources.
+	hookPrepares bool
+	// relayedErr is the error of the last command that the session has run for Terragrunt, or nil.
+	relayedErr error
 	// planDeployment creates the plan that Reconcile applies.
 	planDeployment func(context.Context) (*plans.Plan, error)
 }

@@ -108,7 +108,9 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 }
 
 func (s *session) plan(ctx context.Context) (driver.Plan, error) {
-	p, err := s.planner.previewUnknown(ctx, s.unknownInputs(), s.gaps())
+	gaps := s.gaps()
+	gaps.lookups = gaps.resources && s.looksUp()
+	p, err := s.planner.previewUnknown(ctx, s.unknownInputs(), gaps)
 	if err != nil {
 		return driver.Plan{}, err
 	}
@@ -124,7 +126,7 @@ func (s *session) plan(ctx context.Context) (driver.Plan, error) {
 	}
 	known := s.observer.plannedOutputs(ctx, p)
 	return driver.Plan{Changes: p.Changes, Text: p.Text, Warnings: s.warned, Outputs: known,
-		State: s.plannedState(p, inexact == ""), Inexact: inexact}, s.planner.review(ctx, p)
+		State: s.plannedState(p, inexact == ""), Inexact: inexact, NoLookups: !gaps.lookups}, s.planner.review(ctx, p)
 }
 
 // PlanTeardown previews Destroy without locking or writing the state.

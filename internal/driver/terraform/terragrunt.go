@@ -25,21 +25,29 @@ import (
 // terraform. The relay passes each call back to this process. For the call to init, the session runs its own init. For the call to the
 // command itself, it runs work. Both use the directory, environment and arguments that Terragrunt has prepared.
 func (s *session) throughTerragrunt(ctx context.Context, op operation, work func() error) error {
-	c := s.cli
 	dir, err := realModulePath(s.unit.Checkout.Dir, s.spec.Source.Path)
 	if err != nil {
 		return err
 	}
 	unit, err := s.openTerragrunt(ctx, dir, op.purpose)
 	if err != nil {
-		return err
+		return s.judgeTerragruntError(op, err, terragrunt.NoStandIns)
 	}
 	defer unit.Close()
+	if err := s.runTerragrunt(ctx, op, unit, dir, work); err != nil {
+		return s.judgeTerragruntError(op, err, unit.StandIns())
+	}
+	return nil
+}
+
+// runTerragrunt is throughTerragrunt for an opened unit. dir is source.path with symbolic links resolved.
+func (s *session) runTerragrunt(ctx context.Context, op operation, unit *terragrunt.Unit, dir string, work func() error) error {
+	c := s.cli
 	if err := s.generateStacks(ctx, unit, dir, op.purpose); err != nil {
 		return err
 	}
 	s.redactDecryptedFiles(ctx, dir)
-	rendered, err := unit.Render(ctx)
+	rendered, err := unit.Render(ctx, plannedOutputs(s.unit))
 	if err != nil {
 		return err
 	}
@@ -54,15 +62,20 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 		return err
 	}
 	s.download = rendered.Download()
+	s.hookPrepares = rendered.HasBeforeHook("plan") || rendered.HasBeforeHook("apply")
 	for i, file := range c.varFiles {
 		c.varFiles[i] = platform.Absolute(c.sourceDir, file)
 	}
 	warned := slices.Clip(s.warned)
 	return unit.Run(ctx, terragrunt.Operation{Args: op.command,
-		Init: func(call relay.Call) error { return s.initAt(ctx, call) },
+		Init: func(call relay.Call) error {
+			s.relayedErr = s.initAt(ctx, call)
+			return s.relayedErr
+		},
 		Work: func(call relay.Call) error {
 			s.warned = warned // drop the warnings of an earlier attempt if Terragrunt retries
-			return s.workAt(ctx, call, op.command[0], unit, rendered, work)
+			s.relayedErr = s.workAt(ctx, call, op.command[0], unit, rendered, work)
+			return s.relayedErr
 		},
 	})
 }

@@ -21,17 +21,12 @@ import (
 // this run, those are its planned outputs.
 //
 // Where the real value of an output is not known, a substitute stands in for it: a mock output, the old value or a placeholder. A
-// deployment or drift check that would use a substitute fails, and a plan warns if a substitute makes it inexact.
+// deployment or drift check that would use a substitute fails. A plan fails if that is certain, and otherwise warns if a substitute
+// makes it inexact.
 //
 // The function also warns if the Unit's spec does not reference a dependency.
 func (s *session) resolveDependencies(ctx context.Context, op operation, unit *terragrunt.Unit, rendered terragrunt.Config) error {
-	planned := map[string][]config.OutputChange{}
-	for _, p := range plannedStates(s.unit) {
-		if p.terragruntDir != "" {
-			planned[p.terragruntDir] = p.state.Changes
-		}
-	}
-	resolution, err := unit.Resolve(ctx, rendered, op.command[0], planned)
+	resolution, err := unit.Resolve(ctx, rendered, op.command[0], plannedOutputs(s.unit))
 	if err != nil {
 		return err
 	}
@@ -50,11 +45,25 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 				Fix: "deploy " + substitute.Dependency + " first, or give it these outputs and remove skip_outputs; nothing was applied"}
 		case op.purpose.ignoresDependencies():
 			s.cli.note("Terragrunt uses " + used + ".")
-		case substitute.Kind == terragrunt.Mock || (substitute.Kind == terragrunt.Old && !s.showsSubstitutesAsUnknown()):
+		case unitGaps(s.unit).knowsProducers() && unit.NeedsAtApply(ctx, substitute):
+			return finalError{&driver.Error{Op: "terragrunt plan", Detail: "it uses " + used + ", which are neither in its state nor in its plan",
+				Fix: "correct the names, or give " + substitute.Dependency + " these outputs and a Unit; mock outputs are never applied"}}
+		case substitute.Kind == terragrunt.Mock || substitute.Kind == terragrunt.Absent || (substitute.Kind == terragrunt.Old && !s.showsSubstitutesAsUnknown()):
 			s.warned.add("The plan uses " + used + ". The apply uses the real values, and may do more than the plan shows.")
 		}
 	}
 	return nil
+}
+
+// plannedOutputs returns the output changes of the Terragrunt units among a Unit's producers.
+func plannedOutputs(u driver.Unit) terragrunt.Planned {
+	planned := terragrunt.Planned{}
+	for _, p := range plannedStates(u) {
+		if p.terragruntDir != "" {
+			planned[p.terragruntDir] = p.state.Changes
+		}
+	}
+	return planned
 }
 
 // unitsAt replaces each stack among the dependencies by its units.

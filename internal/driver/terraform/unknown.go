@@ -15,6 +15,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
@@ -40,7 +41,7 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 	}
 	if len(in.Variables)+len(in.States) == 0 {
 		p, err := pl.preview(ctx, planMode{})
-		if err != nil && (!gaps.excuse(pl.diagnostics) || pl.failsAnyway(ctx, gaps)) {
+		if err != nil && (!gaps.excuse(pl.diagnostics) || pl.failsEvaluation(ctx, gaps) || pl.failsAnyway(ctx, gaps)) {
 			err = finalError{err}
 		}
 		return p, err
@@ -77,6 +78,7 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 	var failure, lastFailure error // of the first attempt, and of the previous one
 	var hidden error               // the error that the last attempt must not hide
 	var lastTried config.Rewritten
+	var protected []string // the resources whose prevent_destroy has refused an attempt
 	earlier := *pl.warned
 	for i, attempt := range attempts {
 		if i == len(attempts)-1 && !gaps.excuse(pl.diagnostics) {
@@ -86,6 +88,9 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 			}
 		}
 		module, err := pl.rewrite(attempt.inputs)
+		if errors.Is(err, config.ErrPlannedType) && gaps.onlyUnknown() {
+			return nil, finalError{err}
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -98,6 +103,9 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 			}
 			*pl.warned = earlier // drop the warnings of the failed attempt
 			pl.warned.add("The Unit cannot be planned with unknown inputs or planned outputs, so this plan uses last or fallback values: " + failure.Error())
+			for _, address := range protected {
+				pl.warned.add(address + " may be replaced once its inputs are known. It has prevent_destroy, so the deployment would then fail after its producers.")
+			}
 		}
 		p, err := pl.previewRewritten(ctx, module)
 		if err == nil && hidden != nil {
@@ -113,6 +121,11 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 		lastFailure = inUserTerms(err)
 		failure = cmp.Or(failure, lastFailure)
 		lastTried = module
+		// The first attempt has no last value in place of an unknown one.
+		if (i == 0 && pl.failsEvaluation(ctx, gaps)) || ((i == 0 || !gaps.madeUp) && pl.losesProtected(ctx, gaps)) {
+			return nil, finalError{gaps.explain(lastFailure, pl.diagnostics)}
+		}
+		protected = lists.Union(protected, protectedResources(pl.diagnostics))
 	}
 	if pl.failsAnyway(ctx, gaps) {
 		return nil, finalError{lastFailure}
@@ -171,16 +184,29 @@ func (pl *planner) rewrite(in config.PlannedInputs) (config.Rewritten, error) {
 	return all, nil
 }
 
-// childModules returns the directories of the local and downloaded modules inside the private checkout.
-func (c *cli) childModules() (dirs []string) {
-	var manifest struct{ Modules []struct{ Dir string } }
+// installedModules returns the directories of the local and downloaded modules that the root module calls, as init has recorded them.
+func (c *cli) installedModules() (dirs []string) {
+	var manifest struct{ Modules []struct{ Key, Dir string } }
 	data, err := os.ReadFile(filepath.Join(c.dataDir(), "modules", "modules.json"))
-	root, relErr := filepath.Rel(c.unit.Checkout.Dir, c.dir)
-	if err != nil || relErr != nil || json.Unmarshal(data, &manifest) != nil {
+	if err != nil || json.Unmarshal(data, &manifest) != nil {
 		return nil // init installed no modules
 	}
 	for _, m := range manifest.Modules {
-		if dir, err := realModulePath(c.unit.Checkout.Dir, filepath.Join(root, m.Dir)); err == nil && filepath.IsLocal(dir) && dir != root {
+		if m.Key != "" {
+			dirs = append(dirs, m.Dir)
+		}
+	}
+	return lists.Union(dirs)
+}
+
+// childModules returns the absolute directories of those modules that are inside the private checkout.
+func (c *cli) childModules() (dirs []string) {
+	root, err := filepath.Rel(c.unit.Checkout.Dir, c.dir)
+	if err != nil {
+		return nil
+	}
+	for _, installed := range c.installedModules() {
+		if dir, err := realModulePath(c.unit.Checkout.Dir, filepath.Join(root, installed)); err == nil && filepath.IsLocal(dir) && dir != root {
 			dirs = append(dirs, filepath.Join(c.unit.Checkout.Dir, dir))
 		}
 	}

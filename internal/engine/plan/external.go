@@ -30,6 +30,8 @@ type externalProducer struct {
 	planned bool
 	// inexact is set if its apply may change outputs that its plan does not show.
 	inexact bool
+	// provisional is that of driver.Upstream, for the Unit and its own producers.
+	provisional bool
 	// stopped is set if it is not planned because it is blocked or on hold.
 	stopped bool
 }
@@ -178,8 +180,9 @@ func (p *planning) adopt(nested *planning, unit string) bool {
 		plan := nested.known.plans[producer]
 		return (plan != nil && plan.inexact != "") || nested.known.externalGap(producer) != ""
 	})
+	upstream := nested.known.upstream(nested.units(), unit)
 	p.known.predictions[name] = prediction{result: cmp.Or(nested.known.predictions[unit].result, document.NewMap()),
-		states: nested.known.upstream(nested.units(), unit).States, external: &externalProducer{planned: true, inexact: inexact}}
+		states: upstream.States, external: &externalProducer{planned: true, inexact: inexact, provisional: upstream.Provisional}}
 	return true
 }
 

@@ -67,8 +67,9 @@ type unitPlan struct {
 	carried, carriedIfEmpty bool
 	// inexact says why the apply may do more than the plan shows, or is "".
 	inexact string
-	// precedesProducers is set if a producer may change resources first, so that the Unit's lookups may find something else.
-	precedesProducers bool
+	// upstream describes the changes of its producers, and noLookups is that of driver.Plan.
+	upstream  driver.Upstream
+	noLookups bool
 	// failsAnyway is set if the plan has failed, and would with any other values.
 	failsAnyway bool
 	result      report.UnitResult
@@ -77,6 +78,11 @@ type unitPlan struct {
 // isExact reports whether the plan exists, has succeeded, and shows everything that the apply does.
 func (p *unitPlan) isExact() bool {
 	return p != nil && p.result.Outcome == report.Planned && p.inexact == ""
+}
+
+// provisional reports whether a producer may change resources first, so that the Unit's lookups or inputs may be others than in its plan.
+func (p *unitPlan) provisional() bool {
+	return p.upstream.Inexact || p.upstream.Provisional || (p.upstream.WritesResources && !p.noLookups)
 }
 
 // decision returns the decision for a Unit, or nil.

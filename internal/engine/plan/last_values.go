@@ -74,7 +74,7 @@ func (k *forecast) rulesOut(ref *expression.Reference) bool {
 	if resource.IsExternal(ref.Unit) && resource.CheckResultPointer(plan.unit.Kind, plan.unit.Spec, ref.Pointer) != nil {
 		return true
 	}
-	knowsKeys := !plan.precedesProducers && k.drivers.Capabilities(plan.unit.Kind).ProposesChanges
+	knowsKeys := !plan.provisional() && k.drivers.Capabilities(plan.unit.Kind).ProposesChanges
 	return knowsKeys && expression.LacksPlanned(result, ref.Pointer)
 }
 

@@ -150,7 +150,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		return nil
 	}
 	p.known.plans[name] = &unitPlan{running: true, unit: t.Unit.Unit, receipt: t.Receipt(), carriedIfEmpty: equal == runner.PlanEqual,
-		precedesProducers: t.Preview.Upstream.WritesResources || t.Preview.Upstream.Inexact}
+		upstream: t.Preview.Upstream}
 	p.ran = append(p.ran, name)
 	p.workers.Start(ctx, t)
 	return nil
@@ -162,7 +162,7 @@ func (p *planning) collect(results []runner.Result) {
 		plan := p.known.plans[r.Unit]
 		var next prediction
 		plan.result = r.UnitResult
-		plan.failsAnyway = r.Plan.FailsAnyway
+		plan.failsAnyway, plan.noLookups = r.Plan.FailsAnyway, r.Plan.NoLookups
 		if r.Outcome == report.Planned {
 			next.result = predict(plan.unit, r.Plan, plan.receipt)
 			plan.inexact = cmp.Or(r.Plan.Inexact, p.known.stateGap(r.Unit))

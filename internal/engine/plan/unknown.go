@@ -166,6 +166,7 @@ func (k *forecast) upstream(set workset.Set, name string) driver.Upstream {
 			next := k.predictions[external]
 			upstream.States = append(upstream.States, next.states...)
 			upstream.WritesResources = upstream.WritesResources || next.external != nil
+			upstream.Provisional = upstream.Provisional || (next.external != nil && next.external.provisional)
 			// The preview of a rollback does not look at the changes of other environments.
 			upstream.Inexact = upstream.Inexact || k.previewsRollback || k.externalGap(producer) != ""
 		}
@@ -173,6 +174,7 @@ func (k *forecast) upstream(set workset.Set, name string) driver.Upstream {
 			changes := plan.result.Changes
 			upstream.WritesResources = upstream.WritesResources || changes.Create+changes.Update+changes.Replace > 0
 			upstream.Inexact = upstream.Inexact || !plan.isExact() || changes.Unplanned != ""
+			upstream.Provisional = upstream.Provisional || plan.provisional()
 		} else if producer != name && k.awaitsDeployment(producer) {
 			upstream.Inexact = true
 		}

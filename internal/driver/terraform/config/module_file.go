@@ -68,6 +68,7 @@ func (m *Module) merge(file *tfconfig.Module) {
 	}
 	for _, source := range file.DataResources {
 		m.ReadsStates = m.ReadsStates || isStateSource(source.Type)
+		m.LooksUp = m.LooksUp || !slices.Contains(withoutLookup, source.Type)
 	}
 	for name, call := range file.ModuleCalls {
 		m.Calls[name] = cmp.Or(call.Source, m.Calls[name])
@@ -83,13 +84,15 @@ func (m *Module) merge(file *tfconfig.Module) {
 	}
 }
 
-// readBlocks reads the settings that tfconfig leaves out: ephemeral and constant variables, encryption and the backend. It ignores
-// malformed blocks, which Terraform reports.
+// readBlocks reads the settings that tfconfig leaves out: ephemeral resources, ephemeral and constant variables, encryption and the backend.
+// It ignores malformed blocks, which Terraform reports.
 func (m *Module) readBlocks(body hcl.Body) {
 	top, _, _ := body.PartialContent(&hcl.BodySchema{
-		Blocks: []hcl.BlockHeaderSchema{{Type: "terraform"}, {Type: "variable", LabelNames: []string{"name"}}},
+		Blocks: []hcl.BlockHeaderSchema{{Type: "terraform"}, {Type: "variable", LabelNames: []string{"name"}},
+			{Type: "ephemeral", LabelNames: []string{"type", "name"}}},
 	})
 	for _, block := range top.Blocks {
+		m.LooksUp = m.LooksUp || block.Type == "ephemeral"
 		content, _, _ := block.Body.PartialContent(&hcl.BodySchema{
 			Attributes: []hcl.AttributeSchema{{Name: "ephemeral"}, {Name: "const"}},
 			Blocks:     []hcl.BlockHeaderSchema{{Type: "encryption"}},

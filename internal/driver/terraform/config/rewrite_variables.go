@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -13,6 +14,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
+
+// ErrPlannedType is wrapped by Rewrite if the known parts of a value do not fit the type of its variable.
+var ErrPlannedType = errors.New("a planned value has the wrong type")
 
 // A PlannedVariable is a variable whose value is not fully known.
 type PlannedVariable struct {
@@ -71,7 +75,7 @@ func (g *generator) variable(v Variable, n *document.Node) (string, error) {
 	value, err := convert.Convert(value, constraint)
 	switch {
 	case err != nil: // not wrapped: it may quote a sensitive key
-		return "", fmt.Errorf("the planned value of variable %q does not have the type %s", v.Name, typeexpr.TypeString(constraint))
+		return "", fmt.Errorf("%w: the variable %q needs %s", ErrPlannedType, v.Name, typeexpr.TypeString(constraint))
 	case v.Secret:
 		return "sensitive(" + g.value(value) + ")", nil
 	}

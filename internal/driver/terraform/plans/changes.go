@@ -62,6 +62,9 @@ func (p *Plan) add(r *tfjson.ResourceChange) {
 	if r.DeposedKey != "" {
 		address += " (deposed " + r.DeposedKey + ")"
 	}
+	if action == "replace" || action == "destroy" {
+		p.removals = append(p.removals, removalOf(r))
+	}
 	p.Listed[action] = append(p.Listed[action], driver.ResourceChange{Address: address, Action: action, ForcedBy: forcedBy(r.Change)})
 }
 

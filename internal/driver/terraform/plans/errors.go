@@ -16,9 +16,23 @@ type errorReader struct {
 	size  int
 }
 
+// borderEnd is the line below a diagnostic that has a border.
+const borderEnd = "╵"
+
+// withoutBorder removes the border that a remote run prints beside its diagnostics, despite -no-color.
+func withoutBorder(line string) string {
+	if line == "╷" {
+		return ""
+	}
+	if text, bordered := strings.CutPrefix(line, "│"); bordered {
+		return strings.TrimPrefix(text, " ")
+	}
+	return line
+}
+
 func (r *errorReader) line(line string) {
 	summary, starts := strings.CutPrefix(line, "Error: ")
-	r.open = (r.open || starts) && !strings.HasPrefix(line, "Warning: ") && r.size < maxErrorText
+	r.open = (r.open || starts) && !strings.HasPrefix(line, "Warning: ") && line != borderEnd && r.size < maxErrorText
 	if !r.open {
 		return
 	}
@@ -37,7 +51,7 @@ func (o *Output) Errors() []Diagnostic { return o.errors.found }
 func ErrorsIn(text string) []Diagnostic {
 	var r errorReader
 	for line := range strings.Lines(text) {
-		r.line(strings.TrimRight(line, "\r\n"))
+		r.line(withoutBorder(strings.TrimRight(line, "\r\n")))
 	}
 	return r.found
 }

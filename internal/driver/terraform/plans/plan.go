@@ -57,6 +57,8 @@ type Plan struct {
 	// localFiles holds the names of the files that the plan creates, by address. temporaryFiles counts those that end with the run.
 	localFiles     map[string]string
 	temporaryFiles int
+	// removals are the destroyed and replaced objects.
+	removals []removal
 	// unknownTriggers counts the replacements of hasUnknownTrigger, and unknownUpdates the updates of onlyBecomesUnknown.
 	unknownTriggers, unknownUpdates int
 	// outputs holds the output changes without their values, and Values the planned values with exact numbers.

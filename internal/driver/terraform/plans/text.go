@@ -14,7 +14,7 @@ import (
 var (
 	planHeading = lazyregexp.New(`^(No changes\.|Note: Objects have changed outside|Changes to Outputs:|Plan: |` +
 		`(Terraform|OpenTofu) (used the selected providers|will perform the following))`)
-	planFooter     = lazyregexp.New(`^(Warning: |Saved the plan to|Note: You didn't use|Releasing state lock)`)
+	planFooter     = lazyregexp.New(`^(╷|Warning: |Saved the plan to|Note: You didn't use|Releasing state lock)`)
 	actionsHeading = lazyregexp.New(`(?m)^((Terraform|OpenTofu) will perform the following actions|Changes to Outputs):`)
 	resourceLine   = lazyregexp.New(`^ {1,2}# ((?:[^\s"(]|"(?:[^"\\]|\\.)*")+)(?: \(deposed object (\w+)\))? (.*)`)
 	movedFromLine  = lazyregexp.New(`^ {1,2}# \(moved from (.+)\)$`)
@@ -89,6 +89,7 @@ func (o *Output) FoundResources() bool {
 func (o *Output) Write(p []byte) (int, error) {
 	line := strings.TrimRight(colorCode.ReplaceAllString(string(p), ""), "\r\n")
 	o.warnings.Line(line)
+	line = withoutBorder(line)
 	o.errors.line(line)
 	switch {
 	case strings.HasPrefix(line, "Running plan in "):

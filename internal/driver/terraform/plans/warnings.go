@@ -26,7 +26,7 @@ type WarningReader struct {
 
 // Line reads the next line of the output.
 func (w *WarningReader) Line(line string) {
-	line = strings.TrimRight(colorCode.ReplaceAllString(line, ""), "\r\n")
+	line = withoutBorder(strings.TrimRight(colorCode.ReplaceAllString(line, ""), "\r\n"))
 	if summary, ok := strings.CutPrefix(line, "Warning: "); ok {
 		w.end()
 		w.open = true
@@ -41,7 +41,7 @@ func (w *WarningReader) Line(line string) {
 		w.end()
 		return
 	}
-	for _, other := range []string{"Error: ", "───", "Acquiring state lock", "Releasing state lock", "Apply complete!", "Destroy complete!", "Outputs:"} {
+	for _, other := range []string{"Error: ", "───", borderEnd, "Acquiring state lock", "Releasing state lock", "Apply complete!", "Destroy complete!", "Outputs:"} {
 		if strings.HasPrefix(line, other) {
 			w.end()
 			return

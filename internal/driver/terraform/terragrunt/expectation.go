@@ -24,6 +24,8 @@ type expectation struct {
 	// outputs is the result so far, and parts lists its substituted parts.
 	outputs outputs
 	parts   []part
+	// unmerged is the result before addMocks.
+	unmerged outputs
 }
 
 // A part is a substituted part of an output.
@@ -94,7 +96,7 @@ func (e *expectation) merge(output, pointer string, value, mock *document.Node) 
 	switch {
 	case mock.IsNull():
 	case value == nil:
-		e.parts = append(e.parts, part{Mock, output, pointer})
+		e.parts = append(e.parts, part{e.kindOfMerged(output), output, pointer})
 		return mock
 	case value.Kind == document.Map:
 		for _, f := range mock.Fields() {
@@ -106,16 +108,40 @@ func (e *expectation) merge(output, pointer string, value, mock *document.Node) 
 	return value
 }
 
+// kindOfMerged returns the kind of a mock that completes an output. The real value may have the missing part only if it is partly unknown.
+func (e *expectation) kindOfMerged(output string) SubstituteKind {
+	if slices.ContainsFunc(e.parts, func(p part) bool { return p.output == output && p.kind != Absent }) {
+		return Mock
+	}
+	return Absent
+}
+
+// standIns describes the substitutes for the unknown parts of planned outputs.
+func (e *expectation) standIns() StandIns {
+	found := NoStandIns
+	for _, p := range e.parts {
+		value := partOf(e.outputs.value(p.output), p.pointer)
+		switch {
+		case p.kind == Absent:
+		case value != nil && (value.Kind == document.Map || value.Kind == document.List):
+			return CollectionStandIns
+		default:
+			found = ScalarStandIns
+		}
+	}
+	return found
+}
+
 // probes returns one probe for each kind of substitute.
 func (e *expectation) probes() (probes []probe) {
 	other := document.NewString(probeValue)
 	if len(e.blocks) == 0 && e.outputs.empty() {
 		// The dependency has no outputs, and its block is not visible here, so it may have mock outputs. Terragrunt stops using
 		// those as soon as there is any output. A probe that adds one therefore reveals whether they matter.
-		return []probe{{Substitute{Dependency: e.path}, e.owner, e.outputs.with(probeValue, other, nil)}}
+		return []probe{{Substitute: Substitute{Dependency: e.path}, owner: e.owner, outputs: e.outputs.with(probeValue, other, nil)}}
 	}
-	for _, kind := range []SubstituteKind{Mock, Old, Placeholder} {
-		p := probe{Substitute{Dependency: e.path, Kind: kind}, e.owner, e.outputs}
+	for _, kind := range []SubstituteKind{Mock, Absent, Old, Placeholder} {
+		p := probe{Substitute: Substitute{Dependency: e.path, Kind: kind}, owner: e.owner, outputs: e.outputs}
 		for _, part := range e.parts {
 			if part.kind != kind {
 				continue

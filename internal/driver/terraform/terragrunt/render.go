@@ -1,6 +1,7 @@
 package terragrunt
 
 import (
+	"bytes"
 	"context"
 	"os"
 	"path/filepath"
@@ -17,14 +18,27 @@ import (
 type Config struct {
 	unit *Unit
 	root *document.Node
+	// partial is set if an expression lacks an attribute. Unlike other commands, render only prints that error.
+	partial bool
 }
 
-// Render evaluates the configuration, which reads the outputs of the dependencies. It runs no hook of the unit.
-func (u *Unit) Render(ctx context.Context) (Config, error) { return u.render(ctx, nil) }
+// Render evaluates the configuration, which reads the outputs of the dependencies. It runs no hook of the unit. If the stored outputs cause
+// an error, for example because they lack a new key, it uses the planned ones.
+func (u *Unit) Render(ctx context.Context, planned Planned) (Config, error) {
+	c, err := u.render(ctx, nil)
+	// A failed rendering may end before it has read all dependencies, so a later one can find more of them.
+	for tried := 0; err != nil && len(planned) > 0 && len(u.stored.owners()) > tried; {
+		tried = len(u.stored.owners())
+		u.expect(nil, "", planned)
+		c, err = u.render(ctx, u.answers)
+	}
+	return c, err
+}
 
 func (u *Unit) render(ctx context.Context, replaced answers) (Config, error) {
 	file := filepath.Join(u.scratch, "rendered.json") // run_cmd shares standard output
-	command := driver.Command{Name: "terragrunt render", Args: u.options.Program.render(file), ReadOnly: true}
+	var log bytes.Buffer
+	command := driver.Command{Name: "terragrunt render", Args: u.options.Program.render(file), Log: &log, ReadOnly: true}
 	if err := u.invoke(ctx, command, func(call relay.Call) relay.Reply { return u.answerOther(ctx, call, replaced) }); err != nil {
 		return Config{}, err
 	}
@@ -36,7 +50,7 @@ func (u *Unit) render(ctx context.Context, replaced answers) (Config, error) {
 	if err != nil { // not wrapped: it may quote a secret
 		return Config{}, &driver.Error{Op: command.Name, Detail: "the rendered configuration is not valid JSON"}
 	}
-	return Config{unit: u, root: root}, os.Remove(file)
+	return Config{unit: u, root: root, partial: strings.Contains(log.String(), "Error: Unsupported attribute")}, os.Remove(file)
 }
 
 // Binary returns terraform_binary, or "".
@@ -75,6 +89,9 @@ func (c Config) Excludes(command string) bool {
 
 // NoRun reports whether the exclude block also applies to a command for this unit alone.
 func (c Config) NoRun() bool { return isTrue(c.root.Path("exclude", "no_run")) }
+
+// HasBeforeHook reports whether a hook runs before a command.
+func (c Config) HasBeforeHook(command string) bool { return c.hasHook("before_hook", command) }
 
 // HasAfterHook reports whether a hook runs after a command.
 func (c Config) HasAfterHook(command string) bool { return c.hasHook("after_hook", command) }

@@ -2,6 +2,7 @@ package terragrunt
 
 import (
 	"context"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -36,7 +37,7 @@ type Substitute struct {
 
 // String describes the substitute for a message.
 func (s Substitute) String() string {
-	text := map[SubstituteKind]string{Mock: "mock outputs", Old: "old outputs", Placeholder: "placeholders for outputs"}[s.Kind]
+	text := map[SubstituteKind]string{Mock: "mock outputs", Absent: "mock outputs", Old: "old outputs", Placeholder: "placeholders for outputs"}[s.Kind]
 	text += " of the dependency " + s.Dependency
 	if len(s.Outputs) > 0 {
 		text += " (" + strings.Join(s.Outputs, ", ") + ")"
@@ -51,11 +52,35 @@ type SubstituteKind int
 const (
 	// Mock values come from mock_outputs.
 	Mock SubstituteKind = iota
+	// Absent values are mock outputs too, for outputs or keys that neither the dependency's state nor its plan has.
+	Absent
 	// Old values are the stored ones, which a pending apply replaces with values that are not known yet.
 	Old
 	// Placeholder values stand for such outputs if there is neither an old nor a mock value.
 	Placeholder
 )
+
+// StandIns says which values stand in for the unknown parts of planned outputs, and so which errors they can cause.
+type StandIns int
+
+// The values of StandIns, from the fewest errors to the most.
+const (
+	NoStandIns StandIns = iota
+	// ScalarStandIns leave the keys and lengths of all mappings and lists as they will be.
+	ScalarStandIns
+	CollectionStandIns
+)
+
+// StandIns describes the outputs that Terragrunt has last been given.
+func (u *Unit) StandIns() (most StandIns) {
+	for _, e := range u.expected {
+		most = max(most, e.standIns())
+	}
+	return most
+}
+
+// Planned holds the pending output changes of units, by their path in the repository.
+type Planned map[string][]config.OutputChange
 
 // An Input is an entry of inputs that is not fully known.
 type Input struct {
@@ -64,16 +89,34 @@ type Input struct {
 	Value, Given *document.Node
 }
 
-// Resolve decides which outputs the next Run gets, and finds out which substitutes matter to the command. planned holds the
-// pending output changes of units by their path in the repository.
+// Resolve decides which outputs the next Run gets, and finds out which substitutes matter to the command.
 //
 // A dependency often has mock outputs that nothing reads. To detect that, the configuration is rendered again with other values
 // in place of each substitute. That costs nothing in the usual case, in which all outputs are real.
-func (u *Unit) Resolve(ctx context.Context, c Config, command string, planned map[string][]config.OutputChange) (Resolution, error) {
+func (u *Unit) Resolve(ctx context.Context, c Config, command string, planned Planned) (Resolution, error) {
 	var resolution Resolution
 	var probes []probe
-	u.answers = answers{}
 	blocks := c.dependencies()
+	u.expect(blocks, command, planned)
+	for _, e := range u.expected {
+		probes = append(probes, e.probes()...)
+	}
+	for _, d := range blocks {
+		if u.mocksWithoutState(c, d, command) {
+			resolution.BeyondInputs = true
+			resolution.Substitutes = append(resolution.Substitutes, Substitute{Dependency: u.relative(d.dir), Cause: u.stored.failure(d.dir)})
+		}
+	}
+	if len(probes) == 0 {
+		return resolution, nil
+	}
+	err := u.runProbes(ctx, probes, &resolution)
+	return resolution, err
+}
+
+// expect builds the expectation for each dependency that Terragrunt has read, and makes their outputs the answers to its later calls.
+func (u *Unit) expect(blocks []dependency, command string, planned Planned) {
+	u.answers, u.expected = answers{}, nil
 	for _, owner := range u.stored.owners() {
 		stored, _ := u.stored.get(owner)
 		e := expectation{owner: owner, path: u.relative(owner), command: command, outputs: stored}
@@ -88,21 +131,28 @@ func (u *Unit) Resolve(ctx context.Context, c Config, command string, planned ma
 				e.applyChanges(changes)
 			}
 		}
+		e.unmerged = e.outputs
 		e.addMocks()
 		u.answers[owner] = e.outputs
-		probes = append(probes, e.probes()...)
+		u.expected = append(u.expected, e)
 	}
-	for _, d := range blocks {
-		if u.mocksWithoutState(c, d, command) {
-			resolution.BeyondInputs = true
-			resolution.Substitutes = append(resolution.Substitutes, Substitute{Dependency: u.relative(d.dir), Cause: u.stored.failure(d.dir)})
-		}
+}
+
+// NeedsAtApply reports whether the deployment would fail for a substitute of the kind Absent. It does if Terragrunt offers the mock outputs
+// to apply too, if the dependency has no outputs at all, or if the configuration cannot be evaluated without them.
+func (u *Unit) NeedsAtApply(ctx context.Context, s Substitute) bool {
+	i := slices.IndexFunc(u.expected, func(e expectation) bool { return e.path == s.Dependency })
+	if s.Kind != Absent || i < 0 {
+		return false
 	}
-	if len(probes) == 0 {
-		return resolution, nil
+	e := u.expected[i]
+	if e.unmerged.empty() || slices.ContainsFunc(e.blocks, func(d dependency) bool { return d.mocks("apply") != nil }) {
+		return true
 	}
-	err := u.runProbes(ctx, probes, &resolution)
-	return resolution, err
+	withoutMocks := maps.Clone(u.answers)
+	withoutMocks[e.owner] = e.unmerged
+	c, err := u.render(ctx, withoutMocks)
+	return err != nil || c.partial
 }
 
 // mocksWithoutState reports whether Terragrunt uses the mock outputs of a dependency whose outputs it did not read, because that failed

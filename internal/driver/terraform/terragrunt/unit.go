@@ -58,8 +58,9 @@ type Unit struct {
 	versions  versionCache
 	// moduleReads are the reads of dependencies whose states are encrypted.
 	moduleReads moduleReads
-	// answers replace the stored outputs of dependencies in Run.
-	answers answers
+	// answers replace the stored outputs of dependencies in Run, and expected says how each was built.
+	answers  answers
+	expected []expectation
 }
 
 // Open prepares the checkout for Terragrunt. The caller closes the Unit.

@@ -18,7 +18,7 @@ import (
 
 // An inputReporter adds a warning with the variable input of each Unit that it plans, and says whether that is unknown. The output of a
 // Unit whose release is "computed" is known only after an apply. The plan of the release "broken" fails, and that of "typo" fails with any values.
-// The output of a Unit whose size is "per-job" depends on the job, so its plan has another value than its deployment.
+// The release "plain" looks nothing up. The output of a Unit whose size is "per-job" depends on the job, so its plan has another value than its deployment.
 type inputReporter struct{ driver.Driver }
 
 func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
@@ -30,6 +30,8 @@ func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, er
 	switch string(release) {
 	case "broken", "typo":
 		return driver.Plan{FailsAnyway: string(release) == "typo"}, errors.New("the plan has an error")
+	case "plain":
+		plan.NoLookups = true
 	case "computed":
 		plan.Outputs = plan.Outputs.With("release", document.NewString(expression.Placeholder))
 	}
@@ -57,6 +59,7 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		perJob    = "var prod/dns size per-job; deploy prod; deploy dev; "
 		held      = external + "hold -e prod --unit dns --reason window; release dns v2; push; checkout topic main; "
 		blocked   = external + "set prod spec.policy.reviewedPlan require; release dns v2; push; ! converge -e prod --yes; checkout topic main; "
+		onlyPath  = readsState + ", dryFallback: a}}}; unset dev/app spec.terraform.variables; deploy dev; "
 	)
 	green := func(name, steps, says, then string) enginetest.Row {
 		return enginetest.Row{Name: name, Given: steps + "; push; report-inputs", Succeeds: plan, Says: says, Then: then}
@@ -91,6 +94,7 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		red("the reader of a Unit with such a key", "release net v2; "+absentKey, "app: input=v1 unknown=false"),
 		green("a key of an unknown output", "release net computed; "+absentKey, "", "omits cannot be resolved"),
 		green("a key that a lookup of the producer may bring", "unit dev/base; set dev/net spec.dependsOn [base]; release net v2; "+absentKey, "", "prints 1 not planned"),
+		red("a key of a producer that looks nothing up", "unit dev/base; set dev/net spec.dependsOn [base]; release net plain; "+absentKey, "cannot be resolved"),
 		green("such a key with a dryFallback", "unit dev/base; set dev/net spec.dependsOn [base]; release net v2; "+absentKey+
 			"; set dev/db spec.terraform.variables.input.fromReceipt.dryFallback a", "",
 			"plan -e dev -o json; stdout the plan of net lacks /outputs/release/private"),
@@ -117,6 +121,9 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("a blocked producer of another environment", blocked+"release app v2", "net: input=v1 unknown=false", ""),
 		green("a change of that blocked producer", blocked+"release dns v3", "net: input=v3", ""),
 		green("a pending producer of another environment", external+"release dns v2; push; checkout topic main; release app v2", "net: input=v2", ""),
+		green("the failure of a reader of a changing state is excused", onlyPath+"release db v2; release app broken", "", "prints 1 not planned"),
+		red("unless its driver calls it final", onlyPath+"release db v2; release app typo", "FAILED: app"),
+		red("or the state does not change", onlyPath+"release app broken", "FAILED: app"),
 	}
 	for name, policy := range map[string]string{"no policy": "", "reviewed plans": "set dev spec.policy {reviewedPlan: warn}; "} {
 		t.Run(name, func(t *testing.T) {

@@ -1,0 +1,38 @@
+package terraform
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+)
+
+var (
+	// lackingCollection matches the error about a key or an index that a mapping or a list lacks.
+	lackingCollection = lazyregexp.New(`This object does not have an attribute named|does not identify an element in this collection`)
+	// computedOperand matches the values that Terragrunt shows if the collection or the key is the result of an expression.
+	computedOperand = lazyregexp.New(` with \S+ (as|set to) `)
+)
+
+// judgeTerragruntError makes an error of a plan final if it is Terragrunt's own, and no unknown value can have caused it. An error of the
+// relayed init or plan has been judged already.
+func (s *session) judgeTerragruntError(op operation, err error, standIns terragrunt.StandIns) error {
+	gaps := unitGaps(s.unit)
+	mayHaveCause := gaps.lacksInputs() || gaps.provisional || standIns == terragrunt.CollectionStandIns ||
+		(standIns == terragrunt.ScalarStandIns && !readsAbsentKey(err))
+	if op.purpose != previewing || s.relayedErr != nil || mayHaveCause {
+		return err
+	}
+	return finalError{err}
+}
+
+// readsAbsentKey reports whether Terragrunt has failed at a plain reference to a key or an index that does not exist.
+func readsAbsentKey(err error) bool {
+	failure, ok := errors.AsType[*driver.Error](err)
+	return ok && slices.ContainsFunc(plans.ErrorsIn(failure.Tail), func(d plans.Diagnostic) bool {
+		return lackingCollection.MatchString(d.Detail) && !computedOperand.MatchString(d.Detail)
+	})
+}
