@@ -51,14 +51,20 @@ var (
 		{"renamed output", "label", false, renameLabel},
 		{changedType, "label", true, nestLabel},
 		{"removed key", "zones", false, func(_ *project, r *root) { delete(r.zones, "a") }},
+		{"removed key behind a module", "zones", false, func(_ *project, r *root) { delete(r.zones, "b") }},
+		{"moved key behind a module", "zones", false, func(_ *project, r *root) { delete(r.zones, "b"); r.zones["d"] = "terraform_data.server.id" }},
 	})
 	readerEdits = slices.Concat(anyRoot, []edit{
+		// It is a mistake only if the server is replaced.
+		{"protection", "protection", false, func(_ *project, r *root) { r.resources["server"] += "\n  lifecycle { prevent_destroy = true }" }},
+		{"replacement in the shared module", "placement", true, editPlacement("[1,", "[2,")},
 		{"count", "each", false, func(_ *project, r *root) { r.resources["each"] = "count = local." + r.subject + ` == "" ? 0 : 1` }},
 		{"for_each", "each", false, func(_ *project, r *root) {
 			r.resources["each"] = "for_each = toset([jsonencode(local." + r.subject + ")])"
 		}},
 	})
 	readerMistakes = slices.Concat(anyRootMistakes, []edit{
+		{"misspelt key in the shared module", "placement", false, editPlacement(`["b"]`, `["x"]`)},
 		{"misspelt output", "reads", false, func(_ *project, r *root) { r.reads[r.subject] = "x" + r.reads[r.subject] }},
 		{"misspelt key", "reads", false, func(_ *project, r *root) { r.reads["zone"] += "x" }},
 	})
@@ -80,6 +86,10 @@ func addText(line string) func(*project, *root) {
 
 func setSize(size any) func(*project, *root) {
 	return func(_ *project, r *root) { r.size = size }
+}
+
+func editPlacement(old, replacement string) func(*project, *root) {
+	return func(p *project, _ *root) { p.placement = strings.Replace(p.placement, old, replacement, 1) }
 }
 
 func replaceServer(p *project, r *root) {

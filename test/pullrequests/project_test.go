@@ -16,6 +16,8 @@ type setup struct {
 	layout layout
 	way    way
 	policy bool
+	// mocks is set if the dependency blocks of Terragrunt have mock outputs for plans, which are merged with the state.
+	mocks bool
 }
 
 // A layout says where the Units are declared.
@@ -31,16 +33,17 @@ const (
 type way string
 
 const (
-	byReference way = "fromReceipt"
-	byFallback  way = "dryFallback"
-	byState     way = "state"
+	byReference  way = "fromReceipt"
+	byFallback   way = "dryFallback"
+	byState      way = "state"
+	byTerragrunt way = "terragrunt"
 )
 
-// setupOf returns the setup of a seed. Nine consecutive seeds have each layout with each way.
+// setupOf returns the setup of a seed. Twelve consecutive seeds have each layout with each way.
 func setupOf(seed uint64, tools []string) setup {
 	random := rand.New(rand.NewPCG(seed, 0))
-	return setup{tool: tools[seed%uint64(len(tools))], policy: random.IntN(2) == 0,
-		layout: []layout{direct, stacked, shared}[seed%3], way: []way{byReference, byFallback, byState}[(seed+seed/3)%3]}
+	return setup{tool: tools[seed/2%uint64(len(tools))], policy: random.IntN(2) == 0, mocks: seed/4%2 == 0,
+		layout: []layout{direct, stacked, shared}[seed%3], way: []way{byReference, byFallback, byState, byTerragrunt}[seed%4]}
 }
 
 // environments returns the environments in the order of their deployment.
@@ -52,10 +55,12 @@ func (s setup) environments() []string {
 }
 
 // A project has the roots net, db and app, each of which reads the one before. The Command job and the chart site read db.
+// The roots db and app pass the zones of their producer to the shared module placement.
 type project struct {
 	setup
 	net, db, app *root
 	job, site    *reader
+	placement    string // the code of that module
 }
 
 // A reader is a Unit that takes values from a producer.
@@ -80,7 +85,25 @@ type root struct {
 
 func newProject(s setup) *project {
 	return &project{setup: s, net: newRoot("net", ""), db: newRoot("db", "net"), app: newRoot("app", "db"),
-		job: newReader("job", "db"), site: newReader("site", "db")}
+		job: newReader("job", "db"), site: newReader("site", "db"), placement: placement}
+}
+
+const placement = `variable "zones" {
+  type = map(string)
+  validation {
+    condition     = length(var.zones) > 1
+    error_message = "One zone is not enough."
+  }
+}
+resource "terraform_data" "anchor" { triggers_replace = [1, var.zones["b"]] }
+`
+
+// placementOf returns the directory of the module that a root calls. Terragrunt copies only the unit's directory, so each has its own.
+func (p *project) placementOf(r *root) string {
+	if p.way == byTerragrunt {
+		return r.name + "/placement"
+	}
+	return "modules/placement"
 }
 
 func newReader(name, producer string) *reader {
@@ -99,6 +122,7 @@ func newRoot(name, producer string) *root {
 		r.resources["server"] = "triggers_replace = [1, local.id]"
 		r.resources["record"] = `triggers_replace = "${local.label}.test"`
 		r.resources["subnet"] = "triggers_replace = local.zone"
+		r.reads["zones"] = "zones"
 	}
 	return r
 }
@@ -124,6 +148,14 @@ func (p *project) files(states string) map[string]string {
 	}
 	for _, r := range p.roots() {
 		files[r.name+"/main.tf"] = r.code(p.way, states)
+		if r.producer != "" {
+			source := map[bool]string{true: "./placement", false: "../modules/placement"}[p.way == byTerragrunt]
+			files[r.name+"/placement.tf"] = fmt.Sprintf("module \"placement\" {\n  source = %q\n  zones = local.zones\n}\n", source)
+			files[p.placementOf(r)+"/main.tf"] = p.placement
+		}
+		if p.way == byTerragrunt {
+			files[r.name+"/terragrunt.hcl"] = r.terragrunt(p.mocks)
+		}
 	}
 	for _, name := range p.environments() {
 		spec := object{"changeGate": "none"}
@@ -168,15 +200,23 @@ func (p *project) specs() map[string]object {
 	}
 	for _, r := range p.roots() {
 		spec, variables := object{"source": object{"path": r.name}}, object{}
-		if p.way != byState {
-			variables = p.references(&r.reader)
-		} else if r.producer != "" { // as init writes it; nobody declares the outputs that are read later
+		switch {
+		case r.producer == "":
+		case p.way == byState: // as init writes it; nobody declares the outputs that are read later
 			spec["inputs"] = object{"state": p.reference(r.producer, "/applied/sourceRevision"), "id": p.reference(r.producer, "/outputs/id")}
+		case p.way == byTerragrunt:
+			spec["inputs"] = object{r.producer: p.reference(r.producer, "/applied/path")}
+		default:
+			variables = p.references(&r.reader)
 		}
 		if r.size != nil {
 			variables["size"] = r.size
 		}
-		spec["terraform"] = object{"backend": object{}, "variables": variables, "observeOutputs": append(slices.Sorted(maps.Keys(r.outputs)), "zones")}
+		settings := object{"backend": object{}, "variables": variables, "observeOutputs": append(slices.Sorted(maps.Keys(r.outputs)), "zones")}
+		if p.way == byTerragrunt {
+			settings["terragrunt"] = object{}
+		}
+		spec["terraform"] = settings
 		specs[r.name] = spec
 	}
 	return specs
@@ -194,6 +234,9 @@ func (p *project) reference(producer, pointer string) object {
 	target := object{"unit": producer, "pointer": pointer}
 	if p.way == byFallback {
 		target["dryFallback"] = "mock"
+	}
+	if pointer == "/applied/path" { // as init writes it
+		target["dryFallback"] = producer
 	}
 	if environment := p.environmentOf(producer); environment != "dev" {
 		target["environment"] = environment
@@ -218,9 +261,13 @@ func (r *root) code(w way, states string) string {
 	for _, name := range slices.Sorted(maps.Keys(r.reads)) {
 		if w == byState {
 			fmt.Fprintf(&code, "locals { %s = data.terraform_remote_state.it.outputs.%s }\n", name, strings.ReplaceAll(r.reads[name], "/", "."))
-		} else {
-			fmt.Fprintf(&code, "variable %q {}\nlocals { %[1]s = var.%[1]s }\n", name)
+			continue
 		}
+		constraint := ""
+		if name == "zones" { // Terragrunt passes JSON, which stays a string without a type
+			constraint = "type = map(string)"
+		}
+		fmt.Fprintf(&code, "variable %q { %s }\nlocals { %[1]s = var.%[1]s }\n", name, constraint)
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.resources)) {
 		fmt.Fprintf(&code, "resource \"terraform_data\" %q {\n  %s\n}\n", name, r.resources[name])
@@ -233,4 +280,26 @@ func (r *root) code(w way, states string) string {
 		fmt.Fprintf(&code, "    %s = %s\n", name, r.zones[name])
 	}
 	return code.String() + "  }\n}\n" + r.text
+}
+
+// terragrunt returns the root's terragrunt.hcl. With mocks, it has a mock for each output that the root reads.
+func (r *root) terragrunt(mocks bool) string {
+	if r.producer == "" {
+		return ""
+	}
+	var inputs string
+	mocked := object{}
+	for _, name := range slices.Sorted(maps.Keys(r.reads)) {
+		inputs += fmt.Sprintf("  %s = dependency.it.outputs.%s\n", name, strings.ReplaceAll(r.reads[name], "/", "."))
+		output, _, _ := strings.Cut(r.reads[name], "/")
+		mocked[output] = "mock"
+	}
+	settings := fmt.Sprintf("  config_path = \"../%s\"\n", r.producer)
+	if mocks {
+		mocked["zones"] = object{"a": "mock", "b": "mock"}
+		values, _ := json.Marshal(mocked) // plain values
+		settings += fmt.Sprintf("  mock_outputs = %s\n  mock_outputs_allowed_terraform_commands = [\"plan\"]\n"+
+			"  mock_outputs_merge_strategy_with_state = \"shallow\"\n", values)
+	}
+	return "dependency \"it\" {\n" + settings + "}\ninputs = {\n" + inputs + "}\n"
 }

@@ -1,5 +1,5 @@
-// Package pullrequests compares the checks of generated pull requests with their merges, on real Terraform and OpenTofu. The truth is the
-// result of the deployment, the IDs in the states, and the test's own record of the edits.
+// Package pullrequests compares the checks of generated pull requests with their merges, on real Terraform, OpenTofu and Terragrunt.
+// The truth is the result of the deployment, the IDs in the states, and the test's own record of the edits.
 //
 //	bash hack/test.sh --all ./test/pullrequests -seed 100 -seeds 30 -pulls 10
 package pullrequests
@@ -43,13 +43,18 @@ func TestCheckPredictsTheMerge(t *testing.T) {
 	if path, err := exec.LookPath("terraform"); err == nil { // the test setup installs only OpenTofu
 		tools = append(tools, path)
 	}
-	for i := range cmp.Or(*seeds, hosttest.Sized[uint64](t, 0, 9, 27)) {
+	for i := range cmp.Or(*seeds, hosttest.Sized[uint64](t, 0, 8, 24)) {
 		seed := *firstSeed + i
 		s := setupOf(seed, tools)
 		t.Run(fmt.Sprintf("%d-%s-%s-%s", seed, s.layout, s.way, filepath.Base(s.tool)), func(t *testing.T) {
 			t.Parallel()
+			count := hosttest.Sized[uint64](t, 0, 4, 12)
+			if s.way == byTerragrunt {
+				hosttest.Tool(t, "terragrunt")
+				count /= 2 // each takes about twice as long
+			}
 			w := deploy(t, s)
-			for number := range cmp.Or(*pulls, hosttest.Sized[uint64](t, 0, 4, 12)) {
+			for number := range cmp.Or(*pulls, count) {
 				t.Run(fmt.Sprint(number), func(t *testing.T) { testPullRequest(w.restored(t), rand.New(rand.NewPCG(seed, number+1))) })
 			}
 		})

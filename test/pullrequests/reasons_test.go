@@ -26,7 +26,8 @@ func changesOf(w workspace, p *project) map[string]changes {
 	for _, r := range []*reader{&p.net.reader, &p.db.reader, &p.app.reader, p.job, p.site} {
 		c := changes{fields: changedFields(deployed.specs()[r.name], p.specs()[r.name])}
 		for name, content := range newFiles {
-			if strings.HasPrefix(name, r.name+"/") && content != oldFiles[name] {
+			isShared := strings.HasPrefix(name, "modules/") && r.reads["zones"] != ""
+			if (isShared || strings.HasPrefix(name, r.name+"/")) && content != oldFiles[name] {
 				c.files = append(c.files, path.Base(name))
 			}
 		}

@@ -157,8 +157,8 @@ func (w workspace) ids() map[instance]string {
 	for _, r := range newProject(w.setup).roots() {
 		var state struct {
 			Resources []struct {
-				Type, Name string
-				Instances  []struct {
+				Module, Type, Name string
+				Instances          []struct {
 					Key        json.RawMessage `json:"index_key"`
 					Attributes struct{ ID string }
 				}
@@ -168,6 +168,7 @@ func (w workspace) ids() map[instance]string {
 		for _, resource := range state.Resources {
 			for _, i := range resource.Instances {
 				address := strings.TrimSuffix(resource.Type+"."+resource.Name+"["+string(i.Key)+"]", "[]")
+				address = strings.TrimPrefix(resource.Module+"."+address, ".")
 				ids[instance{r.name, address}] = i.Attributes.ID
 			}
 		}
