@@ -42,7 +42,7 @@ const (
 // setupOf returns the setup of a seed. Twelve consecutive seeds have each layout with each way.
 func setupOf(seed uint64, tools []string) setup {
 	random := rand.New(rand.NewPCG(seed, 0))
-	return setup{tool: tools[seed/2%uint64(len(tools))], policy: random.IntN(2) == 0, mocks: seed/4%2 == 0,
+	return setup{tool: tools[(seed+seed/4+seed/8)%uint64(len(tools))], policy: random.IntN(2) == 0, mocks: seed/4%2 == 0,
 		layout: []layout{direct, stacked, shared}[seed%3], way: []way{byReference, byFallback, byState, byTerragrunt}[seed%4]}
 }
 
@@ -98,12 +98,12 @@ const placement = `variable "zones" {
 resource "terraform_data" "anchor" { triggers_replace = [1, var.zones["b"]] }
 `
 
-// placementOf returns the directory of the module that a root calls. Terragrunt copies only the unit's directory, so each has its own.
-func (p *project) placementOf(r *root) string {
+// placementSource returns the path from a root to that module. Terragrunt copies only the unit's directory, so each has its own.
+func (p *project) placementSource() string {
 	if p.way == byTerragrunt {
-		return r.name + "/placement"
+		return "./placement"
 	}
-	return "modules/placement"
+	return "../modules/placement"
 }
 
 func newReader(name, producer string) *reader {
@@ -149,9 +149,9 @@ func (p *project) files(states string) map[string]string {
 	for _, r := range p.roots() {
 		files[r.name+"/main.tf"] = r.code(p.way, states)
 		if r.producer != "" {
-			source := map[bool]string{true: "./placement", false: "../modules/placement"}[p.way == byTerragrunt]
+			source := p.placementSource()
 			files[r.name+"/placement.tf"] = fmt.Sprintf("module \"placement\" {\n  source = %q\n  zones = local.zones\n}\n", source)
-			files[p.placementOf(r)+"/main.tf"] = p.placement
+			files[path.Join(r.name, source, "main.tf")] = p.placement
 		}
 		if p.way == byTerragrunt {
 			files[r.name+"/terragrunt.hcl"] = r.terragrunt(p.mocks)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 )
 
 var (
@@ -30,6 +31,9 @@ var (
 
 // TestMain runs as gitopsctr if the first argument is a command. The program starts itself in that way too, to render a chart.
 func TestMain(m *testing.M) {
+	if code, ok := relay.Forward(os.Args, os.Environ(), os.Stdout, os.Stderr); ok { // Terragrunt's calls may begin with a flag
+		os.Exit(code)
+	}
 	if len(os.Args) > 1 && !strings.HasPrefix(os.Args[1], "-") {
 		hosttest.RunUnitsConcurrently()
 		os.Exit(app.Run())
