@@ -199,12 +199,15 @@ func (k *forecast) leavesUnplanned(unit string, selected bool) bool {
 	return len(d.Waits) > 0 || (d.Changed && !selected)
 }
 
-// externalProducers returns the Units of other environments that a Unit is planned with.
-func (k *forecast) externalProducers(name string) []string {
+// externalProducers returns the Units of other environments that a Unit reads, sorted.
+func (k *forecast) externalProducers(name string) (names []string) {
 	if u := k.next.Unit(name); u != nil {
-		return u.ExternalProducers()
+		names = u.ExternalProducers()
 	}
-	return nil
+	if d := k.decision(name); d != nil && d.Declaration != nil && d.Declaration.Unit != nil {
+		return lists.Union(names, desired.ExternalProducers(d.Declaration.Unit)) // a dryFallback leaves no trace in the desired document
+	}
+	return names
 }
 
 // externalGap explains why a Unit may get other values from another environment than it was planned with, or returns "".

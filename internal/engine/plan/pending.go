@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -38,9 +37,6 @@ func (p *planning) pendingProducers(ctx context.Context, u *observed.Unit) (pend
 // producersOf returns the external names of a Unit's direct producers, in all environments.
 func (p *planning) producersOf(unit string) []string {
 	names := p.known.externalProducers(unit)
-	if d := p.known.decision(unit); d != nil && d.Declaration != nil && d.Declaration.Unit != nil {
-		names = append(names, desired.ExternalProducers(d.Declaration.Unit)...) // a dryFallback leaves no trace in the desired document
-	}
 	for _, local := range p.units().Producers(unit) {
 		names = append(names, resource.ExternalName(p.scope.Environment, local))
 	}

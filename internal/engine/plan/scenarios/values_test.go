@@ -120,6 +120,9 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("a change of that held producer", held+"release dns v3", "net: input=v3", ""),
 		green("a blocked producer of another environment", blocked+"release app v2", "net: input=v1 unknown=false", ""),
 		green("a change of that blocked producer", blocked+"release dns v3", "net: input=v3", ""),
+		green("a failed reader of a changing state in another environment", "unit prod/dns; deploy prod; "+
+			"set dev/net spec.inputs {dns: {fromReceipt: {environment: prod, unit: dns, pointer: /applied/path, dryFallback: a}}}; deploy dev; "+
+			"release dns v2; release net broken", "", "prints 1 not planned"),
 		green("a pending producer of another environment", external+"release dns v2; push; checkout topic main; release app v2", "net: input=v2", ""),
 		green("the failure of a reader of a changing state is excused", onlyPath+"release db v2; release app broken", "", "prints 1 not planned"),
 		red("unless its driver calls it final", onlyPath+"release db v2; release app typo", "FAILED: app"),
