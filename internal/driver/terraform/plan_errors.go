@@ -71,6 +71,9 @@ var evaluationErrors = []string{
 // failsEvaluation reports whether a plan in which all missing values are unknown has failed on the known ones.
 func (pl *planner) failsEvaluation(ctx context.Context, gaps planGaps) bool {
 	return gaps.onlyUnknown() && slices.ContainsFunc(pl.diagnostics, func(d plans.Diagnostic) bool {
+		if d.Summary == "Output refers to sensitive values" {
+			return !gaps.sensitive
+		}
 		if !slices.Contains(evaluationErrors, d.Summary) || gaps.awaitsName(d) || missingOutsideFile.MatchString(d.Detail) {
 			return false
 		}

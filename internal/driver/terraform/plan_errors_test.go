@@ -75,8 +75,10 @@ func TestErrorsThatNoValueCanCure(t *testing.T) {
 			says: "Refused.", final: true},
 		"a rule with a hidden last value": {id: `variable "id" { sensitive = true }`,
 			source: validated("zone", "var.zone == var.id"), says: "Refused."},
-		"a rule of a module": {source: "variable \"size\" { default = 50 }\nmodule \"m\" {\nsource = \"./m\"\nsize = var.size\n}", says: "Refused."},
+		"a rule of a module": {source: "variable \"size\" { default = 50 }\nmodule \"m\" {\nsource = \"./m\"\nsize = var.size\n}",
+			says: "Refused.", final: true},
 
+		"an exposed secret": {source: `module "m" { source = "./exposing" }` + "\noutput \"o\" { value = module.m.key }", says: "refers to sensitive", final: true},
 		"a sensitive output": {source: overID + "output \"o\" {\nvalue = 1\nsensitive = true\n}", observe: "o", change: inexactProducer,
 			says: "is sensitive", final: true},
 		"a null output":                        {source: nullOutput, observe: "o", says: "is null", final: true},
@@ -90,7 +92,8 @@ func TestErrorsThatNoValueCanCure(t *testing.T) {
 		}
 		c.tools.run(t, name, func(t *testing.T, tool string) {
 			f := newFixture(t, map[string]string{"main.tf": backendBlock + cmp.Or(c.id, `variable "id" {}`) + "\n" + c.source,
-				"terraform.tfvars": `zone = "east"`, "m/main.tf": validated("size", "var.size < 10")})
+				"terraform.tfvars": `zone = "east"`, "m/main.tf": validated("size", "var.size < 10"),
+				"exposing/main.tf": "output \"key\" {\nvalue = 1\nsensitive = true\n}"})
 			u := f.with("{backend: BACKEND, variables: {id: last}, observeOutputs: [" + c.observe + "]}")
 			u.Unknown, u.Guessed = []string{"/terraform/variables/id"}, []string{"/terraform/variables/id"}
 			u.Upstream.ShowUnknown = true

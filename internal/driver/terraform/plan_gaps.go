@@ -29,6 +29,8 @@ type planGaps struct {
 	inexact bool
 	// unknown has the JSON Pointers of the unknown parts of planned outputs, and of the sensitive outputs, which are planned as unknown.
 	unknown []string
+	// sensitive is set if a sensitive output changes. The plan marks it as sensitive, whereas a real remote state does not.
+	sensitive bool
 	// resources is set if a producer creates, updates or replaces resources.
 	resources bool
 	// lookups is set if the Unit may read those resources, and provisional if a producer may read those of its own producers.
@@ -108,6 +110,7 @@ func unitGaps(u driver.Unit) planGaps {
 		g.lostIDs = append(g.lostIDs, planned.lostIDs...)
 		for _, output := range planned.state.Changes {
 			if !output.After.IsNull() {
+				g.sensitive = g.sensitive || output.Sensitive
 				g.unknown = append(g.unknown, unknownParts(output)...)
 				g.added = append(g.added, addedNames(output.Name, output.Before, output.After)...)
 			} else if planned.exact {
