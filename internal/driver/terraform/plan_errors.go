@@ -68,6 +68,15 @@ var evaluationErrors = []string{
 	"Missing map element", "Module output value precondition failed", "Resource precondition failed", "Unsupported attribute",
 }
 
+// hasFinalError reports whether the error of one attempt to plan is final, even if a later attempt would succeed. Only the first has no
+// last or made-up value in place of an unknown one.
+func (pl *planner) hasFinalError(ctx context.Context, gaps planGaps, first bool) bool {
+	if first {
+		return pl.failsEvaluation(ctx, gaps) || pl.losesProtected(ctx, gaps)
+	}
+	return !gaps.madeUp && pl.losesProtected(ctx, gaps)
+}
+
 // failsEvaluation reports whether a plan in which all missing values are unknown has failed on the known ones.
 func (pl *planner) failsEvaluation(ctx context.Context, gaps planGaps) bool {
 	return gaps.onlyUnknown() && slices.ContainsFunc(pl.diagnostics, func(d plans.Diagnostic) bool {

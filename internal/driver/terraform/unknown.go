@@ -54,7 +54,8 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 }
 
 // previewInputs plans with the given inputs. The tool rejects unknown values in some places, such as count, so each further attempt
-// rewrites the module with fewer of them. It returns the first plan that succeeds or, if all fail, the error of the first attempt.
+// rewrites the module with fewer of them. It returns the first plan that succeeds or, if all fail, the error of the first attempt. It
+// stops at an error that fewer unknown values would only hide.
 //
 // The last attempt reads the stored states, which would hide an error that the planned outputs cause. Its plan therefore counts only if the
 // gaps excuse the errors before it. An error that misses an added name must remain in that attempt, since the stored states lack the name.
@@ -104,7 +105,7 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 			*pl.warned = earlier // drop the warnings of the failed attempt
 			pl.warned.add("The Unit cannot be planned with unknown inputs or planned outputs, so this plan uses last or fallback values: " + failure.Error())
 			for _, address := range protected {
-				pl.warned.add(address + " may be replaced once its inputs are known. It has prevent_destroy, so the deployment would then fail after its producers.")
+				pl.warned.add(address + " may be replaced once its inputs are known. It has prevent_destroy, so the deployment would then fail.")
 			}
 		}
 		p, err := pl.previewRewritten(ctx, module)
@@ -121,8 +122,7 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 		lastFailure = inUserTerms(err)
 		failure = cmp.Or(failure, lastFailure)
 		lastTried = module
-		// The first attempt has no last value in place of an unknown one.
-		if (i == 0 && pl.failsEvaluation(ctx, gaps)) || ((i == 0 || !gaps.madeUp) && pl.losesProtected(ctx, gaps)) {
+		if pl.hasFinalError(ctx, gaps, i == 0) {
 			return nil, finalError{gaps.explain(lastFailure, pl.diagnostics)}
 		}
 		protected = lists.Union(protected, protectedResources(pl.diagnostics))

@@ -41,7 +41,8 @@ func (w *WarningReader) Line(line string) {
 		w.end()
 		return
 	}
-	for _, other := range []string{"Error: ", "───", borderEnd, "Acquiring state lock", "Releasing state lock", "Apply complete!", "Destroy complete!", "Outputs:"} {
+	others := []string{"Error: ", "───", borderEnd, "Acquiring state lock", "Releasing state lock", "Apply complete!", "Destroy complete!", "Outputs:"}
+	for _, other := range others {
 		if strings.HasPrefix(line, other) {
 			w.end()
 			return
