@@ -58,6 +58,9 @@ func (p *planning) deployedVersionChangesToo(ctx context.Context, name string) b
 	if plan == nil || plan.result.Outcome != report.Planned || plan.receipt == nil {
 		return false
 	}
+	if !p.known.drivers.Capabilities(plan.unit.Kind).ProposesChanges { // every plan of a script may leave its outputs unknown
+		return false
+	}
 	recorded := plan.receipt.Result.Get("outputs")
 	changed := changedOutputs(recorded, p.known.predictions[name].result.Get("outputs"))
 	if len(changed) == 0 {
