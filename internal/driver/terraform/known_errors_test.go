@@ -144,6 +144,8 @@ func TestErrorsOfTerragruntBesideAChangingDependency(t *testing.T) {
 		"a misspelt output":               {dependency: dependencyOn("../net"), value: "OUT.tag", says: `"tag"`, final: true},
 		"that key of an inexact plan":     {dependency: dependencyOn("../net"), value: `OUT.tags["x"]`, inexact: true, says: "Invalid index"},
 		"an index of an unknown list":     {dependency: dependencyOn("../net"), value: "OUT.routes[0]", says: "Invalid index"},
+		"an index of a mock list":         {dependency: dependencyOn("../net", `mock_outputs = { routes = ["a"] }`), value: "OUT.routes[1]", says: "Invalid index"},
+		"a misspelt key beside that list": {dependency: dependencyOn("../net", `mock_outputs = { routes = ["a"] }`), value: "OUT.tags.x", says: `"x"`, final: true},
 		"a mock of a removed output":      {dependency: dependencyOn("../net", mocks, merged, planOnly), value: "OUT.id", says: absent, final: true},
 		"such a mock that apply may use":  {dependency: dependencyOn("../net", mocks, merged), value: `try(OUT.id, "")`, says: absent, final: true},
 		"a mock of an optional output":    {dependency: dependencyOn("../net", mocks, merged, planOnly), value: `try(OUT.id, "")`},

@@ -51,7 +51,7 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 	s.planDeployment = func(ctx context.Context) (*plans.Plan, error) { return s.planner.plan(ctx, planMode{}) }
 	if err := s.prepare(ctx); err != nil {
 		if spec.Terraform.Terragrunt != nil {
-			err = s.judgeTerragruntError(op, err, terragrunt.NoStandIns)
+			err = s.judgeTerragruntError(op, err, terragrunt.StandIns{})
 		}
 		return result, driver.Uninitialized(err)
 	}

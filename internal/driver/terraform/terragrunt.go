@@ -31,7 +31,7 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 	}
 	unit, err := s.openTerragrunt(ctx, dir, op.purpose)
 	if err != nil {
-		return s.judgeTerragruntError(op, err, terragrunt.NoStandIns)
+		return s.judgeTerragruntError(op, err, terragrunt.StandIns{})
 	}
 	defer unit.Close()
 	if err := s.runTerragrunt(ctx, op, unit, dir, work); err != nil {

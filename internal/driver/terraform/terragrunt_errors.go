@@ -3,6 +3,7 @@ package terraform
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -21,18 +22,21 @@ var (
 // relayed init or plan has been judged already.
 func (s *session) judgeTerragruntError(op operation, err error, standIns terragrunt.StandIns) error {
 	gaps := unitGaps(s.unit)
-	mayHaveCause := gaps.lacksInputs() || gaps.provisional || standIns == terragrunt.CollectionStandIns ||
-		(standIns == terragrunt.ScalarStandIns && !readsAbsentKey(err))
+	mayHaveCause := gaps.lacksInputs() || gaps.provisional || (standIns.Any && !readsAbsentKey(err, standIns.Collections))
 	if op.purpose != previewing || s.relayedErr != nil || mayHaveCause {
 		return err
 	}
 	return finalError{err}
 }
 
-// readsAbsentKey reports whether Terragrunt has failed at a plain reference to a key or an index that does not exist.
-func readsAbsentKey(err error) bool {
+// readsAbsentKey reports whether Terragrunt has failed at a plain reference to a key or an index that does not exist. uncertain names the
+// outputs that may still get it.
+func readsAbsentKey(err error, uncertain []string) bool {
 	failure, ok := errors.AsType[*driver.Error](err)
 	return ok && slices.ContainsFunc(plans.ErrorsIn(failure.Tail), func(d plans.Diagnostic) bool {
-		return lackingCollection.MatchString(d.Detail) && !computedOperand.MatchString(d.Detail)
+		isQuoted := func(text string) bool { return strings.Contains(d.Detail, text) }
+		// A line without "dependency." may use an element of such an output, in a for expression.
+		mayAppear := len(uncertain) > 0 && (!isQuoted("dependency.") || slices.ContainsFunc(uncertain, isQuoted))
+		return lackingCollection.MatchString(d.Detail) && !computedOperand.MatchString(d.Detail) && !mayAppear
 	})
 }

@@ -116,22 +116,6 @@ func (e *expectation) kindOfMerged(output string) SubstituteKind {
 	return Absent
 }
 
-// standIns describes the substitutes for the unknown parts of planned outputs.
-func (e *expectation) standIns() StandIns {
-	found := NoStandIns
-	for _, p := range e.parts {
-		value := partOf(e.outputs.value(p.output), p.pointer)
-		switch {
-		case p.kind == Absent:
-		case value != nil && (value.Kind == document.Map || value.Kind == document.List):
-			return CollectionStandIns
-		default:
-			found = ScalarStandIns
-		}
-	}
-	return found
-}
-
 // probes returns one probe for each kind of substitute.
 func (e *expectation) probes() (probes []probe) {
 	other := document.NewString(probeValue)

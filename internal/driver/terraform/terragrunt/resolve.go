@@ -60,23 +60,27 @@ const (
 	Placeholder
 )
 
-// StandIns says which values stand in for the unknown parts of planned outputs, and so which errors they can cause.
-type StandIns int
-
-// The values of StandIns, from the fewest errors to the most.
-const (
-	NoStandIns StandIns = iota
-	// ScalarStandIns leave the keys and lengths of all mappings and lists as they will be.
-	ScalarStandIns
-	CollectionStandIns
-)
+// StandIns describes the values that stand in for the unknown parts of planned outputs.
+type StandIns struct {
+	Any bool
+	// Collections names the outputs in which a mapping or a list does. Only these may get other keys or lengths.
+	Collections []string
+}
 
 // StandIns describes the outputs that Terragrunt has last been given.
-func (u *Unit) StandIns() (most StandIns) {
+func (u *Unit) StandIns() (found StandIns) {
 	for _, e := range u.expected {
-		most = max(most, e.standIns())
+		for _, p := range e.parts {
+			if p.kind == Absent {
+				continue
+			}
+			found.Any = true
+			if value := partOf(e.outputs.value(p.output), p.pointer); value != nil && (value.Kind == document.Map || value.Kind == document.List) {
+				found.Collections = append(found.Collections, p.output)
+			}
+		}
 	}
-	return most
+	return found
 }
 
 // Planned holds the pending output changes of units, by their path in the repository.
