@@ -51,11 +51,13 @@ func TestErrorOfKnownValuesIsFinal(t *testing.T) {
 		"an index behind a local value": {source: removed, says: "Invalid index"},
 		"the validation of a module":    {source: call, module: validated("zones", "length(var.zones) > 2"), says: "Refused."},
 		"the type of a module's input":  {source: call, module: `variable "zones" { type = object({ c = string }) }`, says: "is required"},
-		"a Unit with prepare":           {source: removed, change: prepares},
-		"a provisional producer":        {source: removed, change: func(u *driver.Unit) { u.Upstream.Provisional = true }},
-		"an inexact producer":           {source: removed, change: func(u *driver.Unit) { u.Upstream.Inexact = true }},
-		"a last value":                  {source: removed, change: func(u *driver.Unit) { u.Guessed = []string{"/terraform/variables/v"} }},
-		"a validation of the state":     {source: validated("zone", "can(data.terraform_remote_state.net.outputs.zones[var.zone])", `default = "d"`)},
+		"a state that nothing creates": {source: "data \"terraform_remote_state\" \"new\" {\nbackend = \"local\"\nconfig = { path = \"none\" }\n}",
+			says: "Unable to find remote state"},
+		"a Unit with prepare":       {source: removed, change: prepares},
+		"a provisional producer":    {source: removed, change: func(u *driver.Unit) { u.Upstream.Provisional = true }},
+		"an inexact producer":       {source: removed, change: func(u *driver.Unit) { u.Upstream.Inexact = true }},
+		"a last value":              {source: removed, change: func(u *driver.Unit) { u.Guessed = []string{"/terraform/variables/v"} }},
+		"a validation of the state": {source: validated("zone", "can(data.terraform_remote_state.net.outputs.zones[var.zone])", `default = "d"`)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

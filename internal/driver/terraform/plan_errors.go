@@ -80,8 +80,11 @@ func (pl *planner) hasFinalError(ctx context.Context, gaps planGaps, first bool)
 // failsEvaluation reports whether a plan in which all missing values are unknown has failed on the known ones.
 func (pl *planner) failsEvaluation(ctx context.Context, gaps planGaps) bool {
 	return gaps.onlyUnknown() && slices.ContainsFunc(pl.diagnostics, func(d plans.Diagnostic) bool {
-		if d.Summary == "Output refers to sensitive values" {
+		switch d.Summary {
+		case "Output refers to sensitive values":
 			return !gaps.sensitive
+		case "Unable to find remote state":
+			return !gaps.newState
 		}
 		if !slices.Contains(evaluationErrors, d.Summary) || gaps.awaitsName(d) || missingOutsideFile.MatchString(d.Detail) {
 			return false

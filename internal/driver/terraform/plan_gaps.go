@@ -31,6 +31,8 @@ type planGaps struct {
 	unknown []string
 	// sensitive is set if a sensitive output changes. The plan marks it as sensitive, whereas a real remote state does not.
 	sensitive bool
+	// newState is set if a producer creates its state.
+	newState bool
 	// resources is set if a producer creates, updates or replaces resources.
 	resources bool
 	// lookups is set if the Unit may read those resources, and provisional if a producer may read those of its own producers.
@@ -107,6 +109,7 @@ func unitGaps(u driver.Unit) planGaps {
 		g.settings = g.settings || secret.Unknown
 	}
 	for _, planned := range plannedStates(u) {
+		g.newState = g.newState || planned.state.New
 		g.lostIDs = append(g.lostIDs, planned.lostIDs...)
 		for _, output := range planned.state.Changes {
 			if !output.After.IsNull() {
