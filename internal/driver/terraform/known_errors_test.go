@@ -1,6 +1,7 @@
 package terraform_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -77,6 +78,53 @@ func TestErrorOfKnownValuesIsFinal(t *testing.T) {
 	}
 }
 
+// The reader was deployed by a job that sets the variable account. The producer removes the zone c.
+func TestDefaultOfAVariableThatOnlyTheDeploymentSets(t *testing.T) {
+	hosttest.Long(t)
+	t.Parallel()
+	const (
+		text      = `output "o" { value = "id-${var.account}" }` + "\n"
+		protected = "resource \"terraform_data\" \"db\" {\ntriggers_replace = var.account\nlifecycle { prevent_destroy = true }\n}"
+		removed   = `output "c" { value = local.net.zones["c"] }`
+		null      = "Invalid template interpolation value"
+	)
+	d := newDriver(t, nil)
+	deploying := newDriver(t, func(o *terraform.Options) { o.Env = append(o.Env, "TF_VAR_account=1") })
+	net := newFixture(t, map[string]string{"main.tf": backendBlock + `output "zones" { value = { a = "1", c = "3" } }`})
+	mustReconcile(t, d, net.with(plainSpec))
+	net.write(map[string]string{"main.tf": backendBlock + `output "zones" { value = { a = "1" } }`})
+	upstream := upstreamOf(t, d, net.with(plainSpec))
+	for name, c := range map[string]struct {
+		source, says            string
+		edited, variable, final bool
+	}{
+		"an expression":           {source: text, says: null},
+		"a protected resource":    {source: protected, says: "prevent_destroy"},
+		"a removed key beside it": {source: text + removed, says: "Invalid index", final: true},
+		"edited files":            {source: text, edited: true, says: null, final: true},
+		"another edited variable": {source: text, variable: true, says: null, final: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t, map[string]string{"main.tf": readerOf(net) + "variable \"account\" { default = null }\n" + c.source})
+			u := f.with(plainSpec)
+			if c.source == protected {
+				mustReconcile(t, deploying, u)
+				u = f.with(plainSpec)
+			}
+			deployed := u.Spec
+			if c.variable {
+				deployed = deployed.WithAt("/terraform/variables", document.NewMap(document.NewField("size", document.NewInt(1))))
+			}
+			u.Upstream = upstream
+			u.Previous.Spec = func(context.Context) *document.Node { return deployed }
+			u.Previous.SameInputs = func(context.Context) bool { return !c.edited }
+			plan, err := d.Plan(t.Context(), u)
+			wantFailure(t, plan, err, c.says, c.final)
+		})
+	}
+}
+
 // The producer replaces vpc, and so subnet. It also replaces role, whose output stays.
 func TestProtectedReaderOfAReplacedResource(t *testing.T) {
 	hosttest.Long(t)
@@ -138,10 +186,11 @@ func TestErrorsOfTerragruntBesideAChangingDependency(t *testing.T) {
 	net.QualifiedName, net.Spec = "net", net.Spec.WithAt("/source/path", document.NewString("net"))
 	upstream := upstreamOf(t, d, net)
 	for name, c := range map[string]struct {
-		dependency, value, says string
-		inexact, final          bool
+		dependency, value, module, says string
+		inexact, final                  bool
 	}{
 		"a new key":                       {dependency: dependencyOn("../net"), value: `OUT.tags["b"]`},
+		"a mapping that arrives as JSON":  {dependency: dependencyOn("../net"), value: "OUT.tags", module: `output "o" { value = jsondecode(var.v).b }`},
 		"a misspelt key":                  {dependency: dependencyOn("../net"), value: `OUT.tags["x"]`, says: "Invalid index", final: true},
 		"a misspelt output":               {dependency: dependencyOn("../net"), value: "OUT.tag", says: `"tag"`, final: true},
 		"that key of an inexact plan":     {dependency: dependencyOn("../net"), value: `OUT.tags["x"]`, inexact: true, says: "Invalid index"},
@@ -158,6 +207,7 @@ func TestErrorsOfTerragruntBesideAChangingDependency(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newTerragruntFixture(t, c.dependency+"inputs = { v = "+strings.Replace(c.value, "OUT", "dependency.d.outputs", 1)+" }\n")
+			f.write(map[string]string{"outputs.tf": c.module})
 			u := f.with(terragruntSpec)
 			u.Upstream = upstream
 			u.Upstream.Inexact = c.inexact

@@ -103,6 +103,35 @@ func (pl *planner) failsEvaluation(ctx context.Context, gaps planGaps) bool {
 	})
 }
 
+// excuseDefaults makes the error of a plan no longer final if it may come from the default of a variable that only the deploying job sets.
+// That is so if the Unit is unchanged, and its evaluation errors and refused losses remain with the stored states and the last values.
+// Terragrunt's inputs always have the planned outputs, so they cannot be compared in this way.
+func (pl *planner) excuseDefaults(ctx context.Context, err error, in config.PlannedInputs) error {
+	final, found := errors.AsType[finalError](err)
+	suspects := slices.DeleteFunc(slices.Clone(pl.diagnostics), func(d plans.Diagnostic) bool {
+		return !slices.Contains(evaluationErrors, d.Summary) && !protectedResource.MatchString(d.Detail)
+	})
+	if !found || len(suspects) == 0 || pl.settings.Terragrunt != nil || !pl.cli.leavesDefaultToJob(ctx) {
+		return err
+	}
+	if len(in.Variables)+len(in.States) > 0 {
+		stored, rewriteErr := pl.rewrite(config.PlannedInputs{Variables: in.Variables})
+		if rewriteErr != nil {
+			return err
+		}
+		if _, storedErr := pl.previewRewritten(ctx, stored); storedErr == nil {
+			return err
+		}
+	}
+	isNew := func(suspect plans.Diagnostic) bool {
+		return !slices.ContainsFunc(pl.diagnostics, func(d plans.Diagnostic) bool { return identity(d) == identity(suspect) })
+	}
+	if slices.ContainsFunc(suspects, isNew) {
+		return err
+	}
+	return final.error
+}
+
 // ruleOf returns the place of the validation rule that a diagnostic is about.
 func ruleOf(d plans.Diagnostic) (file string, line int, found bool) {
 	match := failedRule.FindStringSubmatch(d.Detail)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -94,9 +95,17 @@ func (s *session) substitutesInexactness() string {
 func (s *session) unknownInputs() (variables []config.PlannedVariable) {
 	for _, input := range s.resolution.Inputs {
 		_, fromJob := driver.Lookup(s.unit.Env.Apply(s.driver.options.Env), "TF_VAR_"+input.Name)
-		if v, declared := s.cli.module.Variable(input.Name); declared && !fromJob && !s.spec.Terraform.Variables.Has(input.Name) {
-			variables = append(variables, config.PlannedVariable{Variable: v, Value: input.Value, Given: input.Given})
+		v, declared := s.cli.module.Variable(input.Name)
+		if !declared || fromJob || s.spec.Terraform.Variables.Has(input.Name) {
+			continue
 		}
+		if v.Type == "" || v.Type == "string" { // Terragrunt passes a mapping or a list as JSON, which such a variable does not decode
+			input.Value = document.NewString(expression.Placeholder)
+			if len(expression.Placeholders(input.Given)) > 0 {
+				input.Given = input.Value
+			}
+		}
+		variables = append(variables, config.PlannedVariable{Variable: v, Value: input.Value, Given: input.Given})
 	}
 	return variables
 }

@@ -44,13 +44,14 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 		if err != nil && (!gaps.excuse(pl.diagnostics) || pl.failsEvaluation(ctx, gaps) || pl.failsAnyway(ctx, gaps)) {
 			err = finalError{err}
 		}
-		return p, err
+		return p, pl.excuseDefaults(ctx, err, in)
 	}
 	if err := os.WriteFile(in.EmptyState, []byte(emptyState), privateFile); err != nil {
 		return nil, err
 	}
 	pl.unit.Log = userNames{pl.unit.Log} // diagnostics quote the rewritten module
-	return pl.previewInputs(ctx, in, gaps)
+	p, err := pl.previewInputs(ctx, in, gaps)
+	return p, pl.excuseDefaults(ctx, err, in)
 }
 
 // previewInputs plans with the given inputs. The tool rejects unknown values in some places, such as count, so each further attempt

@@ -96,6 +96,13 @@ func (c *cli) leavesToJob(ctx context.Context, name string) bool {
 	return deployed != nil && !deployed.Path("terraform", "variables").Has(name) && !slices.ContainsFunc(otherSources, differs)
 }
 
+// leavesDefaultToJob reports whether the Unit has its deployed variables, and leaves one with a default to the job.
+func (c *cli) leavesDefaultToJob(ctx context.Context) bool {
+	isLeft := func(v config.Variable) bool { return !v.Required && c.leavesToJob(ctx, v.Name) }
+	return slices.ContainsFunc(c.module.Variables, isLeft) &&
+		document.Equal(c.unit.Previous.Spec(ctx).Path("terraform", "variables"), c.unit.Spec.Path("terraform", "variables"))
+}
+
 // variableFlags returns the -var-file flags for a subcommand and its nested one, or nil if it does not need or accept them.
 func (c *cli) variableFlags(command string, nested ...string) []string {
 	var needed bool

@@ -31,7 +31,7 @@ type Module struct {
 	UsesWorkspace bool
 	// ReadsStates reports whether the module has a terraform_remote_state or tfe_outputs data source.
 	ReadsStates bool
-	// LooksUp reports whether the module has an ephemeral resource, or a data source that may find the resources of other modules.
+	// LooksUp reports whether the module has an ephemeral resource, or a data source or a file function that may find the resources of other modules.
 	LooksUp bool
 	// Ephemeral reports whether the module has an ephemeral variable, whose value is not stored in a plan.
 	Ephemeral bool

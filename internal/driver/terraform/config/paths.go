@@ -17,7 +17,7 @@ type Path struct {
 	Name     string
 }
 
-// readExpressions collects the paths that a file's expressions name, and whether they use the workspace.
+// readExpressions collects the paths that a file's expressions name, and whether they use the workspace or read a file outside the checkout.
 func (m *Module) readExpressions(body *hclsyntax.Body) {
 	_ = hclsyntax.VisitAll(body, func(n hclsyntax.Node) hcl.Diagnostics { // the visitor returns no diagnostics
 		switch expression := n.(type) {
@@ -25,6 +25,8 @@ func (m *Module) readExpressions(body *hclsyntax.Body) {
 			if p := pathIn(expression); leadsUp(p.Name) && !slices.Contains(m.Paths, p) {
 				m.Paths = append(m.Paths, p)
 			}
+		case *hclsyntax.FunctionCallExpr:
+			m.LooksUp = m.LooksUp || mayReadOutside(expression)
 		case *hclsyntax.ScopeTraversalExpr:
 			m.UsesWorkspace = m.UsesWorkspace || isWorkspace(expression)
 		}
