@@ -42,7 +42,7 @@ type Upstream struct {
 	Inexact bool
 	// WritesResources reports that a producer creates, updates or replaces resources, which the Unit may look up.
 	WritesResources bool
-	// Provisional reports that a producer may look up resources that its own producers have yet to write, so its outputs may differ from its plan.
+	// Provisional reports that a producer's outputs or state may differ from its plan: it is a script, or may look up resources that are not written yet.
 	Provisional bool
 	// Pending names the producers, in any environment, that are deployed before the Unit and do more than build an artifact. It is set only for
 	// a driver with Capabilities.ReadsPending.

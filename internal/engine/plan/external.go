@@ -108,7 +108,7 @@ func (p *planning) adoptAll(ctx context.Context, nested *planning, units, needed
 	if err != nil {
 		return err
 	}
-	env, dependsOnJob := nested.scope.Environment, nested.jobDependence(ctx)
+	env, ofJob := nested.scope.Environment, nested.jobDependence(ctx)
 	for _, unit := range units {
 		switch {
 		case slices.Contains(stopped, unit):
@@ -116,9 +116,9 @@ func (p *planning) adoptAll(ctx context.Context, nested *planning, units, needed
 			if status, err := nested.view.State.Status(unit); err != nil || status.Condition != observed.Clean {
 				p.known.predictions[resource.ExternalName(env, unit)] = prediction{result: document.NewMap(), external: &externalProducer{stopped: true}}
 			}
-		case dependsOnJob(unit):
+		case nested.predictsNothing(unit, ofJob):
 			p.leaveUnplanned(env, unit)
-		case p.adopt(nested, unit):
+		case p.adopt(nested, unit, ofJob(unit)):
 		case nested.known.leavesUnplanned(unit, slices.Contains(needed, unit)):
 			p.leaveUnplanned(env, unit)
 		}
@@ -167,13 +167,14 @@ func (op *Operation) nested(prefix string) *Operation {
 	return &nested
 }
 
-// adopt copies a Unit's planned outputs from a nested plan. It returns false if the nested plan has no successful
-// plan for it.
-func (p *planning) adopt(nested *planning, unit string) bool {
+// adopt copies a Unit's planned outputs from a nested plan, except those in ofJob, which depend on the job. It returns false if the nested
+// plan has no successful plan for it.
+func (p *planning) adopt(nested *planning, unit string, ofJob []string) bool {
 	plan := nested.known.plans[unit]
 	if plan == nil || plan.result.Outcome != report.Planned {
 		return false
 	}
+	nested.known.keepDeployed(unit, ofJob)
 	name := resource.ExternalName(nested.scope.Environment, unit)
 	p.known.plans[name] = plan
 	inexact := slices.ContainsFunc(withProducers(nested.units(), unit), func(producer string) bool {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
@@ -36,47 +37,75 @@ func (p *planning) stoppedProducers(ctx context.Context, units []string) ([]stri
 	return slices.DeleteFunc(stopped, p.newReach(ctx, edited).includes), nil
 }
 
-// jobDependence returns a function that reports whether the planned outputs of a Unit, or of one of its producers, depend on this job's
-// account or variables. It plans each deployed version at most once.
-func (p *planning) jobDependence(ctx context.Context) func(unit string) bool {
-	known := map[string]bool{}
-	dependsOnJob := func(name string) bool {
+// jobDependence returns a function that lists the planned outputs of a Unit that depend on this job's account or variables. It plans each
+// deployed version at most once.
+func (p *planning) jobDependence(ctx context.Context) func(unit string) []string {
+	known := map[string][]string{}
+	return func(name string) []string {
 		if _, asked := known[name]; !asked {
-			known[name] = p.deployedVersionChangesToo(ctx, name)
+			known[name] = p.changedByDeployedVersion(ctx, name)
 		}
 		return known[name]
 	}
-	return func(unit string) bool {
-		return p.known.plans[unit] != nil && slices.ContainsFunc(withProducers(p.units(), unit), dependsOnJob)
-	}
 }
 
-// deployedVersionChangesToo reports whether the plan of a Unit changes an observed output that a plan of its deployed version changes too.
-// The commit is then not the cause of that change.
-func (p *planning) deployedVersionChangesToo(ctx context.Context, name string) bool {
+// predictsNothing reports whether all changed outputs of a planned Unit depend on the job, or an output of one of its producers does.
+func (p *planning) predictsNothing(unit string, ofJob func(string) []string) bool {
+	return p.known.plans[unit] != nil && slices.ContainsFunc(withProducers(p.units(), unit), func(name string) bool {
+		outputs := ofJob(name)
+		return len(outputs) > 0 && (name != unit || slices.Equal(outputs, p.known.changedOutputs(name)))
+	})
+}
+
+// keepDeployed gives some outputs of a planned Unit their recorded values. Its planned state cannot be corrected, so it is dropped.
+func (k *forecast) keepDeployed(unit string, outputs []string) {
+	if len(outputs) == 0 {
+		return
+	}
+	plan, next := k.plans[unit], k.predictions[unit]
+	planned := next.result.Get("outputs")
+	for _, name := range outputs {
+		planned = planned.With(name, plan.receipt.Result.Path("outputs", name))
+	}
+	plan.inexact = "some of its outputs depend on the job"
+	k.predictions[unit] = prediction{result: next.result.With("outputs", planned), guessed: next.guessed}
+}
+
+// changedByDeployedVersion returns the observed outputs that both the plan of a Unit and a plan of its deployed version change. The commit
+// is not the cause of those changes.
+func (p *planning) changedByDeployedVersion(ctx context.Context, name string) []string {
 	plan := p.known.plans[name]
 	if plan == nil || plan.result.Outcome != report.Planned || plan.receipt == nil {
-		return false
+		return nil
 	}
 	if !p.known.drivers.Capabilities(plan.unit.Kind).ProposesChanges { // every plan of a script may leave its outputs unknown
-		return false
+		return nil
 	}
-	recorded := plan.receipt.Result.Get("outputs")
-	changed := changedOutputs(recorded, p.known.predictions[name].result.Get("outputs"))
+	changed := p.known.changedOutputs(name)
 	if len(changed) == 0 {
-		return false
+		return nil
 	}
 	t, err := p.op.Runner.NewTask(ctx, p.view.WithState(p.known.next), report.Plan, name)
 	if err != nil {
-		return false // the first plan has read the same records
+		return nil // the first plan has read the same records
 	}
 	t, found := p.session.AsDeployed(ctx, t)
 	if !found {
-		return false
+		return nil
 	}
 	t.Reason = reason.Text("its deployed version, to compare the outputs")
-	again := changedOutputs(recorded, p.session.Run(ctx, t).Plan.Outputs) // a failed plan has none
-	return slices.ContainsFunc(changed, func(output string) bool { return slices.Contains(again, output) })
+	deployed := p.session.Run(ctx, t).Plan
+	again := changedOutputs(plan.receipt.Result.Get("outputs"), deployed.Outputs) // a failed plan has none
+	return slices.DeleteFunc(changed, func(output string) bool {
+		// An output that becomes unknown although no resource changes, such as timestamp(), does so in every job.
+		isVolatile := !deployed.Changes.ChangesResources() && len(expression.Placeholders(deployed.Outputs.Get(output))) > 0
+		return isVolatile || !slices.Contains(again, output)
+	})
+}
+
+// changedOutputs returns the recorded outputs of a deployed Unit that its plan changes.
+func (k *forecast) changedOutputs(unit string) []string {
+	return changedOutputs(k.plans[unit].receipt.Result.Get("outputs"), k.predictions[unit].result.Get("outputs"))
 }
 
 // changedOutputs returns the names of the recorded outputs for which a plan has another value, or an unknown one.

@@ -174,7 +174,8 @@ func (k *forecast) upstream(set workset.Set, name string) driver.Upstream {
 			changes := plan.result.Changes
 			upstream.WritesResources = upstream.WritesResources || changes.Create+changes.Update+changes.Replace > 0
 			upstream.Inexact = upstream.Inexact || !plan.isExact() || changes.Unplanned != ""
-			upstream.Provisional = upstream.Provisional || plan.provisional()
+			runsScript := changes.Any() && k.drivers.Capabilities(plan.result.Kind).RunsFiles // it may write a state that no plan shows
+			upstream.Provisional = upstream.Provisional || plan.provisional() || runsScript
 		} else if producer != name && k.awaitsDeployment(producer) {
 			upstream.Inexact = true
 		}

@@ -19,6 +19,7 @@ import (
 // An inputReporter adds a warning with the variable input of each Unit that it plans, and says whether that is unknown. The output of a
 // Unit whose release is "computed" is known only after an apply. The plan of the release "broken" fails, and that of "typo" fails with any values.
 // The release "plain" looks nothing up. The output of a Unit whose size is "per-job" depends on the job, so its plan has another value than its deployment.
+// A Unit with the output disk replaces that in every plan. One whose size is "stamped" has that for its only output, and changes no resource.
 type inputReporter struct{ driver.Driver }
 
 func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
@@ -35,8 +36,17 @@ func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, er
 	case "computed":
 		plan.Outputs = plan.Outputs.With("release", document.NewString(expression.Placeholder))
 	}
-	if u.Spec.Path("terraform", "variables", "size").Str() == "per-job" {
+	switch u.Spec.Path("terraform", "variables", "size").Str() {
+	case "per-job":
 		plan.Outputs = plan.Outputs.With("release", document.NewString("of-this-job"))
+	case "stamped":
+		plan.Outputs, plan.Changes = plan.Outputs.With("release", document.NewString(expression.Placeholder)), driver.Changes{Outputs: 1}
+	}
+	if plan.Outputs.Has("disk") {
+		plan.Outputs, plan.Changes.Replace = plan.Outputs.With("disk", document.NewString(expression.Placeholder)), 1
+	}
+	if u.Upstream.Provisional {
+		plan.Warnings = append(plan.Warnings, u.QualifiedName+": provisional")
 	}
 	plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s: input=%s unknown=%t", u.QualifiedName,
 		u.Spec.Path("terraform", "variables", "input").Str(), slices.Contains(u.Unknown, "/terraform/variables/input")))
@@ -57,9 +67,11 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		absentKey = "var dev/db input {fromReceipt: {unit: net, pointer: /outputs/release/private}}"
 		external  = "unit prod/dns; deploy prod; var dev/net input {fromReceipt: {environment: prod, unit: dns, pointer: /outputs/release}}; deploy dev; "
 		perJob    = "var prod/dns size per-job; deploy prod; deploy dev; "
-		held      = external + "hold -e prod --unit dns --reason window; release dns v2; push; checkout topic main; "
-		blocked   = external + "set prod spec.policy.reviewedPlan require; release dns v2; push; ! converge -e prod --yes; checkout topic main; "
-		onlyPath  = readsState + ", dryFallback: a}}}; unset dev/app spec.terraform.variables; deploy dev; "
+		built     = "set prod/dns spec.terraform.observeOutputs [release, disk]; write modules/dns/disk.tf output \"disk\" { value = \"today\" }; " +
+			"var prod/dns disk today; deploy prod; deploy dev; "
+		held     = external + "hold -e prod --unit dns --reason window; release dns v2; push; checkout topic main; "
+		blocked  = external + "set prod spec.policy.reviewedPlan require; release dns v2; push; ! converge -e prod --yes; checkout topic main; "
+		onlyPath = readsState + ", dryFallback: a}}}; unset dev/app spec.terraform.variables; deploy dev; "
 	)
 	green := func(name, steps, says, then string) enginetest.Row {
 		return enginetest.Row{Name: name, Given: steps + "; push; report-inputs", Succeeds: plan, Says: says, Then: then}
@@ -116,6 +128,13 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("such an output of an indirect producer", external+"unit prod/zone; var prod/zone size per-job; "+
 			"var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; deploy prod; deploy dev; release zone v2; release dns v2",
 			"net: input=v1 unknown=false", "prints "+oldValues),
+		green("an output that every apply changes", external+"var prod/dns size stamped; deploy prod; deploy dev; release dns v2",
+			"net: input=v1 unknown=true", "omits "+oldValues),
+		green("an output that the commit changes beside it", external+built+"release dns v2", "net: input=v2", ""),
+		green("an output that depends on the job beside that", external+built+"replace dev/net /release /disk; deploy dev; release dns v2",
+			"net: input=today unknown=false", ""),
+		green("a script may write what its readers find", "write deployment/environments/dev/units/script.yaml "+script+
+			"; set dev/net spec.dependsOn [script]", "net: provisional", ""),
 		green("a held producer of another environment", held+"release app v2", "app: input=v1", "omits net: input"),
 		green("a change of that held producer", held+"release dns v3", "net: input=v3", ""),
 		green("a blocked producer of another environment", blocked+"release app v2", "net: input=v1 unknown=false", ""),
