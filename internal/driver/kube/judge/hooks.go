@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -46,13 +47,18 @@ func behaviorOf(hook manifest.Object) map[string]any {
 	return content
 }
 
-// hasCredentials reports whether the pods of a hook name a ServiceAccount, or mount a volume that may hold a kubeconfig or a token.
+// clusterClient matches the image, command or variable of a pod that calls the cluster.
+var clusterClient = lazyregexp.New(`(?i)kubectl|kube_?config`)
+
+// hasCredentials reports whether the pods of a hook name a ServiceAccount, or mount a volume that may hold a kubeconfig or a token. Pods
+// that mention kubectl or a kubeconfig count too, because they may use the default account or a variable.
 func hasCredentials(hook manifest.Object) (found bool) {
 	manifest.EachString(hook.Content.Object, func(pointer, text string) {
 		field := path.Base(pointer)
 		namesAccount := field == "serviceAccountName" || field == "serviceAccount"
 		isMounted := strings.Contains(pointer, "/volumes/") && (field == "secretName" || strings.Contains(pointer, "/projected/"))
-		found = found || (text != "" && (namesAccount || isMounted))
+		namesClient := !strings.Contains(pointer, "/metadata/") && clusterClient.MatchString(text)
+		found = found || (text != "" && (namesAccount || isMounted || namesClient))
 	})
 	return found
 }

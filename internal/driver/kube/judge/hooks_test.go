@@ -31,15 +31,17 @@ func TestHookMayDelete(t *testing.T) {
 		"a mounted ConfigMap":    standing("volumes: [{configMap: {name: scripts}}]", false),
 		"a variable of a Secret": standing("initContainers: [{envFrom: [{secretRef: {name: database}}]}]", false),
 
-		"a new hook":         {next: migration, want: true},
-		"a second one":       {deployed: migration, next: migration + edited("name: migrate", "name: tidy"), want: true},
-		"a former post hook": {deployed: edited("pre-upgrade", "post-upgrade"), next: migration, want: true},
-		"another command":    {deployed: migration, next: edited("[migrate]", "[kubectl]"), want: true},
-		"an account":         standing("serviceAccountName: upgrader", true),
-		"its older spelling": standing("serviceAccount: upgrader", true),
-		"a mounted Secret":   standing("volumes: [{secret: {secretName: access}}]", true),
-		"a projected volume": standing("volumes: [{projected: {sources: [{serviceAccountToken: {path: token}}]}}]", true),
-		"a rollback":         {deployed: migration, next: migration, rolledBack: true, want: true},
+		"a new hook":                       {next: migration, want: true},
+		"a second one":                     {deployed: migration, next: migration + edited("name: migrate", "name: tidy"), want: true},
+		"a former post hook":               {deployed: edited("pre-upgrade", "post-upgrade"), next: migration, want: true},
+		"another command":                  {deployed: migration, next: edited("[migrate]", "[kubectl]"), want: true},
+		"an account":                       standing("serviceAccountName: upgrader", true),
+		"its older spelling":               standing("serviceAccount: upgrader", true),
+		"a mounted Secret":                 standing("volumes: [{secret: {secretName: access}}]", true),
+		"a projected volume":               standing("volumes: [{projected: {sources: [{serviceAccountToken: {path: token}}]}}]", true),
+		"a kubeconfig in a variable":       standing("initContainers: [{env: [{name: KUBECONFIG_DATA, valueFrom: {secretKeyRef: {name: access, key: a}}}]}]", true),
+		"kubectl with the default account": standing("initContainers: [{command: [sh, -c, 'kubectl delete deployment web']}]", true),
+		"a rollback":                       {deployed: migration, next: migration, rolledBack: true, want: true},
 	} {
 		got := judge.Judge{RolledBack: r.rolledBack}.HookMayDelete(manifest.PreUpgrade, kubetest.Parse(t, r.next), kubetest.Parse(t, r.deployed))
 		if got != r.want {
