@@ -2,8 +2,10 @@ package kube
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -206,4 +208,17 @@ func TestMoveFromAReleaseToManifestsThatWaitOrAreExternal(t *testing.T) {
 	r.converge(0)
 	r.wantSame("data", uid)
 	r.wantOnly(configMaps, "app", "data", "synced")
+}
+
+// The two Units run at the same time, so app may find only the autoscaler that db is about to delete.
+func TestAutoscalerThatAnotherUnitRenames(t *testing.T) {
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		s.setDB(autoscaler)
+		s.deploy(web("one", "replicas: 2", ""))
+		s.scale("kube-controller-manager", 8)
+		s.setDB(strings.Replace(autoscaler, "metadata: {name: web", "metadata: {name: renamed", 1))
+		s.deploy(web("two", "replicas: 2", ""))
+		s.wantOnly(schema.GroupVersionResource{Group: "autoscaling", Version: "v2", Resource: "horizontalpodautoscalers"}, "renamed")
+		s.wantWeb("two", 8)
+	})
 }

@@ -117,17 +117,31 @@ func TestOtherUnitDeletes(t *testing.T) {
 		return func(f *fixture) { f.neighbors = f.neighbor("db", state, "", manifests, err) }
 	}
 	dropped := db(driver.NeighborPending, "", nil)
+	asAutoscaler := strings.NewReplacer("v1, kind: ConfigMap", "autoscaling/v2, kind: HorizontalPodAutoscaler",
+		"data: {x: eA==}", "spec: {scaleTargetRef: {name: web}}").Replace
+	scaler, otherScaler := asAutoscaler(ofRelease("db", "")), asAutoscaler(object("ConfigMap", "other, namespace: shop"))
+	existing := func(manifest string) func(*fixture) {
+		return func(f *fixture) {
+			db(driver.NeighborPending, manifest, nil)(f)
+			f.Apply("helm", manifest)
+		}
+	}
 	for name, c := range map[string]struct {
 		live  string
 		given func(*fixture)
 		want  bool
 	}{
-		"its Unit has dropped it":    {ofRelease("db", ""), dropped, true},
-		"its Unit still declares it": {ofRelease("db", ""), db(driver.NeighborPending, settings, nil), false},
-		"its Unit does not run":      {ofRelease("db", ""), db(driver.NeighborDeployed, "", nil), false},
-		"its chart is broken":        {ofRelease("db", ""), db(driver.NeighborPending, "", errors.New("broken")), false},
-		"it is protected":            {ofRelease("db", ", helm.sh/resource-policy: keep"), dropped, false},
-		"it is of another release":   {ofRelease("cache", ""), dropped, false},
+		"its Unit has dropped it":           {ofRelease("db", ""), dropped, true},
+		"its Unit still declares it":        {ofRelease("db", ""), db(driver.NeighborPending, settings, nil), false},
+		"its Unit does not run":             {ofRelease("db", ""), db(driver.NeighborDeployed, "", nil), false},
+		"its chart is broken":               {ofRelease("db", ""), db(driver.NeighborPending, "", errors.New("broken")), false},
+		"it is protected":                   {ofRelease("db", ", helm.sh/resource-policy: keep"), dropped, false},
+		"it is of another release":          {ofRelease("cache", ""), dropped, false},
+		"an autoscaler is renamed":          {scaler, db(driver.NeighborPending, otherScaler, nil), false},
+		"KEDA replaces it":                  {scaler, db(driver.NeighborPending, "{apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: web}}", nil), false},
+		"one is added in another namespace": {scaler, db(driver.NeighborPending, strings.Replace(otherScaler, "shop", "team", 1), nil), true},
+		"its replacement was just created":  {scaler, existing(otherScaler), false},
+		"that of another workload stays":    {scaler, existing(strings.Replace(otherScaler, "name: web", "name: worker", 1)), true},
 		"it moves to a third Unit": {ofRelease("db", ""), func(f *fixture) {
 			dropped(f)
 			f.unpublished = f.neighbor("cache", driver.NeighborUnpublished, "", settings, nil)
