@@ -202,7 +202,6 @@ func (s *storefront) merge(e edition, turns []turn) bool {
 
 // tolerateLimits records the differences that the known limits of moves may leave:
 //
-//   - A Unit clears only a ServiceAccount that its own manifests have named.
 //   - A release forgets an object that it leaves to another Unit, even if that Unit then fails to deploy it.
 //   - If a Unit fails to deploy the move of its hook, the revert leaves its chart unchanged, and so does not run that hook again.
 func (s *storefront) tolerateLimits(e edition, turns []turn, before snapshot, deployed bool) {
@@ -213,9 +212,6 @@ func (s *storefront) tolerateLimits(e edition, turns []turn, before snapshot, de
 		for name, o := range before {
 			if o.GetLabels()[partLabel] != t.part {
 				continue
-			}
-			if t.part == "web" {
-				s.tolerated = append(s.tolerated, name+" /spec/template/spec/serviceAccount")
 			}
 			if _, ofRelease := o.GetAnnotations()["meta.helm.sh/release-name"]; ofRelease && !deployed && e[t.name] != "" {
 				s.tolerated = append(s.tolerated, name+": is left behind")

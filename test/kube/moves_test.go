@@ -222,3 +222,13 @@ func TestAutoscalerThatAnotherUnitRenames(t *testing.T) {
 		s.wantWeb("two", 8)
 	})
 }
+
+func TestAccountThatIsRemovedInAMove(t *testing.T) {
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		s.deploy(configMap("app", "") + webAs("one", "serviceAccountName: shop"))
+		s.setDB(web("one", "replicas: 0", ""))
+		s.set(configMap("app", ""), noWait)
+		s.contains(s.reviewed(), "-      serviceAccountName: shop")
+		s.wantAccount("")
+	})
+}
