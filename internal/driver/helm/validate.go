@@ -26,7 +26,8 @@ import (
 func (o *operation) newJudge(in *intent) judge.Judge {
 	return judge.Judge{Cluster: o.cluster, Schemas: precheck.NewSchemas(o.cluster), Deployers: o.deployers, RolledBack: o.unit.Mode.RolledBack,
 		MadeUp: in.values.madeUp, ClientSide: !in.writer.serverSide, Pending: o.unit.Upstream.Pending, Deployed: maps.Keys(in.writer.deployed),
-		Planning: o.planning, KubeContext: o.spec.Cluster.KubeContext, Reapply: o.unit.Remedy(remedy.Reapply), Explain: explainRefusal, Warn: o.out.Warn}
+		Planning: o.planning, Guessed: len(o.unit.Guessed) > 0, KubeContext: o.spec.Cluster.KubeContext, Reapply: o.unit.Remedy(remedy.Reapply),
+		Explain: explainRefusal, Warn: o.out.Warn}
 }
 
 // explainRefusal implements judge.Judge.Explain.

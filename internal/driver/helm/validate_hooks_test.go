@@ -15,11 +15,14 @@ func TestStandingHookExcusesNoImmutableChange(t *testing.T) {
 		return scenario{given: given(deployed(aOne+migration("1", pod), ""), failing("try apply ConfigMap", kubetest.ErrImmutable)),
 			chart: aTwo + migration("2", pod), want: want}
 	}
+	waiting := changing("", "WARN    the dry run")
+	waiting.fields, waiting.unit = "values: {x: a}", with(guessing)
 	t.Parallel()
 	t.Run("a plan", func(t *testing.T) {
 		runScenarios(t, planning, map[string]scenario{
-			"a migration":         changing("", "error:", "immutable"),
-			"one with an account": changing("serviceAccountName: upgrader", "WARN    the dry run"),
+			"a migration":                  changing("", "error:", "immutable"),
+			"one that may get a new value": waiting,
+			"one with an account":          changing("serviceAccountName: upgrader", "WARN    the dry run"),
 		})
 	})
 	t.Run("a deployment", func(t *testing.T) {

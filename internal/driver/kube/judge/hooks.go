@@ -15,7 +15,8 @@ import (
 // the hooks of the deployed release.
 //
 // The usual migration does not: it repeats an earlier hook with another image, and has no credentials for the cluster. If it excused the
-// change, it would run and the release would then fail, which leaves the old code on the new schema.
+// change, it would run and the release would then fail, which leaves the old code on the new schema. A plan with guessed values
+// cannot tell, because the real ones may change the hook.
 func (j Judge) HookMayDelete(phase manifest.Phase, hooks, deployed manifest.Objects) bool {
 	inPhase := func(all manifest.Objects) manifest.Objects {
 		return slices.DeleteFunc(slices.Clone(all), func(hook manifest.Object) bool { return !hook.Names(phase) })
@@ -26,7 +27,7 @@ func (j Judge) HookMayDelete(phase manifest.Phase, hooks, deployed manifest.Obje
 	earlier, _ := diff.Pair(hooks, inPhase(deployed), sameName, sameTemplate)
 	for i, hook := range hooks {
 		isNewOrEdited := earlier[i] == nil || !reflect.DeepEqual(behaviorOf(hook), behaviorOf(*earlier[i]))
-		if j.RolledBack || isNewOrEdited || hasCredentials(hook) {
+		if j.RolledBack || j.Guessed || isNewOrEdited || hasCredentials(hook) {
 			return true
 		}
 	}

@@ -41,6 +41,8 @@ type Judge struct {
 	RolledBack bool
 	// MadeUp is set if the plan has a value that a valid manifest may refuse.
 	MadeUp bool
+	// Guessed is set if the plan has a value that is known only after the apply of a producer.
+	Guessed bool
 	// ClientSide is set for a client-side apply, which drops unknown fields.
 	ClientSide bool
 	// Recreates is set if the Unit replaces an object whose immutable field changes.

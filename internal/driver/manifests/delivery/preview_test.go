@@ -185,6 +185,11 @@ func TestFailedDryRuns(t *testing.T) {
 			run: plan, plan: "create Job h; update ConfigMap a", says: "may fail too"},
 		"a migration that ran before": {chart: true, deployed: a + migration, given: immutable, next: changed("a") + migration, run: plan, fails: "immutable"},
 		"and does not run again":      {chart: true, deployed: a + migration, given: immutable, next: changed("a") + migration, fails: "immutable"},
+		"one that may get a new value": {chart: true, deployed: a + migration, next: changed("a") + migration, run: plan,
+			plan: "create Job h; update ConfigMap a", says: "may fail too", given: func(f *fixture) {
+				immutable(f)
+				f.unit.Guessed = []string{"/materialize/values/x"}
+			}},
 		"no hook makes an update valid": {chart: true, deployed: a, next: changed("a") + migration, fails: "malformed", given: func(f *fixture) {
 			f.Fail("try apply ConfigMap", kubetest.ErrInvalid)
 			f.Fail("try create ConfigMap", kubetest.ErrInvalid)

@@ -30,7 +30,7 @@ func (d *Delivery) newJudge() judge.Judge {
 	madeUp := len(d.unit.MadeUp) > 0 || len(expression.Placeholders(d.unit.Spec)) > 0
 	return judge.Judge{Cluster: d.cluster, Schemas: precheck.NewSchemas(d.cluster), Deployers: d.peers.deployers, RolledBack: d.unit.Mode.RolledBack,
 		MadeUp: madeUp, Recreates: d.spec.Delivery.Recreate, Pending: d.unit.Upstream.Pending, Deployed: maps.Keys(d.history.owned),
-		KubeContext: d.spec.Delivery.KubeContext, Reapply: d.unit.Remedy(remedy.Reapply), Warn: d.out.Warn,
+		Guessed: len(d.unit.Guessed) > 0, KubeContext: d.spec.Delivery.KubeContext, Reapply: d.unit.Remedy(remedy.Reapply), Warn: d.out.Warn,
 		Explain: func(id manifest.ID, err error) *driver.Error { return applyError(d.spec, id, err) }}
 }
 
