@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"strings"
 	"testing"
 )
 
@@ -68,6 +69,19 @@ func TestAdoptionChangesAPort(t *testing.T) {
 	c.contains(c.plan(u), "adopted from kubectl", "-    port: 8080")
 	c.deliver(u)
 	c.contains(spec(c.get(coreServices, "web")), "ports:[map[name:http port:80 protocol:TCP targetPort:80]]")
+}
+
+// The dry run has both ports. The server refuses their shared nodePort with another status than an invalid object.
+func TestAdoptionChangesAPortThatHasANodePort(t *testing.T) {
+	exposed := func(port string) string {
+		return strings.Replace(service("{name: http, nodePort: 30071, port: "+port+"}"), "clusterIP: None", "type: NodePort", 1)
+	}
+	c := newCluster(t)
+	c.kubectlApply(exposed("8080"))
+	u := c.unit(exposed("80"), direct, nil)
+	c.contains(c.plan(u), "adopted from kubectl", "-    port: 8080")
+	c.deliver(u)
+	c.contains(spec(c.get(coreServices, "web")), "ports:[map[name:http nodePort:30071 port:80 protocol:TCP targetPort:80]]")
 }
 
 func TestInvalidManifestIsNoClash(t *testing.T) {

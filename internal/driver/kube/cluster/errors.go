@@ -134,6 +134,9 @@ func IsPolicyDenial(err error) bool {
 
 // Violations returns the number of validation rules that a rejected object breaks. It returns 0 for any other error.
 func Violations(err error) int {
+	if strings.Contains(statusOf(err).Message, "duplicate nodePort") { // an update gets status 500 for it, before any validation
+		return 1
+	}
 	if !apierrors.IsInvalid(err) {
 		return 0
 	}
