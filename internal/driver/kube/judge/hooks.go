@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -14,7 +15,8 @@ import (
 // the hooks of the deployed release.
 //
 // The usual migration does not: it repeats an earlier hook with another image, and has no credentials for the cluster. If it excused the
-// change, it would run and the release would then fail, which leaves the old code on the new schema.
+// change, it would run and the release would then fail, which leaves the old code on the new schema. A plan with guessed values
+// cannot tell, because the real ones may change the hook.
 func (j Judge) HookMayDelete(phase manifest.Phase, hooks, deployed manifest.Objects) bool {
 	inPhase := func(all manifest.Objects) manifest.Objects {
 		return slices.DeleteFunc(slices.Clone(all), func(hook manifest.Object) bool { return !hook.Names(phase) })
@@ -25,7 +27,7 @@ func (j Judge) HookMayDelete(phase manifest.Phase, hooks, deployed manifest.Obje
 	earlier, _ := diff.Pair(hooks, inPhase(deployed), sameName, sameTemplate)
 	for i, hook := range hooks {
 		isNewOrEdited := earlier[i] == nil || !reflect.DeepEqual(behaviorOf(hook), behaviorOf(*earlier[i]))
-		if j.RolledBack || isNewOrEdited || hasCredentials(hook) {
+		if j.RolledBack || j.Guessed || isNewOrEdited || hasCredentials(hook) {
 			return true
 		}
 	}
@@ -46,13 +48,18 @@ func behaviorOf(hook manifest.Object) map[string]any {
 	return content
 }
 
-// hasCredentials reports whether the pods of a hook name a ServiceAccount, or mount a volume that may hold a kubeconfig or a token.
+// clusterClient matches the image, command or variable of a pod that calls the cluster.
+var clusterClient = lazyregexp.New(`(?i)kubectl|kube_?config`)
+
+// hasCredentials reports whether the pods of a hook name a ServiceAccount, or mount a volume that may hold a kubeconfig or a token. Pods
+// that mention kubectl or a kubeconfig count too, because they may use the default account or a variable.
 func hasCredentials(hook manifest.Object) (found bool) {
 	manifest.EachString(hook.Content.Object, func(pointer, text string) {
 		field := path.Base(pointer)
 		namesAccount := field == "serviceAccountName" || field == "serviceAccount"
 		isMounted := strings.Contains(pointer, "/volumes/") && (field == "secretName" || strings.Contains(pointer, "/projected/"))
-		found = found || (text != "" && (namesAccount || isMounted))
+		namesClient := !strings.Contains(pointer, "/metadata/") && clusterClient.MatchString(text)
+		found = found || (text != "" && (namesAccount || isMounted || namesClient))
 	})
 	return found
 }
