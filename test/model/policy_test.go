@@ -99,6 +99,10 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 		"PredictConverge": {func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 			return e.PredictConverge(ctx, converge.Request{ApplyRequest: w.documents()}, nil)
 		}},
+		"WorkLeft": {func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+			_, err := e.WorkLeft(ctx, converge.Request{ApplyRequest: w.documents()}, report.Run{})
+			return operation.Outcome{}, err
+		}},
 		"RollbackAndConverge": {call((*E).RollbackAndConverge, rollback.Request{Target: dev,
 			Selection: rollback.Selection{ToDesiredRevision: good, Reason: "broken", Units: []string{"cron"}}})},
 		"Delete": {remove(deletion.Request{Name: "cron"}), convergeIn("dev"),
