@@ -54,11 +54,44 @@ func TestRollbackOfAMoveThatOnlyTheNewUnitDeployed(t *testing.T) {
 		s.contains(s.value("data", "x"), "bad")
 
 		out := s.run(0, "rollback", "--environment", "dev", "--to-desired-revision", good, "--reason", "broken", "--converge", "--yes")
-		advice := strings.Fields(s.printed(out, `gitopsctr reconcile [^,]*--unit app --reapply`))
-		s.run(0, append(advice[1:], "--yes")...)
+		if s.kind == manifestsKind {
+			s.lacks(out, "--reapply")
+		} else {
+			advice := strings.Fields(s.printed(out, `gitopsctr reconcile [^,]*--unit app --reapply`))
+			s.run(0, append(advice[1:], "--yes")...)
+		}
 		s.contains(s.value("data", "x"), "one")
 		s.verify(0)
 	})
+}
+
+// The leaving Unit restores the workload with the field manager of the old Unit. That Unit's hook does not run, and its manual edit stays.
+func TestRollbackRestoresAMovedObjectWithoutHooks(t *testing.T) {
+	r := newRepository(t)
+	migration := hookMap("migration", "pre-upgrade")
+	r.plain("db", configMap("db", ""), delivery(""))
+	r.chart("app", migration+configMap("app", "x: one")+web("one", "", ""), "")
+	r.converge(0)
+	good := r.desiredRevision()
+	r.edit(configMaps, "app", `{"data": {"x": "hotfix"}}`)
+	r.plain("db", configMap("db", "")+webAs("bad", "serviceAccountName: shop"), delivery(""))
+	r.chart("app", migration+configMap("app", "x: two"), "")
+	r.converge(1)
+	r.wantAccount("shop")
+
+	rollback := []string{"rollback", "--environment", "dev", "--to-desired-revision", good, "--reason", "broken"}
+	r.contains(r.run(0, append(rollback, "--plan")...), "# Deployment NS/web: update (restored for Unit app")
+	r.run(0, append(rollback, "--converge", "--yes")...)
+	r.wantWeb("one", 1)
+	r.wantAccount("")
+	r.wantOnly(configMaps, "app", "db")
+	r.contains(r.value("app", "x"), "hotfix")
+
+	r.run(0, "lift-hold", "--environment", "dev")
+	r.plain("db", configMap("db", ""), delivery(""))
+	r.chart("app", configMap("app", "x: hotfix"), "")
+	r.converge(0)
+	r.wantOnly(deployments)
 }
 
 // The server converts stringData, and Helm creates a hook from its stored text.

@@ -16,6 +16,8 @@ type changeSet struct {
 	writes    []*write
 	removals  []*removal
 	postHooks []hookRun
+	// restorations are the writes of objects that a rollback returns to other Units. They follow the Unit's own writes.
+	restorations []restoration
 	// losses are the deletions that a hook's policy or a controller carries out.
 	losses []diff.Change
 	// markers are recorded in the journal before the first write, for a later run that has to resume this one.
@@ -32,6 +34,9 @@ func (s *changeSet) changes() []diff.Change {
 	}
 	for _, w := range s.writes {
 		all = append(all, w.Change)
+	}
+	for _, r := range s.restorations {
+		all = append(all, r.Change)
 	}
 	for _, r := range s.removals {
 		all = append(all, r.Change)

@@ -29,6 +29,11 @@ func (ps *peers) locate(ctx context.Context, p *peer) location {
 	return at
 }
 
+// hasDeliveredHere reports whether a peer's last delivery is known to have gone to this cluster.
+func (ps *peers) hasDeliveredHere(p *peer) bool {
+	return p.Location != "" && !p.spec.External() && ps.identity.Same(cluster.Identity(p.Location))
+}
+
 // identifyTimeout bounds the request that identifies another context's cluster.
 const identifyTimeout = 15 * time.Second
 

@@ -38,6 +38,9 @@ func (d *Delivery) planLosses(ctx context.Context, set *changeSet) error {
 		}
 		set.addLosses(loss.ByScaling(ctx, d.cluster, change)...)
 	}
+	for _, r := range set.restorations {
+		set.addLosses(loss.ByScaling(ctx, d.cluster, r.Change)...)
+	}
 	for _, r := range set.removals {
 		r.Change = loss.WithClaims(ctx, d.cluster, r.Change)
 	}

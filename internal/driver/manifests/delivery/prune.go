@@ -119,9 +119,6 @@ func (pr *pruner) planRemovals(ctx context.Context, owned map[manifest.Key]recor
 			return nil, err
 		}
 		r.decide(v)
-		if r.Action == diff.Move {
-			pr.out.WarnAll(pr.peers.deployers.IdleHeirWarnings(ctx, r.Before)...)
-		}
 		if postpone && r.record.deferred {
 			r.postpone(pr.peers.unrendered(ctx))
 		}

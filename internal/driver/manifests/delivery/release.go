@@ -70,6 +70,8 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 	if set.removals, err = d.pruner.planRemovals(ctx, d.history.owned, mode == forApply); err != nil {
 		return set, err
 	}
+	d.planRestorations(ctx, set, mode)
+	d.warnAboutIdleHeirs(ctx, set.removals)
 	return set, d.planLosses(ctx, set)
 }
 
@@ -105,6 +107,9 @@ func (d *Delivery) release(ctx context.Context, set *changeSet) error {
 		return err
 	}
 	if err := d.applier.applyAll(ctx, afterHooks, d.previewer); err != nil {
+		return err
+	}
+	if err := cluster.Each(ctx, set.restorations, func(r restoration) error { return r.applier.write(ctx, r.write) }); err != nil {
 		return err
 	}
 	if err := d.awaitConditions(ctx, set, false); err != nil {

@@ -93,6 +93,7 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 	if err != nil {
 		return nil, err
 	}
+	d.warnAboutIdleHeirs(ctx, removals)
 	set := &changeSet{removals: removals}
 	continued := d.peerContinuesRelease(ctx)
 	if !deployed || continued {

@@ -1,0 +1,134 @@
+package delivery
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// This file serves the rollback of a move that only this Unit has deployed. The object's old Unit, its heir, is then up to date and does
+// not run. So this Unit applies the heir's manifest of the object, with the heir's field manager. It runs no hook of the heir, and
+// writes none of its other objects (docs/spec/kubernetes.md, "Moved objects").
+
+// A restoration is the write of another Unit's object, with an applier that acts as that Unit.
+type restoration struct {
+	*write
+	applier *applier
+}
+
+// planRestorations replaces the removals that leave an object to an idle heir with restorations, as far as that is possible.
+func (d *Delivery) planRestorations(ctx context.Context, set *changeSet, mode purpose) {
+	if !d.unit.Mode.RolledBack {
+		return
+	}
+	for _, r := range set.removals {
+		if r.Action != diff.Move {
+			continue
+		}
+		heir := d.idleHeir(ctx, r.Before)
+		if heir == nil {
+			continue
+		}
+		if planned, ok := d.planRestoration(ctx, heir, r.Before, mode); ok {
+			set.restorations = append(set.restorations, planned)
+			r.verdict = verdict{action: diff.Move}
+			r.Action = diff.None // the restoration reports it
+		}
+	}
+}
+
+// idleHeir returns the only peer that declares a live object, if it has deployed its manifests to this cluster and has since lost the
+// object to this Unit. It returns nil otherwise.
+func (d *Delivery) idleHeir(ctx context.Context, live *unstructured.Unstructured) *peer {
+	declaring := d.peers.declaring(ctx, manifest.IDOf(live).Key())
+	if len(declaring) != 1 {
+		return nil
+	}
+	p := declaring[0]
+	isDeployed := slices.ContainsFunc(d.peers.deployers.Neighbors(), func(n driver.Neighbor) bool {
+		return n.Name == p.Name && n.State == driver.NeighborDeployed && document.Equal(n.Spec, p.Spec)
+	})
+	if !isDeployed || p.Waiting || p.Deleting || !d.peers.hasDeliveredHere(p) {
+		return nil
+	}
+	appliers := managed.Appliers(live)
+	byUnit, byHeir := slices.Contains(appliers, d.peers.manager), slices.Contains(appliers, p.manager)
+	isLost := byUnit && !byHeir
+	isHalfRestored := byHeir && !byUnit && d.unit.Previous.Dirty // a run may have failed between the takeover and the apply
+	if !isLost && !isHalfRestored {
+		return nil
+	}
+	return p
+}
+
+// planRestoration previews the heir's manifest of a live object. ok is false unless the result is a plain update, without a conflict or
+// an error. The object then stays as it is, so that it cannot stop the rollback of the Unit's own objects.
+func (d *Delivery) planRestoration(ctx context.Context, heir *peer, live *unstructured.Unstructured, mode purpose) (_ restoration, ok bool) {
+	objects := d.regularObjectsOf(ctx, heir)
+	i := slices.IndexFunc(objects, func(o manifest.Object) bool { return o.Key() == manifest.IDOf(live).Key() })
+	if i < 0 || !isRestorable(objects[i], heir, live) {
+		return restoration{}, false
+	}
+	registerSecrets(d.options.Clusters.Mask, objects, live.GetNamespace(), nil)
+	w := &write{object: objects[i], live: live}
+	v := d.previewerFor(heir, objects, live)
+	if err := v.preview(ctx, w, mode); err != nil || w.dryRunErr != nil || w.conflict != nil || w.Action != diff.Update {
+		return restoration{}, false
+	}
+	w.Notes = slices.Insert(w.Notes, 0, "restored for Unit "+heir.Name)
+	return restoration{write: w, applier: &applier{cluster: d.cluster, spec: v.spec, manager: v.manager, arbiter: v.arbiter, waiter: d.waiter,
+		out: d.out, changed: d.unit.Changed, applied: map[manifest.Key]*unstructured.Unstructured{}}}, true
+}
+
+// regularObjectsOf returns the objects of a peer, with their namespaces and without hooks. It returns none if they are unknown.
+func (d *Delivery) regularObjectsOf(ctx context.Context, p *peer) manifest.Objects {
+	all, err := p.objects()
+	at := d.peers.locate(ctx, p)
+	if err != nil || at.namespace == "" {
+		return nil
+	}
+	objects, _ := split(&p.spec, slices.Clone(all))
+	for i, o := range objects {
+		objects[i].ID = d.cluster.WithNamespace(o.ID, at.namespace)
+	}
+	return objects
+}
+
+// isRestorable reports whether the heir would simply apply an object. Namespaces, CRDs, Jobs and excluded objects have rules that need
+// the heir's own history.
+func isRestorable(o manifest.Object, heir *peer, live *unstructured.Unstructured) bool {
+	isExcluded := o.Exclusion(heir.spec.Helm()).Excludes() || manifest.LiveExclusion(live).Excludes()
+	return !isExcluded && !o.Cascades() && !o.RunsOnce() && !terminating(live)
+}
+
+// previewerFor returns a previewer that acts as the heir of a live object, and takes this Unit's fields. It neither forces conflicts nor
+// replaces the object, whatever the settings of the two Units are. objects are those of the heir.
+func (d *Delivery) previewerFor(heir *peer, objects manifest.Objects, live *unstructured.Unstructured) *previewer {
+	spec := heir.spec
+	spec.Delivery.ForceConflicts, spec.Delivery.Recreate = false, false
+	id := manifest.IDOf(live)
+	delivered := &history{digest: spec.Materialization.Digest,
+		owned: map[manifest.Key]record{id.Key(): {id: id, uid: string(live.GetUID()), delivered: true}}}
+	leaving := &peer{manager: d.peers.manager} // it declares nothing, so it has given the object up
+	others := &peers{unit: d.unit, spec: &spec, manager: heir.manager, deployers: d.peers.deployers, all: []*peer{leaving}}
+	versions := d.previewer.versions // the release that is undone is one of this Unit
+	arbiter := managed.NewArbiter(d.cluster, slices.Concat(d.payload.objects, objects), d.prunes, d.unit.Mode, versions)
+	return &previewer{cluster: d.cluster, spec: &spec, manager: heir.manager, arbiter: arbiter, history: delivered, versions: versions,
+		peers: others, out: d.out, judge: d.previewer.judge}
+}
+
+// warnAboutIdleHeirs names the objects that the removals leave to a Unit that will not apply them.
+func (d *Delivery) warnAboutIdleHeirs(ctx context.Context, removals []*removal) {
+	for _, r := range removals {
+		if r.Action == diff.Move {
+			d.out.WarnAll(d.peers.deployers.IdleHeirWarnings(ctx, r.Before)...)
+		}
+	}
+}
