@@ -232,3 +232,17 @@ func TestAccountThatIsRemovedInAMove(t *testing.T) {
 		s.wantAccount("")
 	})
 }
+
+// The new Unit has added a field by the time that the old Unit compares its move with the reviewed plan.
+func TestReviewOfAMoveAfterTheNewUnitHasRun(t *testing.T) {
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		s.deploy(configMap("app", "") + configMap("data", "x: one"))
+		s.set(configMap("app", ""), noWait)
+		s.setDB(configMap("data", "x: one, added: two"))
+		file := s.planFile()
+		s.preview(0, "--out", file)
+		s.run(0, "converge", "--environment", "dev", "--source-revision", "HEAD", "--yes", "--reviewed", file, "--unit", "db")
+		s.contains(s.converge(0, "--reviewed", file), "1 to move")
+		s.contains(s.value("data", "added"), "two")
+	})
+}

@@ -46,6 +46,9 @@ func Proposal(changes []Change, declared ...manifest.Key) (driver.Proposal, erro
 // reviewForm returns the change as reviews compare it, and its resulting object for the plan's JSON.
 func (c Change) reviewForm() (r changeset.Resource, public *document.Node, err error) {
 	r = changeset.Resource{Address: c.String(), Action: changeset.Action(c.Action), Incidental: c.Incidental && c.Action == Import}
+	if c.Action == Move { // it sets no value, and the new Unit may change the live object before this Unit runs
+		return r, nil, nil
+	}
 	if c.Retry {
 		r.LeftoverOf = r.Address
 	}
