@@ -47,7 +47,8 @@ func Proposal(changes []Change, declared ...manifest.Key) (driver.Proposal, erro
 func (c Change) reviewForm() (r changeset.Resource, public *document.Node, err error) {
 	r = changeset.Resource{Address: c.String(), Action: changeset.Action(c.Action), Incidental: c.Incidental && c.Action == Import}
 	if c.Action == Move { // it sets no value, and the new Unit may change the live object before this Unit runs
-		return r, nil, nil
+		_, public, err = c.normalize(c.After, c.unknown)
+		return r, public, err
 	}
 	if c.Retry {
 		r.LeftoverOf = r.Address
