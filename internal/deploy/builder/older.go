@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -266,12 +267,17 @@ func (k ageCheck) findNewerRelease(ctx context.Context, stale *OlderError) (*Old
 	return nil, nil
 }
 
-// affectedUnits returns the changed Units and their document paths. Without a candidate it returns all declared Units.
+// affectedUnits returns the changed Units and their document paths. Without a candidate it returns all declared Units, with paths
+// only for those that the desired state lacks.
 func (k ageCheck) affectedUnits() map[string][]string {
 	out := map[string][]string{}
 	if k.candidate == nil {
 		for i := range k.documents.Declarations {
-			out[k.documents.Declarations[i].Name()] = nil
+			name := k.documents.Declarations[i].Name()
+			out[name] = nil
+			if k.view.State.Unit(name) == nil { // a newer commit may have renamed it, which is then the cause of the error
+				out[name] = []string{resource.UnitPath(name, document.YAML), resource.UnitPath(name, document.JSON)}
+			}
 		}
 		return out
 	}

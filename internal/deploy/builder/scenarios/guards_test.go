@@ -93,6 +93,13 @@ func TestOlderSource(t *testing.T) {
 			Says:   "is not deployed, because db already has the newer commit",
 			Allows: "deploy dev; omits STALE",
 		}, {
+			Name: "an older commit that cannot be built, after a rename",
+			Given: `unit dev/app; remove modules/app; push; tag broken; remove dev/app; rename dev/db store; deploy dev
+				checkout main broken`,
+			Skips:  "converge -e dev --yes",
+			Says:   "is not deployed, because db already has the newer commit",
+			Allows: "checkout main; unit dev/web; remove modules/web; push; ! converge -e dev --yes; prints modules/web; omits STALE",
+		}, {
 			Name:   "an older list of a partition's members",
 			Given:  "unit dev/late; deploy dev --authored --partition all",
 			Skips:  "converge -e dev --yes --authored --partition all --source-revision v2",
