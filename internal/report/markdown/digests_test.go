@@ -147,6 +147,82 @@ func TestDigestsOfPlanTexts(t *testing.T) {
 	}
 }
 
+const textsOfObjects = `# ConfigMap ENV/app: update
+@@ -5,3 +5,3 @@ data.app.ini
+     host = ENV
+     [basic]
+-    enabled = false
++    enabled = true
+@@ -12,2 +12,2 @@ metadata.annotations.checks
+       redis:
+-        enabled: false
++        enabled: true
+@@ -20,2 +20,2 @@ metadata.labels
+     team: shop
+-    version: 1
++    version: 2
+`
+
+const textsOfTerraform = `  # a.b will be updated in-place
+  ~ resource "a" "b" {
+        id     = 1
+      ~ config = <<-EOT
+            [basic]
+          + enabled = true
+            [anonymous]
+        EOT
+        name   = 1
+      ~ output = jsonencode(
+            {
+              - old = 1
+            }
+        ) -> (known after apply)
+      ~ policy = jsonencode(
+          ~ [
+                # (1 unchanged element hidden)
+                "allow",
+              + "delete",
+                "deny",
+            ]
+        )
+        region = 1
+      + size   = 2
+    }
+`
+
+// The sections of a file and the statements of a policy can have equal lines, so the changed lines do not say which one changes.
+func TestDigestsOfChangesInMultilineTexts(t *testing.T) {
+	t.Parallel()
+	const (
+		setting, section  = "          + enabled = true\n", "            [anonymous]\n"
+		action, statement = "              + \"delete\",\n", "                \"deny\",\n"
+		oldKey            = "              - old = 1\n"
+	)
+	texts := map[string]string{"Terraform": textsOfTerraform, "HelmRelease": textsOfObjects}
+	for name, c := range map[string]struct{ kind, old, new, want string }{
+		"the same section of a file":       {"HelmRelease", "", "", equal},
+		"another section of a file":        {"HelmRelease", "[basic]", "[anonymous]", otherValues},
+		"another line of a file":           {"HelmRelease", "-5,3 +5,3", "-8,3 +8,3", otherValues},
+		"another section of an annotation": {"HelmRelease", "redis", "nginx", otherValues},
+		"a field after a text":             {"HelmRelease", "team: shop", "team: bank", equal},
+		"another line of a heredoc":        {"Terraform", setting + section, section + setting, otherValues},
+		"another line of a policy":         {"Terraform", action + statement, statement + action, otherValues},
+		"a later element of a policy":      {"Terraform", "1 unchanged element", "2 unchanged elements", otherValues},
+		"JSON that becomes unknown":        {"Terraform", oldKey, oldKey + oldKey, equal},
+		"an attribute before a text":       {"Terraform", "        id     = 1\n", "", equal},
+		"an attribute between texts":       {"Terraform", "        name   = 1\n", "", equal},
+		"an attribute after a text":        {"Terraform", "        region = 1\n", "", equal},
+	} {
+		edited := strings.ReplaceAll(texts[c.kind], c.old, c.new)
+		if c.old != "" && edited == texts[c.kind] {
+			t.Errorf("%s: the plan has no %q", name, c.old)
+		}
+		if got := relation(DigestsOf(tenantPlan("acme", c.kind, texts[c.kind])), DigestsOf(tenantPlan("bank", c.kind, edited))); got != c.want {
+			t.Errorf("%s: want %s, got %s", name, c.want, got)
+		}
+	}
+}
+
 // A script has no plan, so its files and its settings stand for one.
 func TestDigestsOfScripts(t *testing.T) {
 	t.Parallel()
