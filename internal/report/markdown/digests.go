@@ -119,7 +119,6 @@ func (d *digester) addUnit(place string, u report.UnitResult) {
 			for _, edit := range plan.Edits(b) {
 				d.add(place+b.Address, edit.Attribute, edit.Text)
 			}
-			d.add(place+b.Address, "", strings.Join(positionsInTexts(b), "\n"))
 		}
 	case showsDocument(u):
 		for line := range strings.Lines(u.Forecast.Diff) {

@@ -2,6 +2,7 @@ package plantext
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -17,7 +18,8 @@ type Edit struct {
 }
 
 // Edits returns the changes of a block. It omits the text that differs between any two deployments of one change: unchanged attributes
-// such as IDs, the old values of a removed resource, and those of attributes that become unknown.
+// such as IDs, the old values of a removed resource, and those of attributes that become unknown. A change in a multi-line text also has
+// its position, because two sections of a file or two statements of a policy can have equal lines.
 func (p Plan) Edits(b Block) (edits []Edit) {
 	switch {
 	case p.Plain: // nothing tells its names from its values
@@ -66,18 +68,41 @@ func terraformEdits(lines []Line, parent string) (edits []Edit) {
 			unknownBlock = path
 			edits = append(edits, Edit{edit.Attribute, path + " = " + unknown})
 		case opensHeredoc(line.Text):
-			edits = append(edits, edit)
+			edits = append(edits, edit, positionsIn(nested))
 			for _, text := range nested {
 				if text.Mark != Context {
 					edits = append(edits, Edit{Text: text.Text})
 				}
 			}
+		case opensJSON(line.Text):
+			edits = append(edits, edit, positionsIn(nested))
+			edits = append(edits, terraformEdits(nested, path)...)
 		default:
 			edits = append(edits, edit)
 			edits = append(edits, terraformEdits(nested, path)...)
 		}
 	}
 	return edits
+}
+
+// hiddenElements matches Terraform's count of the elements that it omits from a list.
+var hiddenElements = lazyregexp.New(`^ +# \(\d+ unchanged elements? hidden\)$`)
+
+// positionsIn returns the numbers of the changed lines of a heredoc or a JSON text, and the counts of the elements that it omits.
+func positionsIn(text []Line) Edit {
+	var positions []string
+	for i, line := range text {
+		if line.Mark != Context {
+			positions = append(positions, strconv.Itoa(i))
+		} else if hiddenElements.MatchString(line.Text) {
+			positions = append(positions, line.Text)
+		}
+	}
+	return Edit{Text: strings.Join(positions, " ")}
+}
+
+func opensJSON(line string) bool {
+	return strings.HasSuffix(strings.TrimSuffix(line, forcesReplacement), "jsonencode(")
 }
 
 // splitValue returns the lines that are nested in the first one, the line that follows them if it gives a new value, and the rest.
@@ -105,6 +130,9 @@ func describesChange(line Line) bool {
 // fieldStart matches the symbol and the key of a changed line in the diff of an object.
 var fieldStart = lazyregexp.New(`^([-+])[ -]*([\w./-]+):(?: |$)`)
 
+// textPath matches the path of a value in a map of strings. A hunk with such a path is inside a multi-line text.
+var textPath = lazyregexp.New(`^(data|.*\.annotations)\.`)
+
 func objectEdits(lines []Line) (edits []Edit) {
 	path := ""
 	for _, line := range lines {
@@ -112,7 +140,10 @@ func objectEdits(lines []Line) (edits []Edit) {
 		switch {
 		case line.Mark == Hunk:
 			path = hunkPath(line.Text)
-		case line.Mark == Context && indentOf(line.Text) > 0:
+			if textPath.MatchString(path) {
+				edits = append(edits, Edit{Text: line.Text})
+			}
+		case line.Mark == Context && indentOf(line.Text) > 0 && !textPath.MatchString(path):
 		case m == nil:
 			edits = append(edits, Edit{Text: path + line.Text})
 		default:
