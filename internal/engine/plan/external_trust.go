@@ -81,6 +81,9 @@ func (p *planning) changedByDeployedVersion(ctx context.Context, name string) []
 	if !p.known.drivers.Capabilities(plan.unit.Kind).ProposesChanges { // every plan of a script may leave its outputs unknown
 		return nil
 	}
+	if attempt, _ := p.view.State.Attempt(name); attempt.Invalidates() { // a failed deployment may have changed the outputs, for every job
+		return nil
+	}
 	changed := p.known.changedOutputs(name)
 	if len(changed) == 0 {
 		return nil

@@ -128,6 +128,8 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("such an output of an indirect producer", external+"unit prod/zone; var prod/zone size per-job; "+
 			"var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; deploy prod; deploy dev; release zone v2; release dns v2",
 			"net: input=v1 unknown=false", "prints "+oldValues),
+		green("an output that a failed deployment has changed", external+perJob+"release dns v2; push; break prod/dns; ! converge -e prod --yes; "+
+			"mend prod/dns; release dns v3", "net: input=of-this-job", "omits "+oldValues),
 		green("an output that every apply changes", external+"var prod/dns size stamped; deploy prod; deploy dev; release dns v2",
 			"net: input=v1 unknown=true", "omits "+oldValues),
 		green("an output that the commit changes beside it", external+built+"release dns v2", "net: input=v2", ""),
