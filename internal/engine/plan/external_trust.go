@@ -49,11 +49,19 @@ func (p *planning) jobDependence(ctx context.Context) func(unit string) []string
 	}
 }
 
-// predictsNothing reports whether all changed outputs of a planned Unit depend on the job, or an output of one of its producers does.
+// predictsNothing reports whether all changed and new outputs of a planned Unit depend on the job, or an output of one of its producers does.
 func (p *planning) predictsNothing(unit string, ofJob func(string) []string) bool {
 	return p.known.plans[unit] != nil && slices.ContainsFunc(withProducers(p.units(), unit), func(name string) bool {
 		outputs := ofJob(name)
-		return len(outputs) > 0 && (name != unit || slices.Equal(outputs, p.known.changedOutputs(name)))
+		return len(outputs) > 0 && (name != unit || p.known.changesOnly(name, outputs))
+	})
+}
+
+// changesOnly reports whether the plan of a deployed Unit keeps all outputs but the given ones, and adds none.
+func (k *forecast) changesOnly(unit string, outputs []string) bool {
+	recorded := k.plans[unit].receipt.Result.Get("outputs")
+	return !slices.ContainsFunc(k.predictions[unit].result.Get("outputs").Fields(), func(f document.Field) bool {
+		return !slices.Contains(outputs, f.Key) && !document.Equal(recorded.Get(f.Key), f.Value)
 	})
 }
 
@@ -84,7 +92,8 @@ func (p *planning) changedByDeployedVersion(ctx context.Context, name string) []
 	if attempt, _ := p.view.State.Attempt(name); attempt.Invalidates() { // a failed deployment may have changed the outputs, for every job
 		return nil
 	}
-	changed := p.known.changedOutputs(name)
+	recorded := plan.receipt.Result.Get("outputs")
+	changed := changedOutputs(recorded, p.known.predictions[name].result.Get("outputs"))
 	if len(changed) == 0 {
 		return nil
 	}
@@ -98,17 +107,12 @@ func (p *planning) changedByDeployedVersion(ctx context.Context, name string) []
 	}
 	t.Reason = reason.Text("its deployed version, to compare the outputs")
 	deployed := p.session.Run(ctx, t).Plan
-	again := changedOutputs(plan.receipt.Result.Get("outputs"), deployed.Outputs) // a failed plan has none
+	again := changedOutputs(recorded, deployed.Outputs) // a failed plan has none
 	return slices.DeleteFunc(changed, func(output string) bool {
 		// An output that becomes unknown although no resource changes, such as timestamp(), does so in every job.
 		isVolatile := !deployed.Changes.ChangesResources() && len(expression.Placeholders(deployed.Outputs.Get(output))) > 0
 		return isVolatile || !slices.Contains(again, output)
 	})
-}
-
-// changedOutputs returns the recorded outputs of a deployed Unit that its plan changes.
-func (k *forecast) changedOutputs(unit string) []string {
-	return changedOutputs(k.plans[unit].receipt.Result.Get("outputs"), k.predictions[unit].result.Get("outputs"))
 }
 
 // changedOutputs returns the names of the recorded outputs for which a plan has another value, or an unknown one.

@@ -135,6 +135,9 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("an output that the commit changes beside it", external+built+"release dns v2", "net: input=v2", ""),
 		green("an output that depends on the job beside that", external+built+"replace dev/net /release /disk; deploy dev; release dns v2",
 			"net: input=today unknown=false", ""),
+		green("an output that the commit adds beside it", external+built+"set prod/dns spec.terraform.observeOutputs [release, disk, size]; "+
+			"write modules/dns/size.tf output \"size\" { value = \"small\" }; var prod/dns size small; replace dev/net /release /size",
+			"net: input=small unknown=false", ""),
 		green("a script may write what its readers find", "write deployment/environments/dev/units/script.yaml "+script+
 			"; set dev/net spec.dependsOn [script]", "net: provisional", ""),
 		green("a held producer of another environment", held+"release app v2", "app: input=v1", "omits net: input"),
