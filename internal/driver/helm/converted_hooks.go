@@ -52,7 +52,8 @@ func (c *comparer) keepRestoredHooks(all []*effect) {
 	for _, hook := range c.intent.rendering.hooks {
 		deploys := hook.RunsIn(manifest.PreInstall, manifest.PostInstall, manifest.PreUpgrade, manifest.PostUpgrade)
 		runs := hook.RunsIn(manifest.Phase("pre-"+c.intent.step), manifest.Phase("post-"+c.intent.step))
-		if !deploys || runs || hook.RunsOnce() || hook.HasPolicy(manifest.OnSuccess) {
+		lasts := !hook.RunsOnce() && !hook.HasPolicy(manifest.OnSuccess)
+		if !deploys || runs || !lasts {
 			continue
 		}
 		for _, e := range all {

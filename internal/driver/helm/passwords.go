@@ -209,7 +209,8 @@ func (l lookups) changes(stored object) tree {
 		pointer := "/data/" + document.PointerToken(key)
 		isLookedUp := below(pointer, now.sensitive) && !below(pointer, now.unknown)
 		present, isRendered := rendered[key].(string)
-		if isLookedUp && isRendered && value != present && !l.overwritten(stored, pointer) {
+		hasChanged := isRendered && value != present
+		if isLookedUp && hasChanged && !l.overwritten(stored, pointer) {
 			changes[key] = present
 		}
 	}

@@ -56,7 +56,7 @@ func (c *cli) failsInitAnyway(output string, gaps planGaps) bool {
 // failsAnyway reports whether the last plan has an error that no value of a producer can cure.
 func (pl *planner) failsAnyway(ctx context.Context, gaps planGaps) bool {
 	refusesRealValue := func(d plans.Diagnostic) bool { return pl.refusesRealValue(ctx, d, gaps) }
-	refusesLastValues := len(protectedResources(pl.diagnostics)) > 0 && !gaps.madeUp && !gaps.settings && !gaps.code
+	refusesLastValues := len(protectedResources(pl.diagnostics)) > 0 && !gaps.madeUp && gaps.onlyValues()
 	return refusesLastValues || slices.ContainsFunc(pl.diagnostics, refusesRealValue) || pl.failsValidation(ctx, gaps)
 }
 
@@ -111,7 +111,8 @@ func (pl *planner) excuseDefaults(ctx context.Context, err error, in config.Plan
 	suspects := slices.DeleteFunc(slices.Clone(pl.diagnostics), func(d plans.Diagnostic) bool {
 		return !slices.Contains(evaluationErrors, d.Summary) && !protectedResource.MatchString(d.Detail)
 	})
-	if !found || len(suspects) == 0 || pl.settings.Terragrunt != nil || !pl.cli.leavesDefaultToJob(ctx) {
+	isComparable := found && len(suspects) > 0 && pl.settings.Terragrunt == nil
+	if !isComparable || !pl.cli.leavesDefaultToJob(ctx) {
 		return err
 	}
 	if len(in.Variables)+len(in.States) > 0 {
@@ -156,7 +157,7 @@ func protectedResources(diagnostics []plans.Diagnostic) (addresses []string) {
 // such a plan despite its error.
 func (pl *planner) losesProtected(ctx context.Context, gaps planGaps) bool {
 	protected := protectedResources(pl.diagnostics)
-	if _, err := os.Stat(pl.planFile); err != nil || len(protected) == 0 || gaps.code || gaps.settings {
+	if _, err := os.Stat(pl.planFile); err != nil || len(protected) == 0 || !gaps.onlyValues() {
 		return false
 	}
 	show := pl.showStep()

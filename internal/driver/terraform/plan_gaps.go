@@ -131,9 +131,10 @@ func isInput(pointer string) bool { return strings.HasPrefix(pointer+"/", "/inpu
 func (g planGaps) knowsProducers() bool { return !g.inexact && !g.provisional && !g.standIns }
 
 // onlyUnknown reports whether the first attempt to plan has the same code and values as the deployment, except those that are unknown.
-func (g planGaps) onlyUnknown() bool {
-	return g.knowsProducers() && !g.settings && !g.code && !g.lookups
-}
+func (g planGaps) onlyUnknown() bool { return g.knowsProducers() && g.onlyValues() && !g.lookups }
+
+// onlyValues reports whether the plan has the same code, secrets and settings as the deployment.
+func (g planGaps) onlyValues() bool { return !g.settings && !g.code }
 
 // unknownParts returns the entries of planGaps.unknown for an output.
 func unknownParts(output config.OutputChange) []string {

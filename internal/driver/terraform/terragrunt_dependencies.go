@@ -40,6 +40,7 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 		s.warned.add(missingLinks(s.unit.Spec.Get("inputs"), s.unitsAt(needed))...)
 	}
 	for _, substitute := range resolution.Substitutes {
+		isMadeUp := substitute.Kind == terragrunt.Mock || substitute.Kind == terragrunt.Absent
 		switch used := substitute.String(); {
 		case op.purpose == deploying:
 			return &driver.Error{Op: "terragrunt " + op.command[0], Detail: strings.TrimSpace("it would use " + used + ", and mock outputs are never applied\n" + substitute.Cause),
@@ -49,7 +50,7 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 		case unitGaps(s.unit).knowsProducers() && unit.NeedsAtApply(ctx, substitute):
 			return finalError{&driver.Error{Op: "terragrunt plan", Detail: "it uses " + used + ", which are neither in its state nor in its plan",
 				Fix: "correct the names, or give " + substitute.Dependency + " these outputs and a Unit; mock outputs are never applied"}}
-		case substitute.Kind == terragrunt.Mock || substitute.Kind == terragrunt.Absent || (substitute.Kind == terragrunt.Old && !s.showsSubstitutesAsUnknown()):
+		case isMadeUp, substitute.Kind == terragrunt.Old && !s.showsSubstitutesAsUnknown():
 			s.warned.add("The plan uses " + used + ". The apply uses the real values, and may do more than the plan shows.")
 		}
 	}

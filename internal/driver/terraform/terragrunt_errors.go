@@ -22,7 +22,8 @@ var (
 // relayed init or plan has been judged already.
 func (s *session) judgeTerragruntError(op operation, err error, standIns terragrunt.StandIns) error {
 	gaps := unitGaps(s.unit)
-	mayHaveCause := gaps.lacksInputs() || gaps.provisional || (standIns.Any && !readsAbsentKey(err, standIns.Collections))
+	mayComeFromStandIn := standIns.Any && !readsAbsentKey(err, standIns.Collections)
+	mayHaveCause := gaps.lacksInputs() || gaps.provisional || mayComeFromStandIn
 	if op.purpose != previewing || s.relayedErr != nil || mayHaveCause {
 		return err
 	}

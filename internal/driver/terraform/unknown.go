@@ -41,7 +41,10 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 	}
 	if len(in.Variables)+len(in.States) == 0 {
 		p, err := pl.preview(ctx, planMode{})
-		if err != nil && (!gaps.excuse(pl.diagnostics) || pl.failsEvaluation(ctx, gaps) || pl.failsAnyway(ctx, gaps)) {
+		if err == nil {
+			return p, nil
+		}
+		if !gaps.excuse(pl.diagnostics) || pl.failsEvaluation(ctx, gaps) || pl.failsAnyway(ctx, gaps) {
 			err = finalError{err}
 		}
 		return p, pl.excuseDefaults(ctx, err, in)

@@ -25,7 +25,8 @@ func (k *forecast) excuses(name string) bool {
 func (k *forecast) changingStates(name string) (reads []*expression.Unavailable) {
 	d, upstream := k.decision(name), k.plans[name].upstream
 	changes := upstream.WritesResources || upstream.Inexact || len(upstream.States) > 0
-	if !changes || d == nil || d.Declaration == nil || d.Declaration.Unit == nil {
+	isAuthored := d != nil && d.Declaration != nil && d.Declaration.Unit != nil
+	if !changes || !isAuthored {
 		return nil
 	}
 	for _, template := range d.Declaration.Unit.Templates() {

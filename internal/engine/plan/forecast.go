@@ -82,7 +82,8 @@ func (p *unitPlan) isExact() bool {
 
 // provisional reports whether a producer may change resources first, so that the Unit's lookups or inputs may be others than in its plan.
 func (p *unitPlan) provisional() bool {
-	return p.upstream.Inexact || p.upstream.Provisional || (p.upstream.WritesResources && !p.noLookups)
+	mayLookUpChanges := p.upstream.WritesResources && !p.noLookups
+	return p.upstream.Inexact || p.upstream.Provisional || mayLookUpChanges
 }
 
 // decision returns the decision for a Unit, or nil.

@@ -26,12 +26,14 @@ func (k *forecast) valueOf(ref *expression.Reference) value {
 	next := k.predictions[ref.Unit]
 	last := k.stateWith(ref.Unit).LastValue(ref)
 	readsReceipt := ref.Kind == expression.FromReceipt
-	if last != nil && ((next.unplanned() && readsReceipt) || k.failsCheck(ref.Unit)) {
+	readsUnplanned := readsReceipt && next.unplanned()
+	if last != nil && (readsUnplanned || k.failsCheck(ref.Unit)) {
 		return value{planned: last, last: last, keepsLast: true}
 	}
 	planned := expression.PlannedAt(next.result, ref.Pointer)
 	noOutputs := ref.Pointer == "/outputs" && len(planned.Fields()) == 0
-	if !readsReceipt || planned == nil || ref.Pointer == "/applied" || noOutputs {
+	isPredicted := planned != nil && ref.Pointer != "/applied" && !noOutputs
+	if !readsReceipt || !isPredicted {
 		planned = document.NewString(expression.Placeholder)
 	}
 	return value{planned: planned, last: last}

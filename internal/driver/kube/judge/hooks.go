@@ -59,7 +59,8 @@ func hasCredentials(hook manifest.Object) (found bool) {
 		namesAccount := field == "serviceAccountName" || field == "serviceAccount"
 		isMounted := strings.Contains(pointer, "/volumes/") && (field == "secretName" || strings.Contains(pointer, "/projected/"))
 		namesClient := !strings.Contains(pointer, "/metadata/") && clusterClient.MatchString(text)
-		found = found || (text != "" && (namesAccount || isMounted || namesClient))
+		suggestsAccess := namesAccount || isMounted || namesClient
+		found = found || (text != "" && suggestsAccess)
 	})
 	return found
 }

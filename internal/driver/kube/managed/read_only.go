@@ -58,7 +58,10 @@ func Repeated(body *unstructured.Unstructured, fields *fieldpath.Set, earlier ..
 func Foresees(live, predicted, actual *unstructured.Unstructured) bool {
 	owned := FieldsOfOthers(live, nil).Leaves().Difference(Tracking(live)).Difference(metadataMaps)
 	missed := selectFields(owned, func(path fieldpath.Path) bool {
-		return !isStatus(path) && FieldAt(live.Object, path) != nil && !sameAt(live, actual, path) && sameAt(live, predicted, path)
+		if isStatus(path) || FieldAt(live.Object, path) == nil {
+			return false
+		}
+		return !sameAt(live, actual, path) && sameAt(live, predicted, path)
 	})
 	return missed.Empty()
 }

@@ -55,7 +55,8 @@ func (d *Delivery) idleHeir(ctx context.Context, live *unstructured.Unstructured
 	isDeployed := slices.ContainsFunc(d.peers.deployers.Neighbors(), func(n driver.Neighbor) bool {
 		return n.Name == p.Name && n.State == driver.NeighborDeployed && document.Equal(n.Spec, p.Spec)
 	})
-	if !isDeployed || p.Waiting || p.Deleting || !d.peers.hasDeliveredHere(p) {
+	isIdle := isDeployed && !p.Waiting && !p.Deleting
+	if !isIdle || !d.peers.hasDeliveredHere(p) {
 		return nil
 	}
 	appliers := managed.Appliers(live)
@@ -79,7 +80,9 @@ func (d *Delivery) planRestoration(ctx context.Context, heir *peer, live *unstru
 	registerSecrets(d.options.Clusters.Mask, objects, live.GetNamespace(), nil)
 	w := &write{object: objects[i], live: live}
 	v := d.previewerFor(heir, objects, live)
-	if err := v.preview(ctx, w, mode); err != nil || w.dryRunErr != nil || w.conflict != nil || w.Action != diff.Update {
+	err := v.preview(ctx, w, mode)
+	isPlainUpdate := w.Action == diff.Update && w.dryRunErr == nil && w.conflict == nil
+	if err != nil || !isPlainUpdate {
 		return restoration{}, false
 	}
 	w.Notes = slices.Insert(w.Notes, 0, "restored for Unit "+heir.Name)
@@ -105,7 +108,8 @@ func (d *Delivery) regularObjectsOf(ctx context.Context, p *peer) manifest.Objec
 // the heir's own history.
 func isRestorable(o manifest.Object, heir *peer, live *unstructured.Unstructured) bool {
 	isExcluded := o.Exclusion(heir.spec.Helm()).Excludes() || manifest.LiveExclusion(live).Excludes()
-	return !isExcluded && !o.Cascades() && !o.RunsOnce() && !terminating(live)
+	needsHistory := isExcluded || o.Cascades() || o.RunsOnce()
+	return !needsHistory && !terminating(live)
 }
 
 // previewerFor returns a previewer that acts as the heir of a live object, and takes this Unit's fields. It neither forces conflicts nor

@@ -24,7 +24,9 @@ func mayReadOutside(call *hclsyntax.FunctionCallExpr) bool {
 	}
 	if text, isText := call.Args[0].(*hclsyntax.TemplateExpr); isText {
 		name := pathIn(text).Name
-		return strings.HasPrefix(name, "/") || strings.HasPrefix(name, "~") || (name == "" && !text.IsStringLiteral())
+		isAbsolute := strings.HasPrefix(name, "/") || strings.HasPrefix(name, "~")
+		isComputed := name == "" && !text.IsStringLiteral()
+		return isAbsolute || isComputed
 	}
 	return !slices.Contains([]string{"path.module", "path.root", "path.cwd"}, nameOf(call.Args[0]))
 }

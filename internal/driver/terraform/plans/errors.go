@@ -32,7 +32,8 @@ func withoutBorder(line string) string {
 
 func (r *errorReader) line(line string) {
 	summary, starts := strings.CutPrefix(line, "Error: ")
-	r.open = (r.open || starts) && !strings.HasPrefix(line, "Warning: ") && line != borderEnd && r.size < maxErrorText
+	ends := strings.HasPrefix(line, "Warning: ") || line == borderEnd || r.size >= maxErrorText
+	r.open = (r.open || starts) && !ends
 	if !r.open {
 		return
 	}
