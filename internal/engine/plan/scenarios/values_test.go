@@ -128,11 +128,16 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("such an output of an indirect producer", external+"unit prod/zone; var prod/zone size per-job; "+
 			"var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; deploy prod; deploy dev; release zone v2; release dns v2",
 			"net: input=v1 unknown=false", "prints "+oldValues),
+		green("an output that a failed deployment has changed", external+perJob+"release dns v2; push; break prod/dns; ! converge -e prod --yes; "+
+			"mend prod/dns; release dns v3", "net: input=of-this-job", "omits "+oldValues),
 		green("an output that every apply changes", external+"var prod/dns size stamped; deploy prod; deploy dev; release dns v2",
 			"net: input=v1 unknown=true", "omits "+oldValues),
 		green("an output that the commit changes beside it", external+built+"release dns v2", "net: input=v2", ""),
 		green("an output that depends on the job beside that", external+built+"replace dev/net /release /disk; deploy dev; release dns v2",
 			"net: input=today unknown=false", ""),
+		green("an output that the commit adds beside it", external+built+"set prod/dns spec.terraform.observeOutputs [release, disk, size]; "+
+			"write modules/dns/size.tf output \"size\" { value = \"small\" }; var prod/dns size small; replace dev/net /release /size",
+			"net: input=small unknown=false", ""),
 		green("a script may write what its readers find", "write deployment/environments/dev/units/script.yaml "+script+
 			"; set dev/net spec.dependsOn [script]", "net: provisional", ""),
 		green("a held producer of another environment", held+"release app v2", "app: input=v1", "omits net: input"),
