@@ -148,12 +148,12 @@ func TestDigestsOfPlanTexts(t *testing.T) {
 }
 
 const textsOfObjects = `# ConfigMap ENV/app: update
-@@ -5,3 +5,3 @@ data.app.ini
+@@ -5,3 +5,3 @@ data.app.ini, line 3
      host = ENV
      [basic]
 -    enabled = false
 +    enabled = true
-@@ -12,2 +12,2 @@ metadata.annotations.checks
+@@ -12,2 +12,2 @@ metadata.annotations.checks, line 2
        redis:
 -        enabled: false
 +        enabled: true
@@ -202,7 +202,7 @@ func TestDigestsOfChangesInMultilineTexts(t *testing.T) {
 	for name, c := range map[string]struct{ kind, old, new, want string }{
 		"the same section of a file":       {"HelmRelease", "", "", equal},
 		"another section of a file":        {"HelmRelease", "[basic]", "[anonymous]", otherValues},
-		"another line of a file":           {"HelmRelease", "-5,3 +5,3", "-8,3 +8,3", otherValues},
+		"another line of a file":           {"HelmRelease", "line 3", "line 6", otherValues},
 		"another section of an annotation": {"HelmRelease", "redis", "nginx", otherValues},
 		"a field after a text":             {"HelmRelease", "team: shop", "team: bank", equal},
 		"another line of a heredoc":        {"Terraform", setting + section, section + setting, otherValues},

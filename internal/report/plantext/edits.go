@@ -130,20 +130,18 @@ func describesChange(line Line) bool {
 // fieldStart matches the symbol and the key of a changed line in the diff of an object.
 var fieldStart = lazyregexp.New(`^([-+])[ -]*([\w./-]+):(?: |$)`)
 
-// textPath matches the path of a value in a map of strings. A hunk with such a path is inside a multi-line text.
-var textPath = lazyregexp.New(`^(data|.*\.annotations)\.`)
-
 func objectEdits(lines []Line) (edits []Edit) {
-	path := ""
+	path, isInText := "", false
 	for _, line := range lines {
 		m := fieldStart.FindStringSubmatch(line.Text)
 		switch {
 		case line.Mark == Hunk:
-			path = hunkPath(line.Text)
-			if textPath.MatchString(path) {
-				edits = append(edits, Edit{Text: line.Text})
+			at := locationOf(line.Text)
+			path, isInText = at.path(), at.isInText()
+			if isInText {
+				edits = append(edits, Edit{Text: string(at)})
 			}
-		case line.Mark == Context && indentOf(line.Text) > 0 && !textPath.MatchString(path):
+		case line.Mark == Context && indentOf(line.Text) > 0 && !isInText:
 		case m == nil:
 			edits = append(edits, Edit{Text: path + line.Text})
 		default:

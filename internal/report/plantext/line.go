@@ -34,8 +34,8 @@ func (l Line) Diff() string {
 	case Changed:
 		return "!" + l.Text[:indent] + l.Text[indent+1:]
 	case Hunk:
-		if path := hunkPath(l.Text); path != "" { // the line numbers belong to no file that the reader has
-			return "@@ " + path + " @@"
+		if at := locationOf(l.Text); at != "" { // the heading's ranges belong to no file that the reader has
+			return "@@ " + string(at) + " @@"
 		}
 	case Context, Detail:
 		if strings.IndexAny(l.Text, "+-!<>") == 0 {

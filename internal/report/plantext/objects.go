@@ -33,7 +33,7 @@ func readObjects(lines []string) (blocks []Block) {
 			hunk = line
 			b.hasOldLines = !strings.HasPrefix(hunk, "@@ -0,0 ")
 		} else if mark != Context {
-			b.signature = append(b.signature, hunkPath(hunk), line)
+			b.signature = append(b.signature, locationOf(hunk).path(), line)
 		}
 	}
 	return blocks
@@ -53,8 +53,17 @@ func objectMark(line string, inHunk bool) Mark {
 	return Context
 }
 
-// hunkPath returns the path in a heading such as "@@ -3,2 +3,2 @@ metadata.labels", or "".
-func hunkPath(heading string) string {
-	_, path, _ := strings.Cut(heading, " @@ ")
-	return path
+// A location is the end of a hunk's heading, such as "metadata.labels" or "data.app.ini, line 12". It may be empty.
+type location string
+
+func locationOf(heading string) location {
+	_, text, _ := strings.Cut(heading, " @@ ")
+	return location(text)
 }
+
+// lineInText matches the end of a location within a multi-line text.
+var lineInText = lazyregexp.New(`, line \d+$`)
+
+func (l location) isInText() bool { return lineInText.MatchString(string(l)) }
+
+func (l location) path() string { return lineInText.ReplaceAllLiteralString(string(l), "") }

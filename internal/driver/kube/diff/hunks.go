@@ -11,7 +11,7 @@ import (
 
 const contextLines = 3
 
-// unified returns the hunks of a diff of two objects, either of which may be nil. A hunk's heading ends with the path of its changes.
+// unified returns the hunks of a diff of two objects, either of which may be nil. A hunk's heading ends with the location of its changes.
 func unified(before, after map[string]any) string {
 	old, next := fieldLines(before, place{}, "", ""), fieldLines(after, place{}, "", "")
 	hunks := hunksOf(old, next)
@@ -40,7 +40,7 @@ type hunk struct {
 func hunksOf(old, next []line) (hunks []*hunk) {
 	var h *hunk
 	for _, e := range editsBetween(identities(old), identities(next)) {
-		path := commonPath(slices.Concat(old[e.old.start:e.old.end], next[e.next.start:e.next.end]))
+		path := commonPath(e.lines(old, next))
 		continues := h != nil && h.path == path && e.old.start-h.last().old.end <= 2*contextLines
 		if !continues {
 			h = &hunk{path: path}
@@ -55,12 +55,22 @@ func (h *hunk) first() edit { return h.edits[0] }
 
 func (h *hunk) last() edit { return h.edits[len(h.edits)-1] }
 
+// location returns the hunk's path. Within a multi-line text, it adds the number of the first changed line.
+func (h *hunk) location(old, next []line) string {
+	first := h.first().lines(old, next)[:1]
+	isInText := first[0].number > 0 && commonPath(first) == h.path
+	if !isInText {
+		return h.path
+	}
+	return fmt.Sprintf("%s, line %d", h.path, first[0].number)
+}
+
 // text prints the hunk with the given numbers of context lines.
 func (h *hunk) text(old, next []line, leading, trailing int) string {
 	from := span{h.first().old.start - leading, h.last().old.end + trailing}
 	to := span{h.first().next.start - leading, h.last().next.end + trailing}
 	var b strings.Builder
-	b.WriteString(strings.TrimSpace(fmt.Sprintf("@@ -%s +%s @@ %s", from, to, h.path)) + "\n")
+	b.WriteString(strings.TrimSpace(fmt.Sprintf("@@ -%s +%s @@ %s", from, to, h.location(old, next))) + "\n")
 	write := func(sign string, lines []line) {
 		for _, l := range lines {
 			b.WriteString(sign + l.text + "\n")
@@ -100,6 +110,11 @@ func commonPath(lines []line) string {
 
 // An edit replaces a span of the old sequence with a span of the next. One of them may be empty.
 type edit struct{ old, next span }
+
+// lines returns the lines that the edit removes, and then those that it adds.
+func (e edit) lines(old, next []line) []line {
+	return slices.Concat(old[e.old.start:e.old.end], next[e.next.start:e.next.end])
+}
 
 type span struct{ start, end int }
 

@@ -16,6 +16,8 @@ import (
 type line struct {
 	text   string
 	parent place
+	// number counts the lines of a multi-line text, from 1. It is 0 for any other line.
+	number int
 }
 
 // A place is a mapping, a list or a multi-line text within an object.
@@ -45,7 +47,7 @@ func fieldLines(fields map[string]any, at place, indent, first string) (lines []
 		}
 		step := "." + printable(key)
 		head, body := valueLines(fields[key], at.below(step, step), inner, "")
-		lines = append(lines, line{strings.TrimSuffix(indent+scalar(key)+": "+head, " "), at})
+		lines = append(lines, line{text: strings.TrimSuffix(indent+scalar(key)+": "+head, " "), parent: at})
 		lines = append(lines, body...)
 	}
 	return lines
@@ -63,7 +65,7 @@ func itemLines(items []any, at place, indent string) (lines []line) {
 		if head == "" {
 			head, body = strings.TrimLeft(body[0].text, " "), body[1:]
 		}
-		lines = append(lines, line{indent + "- " + head, at})
+		lines = append(lines, line{text: indent + "- " + head, parent: at})
 		lines = append(lines, body...)
 	}
 	return lines
@@ -90,8 +92,8 @@ func valueLines(value any, at place, indent, firstKey string) (head string, body
 // textLines is valueLines for a multi-line text.
 func textLines(text string, at place, indent string) (head string, body []line) {
 	text, endsLine := strings.CutSuffix(text, "\n")
-	for part := range strings.SplitSeq(text, "\n") {
-		body = append(body, line{indent + printable(part), at})
+	for i, part := range strings.Split(text, "\n") {
+		body = append(body, line{text: indent + printable(part), parent: at, number: i + 1})
 	}
 	if endsLine {
 		return "|", body

@@ -48,3 +48,37 @@ func TestPageMarksEachDifferenceOnce(t *testing.T) {
 		}
 	}
 }
+
+// Two sections of a text can have equal lines, so the changed lines do not say whether two plans are equal.
+func TestEditsOfTwoSectionsOfATextAreDistinctPlans(t *testing.T) {
+	t.Parallel()
+	const padding = "  a: 1\n  b: 1\n  c: 1\n"
+	text := func(redis, nginx bool) string {
+		return fmt.Sprintf("redis:\n%s  enabled: %t\n%[1]snginx:\n%[1]s  enabled: %[3]t\n%[1]s", padding, redis, nginx)
+	}
+	type fields = map[string]any
+	for name, with := range map[string]func(text string) fields{
+		"a file":            func(text string) fields { return fields{"data": fields{"app.yaml": text}} },
+		"an annotation":     func(text string) fields { return fields{"metadata": fields{"annotations": fields{"checks": text}}} },
+		"a custom field":    func(text string) fields { return fields{"spec": fields{"helm": fields{"values": text}}} },
+		"an item of a list": func(text string) fields { return fields{"spec": fields{"args": []any{"-c", text}}} },
+	} {
+		digests := func(edited string, earlierFields ...string) markdown.Digests {
+			before, after := with(text(false, false)), with(edited)
+			for _, key := range earlierFields {
+				before[key], after[key] = "same", "same"
+			}
+			id := manifest.ID{APIVersion: "example.test/v1", Kind: "Widget", Name: "a"}
+			plan := diff.Plan([]diff.Change{diff.Between(id, &unstructured.Unstructured{Object: before}, &unstructured.Unstructured{Object: after})})
+			unit := report.UnitResult{Unit: "web", Kind: "KubernetesManifests", Outcome: report.Planned, Changes: plan.Changes, PlanText: plan.Text}
+			return markdown.DigestsOf(report.Run{Operation: report.OpPlan, Environment: "dev", Units: []report.UnitResult{unit}})
+		}
+		redis, nginx := digests(text(true, false)), digests(text(false, true))
+		if redis.Changes != nginx.Changes || redis.Values == nginx.Values {
+			t.Errorf("%s: want that the edits of two sections differ only in values, got %v and %v", name, redis, nginx)
+		}
+		if longer := digests(text(true, false), "another"); longer != redis {
+			t.Errorf("%s: want that an unchanged field before the text does not count, got %v and %v", name, redis, longer)
+		}
+	}
+}

@@ -29,6 +29,7 @@ func markedLines(changes ...Change) (marked []string) {
 	for text := range strings.SplitSeq(Plan(changes).Text, "\n") {
 		if strings.HasPrefix(text, "@@") {
 			_, path, _ = strings.Cut(text, " @@ ")
+			path, _, _ = strings.Cut(path, ", line ")
 		}
 		if strings.HasPrefix(text, "-") || strings.HasPrefix(text, "+") {
 			marked = append(marked, path+" "+text[:1]+strings.TrimLeft(text[1:], " "))
@@ -58,6 +59,22 @@ func TestHunksNameTheirPaths(t *testing.T) {
 	} {
 		if difference := cmp.Diff(c.want, markedLines(Between(manifest.ID{}, parsed(t, c.before), parsed(t, c.after)))); difference != "" {
 			t.Errorf("%s (-want +got):\n%s", name, difference)
+		}
+	}
+}
+
+func TestHunksInATextNameTheirLine(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ before, after, want string }{
+		"an edited line":     {`a: "b\nc\n"`, `a: "b\nd\n"`, "a, line 2"},
+		"an added line":      {`a: "b\nc\n"`, `a: "b\nc\nd\n"`, "a, line 3"},
+		"a removed line":     {`a: "b\nc\nd\n"`, `a: "c\nd\n"`, "a, line 1"},
+		"a line and a field": {`s: {a: "b\nc\n", e: 1}`, `s: {a: "b\nd\n", e: 2}`, "s"},
+		"a new text":         {`s: {e: 1}`, `s: {a: "b\nc\n", e: 1}`, "s"},
+	} {
+		text := Plan([]Change{Between(manifest.ID{}, parsed(t, c.before), parsed(t, c.after))}).Text
+		if !strings.Contains(text, " @@ "+c.want+"\n") {
+			t.Errorf("%s: want a hunk at %q, got\n%s", name, c.want, text)
 		}
 	}
 }
