@@ -27,6 +27,8 @@ type Plan struct {
 	FailsAnyway bool
 	// NoLookups is set if the Unit is known to read none of the resources that its producers write, apart from their outputs.
 	NoLookups bool
+	// Recurring is set if the plan changes no resource but those that every plan changes, such as a build with the trigger timestamp().
+	Recurring bool
 }
 
 // A PlannedState describes a tool's own state after a planned apply. Only the driver that made it can read it. It may hold secrets,

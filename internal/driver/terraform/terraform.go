@@ -125,8 +125,8 @@ func (s *session) plan(ctx context.Context) (driver.Plan, error) {
 		s.warned.add("The apply will be refused: " + err.Error())
 	}
 	known := s.observer.plannedOutputs(ctx, p)
-	return driver.Plan{Changes: p.Changes, Text: p.Text, Warnings: s.warned, Outputs: known,
-		State: s.plannedState(p, inexact == ""), Inexact: inexact, NoLookups: !gaps.lookups}, s.planner.review(ctx, p)
+	return driver.Plan{Changes: p.Changes, Text: p.Text, Warnings: s.warned, Outputs: known, State: s.plannedState(p, inexact == ""),
+		Inexact: inexact, NoLookups: !gaps.lookups, Recurring: !p.LastingChanges().ChangesResources()}, s.planner.review(ctx, p)
 }
 
 // PlanTeardown previews Destroy without locking or writing the state.

@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // The plan of a producer in another environment does not always predict what its readers get. The change may not be deployed, or the
@@ -89,7 +90,7 @@ func (p *planning) changedByDeployedVersion(ctx context.Context, name string) []
 	if !p.known.drivers.Capabilities(plan.unit.Kind).ProposesChanges { // every plan of a script may leave its outputs unknown
 		return nil
 	}
-	if attempt, _ := p.view.State.Attempt(name); attempt.Invalidates() { // a failed deployment may have changed the outputs, for every job
+	if slices.ContainsFunc(withProducers(p.units(), name), p.isHalfDeployed) { // the deployed version may then change outputs in every job
 		return nil
 	}
 	recorded := plan.receipt.Result.Get("outputs")
@@ -109,10 +110,19 @@ func (p *planning) changedByDeployedVersion(ctx context.Context, name string) []
 	deployed := p.session.Run(ctx, t).Plan
 	again := changedOutputs(recorded, deployed.Outputs) // a failed plan has none
 	return slices.DeleteFunc(changed, func(output string) bool {
-		// An output that becomes unknown although no resource changes, such as timestamp(), does so in every job.
-		isVolatile := !deployed.Changes.ChangesResources() && len(expression.Placeholders(deployed.Outputs.Get(output))) > 0
+		// An output that becomes unknown in a plan with no lasting change, such as timestamp() or the ID of a build, does so in every job.
+		isVolatile := deployed.Recurring && len(expression.Placeholders(deployed.Outputs.Get(output))) > 0
 		return isVolatile || !slices.Contains(again, output)
 	})
+}
+
+// isHalfDeployed reports whether a failed deployment may have changed a Unit, or its producers may have been deployed without it.
+func (p *planning) isHalfDeployed(name string) bool {
+	attempt, _ := p.view.State.Attempt(name) // that environment's own plan reports invalid records
+	receipt, _ := p.view.State.Receipt(name)
+	status, _ := p.view.State.Status(name)
+	mayLag := receipt != nil && status.Condition != observed.Clean && len(withProducers(p.units(), name)) > 1
+	return attempt.Invalidates() || mayLag
 }
 
 // changedOutputs returns the names of the recorded outputs for which a plan has another value, or an unknown one.

@@ -19,7 +19,7 @@ import (
 // An inputReporter adds a warning with the variable input of each Unit that it plans, and says whether that is unknown. The output of a
 // Unit whose release is "computed" is known only after an apply. The plan of the release "broken" fails, and that of "typo" fails with any values.
 // The release "plain" looks nothing up. The output of a Unit whose size is "per-job" depends on the job, so its plan has another value than its deployment.
-// A Unit with the output disk replaces that in every plan. One whose size is "stamped" has that for its only output, and changes no resource.
+// A Unit with the output disk replaces that in every plan. The size "stamped" makes the release unknown by a build that every plan repeats.
 type inputReporter struct{ driver.Driver }
 
 func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
@@ -40,7 +40,8 @@ func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, er
 	case "per-job":
 		plan.Outputs = plan.Outputs.With("release", document.NewString("of-this-job"))
 	case "stamped":
-		plan.Outputs, plan.Changes = plan.Outputs.With("release", document.NewString(expression.Placeholder)), driver.Changes{Outputs: 1}
+		plan.Outputs = plan.Outputs.With("release", document.NewString(expression.Placeholder))
+		plan.Changes, plan.Recurring = driver.Changes{Replace: 1, Outputs: 1}, true
 	}
 	if plan.Outputs.Has("disk") {
 		plan.Outputs, plan.Changes.Replace = plan.Outputs.With("disk", document.NewString(expression.Placeholder)), 1
@@ -130,6 +131,14 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 			"net: input=v1 unknown=false", "prints "+oldValues),
 		green("an output that a failed deployment has changed", external+perJob+"release dns v2; push; break prod/dns; ! converge -e prod --yes; "+
 			"mend prod/dns; release dns v3", "net: input=of-this-job", "omits "+oldValues),
+		green("such an output behind a failed deployment", external+"unit prod/zone; var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; "+
+			perJob+"release zone v2; push; break prod/zone; ! converge -e prod --yes; mend prod/zone; release zone v3; release dns v2",
+			"net: input=of-this-job", "omits "+oldValues),
+		green("such an output of a Unit that lags behind its producer", external+"unit prod/zone; "+
+			"var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; "+perJob+"release zone v2; push; converge -e prod --unit zone --yes; "+
+			"release dns v2", "net: input=of-this-job", "omits "+oldValues),
+		green("such an output of a Unit whose change is on hold", external+perJob+"release dns v2; push; apply -e prod --authored; "+
+			"hold -e prod --unit dns --reason window; checkout topic main; release dns v3", "net: input=v1 unknown=false", "prints "+oldValues),
 		green("an output that every apply changes", external+"var prod/dns size stamped; deploy prod; deploy dev; release dns v2",
 			"net: input=v1 unknown=true", "omits "+oldValues),
 		green("an output that the commit changes beside it", external+built+"release dns v2", "net: input=v2", ""),
