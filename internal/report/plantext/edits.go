@@ -130,10 +130,14 @@ func describesChange(line Line) bool {
 // fieldStart matches the symbol and the key of a changed line in the diff of an object.
 var fieldStart = lazyregexp.New(`^([-+])[ -]*([\w./-]+):(?: |$)`)
 
+// bareOption matches an unchanged item of a list, such as "--debug", whose value may be the next item.
+var bareOption = lazyregexp.New(`^ +- --?[\w.-]+$`)
+
 func objectEdits(lines []Line) (edits []Edit) {
 	path, isInText := "", false
-	for _, line := range lines {
+	for i, line := range lines {
 		m := fieldStart.FindStringSubmatch(line.Text)
+		precedesRemoval := i+1 < len(lines) && lines[i+1].Mark == Removed
 		switch {
 		case line.Mark == Hunk:
 			at := locationOf(line.Text)
@@ -141,6 +145,8 @@ func objectEdits(lines []Line) (edits []Edit) {
 			if isInText {
 				edits = append(edits, Edit{Text: string(at)})
 			}
+		case precedesRemoval && bareOption.MatchString(line.Text):
+			edits = append(edits, Edit{Text: path + line.Text})
 		case line.Mark == Context && indentOf(line.Text) > 0 && !isInText:
 		case m == nil:
 			edits = append(edits, Edit{Text: path + line.Text})

@@ -68,10 +68,7 @@ func TestEditsOfTwoSectionsOfATextAreDistinctPlans(t *testing.T) {
 			for _, key := range earlierFields {
 				before[key], after[key] = "same", "same"
 			}
-			id := manifest.ID{APIVersion: "example.test/v1", Kind: "Widget", Name: "a"}
-			plan := diff.Plan([]diff.Change{diff.Between(id, &unstructured.Unstructured{Object: before}, &unstructured.Unstructured{Object: after})})
-			unit := report.UnitResult{Unit: "web", Kind: "KubernetesManifests", Outcome: report.Planned, Changes: plan.Changes, PlanText: plan.Text}
-			return markdown.DigestsOf(report.Run{Operation: report.OpPlan, Environment: "dev", Units: []report.UnitResult{unit}})
+			return digestsOfChange(before, after)
 		}
 		redis, nginx := digests(text(true, false)), digests(text(false, true))
 		if redis.Changes != nginx.Changes || redis.Values == nginx.Values {
@@ -81,4 +78,26 @@ func TestEditsOfTwoSectionsOfATextAreDistinctPlans(t *testing.T) {
 			t.Errorf("%s: want that an unchanged field before the text does not count, got %v and %v", name, redis, longer)
 		}
 	}
+}
+
+func TestEditsOfTwoOptionsAreDistinctPlans(t *testing.T) {
+	t.Parallel()
+	with := func(tenant, debug, readOnly string) map[string]any {
+		return map[string]any{"spec": map[string]any{"args": []any{"--tenant=" + tenant, "--debug", debug, "--read-only", readOnly}}}
+	}
+	debug := digestsOfChange(with("a", "true", "true"), with("a", "false", "true"))
+	readOnly := digestsOfChange(with("a", "true", "true"), with("a", "true", "false"))
+	if debug.Changes != readOnly.Changes || debug.Values == readOnly.Values {
+		t.Errorf("want that the edits of two options differ only in values, got %v and %v", debug, readOnly)
+	}
+	if other := digestsOfChange(with("b", "true", "false"), with("b", "false", "false")); other != debug {
+		t.Errorf("want that unchanged options do not count, got %v and %v", debug, other)
+	}
+}
+
+func digestsOfChange(before, after map[string]any) markdown.Digests {
+	id := manifest.ID{APIVersion: "example.test/v1", Kind: "Widget", Name: "a"}
+	plan := diff.Plan([]diff.Change{diff.Between(id, &unstructured.Unstructured{Object: before}, &unstructured.Unstructured{Object: after})})
+	unit := report.UnitResult{Unit: "web", Kind: "KubernetesManifests", Outcome: report.Planned, Changes: plan.Changes, PlanText: plan.Text}
+	return markdown.DigestsOf(report.Run{Operation: report.OpPlan, Environment: "dev", Units: []report.UnitResult{unit}})
 }
