@@ -45,10 +45,10 @@ step_differential() {
 
 step_pull-requests() { bash hack/test.sh --all ./test/pullrequests -seeds "$(sized 3 45)" -pulls "$(sized 4 12)" -seed "$(first_seed)"; }
 
-# The reduced form has the fixed seeds of the level full.
+# The reduced form has the fixed seeds of the level full. The jobs mostly wait to check their comments, so many histories run at once.
 step_incidents() {
     use_memory_for_temporary_files
-    GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./test/incidents -seed "$(sized 1 "$(first_seed)")"
+    GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./test/incidents -parallel 8 -seed "$(sized 1 "$(first_seed)")"
 }
 
 # New releases of the tools, before users meet them. Tests run terraform if PATH has it, and otherwise tofu.
