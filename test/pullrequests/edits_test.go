@@ -135,6 +135,8 @@ type request struct {
 	twoLevels bool
 	// changesType is set if it changes the type of an output without its readers.
 	changesType bool
+	// countsInDB is set if it gives db a count or a for_each over a value of net.
+	countsInDB bool
 }
 
 // edit makes a pull request: one or two edits of a producer, up to two of the root that reads it, and at most one of another reader.
@@ -153,6 +155,7 @@ func (p *project) edit(random *rand.Rand) (made request) {
 				made.edits = append(made.edits, r.name+": "+e.name)
 				made.loses = made.loses || e.loses
 				made.changesType = made.changesType || e.name == changedType
+				made.countsInDB = made.countsInDB || (r.name == "db" && e.topic == "each")
 			}
 		}
 	}

@@ -113,8 +113,10 @@ func failedOnlyUnplanned(check, merge run) (found bool) {
 	return found
 }
 
-// wrongLosses compares the losses that a check announces with those that were asked for, and with those of the merge.
+// wrongLosses compares the losses that a check announces with those that were asked for, and with those of the merge. If db cannot be planned
+// because it counts over a new unknown value, its outputs are unknown too, so its readers may announce losses that are not certain.
 func wrongLosses(check run, asked request, lost []instance, deployed bool) (faults []string) {
+	hidesDB := asked.countsInDB && check.units["db"].Foresight.Certainty == "deferred"
 	announced := map[instance]bool{}
 	for name, u := range check.units {
 		for _, change := range u.Changes.Resources {
@@ -124,7 +126,8 @@ func wrongLosses(check run, asked request, lost []instance, deployed bool) (faul
 			r := instance{name, change.Address}
 			announced[r] = true
 			certain := deployed && strings.HasPrefix(u.Foresight.Certainty, "exact")
-			if !asked.loses || (certain && !slices.Contains(lost, r)) {
+			mayLose := asked.loses || (hidesDB && name != "net")
+			if !mayLose || (certain && !slices.Contains(lost, r)) {
 				faults = append(faults, fmt.Sprint("a false alarm about ", r))
 			}
 		}
