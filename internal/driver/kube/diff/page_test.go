@@ -95,6 +95,22 @@ func TestEditsOfTwoOptionsAreDistinctPlans(t *testing.T) {
 	}
 }
 
+func TestOtherItemsBeforeAnEditDoNotSplitPlans(t *testing.T) {
+	t.Parallel()
+	digests := func(earlier ...any) markdown.Digests {
+		with := func(last string) map[string]any {
+			return map[string]any{"spec": map[string]any{"args": append(slices.Clone(earlier), last)}}
+		}
+		return digestsOfChange(with("old"), with("new"))
+	}
+	want := digests("--debug", "--tenant=a")
+	for _, earlier := range [][]any{{"--quiet", "--tenant=a"}, {"--debug", "--tenant=b"}} {
+		if got := digests(earlier...); got != want {
+			t.Errorf("after %v: want %v, got %v", earlier, want, got)
+		}
+	}
+}
+
 func digestsOfChange(before, after map[string]any) markdown.Digests {
 	id := manifest.ID{APIVersion: "example.test/v1", Kind: "Widget", Name: "a"}
 	plan := diff.Plan([]diff.Change{diff.Between(id, &unstructured.Unstructured{Object: before}, &unstructured.Unstructured{Object: after})})

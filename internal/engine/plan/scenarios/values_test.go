@@ -134,9 +134,16 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("such an output behind a failed deployment", external+"unit prod/zone; var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; "+
 			perJob+"release zone v2; push; break prod/zone; ! converge -e prod --yes; mend prod/zone; release zone v3; release dns v2",
 			"net: input=of-this-job", "omits "+oldValues),
+		green("such an output of a current Unit behind a failed deployment", external+"unit prod/zone; set prod/dns spec.dependsOn [zone]; "+
+			perJob+"release zone v2; push; break prod/zone; ! converge -e prod --yes; mend prod/zone; release zone v3; release dns v2",
+			"net: input=of-this-job", "omits "+oldValues),
 		green("such an output of a Unit that lags behind its producer", external+"unit prod/zone; "+
 			"var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; "+perJob+"release zone v2; push; converge -e prod --unit zone --yes; "+
 			"release dns v2", "net: input=of-this-job", "omits "+oldValues),
+		green("such an output of a Unit that is deployed with its producer", external+"unit prod/zone; set prod/dns spec.dependsOn [zone]; "+
+			perJob+"release dns v2", "net: input=v1 unknown=false", "prints "+oldValues),
+		green("such an output behind a new producer", external+"unit prod/zone; "+perJob+"unit prod/cert zone; "+
+			"set prod/dns spec.dependsOn [cert]; release dns v2", "net: input=v1 unknown=false", "prints "+oldValues),
 		green("such an output of a Unit whose change is on hold", external+perJob+"release dns v2; push; apply -e prod --authored; "+
 			"hold -e prod --unit dns --reason window; checkout topic main; release dns v3", "net: input=v1 unknown=false", "prints "+oldValues),
 		green("an output that every apply changes", external+"var prod/dns size stamped; deploy prod; deploy dev; release dns v2",
