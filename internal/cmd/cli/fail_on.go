@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -41,14 +40,17 @@ func failureOf(problems []report.Problem) error {
 	return errors.Join(errs...)
 }
 
-// warnOfLockedUnits warns that a command succeeds although leases have stopped Units. After a killed job, every later job would
-// otherwise pass without deploying them. A user at a terminal has just read that they wait.
-func (o *globalOptions) warnOfLockedUnits(c *cobra.Command, sink report.Sink, run report.Run) {
+// lockedProblems fails a command that deploys if leases have stopped Units, unless --fail-on decides that. After a killed job, every
+// later job would otherwise pass without deploying them. A user at a terminal has just read that they wait.
+func (o *globalOptions) lockedProblems(c *cobra.Command, run report.Run) []report.Problem {
 	locked := report.Named(run, report.Locked, report.Abandoned)
-	if len(locked) == 0 || c.Flags().Changed("fail-on") || o.live() {
-		return
+	failOn := c.Flag("fail-on")
+	deploys := failOn != nil && run.Operation != report.OpPlan
+	if len(locked) == 0 || !deploys {
+		return nil
 	}
-	sink.Event(report.Problem{Severity: report.Warning,
-		Message: "the lease of another run has stopped " + wording.Some(locked, 10) + ", but the exit code is 0",
-		Fix:     "to fail instead, pass --fail-on waiting"})
+	if failOn.Changed || o.live() {
+		return nil
+	}
+	return []report.Problem{report.Explain("the lease of another run has stopped %s", report.AllNames(locked)).Problem(report.Error)}
 }

@@ -132,9 +132,8 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 	}
 	var forbidden []report.Problem
 	if err == nil { // as in the Action, a forbidden outcome keeps its result and its outputs
-		forbidden = o.failOn.CommandProblems(outcome)
+		forbidden = append(o.failOn.CommandProblems(outcome), o.lockedProblems(c, outcome.Run)...)
 		outcome.Run.Problems = append(outcome.Run.Problems, forbidden...)
-		o.warnOfLockedUnits(c, bus, outcome.Run)
 	}
 	if printErr := o.printRun(c, outcome.Run, err); printErr != nil || err != nil {
 		return errors.Join(err, printErr)
