@@ -96,7 +96,6 @@ nav:
       - reference/references.md
       - reference/unit-settings.md
       - reference/source-revisions.md
-      - reference/default-policy.md
       - reference/promotion.md
       - reference/rollback.md
       - reference/review.md

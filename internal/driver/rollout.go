@@ -4,8 +4,7 @@ import "github.com/gitopsctr/gitopsctr/internal/api/resource"
 
 // RolloutRules say how a driver judges the pods of a deployment, and what it may show of them.
 type RolloutRules struct {
-	// Policy is nil if the environment has none.
-	Policy *resource.Rollout
+	Policy resource.Rollout
 	// PublicLog is set if anyone can read the Unit's Log.
 	PublicLog bool
 }

@@ -122,11 +122,6 @@ func (e Environment) YAML() string {
     promote: proven
     # approve blocks a plan that destroys or replaces resources until an operator approves it.
     destroy: approve`
-	} else {
-		policy += `
-    # data blocks a plan that deletes a known kind of data, such as a database or a volume, until an operator approves it.
-    # approve does so for any resource. Use that in production.
-    destroy: data`
 	}
 	if e.Reviewed || len(e.PromoteFrom) > 0 {
 		policy += `
@@ -138,17 +133,10 @@ func (e Environment) YAML() string {
   # pullRequest: they wait on a candidate branch until they are merged.
   changeGate: ` + Scalar(e.ChangeGate) + `
   policy:` + policy + `
-    # review blocks the first deployment of a chart or of manifests if it would change what another tool deployed.
-    adoption: review
     # carry skips a Unit if its producers ran but its values did not change; run deploys it again.
     equalInputs: carry
-    # This many Units run at once while they wait for a cloud or a cluster. The number of CPUs limits those that compute.
-    maxRunning: 10
-    # wait keeps pushes and schedules from deploying a failed release again; a re-run or a manual run still does. retry lets them.
-    afterFailure: wait
-    # A new container must stay up for stableSeconds, and a crash loop fails after this many restarts.
     # logLines prints the end of a failing container's log. The pod's Secrets are redacted, but a log can have other secrets.
-    rollout: {stableSeconds: 10, restarts: 4, logLines: 20}
+    rollout: {logLines: 20}
     # named releases, holds and rolls back each service by itself: a Stack, or a Unit with its own images and tests.
     services: named
     # Declare a shared producer to release it, and roll it back, without the Units that read from it.

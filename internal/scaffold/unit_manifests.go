@@ -33,7 +33,6 @@ const manifestsSpec = `  materialize:
     namespace: %s  # for objects that have none
     createNamespace: true
     prune: true  # delete objects that are gone from the manifests
-    waitForWorkloads: true
     deletionPolicy: delete  # delete the objects when the Unit is deleted; orphan keeps them running
 `
 

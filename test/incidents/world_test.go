@@ -38,7 +38,7 @@ func deploy(t *testing.T, s setup) *world {
 		}
 	}
 	file := filepath.Join(w.clone(), "deployment", "environments", "dev", "environment.yaml")
-	environment := strings.Replace(read(t, file), "destroy: data", "destroy: "+s.destroy, 1)
+	environment := strings.Replace(read(t, file), "  policy:\n", "  policy:\n    destroy: "+s.destroy+"\n", 1)
 	if s.destroy == "" {
 		environment, _, _ = strings.Cut(environment, "  policy:")
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"reflect"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -39,8 +40,8 @@ func (e *Environment) CheckPlacement() error {
 		if err != nil {
 			return err
 		}
-		setsPolicy := path.Base(field.Pointer) == "policy" && !policyOf(value).IsZero()
-		if setsPolicy && e.Policy.IsZero() {
+		setsPolicy := path.Base(field.Pointer) == "policy" && !reflect.DeepEqual(policyOf(value), DefaultPolicy())
+		if setsPolicy && len(e.Document.Path("spec", "policy").Fields()) == 0 {
 			field.Message = "policy is outside spec, so it would not be enforced"
 			field.Fix = "indent it under spec"
 			return field

@@ -40,7 +40,6 @@ var helmRelease = UnitKind{
   releaseName: "RELEASE"
   namespace: "NAMESPACE"
   createNamespace: true
-  waitForJobs: true  # a Job that fails, such as a migration, fails the deployment
 VALUES
   # secretValues:
   #   /auth/password: {fromOutput: {unit: database, name: password}}
@@ -67,7 +66,7 @@ func helmFields(str, values, cluster *shape.Shape) []shape.Field {
 			"Secret values by JSON Pointer, for example /auth/password. They override values, and are never stored in Git."),
 		shape.Required("cluster", cluster, "The cluster of the release."),
 		shape.Omitted("wait", shape.AnyFlag, "Wait until the objects are ready, or deleted. Default: true."),
-		shape.Omitted("waitForJobs", shape.AnyFlag, "With wait, also wait until Jobs have completed."),
+		shape.Omitted("waitForJobs", shape.AnyFlag, "With wait, also wait until Jobs have completed. Default: true."),
 		shape.Omitted("timeoutSeconds", shape.Integer(0, 1), "Time limit of each hook and of waiting. Default: 300."),
 		shape.Omitted("crds", shape.OneOf("install", "upgrade", "skip"),
 			"When the chart's crds/ directory is applied: at the installation (default), also at upgrades, or never."),

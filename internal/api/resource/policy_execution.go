@@ -1,6 +1,8 @@
 package resource
 
 import (
+	"cmp"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
@@ -9,10 +11,8 @@ import (
 // Unit or hash.
 type Execution struct {
 	// MaxRunning limits the Units that run at once, including those that only wait.
-	MaxRunning int
-	// Rollout is nil if the policy lacks the field.
-	Rollout *Rollout
-	// AfterFailure is "" if the policy lacks the field, which means AfterFailureRetry.
+	MaxRunning   int
+	Rollout      Rollout
 	AfterFailure AfterFailure
 }
 
@@ -31,34 +31,35 @@ type Rollout struct {
 }
 
 func executionOf(policy *document.Node) Execution {
-	count := func(path ...string) int {
-		n, _ := policy.Path(path...).Int64()
-		return int(n)
-	}
-	e := Execution{MaxRunning: count("maxRunning"), AfterFailure: AfterFailure(policy.Get("afterFailure").Str())}
-	if policy.Has("rollout") {
-		e.Rollout = &Rollout{
-			StableSeconds: count("rollout", "stableSeconds"),
-			Restarts:      count("rollout", "restarts"),
-			LogLines:      count("rollout", "logLines"),
+	count := func(fallback int, path ...string) int {
+		if n, isSet := policy.Path(path...).Int64(); isSet {
+			return int(n)
 		}
+		return fallback
 	}
-	return e
+	return Execution{
+		MaxRunning:   count(10, "maxRunning"),
+		AfterFailure: cmp.Or(AfterFailure(policy.Get("afterFailure").Str()), AfterFailureWait),
+		Rollout: Rollout{
+			StableSeconds: count(10, "rollout", "stableSeconds"),
+			Restarts:      count(4, "rollout", "restarts"),
+			LogLines:      count(0, "rollout", "logLines"), // a log can contain secrets
+		},
+	}
 }
 
 func executionFields() []shape.Field {
-	const rollout = "When the pods of a chart or of manifests count as deployed. A key that is missing or 0 turns its rule off."
+	const rollout = "When the pods of a chart or of manifests count as deployed. A key that is 0 turns its rule off."
 	return []shape.Field{
 		shape.Added("maxRunning", shape.Integer(0, 1),
-			"Maximum number of Units that run at once, including those that only wait for a cloud or a cluster. "+
-				"The default is the number of CPUs."),
+			"Maximum number of Units that run at once, including those that only wait for a cloud or a cluster. Default: 10."),
 		shape.Added("rollout", shape.Object(rollout,
-			shape.Omitted("stableSeconds", shape.Count(), "How long a new container must run without a restart."),
-			shape.Omitted("restarts", shape.Count(), "Number of restarts after which a new container that exits again fails the deployment."),
-			shape.Omitted("logLines", shape.Count(), "Number of last lines of a failing container that the job's log shows."),
+			shape.Omitted("stableSeconds", shape.Count(), "How long a new container must run without a restart. Default: 10."),
+			shape.Omitted("restarts", shape.Count(), "Number of restarts after which a new container that exits again fails the deployment. Default: 4."),
+			shape.Omitted("logLines", shape.Count(), "Number of last lines of a failing container that the job's log shows. Default: 0."),
 		), rollout),
 		shape.Added("afterFailure", shape.OneOf(string(AfterFailureRetry), string(AfterFailureWait)),
 			"wait: the Action's pushes and schedules do not repeat a release that failed after its first change, "+
-				"until the Unit or one of its producers changes. Default: retry."),
+				"until the Unit or one of its producers changes; retry lets them. Default: wait."),
 	}
 }

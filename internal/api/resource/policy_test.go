@@ -61,7 +61,9 @@ func TestProvenPromotionsImplyChangesByPromotion(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if want := (Policy{Promote: PromoteProven, ChangesBy: ChangesByPromotion}); !reflect.DeepEqual(want, env.Policy) {
+		want := DefaultPolicy()
+		want.Promote, want.ChangesBy = PromoteProven, ChangesByPromotion
+		if !reflect.DeepEqual(want, env.Policy) {
 			t.Errorf("%s: want %+v, got %+v", policy, want, env.Policy)
 		}
 	}
@@ -74,34 +76,59 @@ func TestPromoteServicePolicyOnlyTightens(t *testing.T) {
 	}
 }
 
-func TestAdoptionPolicyOnlyTightens(t *testing.T) {
-	review, allow := Policy{Adoption: AdoptionReview}, Policy{Adoption: "allow"}
-	if !review.Tighten(allow).ReviewsAdoption() || !allow.Tighten(review).ReviewsAdoption() || (Policy{}).ReviewsAdoption() {
-		t.Error("want review to be stricter than allow, which is the default")
+func decodePolicy(t *testing.T, policy string) Policy {
+	t.Helper()
+	env, err := DecodeEnvironment("environment.yaml", []byte("{apiVersion: gitopsctr.io/v1, kind: Environment, metadata: {name: prod}, "+
+		"spec: {promotion: {allowedSources: [dev]}, policy: {"+policy+"}}}"), "prod")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return env.Policy
+}
+
+func TestDefaultsOfAPolicy(t *testing.T) {
+	t.Parallel()
+	p := DefaultPolicy()
+	if p.Destroy != DestroyData || !p.ReviewsAdoption() || !p.RefusesUntested() {
+		t.Errorf("want the safe values, got %+v", p)
+	}
+	for policy, want := range map[string]Execution{
+		"":                                   {10, Rollout{10, 4, 0}, AfterFailureWait},
+		"rollout: {logLines: 20}":            {10, Rollout{10, 4, 20}, AfterFailureWait},
+		"rollout: {stableSeconds: 0}":        {10, Rollout{0, 4, 0}, AfterFailureWait},
+		"rollout: {restarts: 0}":             {10, Rollout{10, 0, 0}, AfterFailureWait},
+		"maxRunning: 1, afterFailure: retry": {1, Rollout{10, 4, 0}, AfterFailureRetry},
+	} {
+		if got := decodePolicy(t, policy).Execution; want != got {
+			t.Errorf("%q: want %+v, got %+v", policy, want, got)
+		}
 	}
 }
 
-func TestStricterDestroyPolicy(t *testing.T) {
+// A document that omits a field has its default, so it tightens a looser value like any other.
+func TestStricterOfTwoPolicies(t *testing.T) {
 	t.Parallel()
-	job, both := []string{"Job"}, []string{"ConfigMap", "Job"}
-	for _, tt := range []struct {
-		policy, other, want Policy
-		loosened            string
-	}{
-		{Policy{Destroy: DestroyData}, Policy{}, Policy{Destroy: DestroyData}, "destroy changes from data to allow"},
-		{Policy{Destroy: "allow"}, Policy{Destroy: DestroyData}, Policy{Destroy: DestroyData}, ""},
-		{Policy{Destroy: DestroyApprove}, Policy{Destroy: DestroyData}, Policy{Destroy: DestroyApprove}, "destroy changes from approve to data"},
-		{Policy{Disposable: job}, Policy{Disposable: both}, Policy{Disposable: job}, "disposable gains ConfigMap"},
-		{Policy{Disposable: both}, Policy{Disposable: job}, Policy{Disposable: job}, ""},
-		{Policy{Disposable: job}, Policy{}, Policy{}, ""},
-		{Policy{}, Policy{Disposable: job}, Policy{}, "disposable gains Job"},
+	for _, tt := range []struct{ stricter, looser, loosened string }{
+		{"", "destroy: allow", "destroy changes from data to allow"},
+		{"destroy: data", "", ""},
+		{"destroy: approve", "", "destroy changes from approve to data"},
+		{"", "adoption: allow", "adoption changes from review to allow"},
+		{"", "reviewedPlan: off", "reviewedPlan changes from the default to off"},
+		{"", "reviewedPlan: warn", "reviewedPlan changes from the default to warn"},
+		{"reviewedPlan: deletions", "", "reviewedPlan changes from deletions to the default"},
+		{"", "promote: head", "promote changes from the default to head"},
+		{"promote: proven", "changesBy: promotion", "promote changes from proven to the default"},
+		{"disposable: [Job]", "disposable: [ConfigMap, Job]", "disposable gains ConfigMap"},
+		{"", "disposable: [Job]", "disposable gains Job"},
 	} {
-		got, loosened := tt.policy.Tighten(tt.other), strings.Join(tt.policy.LoosenedBy(tt.other), "; ")
-		if !reflect.DeepEqual(tt.want, got) || loosened != tt.loosened {
-			t.Errorf("want %+v, got %+v and %q", tt, got, loosened)
+		stricter, looser := decodePolicy(t, tt.stricter), decodePolicy(t, tt.looser)
+		for _, got := range []Policy{stricter.Tighten(looser), looser.Tighten(stricter), stricter.WithOptions(Policy{})} {
+			if !reflect.DeepEqual(stricter, got) {
+				t.Errorf("%+v: want %+v, got %+v", tt, stricter, got)
+			}
 		}
-	}
-	if got := (Policy{Disposable: job}).WithOptions(Policy{GateCovers: "chain"}).Disposable; !reflect.DeepEqual(job, got) {
-		t.Errorf("options have no list, so they must leave it alone: got %q", got)
+		if got := strings.Join(stricter.LoosenedBy(looser), "; "); got != tt.loosened || looser.LoosenedBy(stricter) != nil {
+			t.Errorf("%+v: got %q, and %q in reverse", tt, got, looser.LoosenedBy(stricter))
+		}
 	}
 }

@@ -115,7 +115,7 @@ func TestDecodeEnvironment(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := &Environment{File: "environment.yaml", Name: "qa", ChangeGate: PullRequestGate, DesiredRef: "d/qa", CandidateTemplate: "c/{environment}",
-		AllowedSources: []string{"dev"}, MinimumEvidence: MaterializedEvidence}
+		AllowedSources: []string{"dev"}, MinimumEvidence: MaterializedEvidence, Policy: DefaultPolicy()}
 	if diff := cmp.Diff(want, e, cmpopts.IgnoreFields(Environment{}, "Document", "value")); diff != "" {
 		t.Errorf("environment (-want +got):\n%s", diff)
 	}

@@ -75,7 +75,7 @@ func (o *globalOptions) printMerges(m setup.Merges, command string) {
 func (o *globalOptions) printGuards(result setup.InitResult) {
 	promise := "a first deployment that changes anything needs a reviewed plan or an approval"
 	if result.UncheckedImages {
-		promise += ", except for a connected image: to check that too, add adoption: review to the Environment's policy"
+		promise += ", except for a connected image: to check that too, remove adoption: allow from the Environment's policy"
 	}
 	switch {
 	case result.MarkedExisting > 0:

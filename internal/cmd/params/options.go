@@ -159,7 +159,7 @@ var Options = slices.Concat(
 	}),
 	group("Review", []Option{
 		{Name: "reviewed-plan", Default: "off", Choices: []string{"require", "deletions", "warn", "off"}, ActionOnly: reviewing, Guards: true,
-			Text: "What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, deletions blocks it if it destroys or replaces more, warn reports the difference, off compares nothing. Prefer the Environment's policy.reviewedPlan, which covers every step; this input can only tighten it. Needs pull-requests read."},
+			Text: "What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, deletions blocks it if it destroys or replaces more, warn reports the difference, off adds nothing to the policy. Prefer the Environment's policy.reviewedPlan, which covers every step; this input can only tighten it. Needs pull-requests read."},
 		{Name: "reviewed-plan-author", ActionOnly: reviewing,
 			Text: "Account that posts the plan comments, such as my-app[bot]. The job's own token and the user or App of github-token are always trusted."},
 		{Name: "plan-out", Flag: "out", For: ops{Plan, Promote}, Strict: true,
@@ -184,7 +184,7 @@ var Options = slices.Concat(
 			Text: "Scope of a change gate's approval. step approves the documents in the pull request. chain also approves the follow-up changes as their referenced values become available. Set chain on both the proposing and the converging job, or use the Environment's policy.gateCovers, which takes precedence.",
 			Help: "scope of a gate's approval: step (one proposal) or chain (also its follow-up changes)"},
 		{Name: "require-proven-source", Default: "false", For: ops{Promote}, Strict: true,
-			Text: "Refuse to promote source files that the source environment has not deployed. Otherwise they cause a warning.",
+			Text: "Refuse to promote any source files that the source environment does not run, also in a hotfix or under policy.promote: head.",
 			Help: "refuse source files that the source environment has not deployed"},
 	}),
 	group("Report", []Option{

@@ -35,7 +35,7 @@ func (e Expansion) review(ctx context.Context, view *environment.View, c *desire
 	}
 	reader.warn(findings)
 	reader.warn(report.Problems(e.Documents.unexpandedInExternal()))
-	reader.warn(e.unprovenSources(ctx, view))
+	reader.warn(e.untestedWarnings(ctx, view, c))
 	if e.builder.Request.Authored {
 		reader.warn(validation.UnauthoredTemplates(e.Documents.origin, view))
 		reader.warn(report.Problems(errors.Join(reader.Environments.Abandoned(ctx)...)))

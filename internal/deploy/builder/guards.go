@@ -17,6 +17,7 @@ type Guards struct {
 
 	warnings []report.Problem // see Warnings
 	pushed   bool             // the remote is known to have the documents
+	tested   bool             // Tested has accepted the documents
 	unpulled bool             // ReportClone has found the checked-out branch behind the remote
 	seen     *observed.State  // the state as this run last read or published it
 

@@ -1,58 +1,76 @@
 package builder
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// unprovenSources warns about promoted Units that the documents would move to files which the upstream environment, the source of the
-// last promotion, has not run. That happens when a user runs converge without options in a promoted environment, because that applies
-// HEAD. A promotion has its own check.
-func (e Expansion) unprovenSources(ctx context.Context, view *environment.View) []report.Problem {
-	if last, err := view.Promotions().LastID(); err != nil || last == "" || e.builder.Promoting != nil {
+// A converge applies the documents of its commit, also in an environment that was promoted to. It can therefore bring files that the
+// source of the last promotion has not run. A promotion has its own check.
+
+// Tested refuses such files, unless the policy has the field promote. Plans and dry runs only warn.
+func (g *Guards) Tested(ctx context.Context, view *environment.View, built Result) error {
+	if g.tested || built.Candidate == nil || !built.refusesUntested(view) {
 		return nil
 	}
-	if policy, err := view.Rules.Policy(); err != nil || policy.Proven() {
+	source, units, err := built.untested(ctx, view, built.Candidate)
+	if len(units) > 0 {
+		return &sourceenv.UntestedError{Source: source, Target: view.Environment, Units: units}
+	}
+	g.tested = err == nil // later candidates of the run have the same files
+	return err
+}
+
+func (e Expansion) refusesUntested(view *environment.View) bool {
+	policy, err := view.Rules.Policy()
+	return err == nil && policy.RefusesUntested() && !e.builder.Request.Dry
+}
+
+// untestedWarnings returns a warning for each Unit with such files, unless Guards.Tested refuses them.
+func (e Expansion) untestedWarnings(ctx context.Context, view *environment.View, c *desired.Candidate) (warnings []report.Problem) {
+	policy, err := view.Rules.Policy()
+	if err != nil || policy.Proven() || e.refusesUntested(view) {
 		return nil // Guards.Promoted reports the error, and under promote: proven it refuses unpromoted documents
 	}
-	files := e.builder.files
-	var upstream *sourceenv.Upstream // fetched only if a source changes
-	var warnings []report.Problem
-	for i := range e.Documents.Declarations {
-		d := &e.Documents.Declarations[i]
-		current := view.State.Unit(d.Name())
-		revision := cmp.Or(d.SourceRevision(), e.Documents.Revision)
-		hadSource := current != nil && current.Source() != nil
-		hasSource := d.Unit != nil && d.Unit.Source() != nil
-		if !hadSource || !hasSource || revision == "" {
-			continue
+	source, units, err := e.untested(ctx, view, c)
+	for _, name := range units {
+		fact := report.Explain("these documents give this Unit files that `%s` has not run", source)
+		if policy.RefusesUntested() {
+			fact = fact.Advising("deploy them to `%s` first, because `%s` refuses them until then", source, view.Environment)
+		} else {
+			fact = fact.Advising("to refuse such files, remove `spec.policy.promote`")
 		}
-		dir := d.Unit.Source().Path
-		if current.Source().Path == dir && files.Same(ctx, e.builder.inputsOf(d), current.Source().Revision, revision) {
-			continue
+		warning := fact.UnitProblem(report.Warning, name)
+		if d, _ := c.Decision(name); d.Declaration != nil && d.Declaration.Unit != nil {
+			line, column := d.Declaration.Unit.Spec.Locate("/source")
+			warning.Position = report.Position{File: d.Declaration.File, Line: int(line), Column: int(column)}
 		}
-		if upstream == nil {
-			var err error
-			if upstream, err = e.builder.reader.promotions().Upstream(ctx, view.Desired); err != nil {
-				return report.Problems(fmt.Errorf("cannot check whether the upstream environment ran the new source: %w", err))
-			}
-		}
-		promoted := upstream.Deploys(current.Kind, current.Source().Path) || desired.ReadsPromotion(*d)
-		if !promoted || upstream.Ran(ctx, files, e.builder.inputsOf(d), revision) {
-			continue
-		}
-		line, column := d.Unit.Spec.Locate("/source")
-		warning := report.Explain("this Unit was promoted from `%s`, but these documents move it to `%s` at `%s`, which `%s` has not run",
-			upstream.Environment, dir, report.Abbreviate(revision), upstream.Environment).
-			Advising("to deploy only files that it has run, set `spec.policy.promote` to `proven`").UnitProblem(report.Warning, d.Name())
-		warning.Position = report.Position{File: d.File, Line: int(line), Column: int(column)}
 		warnings = append(warnings, warning)
 	}
-	return warnings
+	return append(warnings, report.Problems(err)...)
+}
+
+// untested returns the source of the last promotion, and the Units to which a candidate brings files that it has not run. The commit of
+// that promotion has passed its check, or was a hotfix.
+func (e Expansion) untested(ctx context.Context, view *environment.View, c *desired.Candidate) (source string, units []string, err error) {
+	if e.builder.Promoting != nil || e.Documents.FromDesiredState {
+		return "", nil, nil
+	}
+	last, err := view.Promotions().Last()
+	if err != nil || last == nil || last.SpecificationRevision == e.Documents.Revision {
+		return "", nil, err
+	}
+	change := sourceenv.Change{Target: view, Candidate: c, Specification: e.Documents.Revision,
+		Source: last.Environment, Refs: resource.Refs{Desired: last.DesiredRef, Observed: last.ObservedRef}}
+	units, err = e.builder.reader.promotions().Untested(ctx, e.builder.files, change)
+	if err != nil {
+		return "", nil, fmt.Errorf("cannot check whether %s has run the new files: %w", last.Environment, err)
+	}
+	return last.Environment, units, nil
 }

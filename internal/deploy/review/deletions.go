@@ -11,7 +11,7 @@ import (
 )
 
 // In mode Deletions, a merge may destroy or replace only the resources for which a reviewed plan showed that. All other differences are
-// warnings, as in mode Warn (docs/spec/review-rules.md, "Deletions").
+// warnings, as in mode Warn (docs/spec/review-rules.md, "Deletions"). Mode Posted requires that only of a Unit that has a reviewed plan.
 
 // checkDeletions returns the part of the objection of compare that blocks a plan in mode Deletions, or nil.
 func (r *Reviewer) checkDeletions(ctx context.Context, s Subject, p driver.Proposal, unreviewed *objection) *objection {
@@ -22,10 +22,13 @@ func (r *Reviewer) checkDeletions(ctx context.Context, s Subject, p driver.Propo
 	if o == nil || r.wasRequested(ctx, s) {
 		return nil
 	}
-	if !unreviewed.compared && !r.finder.deploysMerge(ctx, s) {
+	if !unreviewed.compared && (r.policy.Mode == Posted || !r.finder.deploysMerge(ctx, s)) {
 		return nil
 	}
-	o.summary = "the plan destroys or replaces resources that no reviewed plan did (reviewedPlan: deletions)"
+	o.summary = "the plan destroys or replaces resources that no reviewed plan did"
+	if r.policy.Mode == Deletions {
+		o.summary += " (reviewedPlan: deletions)"
+	}
 	o.notes = slices.Concat(unreviewed.notes, r.disposableAdvice(s, r.deletionsOf(p).only(isUnread)))
 	if p.Incomparable != "" {
 		o.notes = append([]string{sentence(unreviewed.summary)}, o.notes...)

@@ -30,21 +30,34 @@ type Mode int
 const (
 	Off Mode = iota
 	Warn
+	// Posted is the default. It is Deletions for the Units that have a reviewed plan, and blocks no other.
+	Posted
 	Deletions
 	Require
 )
 
 // modeNames are the values of policy.reviewedPlan, by Mode.
-var modeNames = []string{Off: "off", Warn: resource.ReviewWarn, Deletions: resource.ReviewDeletions, Require: resource.ReviewRequire}
+var modeNames = []string{Off: "off", Warn: resource.ReviewWarn, Posted: "", Deletions: resource.ReviewDeletions, Require: resource.ReviewRequire}
 
-// ModeOf returns the Mode of a value of policy.reviewedPlan, or Off if that is not set.
-func ModeOf(name string) Mode { return max(Off, Mode(slices.Index(modeNames, name))) }
+// ModeOf returns the Mode of a value of the option reviewed-plan, or Off if that is not set.
+func ModeOf(name string) Mode {
+	if name == "" {
+		return Off
+	}
+	return Mode(slices.Index(modeNames, name))
+}
 
-func (m Mode) String() string { return modeNames[m] }
+// String returns the value of policy.reviewedPlan. Posted has none, and reports differences only under the option warn.
+func (m Mode) String() string { return cmp.Or(modeNames[m], resource.ReviewWarn) }
+
+// guardsDeletions reports whether the mode blocks unreviewed deletions, and no other changes.
+func (m Mode) guardsDeletions() bool { return m == Posted || m == Deletions }
 
 // A Policy holds the conditions for applying a plan. The zero Policy has none.
 type Policy struct {
 	Mode Mode
+	// Quiet is set if neither the Environment nor an option asks for reviews. Only a block then mentions them.
+	Quiet bool
 	// Files are the reviewed plans. Without any, they come from the PullRequests merged into SourceBranch, or into the desired
 	// branch behind a change gate.
 	Files        []*changeset.Record
@@ -59,8 +72,6 @@ type Policy struct {
 	Approvals []string
 	// Checks must all accept each plan.
 	Checks []environment.PlanCheck
-	// Declared is set if the Environment has a policy. A failed check can then be approved. Otherwise only a rollback overrides it.
-	Declared bool
 	// Proven blocks a promoted Unit if it has files that the promotion's source environment has not run, as after a hotfix.
 	Proven bool
 	// Adoption checks the Units that meet the objects of another tool, also if they are not marked as existing.
@@ -71,11 +82,12 @@ type Policy struct {
 
 // Under returns the options of a run combined with the policy of its environment. The stricter setting wins.
 func (p Policy) Under(declared *environment.Policy) Policy {
-	p.Mode = max(p.Mode, ModeOf(declared.ReviewedPlan))
+	mode := Mode(slices.Index(modeNames, declared.ReviewedPlan))
+	p.Quiet = mode == Posted && p.Mode == Off
+	p.Mode = max(p.Mode, mode)
 	p.Destroy = declared.Destroy
 	p.Disposable = declared.Disposable
 	p.Checks = slices.Concat(declared.Checks, p.Checks)
-	p.Declared = declared.Declared()
 	p.SourceBranch = cmp.Or(p.SourceBranch, declared.Branch)
 	p.Proven = declared.Proven()
 	p.Adoption = declared.ReviewsAdoption()
@@ -95,7 +107,7 @@ func (p Policy) GuardsLosses() bool { return p.ForbidDestroy || p.Destroy == res
 func (p Policy) GuardsOnlyData() bool { return !p.ForbidDestroy && p.Destroy == resource.DestroyData }
 
 // GuardsSomeLosses reports whether it may need one, depending on the resource or on the reviewed plans.
-func (p Policy) GuardsSomeLosses() bool { return p.GuardsOnlyData() || p.Mode == Deletions }
+func (p Policy) GuardsSomeLosses() bool { return p.GuardsOnlyData() || p.Mode.guardsDeletions() }
 
 // PullRequests finds reviewed plans on a forge. It is not called concurrently.
 type PullRequests interface {
@@ -145,10 +157,8 @@ var ErrNothingBlocked = errors.New("this run would apply unapproved changes too;
 // TakesApprovals reports whether the policy can block any plan until it is approved. The guards of adoptions and of some losses block only
 // some plans, so they do not count; see Reviewer.isStray.
 func (p Policy) TakesApprovals() bool {
-	if p.Mode == Require || p.GuardsLosses() || p.Proven {
-		return true
-	}
-	return p.Declared && len(p.Checks) > 0
+	hasGuard := p.GuardsLosses() || p.Proven || len(p.Checks) > 0
+	return p.Mode == Require || hasGuard
 }
 
 // ReadFiles reads plan records. Relative names start at dir.

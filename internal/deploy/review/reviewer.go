@@ -247,6 +247,10 @@ func (r *Reviewer) examine(ctx context.Context, s Subject, p driver.Proposal) (f
 
 // checkReview compares a plan with the reviewed ones. The mode decides which differences are an objection, and which a warning.
 func (r *Reviewer) checkReview(ctx context.Context, s Subject, p driver.Proposal, found *findings) {
+	quiet := r.policy.Quiet && !s.AwaitsReview
+	if quiet && r.deletionsOf(p).isEmpty() { // this saves the requests to the forge
+		return
+	}
 	sources, unreviewed := r.compare(ctx, s, p, reviewedPlan.allChanges)
 	if unreviewed == nil {
 		found.sources = sources
@@ -255,12 +259,12 @@ func (r *Reviewer) checkReview(ctx context.Context, s Subject, p driver.Proposal
 	var blocking *objection
 	if mode := r.modeOf(s); mode == Require {
 		blocking = unreviewed
-	} else if mode == Deletions {
+	} else if mode.guardsDeletions() {
 		blocking = r.checkDeletions(ctx, s, p, unreviewed)
 	}
 	found.object(changeset.Unreviewed, blocking)
 	switch {
-	case blocking != nil && len(blocking.changes) == len(unreviewed.changes):
+	case quiet, blocking != nil && len(blocking.changes) == len(unreviewed.changes):
 	case unreviewed.runWarning != "":
 		found.runWarning = unreviewed.runWarning
 	default:

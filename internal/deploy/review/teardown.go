@@ -47,7 +47,7 @@ func (r *Reviewer) UnapprovedTeardown(ctx context.Context, s Subject, p driver.P
 // reviewCanBlock reports whether the effects of a teardown may need an approval for lack of a review. In mode Deletions it asks the
 // guard, because that mode refuses a code which is not needed.
 func (r *Reviewer) reviewCanBlock(ctx context.Context, s Subject, p driver.Proposal) bool {
-	if r.policy.Mode != Deletions {
+	if !r.policy.Mode.guardsDeletions() {
 		return r.policy.Mode == Require && (len(p.Resources) > 0 || p.Incomparable != "")
 	}
 	if r.wasRequested(ctx, s) { // this saves the requests to the forge

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"runtime"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
@@ -24,8 +23,7 @@ func (e *Executor) capacity(maxRunning int) capacity {
 		return capacity{computing: e.MaxParallel, running: e.MaxParallel, available: e.available}
 	}
 	cpus := runtime.GOMAXPROCS(0) // unlike NumCPU, it follows a container's limit
-	running := cmp.Or(maxRunning, cpus)
-	return capacity{computing: min(cpus, running), running: running, available: e.available}
+	return capacity{computing: min(cpus, maxRunning), running: maxRunning, available: e.available}
 }
 
 func (e *Executor) available() int64 {

@@ -113,7 +113,7 @@ func TestCancellationEndsTheQueue(t *testing.T) {
 // In a container, GOMAXPROCS follows the CPU limit, whereas NumCPU counts those of the node. The test is not parallel, since it sets the former.
 func TestCapacityFollowsTheCPULimit(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	if got := new(Executor).capacity(0); got.computing != 1 || got.running != 1 {
-		t.Errorf("want one Unit at a time, got %+v", got)
+	if got := new(Executor).capacity(10); got.computing != 1 || got.running != 10 {
+		t.Errorf("want one Unit to compute at a time, got %+v", got)
 	}
 }

@@ -25,7 +25,6 @@ func TestOnlyWaitingUnitsOverlap(t *testing.T) {
 		"maxRunning limits them":               {0, cpus + 2, units, reserve, cpus + 2},
 		"maxRunning may be below the CPUs":     {0, 1, units, reserve, 1},
 		"also for computing Units":             {0, 1, 0, reserve, 1},
-		"no maxRunning":                        {0, 0, units, reserve, cpus},
 		"too little memory or disk":            {0, units, units, reserve - 1, cpus},
 		"max-parallel limits waiting Units":    {1, units, units, reserve, 1},
 		"max-parallel needs no CPU or reserve": {cpus + 4, 1, 0, 0, cpus + 4},

@@ -27,6 +27,7 @@ func (w *Session) NeedsRecord() bool { return w.reviewer.NeedsRecord() }
 // RecordPlans makes the session record its plans, also if its policy compares none. Call it before the first task.
 func (w *Session) RecordPlans(rules environment.Rules) {
 	w.policy.Mode = max(w.policy.Mode, review.Warn)
+	w.policy.Quiet = false
 	w.reviewer = review.New(w.policy, w.scope, rules, w.executor.store, w.executor.Masker)
 }
 
@@ -141,24 +142,13 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	subject.Trial = r.task.preview().Trial
 	r.proposal = p
 	r.checkOutput, r.failedCheck = r.session.checkPlan(ctx, r.unit, p)
-	// The run that deploys a rollback needs no review. If the Environment declares no policy, neither do later runs while the
-	// rollback's hold freezes the Unit. Drift repairs and teardowns never count as rollbacks.
-	exempt := r.task.restores() || (r.task.preview().RolledBack && !policy.Declared)
-	subject.Rollback = exempt && !subject.Preserve && r.unit.DeletionGeneration == 0
-	switch {
-	case r.preview: // the driver finishes its plan, which is shown beside a failed check
-		if policy.Declared { // otherwise a failed check cannot be approved
-			subject.FailedCheck = r.failedCheck
-		}
+	subject.FailedCheck = r.failedCheck
+	// The run that deploys a rollback needs no review. Drift repairs and teardowns never count as rollbacks.
+	subject.Rollback = r.task.restores() && !subject.Preserve && r.unit.DeletionGeneration == 0
+	if r.preview { // the driver finishes its plan, which is shown beside a failed check
 		return errors.Join(r.warnInPreview(subject, p), r.previewApproval(ctx, subject, p))
-	case r.failedCheck == nil || policy.Declared:
-		subject.FailedCheck = r.failedCheck // under a declared policy, Admit lets an operator approve a failed check
-	case subject.Rollback:
-		r.warn(report.Explain("this plan fails its check, so only a rollback may deploy it").Quoting(r.failedCheck.Error()))
-	default:
-		return blockedBy(r.failedCheck)
 	}
-	if subject.Rollback && !subject.Adopts(p) {
+	if subject.Rollback && !subject.Adopts(p) && !policy.Quiet {
 		r.log("a rollback needs no review")
 	}
 	verdict, err := r.session.reviewer.Admit(ctx, subject, p)
@@ -200,7 +190,7 @@ func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) er
 		r.warnAboutAdoption(subject, p)
 		return nil
 	}
-	if p.Incomparable != "" && policy.Mode != review.Off {
+	if p.Incomparable != "" && policy.Mode != review.Off && !policy.Quiet {
 		r.warn(report.Explain("this plan will not count as a reviewed plan").Quoting(p.Incomparable))
 	}
 	if err := r.warnAboutLoss(subject, p); err != nil {

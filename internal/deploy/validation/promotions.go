@@ -62,16 +62,16 @@ func (v *validation) checkAllowedSources(env *resource.Environment) {
 	}
 }
 
-// recommendProven advises a promotion target to release only the files that its source has run.
+// recommendProven advises a promotion target with promote: head to release only the files that its source has run.
 func (v *validation) recommendProven(env *resource.Environment) {
-	if len(env.AllowedSources) == 0 || env.Policy.Promote == resource.PromoteProven {
+	if len(env.AllowedSources) == 0 || env.Policy.Promote != resource.PromoteHead {
 		return
 	}
 	line, column := env.Document.Locate("/spec/promotion")
 	v.result.Advice = append(v.result.Advice, report.Problem{Severity: report.Notice,
 		Position: report.Position{File: env.File, Line: int(line), Column: int(column)},
 		Message:  "a promotion to " + env.Name + " takes its files from HEAD, even if the source environment has not run them",
-		Fix:      "set spec.policy.promote to proven"})
+		Fix:      "remove spec.policy.promote, or set it to proven"})
 }
 
 // knownSources returns the allowed promotion sources that exist.

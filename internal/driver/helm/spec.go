@@ -79,7 +79,7 @@ type result struct {
 }
 
 func decodeSpec(n *document.Node) spec {
-	s := spec{Wait: true}
+	s := spec{Wait: true, WaitForJobs: true}
 	document.Into(n, &s)
 	return s
 }

@@ -18,7 +18,7 @@ type approvals struct {
 // approvalWarnings logs and returns a warning for each Unit that will need an approval after the merge. order lists
 // the Units with producers first.
 func (s *summary) approvalWarnings(units []report.UnitResult, order []string, reviewedLater bool) (warnings []report.Problem) {
-	if !s.known.recorded {
+	if !s.known.reviewed {
 		return nil
 	}
 	results := map[string]report.UnitResult{}

@@ -20,6 +20,8 @@ type forecast struct {
 	drivers driver.Registry
 	// recorded is set if the drivers' plans are recorded for a review, and static if no driver may run.
 	recorded, static bool
+	// reviewed is set if the recorded plans are also reported as reviews; see review.Policy.Quiet.
+	reviewed bool
 	// previewsRollback is set if the candidate restores Units.
 	previewsRollback bool
 

@@ -246,6 +246,7 @@ func (p *planning) openSession(ctx context.Context) (err error) {
 	p.equalInputs = runner.EqualInputs(policy.EqualInputs)
 	p.known.previewsRollback = len(p.request.RolledBack) > 0
 	p.known.recorded = !p.known.static && !p.known.previewsRollback && p.session.Record() != nil
+	p.known.reviewed = p.known.recorded && !p.session.Policy().Quiet
 	if p.known.previewsRollback || p.proposed != nil { // a proposed candidate pins the Receipts that it read
 		return nil
 	}

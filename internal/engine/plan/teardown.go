@@ -43,7 +43,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult) {
 	policy := p.session.Policy()
 	// Without a review or a guard of all losses, a plan is shown only if it deletes data.
-	showsAll := p.known.recorded || (policy.GuardsLosses() && !p.request.Static)
+	showsAll := p.known.reviewed || (policy.GuardsLosses() && !p.request.Static)
 	showsData := policy.GuardsOnlyData() && !p.request.Static
 	if !showsAll && !showsData {
 		return

@@ -77,6 +77,9 @@ func (d description) logUntested(found untested) (warnings []report.Problem) {
 	for _, text := range found.files {
 		warnings = append(warnings, p.op.Report.Problem(report.Warning, fact.Quoting(text).Note("UNPROVEN")))
 	}
+	if found.refusal != nil {
+		warnings = append(warnings, p.op.Report.Problem(report.Warning, found.refusal.Explain().Note("UNPROVEN")))
+	}
 	for _, text := range found.images {
 		problem := report.Explain("this promotion builds an image again, and does not deploy the one that `%s` ran", from).Folding(text).Problem(report.Warning)
 		p.op.Report.Emit(problem)

@@ -34,7 +34,7 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 	if err != nil {
 		return op.abort(run, start, view, err)
 	}
-	found, err := p.checkUntested(ctx, candidate)
+	found, err := p.checkUntested(ctx, view, candidate)
 	if err != nil {
 		return op.Apply.Abort(run, start, err)
 	}

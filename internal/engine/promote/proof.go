@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -104,6 +105,8 @@ type untested struct {
 	files []string
 	// images describes the images that the target builds although the source has them.
 	images []string
+	// refusal is the error with which the publication of a planned promotion would end, or nil.
+	refusal *sourceenv.UntestedError
 }
 
 // findUntested compares a candidate with the source.
@@ -124,12 +127,28 @@ func (p *promotion) findUntested(ctx context.Context, c *desired.Candidate) (unt
 	return untested{files: files, images: images}, err
 }
 
-// checkUntested is findUntested, but refuses untested files if the order has RequireProvenSource.
-func (p *promotion) checkUntested(ctx context.Context, c *desired.Candidate) (untested, error) {
+// checkUntested is findUntested, but refuses all untested files if the order has RequireProvenSource. If the policy has no field promote,
+// it refuses those that the source deploys, except in a plan or a hotfix.
+func (p *promotion) checkUntested(ctx context.Context, view *environment.View, c *desired.Candidate) (untested, error) {
 	found, err := p.findUntested(ctx, c)
-	if err == nil && p.order.RequireProvenSource && len(found.files) > 0 {
+	switch {
+	case err != nil, len(found.files) == 0:
+		return found, err
+	case p.order.RequireProvenSource:
 		return found, fmt.Errorf("%[1]s has not deployed the sources in this promotion: %[2]s; converge %[1]s with it first, "+
 			"or promote by a specification revision that %[1]s has run", p.envs.source.Environment, strings.Join(found.files, "; "))
+	case !p.policy.RefusesUntested(), p.order.Hotfix:
+		return found, nil
 	}
-	return found, err
+	change := sourceenv.Change{Target: view, Candidate: c, Specification: p.envs.revision,
+		Source: p.envs.source.Environment, Refs: p.content.source.Refs}
+	units, err := p.op.Sources.Untested(ctx, p.op.newComparer(p.envs), change)
+	if len(units) == 0 {
+		return found, err
+	}
+	found.refusal = &sourceenv.UntestedError{Source: change.Source, Target: view.Environment, Units: units}
+	if p.order.publishes() {
+		return found, found.refusal
+	}
+	return found, nil
 }

@@ -81,7 +81,7 @@ func (pub publisher) check(ctx context.Context, view *environment.View, c *desir
 			return untested{}, err
 		}
 	}
-	return p.checkUntested(ctx, c)
+	return p.checkUntested(ctx, view, c)
 }
 
 // outputs returns the outcome with the values that describe the publication.

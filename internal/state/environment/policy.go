@@ -35,13 +35,6 @@ type PlanCheck struct {
 	Revision string
 }
 
-// Declared reports whether any of the documents sets a rule. The Execution does not count, so that tuning it changes no review.
-func (p *Policy) Declared() bool {
-	rules := p.Policy
-	rules.Execution = resource.Execution{}
-	return !rules.IsZero() || len(p.Checks) > 0
-}
-
 // ByPromotion reports whether only promotions may release new documents.
 func (p *Policy) ByPromotion() bool { return p.ChangesBy == resource.ChangesByPromotion }
 

@@ -76,7 +76,7 @@ func (r *Repository) readRules(ctx context.Context, s *Scope) (rules Rules, err 
 
 // ownRules returns the rules of a scope's own document, if it has one. They allow no write.
 func ownRules(s *Scope) Rules {
-	rules := Rules{own: s, policy: &Policy{}}
+	rules := Rules{own: s, policy: &Policy{Policy: resource.DefaultPolicy()}}
 	if s.Configuration != nil {
 		rules.policy.Policy = s.Configuration.Policy
 	}

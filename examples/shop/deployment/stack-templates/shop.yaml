@@ -58,7 +58,6 @@ spec:
         releaseName: api
         namespace: shop-${{ environment }}
         createNamespace: true
-        waitForJobs: true
         cluster: {kubeContext: shop}
         values:
           host: api.${{ parameters.domain }}

@@ -47,7 +47,7 @@ func TestFrozenUnit(t *testing.T) {
 			Allows: "lift-hold -e dev; converge -e dev --yes; live dev/web v1",
 		}, {
 			Name: "a promotion that cannot select Units",
-			Given: `unit prod/app; unit prod/cron; push; promote -e prod; hold -e prod --unit app --reason incident; release app v2
+			Given: `set prod spec.policy.promote head; unit prod/app; unit prod/cron; push; promote -e prod; hold -e prod --unit app --reason incident; release app v2
 				release cron v2; push`,
 			Skips:  "promote -e prod",
 			Says:   "the documents would change app",

@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// A promotion takes values from a clean state, but source files from the specification revision. Files that the source environment has
-// not run cause a warning or, on request, an error.
+// A promotion takes values from a clean state, but source files from the specification revision. These may be files that the source
+// environment has not run.
 
 // Unproven describes the changed Units of a target whose source files no Unit of the source environment has run.
 func (s *Source) Unproven(ctx context.Context, files *inputs.Comparer, target string, c *desired.Candidate, specification string) ([]string, error) {
@@ -22,15 +22,12 @@ func (s *Source) Unproven(ctx context.Context, files *inputs.Comparer, target st
 	if err != nil {
 		return nil, err
 	}
-	upstream := &Upstream{Environment: s.Environment.Name, revisions: map[resource.SourceKey][]string{}}
-	for _, name := range state.Names() {
-		upstream.addUnit(state.Unit(name))
-	}
 	var out []string
 	promoted := promotedUnits(ctx, files, target, c, specification)
 	for _, name := range slices.Sorted(maps.Keys(promoted)) {
 		u := promoted[name]
-		if upstream.Ran(ctx, files, u, u.Source.Revision) {
+		runs := func(theirs string) bool { return sameShared(ctx, files, u, u.At(state.Unit(theirs).Source().Revision)) }
+		if slices.ContainsFunc(deployersOf(state, u), runs) {
 			continue
 		}
 		why := s.Environment.Name + " has no Unit with it"
@@ -58,11 +55,14 @@ func promotedUnits(ctx context.Context, files *inputs.Comparer, target string, c
 		}
 		u := inputs.OfAuthored(target, d.Declaration.Unit)
 		u.Source.Revision = cmp.Or(u.Source.Revision, specification)
-		now := c.Unit(d.Unit)
-		samePath := now != nil && now.Source() != nil && now.Source().Path == u.Source.Path
-		if !samePath || !files.Same(ctx, u, now.Source().Revision, u.Source.Revision) {
+		if now := c.Unit(d.Unit); now == nil || !hasFiles(ctx, files, now.Source(), u) {
 			out[d.Unit] = u
 		}
 	}
 	return out
+}
+
+// hasFiles reports whether a source, which may be nil, has the directory and the input files of a Unit.
+func hasFiles(ctx context.Context, files *inputs.Comparer, source *resource.Source, u inputs.Unit) bool {
+	return source != nil && source.Path == u.Source.Path && files.Same(ctx, u, source.Revision, u.Source.Revision)
 }

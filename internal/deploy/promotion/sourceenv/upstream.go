@@ -2,86 +2,133 @@ package sourceenv
 
 import (
 	"context"
-	"path"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
-// Upstream lists the source revisions that the source environment of a recorded promotion is known to have run: those of the promoted
-// state, and those of its Units that are clean now.
-type Upstream struct {
-	Environment string
-	revisions   map[resource.SourceKey][]string
+// A Change is a candidate for an environment that another one is promoted to.
+type Change struct {
+	Target    *environment.View
+	Candidate *desired.Candidate
+	// Specification is the commit of the candidate's documents.
+	Specification string
+	// Source is the environment that is promoted from, and Refs are its branches.
+	Source string
+	Refs   resource.Refs
 }
 
-// Deploys reports whether the upstream environment has run a Unit with the given kind and source directory.
-func (u *Upstream) Deploys(kind, dir string) bool {
-	return len(u.revisions[resource.SourceKey{Kind: kind, Dir: path.Clean(dir)}]) > 0
-}
-
-// Ran reports whether the upstream environment has run all files that unit has at revision, in a Unit of the same kind and source
-// directory. A commit that cannot be read counts as not run.
-func (u *Upstream) Ran(ctx context.Context, files *inputs.Comparer, unit inputs.Unit, revision string) bool {
-	return slices.ContainsFunc(u.revisions[resource.SourceKeyOf(unit.Kind, unit.Source)], func(ran string) bool {
-		notRun, err := files.NotRun(ctx, unit, revision, unit.At(ran))
-		return err == nil && len(notRun) == 0
+// Untested returns the sorted Units to which a change brings new files that the source environment deploys, and has not run. It reads
+// that environment's branches only if some Unit gets new files.
+func (r Reader) Untested(ctx context.Context, files *inputs.Comparer, change Change) (units []string, _ error) {
+	brought := promotedUnits(ctx, files, change.Target.Environment, change.Candidate, change.Specification)
+	maps.DeleteFunc(brought, func(name string, u inputs.Unit) bool {
+		now := change.Target.State.Unit(name)
+		return u.Source.Revision == "" || (now != nil && hasFiles(ctx, files, now.Source(), u))
 	})
-}
-
-// Upstream reads the upstream environment of a desired commit, which must record a promotion.
-func (r Reader) Upstream(ctx context.Context, target *gitstate.Snapshot) (*Upstream, error) {
-	recorded, err := origin.RecordsAt(target).Last()
-	if err != nil {
-		return nil, err
+	if len(brought) == 0 {
+		return nil, nil
 	}
-	promoted, err := r.Open(ctx, recorded)
-	if err != nil {
-		return nil, err
-	}
-	upstream := &Upstream{Environment: recorded.Environment, revisions: map[resource.SourceKey][]string{}}
-	if promoted.Lapsed == "" {
-		if err := upstream.add(observed.Plane{Revision: promoted.DesiredRevision, Tree: promoted.Tree}, promoted.Observed); err != nil {
-			return nil, err
-		}
-	}
-	heads, err := r.Store.Remote.Fetch(ctx, recorded.DesiredRef, recorded.ObservedRef)
+	heads, err := r.Store.Remote.Fetch(ctx, change.Refs.Desired, change.Refs.Observed)
 	if err != nil {
 		return nil, err
 	}
 	head := func(ref string) observed.Plane { return observed.PlaneOf(ref, heads[ref]) }
-	return upstream, upstream.add(head(recorded.DesiredRef), head(recorded.ObservedRef))
-}
-
-// add records the source revisions of the Units that are clean or materialized in a state.
-func (u *Upstream) add(desired, receipts observed.Plane) error {
-	state, err := observed.Load(desired, receipts, observed.NewCache())
+	cache := observed.NewCache()
+	state, err := observed.Load(head(change.Refs.Desired), head(change.Refs.Observed), cache)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	for _, name := range state.Names() {
-		status, err := state.Status(name)
+	from := upstream{name: change.Source, state: state, history: history.New(r.Store, state, cache), files: files}
+	for _, name := range slices.Sorted(maps.Keys(brought)) {
+		untested, err := from.hasNotRun(ctx, brought[name])
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if history.CleanOrPublished.Accepts(status) {
-			u.addUnit(state.Unit(name))
+		if untested {
+			units = append(units, name)
 		}
 	}
-	return nil
+	return units, nil
 }
 
-func (u *Upstream) addUnit(unit *observed.Unit) {
-	source := unit.Source()
-	if source == nil {
-		return
+// upstream is the present state of a source environment, with its history.
+type upstream struct {
+	name    string
+	state   *observed.State
+	history *history.History
+	files   *inputs.Comparer
+}
+
+// hasNotRun reports whether the environment deploys the directory of a Unit, but none of its Units has run these files.
+func (u upstream) hasNotRun(ctx context.Context, unit inputs.Unit) (bool, error) {
+	deployers := deployersOf(u.state, unit)
+	for _, name := range deployers {
+		if ran, err := u.ran(ctx, name, unit); ran || err != nil {
+			return false, err
+		}
 	}
-	if key := unit.SourceKey(); !slices.Contains(u.revisions[key], source.Revision) {
-		u.revisions[key] = append(u.revisions[key], source.Revision)
+	return len(deployers) > 0, nil
+}
+
+// ran reports whether the named Unit has successfully run the files that it shares with a Unit of the target, and has not taken them back.
+// An earlier release counts, because the environment may have moved on while the target's job waited.
+func (u upstream) ran(ctx context.Context, name string, unit inputs.Unit) (bool, error) {
+	theirs := inputs.OfDesired(u.name, u.state.Unit(name).Unit)
+	files := history.Aspect{
+		Same: func(a, b history.Version) bool {
+			return a.Source != nil && b.Source != nil && sameShared(ctx, u.files, unit.At(a.Source.Revision), theirs.At(b.Source.Revision))
+		},
+		Undoes: func(_, to history.Version) bool { return to.Exists() },
 	}
+	wanted := history.Version{Kind: unit.Kind, Source: unit.Source}
+	matches := func(v history.Version) bool { return files.Same(wanted, v) }
+	status, err := u.state.Status(name)
+	if err != nil {
+		return false, err
+	}
+	if history.CleanOrPublished.Accepts(status) && matches(u.history.Current(name)) {
+		return true, nil
+	}
+	if passed, err := u.history.Passed(ctx, name, matches); !passed || err != nil {
+		return false, err
+	}
+	standing, err := u.history.Standing(ctx, name, wanted, wanted, files)
+	return standing == history.Stands, err
+}
+
+// deployersOf returns the Units of a state that have the kind and the source directory of a Unit.
+func deployersOf(state *observed.State, unit inputs.Unit) []string {
+	return slices.DeleteFunc(slices.Clone(state.Names()), func(name string) bool {
+		theirs := state.Unit(name)
+		return theirs.Source() == nil || theirs.SourceKey() != resource.SourceKeyOf(unit.Kind, unit.Source)
+	})
+}
+
+// sameShared reports whether the input files that two Units share are equal. A commit that cannot be read is equal to none.
+func sameShared(ctx context.Context, files *inputs.Comparer, ours, theirs inputs.Unit) bool {
+	notRun, err := files.NotRun(ctx, ours, ours.Source.Revision, theirs)
+	return err == nil && len(notRun) == 0
+}
+
+// An UntestedError refuses files that the source environment deploys, and has not run. It applies if the policy has no field promote.
+type UntestedError struct {
+	Source, Target string
+	Units          []string
+}
+
+func (e *UntestedError) Error() string { return e.Explain().String() }
+
+// Explain implements report.Explainer.
+func (e *UntestedError) Explain() *report.Explanation {
+	return report.Explain("`%s` does not get the new files of %s, because `%s` has not run them, or has taken them back",
+		e.Target, report.Names(e.Units), e.Source).
+		Advising("deploy them to `%s` first, or promote this commit as a hotfix", e.Source)
 }

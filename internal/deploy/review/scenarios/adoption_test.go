@@ -47,8 +47,8 @@ func TestAdoptionThatDeletes(t *testing.T) {
 			Says:   deletes + "…needs a new promotion",
 			Allows: "converge -e prod --yes --approve ${code}; live prod/db v1",
 		}, {
-			Name:     "without the policy",
-			Given:    "unset dev spec.policy; " + review + "; omits deletes resources",
+			Name:     "under adoption: allow",
+			Given:    "set dev spec.policy.adoption allow; " + review + "; omits deletes resources",
 			Succeeds: converge,
 			Then:     "live dev/db v1",
 		}, {

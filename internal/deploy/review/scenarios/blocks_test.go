@@ -43,7 +43,7 @@ func TestDestroyNeedsApproval(t *testing.T) {
 			Allows: "var dev/db disk small; deploy dev --fail-on-destroy; live dev/db v1 disk=small",
 		}, {
 			Name:   "a repair that destroys a resource",
-			Given:  "unset dev spec.policy; unset dev/db spec.terraform.variables.disk; push; apply -e dev --authored",
+			Given:  "set dev spec.policy.destroy allow; unset dev/db spec.terraform.variables.disk; push; apply -e dev --authored",
 			Blocks: "converge -e dev --yes --repair-drift",
 			Says:   "a run that repairs drift never destroys or replaces",
 			Allows: "deploy dev; drift dev/db v0; converge -e dev --yes --repair-drift; live dev/db v1",
@@ -53,8 +53,8 @@ func TestDestroyNeedsApproval(t *testing.T) {
 
 func TestApprovalCode(t *testing.T) {
 	enginetest.Table{
-		Given: `unit dev/db; var dev/db disk big; deploy dev; unset dev/db spec.terraform.variables.disk; push
-			! converge -e dev --yes --fail-on-destroy`,
+		Given: `unit dev/db; var dev/db disk big; set dev spec.policy {destroy: allow, reviewedPlan: off}; deploy dev
+			unset dev/db spec.terraform.variables.disk; push; ! converge -e dev --yes --fail-on-destroy`,
 		Rows: []enginetest.Row{{
 			Name:    "a malformed code",
 			Refuses: "converge -e dev --yes --fail-on-destroy --approve db",
@@ -143,7 +143,7 @@ func TestRequiredReview(t *testing.T) {
 			Allows:  "deploy prod --reviewed plan.json",
 		}, {
 			Name: "a deployment whose source commit is not recorded",
-			Given: `unit prod/db; push; promote -e prod --converge --yes; checkout observed/prod
+			Given: `unit prod/db; set prod spec.policy.promote head; push; promote -e prod --converge --yes; checkout observed/prod
 				unset units/db.yaml status.controller.revision; push; checkout main; set prod spec.policy.reviewedPlan require
 				release db v3; push`,
 			Blocks: "converge -e prod --yes",
@@ -169,17 +169,11 @@ func TestPlanCheck(t *testing.T) {
 			Says:   "the plan check failed",
 			Allows: "deploy dev --approve ${code}; live dev/db v1",
 		}, {
-			Name:   "a check of the run, beside settings that are no rules",
-			Given:  "set dev spec.policy {maxRunning: 10, rollout: {restarts: 4}}; push",
-			Blocks: "converge -e dev --yes --plan-check false",
-			Says:   "blocked by plan-check",
-			Allows: "deploy dev --plan-check true; live dev/db v1",
-		}, {
 			Name:   "a check of the run",
 			Given:  "unset dev spec.policy; push",
 			Blocks: "converge -e dev --yes --plan-check false",
-			Says:   "blocked by plan-check",
-			Allows: "deploy dev --plan-check true; live dev/db v1",
+			Says:   "the plan check failed",
+			Allows: "deploy dev --plan-check false --approve ${code}; live dev/db v1",
 		}},
 	}.Run(t)
 }

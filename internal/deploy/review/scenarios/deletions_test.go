@@ -159,7 +159,7 @@ func TestMergeDeletesOnlyWhatAPlanShowed(t *testing.T) {
 			Allows: "deploy dev; live dev/db v1 image=one",
 		}, {
 			Name:     "a rollback",
-			Given:    "var dev/db disk new; merge-pull; deploy dev",
+			Given:    "var dev/db input new; merge-pull; deploy dev",
 			Succeeds: "rollback -e dev --to previous --reason bad --converge --yes",
 			Then:     "live dev/db v1 image=one size=2",
 		}, {

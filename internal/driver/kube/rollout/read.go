@@ -38,7 +38,7 @@ func (w *Watcher) readWorkload(ctx context.Context, id manifest.ID) workload {
 	live, err := w.server.Get(ctx, id)
 	found := workload{id: id, live: live, owner: live, before: w.before[id.Key()], err: err}
 	switch {
-	case live == nil, found.isDone() && (id.IsJob() || !w.hasPolicy()):
+	case live == nil, found.isDone() && id.IsJob():
 		return found
 	case id.Kind == "Pod":
 		found.pods = []*corev1.Pod{as[corev1.Pod](live.Object)}

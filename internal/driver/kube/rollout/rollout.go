@@ -54,9 +54,8 @@ type Wait struct {
 type Watcher struct {
 	server  server
 	release Release
-	// policy is the zero value if the environment has none.
-	policy resource.Rollout
-	before map[manifest.Key]*unstructured.Unstructured
+	policy  resource.Rollout
+	before  map[manifest.Key]*unstructured.Unstructured
 	// uptimes outlast a wait, so that several waits share one period of policy.StableSeconds.
 	uptimes uptimes
 }
@@ -65,17 +64,12 @@ type Watcher struct {
 func NewWatcher(c *cluster.Cluster, r Release) *Watcher { return newWatcher(apiServer{c}, r) }
 
 func newWatcher(s server, r Release) *Watcher {
-	w := &Watcher{server: s, release: r, before: map[manifest.Key]*unstructured.Unstructured{}, uptimes: uptimes{}}
-	if w.hasPolicy() {
-		w.policy = *r.Rules.Policy
-	}
+	w := &Watcher{server: s, release: r, policy: r.Rules.Policy, before: map[manifest.Key]*unstructured.Unstructured{}, uptimes: uptimes{}}
 	for _, live := range r.Before {
 		w.before[manifest.IDOf(live).Key()] = live
 	}
 	return w
 }
-
-func (w *Watcher) hasPolicy() bool { return w.release.Rules.Policy != nil }
 
 // Await runs a wait, and meanwhile logs each new cause that keeps a workload from becoming ready. If the wait has workloads and ctx has not
 // ended, an error is a *Failure.

@@ -19,9 +19,9 @@ import (
 )
 
 var (
-	generated = &resource.Rollout{StableSeconds: 10, Restarts: 4, LogLines: 20}
-	impatient = &resource.Rollout{StableSeconds: 10, Restarts: 2, LogLines: 20}
-	allZero   = &resource.Rollout{}
+	generated = resource.Rollout{StableSeconds: 10, Restarts: 4, LogLines: 20}
+	impatient = resource.Rollout{StableSeconds: 10, Restarts: 2, LogLines: 20}
+	allZero   = resource.Rollout{}
 )
 
 const (
@@ -33,7 +33,7 @@ const (
 // A row is one wait for a recording.
 type row struct {
 	recording string
-	policy    *resource.Rollout
+	policy    resource.Rollout
 	given     func(*situation)
 	// want has patterns for the log and the result. One that begins with "!" must not match.
 	want []string
@@ -143,12 +143,11 @@ func TestStableSeconds(t *testing.T) {
 		unstable = "result: .*container app of Deployment shop/web did not run for 10s"
 		warns    = "WARN the pods in shop cannot be read"
 	)
-	only := &resource.Rollout{StableSeconds: 10}
+	only := resource.Rollout{StableSeconds: 10}
 	unchanged := func(s *situation) { s.zero = time.Now().Add(time.Millisecond) }
 	runRows(t, map[string]row{
 		"a worker that exits":                   {"worker-exits", only, nil, list(unstable, "!LOG")},
-		"a service that exits once it is ready": {"crashes-once-ready", &resource.Rollout{StableSeconds: 30}, nil, list("result: .*did not run for 30s")},
-		"without a policy":                      {"worker-exits", nil, nil, list(succeeds)},
+		"a service that exits once it is ready": {"crashes-once-ready", resource.Rollout{StableSeconds: 30}, nil, list("result: .*did not run for 30s")},
 		"without the key":                       {"worker-exits", allZero, nil, list(succeeds)},
 		"another condition":                     {"worker-exits", only, func(s *situation) { s.wait.For = Condition }, list(succeeds)},
 		"a paused Deployment":                   {"worker-exits", only, setting("Deployment", "spec.paused", true), list(succeeds)},
@@ -157,7 +156,7 @@ func TestStableSeconds(t *testing.T) {
 			repeatedWhen(func(c container) bool { return c.isRunning() && c.RestartCount > 0 })(s)
 			s.wait.Timeout = 10 * time.Second
 		}, list(unstable)},
-		"a period beyond the time limit": {"sidecar-restarts-once", &resource.Rollout{StableSeconds: 120}, within(time.Minute), list(succeeds, "took 2m")},
+		"a period beyond the time limit": {"sidecar-restarts-once", resource.Rollout{StableSeconds: 120}, within(time.Minute), list(succeeds, "took 2m")},
 		"no right to list pods":          {"worker-exits", only, failing("pods", kubetest.ErrDenied), list(succeeds, warns)},
 		"no right to list ReplicaSets":   {"worker-exits", only, failing("replicasets", kubetest.ErrDenied), list(succeeds, warns)},
 		"a lasting error":                {"worker-exits", only, failing("pods", kubetest.ErrInternal), list(succeeds, warns)},
@@ -167,13 +166,12 @@ func TestStableSeconds(t *testing.T) {
 func TestRestarts(t *testing.T) {
 	runRows(t, map[string]row{
 		"a crash loop":                           {"crash-loop", generated, nil, list(`result: Pod shop/web-\S+ container app: .*exit code 1.*exited again after 4 restarts`, "in run 5")},
-		"one restart too few":                    {"crash-loop", &resource.Rollout{Restarts: 5}, nil, list(timesOut)},
-		"without the key":                        {"crash-loop", allZero, nil, list(timesOut)},
-		"without a policy":                       {"crash-loop", nil, nil, list(`result: Pod shop/web-\S+ container app: .*see kubectl logs.*the time is over`, "!LOG")},
+		"one restart too few":                    {"crash-loop", resource.Rollout{Restarts: 5}, nil, list(timesOut)},
+		"with all rules off":                     {"crash-loop", allZero, nil, list(`result: Pod shop/web-\S+ container app: .*see kubectl logs.*the time is over`, "!LOG")},
 		"a new workload":                         {"crash-loop", impatient, func(s *situation) { s.release.Before = nil }, list(timesOut)},
 		"a second run":                           {"crash-loop", generated, repeatedWhen(crashedAfter(2)), list("after 4 restarts", "in run 5")},
 		"a second run beyond the limit":          {"crash-loop", impatient, repeatedWhen(crashedAfter(3)), list("after 2 restarts", "in run 5")},
-		"a second run that recovers":             {"statefulset-starts-late", &resource.Rollout{Restarts: 1}, repeatedWhen(crashedAfter(1)), list(succeeds)},
+		"a second run that recovers":             {"statefulset-starts-late", resource.Rollout{Restarts: 1}, repeatedWhen(crashedAfter(1)), list(succeeds)},
 		"a second run while the database starts": {"database-upgrade", impatient, repeatedWhen(crashedAfter(2)), list(succeeds)},
 		"earlier restarts of a ready container": {"worker-exits", impatient,
 			repeatedWhen(func(c container) bool { return c.Ready && c.RestartCount == 1 }), list("result: .*did not run for", "!exited again")},
@@ -207,10 +205,10 @@ func TestInheritedFailure(t *testing.T) {
 		}
 	}
 	runRows(t, map[string]row{
-		"without a policy":     {"late-rollback", nil, atFailure, list(succeeds)},
+		"with all rules off":   {"late-rollback", allZero, atFailure, list(succeeds)},
 		"with a policy":        {"late-rollback", generated, atFailure, list(succeeds)},
-		"the time limit stays": {"late-rollback", nil, stuck, list(givesUp, "took 4m5")},
-		"a failure of this spec": {"late-rollback", nil, func(s *situation) {
+		"the time limit stays": {"late-rollback", allZero, stuck, list(givesUp, "took 4m5")},
+		"a failure of this spec": {"late-rollback", allZero, func(s *situation) {
 			stuck(s)
 			s.release.Before = s.objects(isDeclared)
 		}, list(givesUp, "took 0s")},
@@ -260,12 +258,12 @@ func TestHooks(t *testing.T) {
 		}
 	}
 	runRows(t, map[string]row{
-		"timed out":                  {"job-deletes-its-pod", nil, hook("", time.Second), list("Job shop/migrate may still be running, and a new run replaces it")},
-		"never replaced":             {"job-deletes-its-pod", nil, hook("hook-succeeded", time.Second), list("may still be running\n")},
-		"deleted after its failure":  {"job-deletes-its-pod", nil, hook("hook-failed", time.Second), list(timesOut, "!may still be")},
+		"timed out":                  {"job-deletes-its-pod", allZero, hook("", time.Second), list("Job shop/migrate may still be running, and a new run replaces it")},
+		"never replaced":             {"job-deletes-its-pod", allZero, hook("hook-succeeded", time.Second), list("may still be running\n")},
+		"deleted after its failure":  {"job-deletes-its-pod", allZero, hook("hook-failed", time.Second), list(timesOut, "!may still be")},
 		"failed":                     {"job-deletes-its-pod", generated, hook("", 0), list(givesUp, "> output of app", "!may still be", "!before-hook-creation")},
-		"failed, and never replaced": {"job-deletes-its-pod", nil, hook("hook-succeeded", 0), list("result: .*Job shop/migrate .*add before-hook-creation")},
-		"failed, and deleted":        {"job-deletes-its-pod", nil, hook("hook-failed", 0), list(givesUp, "!before-hook-creation")},
+		"failed, and never replaced": {"job-deletes-its-pod", allZero, hook("hook-succeeded", 0), list("result: .*Job shop/migrate .*add before-hook-creation")},
+		"failed, and deleted":        {"job-deletes-its-pod", allZero, hook("hook-failed", 0), list(givesUp, "!before-hook-creation")},
 	})
 }
 
@@ -275,9 +273,9 @@ func TestEarlierFailureOfAJob(t *testing.T) {
 		s.release.Before = s.objects(isDeclared)
 	}
 	runRows(t, map[string]row{
-		"its own run":      {"job-fails", generated, nil, list(givesUp, "> output of app", "!earlier run")},
-		"a later run":      {"job-fails", generated, again, list("result: Job shop/migrate failed in an earlier run", "LOG .*from an earlier run:")},
-		"without a policy": {"job-fails", nil, again, list("result: Job shop/migrate failed in an earlier run")},
+		"its own run":        {"job-fails", generated, nil, list(givesUp, "> output of app", "!earlier run")},
+		"a later run":        {"job-fails", generated, again, list("result: Job shop/migrate failed in an earlier run", "LOG .*from an earlier run:")},
+		"with all rules off": {"job-fails", allZero, again, list("result: Job shop/migrate failed in an earlier run")},
 		"its replacement": {"job-fails", generated, func(s *situation) {
 			again(s)
 			s.release.Before[0] = s.release.Before[0].DeepCopy()
@@ -294,7 +292,6 @@ func TestBlockingPodIsDeleted(t *testing.T) {
 	changed := apierrors.NewConflict(podType.GroupResource(), "db-1", nil)
 	runRows(t, map[string]row{
 		"once":               {blocked, allZero, nil, list("deleted Pod shop/db-1", "\n1 deletions", "!partition")},
-		"without a policy":   {blocked, nil, nil, list("\n0 deletions")},
 		"of another Unit":    {blocked, allZero, func(s *situation) { s.release.Objects = nil }, list(advice, "\n0 deletions")},
 		"without the right":  {blocked, allZero, failing("delete", kubetest.ErrDenied), list(advice, "permission to delete Pods", "took (4m5|5m)", "\n1 deletions")},
 		"a pod that changes": {blocked, allZero, failing("delete", changed), list("!deleted Pod", `\n\d\d+ deletions`)},
@@ -306,9 +303,8 @@ func TestBlockingPodIsDeleted(t *testing.T) {
 		}, list("kubectl delete pod", "\n0 deletions")},
 		"one that can write its data": {"database-converts", allZero, nil, list("kubectl delete pod", "\n0 deletions")},
 
-		"without a partition":             {"statefulset-without-partition", allZero, nil, list("(?s)partition to 0.*deleted Pod shop/db-0", "\n1 deletions")},
-		"a refused partition":             {"statefulset-without-partition", allZero, failing("patch", kubetest.ErrPolicy), list("could not set", "\n1 deletions")},
-		"a StatefulSet that changes":      {"statefulset-without-partition", allZero, failing("patch", changed), list("\n0 deletions")},
-		"no partition without a deletion": {"statefulset-without-partition", nil, nil, list("!partition", "\n0 deletions")},
+		"without a partition":        {"statefulset-without-partition", allZero, nil, list("(?s)partition to 0.*deleted Pod shop/db-0", "\n1 deletions")},
+		"a refused partition":        {"statefulset-without-partition", allZero, failing("patch", kubetest.ErrPolicy), list("could not set", "\n1 deletions")},
+		"a StatefulSet that changes": {"statefulset-without-partition", allZero, failing("patch", changed), list("\n0 deletions")},
 	})
 }

@@ -13,9 +13,8 @@ import (
 )
 
 const (
-	// explainEvery is the time between readings that only explain, and judgeEvery between those under a policy.
-	explainEvery = 5 * time.Second
-	judgeEvery   = 2 * time.Second
+	// judgeEvery is the time between readings of the workloads.
+	judgeEvery = 2 * time.Second
 	// readTimeout bounds a reading, which delays the result of the wait.
 	readTimeout = 15 * time.Second
 	// maxMisses is the number of failed readings in a row after which the pods of a workload count as unreadable.
@@ -90,7 +89,7 @@ func (w *watch) hasPassingFailure(of workload) bool {
 	}
 	// Helm gives up on these kinds at the first crash loop of any pod.
 	failsWithItsPods := of.id.Is("apps", "StatefulSet", "ReplicaSet") || of.id.Is("", "Pod")
-	if !w.hasPolicy() || !failsWithItsPods || of.isDone() {
+	if !failsWithItsPods || of.isDone() {
 		return false
 	}
 	return slices.ContainsFunc(containersOf(of.pods...), func(c container) bool {
@@ -104,11 +103,7 @@ func (w *watch) runOnce(ctx context.Context, left time.Duration) error {
 	defer cancel()
 	result := make(chan error, 1)
 	go func() { result <- w.wait.Run(waiting, left) }()
-	delay, interval := explainEvery, explainEvery
-	if w.hasPolicy() {
-		delay, interval = 0, judgeEvery // restarts count from the first reading
-	}
-	for ; ; delay = interval {
+	for delay := time.Duration(0); ; delay = judgeEvery { // restarts count from the first reading
 		select {
 		case err := <-result:
 			return err
@@ -161,7 +156,7 @@ func (w *watch) firstUnstable(period time.Duration) *Verdict {
 func (w *watch) inspect(ctx context.Context) *Verdict {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	judges := w.hasPolicy() && w.wait.For == Readiness
+	judges := w.wait.For == Readiness
 	w.awaited = w.read(ctx, w.wait.Objects)
 	w.excused = w.excused || slices.ContainsFunc(w.awaited, w.hasPassingFailure)
 	for _, of := range w.awaited {

@@ -31,6 +31,9 @@ type Spec struct {
 // Decode reads an authored or desired spec.
 func Decode(spec *document.Node) Spec {
 	s := document.As[Spec](spec)
+	if !spec.Get("delivery").Has("waitForWorkloads") {
+		s.Delivery.WaitForWorkloads = len(s.Delivery.Wait) == 0
+	}
 	if c := s.Delivery.Cluster; c != nil {
 		s.Delivery.KubeContext = c.KubeContext
 	}

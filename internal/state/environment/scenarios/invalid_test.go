@@ -21,7 +21,7 @@ func TestDestroyPolicyOfAnInvalidEnvironment(t *testing.T) {
 				w.T.Fatalf("want one warning, got %d in:\n%s", count, w.Stderr)
 			}
 		}},
-		Given: "unit dev/db; var dev/db disk big; deploy dev; tag valid",
+		Given: "unit dev/db; var dev/db disk big; set dev spec.policy.destroy allow; deploy dev; tag valid",
 		Rows: []enginetest.Row{{
 			Name:   "beside an unknown field",
 			Given:  "set dev spec.policy {destroy: data, later: true}" + fromTopic,
@@ -59,13 +59,19 @@ func TestDestroyPolicyOfAnInvalidEnvironment(t *testing.T) {
 			Says:   warning + "…(destroy: approve",
 			Allows: approve,
 		}, {
-			Name:     "is not assumed",
-			Given:    "set dev spec.policy {destroy: approve, later: true}; commit; unset dev spec.policy.destroy" + fromTopic,
+			Name:   "has its default",
+			Given:  "set dev spec.policy {later: true}" + fromTopic,
+			Blocks: converge,
+			Says:   warning + "…(destroy: data)",
+			Allows: approve,
+		}, {
+			Name:     "is that of the newest version",
+			Given:    "set dev spec.policy {destroy: approve, later: true}; commit; set dev spec.policy.destroy allow" + fromTopic,
 			Succeeds: converge,
 			Then:     "stderr " + warning + "; live dev/db v1",
 		}, {
 			Name:     "ends with its correction",
-			Given:    "set dev spec.policy {destroy: approve, later: true}; commit; unset dev spec.policy" + fromTopic,
+			Given:    "set dev spec.policy {destroy: approve, later: true}; commit; set dev spec.policy {destroy: allow}" + fromTopic,
 			Succeeds: converge,
 			Then:     "omits invalid; live dev/db v1",
 		}},

@@ -10,8 +10,5 @@ spec:
     disposable: [Job, ConfigMap, aws_ecs_task_definition]
     equalInputs: carry
     services: named
-    adoption: review
     reviewedPlan: deletions
-    maxRunning: 10
-    afterFailure: wait
-    rollout: {stableSeconds: 10, restarts: 4, logLines: 20}
+    rollout: {logLines: 20}

@@ -3,12 +3,8 @@ kind: Environment
 metadata: {name: shared}
 spec:
   policy:
-    destroy: data
     services: named
-    adoption: review
     reviewedPlan: deletions
     disposable: [Job, ConfigMap, aws_ecs_task_definition]
     equalInputs: carry
-    maxRunning: 10
-    afterFailure: wait
-    rollout: {stableSeconds: 10, restarts: 4, logLines: 20}
+    rollout: {logLines: 20}

@@ -130,7 +130,7 @@ func TestFilesThatTheSourceHasNotRun(t *testing.T) {
 			Name:     "a later apply warns until the source is clean with them",
 			Given:    "ship; deploy prod; release db v2; push; apply -e dev --authored",
 			Succeeds: "apply -e prod --authored --dry-run",
-			Says:     "was promoted from dev, but these documents move it to modules/db at…, which dev has not run",
+			Says:     "these documents give this Unit files that dev has not run…prod refuses them until then",
 			Then:     "deploy dev; apply -e prod --authored --dry-run; omits has not run",
 		}, {
 			Name:     "a second build of an image warns",

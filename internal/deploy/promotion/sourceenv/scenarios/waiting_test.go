@@ -53,7 +53,7 @@ func TestPlanThatWaitsUndoesNothing(t *testing.T) {
 func TestPlanThatWaitsUndoesNothingWithoutProof(t *testing.T) {
 	enginetest.Table{
 		Steps: promotionSteps,
-		Given: twoStacks + "; live prod/shop/web v1 input=v1; live prod/blog/web v1 input=v1",
+		Given: "set prod spec.policy.promote head; " + twoStacks + "; live prod/shop/web v1 input=v1; live prod/blog/web v1 input=v1",
 		Rows: []enginetest.Row{{
 			Name:    "a branch was deployed",
 			Given:   "plan-promotion; checkout fix v1; release blog fixed; commit Close the hole; deploy prod; checkout main",
