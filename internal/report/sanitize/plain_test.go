@@ -70,7 +70,7 @@ func FuzzPlainLines(f *testing.F) {
 				t.Errorf("%q is not UTF-8", line)
 			}
 			if strings.ContainsFunc(line, func(r rune) bool {
-				return r != '\t' && r != joiner && r != nonJoiner && unicode.In(r, unicode.Cc, unicode.Cf)
+				return r != '\t' && r != '\u200d' && r != '\u200c' && unicode.In(r, unicode.Cc, unicode.Cf)
 			}) {
 				t.Errorf("%q holds a control character", line)
 			}
