@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"io"
 	"maps"
 	"net/url"
@@ -11,6 +12,11 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"unicode/utf16"
+	"unicode/utf8"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
+	"github.com/gitopsctr/gitopsctr/internal/base/visible"
 )
 
 // minSecret is the length in bytes of the shortest redacted value. Shorter ones would garble the log and could be guessed from it.
@@ -43,7 +49,8 @@ func NewMasker(values ...string) *Masker {
 	return m
 }
 
-// Add redacts the values and their SecretForms from now on. It works line by line, and skips lines of fewer than six bytes.
+// Add redacts the values, their SecretForms and their wrapped base64 from now on. It works line by line, and skips lines of fewer than six
+// bytes.
 func (m *Masker) Add(values ...string) {
 	if m == nil {
 		return
@@ -57,8 +64,10 @@ func (m *Masker) Add(values ...string) {
 	for _, value := range values {
 		for line := range strings.Lines(value) {
 			m.add(escapedForms(strings.TrimSpace(line)))
+			m.add([]string{visible.Text(line)})
 		}
 		m.add(SecretForms(value))
+		m.add(wrappedLines(value))
 	}
 	if len(m.secrets) > before {
 		m.redaction.Store(newRedaction(m.secrets))
@@ -78,28 +87,74 @@ func SecretForms(value string) []string {
 	if len(strings.TrimSpace(value)) < minSecret {
 		return nil
 	}
-	forms := append(escapedForms(value), base64.StdEncoding.EncodeToString([]byte(value)), base64.URLEncoding.EncodeToString([]byte(value)))
-	// Within a longer text, the encoding depends on the offset. The characters at both ends depend on the neighbours too.
+	encodings := []string{base64.StdEncoding.EncodeToString([]byte(value)), base64.URLEncoding.EncodeToString([]byte(value))}
 	for offset := range 3 {
-		encoded := base64.StdEncoding.EncodeToString(append(make([]byte, offset), value...))
-		forms = append(forms, encoded[(offset*8+5)/6:(offset+len(value))*8/6])
+		encodings = append(encodings, base64Within(value, offset))
+	}
+	forms := escapedForms(value)
+	for _, encoded := range encodings {
+		forms = lists.AppendNew(forms, encoded, escapeSlashes(encoded))
 	}
 	return forms
 }
 
+// base64Within returns the base64 of a value that starts at an offset of a longer text. It omits the characters at both ends that depend on
+// the neighbours.
+func base64Within(value string, offset int) string {
+	encoded := base64.StdEncoding.EncodeToString(append(make([]byte, offset), value...))
+	return encoded[(offset*8+5)/6 : (offset+len(value))*8/6]
+}
+
+// wrappedLines returns the lines of a value's base64 as openssl and base64 wrap it. They are no SecretForms, because a public value may
+// share a line with a secret.
+func wrappedLines(value string) (lines []string) {
+	for _, encoded := range []string{base64.StdEncoding.EncodeToString([]byte(value)), base64Within(value, 0)} {
+		for _, width := range []int{64, 76} {
+			if len(encoded) <= width {
+				continue
+			}
+			for line := range slices.Chunk([]byte(encoded), width) {
+				lines = append(lines, string(line))
+			}
+		}
+	}
+	return lines
+}
+
 // escapedForms returns a value as it is, and escaped for JSON, HCL and URLs.
 func escapedForms(value string) []string {
-	forms := []string{strings.TrimSpace(value), url.QueryEscape(value), url.PathEscape(value)}
+	forms := lists.AppendNew(nil, strings.TrimSpace(value), url.QueryEscape(value), url.PathEscape(value))
 	for _, escapeHTML := range []bool{false, true} {
 		var quoted strings.Builder
 		encoder := json.NewEncoder(&quoted)
 		encoder.SetEscapeHTML(escapeHTML)
 		_ = encoder.Encode(value) // a string always encodes
 		text := strings.TrimSuffix(quoted.String()[1:], "\"\n")
-		forms = append(forms, text, strings.NewReplacer("${", "$${", "%{", "%%{").Replace(text))
+		forms = lists.AppendNew(forms, strings.NewReplacer("${", "$${", "%{", "%%{").Replace(text))
+		for _, spelling := range []string{text, escapeNonASCII(text, `\u%04x`), escapeNonASCII(text, `\u%04X`)} {
+			forms = lists.AppendNew(forms, spelling, escapeSlashes(spelling))
+		}
 	}
 	return forms
 }
+
+// escapeNonASCII writes the characters beyond printable ASCII as UTF-16 code units in a format, as Python's JSON does.
+func escapeNonASCII(text, format string) string {
+	var escaped []byte
+	for _, r := range text {
+		if r <= '~' {
+			escaped = utf8.AppendRune(escaped, r)
+			continue
+		}
+		for _, unit := range utf16.AppendRune(nil, r) {
+			escaped = fmt.Appendf(escaped, format, unit)
+		}
+	}
+	return string(escaped)
+}
+
+// escapeSlashes writes slashes as PHP's JSON does.
+func escapeSlashes(text string) string { return strings.ReplaceAll(text, "/", `\/`) }
 
 func newRedaction(found map[string]bool) *redaction {
 	// Longest first: at one place the replacer takes the first that fits.
@@ -113,13 +168,27 @@ func newRedaction(found map[string]bool) *redaction {
 	return &redaction{replacer: strings.NewReplacer(pairs...), longest: len(secrets[0])}
 }
 
+// apply redacts a text. Colour codes may interrupt a secret, and pages remove them later. Such a text loses them now.
+func (r *redaction) apply(text string) string {
+	redacted := r.replacer.Replace(text)
+	plain := visible.Text(text)
+	if plain == text {
+		return redacted
+	}
+	redactedPlain := r.replacer.Replace(plain)
+	if hasInterruptedSecret := redactedPlain != plain && redactedPlain != visible.Text(redacted); hasInterruptedSecret {
+		return redactedPlain
+	}
+	return redacted
+}
+
 // String returns s with every secret replaced by "***".
 func (m *Masker) String(s string) string {
 	if m == nil {
 		return s
 	}
 	if h := m.redaction.Load(); h != nil {
-		return h.replacer.Replace(s)
+		return h.apply(s)
 	}
 	return s
 }

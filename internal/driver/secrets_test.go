@@ -90,3 +90,19 @@ func TestMaskerLearns(t *testing.T) {
 	var none *driver.Masker
 	none.Add("hunter22")
 }
+
+func TestColoursStayUnlessTheyInterruptASecret(t *testing.T) {
+	t.Parallel()
+	m := driver.NewMasker("hunter22", "zero\u200bwidth")
+	for text, want := range map[string]string{
+		"\x1b[31mred\x1b[m\r\n":              "\x1b[31mred\x1b[m\r\n",
+		"\x1b[31mhunter22\x1b[m":             "\x1b[31m***\x1b[m",
+		"a\r\x1b[31mhunter\x1b[m22\nb":       "a\r***\nb",
+		"\x1b]0;title\rhun\x1b[mter22":       "\r***",
+		"zero\u200bwidth and hun\x1b[mter22": "*** and ***",
+	} {
+		if got := m.String(text); got != want {
+			t.Errorf("%q: want %q, got %q", text, want, got)
+		}
+	}
+}

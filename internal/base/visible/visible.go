@@ -6,6 +6,24 @@ import (
 	"unicode"
 )
 
+// Text applies Line to each line of a text, and keeps the line feeds and carriage returns that end them.
+func Text(text string) string {
+	isUnusual := func(r rune) bool { return r > '~' || (r < ' ' && r != '\n' && r != '\t') }
+	if !strings.ContainsFunc(text, isUnusual) {
+		return text
+	}
+	var b strings.Builder
+	for {
+		end := strings.IndexAny(text, "\r\n")
+		if end < 0 {
+			return b.String() + Line(text)
+		}
+		b.WriteString(Line(text[:end]))
+		b.WriteByte(text[end])
+		text = text[end+1:]
+	}
+}
+
 // Line removes terminal escape sequences, invisible characters and control characters other than tabs. It keeps the invisible characters
 // that shape an emoji or a word.
 func Line(line string) string {
