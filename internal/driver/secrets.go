@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // SecretsFromEnv returns the secrets in an environment ("NAME=value"): the values of variables whose names suggest a secret, and
@@ -24,6 +25,30 @@ func SecretsFromEnv(parent []string) []string {
 		secrets = append(secrets, secretsInside(value)...)
 	}
 	return secrets
+}
+
+// passwordName matches the names of variables that hold a secret itself, rather than its name or a setting.
+var passwordName = lazyregexp.New(`(?i)(PASSWORD|PASSWD|PASSPHRASE|SECRET|TOKEN|_PASS|_PWD|(API|ACCESS|SECRET|PRIVATE)_KEY)$`)
+
+// NamesPassword reports whether a variable's name leaves little doubt that its value is a secret. It implies SuggestsSecret.
+func NamesPassword(name string) bool {
+	return passwordName.MatchString(name) && !strings.Contains(strings.ToUpper(name), "PUBLIC")
+}
+
+// URLPasswords returns the passwords of the URLs in a value, as written and decoded.
+func URLPasswords(value string) (passwords []string) {
+	for _, m := range userInfo.FindAllStringSubmatch(value, -1) {
+		_, password, _ := strings.Cut(m[1], ":")
+		passwords = append(passwords, withDecoded(password)...)
+	}
+	return passwords
+}
+
+// withDecoded returns a part of a URL and its decoded forms, except those that are too short to redact.
+func withDecoded(text string) []string {
+	inQuery, _ := url.QueryUnescape(text) // "" if it is malformed
+	inPath, _ := url.PathUnescape(text)
+	return slices.DeleteFunc(lists.AppendNew(nil, text, inQuery, inPath), func(form string) bool { return len(form) < minSecret })
 }
 
 // SuggestsSecret reports whether a variable's name suggests a secret.
@@ -78,26 +103,12 @@ const minToken = 16
 
 // secretsInside returns the secret parts of a value.
 func secretsInside(value string) []string {
-	var secrets []string
-	add := func(text string) {
-		if len(text) < minSecret {
-			return
-		}
-		secrets = append(secrets, text)
-		if decoded, err := url.QueryUnescape(text); err == nil && decoded != text && len(decoded) >= minSecret {
-			secrets = append(secrets, decoded)
-		}
-		if decoded, err := url.PathUnescape(text); err == nil && decoded != text && len(decoded) >= minSecret {
-			secrets = append(secrets, decoded)
-		}
-	}
+	secrets := URLPasswords(value)
+	add := func(text string) { secrets = append(secrets, withDecoded(text)...) }
 	for _, m := range userInfo.FindAllStringSubmatch(value, -1) {
-		user, password, hasColon := strings.Cut(m[1], ":")
-		if hasColon {
-			add(password)
-		}
+		user, password, _ := strings.Cut(m[1], ":")
 		noPassword := password == "" || password == "x-oauth-basic" //nolint:gosec // a placeholder that accompanies a token
-		if (!hasColon || noPassword) && len(user) >= minToken {
+		if noPassword && len(user) >= minToken {
 			add(user)
 		}
 	}

@@ -3,6 +3,7 @@ package driver
 import (
 	"context"
 	"io"
+	"io/fs"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
@@ -33,6 +34,8 @@ type Unit struct {
 
 	// Checkout holds the Unit's source files.
 	Checkout Checkout
+	// Commit, if set, returns the unmodified files of source.revision, or of the job's HEAD for a Unit without a source.
+	Commit func() (fs.FS, error)
 	// Previous holds the results of the Unit's earlier runs.
 	Previous Previous
 	// Mode says how this run differs from an ordinary deployment.
@@ -85,6 +88,9 @@ type Unit struct {
 	Unpublished func() []Neighbor
 	// Claim, if set, must be called before any change. It fails if another Unit has the same claim.
 	Claim func(Claim) error
+	// CheckOutputs, if set, refuses outputs that would commit a secret. The controller checks them after the call, so a driver needs it
+	// only to refuse its planned outputs before it changes anything.
+	CheckOutputs func(outputs *document.Node) error
 	// Journal records attempts to change the Unit; nil records nothing.
 	Journal Journal
 	// Reviewer receives the driver's plan, see Capabilities.ProposesChanges. It is nil if nothing records or checks plans.

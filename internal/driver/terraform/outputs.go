@@ -85,11 +85,34 @@ func (ob *observer) checkObservable(p *plans.Plan) error {
 		}
 		if p.Sensitive(name) && !slices.Contains(ob.allowed, name) {
 			return refuseOutput(i, name, "is sensitive, and observing it would commit its value in clear text",
-				fmt.Sprintf("remove it from terraform.observeOutputs, or allow it with the line %q in %s of %s; nothing was applied",
-					"# gitopsctr:observe-sensitive "+name, optInFile, ob.cli.spec.Source.Path))
+				fmt.Sprintf("remove it from terraform.observeOutputs and read it with fromOutput, or allow it with the line %q in %s of %s; "+
+					"nothing was applied", "# gitopsctr:observe-sensitive "+name, optInFile, ob.cli.spec.Source.Path))
 		}
 	}
 	return nil
+}
+
+// checkPlannedValues refuses a plan whose observed outputs have a secret. After the apply, a refusal would leave a database with a new
+// password, and its readers with the old one.
+func (ob *observer) checkPlannedValues(p *plans.Plan) error {
+	planned := observed{}
+	for _, name := range ob.names {
+		if value := p.PlannedOutput(name); value != nil {
+			planned[name] = observedOutput{value: value}
+		}
+	}
+	if err := ob.checkSecrets(planned.values(ob.names)); err != nil {
+		return fmt.Errorf("%w; nothing was applied", err)
+	}
+	return nil
+}
+
+// checkSecrets returns the controller's refusal of some outputs, or nil.
+func (ob *observer) checkSecrets(outputs *document.Node) error {
+	if ob.cli.unit.CheckOutputs == nil {
+		return nil
+	}
+	return ob.cli.unit.CheckOutputs(outputs)
 }
 
 // refusesDeclarations reports whether checkObservable refuses an output for its declaration, which no value changes.
@@ -236,14 +259,12 @@ func (ob *observer) selectObserved(found observed) (observed, error) {
 	return selected, nil
 }
 
-// warnOfSecret warns about an output that is not sensitive but contains a masked value.
+// warnOfSecret warns about an output that is not sensitive but contains a masked value, unless the controller refuses it.
 func (ob *observer) warnOfSecret(name string, value *document.Node) {
-	for _, text := range value.Texts() {
-		if ob.cli.options.Mask.String(text) != text {
-			ob.warned.add(fmt.Sprintf("The output %q holds a secret of this run, and observing it commits the value in clear text:\n"+
-				"Mark the output as sensitive, or remove it from terraform.observeOutputs.", name))
-			return
-		}
+	isMasked := func(text string) bool { return ob.cli.options.Mask.String(text) != text }
+	if slices.ContainsFunc(value.Texts(), isMasked) && ob.checkSecrets(document.NewMap().With(name, value)) == nil {
+		ob.warned.add(fmt.Sprintf("The output %q holds a secret of this run, and observing it commits the value in clear text:\n"+
+			"Mark the output as sensitive, or remove it from terraform.observeOutputs.", name))
 	}
 }
 

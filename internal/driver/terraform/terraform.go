@@ -180,6 +180,9 @@ func (s *session) reconcile(ctx context.Context) (deployment, error) {
 	if err := s.checkPlan(ctx, p); err != nil {
 		return deployment{}, err
 	}
+	if err := s.observer.checkPlannedValues(p); err != nil {
+		return deployment{}, err
+	}
 	if err := s.execute(ctx, p); err != nil {
 		return deployment{}, err
 	}

@@ -104,6 +104,9 @@ func (c *referenceChecker) producer(ref *expression.Reference) {
 	}
 	if unobserved, ok := errors.AsType[*resource.UnobservedOutputError](err); ok {
 		fix = fmt.Sprintf("correct the name, or add %q to observeOutputs in %s", unobserved.Output, producer.File)
+		if kind.OutputsInState {
+			fix = "if the output is sensitive, read it with fromOutput in secretEnv; otherwise " + fix
+		}
 	}
 	c.pointer(ref, err, fix)
 }

@@ -9,16 +9,19 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/visible"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// CheckOutputs refuses planned or applied outputs that contain a declared secret, because the Receipt would commit it to Git. The other
-// fields of a result come from the spec and need no check.
+// CheckOutputs refuses planned or applied outputs that contain a declared secret or a password of the job, because the Receipt would commit
+// it to Git. The other fields of a result come from the spec and need no check.
 //
-// A secret is accepted if the Unit's spec or last result has it already, or if its source allows recording it.
+// A secret is accepted if the Unit's spec or last result has it already, or if its source allows recording it. An undeclared one is also
+// accepted if a file of the Unit's commit has it.
 func (g *Guard) CheckOutputs(d driver.Driver, u driver.Unit, outputs *document.Node) error {
 	for _, s := range g.secretsOf(u) {
-		reveals := s.matcher()
+		inText := s.matcher()
+		reveals := func(text string) bool { return inText(text) || inText(visible.Text(text)) }
 		for _, output := range document.As[document.Table[*document.Node]](outputs) {
 			if !anyText(output.Value, reveals) {
 				continue
@@ -33,23 +36,31 @@ func (g *Guard) CheckOutputs(d driver.Driver, u driver.Unit, outputs *document.N
 			if err != nil {
 				return err
 			}
-			if !slices.ContainsFunc(allowed, reveals) {
-				return refusal(d, output.Name, s.source)
+			if slices.ContainsFunc(allowed, reveals) || (s.undeclared && inCommit(u, inText)) {
+				break // the secret is accepted in all outputs
 			}
+			return refusal(d, output.Name, s)
 		}
 	}
 	return nil
 }
 
-func refusal(d driver.Driver, output, source string) error {
+func refusal(d driver.Driver, output string, s secret) error {
 	remedy := "remove the secret from the output or the output from observeOutputs"
+	if _, hasState := d.(driver.OutputReader); hasState {
+		remedy += " (fromOutput reads it without a record)"
+	}
 	if _, canAllow := d.(driver.SecretLister); canAllow {
 		remedy += ", or allow committing it with the comment # gitopsctr:observe-sensitive " + output
 	}
-	return fmt.Errorf("the output %q contains the value of %s, which is a declared secret, so it cannot be recorded; %s", output, source, remedy)
+	if s.undeclared {
+		remedy += "; if the value is public, set it in the Unit's env"
+	}
+	return fmt.Errorf("the output %q contains %s, which is a secret, so it cannot be recorded; %s", output, s.source, remedy)
 }
 
-// secretsOf returns the secrets that can reach a Unit's tools: the declared variables of the job, and the values that it has read.
+// secretsOf returns the secrets that can reach a Unit's tools: the declared variables of the job, the values that it has read, and the
+// job's passwords.
 func (g *Guard) secretsOf(u driver.Unit) (all []secret) {
 	g.Declare(u.Kind, u.Spec)
 	uses := resource.SecretsOf(u.Kind, u.Spec)
@@ -57,9 +68,9 @@ func (g *Guard) secretsOf(u driver.Unit) (all []secret) {
 	defer g.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(g.values)) {
 		own := slices.ContainsFunc(uses, func(use resource.SecretUse) bool { return use.Variable == name })
-		all = append(all, secret{source: name, value: g.values[name], whole: own})
+		all = append(all, secret{source: "the value of " + name, value: g.values[name], whole: own})
 	}
-	return append(all, g.read[ownerOf(u)]...)
+	return slices.Concat(all, g.read[ownerOf(u)], g.passwords)
 }
 
 // matcher returns the test for text that reveals a secret. A short value occurs in other text by chance, so it counts only as a

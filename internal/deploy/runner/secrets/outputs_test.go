@@ -1,7 +1,11 @@
 package secrets
 
 import (
+	"encoding/base64"
+	"io/fs"
+	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -45,6 +49,48 @@ func TestCheckOutputs(t *testing.T) {
 			Spec: node(`secretEnv: {A: OWN}, terraform: {observeOutputs: [x], variables: {` + tc.variables + `}}`)}
 		if err := g.CheckOutputs(drivertest.Stub{}, u, node(tc.outputs)); (err != nil) != tc.refused {
 			t.Errorf("%s: want refused %t, got %v", tc.name, tc.refused, err)
+		}
+	}
+}
+
+func TestCheckOutputsKnowsTheJobsPasswords(t *testing.T) {
+	t.Parallel()
+	key := strings.Repeat("header of a key ", 4) + "private"
+	sharedLine := base64.StdEncoding.EncodeToString([]byte(strings.Repeat("header of a key ", 4) + "public"))[:76]
+	type row struct {
+		name, variable, output, spec, previous, file string
+		refused                                      bool
+	}
+	rows := []row{
+		{name: "in a URL", variable: "DATABASE=postgres://app:hunter%2F2@db", output: "hunter/2", refused: true},
+		{name: "in a public URL", variable: "PUBLIC_URL=https://app:hunter2@web", output: "hunter2", refused: true},
+		{name: "the rest of a URL", variable: "DATABASE=postgres://application:hunter2@database", output: "application@database"},
+		{name: "the tag of an image", variable: "IMAGE=web:1.20.3@sha256:0a", output: "1.20.3"},
+		{name: "with colours", variable: "DB_PASS=hunter2", output: "hun\x1b[1mter2", refused: true},
+		{name: "short", variable: "DB_PASS=5432", output: "5432"},
+		{name: "a line of wrapped base64", variable: "TLS_PRIVATE_KEY=" + key, output: sharedLine},
+		{name: "in the spec", variable: "DB_PASS=hunter2", output: "hunter2", spec: "hunter2"},
+		{name: "already recorded", variable: "DB_PASS=hunter2", output: "hunter2", previous: "u:hunter2@db"},
+		{name: "rotated", variable: "DB_PASS=hunter3", output: "hunter3", previous: "hunter2", file: "hunter2", refused: true},
+		{name: "in a file", variable: "DB_PASS=hunter2", output: "hunter2", file: "DB_PASS: hunter2"},
+		{name: "declared and in a file", variable: "DECLARED_PASS=hunter2", output: "hunter2", file: "hunter2", refused: true},
+	}
+	for _, name := range strings.Fields("PGPASSWORD TF_VAR_db_password LDAP_PASSWD GPG_PASSPHRASE CLIENT_SECRET npm_token DB_PASS MYSQL_PWD " +
+		"DD_API_KEY AWS_SECRET_ACCESS_KEY SECRET_KEY SSH_PRIVATE_KEY") {
+		rows = append(rows, row{name: name, variable: name + "=hunter2", output: "u:hunter2@db", refused: true})
+	}
+	for _, name := range strings.Fields("NEXT_PUBLIC_MAP_TOKEN TF_VAR_public_api_key AWS_ACCESS_KEY_ID DB_SECRET_NAME PARTITION_KEY PWD OLDPWD BYPASS") {
+		rows = append(rows, row{name: name, variable: name + "=hunter2", output: "hunter2"})
+	}
+	mapping := func(key, value string) *document.Node { return document.NewMap().With(key, document.NewString(value)) }
+	for _, r := range rows {
+		u := driver.Unit{Kind: "Command", Previous: driver.Previous{Result: mapping("x", r.previous)},
+			Spec: document.NewMap().With("env", mapping("A", r.spec)).With("secretEnv", mapping("B", "DECLARED_PASS")).
+				With("observeOutputs", document.NewStrings([]string{"x"})),
+			Commit: func() (fs.FS, error) { return fstest.MapFS{"a/b": {Data: []byte(r.file)}, "c": {}}, nil }}
+		err := NewGuard([]string{r.variable}, nil, nil, nil).CheckOutputs(drivertest.Stub{}, u, mapping("x", r.output))
+		if (err != nil) != r.refused {
+			t.Errorf("%s: want refused %t, got %v", r.name, r.refused, err)
 		}
 	}
 }

@@ -25,6 +25,8 @@ type Guard struct {
 	mask    *driver.Masker
 	drivers driver.Registry
 	store   *gitstate.Store
+	// passwords are the secrets among the job's variables that need no declaration.
+	passwords []secret
 
 	mu sync.Mutex
 	// values holds the declared variables of the job by name.
@@ -40,15 +42,17 @@ type Guard struct {
 // NewGuard returns a Guard that reads secrets from the job's environment and adds them to mask.
 func NewGuard(job []string, mask *driver.Masker, drivers driver.Registry, store *gitstate.Store) *Guard {
 	return &Guard{job: job, mask: mask, drivers: drivers, store: store, receipts: map[string]bool{}, values: map[string]string{},
-		read: map[string][]secret{}}
+		read: map[string][]secret{}, passwords: passwordsIn(job)}
 }
 
 // A secret is one value that must not be recorded.
 type secret struct {
-	// source names it in messages.
+	// source names it in messages: "the value of DB_PASSWORD".
 	source, value string
 	// whole reports that the Unit asked for exactly this value, so that it counts even if it is short.
 	whole bool
+	// undeclared reports that only the name or the URL of a job variable marks it as a secret. It may be public, as "postgres" is.
+	undeclared bool
 }
 
 // Declare registers the job variables that an authored or desired spec uses as secrets. Unset variables are skipped.
@@ -74,7 +78,8 @@ func (g *Guard) protect(owner, source string, value *document.Node, parts []stri
 	}
 	g.mask.Add(parts...)
 	for _, part := range parts {
-		g.read[owner] = append(g.read[owner], secret{source: source, value: part, whole: part != "" && value != nil && part == value.Text})
+		whole := part != "" && value != nil && part == value.Text
+		g.read[owner] = append(g.read[owner], secret{source: "the value of " + source, value: part, whole: whole})
 	}
 }
 
