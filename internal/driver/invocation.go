@@ -13,6 +13,8 @@ type Invocation struct {
 	Args           []string
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
+	// Verbatim is Stdout without the escaping of workflow commands, for a value that a script reads. It may be nil.
+	Verbatim io.Writer
 	// Interactive reports that Stdin is a terminal.
 	Interactive bool
 	// Terminal reports that an operator reads the output on a terminal. It is then not redacted, so that prompts work.

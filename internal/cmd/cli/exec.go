@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 func newExec(o *globalOptions) *cobra.Command {
@@ -26,8 +27,9 @@ that needs state recovery, which stays blocked.
 The checkout is temporary, so give files as absolute paths. Nothing is written
 back: run "init -upgrade", "providers lock" and "fmt" in your clone instead.
 
-Output is redacted unless it goes to a terminal or comes from "state pull". The
-subcommands apply and destroy are refused: use reconcile and delete.`,
+Output is redacted unless it goes to a terminal, or comes from "state pull",
+"output -raw NAME" or "output -json NAME". The subcommands apply and destroy are
+refused: use reconcile and delete.`,
 		Example: `  gitopsctr exec -e dev app -- state list
   gitopsctr exec -e dev app -- import terraform_data.cache cache-1
   gitopsctr exec -e dev app -- state mv terraform_data.cache terraform_data.old`,
@@ -45,6 +47,7 @@ subcommands apply and destroy are refused: use reconcile and delete.`,
 			r.Args = args[1:]
 			r.Stdin = o.io.In
 			r.Stdout = o.io.Out
+			r.Verbatim = sanitize.Raw(o.io.Out)
 			r.Stderr = o.io.Err
 			stdin, isFile := o.io.In.(*os.File)
 			r.Interactive = isFile && term.IsTerminal(int(stdin.Fd()))

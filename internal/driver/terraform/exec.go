@@ -1,6 +1,7 @@
 package terraform
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -69,9 +70,25 @@ func (s *session) runTool(ctx context.Context, in driver.Invocation) error {
 	if !in.RawStdout && !in.Terminal && command != "force-unlock" {
 		s.cli.maskStateSecrets(ctx)
 	}
+	if printsOneOutput(in.Args) { // a script would take the stars for the value
+		in.Stdout, in.RawStdout = cmp.Or(in.Verbatim, in.Stdout), true
+	}
 	st := step{name: command, args: slices.Concat(args[:nested], s.cli.extra.other, s.cli.variableFlags(command, args[:nested]...), args[nested:]), effects: true}
 	before := recoveryFiles(s.cli.dir)
 	return s.cli.saveRecoveryFiles(st, before, s.cli.command(st).Invoke(ctx, in))
+}
+
+// printsOneOutput reports whether the arguments of a tool ask for one output by name, in a format for scripts.
+func printsOneOutput(args []string) bool {
+	isFlag := func(arg string, names ...string) bool {
+		return strings.HasPrefix(arg, "-") && slices.Contains(names, strings.TrimSuffix(strings.TrimLeft(arg, "-"), "=true"))
+	}
+	if args[0] != "output" || !slices.ContainsFunc(args, func(arg string) bool { return isFlag(arg, "raw", "json") }) {
+		return false
+	}
+	name := args[len(args)-1] // the tool takes an empty one for all outputs
+	isValueOfFlag := isFlag(args[len(args)-2], "state", "var", "var-file")
+	return name != "" && !strings.HasPrefix(name, "-") && !isValueOfFlag
 }
 
 // lockFileWarning returns a warning if the arguments of a tool are meant to change the lock file of a Unit's module, or "". Its command

@@ -31,3 +31,27 @@ func TestExecWarnsOfALostLockFile(t *testing.T) {
 		}
 	}
 }
+
+func TestExecRevealsOnlyOneNamedOutput(t *testing.T) {
+	t.Parallel()
+	for args, want := range map[string]bool{
+		"output -raw password":                  true,
+		"output --json -no-color password":      true,
+		"output -json=true -state old password": true,
+		"output -raw state":                     true,
+		"output":                                false,
+		"output password":                       false,
+		"output json password":                  false,
+		"output -json":                          false,
+		"output -json ":                         false,
+		"output -json -no-color":                false,
+		"output -json -state old":               false,
+		"output -json -var-file a.tfvars":       false,
+		"output -raw=false password":            false,
+		"show -json plan":                       false,
+	} {
+		if got := printsOneOutput(strings.Split(args, " ")); got != want {
+			t.Errorf("%q: want %t, got %t", args, want, got)
+		}
+	}
+}
