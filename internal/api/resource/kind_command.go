@@ -43,7 +43,8 @@ func commandSpec(source, inputs *shape.Shape, tail ...shape.Field) *shape.Shape 
 	return unitSpec("Shell commands that run when their files or inputs change.", append([]shape.Field{
 		specSchemaField,
 		shape.Optional("source", source, "The files of the commands. Without it they run in an empty directory."),
-		shape.Optional("inputs", inputs, "Environment variables of the commands. Values other than strings are passed as JSON."),
+		shape.Optional("inputs", inputs,
+			"Environment variables of the commands. Null is passed as the empty string, and other values that are not strings as JSON."),
 		shape.Required("commands", shape.Object("Scripts for sh -e.",
 			shape.Required("apply", script, "Deploys the Unit. It may write a JSON object to the file $GITOPSCTR_OUTPUTS."),
 			shape.Omitted("plan", script, "Previews apply without side effects. Exits with 0 for no changes and 2 for changes."),

@@ -39,14 +39,14 @@ func fixture(t *testing.T, spec, name, script string) (*Driver, driver.Unit) {
 
 func TestInputsArriveAsText(t *testing.T) {
 	t.Parallel()
-	d, u := fixture(t, `inputs: {TEXT: "a $(b) 'c' \"d\"\n*", EMPTY: "", NUMBER: 12345678901234567890, FLAG: true, NONE: null, MAP: {a: [1, x]}}`,
+	d, u := fixture(t, `inputs: {TEXT: "a $(b) 'c' \"d\"\n*", EMPTY: "", NUMBER: 12345678901234567890, FLAG: true, NONE: null, MAP: {a: [1, null]}}`,
 		"apply", `printf '[%s]' "$TEXT" "$EMPTY" "$NUMBER" "$FLAG" "$NONE" "$MAP" "$GITOPSCTR_ENVIRONMENT" "$GITOPSCTR_UNIT" "$(cat "$GITOPSCTR_PREVIOUS_OUTPUTS")"`)
 	u.Previous.Result = decode(t, "outputs: {id: 7}")
 	got, err := d.Reconcile(t.Context(), u)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "[a $(b) 'c' \"d\"\n*][][12345678901234567890][true][null][{\"a\":[1,\"x\"]}][dev][shop/migrate][{\"id\":7}]\n"
+	want := "[a $(b) 'c' \"d\"\n*][][12345678901234567890][true][][{\"a\":[1,null]}][dev][shop/migrate][{\"id\":7}]\n"
 	if diff := cmp.Diff(want, got.Text); diff != "" {
 		t.Errorf("variables (-want +got):\n%s", diff)
 	}

@@ -69,13 +69,16 @@ func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error
 	return r, nil
 }
 
-// variables returns the inputs as environment variables. A string is passed as it is, and any other value as JSON.
+// variables returns the inputs as environment variables. A string is passed as it is, null as the empty string, and any other value as JSON.
 func (s spec) variables() (variables driver.Overrides, err error) {
 	if problems := s.validate(); len(problems) > 0 {
 		return nil, problems[0]
 	}
 	for _, input := range s.Inputs {
-		value := input.Value.TextOrJSON()
+		value := ""
+		if !input.Value.IsNull() {
+			value = input.Value.TextOrJSON()
+		}
 		entry := input.Name + "=" + value
 		if strings.ContainsRune(value, 0) {
 			return nil, driver.Invalid(inputPointer(input.Name), "contains a NUL character, which an environment variable cannot hold",
