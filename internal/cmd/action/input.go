@@ -111,6 +111,23 @@ func (p *parser) names(name, value string) []string {
 	return names
 }
 
+// isBoolean reports whether an input takes "true" and "false".
+func isBoolean(in params.Option) bool {
+	return in.Default == "false" || in.Default == "true" || in.Name == "authored"
+}
+
+// withLowerCaseBooleans returns a lookup of variables in which the boolean inputs are in lower case. GitHub's toolkit accepts True and
+// FALSE, so repository variables may have them.
+func withLowerCaseBooleans(getenv func(string) string) func(string) string {
+	return func(variable string) string {
+		name, isInput := strings.CutPrefix(variable, inputPrefix)
+		if isInput && isBoolean(params.Named(strings.ToLower(name))) {
+			return strings.ToLower(getenv(variable))
+		}
+		return getenv(variable)
+	}
+}
+
 // boolean reports whether an input is "true". It records an error for any value other than "true", "false" and "".
 func (p *parser) boolean(name string) bool {
 	value := p.get(name)

@@ -46,7 +46,7 @@ func misspelt(environ []string, operations []params.Operation, input params.Valu
 		if meant != "" && !isPassedOn(value, params.Named(meant), input) {
 			return &params.InputError{Input: name, Problem: "does not exist", Fix: wording.Suggestion(meant) + " " + ifVariable}
 		}
-		if advice := params.AdviceForFlag(hyphenated, operations, input); advice != "" && value != "false" {
+		if advice := params.AdviceForFlag(hyphenated, operations, input); advice != "" && !strings.EqualFold(value, "false") {
 			return &params.InputError{Input: name, Problem: "is a flag of the CLI, and no input of the Action", Fix: advice + ". " + ifVariable}
 		}
 	}
@@ -56,6 +56,9 @@ func misspelt(environ []string, operations []params.Operation, input params.Valu
 // isPassedOn reports whether a step sets the right input beside the value of a misspelt one. The runner fills in the defaults, so a default
 // counts only if it equals that value.
 func isPassedOn(value string, right params.Option, input params.Values) bool {
+	if isBoolean(right) {
+		value = strings.ToLower(value)
+	}
 	return right.IsSetTo(input(right.Name)) || input(right.Name) == value
 }
 

@@ -18,7 +18,7 @@ func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 		p.boolean(name)
 	}
 	for _, in := range params.Inputs {
-		if in.Default == "false" || in.Default == "true" || in.Name == "authored" {
+		if isBoolean(in) {
 			p.boolean(in.Name)
 		}
 	}

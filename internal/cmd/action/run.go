@@ -52,7 +52,7 @@ type Process struct {
 
 // Run executes a step and returns its exit code: 1 for a failure or an outcome in fail-on, and 2 for a wrong input.
 func Run(ctx context.Context, p Process, ops Operations) int {
-	gh := githubactions.New(githubactions.WithGetenv(p.Getenv), githubactions.WithWriter(errorlessWriter{p.Stdout}))
+	gh := githubactions.New(githubactions.WithGetenv(withLowerCaseBooleans(p.Getenv)), githubactions.WithWriter(errorlessWriter{p.Stdout}))
 	s := &step{gh: gh, log: newJobLog(gh, errorlessWriter{p.Stdout}), process: p}
 	if s.process.Pause == nil {
 		s.process.Pause = pause.For
