@@ -1,6 +1,7 @@
 package terraform
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
@@ -80,6 +81,9 @@ func (a *analyzer) checkModule(out *driver.Analysis) {
 	module := a.module(a.dir)
 	runnable := len(out.Errors) == 0 && unit.checkBackend() == nil
 	out.Errors = append(out.Errors, unit.validate(a.subject.Tree, a.dir, a.spec.Prepare == nil)...) // prepare may generate files
+	if tooDeep := cmp.Or(module.TooDeep, config.DeepVarFile(a.subject.Tree, a.dir, unit.VarFiles)); tooDeep != nil {
+		out.Errors = append(out.Errors, nestingError(a.dir, tooDeep))
+	}
 	if module.SyntaxError != "" {
 		out.Broken = &driver.Error{Op: "read the root module", Pointer: "/source/path",
 			Detail: path.Join(a.dir, module.SyntaxError), Fix: "Terraform cannot read it; correct the file"}
@@ -102,6 +106,11 @@ func (a *analyzer) checkModule(out *driver.Analysis) {
 			out.Claim = st.Claim(a.subject)
 		}
 	}
+}
+
+// nestingError refuses a file that is nested too deeply. Its name is relative to dir.
+func nestingError(dir string, tooDeep *config.NestingError) *driver.Error {
+	return driver.Invalid("/source/path", path.Join(dir, tooDeep.Error()), "flatten the value")
 }
 
 // declaresString reports whether the root module expects a string at a pointer into the spec. For example, it returns true for

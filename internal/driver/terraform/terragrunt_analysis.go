@@ -62,6 +62,9 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 		}
 	}
 	unit := t.read(t.dir, t.own, t.env)
+	if tooDeep := t.reader.TooDeep; tooDeep != nil { // Terragrunt may still read it, and its inputs would be unknown
+		out.Errors = append(out.Errors, nestingError(".", tooDeep))
+	}
 	out.Warnings = a.versionFileWarnings(cmp.Or(configuredTool(a.driver.options.Env, unit.Binary), string(tools.OpenTofu)))
 	out.ExternalInputs = func() []driver.Part { return t.externalInputs(unit) }
 	out.SoughtInputs = func() []string { return t.soughtInputs(unit) }

@@ -105,7 +105,7 @@ func ReadVarFileBlock(tree fs.FS, name string) Block {
 	data, _ := fs.ReadFile(tree, name) // a missing file sets nothing
 	var code hclsyntax.Node = nativeBody(tree, name)
 	if strings.HasSuffix(name, ".json") { // a JSON object is also an expression
-		if object, diagnostics := hclsyntax.ParseExpression(data, name, hcl.InitialPos); !diagnostics.HasErrors() {
+		if object, diagnostics := nativeExpression.Parse(data, name, hcl.InitialPos); !diagnostics.HasErrors() {
 			code = object
 		}
 	}

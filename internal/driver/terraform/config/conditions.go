@@ -9,7 +9,7 @@ import (
 // ErrorMessageAt returns the error_message of the condition on a line of a file, or "". A message that is not constant is returned as its
 // expression, so the result has no value that the file lacks.
 func ErrorMessageAt(content []byte, line int) string {
-	file, _ := hclsyntax.ParseConfig(content, "", hcl.InitialPos) // a file in JSON syntax has no blocks
+	file, _ := NativeFile.Parse(content, "", hcl.InitialPos) // a file in JSON syntax has no blocks
 	body, _ := file.Body.(*hclsyntax.Body)
 	message := errorMessageIn(body, line)
 	if message == nil {

@@ -53,6 +53,8 @@ type Module struct {
 	ProgramUses []driver.ProgramUse
 	// SyntaxError is the first syntax error, with file and line, or "".
 	SyntaxError string
+	// TooDeep is set if a file is nested too deeply to be read. The name in it is relative to the module.
+	TooDeep *NestingError
 	// Backend is the backend or cloud block, or nil. It is reliable only if the module is Complete.
 	Backend *Backend
 

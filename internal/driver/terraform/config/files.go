@@ -9,7 +9,6 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
-	hcljson "github.com/hashicorp/hcl/v2/json"
 )
 
 // A moduleFile is a file of a module directory.
@@ -73,9 +72,9 @@ func IsModuleFile(name string) bool { return IsNativeFile(strings.TrimSuffix(nam
 // parse parses a file in native or JSON syntax, depending on its name. The result is not nil even if there are errors.
 func parse(name string, data []byte) (*hcl.File, hcl.Diagnostics) {
 	if strings.HasSuffix(name, ".json") {
-		return hcljson.Parse(data, name)
+		return jsonFile.Parse(data, name, hcl.InitialPos)
 	}
-	return hclsyntax.ParseConfig(data, name, hcl.InitialPos)
+	return NativeFile.Parse(data, name, hcl.InitialPos)
 }
 
 func parseFile(tree fs.FS, name string) (hcl.Body, error) {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsimple"
-	"github.com/hashicorp/hcl/v2/hclwrite"
 	"github.com/zclconf/go-cty/cty"
 )
 
@@ -43,7 +42,7 @@ func LockFileWithHash(path, hash string, addresses []string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	file, diagnostics := hclwrite.ParseConfig(data, path, hcl.InitialPos)
+	file, diagnostics := editableFile.Parse(data, path, hcl.InitialPos)
 	if diagnostics.HasErrors() {
 		return "", diagnostics
 	}

@@ -20,7 +20,9 @@ func (m *Module) addFile(f moduleFile, data []byte) {
 	}()
 	file, diagnostics := parse(name, data)
 	for _, d := range diagnostics {
-		if m.SyntaxError == "" && d.Severity == hcl.DiagError && d.Subject != nil {
+		if tooDeep, ok := d.Extra.(*NestingError); ok {
+			m.TooDeep = tooDeep
+		} else if m.SyntaxError == "" && d.Severity == hcl.DiagError && d.Subject != nil {
 			m.SyntaxError = fmt.Sprintf("%s line %d: %s", name, d.Subject.Start.Line, d.Summary)
 		}
 	}

@@ -72,7 +72,7 @@ func TerragruntProgramUses(tree fs.FS, file string) []driver.ProgramUse {
 				uses = append(uses, driver.ProgramUse{File: file, Line: n.Range().Start.Line, Cause: "run_cmd"})
 			}
 		case *hclsyntax.TemplateExpr:
-			generated, _ := hclsyntax.ParseConfig([]byte(withPlaceholders(n)), file, n.Range().Start) // most strings are not code
+			generated, _ := NativeFile.Parse([]byte(withPlaceholders(n)), file, n.Range().Start) // most strings are not code
 			for _, use := range programUses(file, generated.Body) {
 				use.Line = n.Range().Start.Line
 				uses = append(uses, use)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/ext/typeexpr"
-	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/zclconf/go-cty/cty"
 	"github.com/zclconf/go-cty/cty/convert"
 
@@ -84,7 +83,7 @@ func (g *generator) variable(v Variable, n *document.Node) (string, error) {
 
 // constraint returns the variable's type and the defaults of its optional attributes. A missing or invalid type counts as any.
 func (v Variable) constraint() (cty.Type, *typeexpr.Defaults) {
-	parsed, diagnostics := hclsyntax.ParseExpression([]byte(v.Type), "", hcl.InitialPos)
+	parsed, diagnostics := nativeExpression.Parse([]byte(v.Type), "", hcl.InitialPos)
 	if diagnostics.HasErrors() {
 		return cty.DynamicPseudoType, nil
 	}

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/hashicorp/hcl/v2"
-	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/zclconf/go-cty/cty"
 	"github.com/zclconf/go-cty/cty/convert"
 	ctyjson "github.com/zclconf/go-cty/cty/json"
@@ -82,7 +81,7 @@ func (v Variable) Parse(text string) *document.Node {
 			return nil
 		}
 	} else {
-		e, diagnostics := hclsyntax.ParseExpression([]byte(text), "value", hcl.InitialPos)
+		e, diagnostics := nativeExpression.Parse([]byte(text), "value", hcl.InitialPos)
 		if diagnostics.HasErrors() {
 			return nil
 		}

@@ -2,6 +2,7 @@ package terragrunt
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"path"
@@ -12,6 +13,8 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/zclconf/go-cty/cty"
 	"github.com/zclconf/go-cty/cty/function"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // An evaluation is one pass over the configuration of a unit: its terragrunt.hcl, the files that this includes, and those that it reads
@@ -83,6 +86,9 @@ func (r *Reader) parse(name string) parsed {
 		return parsed{err: fmt.Errorf("%s: no such file in the repository", name)}
 	}
 	r.syntax[name] = parseText(name, data)
+	if tooDeep, ok := errors.AsType[*config.NestingError](r.syntax[name].err); ok {
+		r.TooDeep = tooDeep
+	}
 	return r.syntax[name]
 }
 
@@ -92,10 +98,13 @@ func parseText(name string, data []byte) (p parsed) {
 		p.body, diagnostics = parseJSON(name, data)
 	} else {
 		var syntax *hcl.File
-		syntax, diagnostics = hclsyntax.ParseConfig(data, name, hcl.InitialPos)
+		syntax, diagnostics = config.NativeFile.Parse(data, name, hcl.InitialPos)
 		p.body, _ = syntax.Body.(*hclsyntax.Body)
 	}
 	if diagnostics.HasErrors() {
+		if tooDeep, ok := diagnostics[0].Extra.(*config.NestingError); ok {
+			return parsed{err: tooDeep}
+		}
 		return parsed{err: fmt.Errorf("%s line %d: %s", name, diagnostics[0].Subject.Start.Line, diagnostics[0].Summary)}
 	}
 	_ = hclsyntax.VisitAll(p.body, func(n hclsyntax.Node) hcl.Diagnostics { // the visitor returns no diagnostics

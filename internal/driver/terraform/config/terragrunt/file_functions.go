@@ -7,7 +7,6 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 	"github.com/hashicorp/hcl/v2"
-	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/zclconf/go-cty/cty"
 	"github.com/zclconf/go-cty/cty/function/stdlib"
 
@@ -65,7 +64,7 @@ func (r *Reader) contents(file dataFile) (cty.Value, error) {
 
 // render evaluates the template of templatefile. The result is unknown if that fails.
 func render(template []byte, variables cty.Value) cty.Value {
-	expression, diagnostics := hclsyntax.ParseTemplate(template, "template", hcl.InitialPos)
+	expression, diagnostics := config.Template.Parse(template, "template", hcl.InitialPos)
 	if diagnostics.HasErrors() {
 		return cty.DynamicVal
 	}

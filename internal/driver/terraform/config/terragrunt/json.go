@@ -5,14 +5,15 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
-	"github.com/hashicorp/hcl/v2/json"
 	"github.com/zclconf/go-cty/cty"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // parseJSON converts a configuration in JSON syntax to native syntax. It makes blocks only of the members that the evaluation looks
 // for as blocks. The others become attributes, which yield the same values.
 func parseJSON(name string, data []byte) (*hclsyntax.Body, hcl.Diagnostics) {
-	root, diagnostics := json.ParseExpression(data, name)
+	root, diagnostics := config.JSONExpression.Parse(data, name, hcl.InitialPos)
 	if diagnostics.HasErrors() {
 		return nil, diagnostics
 	}
@@ -80,7 +81,7 @@ func native(expression hcl.Expression) hclsyntax.Expression {
 	}
 	value, _ := expression.Value(nil) // a literal
 	if value.Type() == cty.String {
-		template, diagnostics := hclsyntax.ParseTemplate([]byte(value.AsString()), expression.Range().Filename, expression.Range().Start)
+		template, diagnostics := config.Template.Parse([]byte(value.AsString()), expression.Range().Filename, expression.Range().Start)
 		if !diagnostics.HasErrors() {
 			return template
 		}

@@ -110,6 +110,8 @@ func (u *Unit) ModuleName() string {
 
 // A Reader reads the units of one tree, and parses each file once, so the tree must not change. It is not safe for concurrent use.
 type Reader struct {
+	// TooDeep is set once a configuration file was nested too deeply to be read.
+	TooDeep *config.NestingError
 	// base is the repository, and tree is the repository with the generated directories of mounts.
 	tree, base config.Tree
 	mounts     mounts
