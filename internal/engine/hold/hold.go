@@ -58,6 +58,9 @@ func (op *Operation) Hold(ctx context.Context, r Request) (operation.Outcome, er
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	if _, err := operation.Reason(r.Reason, op.Runner.Masker.String); err != nil { // the view has added the secrets of secretEnv
+		return operation.Outcome{}, err
+	}
 	units, err := workset.Named(view, r.Units, r.Stacks)
 	if err != nil {
 		return operation.Outcome{}, err

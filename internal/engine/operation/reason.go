@@ -12,7 +12,8 @@ import (
 const maxReason = 1000
 
 // Reason checks the reason that a user gives for a rollback or a hold, and folds it into one line so that it cannot forge a commit
-// trailer (docs/spec/promotion-git-action.md, section 4.1). redact removes the secrets of the run from a text.
+// trailer (docs/spec/promotion-git-action.md, section 4.1). redact removes the secrets of the run from a text. It knows those
+// of secretEnv only once the environment has been read, so callers check again then.
 func Reason(reason string, redact func(string) string) (string, error) {
 	if !utf8.ValidString(reason) {
 		return "", errors.New("the reason is not valid UTF-8 text; write it again")
@@ -29,7 +30,7 @@ func Reason(reason string, redact func(string) string) (string, error) {
 		return "", errors.New("the reason is blank; give a reason to record in the commit")
 	case n > maxReason:
 		return "", fmt.Errorf("the reason has %d characters, and the limit is %d; put the details elsewhere and refer to them", n, maxReason)
-	case redact(folded) != folded:
+	case redact(reason) != reason || redact(folded) != folded: // folding breaks the colour codes that may interrupt a secret
 		return "", &UsageError{Message: "the reason contains a secret of this run, and the commit would record it for ever; write it without"}
 	}
 	return folded, nil

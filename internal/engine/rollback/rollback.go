@@ -82,12 +82,15 @@ func (op *Operation) Rollback(ctx context.Context, r Request) (operation.Outcome
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	r.Reason = reason
 	view, err := op.Report.StartChange(ctx, op.Environments,
 		operation.Change{Target: r.Target, Operation: report.OpRollback, Candidate: "rollback", Dry: r.previews()})
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	if _, err := operation.Reason(r.Reason, op.Runner.Masker.String); err != nil { // the view has added the secrets of secretEnv
+		return operation.Outcome{}, err
+	}
+	r.Reason = reason
 	op.Report.Refs(view)
 	run := operation.NewRun(report.OpRollback, view)
 	target, err := op.resolveTarget(ctx, view, r)
