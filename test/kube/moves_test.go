@@ -223,6 +223,20 @@ func TestAutoscalerThatAnotherUnitRenames(t *testing.T) {
 	})
 }
 
+func TestBlockedDeletionOfAnAutoscalerKeepsTheReplicas(t *testing.T) {
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		s.setDB(autoscaler)
+		s.deploy(web("one", "replicas: 1", ""))
+		s.scale("kube-controller-manager", 12)
+		s.guardDeletions("approve")
+		s.setDB("")
+		s.contains(s.converge(1), "blocked")
+		s.set(web("two", "replicas: 1", ""), noWait)
+		s.converge(1)
+		s.wantWeb("two", 12)
+	})
+}
+
 func TestAccountThatIsRemovedInAMove(t *testing.T) {
 	forEachKind(t, func(_ *testing.T, s *subject) {
 		s.deploy(configMap("app", "") + webAs("one", "serviceAccountName: shop"))

@@ -1,11 +1,6 @@
 package helm
 
-import (
-	"context"
-	"testing"
-
-	"github.com/gitopsctr/gitopsctr/internal/driver"
-)
+import "testing"
 
 func TestPlanOfAMove(t *testing.T) {
 	first := deployed(bOne, "")
@@ -16,12 +11,6 @@ func TestPlanOfAMove(t *testing.T) {
 	}
 	autoscaler := manifestOf("autoscaling/v2 HorizontalPodAutoscaler", "name: web", "spec: {scaleTargetRef: {kind: Deployment, name: web}}")
 	autoscaled := given(first, applied("gitopsctr-dev-other", web("2")+autoscaler))
-	pruning := with(func(u *driver.Unit) {
-		u.Neighbors = func() []driver.Neighbor {
-			return []driver.Neighbor{{Name: "other", State: driver.NeighborPending, Spec: specOf(t, "delivery: {prune: true}"),
-				Declares: func(context.Context, string) (driver.Inventory, error) { return driver.Inventory{}, nil }}}
-		}
-	})
 	const taking = "takeOwnership: true"
 	runScenarios(t, planning, map[string]scenario{
 		"a removed field, read-only":      {given: given(first, byUnit, readOnly), chart: aOne + bOne, fields: taking, want: []string{"-  old: set"}},
@@ -30,8 +19,7 @@ func TestPlanOfAMove(t *testing.T) {
 		"to a release of Helm 3":          {given: given(first, clientSide, byRelease), chart: aOne + bOne, fields: taking, want: []string{"-  old: set"}},
 		"a field of another tool": {given: given(first, byUnit, applied("other", manifestOf("ConfigMap", "name: a", "data: {old: set}")), readOnly),
 			chart: aOne + bOne, fields: taking, want: []string{"!-  old: set"}},
-		"an autoscaler that stays":             {given: autoscaled, chart: bOne + web("3"), fields: taking, want: []string{"!replicas: 3"}},
-		"one that the former Unit will delete": {given: autoscaled, chart: bOne + web("3"), fields: taking, unit: pruning, want: []string{"+  replicas: 3"}},
+		"an autoscaler that stays": {given: autoscaled, chart: bOne + web("3"), fields: taking, want: []string{"!replicas: 3"}},
 	})
 }
 

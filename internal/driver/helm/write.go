@@ -60,11 +60,8 @@ func newWriter(ctx context.Context, s *liveRelease, in *intent, u driver.Unit, h
 	for _, obj := range in.rendering.objects {
 		declared = append(declared, obj.Object)
 	}
-	prunes := func(ctx context.Context, live *unstructured.Unstructured) bool {
-		if !s.spec.owns(live) {
-			return s.deployers.OtherUnitDeletes(ctx, live)
-		}
-		return !kept(live, in.step)
+	prunes := func(_ context.Context, live *unstructured.Unstructured) bool {
+		return s.spec.owns(live) && !kept(live, in.step)
 	}
 	revision := cmp.Or(in.target, s.history.last())
 	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes, u.Mode, history), next: in.rendering.objects, spec: s.spec,

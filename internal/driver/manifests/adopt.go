@@ -26,8 +26,7 @@ func (*Driver) MayDeclare(node *document.Node, id string) bool {
 	unrendered := spec.Materialization.Digest == ""
 	return unrendered || slices.ContainsFunc(spec.Materialization.Metadata.Inventory, func(declared manifest.ID) bool {
 		declared.Namespace = cmp.Or(declared.Namespace, spec.Delivery.Namespace)
-		mayReplace := declared.Key().IsAutoscaler() && object.Key().IsAutoscaler()
-		return mayReplace || mayBeLostWith(declared, object)
+		return mayBeLostWith(declared, object)
 	})
 }
 

@@ -1,7 +1,6 @@
 package deployers
 
 import (
-	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -9,10 +8,8 @@ import (
 	status "helm.sh/helm/v4/pkg/release/common"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -121,53 +118,4 @@ func (f *Finder) deployedBy(n driver.Neighbor, id manifest.ID) ([]manifest.Key, 
 		}
 	}
 	return nil, err
-}
-
-// OtherUnitDeletes reports whether a live object belongs to another Unit that has yet to be deployed, and will then delete it. An
-// autoscaler does not count if a new one may replace it, so that its workload keeps the replicas meanwhile.
-func (f *Finder) OtherUnitDeletes(ctx context.Context, live *unstructured.Unstructured) bool {
-	id := manifest.IDOf(live)
-	release, _ := ReleaseOf(live)
-	deletes := func(n driver.Neighbor) bool {
-		prunes := document.As[bool](n.Spec.Path("delivery", "prune"))
-		isOwner := prunes && slices.Contains(managed.Appliers(live), managed.UnitManager(f.unit.Environment, n.Name))
-		if n.Kind == ReleaseKind {
-			isOwner = releaseOfUnit(n) == release
-		}
-		if !isOwner || n.State == driver.NeighborDeployed {
-			return false
-		}
-		declared, err := f.declaredBy(ctx, n, id)
-		return err == nil && !slices.Contains(declared, id.Key())
-	}
-	if manifest.Protection(live) != "" || !slices.ContainsFunc(f.Neighbors(), deletes) {
-		return false
-	}
-	if id.Key().IsAutoscaler() && f.mayReplaceAutoscaler(ctx, live) {
-		return false
-	}
-	return f.ReasonToKeep(ctx, live, f.Neighbors(), func(string, ...any) {}) == "" // that Unit's own run has the warnings
-}
-
-// mayReplaceAutoscaler reports whether a Unit that has yet to be deployed declares an autoscaler that may scale the workload of a live one.
-// An inventory does not name the workload, so any new autoscaler in the namespace counts.
-func (f *Finder) mayReplaceAutoscaler(ctx context.Context, present *unstructured.Unstructured) bool {
-	workloadOf := func(o *unstructured.Unstructured) string { return manifest.String(o, "spec", "scaleTargetRef", "name") }
-	mayReplace := func(entry driver.InventoryEntry) bool {
-		id, err := manifest.DecodeID(entry.ID)
-		id.Namespace = cmp.Or(id.Namespace, present.GetNamespace())
-		if err != nil || !id.Key().IsAutoscaler() || id.Namespace != present.GetNamespace() {
-			return false
-		}
-		live, _ := f.cluster.Get(ctx, id) // one that cannot be read may be new
-		// Units run at the same time, so the replacement may have been created just now.
-		return live == nil || workloadOf(live) == workloadOf(present)
-	}
-	return slices.ContainsFunc(f.Neighbors(), func(n driver.Neighbor) bool {
-		if n.State == driver.NeighborDeployed {
-			return false
-		}
-		inventory, err := n.Declares(ctx, manifest.IDOf(present).Encode())
-		return err == nil && !f.isElsewhere(inventory) && slices.ContainsFunc(inventory.Entries, mayReplace)
-	})
 }

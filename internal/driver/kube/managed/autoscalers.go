@@ -26,7 +26,7 @@ type autoscalers struct {
 	cluster *cluster.Cluster
 	// declared are the objects that the deployment applies. They may include autoscalers that do not exist yet.
 	declared manifest.Objects
-	// prunes reports whether the deployment, or the next one of another Unit, deletes a live object. It may render that Unit.
+	// prunes reports whether the deployment deletes a live object that it does not declare.
 	prunes func(context.Context, *unstructured.Unstructured) bool
 
 	mu sync.Mutex
@@ -65,7 +65,7 @@ func (a *autoscalers) targetsIn(ctx context.Context, namespace string) *scaleTar
 			targets.partial = true
 		}
 		for i := range live {
-			if a.scalesDeclared(&live[i]) && a.remains(ctx, &live[i]) {
+			if a.remains(ctx, &live[i]) {
 				targets.add(&live[i])
 			}
 		}
@@ -87,15 +87,10 @@ func (a *autoscalers) list(ctx context.Context, collection manifest.ID) ([]unstr
 	return list.Items, nil
 }
 
-// scalesDeclared reports whether a live autoscaler names one of the deployment's workloads.
-func (a *autoscalers) scalesDeclared(live *unstructured.Unstructured) bool {
-	return slices.ContainsFunc(a.declared, func(o manifest.Object) bool { return targetOf(live) == scaleTarget{o.Kind, o.Name} })
-}
-
 // remains reports whether a live autoscaler will still scale its present target after the deployment. Three kinds do not count:
 //
 //   - One that the deployment declares. Its new manifest counts instead, and may name another target.
-//   - One that the deployment deletes, or that another Unit is about to delete.
+//   - One that the deployment deletes.
 //   - One that KEDA has created for a ScaledObject. The ScaledObject counts instead.
 func (a *autoscalers) remains(ctx context.Context, live *unstructured.Unstructured) bool {
 	key := manifest.IDOf(live).Key()
@@ -105,14 +100,10 @@ func (a *autoscalers) remains(ctx context.Context, live *unstructured.Unstructur
 	return !declared && !a.prunes(ctx, live) && !createdByKEDA
 }
 
-// targetOf returns the workload that an autoscaler names. A ScaledObject may omit the kind, which then is Deployment.
-func targetOf(autoscaler *unstructured.Unstructured) scaleTarget {
-	field := func(name string) string { return manifest.String(autoscaler, "spec", "scaleTargetRef", name) }
-	return scaleTarget{cmp.Or(field("kind"), "Deployment"), field("name")}
-}
-
+// add records the workload that an autoscaler names. A ScaledObject may omit the kind, which then is Deployment.
 func (t *scaleTargets) add(autoscaler *unstructured.Unstructured) {
-	t.workloads[targetOf(autoscaler)] = true
+	field := func(name string) string { return manifest.String(autoscaler, "spec", "scaleTargetRef", name) }
+	t.workloads[scaleTarget{cmp.Or(field("kind"), "Deployment"), field("name")}] = true
 }
 
 func (t *scaleTargets) has(workload *unstructured.Unstructured) bool {

@@ -95,11 +95,6 @@ func (i ID) RunsOnce() bool { return i.IsJob() || i.Is("", "Pod") }
 // IsVolume reports whether the object is a persistent volume or a claim for one.
 func (i ID) IsVolume() bool { return i.Is("", "PersistentVolume", "PersistentVolumeClaim") }
 
-// IsAutoscaler reports whether the object is a HorizontalPodAutoscaler or a ScaledObject of KEDA.
-func (k Key) IsAutoscaler() bool {
-	return (k.Group == "autoscaling" && k.Kind == "HorizontalPodAutoscaler") || (k.Group == "keda.sh" && k.Kind == "ScaledObject")
-}
-
 // Cascades reports whether deleting the object deletes everything in it or of its type.
 func (i ID) Cascades() bool { return i.IsNamespace() || i.IsCRD() }
 

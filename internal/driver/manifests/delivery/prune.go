@@ -261,11 +261,12 @@ func (pr *pruner) removeAndWait(ctx context.Context, removals []*removal) error 
 	})
 }
 
-// prunes reports whether this release, or the next one of another Unit, deletes a live object that the Unit does not declare.
+// prunes reports whether the release deletes a live object that the Unit no longer declares.
 func (d *Delivery) prunes(ctx context.Context, live *unstructured.Unstructured) bool {
 	key := manifest.IDOf(live).Key()
-	if _, owned := d.history.owned[key]; !owned {
-		return d.peers.deployers.OtherUnitDeletes(ctx, live)
+	_, owned := d.history.owned[key]
+	if !owned || !d.spec.Delivery.Prune {
+		return false
 	}
-	return d.spec.Delivery.Prune && pruneProtection(live) == "" && len(d.peers.declaring(ctx, key)) == 0
+	return pruneProtection(live) == "" && len(d.peers.declaring(ctx, key)) == 0
 }

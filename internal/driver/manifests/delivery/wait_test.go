@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
 
@@ -54,12 +53,6 @@ func TestPruningOfAnAutoscaler(t *testing.T) {
 		"it is pruned":    {deployed: deployed, next: web("1"), run: plan, plan: "update Deployment web; destroy HorizontalPodAutoscaler web"},
 		"without prune":   {settings: "prune: false", deployed: deployed, next: web("1"), run: plan, plan: forgets},
 		"it is protected": {deployed: web("2") + autoscaler("web"+kept), next: web("1"), run: plan, plan: forgets},
-		"another Unit prunes it": {deployed: web("2"), next: web("1"), run: plan, plan: "update Deployment web", given: func(f *fixture) {
-			f.Apply("gitopsctr-dev-db", autoscaler("web"))
-			db := f.neighbor("db", "KubernetesManifests", driver.NeighborPending, "")()
-			db[0].Spec = f.spec("", "")
-			f.unit.Neighbors = func() []driver.Neighbor { return db }
-		}},
 		"it is another's": {deployed: web("2"), given: func(f *fixture) { f.Apply("kubectl", autoscaler("web")) }, next: web("1"), run: plan},
 	})
 }
