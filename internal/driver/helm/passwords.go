@@ -13,7 +13,6 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
@@ -21,9 +20,10 @@ import (
 )
 
 // This file keeps a rollback or a drift repair from restoring a revoked password. Many charts generate a password once, and then read
-// it from the live Secret with lookup. A stored revision has the password of its day, which may have been rotated since.
+// it from the live Secret with lookup. A stored revision has the password of its day, which may have been rotated since. Its
+// copies in other objects, such as the CA bundle of a webhook, must get the same value as the Secret.
 
-// keepPasswords replaces the target of a rollback or restore with a copy whose Secrets have the data that its chart looks up now. It
+// keepPasswords replaces the target of a rollback or restore with a copy whose objects have the data that its chart looks up now. It
 // warns and leaves the target as it is if the chart cannot be rendered, because a rollback must work without the chart's repository.
 func (o *operation) keepPasswords(ctx context.Context, in *intent) error {
 	if in.target == nil || o.cluster == nil || !o.mayLookUp(in.target) {
@@ -93,12 +93,12 @@ func (o *operation) quietRenderer() *renderer {
 	return &renderer{liveRelease: o.liveRelease, parser: o.parser, out: o.out, rolledBack: true, unattended: true}
 }
 
-// generatedIn returns secrecy.Generated for a revision. Revisions of earlier releases of gitopsctr lack that record, so the stored chart
-// is rendered again. That finds nothing in its dependencies, which Helm does not store.
+// generatedIn returns secrecy.Generated for a revision. Earlier releases of gitopsctr have recorded that for Secrets at most, so the stored
+// chart is rendered again. That finds nothing in its dependencies, which Helm does not store.
 func (o *operation) generatedIn(ctx context.Context, revision *release.Release) map[string][]string {
 	recorded := secrecyOf(revision)
-	if len(recorded.Generated) > 0 || len(recorded.Fields) == 0 {
-		return recorded.Generated
+	if len(recorded.Fields) == 0 {
+		return nil
 	}
 	stored := &loadedChart{id: chartOf(revision), load: func() (copied *helmchart.Chart, _ error) {
 		data, err := json.Marshal(revision.Chart)
@@ -109,16 +109,17 @@ func (o *operation) generatedIn(ctx context.Context, revision *release.Release) 
 	}}
 	again, err := o.quietRenderer().render(ctx, upgrade, stored, values{tree: revision.Config})
 	if err != nil { // it may need the templates of a dependency
-		return nil
+		return recorded.Generated
 	}
 	generated := map[string][]string{}
 	for _, obj := range slices.Concat(again.objects, again.hooks) {
 		generated[obj.String()] = obj.unknown
 	}
+	maps.Copy(generated, recorded.Generated)
 	return generated
 }
 
-// withLookups returns a copy of a revision whose Secrets have the looked-up data of now, a new rendering of its chart.
+// withLookups returns a copy of a revision whose objects have the looked-up data of now, a new rendering of its chart.
 func (o *operation) withLookups(ctx context.Context, stored *release.Release, now *rendering) (*release.Release, error) {
 	last, err := o.parser.read(o.history.last())
 	if err != nil {
@@ -142,7 +143,7 @@ func (o *operation) withLookups(ctx context.Context, stored *release.Release, no
 	return &revision, err
 }
 
-// lookups decides which keys of a stored Secret get the value that its chart renders now.
+// lookups decides which strings of a stored object get the value that its chart renders now.
 type lookups struct {
 	parser *parser
 	// now is the new rendering of the stored chart, and last is the newest revision of the release.
@@ -178,8 +179,11 @@ func (l lookups) rewrite(manifests string) (string, error) {
 func (l lookups) encode(stored []object) (string, error) {
 	var text strings.Builder
 	for _, obj := range stored {
-		body := obj.Body()
-		maps.Copy(dataOf(body.Object), l.changes(obj))
+		body, changes := obj.Body(), l.changes(obj)
+		manifest.Rewrite(body.Object, func(pointer string, _ any) (any, bool) {
+			present, isChanged := changes[pointer]
+			return present, isChanged
+		})
 		encoded, err := yaml.Marshal(body.Object)
 		if err != nil {
 			return "", err
@@ -192,32 +196,35 @@ func (l lookups) encode(stored []object) (string, error) {
 	return strings.TrimSuffix(text.String(), "\n"), nil
 }
 
-// changes returns the keys of a stored Secret that get another value, with that value. It returns none for other objects.
+// changes returns the strings of a stored object that get another value, by their JSON Pointers.
 //
-// A key keeps its stored value if the chart would generate a new one, as after the deletion of the Secret. It also does if the last
+// A string keeps its stored value if the chart would generate a new one, as after the deletion of the Secret. It also does if the last
 // revision has overwritten it, because lookup then finds the very value that the rollback is to undo.
-func (l lookups) changes(stored object) tree {
-	if !stored.IsSecret() {
-		return nil
-	}
+func (l lookups) changes(stored object) map[string]string {
 	now := l.now.find(stored.Key())
-	if now == nil {
+	if now == nil || len(now.sensitive) == 0 {
 		return nil
 	}
-	changes, rendered := tree{}, dataOf(now.Body().Object)
-	for key, value := range dataOf(stored.Body().Object) {
-		pointer := "/data/" + document.PointerToken(key)
-		isLookedUp := below(pointer, now.sensitive) && !below(pointer, now.unknown)
-		present, isRendered := rendered[key].(string)
-		hasChanged := isRendered && value != present
-		if isLookedUp && hasChanged && !l.overwritten(stored, pointer) {
-			changes[key] = present
+	changes, rendered := map[string]string{}, now.Body().Object
+	manifest.Rewrite(stored.Body().Object, func(pointer string, value any) (any, bool) {
+		switch value := value.(type) {
+		case []any: // skip a list of another length, because its indexes may name other items
+			items, _ := manifest.ValueAt(rendered, pointer).([]any)
+			return value, len(items) != len(value)
+		case string:
+			isLookedUp := below(pointer, now.sensitive) && !below(pointer, now.unknown)
+			present, isRendered := manifest.ValueAt(rendered, pointer).(string)
+			hasChanged := isRendered && value != present
+			if isLookedUp && hasChanged && !l.overwritten(stored, pointer) {
+				changes[pointer] = present
+			}
 		}
-	}
+		return value, false
+	})
 	return changes
 }
 
-// overwritten reports whether the last revision has given a field of a stored Secret another value, which it did not look up. A
+// overwritten reports whether the last revision has given a field of a stored object another value, which it did not look up. A
 // revision that an operator has made does not record its lookups, so the password that the cluster has counts as rotated.
 func (l lookups) overwritten(stored object, pointer string) bool {
 	revision, written := l.last.revision, l.last.find(stored.Key())
@@ -238,10 +245,4 @@ func (r *rendering) find(key manifest.Key) *object {
 		}
 	}
 	return nil
-}
-
-// dataOf returns the data of a Secret's body, or nil.
-func dataOf(body tree) tree {
-	data, _ := body["data"].(tree)
-	return data
 }

@@ -2,6 +2,9 @@ package helm
 
 import (
 	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -121,5 +124,46 @@ func TestLookedUpPasswordIsNoDrift(t *testing.T) {
 		"a password of the chart": {given: given(deployed(fixed, ""), rotated(newPassword)), chart: fixed, want: []string{"drifted: true"}},
 		"after a rollback": {given: given(deployed(chart, goodHost), rotated(newPassword), deployed(chart, badHost), rolledBackTo(chart, goodHost)),
 			chart: chart, fields: goodHost, want: []string{"drifted: false"}},
+	})
+}
+
+func TestCopyOfALookedUpPasswordFollowsItsSecret(t *testing.T) {
+	copying := func(key, items string) string {
+		return loginChart(key, "") + manifestOf("Pod", "name: web", "spec: {containers: [{name: web, args: ["+items+"'{{ $password }}']}]}")
+	}
+	chart, misspelt, forced := copying("password", ""), copying("misspelt", ""), badHost+", forceConflicts: true"
+	known := given(deployed(chart, firstHost), rotated(oldPassword), deployed(chart, goodHost))
+	endsWith := func(password string, args ...any) func(*world) {
+		return func(w *world) {
+			endsWithLogin(password, "good")(w)
+			w.t.Cleanup(func() {
+				if got := manifest.ValueAt(w.Get("Pod shop/web").Object, "/spec/containers/0/args"); !reflect.DeepEqual(args, got) {
+					w.t.Errorf("want the arguments %v, got %v", args, got)
+				}
+			})
+		}
+	}
+	rollsBack := func(password string, steps ...func(*world)) scenario {
+		return scenario{given: append(then(known, steps...), endsWith(password, password)), chart: chart, fields: goodHost, unit: with(rolledBack),
+			want: []string{"HELM    rollback", "!" + oldPassword, "!" + newPassword}}
+	}
+	onlyOfSecrets := func(r *release.Release) {
+		recorded := secrecyOf(r)
+		delete(recorded.Generated, "Pod shop/web")
+		data, _ := json.Marshal(recorded)
+		r.Chart.Metadata.Annotations[secrecyAnnotation] = string(data)
+	}
+	growing := copying("password", "{{ if .Release.IsUpgrade }}'{{ $password }}', {{ else }}first, {{ end }}{{ if $live }}more, {{ end }}")
+	runScenarios(t, deploying, map[string]scenario{
+		"rotated before the release":        rollsBack(newPassword, rotated(newPassword), deployed(chart, badHost)),
+		"rotated after it":                  rollsBack(newPassword, deployed(chart, badHost), rotated(newPassword)),
+		"the release has generated another": rollsBack(oldPassword, deployed(misspelt, forced)),
+		"its record has only Secrets":       rollsBack(oldPassword, deployed(misspelt, forced), lastRevision("", onlyOfSecrets)),
+		"a repair": {given: then(known, rotated(newPassword), endsWith(newPassword, newPassword)), chart: chart, fields: goodHost,
+			unit: with(func(u *driver.Unit) { u.Mode.Reapply = true }), want: []string{"HELM    restore", "!" + newPassword}},
+		"a list of another length": {chart: growing, fields: goodHost, unit: with(rolledBack), given: given(deployed(growing, goodHost), rotated(newPassword),
+			deployed(growing, badHost), func(w *world) {
+				w.t.Cleanup(func() { wantText(w.t, fmt.Sprint(w.Get("Pod shop/web").Object["spec"]), "args:[first ") })
+			})},
 	})
 }

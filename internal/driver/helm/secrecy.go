@@ -17,7 +17,7 @@ type secrecy struct {
 	// Values are JSON Pointers into the revision's values. Fields are JSON Pointers into its objects, by the object's address.
 	Values []string            `json:"values"`
 	Fields map[string][]string `json:"fields"`
-	// Generated are those fields of Secrets that differ in each rendering. They are among Fields without coming from lookup.
+	// Generated are those fields that differ in each rendering. They are among Fields without coming from lookup.
 	Generated map[string][]string `json:"generated,omitempty"`
 }
 
@@ -40,7 +40,7 @@ func (r *rendering) annotate(c *helmchart.Chart, v values) error {
 		if len(obj.sensitive) > 0 {
 			s.Fields[obj.String()] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Fields[obj.String()], obj.sensitive))))
 		}
-		if obj.IsSecret() && len(obj.sensitive) > 0 && len(obj.unknown) > 0 {
+		if len(obj.sensitive) > 0 && len(obj.unknown) > 0 {
 			s.Generated[obj.String()] = obj.unknown
 		}
 	}
