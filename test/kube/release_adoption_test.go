@@ -6,23 +6,6 @@ import (
 	"testing"
 )
 
-func TestRepeatedVariableOfAdoptedRelease(t *testing.T) {
-	const warning = "Deployment NS/web repeats the variable QUEUE"
-	manifests := func(override string) string {
-		return web("one", "", "env: [{name: QUEUE, value: default}, {name: PORT, value: http}"+override+"]")
-	}
-	s := &subject{repository: newRepository(t), kind: helm3Kind}
-	s.ownProcess = true // a library may write the unwanted text too
-	s.set(manifests(", {name: QUEUE, value: override}"), noWait)
-	s.contains(s.reviewed(), warning)
-
-	s.set(manifests(""), noWait)
-	s.contains(s.converge(0), warning, "gitopsctr reconcile --environment dev --unit app --reapply")
-	s.lacks(s.run(0, repairAction...), "WARN")
-	s.contains(spec(s.get(deployments, "web")), "name:QUEUE value:default")
-	s.lacks(spec(s.get(deployments, "web")), "override")
-}
-
 func TestUpgradeOfAFluxReleaseRemovesWhatTheChartLacks(t *testing.T) {
 	s := &subject{repository: newRepository(t), kind: releaseKind}
 	s.deployWith(byFluxHelm4, configMap("a", "x: one, old: set"))

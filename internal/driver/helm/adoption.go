@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 // This file has the warnings for an application that another tool has deployed before.
@@ -18,7 +17,7 @@ func (o *operation) warnAboutUnadopted(in *intent) {
 	o.out.WarnAll(in.unadopted.Warnings(o.unit)...)
 }
 
-// warnAboutAdoption warns about hooks that were written for Argo CD, and about variables that a client-side apply may lose.
+// warnAboutAdoption warns about hooks that were written for Argo CD.
 func (o *operation) warnAboutAdoption(in *intent) {
 	if in.writer == nil || in.step == restore { // the chart was not rendered, or nothing changes
 		return
@@ -27,49 +26,7 @@ func (o *operation) warnAboutAdoption(in *intent) {
 		if warning := obj.IgnoredHookWarning(true); warning != "" {
 			o.out.Warn("%s", warning)
 		}
-		if o.cluster != nil && !in.writer.serverSide {
-			o.warnAboutRepeatedVariables(obj, in.writer.deployed[obj.Key()])
-		}
 	}
-}
-
-// warnAboutRepeatedVariables warns if a container repeats the name of a variable, in the next manifest or in the deployed one.
-// Charts do so to override a default. A client-side apply identifies variables by their names, so it removes all entries of a name
-// when one of them leaves. A server-side apply refuses such a manifest.
-func (o *operation) warnAboutRepeatedVariables(next, deployed object) {
-	names := repeatedVariables(next.Content.Object)
-	if deployed.Content != nil {
-		names = append(names, repeatedVariables(deployed.Content.Object)...)
-	}
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		o.out.Warn("%s repeats the variable %s, and this release's client-side apply removes all of its entries when one is removed; "+
-			"set it only once, and after that deployment restore it with %s", next.ID, name, o.unit.Remedy(remedy.Reapply).CommandOrForm())
-	}
-}
-
-// repeatedVariables returns the names that occur more than once in the env list of a container, at any depth of node.
-func repeatedVariables(node any) (names []string) {
-	switch node := node.(type) {
-	case []any:
-		for _, item := range node {
-			names = append(names, repeatedVariables(item)...)
-		}
-	case tree:
-		variables, _ := node["env"].([]any)
-		seen := map[string]bool{}
-		for _, variable := range variables {
-			fields, _ := variable.(tree)
-			name, named := fields["name"].(string)
-			if named && seen[name] {
-				names = append(names, name)
-			}
-			seen[name] = true
-		}
-		for _, child := range node {
-			names = append(names, repeatedVariables(child)...)
-		}
-	}
-	return names
 }
 
 // warnAboutMissingValues names the values that a release was given before the Unit took it, and that the Unit lacks. They

@@ -7,6 +7,7 @@ import (
 	status "helm.sh/helm/v4/pkg/release/common"
 	release "helm.sh/helm/v4/pkg/release/v1"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
@@ -139,7 +140,10 @@ func (o *operation) findObjects(ctx context.Context, in *intent) (err error) {
 
 // compare sets the effects of an intent whose objects are known.
 func (o *operation) compare(ctx context.Context, in *intent) error {
-	in.writer = newWriter(ctx, o.liveRelease, in, o.unit, o.parser.versionsOf)
+	in.writer = newWriter(ctx, o.liveRelease, in, o.unit, o.parser.versionsOf, o.chooseApplyMethod(in))
+	if in.writer.switches() {
+		o.out.Warn("the release changes to server-side apply, because a client-side patch cannot make the change to %s", wording.Some(in.writer.unpatchable, 3))
+	}
 	return o.comparer(in).findEffects(ctx)
 }
 

@@ -20,7 +20,7 @@ func TestPlan(t *testing.T) {
 	first := given(deployed(aOne, ""))
 	password := manifestOf("Secret", "name: login", "stringData: {password: '{{ randAlpha 20 }}'}")
 	lookingUp := configMap("b", `{{ (lookup "v1" "Secret" "shop" "login").data.password | b64dec | upper }}`)
-	variables := manifestOf("Pod", "name: web", "spec: {containers: [{env: [{name: A}, {name: B}, {name: A}]}]}")
+
 	runScenarios(t, planning, map[string]scenario{
 		"an installation":            {chart: aOne, want: []string{"a: create", "review: create Release shop/web", "!review: create ConfigMap", "!wrote:", "!WARN", "!Namespace", "revisions:."}},
 		"with its namespace":         {chart: aOne, fields: "namespace: team, createNamespace: true", want: []string{"Namespace team: create", "!WARN"}},
@@ -61,11 +61,7 @@ func TestPlan(t *testing.T) {
 		"a Secret with an unknown value": {given: given(deployed(password, "")), chart: password, fields: unknownValue, want: []string{"!WARN"}},
 		"a Secret that lookup reads": {given: given(applied("kubectl", manifestOf("Secret", "name: login", "stringData: {password: canary}"))), chart: lookingUp + aOne,
 			want: []string{"b: create", "!CANARY", "x: one"}},
-		"a hook of Argo CD":                      {chart: annotated("ConfigMap", "a", "argocd.argoproj.io/hook: PreSync"), want: []string{"has no effect here"}},
-		"a repeated variable":                    {given: first, chart: variables, want: []string{"!repeats"}},
-		"a repeated variable, with Helm 3":       {given: given(deployed(aOne, ""), clientSide), chart: variables, want: []string{"repeats the variable A", "!variable B"}},
-		"a variable that was repeated":           {given: given(deployed(variables, ""), clientSide), chart: manifestOf("Pod", "name: web", ""), want: []string{"repeats the variable A"}},
-		"a repeated variable, and nothing to do": {given: given(deployed(variables, ""), clientSide), chart: variables, want: []string{"!repeats"}},
+		"a hook of Argo CD": {chart: annotated("ConfigMap", "a", "argocd.argoproj.io/hook: PreSync"), want: []string{"has no effect here"}},
 	})
 }
 

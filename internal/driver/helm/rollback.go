@@ -3,6 +3,7 @@ package helm
 import (
 	"context"
 	"slices"
+	"strconv"
 
 	"helm.sh/helm/v4/pkg/action"
 	"helm.sh/helm/v4/pkg/kube"
@@ -28,6 +29,7 @@ func (d *deployer) rollBack(ctx context.Context) error {
 	a.WaitStrategy = d.spec.waitStrategy()
 	a.WaitForJobs = d.spec.WaitForJobs
 	a.Description = d.description()
+	a.ServerSideApply = strconv.FormatBool(d.intent.writer.serverSide)
 	a.ForceConflicts = d.forcesConflicts()
 	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}
 	if err := a.Run(d.spec.ReleaseName); err != nil {

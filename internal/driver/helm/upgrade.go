@@ -2,6 +2,7 @@ package helm
 
 import (
 	"context"
+	"strconv"
 
 	"helm.sh/helm/v4/pkg/action"
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
@@ -14,6 +15,7 @@ import (
 func (d *deployer) upgrade(ctx context.Context, c *helmchart.Chart) (releaser.Releaser, error) {
 	a := newUpgrade(d.helm.config, d.spec, d.self)
 	a.Description = d.description()
+	a.ServerSideApply = strconv.FormatBool(d.intent.writer.serverSide)
 	a.ForceConflicts = d.forcesConflicts()
 	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}
 	a.TakeOwnership = a.TakeOwnership || d.adopts()

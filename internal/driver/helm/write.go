@@ -1,12 +1,10 @@
 package helm
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
 
-	release "helm.sh/helm/v4/pkg/release/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -28,9 +26,7 @@ import (
 type writer struct {
 	arbiter *managed.Arbiter
 	spec    spec
-	// serverSide is set if Helm will use server-side apply. Helm keeps a release's apply method, so a release from Helm 3 stays
-	// client-side.
-	serverSide bool
+	applyMethod
 	// restores is set if the step only repeats the deployed revision. Such a step does not clean up the fields that an earlier
 	// version of gitopsctr left behind. They do not count as drift, and the next change removes them.
 	restores bool
@@ -55,7 +51,7 @@ type writer struct {
 	next []object
 }
 
-func newWriter(ctx context.Context, s *liveRelease, in *intent, u driver.Unit, history managed.History) *writer {
+func newWriter(ctx context.Context, s *liveRelease, in *intent, u driver.Unit, history managed.History, method applyMethod) *writer {
 	var declared manifest.Objects
 	for _, obj := range in.rendering.objects {
 		declared = append(declared, obj.Object)
@@ -63,13 +59,11 @@ func newWriter(ctx context.Context, s *liveRelease, in *intent, u driver.Unit, h
 	prunes := func(_ context.Context, live *unstructured.Unstructured) bool {
 		return s.spec.owns(live) && !kept(live, in.step)
 	}
-	revision := cmp.Or(in.target, s.history.last())
 	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes, u.Mode, history), next: in.rendering.objects, spec: s.spec,
 		first:     !s.history.deployedByGitopsctr() && s.takesRelease(u),
 		adoptsAll: !s.history.deployedByGitopsctr() || managed.AdoptsAgain(ctx, u),
 		restores:  in.step == restore, left: map[manifest.Key]bool{}, clashing: map[manifest.Key][]fieldpath.Path{},
-		serverSide: in.step == install || revision.ApplyMethod == string(release.ApplyMethodServerSideApply),
-		deployed:   map[manifest.Key]object{}, failed: map[manifest.Key][]object{}, dropped: map[schema.GroupVersionKind]bool{}}
+		applyMethod: method, deployed: map[manifest.Key]object{}, failed: map[manifest.Key][]object{}, dropped: map[schema.GroupVersionKind]bool{}}
 }
 
 // remember adds the manifests of the deployed revision, or of a failed one.
