@@ -2,6 +2,8 @@ package helm
 
 import (
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 func TestAdviceForAConflict(t *testing.T) {
@@ -11,12 +13,14 @@ func TestAdviceForAConflict(t *testing.T) {
 	t.Run("a plan", func(t *testing.T) {
 		runScenarios(t, planning, map[string]scenario{
 			"with dry runs": {given: given(first, edit), chart: aOne + bOne, want: []string{"error:", "commit the live values", "!reapply"}},
-			"read-only":     {given: given(first, edit, readOnly), chart: aOne + bOne + "# edited", want: []string{"will probably fail", "commit the live values", "!reapply"}},
+			"beside an unknown value": {given: given(first, edit), chart: configMap("a", "{{ .Values.x }}") + bOne, fields: "values: {x: last}",
+				unit: with(func(u *driver.Unit) { u.Unknown = []string{"/values/x"} }), want: []string{"error:", "fails anyway", `belongs to "kubectl-edit"`}},
+			"read-only": {given: given(first, edit, readOnly), chart: aOne + bOne + "# edited", want: []string{"will probably fail", "commit the live values", "!reapply"}},
 		})
 	})
 	t.Run("a deployment", func(t *testing.T) {
 		runScenarios(t, deploying, map[string]scenario{
-			"of two objects": {given: given(first, edit), chart: aOne + bOne, want: []string{"error: 2 objects", reapply, "!UNIT"}},
+			"of two objects": {given: given(first, edit), chart: aOne + bOne, want: []string{"error: 2 objects: apply ConfigMap shop/a: .data.x belongs to", "\napply ConfigMap shop/b", reapply, "!UNIT"}},
 		})
 	})
 }

@@ -74,7 +74,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	case o.cluster != nil:
 		o.warnAboutUnadopted(in)
 		if err := o.checkAgainstCluster(ctx, in); err != nil {
-			return driver.Plan{FailsAnyway: judge.IsFinal(err)}, err
+			return driver.Plan{FailsAnyway: in.conflicts != nil || judge.IsFinal(err)}, err
 		}
 	}
 	o.warnAboutStep(ctx, in)

@@ -20,7 +20,6 @@ func TestPlan(t *testing.T) {
 	first := given(deployed(aOne, ""))
 	password := manifestOf("Secret", "name: login", "stringData: {password: '{{ randAlpha 20 }}'}")
 	lookingUp := configMap("b", `{{ (lookup "v1" "Secret" "shop" "login").data.password | b64dec | upper }}`)
-
 	runScenarios(t, planning, map[string]scenario{
 		"an installation":            {chart: aOne, want: []string{"a: create", "review: create Release shop/web", "!review: create ConfigMap", "!wrote:", "!WARN", "!Namespace", "revisions:."}},
 		"with its namespace":         {chart: aOne, fields: "namespace: team, createNamespace: true", want: []string{"Namespace team: create", "!WARN"}},

@@ -75,7 +75,7 @@ func Join(failures []error) error {
 	if len(failures) < 2 {
 		return joined
 	}
-	return &driver.Error{Op: fmt.Sprintf("%d objects", len(failures)), Detail: "\n" + joined.Error(), Err: joined}
+	return &driver.Error{Op: fmt.Sprintf("%d objects", len(failures)), Detail: joined.Error(), Err: joined}
 }
 
 // A versionError reports that the server has a type only in other API versions.
