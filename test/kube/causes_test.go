@@ -16,3 +16,38 @@ func TestConflictOfAReleaseIsNotBlamedOnAnUnknownValue(t *testing.T) {
 		r.lacks(out, "cannot be planned with unknown values")
 	}
 }
+
+func TestOutdatedDefinitionIsNamed(t *testing.T) {
+	const advice = "set crds: upgrade in the Unit"
+	t.Parallel()
+	for name, next := range map[string]struct{ definition, thing string }{
+		"a new field":   {thingCRD("b", "v1"), thing("main", "v1", "b: 1")},
+		"a new version": {thingCRD("a", "v1", "v2"), thing("main", "v2", "a: 1")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepository(t)
+			r.kubectlApply(thingCRD("a", "v1"))
+			r.awaitThing()
+			release := func(definition, thing, fields string) {
+				r.write("chart/crds/things.yaml", definition)
+				r.shopChart(thing)
+				r.shop("wait: false, " + fields)
+			}
+			release(next.definition, next.thing, "")
+			r.contains(failureOf(r.converge(1)), advice) // an installation sends no dry run
+
+			release(thingCRD("a", "v1"), thing("main", "v1", "misspelt: 1"), "")
+			r.lacks(r.preview(1), advice)
+			release(thingCRD("a", "v1"), thing("main", "v1", "a: 1"), "")
+			r.converge(0)
+
+			release(next.definition, next.thing, "crds: install")
+			r.contains(r.preview(1), advice)
+			r.contains(failureOf(r.converge(1)), advice)
+
+			release(next.definition, next.thing, "crds: upgrade")
+			r.reviewed()
+			r.verify(0)
+		})
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -113,14 +114,7 @@ func (c *comparer) warnAboutCRDs(ctx context.Context) {
 	}
 	var outdated []string
 	for _, crd := range c.intent.rendering.crds {
-		if slices.ContainsFunc(c.intent.effects, func(e effect) bool { return e.ID == crd.ID }) {
-			continue
-		}
-		live, err := c.cluster.Get(ctx, crd.ID)
-		if err != nil {
-			continue // a warning is not worth failing the plan
-		}
-		if live == nil || !managed.Contains(live.Object["spec"], crd.Content.Object["spec"]) {
+		if c.intent.leavesOutdated(ctx, c.cluster, crd) {
 			outdated = append(outdated, crd.Name)
 		}
 	}
@@ -128,6 +122,28 @@ func (c *comparer) warnAboutCRDs(ctx context.Context) {
 		c.out.Warn("Helm does not upgrade the crds/ directory, which differs from the cluster for %s; set crds to upgrade to apply it, "+
 			"or to install to keep the definitions", wording.Some(outdated, 5))
 	}
+}
+
+// leavesOutdated reports whether an object of crds/ differs from the cluster, and the step does not apply it.
+func (in *intent) leavesOutdated(ctx context.Context, c *cluster.Cluster, crd object) bool {
+	if slices.ContainsFunc(in.effects, func(e effect) bool { return e.ID == crd.ID }) {
+		return false
+	}
+	live, err := c.Get(ctx, crd.ID)
+	if err != nil { // advice is not worth failing a plan
+		return false
+	}
+	return live == nil || !managed.Contains(live.Object["spec"], crd.Content.Object["spec"])
+}
+
+// crdRemedy returns the remedy for a failed object if the step leaves the definition of its kind outdated, and otherwise "".
+func (s *liveRelease) crdRemedy(ctx context.Context, in *intent, failed manifest.ID) string {
+	for _, crd := range in.rendering.crds {
+		if s.spec.CRDs != upgradeCRDs && manifest.DefinedKind(crd.Content) == failed.Key().GroupKind && in.leavesOutdated(ctx, s.cluster, crd) {
+			return "set crds: upgrade in the Unit, because the cluster's definition of " + failed.Kind + " differs from the one in the chart's crds/ directory"
+		}
+	}
+	return ""
 }
 
 // applyCRDs applies the planned objects of crds/, and waits until the cluster serves their types. It replaces Helm's own handling,

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	release "helm.sh/helm/v4/pkg/release/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -55,16 +56,19 @@ func (d *deployer) explain(ctx context.Context, err error) error {
 	case cluster.Conflicts(err) != nil: // a hook or an operator has changed an object since the preview
 		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: conflictRemedy, Remedies: remedy.ForUnit(remedy.Reapply), Err: err}
 	default:
-		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: d.remedy(err), Err: err}
+		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: d.remedy(ctx, err), Err: err}
 	}
 }
 
 // remedy returns the remedy for an object that the server has rejected, or "".
-func (d *deployer) remedy(err error) string {
+func (d *deployer) remedy(ctx context.Context, err error) string {
 	fix := cluster.Remedy(err)
 	for _, e := range d.intent.effects {
 		if e.next != nil && fix == "" {
 			fix = judge.StorageRemedy(judge.Write{ID: e.ID, Body: e.next.Content, Live: e.live, Err: err}, d.spec.Cluster.KubeContext)
+		}
+		if e.next != nil && fix == "" && strings.Contains(err.Error(), e.Kind) { // Helm passes on only the text of an error
+			fix = d.crdRemedy(ctx, d.intent, e.ID)
 		}
 	}
 	return fix

@@ -3,6 +3,7 @@ package helm
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -172,7 +173,11 @@ func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.V
 	if c.mayEnd(e, w.Err) {
 		prospect = judge.MayEnd
 	}
-	return c.judge.Decide(ctx, w, changes, prospect)
+	verdict := c.judge.Decide(ctx, w, changes, prospect)
+	if refusal, ok := errors.AsType[*driver.Error](verdict.Refusal); ok && cluster.IsMalformed(w.Err) {
+		refusal.Fix = cmp.Or(c.crdRemedy(ctx, c.intent, e.ID), refusal.Fix)
+	}
+	return verdict
 }
 
 // mayEnd reports whether an objection may be gone when Helm writes the object, for a reason that the judge does not know.
