@@ -19,15 +19,15 @@ func overriding(tag, queue string) string {
 
 // dns is a Service with a TCP port and further ports.
 func dns(ports string) string {
-	return bare("Service", "name: dns") + "spec: {ports: [{name: tcp, port: 53}, " + ports + "]}\n"
+	return bare("Service", "name: dns") + "spec: {ports: [{name: tcp, port: 53, targetPort: 5353}, " + ports + "]}\n"
 }
 
-const udpPort = "{name: udp, port: 53, protocol: UDP}"
+const udpPort = "{name: udp, port: 53, targetPort: 5353, protocol: UDP}"
 
 func (s *subject) wantPorts(want int) {
 	s.t.Helper()
 	got := spec(s.get(schema.GroupVersionResource{Version: "v1", Resource: "services"}, "dns"))
-	if strings.Count(got, " port:53") != want || !strings.Contains(got, "protocol:TCP") {
+	if strings.Count(got, " port:53") != want || !strings.Contains(got, "protocol:TCP targetPort:5353") {
 		s.t.Errorf("want %d ports, got %s", want, got)
 	}
 }
@@ -38,10 +38,11 @@ func TestRepeatedVariableOfAReleaseFromHelm3(t *testing.T) {
 	s.set(configMap("a", "x: one")+overriding("two", "override"), noWait)
 	s.lacks(s.reviewed(), switchesMethod)
 	s.contains(spec(s.get(deployments, "web")), "web:two", "value:override")
+	repeated := s.desiredRevision()
 
 	s.set(configMap("a", "x: two")+overriding("two", "edited"), noWait)
 	for _, out := range []string{s.preview(1), s.asReader().preview(1), s.converge(1)} {
-		s.contains(out, `duplicate entries for key [name="QUEUE"]`, "needs server-side apply")
+		s.contains(out, `duplicate entries for key [name="QUEUE"]`, switchesMethod, "set the variable QUEUE only once")
 	}
 	s.contains(s.value("a", "x"), "one")
 
@@ -50,6 +51,9 @@ func TestRepeatedVariableOfAReleaseFromHelm3(t *testing.T) {
 	s.contains(spec(s.get(deployments, "web")), "name:QUEUE value:default")
 	s.lacks(spec(s.get(deployments, "web")), "override")
 	s.verify(0)
+
+	s.run(0, "rollback", "--environment", "dev", "--to-desired-revision", repeated, "--reason", "broken", "--yes")
+	s.contains(s.run(1, "converge", "--environment", "dev", "--authored=false", "--yes"), "duplicate entries") // neither method can restore it
 }
 
 func TestSecondProtocolOfAReleaseFromHelm3(t *testing.T) {
@@ -89,7 +93,7 @@ func TestChangeToServerSideApplyChecksUnchangedObjects(t *testing.T) {
 	s.deploy(dns("") + overriding("one", "override"))
 	s.set(dns(udpPort)+overriding("one", "override"), noWait)
 	for _, out := range []string{s.preview(1), s.asReader().preview(1), s.converge(1)} {
-		s.contains(out, "apply Deployment NS/web", "duplicate entries", "the change to Service NS/dns needs server-side apply")
+		s.contains(out, "apply Deployment NS/web", "duplicate entries", "cannot make the change to Service NS/dns")
 	}
 	s.wantPorts(1)
 }

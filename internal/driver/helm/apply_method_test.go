@@ -13,13 +13,13 @@ func TestApplyMethodOfAReleaseFromHelm3(t *testing.T) {
 	service := func(ports string) string { return manifestOf("Service", "name: dns", "spec: {ports: ["+ports+"]}") }
 	const (
 		a, b, override, edited = "{name: A, value: a},", "{name: B, value: b},", "{name: A, value: x},", "{name: A, value: z},"
-		tcp, udp               = "{name: tcp, port: 53},", "{name: udp, port: 53, protocol: UDP},"
+		tcp, udp               = "{name: tcp, port: 53, targetPort: dns},", "{name: udp, port: 53, targetPort: dns, protocol: UDP},"
 	)
 	changes := func(from, to, want string) scenario {
 		return scenario{given: given(deployed(from, ""), clientSide), chart: to, want: []string{want}}
 	}
 	const switches, stays = "changes to server-side apply", "!server-side"
-	custom := func(items string) string { return database + "items: [" + items + "]\n" }
+	custom := func(items string) string { return database + "env: [" + items + "]\n" }
 	ofCustom := changes(custom(a+b+override), custom(a+b+edited), stays)
 	ofCustom.given = append(given(applied("admin", definition("v1"))), ofCustom.given...)
 	runScenarios(t, planning, map[string]scenario{

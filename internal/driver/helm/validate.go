@@ -28,19 +28,17 @@ func (o *operation) newJudge(in *intent) judge.Judge {
 	return judge.Judge{Cluster: o.cluster, Schemas: precheck.NewSchemas(o.cluster), Deployers: o.deployers, RolledBack: o.unit.Mode.RolledBack,
 		MadeUp: in.values.madeUp, ClientSide: !in.writer.serverSide, Pending: o.unit.Upstream.Pending, Deployed: maps.Keys(in.writer.deployed),
 		Planning: o.planning, Guessed: len(o.unit.Guessed) > 0, KubeContext: o.spec.Cluster.KubeContext, Reapply: o.unit.Remedy(remedy.Reapply),
-		Explain: in.writer.explainRefusal, Warn: o.out.Warn}
+		Explain: explainRefusal, Warn: o.out.Warn}
 }
 
 // explainRefusal implements judge.Judge.Explain.
-func (m applyMethod) explainRefusal(id manifest.ID, err error) *driver.Error {
+func explainRefusal(id manifest.ID, err error) *driver.Error {
 	e := cluster.Error("apply "+id.String(), err)
 	switch {
 	case cluster.IsKindMissing(err):
 		e.Fix = "install its CustomResourceDefinition from the chart's crds directory, or in a Unit that this one depends on"
 	case cluster.IsNamespaceMissing(err):
 		e.Fix = "create the Namespace first, or set createNamespace to true if it is that of the release"
-	case m.switches() && cluster.IsMalformed(err) && cluster.Remedy(err) == "" && !meta.IsNoMatchError(err):
-		e.Fix = "correct the values or the chart; the change to " + m.unpatchable[0] + " needs server-side apply, which is stricter than Helm 3"
 	case cluster.IsInvalid(err) && !meta.IsNoMatchError(err):
 		e.Fix = cmp.Or(cluster.Remedy(err), "correct the values or the chart")
 	}
