@@ -59,3 +59,6 @@ func (u Unit) AttemptedInventory(ctx context.Context) ([]string, error) {
 	}
 	return u.Journal.AttemptedInventory(ctx)
 }
+
+// ErrPreexisting marks the error of a deployment that has failed only for something that was broken before, and that it has not changed.
+var ErrPreexisting = errors.New("the fault is older than the deployment")

@@ -1,6 +1,13 @@
 package kube
 
-import "testing"
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
 
 func TestConflictOfAReleaseIsNotBlamedOnAnUnknownValue(t *testing.T) {
 	r := newRepository(t)
@@ -50,4 +57,39 @@ func TestOutdatedDefinitionIsNamed(t *testing.T) {
 			r.verify(0)
 		})
 	}
+}
+
+func TestWorkloadThatWasNotReadyBefore(t *testing.T) {
+	const before, rollback = "Deployment NS/web was not ready before", "gitopsctr rollback"
+	forEachKind(t, func(t *testing.T, s *subject) {
+		forge := forgetest.New(t)
+		// failingJob runs the Action on the worktree, and returns its summary.
+		failingJob := func(event string) string {
+			s.push()
+			temp := t.TempDir()
+			gittest.Write(t, temp+"/event.json", `{"repository": {"default_branch": "main"}}`)
+			s.runWith([]string{"GITHUB_EVENT_NAME=" + event, "GITHUB_EVENT_PATH=" + temp + "/event.json", "GITHUB_WORKSPACE=" + s.dir,
+				"GITHUB_OUTPUT=" + temp + "/output", "GITHUB_STEP_SUMMARY=" + temp + "/summary", "GITHUB_REF=refs/heads/main",
+				"GITHUB_SHA=" + strings.TrimSpace(gittest.Run(t, s.dir, "rev-parse", "HEAD")), "GITHUB_SERVER_URL=" + forge.URL, "GITHUB_API_URL=" + forge.URL,
+				"GITHUB_REPOSITORY=" + forgetest.Repository, "GITHUB_RUN_ID=", "INPUT_GITHUB-TOKEN=token-of-the-job", "INPUT_ENVIRONMENT=dev"}, 1, "action")
+			page, err := os.ReadFile(temp + "/summary")
+			check(t, err)
+			return string(page)
+		}
+		s.set(web("one", "", "")+configMap("a", "x: one"), noWait) // no pod of this namespace becomes ready
+		s.deployAuthored(0)
+
+		s.set(web("one", "", "")+configMap("a", "x: two"), shortWait)
+		first := failingJob("push")
+		s.write("README.md", "This commit changes no Unit.")
+		s.contains(first, before)
+		s.lacks(first+failingJob("push")+failingJob("workflow_dispatch"), rollback)
+		s.contains(s.value("a", "x"), "two")
+
+		s.set(web("two", "", "")+configMap("a", "x: two"), shortWait)
+		changed := failingJob("push")
+		s.contains(changed, rollback)
+		s.lacks(changed, before)
+		s.contains(failingJob("workflow_dispatch"), before, rollback) // the failed release may be the cause
+	})
 }

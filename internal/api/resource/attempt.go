@@ -52,6 +52,8 @@ type AttemptedChange struct {
 	Outcome         AttemptOutcome `json:"outcome"`
 	// Repair reports that this run, and each earlier one that began a change, had the version and the inputs of the Unit's Receipt.
 	Repair bool `json:"repair"`
+	// Preexisting reports that this run, and each earlier one that began a change, has failed only for a fault that it did not cause.
+	Preexisting bool `json:"preexisting,omitzero"`
 	// Producers has a number for each producer, which changes with each of its deployments that changes something.
 	Producers Generations `json:"producers"`
 }
@@ -122,6 +124,12 @@ func (a *Attempt) Encode() ([]byte, error) {
 // Invalidates reports whether the Unit's Receipt no longer describes its infrastructure. It is false for a nil Attempt.
 func (a *Attempt) Invalidates() bool { return a != nil && a.Dirty }
 
+// HasPreexistingFault reports whether the failures are older than the Unit's changes, so that a rollback would fail in the same way. It is
+// false for a nil Attempt.
+func (a *Attempt) HasPreexistingFault() bool {
+	return a != nil && a.LastChange != nil && a.LastChange.Preexisting
+}
+
 // attemptShape accepts unknown fields and outcomes, so that this release can read the records of later ones.
 var attemptShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("UnitAttempt"), ""),
@@ -147,6 +155,7 @@ var attemptedChangeShape = shape.Open(shape.Object("",
 	shape.Required("desiredRevision", shape.Text(objectID), ""),
 	shape.Required("outcome", shape.Text(nonEmpty), ""),
 	shape.Required("repair", shape.AnyFlag, ""),
+	shape.Optional("preexisting", shape.AnyFlag, ""),
 	shape.Required("producers", shape.Table("", nil, shape.AnyInteger), "")))
 
 var blockedPlanShape = shape.Open(shape.Object("",

@@ -42,6 +42,8 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 	}
 	outcome := outcomeOf(ctx, cause)
 	isRepair := j.begun && j.followsOnlyRepairs() && j.Redeploys(ctx)
+	mayBeOwnFault := j.priorAttempt.Invalidates() && !j.priorAttempt.HasPreexistingFault() // of an earlier run, which a rollback would undo
+	isPreexisting := j.begun && errors.Is(cause, driver.ErrPreexisting) && !mayBeOwnFault
 	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	var record *resource.Attempt
@@ -58,6 +60,9 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 			record = j.record(previous, outcome)
 			if isRepair {
 				record.LastChange.Repair = true
+			}
+			if isPreexisting {
+				record.LastChange.Preexisting = true
 			}
 			if result.Is(report.Blocked) && j.Promotion != "" {
 				record.BlockedPromotion = j.Promotion

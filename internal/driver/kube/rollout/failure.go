@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -12,7 +13,12 @@ type Failure struct {
 	// Err is the error of Wait.Run, or a *Verdict.
 	Err           error
 	causes, notes []string
+	// preexisting is set if only workloads are to blame that were not ready before, and that the release has not changed.
+	preexisting bool
 }
+
+// Is reports whether the failure is a driver.ErrPreexisting.
+func (f *Failure) Is(target error) bool { return f.preexisting && target == driver.ErrPreexisting }
 
 func (f *Failure) Error() string { return f.Around(f.Err.Error()) }
 func (f *Failure) Unwrap() error { return f.Err }

@@ -69,8 +69,11 @@ func (w workload) failedEarlier() bool {
 // earlierFailures names the workloads whose failure is not this run's.
 func earlierFailures(all []workload) (texts []string) {
 	for _, w := range all {
-		if w.failedEarlier() {
+		switch {
+		case w.failedEarlier():
 			texts = append(texts, w.id.String()+" failed in an earlier run, and has not run again")
+		case w.staysUnready():
+			texts = append(texts, w.id.String()+" was not ready before this deployment, which has not changed it")
 		}
 	}
 	return texts

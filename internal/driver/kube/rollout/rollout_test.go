@@ -2,8 +2,10 @@ package rollout
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -14,6 +16,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -70,6 +73,7 @@ func (r row) run(t *testing.T) {
 	start := time.Now()
 	err := newWatcher(s.replay, s.release).Await(t.Context(), s.wait)
 	fmt.Fprintf(&out, "result: %v\ntook %s\n%d deletions\n", err, time.Since(start).Truncate(time.Second), len(s.deletions))
+	fmt.Fprintln(&out, "preexisting:", errors.Is(err, driver.ErrPreexisting))
 	for _, want := range append(r.want, "!result: .*output of") {
 		if pattern, unwanted := strings.CutPrefix(want, "!"); regexp.MustCompile(pattern).MatchString(out.String()) == unwanted {
 			t.Errorf("want %q in:\n%.5000s", want, &out)
@@ -310,5 +314,24 @@ func TestBlockingPodIsDeleted(t *testing.T) {
 		"a refused partition":             {"statefulset-without-partition", allZero, failing("patch", kubetest.ErrPolicy), list("could not set", "\n1 deletions")},
 		"a StatefulSet that changes":      {"statefulset-without-partition", allZero, failing("patch", changed), list("\n0 deletions")},
 		"no partition without a deletion": {"statefulset-without-partition", nil, nil, list("!partition", "\n0 deletions")},
+	})
+}
+
+func TestPreexistingFault(t *testing.T) {
+	const says, marked = "result: Deployment shop/web was not ready before this deployment", "preexisting: true"
+	again := repeatedWhen(crashedAfter(1))
+	changesOther := func(s *situation) {
+		again(s)
+		s.release.Before = slices.DeleteFunc(s.release.Before, func(o *unstructured.Unstructured) bool { return o.GetName() != s.release.Objects[0].Name })
+	}
+	runRows(t, map[string]row{
+		"until the time is over":     {"crash-loop", nil, again, list(says, timesOut, marked)},
+		"until a verdict":            {"crash-loop", impatient, again, list(says, "after 2 restarts", marked)},
+		"the release has changed it": {"crash-loop", nil, nil, list(timesOut, "!not ready before", "!"+marked)},
+		"another workload fails too": {"two-crash", impatient, changesOther, list("result: .*was not ready before", "!"+marked)},
+		"a hook": {"crash-loop", nil, func(s *situation) {
+			again(s)
+			s.wait.For = Hook
+		}, list(timesOut, "!"+marked)},
 	})
 }

@@ -219,8 +219,21 @@ func (w *watch) explain(ctx context.Context, err error) *Failure {
 	failure := &Failure{Err: err, causes: append(earlierFailures(awaited), w.findings.summary(awaited, w.logs.shown)...)}
 	if w.wait.For == Hook {
 		failure.notes = hookNotes(awaited)
+		return failure
 	}
+	isBroken := func(of workload) bool { return !of.staysUnready() && w.isToBlame(of, verdict) }
+	failure.preexisting = slices.ContainsFunc(awaited, workload.staysUnready) && !slices.ContainsFunc(awaited, isBroken)
 	return failure
+}
+
+// isToBlame reports whether a workload would fail the wait by itself. If another one has ended the wait early, it may just be starting.
+// verdict may be nil.
+func (w *watch) isToBlame(of workload, verdict *Verdict) bool {
+	if verdict != nil && verdict.workload == of.id {
+		return true
+	}
+	hasCause := slices.ContainsFunc(w.findings.causes[of.id], func(c cause) bool { return !c.provisional })
+	return !of.isDone() && (hasCause || of.hasFailed() || time.Now().After(w.deadline))
 }
 
 func includes(ids []manifest.ID, id manifest.ID) bool {

@@ -87,6 +87,11 @@ func (w workload) isUnchanged() bool {
 	return w.before != nil && w.before.GetUID() == w.live.GetUID() && reflect.DeepEqual(w.before.Object["spec"], w.live.Object["spec"])
 }
 
+// staysUnready reports whether a workload was not ready before the release, is unchanged, and is still not ready.
+func (w workload) staysUnready() bool {
+	return w.live != nil && w.isUnchanged() && !isDone(w.before) && !w.isDone()
+}
+
 // IsSuspended reports whether a Deployment is paused or a Job is suspended. Neither makes progress.
 func IsSuspended(live *unstructured.Unstructured) bool {
 	return manifest.ValueAt(live.Object, "/spec/paused") == true || manifest.ValueAt(live.Object, "/spec/suspend") == true

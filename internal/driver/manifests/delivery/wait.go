@@ -83,10 +83,12 @@ func (w *waiter) await(ctx context.Context, purpose rollout.Purpose, goals ...go
 		return err
 	}
 	if own, ok := errors.AsType[*driver.Error](failure.Err); ok {
-		own.Detail = failure.Around(own.Detail)
-		return own
+		explained := *own
+		explained.Detail, explained.Err = failure.Around(own.Detail), failure
+		return &explained
 	}
-	return &driver.Error{Op: "wait for the rollout", Pointer: goals[0].pointer, Detail: failure.Error(), Fix: "fix the cause; the manifests are applied"}
+	return &driver.Error{Op: "wait for the rollout", Pointer: goals[0].pointer, Detail: failure.Error(), Err: failure,
+		Fix: "fix the cause; the manifests are applied"}
 }
 
 func (w *waiter) pollAll(ctx context.Context, goals []goal, start time.Time) error {
