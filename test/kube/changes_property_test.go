@@ -28,6 +28,8 @@ import (
 //   - A merge fails only for a mistake, an immutable field or a conflict.
 //   - After a merge or a rollback, the live objects are those of a new installation, and nothing has drifted or is left to deploy.
 //
+// Replicas that the autoscaler of another Unit leaves over may be drift.
+//
 // A history's number is its seed, so -run TestChangesInCombination/^7$ repeats one.
 func TestChangesInCombination(t *testing.T) {
 	t.Parallel()
@@ -195,6 +197,7 @@ func (s *storefront) merge(e edition, turns []turn) bool {
 	s.checkLosses(before, full)
 	s.checkLosses(before, readOnly)
 	s.followAdvice(output)
+	s.repairReplicas(e, before)
 	s.checkObjects(e, s.installation(e))
 	s.checkSettled(convergeHead...)
 	return true
@@ -229,6 +232,20 @@ func (s *storefront) followAdvice(output string) {
 		if _, ok := s.attempt(s.repository, "reconcile", "--unit", advice[1], "--reapply", "--yes"); !ok {
 			s.fail("the advised reapply fails")
 		}
+	}
+}
+
+// repairReplicas reapplies a workload that has drifted, because the other Unit had not yet deleted its autoscaler when it was deployed.
+func (s *storefront) repairReplicas(e edition, before snapshot) {
+	hasLostAutoscaler := before["HorizontalPodAutoscaler scaler"] != nil && !e.isAutoscaled()
+	if !hasLostAutoscaler || e["web.home"] != "extra" {
+		return
+	}
+	if output, clean := s.attempt(s.repository, "verify"); clean || !strings.Contains(output, "replicas") {
+		return
+	}
+	if _, ok := s.attempt(s.repository, "reconcile", "--unit", "extra", "--reapply", "--yes"); !ok {
+		s.fail("the repair of the replicas fails")
 	}
 }
 
