@@ -140,6 +140,13 @@ func (op *Operation) Undoes(ctx context.Context, view *environment.View, s Selec
 	if slices.ContainsFunc(failed, func(name string) bool { return observed.UnitIn(target, name) == nil }) {
 		return false
 	}
+	mayBeOwnFault := func(name string) bool {
+		attempt, _ := view.State.Attempt(name) // the Unit's status reports an invalid one
+		return !attempt.HasPreexistingFault()
+	}
+	if len(failed) > 0 && !slices.ContainsFunc(failed, mayBeOwnFault) {
+		return false
+	}
 	valid, _ := op.restorable(ctx, view, s, target) // an error only costs the offer
 	return valid
 }
