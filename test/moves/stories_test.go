@@ -116,6 +116,32 @@ func TestForgottenResources(t *testing.T) {
 	e.expect("dev/app", layout{"server": "b"}, before)
 }
 
+// A release hands the database to another root, after it was renamed. The restored code would create an empty one.
+func TestCreatingAForgottenResourceNeedsAnApproval(t *testing.T) {
+	e := newEstate(t, 1)
+	e.addUnit("dev")
+	e.write(layout{"database": "a", "server": "s"}, nil)
+	e.Do("tag v1; deploy dev")
+	e.write(layout{"database": "b", "server": "s"}, blocks("a>b"))
+	e.Do("deploy dev")
+	e.write(layout{"server": "s"}, nil, "removed {\n  from = terraform_data.b\n  lifecycle { destroy = false }\n}")
+	e.Do("deploy dev")
+
+	// A rollback that does not cross the handover needs none, even if it creates a resource.
+	e.write(layout{}, nil)
+	e.Do("deploy dev; " + rollBack + " --converge --yes")
+	before := e.objects("dev/app")
+
+	const why = "create terraform_data.a: a later release stopped managing this resource"
+	e.Do("rollback -e dev --to v1 --reason bad --plan; prints " + why)
+	code := approvalCode.FindString(e.Output())
+	e.Do("! rollback -e dev --to v1 --reason bad --converge --yes; prints " + why)
+	e.Do("lift-hold -e dev; ! converge -e dev --yes --authored=false; prints " + why)
+	e.expect("dev/app", layout{"server": "s"}, before)
+	e.Do("converge -e dev --yes --authored=false --approve " + code)
+	e.expect("dev/app", layout{"database": "a", "server": "s"}, before)
+}
+
 func TestOrdinaryDeletionsNeedNoApproval(t *testing.T) {
 	e := newEstate(t, 0)
 	e.addUnit("dev")

@@ -5,6 +5,7 @@
 // on which a later release takes them forward again.
 //
 // The Log also has the imports, because the code of earlier releases lacks an imported resource too, although that existed in their time.
+// Likewise it has the forgotten resources, which still exist although that code would create them again.
 //
 // A move is recorded before it is made, and its run may be killed. So a resource is known by all addresses that it has had, until another
 // resource takes one of them. Addresses are opaque here: the package knows nothing about tools or Git.
@@ -31,30 +32,33 @@ type Step struct {
 	Created []string `json:"created,omitzero"`
 	// Imported are the addresses that get a resource which exists already.
 	Imported []string `json:"imported,omitzero"`
+	// Forgotten are the addresses of the resources that leave the state, and go on existing.
+	Forgotten []string `json:"forgotten,omitzero"`
 }
 
-func (s Step) size() int { return len(s.Moves) + len(s.Created) + len(s.Imported) }
+func (s Step) size() int { return len(s.Moves) + len(s.Created) + len(s.Imported) + len(s.Forgotten) }
 
 // IsEmpty reports whether the step has no address.
 func (s Step) IsEmpty() bool { return s.size() == 0 }
 
-// Without returns the step without the moves, creations and imports that have a matching address.
+// Without returns the step without the entries that have a matching address.
 func (s Step) Without(matches func(address string) bool) Step {
 	s.Moves = slices.DeleteFunc(slices.Clone(s.Moves), func(m Move) bool { return matches(m.From) || matches(m.To) })
 	s.Created = slices.DeleteFunc(slices.Clone(s.Created), matches)
 	s.Imported = slices.DeleteFunc(slices.Clone(s.Imported), matches)
+	s.Forgotten = slices.DeleteFunc(slices.Clone(s.Forgotten), matches)
 	return s
 }
 
 func (s Step) repeats(last Step) bool {
-	sameAddresses := slices.Equal(s.Moves, last.Moves) && slices.Equal(s.Imported, last.Imported)
+	sameAddresses := slices.Equal(s.Moves, last.Moves) && slices.Equal(s.Imported, last.Imported) && slices.Equal(s.Forgotten, last.Forgotten)
 	return s.UnitBlob == last.UnitBlob && sameAddresses && len(s.Created) == 0
 }
 
 // A Log holds the steps of one Unit, oldest first.
 type Log []Step
 
-// maxAddresses limits the moves, creations and imports in a Log, apart from those of its newest step.
+// maxAddresses limits the entries of the steps in a Log, apart from those of its newest step.
 const maxAddresses = 20_000
 
 // With returns the log with another step, and whether that adds anything. Of the creations it keeps those that take the former address of a

@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 )
 
-// logOf reads steps that are separated by "; ". In a step, "a>b" is a move, "+a" a creation, "<a" an import, and "rollback" marks it as one. Its
-// UnitBlob is its number, from 1.
+// logOf reads steps that are separated by "; ". In a step, "a>b" is a move, "+a" a creation, "<a" an import, "?a" a forgotten resource,
+// and "rollback" marks it as one. Its UnitBlob is its number, from 1.
 func logOf(steps string) (log moved.Log) {
 	for i, text := range strings.Split(steps, "; ") {
 		step := moved.Step{UnitBlob: fmt.Sprint(i + 1)}
@@ -24,6 +24,8 @@ func logOf(steps string) (log moved.Log) {
 				step.Created = append(step.Created, address)
 			} else if address, isImport := strings.CutPrefix(word, "<"); isImport {
 				step.Created, step.Imported = append(step.Created, address), append(step.Imported, address)
+			} else if address, isForgotten := strings.CutPrefix(word, "?"); isForgotten {
+				step.Forgotten = append(step.Forgotten, address)
 			} else {
 				step.Rollback = true
 			}
@@ -42,6 +44,9 @@ func describe(routes moved.Routes) string {
 		if routes.Imported[address] {
 			words = append(words, "<"+address)
 		}
+	}
+	for _, address := range slices.Sorted(maps.Keys(routes.Forgotten)) {
+		words = append(words, "?"+address)
 	}
 	return strings.Join(words, " ")
 }
@@ -71,6 +76,9 @@ func TestUndo(t *testing.T) {
 		{"a new resource in place of an import", "<a; +a", 0, ""},
 		{"a moved resource in place of an import", "<a; b>a", 0, "a>b"},
 		{"an import at a former address", "a>b; <a", 0, "b>a <a"},
+		{"only the resources that were forgotten since the target", "?a; ?b", 1, "?b"},
+		{"a forgotten resource that had moved", "a>b; b>c; ?c", 1, "a>b c>b ?b ?c"},
+		{"a moved resource in place of a forgotten one", "?a; b>a", 0, "a>b ?a"},
 		{"a swap in one step", "a>b b>a; a>c", 0, "a>b b>a c>b"},
 	} {
 		reached := func(s moved.Step) bool { return s.UnitBlob <= fmt.Sprint(row.target) }
@@ -107,7 +115,7 @@ func TestLogKeepsOnlyWhatItNeeds(t *testing.T) {
 			t.Errorf("%s: want %d steps, got %d", steps, want, got)
 		}
 	}
-	once := logOf("a>b <c")
+	once := logOf("a>b <c ?d")
 	if _, added := once.With(once[0]); added {
 		t.Error("want the repetition of a step to add nothing")
 	}
@@ -129,9 +137,11 @@ func TestRecordOfAnImportHasMoves(t *testing.T) {
 func TestRecord(t *testing.T) {
 	t.Parallel()
 	const stored = `{"schema": 1, "kind": "UnitMoves", "uid": "d1", "later": 1, "steps": [
-		{"desiredRevision": "d", "unitBlob": "s", "rollback": true, "moves": [{"from": "a", "to": "b[\"x\"]"}], "created": ["a"], "later": 1}]}`
+		{"desiredRevision": "d", "unitBlob": "s", "rollback": true, "moves": [{"from": "a", "to": "b[\"x\"]"}], "created": ["a"], "later": 1},
+		{"desiredRevision": "e", "unitBlob": "t", "moves": [], "forgotten": ["c"]}]}`
 	want := moved.Record{UID: "d1", Steps: moved.Log{{DesiredRevision: "d", UnitBlob: "s", Rollback: true,
-		Moves: []moved.Move{{From: "a", To: `b["x"]`}}, Created: []string{"a"}}}}
+		Moves: []moved.Move{{From: "a", To: `b["x"]`}}, Created: []string{"a"}},
+		{DesiredRevision: "e", UnitBlob: "t", Moves: []moved.Move{}, Forgotten: []string{"c"}}}}
 	encoded, err := want.Encode()
 	if err != nil {
 		t.Fatal(err)

@@ -51,6 +51,7 @@ var (
 		shape.Omitted("rollback", shape.AnyFlag, ""),
 		shape.Required("moves", shape.List(moveShape), ""),
 		shape.Omitted("created", shape.List(shape.AnyText), ""),
-		shape.Omitted("imported", shape.List(shape.AnyText), "")))
+		shape.Omitted("imported", shape.List(shape.AnyText), ""),
+		shape.Omitted("forgotten", shape.List(shape.AnyText), "")))
 	moveShape = shape.Open(shape.Object("", shape.Required("from", shape.AnyText, ""), shape.Required("to", shape.AnyText, "")))
 )

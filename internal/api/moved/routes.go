@@ -17,6 +17,8 @@ type Routes struct {
 	LastSeen map[string]int
 	// Imported is true for the addresses of the resources that were imported since the target of a rollback.
 	Imported map[string]bool
+	// Forgotten is true for the addresses of the resources that were forgotten since the target of a rollback.
+	Forgotten map[string]bool
 }
 
 // Undo returns the routes of a rollback: they lead each resource to the address that it had at the rollback's target. reached reports whether
@@ -26,7 +28,8 @@ func (l Log) Undo(reached func(Step) bool) Routes {
 	for position > 0 && !reached(l[position-1]) {
 		position--
 	}
-	routes := Routes{Rollback: true, To: map[string][]string{}, LastSeen: l.lastSeen(), Imported: l[position:].imported()}
+	routes := Routes{Rollback: true, To: map[string][]string{}, LastSeen: l.lastSeen(), Imported: l[position:].imported(),
+		Forgotten: l[position:].forgotten()}
 	for address, r := range l.trace() {
 		if then := r.addressBefore(position); then != address {
 			routes.To[address] = []string{then}
@@ -74,6 +77,23 @@ func (l Log) imported() map[string]bool {
 		maps.Copy(imported, arrived)
 	}
 	return imported
+}
+
+// forgotten is true for each address that a resource has had before the log forgot it.
+func (l Log) forgotten() map[string]bool {
+	forgotten := map[string]bool{}
+	for _, s := range slices.Backward(l) {
+		addresses := slices.Clone(s.Forgotten)
+		for _, m := range s.Moves {
+			if forgotten[m.To] {
+				addresses = append(addresses, m.From)
+			}
+		}
+		for _, address := range addresses {
+			forgotten[address] = true
+		}
+	}
+	return forgotten
 }
 
 // A resource is one instance, with its moves in order. It has at least one.

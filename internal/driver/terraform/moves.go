@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/moves"
@@ -47,7 +48,8 @@ func (pl *planner) routesFor(ctx context.Context, a attempt) (moved.Routes, erro
 	mayMatter := len(a.output.Errors()) > 0
 	if a.plan != nil {
 		mayMatter = slices.ContainsFunc(a.plan.Instances, func(i plans.Instance) bool {
-			return i.Moved() || i.Action.Loses() || pl.unit.Mode.RolledBack
+			mayRecreate := i.Action == changeset.Create && pl.unit.Previous.Result != nil // the hold of a rollback may have been lifted
+			return i.Moved() || i.Action.Loses() || mayRecreate || pl.unit.Mode.RolledBack
 		})
 	}
 	if !mayMatter || pl.unit.Previous.Routes == nil {

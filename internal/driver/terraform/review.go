@@ -28,7 +28,7 @@ func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
 		proposal.Resources = append(proposal.Resources, p.ListedResources()...)
 	}
 	for i, r := range proposal.Resources {
-		if r.Action.Loses() {
+		if r.Action.Loses() || r.Action == changeset.Create {
 			proposal.Resources[i].Stranded = pl.moves.Stranded[r.Address]
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
@@ -14,7 +15,7 @@ type Outcome struct {
 	// Step has the changes of addresses to record. A stranded resource counts as moved, because the resource at its destination takes its role.
 	Step moved.Step
 	// Stranded says for each resource that does not reach its destination why it cannot, by its address in the plan. It also has the
-	// resources that a rollback destroys although they were imported since its target.
+	// resources that a rollback destroys although they were imported since its target, or creates although they were forgotten since then.
 	Stranded map[string]string
 	// Warnings name the moves that only our blocks make, and the stranded resources.
 	Warnings []string
@@ -24,7 +25,7 @@ type Outcome struct {
 func (s *Search) Outcome(instances []plans.Instance) Outcome {
 	o := Outcome{Step: moved.Step{Rollback: s.routes.Rollback}, Stranded: map[string]string{}}
 	c := codeOf(instances)
-	var added, stranded, imported []string
+	var added, stranded, imported, forgotten []string
 	for _, i := range instances {
 		if i.Imported() {
 			o.Step.Imported = append(o.Step.Imported, i.Address)
@@ -32,6 +33,13 @@ func (s *Search) Outcome(instances []plans.Instance) Outcome {
 		if s.routes.Imported[i.Stored] && i.Action.Destructive() {
 			o.Stranded[i.Address] = "it was imported after the restored release, which may need it too"
 			imported = append(imported, i.Address)
+		}
+		if i.Action == changeset.Forget {
+			o.Step.Forgotten = append(o.Step.Forgotten, i.Stored)
+		}
+		if s.routes.Forgotten[i.Address] && i.Action == changeset.Create {
+			o.Stranded[i.Address] = "a later release stopped managing this resource, so a new one would take its place"
+			forgotten = append(forgotten, i.Address)
 		}
 		missed := s.missedDestination(i, c)
 		switch {
@@ -58,6 +66,7 @@ func (s *Search) Outcome(instances []plans.Instance) Outcome {
 	o.warn(heading, added)
 	o.warn("The plan deletes or forgets these moved resources, or takes them for others: ", stranded)
 	o.warn("The rollback destroys these resources, which existed before a later release imported them: ", imported)
+	o.warn("The rollback creates these resources again, although a later release only stopped managing them: ", forgotten)
 	return o
 }
 
