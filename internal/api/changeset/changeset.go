@@ -71,15 +71,17 @@ type Resource struct {
 	Type string
 	// HoldsData is set if deleting or replacing the resource can lose data that no deployment restores.
 	HoldsData bool
+	// Server is set for a type of virtual machine. It holds data, but only its owner knows whether its disks have any.
+	Server bool
 	// Stranded is set for a loss that only happens because a recorded move cannot be undone or made again, or because a rollback crosses
-	// an import. It is a clause that says why.
+	// an import, or creates a forgotten resource again. It is a clause that says why.
 	Stranded string
 	// Contents are the addresses of the things with data that are deleted with the resource, such as the claims in a Namespace.
 	// They are only shown: reviews and approval codes cover the resource.
 	Contents []string
 }
 
-// IsLoss reports whether the action destroys or replaces the resource, or forgets a stranded one, whose role an empty resource then takes.
+// IsLoss reports whether the action destroys or replaces the resource, or gives the role of a stranded one to an empty resource.
 func (r Resource) IsLoss() bool { return r.Action.Destructive() || r.Stranded != "" }
 
 // A Redactor replaces the secrets in a string.

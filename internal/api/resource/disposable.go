@@ -1,7 +1,7 @@
 package resource
 
 // RoutineTypes returns the Kubernetes kinds and Terraform resource types that ordinary releases replace, and that hold no data. A block
-// suggests Policy.Disposable only for these, so that nobody is advised to give up the guard of a database.
+// suggests Policy.Disposable only for these and for virtual machines, so that nobody is advised to give up the guard of a database.
 // Under ReviewDeletions, their replacement needs no review.
 func RoutineTypes() []string {
 	return []string{

@@ -17,6 +17,7 @@ func TestOnlyADisposableReplacementIsRoutine(t *testing.T) {
 		"a removal":        {resource: changeset.Resource{Type: "Job", Action: changeset.Destroy}},
 		"another type":     {resource: changeset.Resource{Type: "Service", Action: changeset.Replace}},
 		"with data":        {resource: changeset.Resource{Type: "Job", Action: changeset.Replace, HoldsData: true}},
+		"a server":         {resource: changeset.Resource{Type: "Job", Action: changeset.Replace, HoldsData: true, Server: true}, want: true},
 		"stranded":         {resource: changeset.Resource{Type: "Job", Action: changeset.Replace, Stranded: "it was imported"}},
 		"fail-on: destroy": {resource: changeset.Resource{Type: "Job", Action: changeset.Replace}, forbidden: true},
 	} {

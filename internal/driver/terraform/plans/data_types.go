@@ -462,11 +462,30 @@ var dataTypes = strings.Fields(`
 	postgresql_schema
 `)
 
+// serverTypes are the single virtual machines, which hold data because their disks are deleted with them. Launch templates, groups and
+// scale sets do not, because their machines are meant to be replaced.
+var serverTypes = strings.Fields(`
+	aws_instance
+	aws_lightsail_instance
+	aws_spot_instance_request
+	awscc_ec2_instance
+	awscc_lightsail_instance
+	azurerm_dev_test_linux_virtual_machine
+	azurerm_dev_test_windows_virtual_machine
+	azurerm_linux_virtual_machine
+	azurerm_virtual_machine
+	azurerm_windows_virtual_machine
+	google_compute_instance
+	google_compute_instance_from_machine_image
+	google_compute_instance_from_template
+`)
+
 // typed returns a resource with its type, and with whether it holds data. before has its attributes before the change, or is nil if they
 // are unknown.
 func typed(r changeset.Resource, resourceType string, before *document.Node) changeset.Resource {
 	r.Type = resourceType
-	r.HoldsData = holdsData(resourceType, before)
+	r.Server = slices.Contains(serverTypes, resourceType)
+	r.HoldsData = r.Server || holdsData(resourceType, before)
 	return r
 }
 

@@ -25,6 +25,7 @@ var azureDataTypes = strings.Fields(`
 	Microsoft.Cache/redisEnterprise/databases
 	Microsoft.Compute/disks
 	Microsoft.Compute/snapshots
+	Microsoft.Compute/virtualMachines
 	Microsoft.ConfidentialLedger/ledgers
 	Microsoft.ContainerRegistry/registries
 	Microsoft.ContainerService/managedClusters
