@@ -18,6 +18,9 @@ type difference struct {
 	removed              []object
 	// foreign is the part of removed that the Unit did not publish. Only compareRelease sets it.
 	foreign []object
+	// overwritten are the objects in keepPaths that the Unit did not publish, and that a file with other content replaces. Each counts as
+	// destroyed, and its file as added. Only compareRelease sets it.
+	overwritten []object
 	// kept are the assets of earlier releases that stay in the bucket.
 	kept retained
 	// storedList is the list of retained assets as the bucket has it now, or nil if it has none.
@@ -73,7 +76,7 @@ func (s *session) diff(ctx context.Context, site []file, objects []object) (d di
 		return d, err
 	}
 	for _, list := range [][]file{d.added, d.changed, d.same} {
-		slices.SortFunc(list, func(a, b file) int { return cmp.Compare(a.Key, b.Key) })
+		slices.SortFunc(list, byFileKey)
 	}
 	slices.SortFunc(d.removed, byKey)
 	err = s.retain(ctx, &d)
@@ -131,6 +134,9 @@ func (s *session) hasHeaders(o *s3.HeadObjectOutput, f file) bool {
 	return s.spec.Headers.of(f.Key) == headers{aws.ToString(o.CacheControl), aws.ToString(o.ContentType)}
 }
 
+// lost returns the foreign objects that the release removes or overwrites.
+func (d difference) lost() []object { return slices.Concat(d.foreign, d.overwritten) }
+
 // superseded returns the removed objects that are not foreign.
 func (d difference) superseded() []object { return without(d.removed, d.foreign) }
 
@@ -143,3 +149,5 @@ func without(objects, excluded []object) []object {
 }
 
 func byKey(a, b object) int { return cmp.Compare(a.Key, b.Key) }
+
+func byFileKey(a, b file) int { return cmp.Compare(a.Key, b.Key) }

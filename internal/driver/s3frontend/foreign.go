@@ -4,7 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
+	"sync"
 
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -23,7 +27,10 @@ func (s *session) findForeign(ctx context.Context, objects []object) ([]object, 
 	if last.Bundle == "" || len(objects) == 0 {
 		return objects, nil
 	}
-	published := s.lastReleaseKeys(ctx, last)
+	published := map[string]bool{runtimeName: last.RuntimeConfigHash != ""}
+	for _, f := range s.lastBundle(ctx) {
+		published[f.Key] = true
+	}
 	own := make([]bool, len(objects))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallel)
@@ -53,64 +60,93 @@ func (s *session) findForeign(ctx context.Context, objects []object) ([]object, 
 	return foreign, nil
 }
 
-// lastReleaseKeys returns the keys that the last release published. It leaves out the files of the last bundle if that cannot
-// be read, or if it is the current bundle, whose files are not removed anyway.
-func (s *session) lastReleaseKeys(ctx context.Context, last published) map[string]bool {
-	keys := map[string]bool{runtimeName: last.RuntimeConfigHash != ""}
+// findOverwritten returns difference.overwritten. A name in the last bundle proves nothing here, because a user may have uploaded a
+// file in place of the bundle's. So the Unit has published an object only if that has its metadata, or the content of the last bundle.
+func (s *session) findOverwritten(ctx context.Context, d difference) ([]object, error) {
+	kept := slices.DeleteFunc(slices.Clone(d.changed), func(f file) bool { return !s.spec.keeps(f.Key) })
+	heads := make([]*s3.HeadObjectOutput, len(kept))
+	group, groupCtx := errgroup.WithContext(ctx)
+	group.SetLimit(parallel)
+	for i, f := range kept {
+		group.Go(func() (err error) {
+			heads[i], err = s.head(groupCtx, f.Key)
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	lastBundle := sync.OnceValue(func() []file { return s.lastBundle(ctx) })
+	var overwritten []object
+	for i, head := range heads {
+		hasContentOf := func(f file) bool { return f.Key == kept[i].Key && hasContent(head, f) }
+		if head.Metadata[hashMetadata] == "" && !hasContentOf(kept[i]) && !slices.ContainsFunc(lastBundle(), hasContentOf) {
+			overwritten = append(overwritten, object{Key: kept[i].Key, Size: aws.ToInt64(head.ContentLength)})
+		}
+	}
+	return overwritten, nil
+}
+
+// lastBundle returns the files of the bundle that the last release published. It returns none if that cannot be read, or if it is the
+// current bundle, whose files are neither removed nor changed.
+func (s *session) lastBundle(ctx context.Context) []file {
+	last := document.As[result](s.unit.Previous.Result).Published
 	earlier := &session{driver: s.driver, unit: s.unit, spec: s.spec, access: s.access}
 	defer earlier.close()
-	if last.ArtifactDigest == s.spec.Digest {
-		return keys
+	if last.Bundle == "" || last.ArtifactDigest == s.spec.Digest {
+		return nil
 	}
 	if err := earlier.spec.setBundle(last.Bundle); err != nil {
-		return keys // the objects' metadata has to suffice
+		return nil // the objects' metadata has to suffice
 	}
 	files, err := earlier.pull(ctx)
 	if err != nil {
 		s.access.Logf("NOTE    the last bundle cannot be read, so only an object's metadata shows that the Unit published it: %v", err)
 	}
-	for _, f := range files {
-		keys[f.Key] = true
-	}
-	return keys
+	return files
 }
 
-// foreignAtRisk returns the foreign objects that a release might remove, for a plan that does not know all inputs yet. If the
-// bundle is among the unknown ones, any object may be missing from it. It returns nil if the bucket is unknown or cannot be read.
-func (d *Driver) foreignAtRisk(ctx context.Context, u driver.Unit, spec spec) []object {
+// foreignAtRisk returns the foreign objects that a release might remove or overwrite, for a plan that does not know all inputs yet. If the
+// bundle is among the unknown ones, any object may be missing from it. It returns none if the bucket is unknown or cannot be read.
+func (d *Driver) foreignAtRisk(ctx context.Context, u driver.Unit, spec spec) difference {
 	if spec.Inputs.Bucket == "" {
-		return nil
+		return difference{}
 	}
-	const unknownNote = "NOTE    the objects that would be deleted are unknown: %v"
-	s, diff, err := d.compare(ctx, u, spec)
+	s, diff, err := d.compareRelease(ctx, u, spec)
 	defer s.close()
 	if err != nil {
-		s.access.Logf(unknownNote, err)
-		return nil
+		s.access.Logf("NOTE    the objects that would be deleted are unknown: %v", err)
+		return difference{}
 	}
 	hasRuntimeConfig := !u.Spec.Path("inputs", "runtimeConfig").IsNull()
 	inEveryRelease := func(o object) bool { return o.Key == indexName || (o.Key == runtimeName && hasRuntimeConfig) }
-	foreign, err := s.findForeign(ctx, slices.DeleteFunc(diff.removed, inEveryRelease))
-	if err != nil {
-		s.access.Logf(unknownNote, err)
-		return nil
-	}
-	return foreign
+	foreign := slices.DeleteFunc(diff.foreign, inEveryRelease)
+	return difference{removed: foreign, foreign: foreign, overwritten: diff.overwritten}
 }
 
-// review adds a warning to a plan that removes foreign objects. It then passes the plan and these objects, if any, to the
+// review adds warnings to a plan that removes or overwrites foreign objects. It then passes the plan and these objects, if any, to the
 // Unit's ReviewLosses, which may refuse it.
-func review(ctx context.Context, u driver.Unit, spec spec, foreign []object, plan driver.Plan) (driver.Plan, error) {
-	addresses := make([]string, len(foreign))
-	for i, o := range foreign {
-		addresses[i] = address(spec.Inputs.Bucket, o.Key)
+func review(ctx context.Context, u driver.Unit, spec spec, d difference, plan driver.Plan) (driver.Plan, error) {
+	var losses driver.Losses
+	var remedies []string
+	add := func(objects []object, verb, remedy string) {
+		if len(objects) == 0 {
+			return
+		}
+		addresses := make([]string, len(objects))
+		for i, o := range objects {
+			addresses[i] = address(spec.Inputs.Bucket, o.Key)
+		}
+		plan.Warnings = append(plan.Warnings, fmt.Sprintf("The release %s %s that the Unit did not publish: %s. To keep the data, %s.",
+			verb, wording.Count(len(objects), "object"), wording.Some(addresses, 3), remedy))
+		losses.Addresses = append(losses.Addresses, addresses...)
+		remedies = append(remedies, remedy)
 	}
-	if len(foreign) > 0 {
-		plan.Warnings = []string{fmt.Sprintf("The release deletes %s that the Unit did not publish: %s. To keep objects, list them in spec.keepPaths.",
-			wording.Count(len(foreign), "object"), wording.Some(addresses, 3))}
-	}
+	add(d.foreign, "deletes", "list these objects in spec.keepPaths")
+	add(d.overwritten, "overwrites", "remove the files with these names from the bundle")
 	if u.ReviewLosses == nil {
 		return plan, nil
 	}
-	return plan, u.ReviewLosses(ctx, driver.Losses{Addresses: addresses, Keeping: "list these objects in spec.keepPaths"}, plan)
+	losses.Keeping = strings.Join(remedies, ", and ")
+	return plan, u.ReviewLosses(ctx, losses, plan)
 }

@@ -26,11 +26,11 @@ func writeList[T any](b *strings.Builder, list []T, line func(T) string) {
 
 // changes returns the difference as the changes of a plan. The counts are complete, but the lists are cut at maxShown.
 func (d difference) changes(bucket string) driver.Changes {
-	c := driver.Changes{Create: len(d.added), Update: len(d.changed), Destroy: len(d.removed)}
+	c := driver.Changes{Create: len(d.added), Update: len(d.changed), Destroy: len(d.removed) + len(d.overwritten)}
 	add := func(action, key string) {
 		c.Resources = append(c.Resources, driver.ResourceChange{Address: address(bucket, key), Action: action})
 	}
-	for _, o := range slices.Concat(firstShown(d.foreign), firstShown(d.superseded())) {
+	for _, o := range slices.Concat(firstShown(d.lost()), firstShown(d.superseded())) {
 		add("destroy", o.Key)
 	}
 	for _, f := range firstShown(d.changed) {
@@ -45,8 +45,8 @@ func (d difference) changes(bucket string) driver.Changes {
 // releaseChanges is changes for a release, whose foreign objects are known. Its other removals are routine.
 func (d difference) releaseChanges(bucket string) driver.Changes {
 	c := d.changes(bucket)
-	c.Superseded = c.Destroy - len(d.foreign)
-	own := c.Resources[len(firstShown(d.foreign)):]
+	c.Superseded = c.Destroy - len(d.lost())
+	own := c.Resources[len(firstShown(d.lost())):]
 	for i := range own {
 		own[i].Routine = own[i].Action == "destroy"
 	}
@@ -65,7 +65,7 @@ func (d difference) text(spec spec) string {
 	writeList(&b, d.added, func(f file) string { return changeLine("+", f.Key, f.Size) })
 	writeList(&b, d.changed, func(f file) string { return changeLine("~", f.Key, f.Size) })
 	writeList(&b, d.superseded(), func(o object) string { return changeLine("-", o.Key, o.Size) })
-	b.WriteString(foreignText(d.foreign))
+	b.WriteString(foreignText(d.lost()))
 	if len(d.kept) > 0 {
 		fmt.Fprintf(&b, "  keeps %s\n", d.keptText())
 	}

@@ -80,10 +80,10 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, &driver.Error{Op: "plan the publication", Err: context.Cause(ctx)}
 	}
 	if err != nil {
-		return d.planUnknown(ctx, u, spec, nil, s.access.Redact(err.Error()))
+		return d.planUnknown(ctx, u, spec, difference{}, s.access.Redact(err.Error()))
 	}
 	changes := diff.releaseChanges(spec.Inputs.Bucket)
-	return review(ctx, u, spec, diff.foreign, driver.Plan{Changes: changes, Text: s.access.LogText(diff.text(spec))})
+	return review(ctx, u, spec, diff, driver.Plan{Changes: changes, Text: s.access.LogText(diff.text(spec))})
 }
 
 // Verify compares the bucket with the bundle.
@@ -122,7 +122,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err != nil {
 		return driver.Result{}, err
 	}
-	plan, err := review(ctx, u, spec, diff.foreign, driver.Plan{Changes: diff.releaseChanges(spec.Inputs.Bucket), Text: s.access.Redact(diff.text(spec))})
+	plan, err := review(ctx, u, spec, diff, driver.Plan{Changes: diff.releaseChanges(spec.Inputs.Bucket), Text: s.access.Redact(diff.text(spec))})
 	if err != nil {
 		return driver.Result{}, err
 	}

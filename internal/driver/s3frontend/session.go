@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
@@ -38,7 +39,16 @@ func (d *Driver) compareRelease(ctx context.Context, u driver.Unit, spec spec) (
 	if err != nil {
 		return s, diff, err
 	}
-	diff.foreign, err = s.findForeign(ctx, diff.removed)
+	if diff.foreign, err = s.findForeign(ctx, diff.removed); err != nil {
+		return s, diff, err
+	}
+	diff.overwritten, err = s.findOverwritten(ctx, diff)
+	for _, o := range diff.overwritten {
+		i := slices.IndexFunc(diff.changed, func(f file) bool { return f.Key == o.Key })
+		diff.added = append(diff.added, diff.changed[i])
+		diff.changed = slices.Delete(diff.changed, i, i+1)
+	}
+	slices.SortFunc(diff.added, byFileKey)
 	return s, diff, err
 }
 

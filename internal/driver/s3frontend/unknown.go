@@ -27,19 +27,22 @@ func withoutUnknown(u driver.Unit) (spec *document.Node, unknown []string) {
 	return u.Spec.With("inputs", inputs), unknown
 }
 
-// planUnknown returns the plan for a site whose files cannot be compared. foreign are the foreign objects that the release may
-// remove.
-func (d *Driver) planUnknown(ctx context.Context, u driver.Unit, spec spec, foreign []object, reason string) (driver.Plan, error) {
+// planUnknown returns the plan for a site whose files cannot be compared. atRisk has the foreign objects that the release may
+// remove or overwrite.
+func (d *Driver) planUnknown(ctx context.Context, u driver.Unit, spec spec, atRisk difference, reason string) (driver.Plan, error) {
 	const unknown = "(known after apply)"
 	site := "s3://" + cmp.Or(spec.Inputs.Bucket, unknown)
 	text := fmt.Sprintf("Would publish %s to %s. The changes are unknown: %s\n", cmp.Or(spec.Inputs.Bundle, unknown), site, reason)
-	if len(foreign) > 0 {
-		text += "These objects are deleted unless the bundle has them:\n" + foreignText(foreign)
+	if len(atRisk.foreign) > 0 {
+		text += "These objects are deleted unless the bundle has them:\n" + foreignText(atRisk.foreign)
+	}
+	if len(atRisk.overwritten) > 0 {
+		text += "The bundle overwrites these objects:\n" + foreignText(atRisk.overwritten)
 	}
 	text = d.options.Mask.String(text)
 	_, _ = io.WriteString(u.Log, text) // a full log must not stop the plan
-	changes := difference{removed: foreign, foreign: foreign}.changes(spec.Inputs.Bucket)
+	changes := atRisk.changes(spec.Inputs.Bucket)
 	changes.Update = 1
 	changes.Resources = append(changes.Resources, driver.ResourceChange{Address: site, Action: "update"})
-	return review(ctx, u, spec, foreign, driver.Plan{Text: text, Changes: changes})
+	return review(ctx, u, spec, atRisk, driver.Plan{Text: text, Changes: changes})
 }
