@@ -37,6 +37,8 @@ type Capabilities struct {
 	// ListsLosses promises to call Unit.ReviewLosses, if set, in Plan and before the first side effect of Reconcile. The review of
 	// the whole Unit waits for that call.
 	ListsLosses bool
+	// PrintsFloats reports that the tool holds every number as a float, and so prints 1234567 as 1.234567e+06.
+	PrintsFloats bool
 	// Replaces reports that Plan and Reconcile honor Mode.Replace.
 	Replaces bool
 	// ReadsPending reports that Plan needs Upstream.Pending, for which the documents of other environments are built.

@@ -78,7 +78,7 @@ func (*Driver) Kind() string { return Kind }
 
 // Capabilities implements driver.Driver.
 func (*Driver) Capabilities() driver.Capabilities {
-	return driver.Capabilities{AnnouncesChanges: true, ProposesChanges: true, ReadsPending: true}
+	return driver.Capabilities{AnnouncesChanges: true, ProposesChanges: true, ReadsPending: true, PrintsFloats: true}
 }
 
 // SecretNeed implements driver.SecretSelector. A teardown reads the stored release, not the chart or the values.

@@ -115,6 +115,15 @@ func (d *Driver) Analyze(subject driver.Subject) driver.Analysis {
 		Ignores: func(file string) bool { // a published chart has no access to the repository
 			return s.Chart != nil || (s.Source != nil && chart.Ignores(subject.Tree, s.Source.Path, s.ValuesFiles, s.Values.Texts(), file))
 		},
+		DeclaresString: func(pointer string) bool {
+			var tree fs.FS // a published chart is not downloaded before its Unit runs
+			var dir string
+			if s.Chart == nil && s.Source != nil {
+				tree, dir = subject.Tree, s.Source.Path
+			}
+			below, isValue := strings.CutPrefix(pointer, "/values/")
+			return isValue && chart.DeclaresString(tree, dir, s.Values, "/"+below)
+		},
 		Version: func(tree fs.FS) string {
 			switch {
 			case s.Chart != nil:

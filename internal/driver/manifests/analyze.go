@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -24,6 +25,10 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 		a.SettingFiles = chart.SettingFiles(spec.Materialize.ValuesFiles)
 		a.Ignores = func(file string) bool {
 			return chart.Ignores(s.Tree, spec.Source.Path, spec.Materialize.ValuesFiles, spec.Materialize.Values.Texts(), file)
+		}
+		a.DeclaresString = func(pointer string) bool {
+			below, isValue := strings.CutPrefix(pointer, "/materialize/values/")
+			return isValue && chart.DeclaresString(s.Tree, spec.Source.Path, spec.Materialize.Values, "/"+below)
 		}
 		a.Version = func(tree fs.FS) string { return chart.Label(tree, spec.Source.Path) }
 	}

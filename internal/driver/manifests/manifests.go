@@ -76,5 +76,5 @@ func (*Driver) Kind() string { return Kind }
 
 // Capabilities implements driver.Driver.
 func (*Driver) Capabilities() driver.Capabilities {
-	return driver.Capabilities{AnnouncesChanges: true, ProposesChanges: true, ReadsPending: true}
+	return driver.Capabilities{AnnouncesChanges: true, ProposesChanges: true, ReadsPending: true, PrintsFloats: true}
 }
