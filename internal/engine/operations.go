@@ -97,8 +97,9 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Confirm: confirm, Report: e.report}
 	e.rollback = &rollback.Operation{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
 		Inspect: e.Inspect, Report: e.report, Converge: e.converge, Trials: e.newPreviewer().apply,
-		Plan: func(ctx context.Context, t environment.Target, candidate string, restored []string, skip workset.Skip) (operation.Outcome, error) {
-			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: candidate, RolledBack: restored, Skip: skip})
+		Plan: func(ctx context.Context, t environment.Target, after *environment.View, restored []string, skip workset.Skip) (operation.Outcome, error) {
+			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: after.State.Desired.Revision, After: after,
+				RolledBack: restored, Skip: skip})
 		}}
 	e.Stages.Rollback = e.rollback
 	e.holding = &hold.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Inspect: e.Inspect, Report: e.report}

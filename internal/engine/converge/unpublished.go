@@ -7,7 +7,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
-	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -42,10 +41,7 @@ func (op *Operation) PlanActions(ctx context.Context, view, after *environment.V
 	if err != nil {
 		return nil, nil, err
 	}
-	a, err := op.Plan.Drafts.WithoutDocuments(ctx, view.Scope, after, apply.Request{Target: view.Target, Dry: true, Deploys: true})
-	if err != nil { // it must not prevent the rollback
-		op.Report.Emit(report.Notef("WARN", "the consumers are planned without new values: %s", err))
-	}
+	a := op.Plan.ApplierAfter(ctx, after)
 	units := unitsToPlan(view, after.State, acts, observed.ChangedUnits(view.Desired, after.Desired))
 	return op.plan(ctx, plan.Deployment{View: view, After: after, Applier: a, Units: units, EqualInputs: runner.EqualInputs(policy.EqualInputs)})
 }

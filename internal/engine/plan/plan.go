@@ -69,8 +69,9 @@ type Request struct {
 	ReportDir string
 	// Candidate is a proposed desired commit to plan instead of documents.
 	Candidate string
-	// RolledBack are the Units that Candidate restores, if it previews a rollback.
+	// RolledBack are the Units that Candidate restores, if it previews a rollback. After then has that commit and its hold.
 	RolledBack []string
+	After      *environment.View
 	// Unmerged is set if the documents are those of a pull request. A commit that the source branch lacks counts as one too.
 	Unmerged bool
 	// Worktree is set if SourceRevision stands for the working tree, and so is not the user's choice.
@@ -123,6 +124,9 @@ func (op *Operation) Plan(ctx context.Context, r Request) (operation.Outcome, er
 		if err := p.propose(ctx, r.Candidate); err != nil {
 			return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 		}
+	}
+	if r.After != nil {
+		p.followRollback(ctx, r.After)
 	}
 	if r.WholeEnvironment() && r.Candidate == "" {
 		p.followStartRules(ctx)

@@ -103,6 +103,23 @@ func (p *planning) rollbackTarget(name string) string {
 	return p.proposed.rollback.Target
 }
 
+// followRollback lets the plan give the restored values to their readers, as the converge after the rollback will.
+func (p *planning) followRollback(ctx context.Context, after *environment.View) {
+	if a := p.op.ApplierAfter(ctx, after); a != nil {
+		p.applier = p.op.Drafts.DryCopy(a, after)
+		p.proposed.chainView = after.WithExternal(p.known.next.External())
+	}
+}
+
+// ApplierAfter returns the Applier of the converge that follows an unpublished rollback, or nil if it has nothing to build.
+func (op *Operation) ApplierAfter(ctx context.Context, after *environment.View) *apply.Applier {
+	a, err := op.Drafts.WithoutDocuments(ctx, after.Scope, after, apply.Request{Target: after.Target, Dry: true, Deploys: true})
+	if err != nil { // it must not prevent the rollback
+		op.Report.Emit(report.Notef("WARN", "the consumers are planned without new values: %s", err))
+	}
+	return a
+}
+
 // followChain switches to the documents that the candidate approves, as the converge after its merge will. The approval is
 // verified first, or those documents could hide a manual edit of the candidate.
 func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) error {
