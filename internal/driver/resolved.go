@@ -7,6 +7,10 @@ type Resolved struct {
 	Providers map[string]string `json:"providers,omitzero"`
 	// Modules holds the version of each registry module and the digest of each other remote one, by the path of its call.
 	Modules map[string]string `json:"modules,omitzero"`
+	// Commits holds the commit of each module from Git, where it is known. It is only shown, as the ref to pin.
+	Commits map[string]string `json:"commits,omitzero"`
+	// ComputedSources is set if the source or the version of a module is an expression, so that the same files may pin other versions.
+	ComputedSources bool `json:"computedSources,omitzero"`
 }
 
 // RootModule is the key in Resolved.Modules of a root module that is itself downloaded. No call can have this path.

@@ -172,9 +172,10 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	if server, name, ok := publish.ForgeOf(store.Remote.URL()); ok {
 		repository = server.Origin + "/" + name
 	}
+	newComparer := func() *inputs.Comparer { return inputs.NewComparer(e.environments, e.analyzer, c.Drivers) }
 	e.runner = runner.New(runner.Config{
 		Settings: c.Settings, Environments: e.environments, Root: e.root, Repository: repository, Emit: e.emit, Analyzer: e.analyzer,
-		ForeignEdits: inputs.NewForeignEdits(inputs.NewComparer(e.environments, e.analyzer, c.Drivers)),
+		ForeignEdits: inputs.NewForeignEdits(newComparer()), NewComparer: newComparer,
 		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.Unpublished {
 			return release.Unpublished(ctx, e.newPreviewer().apply.Builder, view, commit)
 		},

@@ -78,6 +78,8 @@ type Config struct {
 	Analyzer *ownership.Analyzer
 	// ForeignEdits finds the changes of a source that need no run.
 	ForeignEdits *unitinputs.ForeignEdits
+	// NewComparer returns a Comparer for one task.
+	NewComparer func() *unitinputs.Comparer
 	// NewPairer returns the Pairer that finds counterparts at a specification revision.
 	NewPairer func(ctx context.Context, revision string) observed.Pairer
 	// Review holds the run's review options. Each session adds the policy of its environment.

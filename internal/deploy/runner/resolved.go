@@ -1,15 +1,18 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	unitinputs "github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -24,16 +27,56 @@ func resolvedIn(r *resource.Receipt) driver.Resolved {
 	return document.As[driver.Resolved](r.Controller.Get(resolvedField))
 }
 
-// An earlierRun is the deployment that a rollback or a proven promotion is meant to repeat. The zero value has no versions to compare.
+// An earlierRun is the deployment that a rollback or a promotion is meant to repeat. The zero value has no versions to compare.
 type earlierRun struct {
 	// name is the subject of "ran" in a warning.
 	name     report.Text
 	resolved driver.Resolved
 	// accepted are versions that may differ from resolved without a warning.
 	accepted driver.Resolved
+	// binding is set if the task deploys a promotion of the same files, so that it must get the same modules.
+	binding bool
 }
 
-// warnOfOtherVersions adds a warning to result if a rollback or a proven promotion has resolved other versions than its release ran.
+// checkingVersions returns the driver.Unit.OnResolved of a task. It stores the versions in accepted, unless it refuses them because a
+// promotion would deploy a module that its source environment has not run.
+func (w *Session) checkingVersions(ctx context.Context, t Task, accepted *driver.Resolved) func(driver.Resolved) error {
+	return func(now driver.Resolved) error {
+		if err := w.checkModules(ctx, t, now); err != nil {
+			return err
+		}
+		*accepted = now
+		return nil
+	}
+}
+
+func (w *Session) checkModules(ctx context.Context, t Task, now driver.Resolved) error {
+	if len(now.Modules) == 0 || now.ComputedSources {
+		return nil
+	}
+	earlier, _ := w.earlierRun(ctx, t) // like a Receipt without the record, a lost commit leaves nothing to compare
+	modules := otherVersions("module", now.Modules, earlier.resolved.Modules, nil)
+	if !earlier.binding || len(modules) == 0 {
+		return nil
+	}
+	refusal := report.Explain("this Unit would get other versions than %s ran", earlier.name).Quoting(modules...)
+	for _, name := range slices.Sorted(maps.Keys(now.Modules)) {
+		if was, known := earlier.resolved.Modules[name]; known && was != now.Modules[name] {
+			refusal = refusal.Advising("pin `%s` with `%s`", name, pinOf(earlier.resolved, name))
+		}
+	}
+	return refusal.Advising("deploy that commit to %s, and promote it", earlier.name).Err()
+}
+
+// pinOf returns the setting with which a module keeps its recorded version.
+func pinOf(r driver.Resolved, module string) string {
+	if version := r.Modules[module]; !strings.HasPrefix(version, digestPrefix) {
+		return fmt.Sprintf("version = %q", version)
+	}
+	return "ref=" + cmp.Or(r.Commits[module], "COMMIT")
+}
+
+// warnOfOtherVersions adds a warning to result if a rollback or a promotion has resolved other versions than its release ran.
 func (w *Session) warnOfOtherVersions(ctx context.Context, t Task, now driver.Resolved, result *report.UnitResult) {
 	if now.IsZero() {
 		return
@@ -67,10 +110,13 @@ func otherVersions(noun string, now, earlier, accepted map[string]string) (diffe
 	return differences
 }
 
+// digestPrefix begins the version of a module that is not from a registry.
+const digestPrefix = "sha256:"
+
 // shortVersion abbreviates a digest, and leaves a version number as it is.
 func shortVersion(version string) string {
-	if hex, isDigest := strings.CutPrefix(version, "sha256:"); isDigest {
-		return "sha256:" + report.Abbreviate(hex)
+	if hex, isDigest := strings.CutPrefix(version, digestPrefix); isDigest {
+		return digestPrefix + report.Abbreviate(hex)
 	}
 	return version
 }
@@ -110,18 +156,17 @@ func (w *Session) restoredRun(ctx context.Context, t Task, target string) (earli
 	return earlierRun{name: report.Textf("the restored release"), resolved: resolvedIn(receipt)}, nil
 }
 
-// promotedRun returns the run of the Unit's counterpart in the state that a proven promotion has read. Files that the source has not
-// run, as in a hotfix, have none.
+// promotedRun returns the run of the Unit's counterpart in the state that its promotion has read.
 func (w *Session) promotedRun(ctx context.Context, t Task) (earlierRun, error) {
-	from, err := t.view.Origins().ProvenPromotion(t.Unit.Name)
-	if err != nil || from.Promotion.ObservedRevision == "" || from.Unproven != "" {
+	from, err := t.deployedPromotion()
+	if err != nil || from.ObservedRevision == "" {
 		return earlierRun{}, err
 	}
-	source, err := w.promotedState(ctx, from.Promotion, t.view.Cache)
+	source, err := w.promotedState(ctx, from, t.view.Cache)
 	if err != nil {
 		return earlierRun{}, err
 	}
-	theirs := w.executor.NewPairer(ctx, from.Promotion.SpecificationRevision).Counterpart(source, t.Unit.Pairing())
+	theirs := w.executor.NewPairer(ctx, from.SpecificationRevision).Counterpart(source, t.Unit.Pairing())
 	if theirs == nil {
 		return earlierRun{}, nil
 	}
@@ -129,12 +174,37 @@ func (w *Session) promotedRun(ctx context.Context, t Task) (earlierRun, error) {
 	if receipt == nil {
 		return earlierRun{}, err
 	}
-	run := earlierRun{name: report.Textf("`%s`", from.Promotion.Environment), resolved: resolvedIn(receipt.Receipt)}
+	run := earlierRun{name: report.Textf("`%s`", from.Environment), resolved: resolvedIn(receipt.Receipt)}
 	// A Unit with a directory of its own may pin other versions than its counterpart. Keeping one of those is no news.
-	if t.receipt != nil && resource.AppliedPath(theirs.Spec) != resource.AppliedPath(t.Unit.Spec) {
-		run.accepted = resolvedIn(t.receipt.Receipt)
+	if path.Clean(resource.AppliedPath(theirs.Spec)) != path.Clean(resource.AppliedPath(t.Unit.Spec)) {
+		if t.receipt != nil {
+			run.accepted = resolvedIn(t.receipt.Receipt)
+		}
+		return run, nil
 	}
+	files := unitinputs.OfDesired(from.Environment, theirs.Unit)
+	if !w.executor.NewComparer().Same(ctx, files, theirs.SourceRevision(), t.Unit.SourceRevision()) {
+		return earlierRun{}, nil // other files, as in a hotfix, may pin other versions
+	}
+	run.binding = t.receipt == nil || t.receipt.UnitBlob != t.Unit.Blob
 	return run, nil
+}
+
+// deployedPromotion returns the promotion that the task's document comes from, or the zero value. Unproven content has none, and so have
+// the documents of another commit, which an environment may deploy between its promotions.
+func (t Task) deployedPromotion() (resource.Promotion, error) {
+	proven, err := t.view.Origins().ProvenPromotion(t.Unit.Name)
+	if err != nil || proven.Unproven != "" {
+		return resource.Promotion{}, err
+	}
+	if proven.Promotion.Environment != "" {
+		return proven.Promotion, nil
+	}
+	last, err := t.view.Origins().LastPromotion()
+	if last == nil || (t.DocumentsRevision != "" && t.DocumentsRevision != last.SpecificationRevision) {
+		return resource.Promotion{}, err
+	}
+	return *last, nil
 }
 
 // promotedState returns the state of the source environment that a promotion has recorded.

@@ -35,7 +35,9 @@ func (s *session) init(ctx context.Context, via *cli, extra []string) error {
 	if strings.Contains(output, "OpenTofu has been successfully initialized") {
 		s.cli.tool.Product = tools.OpenTofu // it may be installed under any name
 	}
-	s.reportResolved()
+	if err := s.reportResolved(); err != nil {
+		return err
+	}
 	s.cli.readModule() // the product is now certain, and a wrapper may have generated files
 	return s.cli.detectEarlyVariables(ctx, s.driver.tools)
 }

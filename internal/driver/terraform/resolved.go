@@ -9,20 +9,19 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// reportResolved passes the versions that init has chosen to the controller (docs/spec/terraform-runs.md). Only a session's first
-// init counts, because hooks and plans may write into the directories of modules afterwards.
-func (s *session) reportResolved() {
-	report := s.unit.OnResolved
-	if report == nil {
-		return
+// reportResolved passes the versions that init has chosen to the controller (docs/spec/terraform-runs.md), which may refuse them. Only a
+// session's first init counts, because hooks and plans may write into the directories of modules afterwards.
+func (s *session) reportResolved() error {
+	if s.unit.OnResolved == nil {
+		return nil
 	}
-	s.unit.OnResolved = nil
 	var resolved driver.Resolved
 	if providers := config.ReadLockFile(filepath.Join(s.cli.dir, tools.LockFile)); len(providers) > 0 {
 		resolved.Providers = map[string]string{}
@@ -36,8 +35,41 @@ func (s *session) reportResolved() {
 	}
 	if len(modules) > 0 {
 		resolved.Modules = modules
+		resolved.Commits, resolved.ComputedSources = s.moduleSources()
 	}
-	report(resolved)
+	if err := s.unit.OnResolved(resolved); err != nil {
+		return finalError{err}
+	}
+	s.unit.OnResolved = nil
+	return nil
+}
+
+// moduleSources returns Commits and ComputedSources of driver.Resolved.
+func (s *session) moduleSources() (commits map[string]string, computed bool) {
+	installed, _ := config.InstalledModules(s.cli.dir, s.cli.dataDir()) // resolvedModules has read them
+	for key, m := range installed {
+		if key == "" || m.IsLocal() {
+			computed = computed || config.ComputesSources(os.DirFS(m.Dir), s.cli.tool.Product == tools.OpenTofu)
+		} else if commit := checkedOut(filepath.Join(s.cli.dataDir(), "modules", key)); commit != "" && m.Version == "" {
+			if commits == nil {
+				commits = map[string]string{}
+			}
+			commits[key] = commit
+		}
+	}
+	return commits, computed
+}
+
+var commitID = lazyregexp.New(`^[0-9a-f]{40,64}$`)
+
+// checkedOut returns the commit of a fresh clone, or "" for any other directory.
+func checkedOut(dir string) string {
+	repository := os.DirFS(filepath.Join(dir, ".git"))
+	head, _ := fs.ReadFile(repository, "HEAD")
+	if branch, isBranch := strings.CutPrefix(string(head), "ref: "); isBranch {
+		head, _ = fs.ReadFile(repository, strings.TrimSpace(branch))
+	}
+	return commitID.FindString(strings.TrimSpace(string(head)))
 }
 
 // resolvedModules returns driver.Resolved.Modules for the initialized root module in dir. download is nil unless that module is remote.

@@ -2,11 +2,13 @@ package terraform_test
 
 import (
 	"archive/zip"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -48,7 +50,10 @@ func newModuleServer(t *testing.T) *moduleServer {
 // resolvedBy plans a Unit, and returns the versions that the driver reports.
 func resolvedBy(t *testing.T, d *terraform.Driver, u driver.Unit) (resolved driver.Resolved) {
 	t.Helper()
-	u.OnResolved = func(r driver.Resolved) { resolved = r }
+	u.OnResolved = func(r driver.Resolved) error {
+		resolved = r
+		return nil
+	}
 	if _, err := d.Plan(t.Context(), u); err != nil {
 		t.Fatal(err)
 	}
@@ -81,6 +86,34 @@ func TestResolvedVersions(t *testing.T) {
 	}
 }
 
+func TestRefusedModuleFromGit(t *testing.T) {
+	t.Parallel()
+	hosttest.Long(t)
+	library := t.TempDir()
+	if err := os.WriteFile(filepath.Join(library, "main.tf"), []byte(`resource "terraform_data" "a" {}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	const script = "git init -qb main && git add . && git -c user.name=a -c user.email=a@example.test commit -qm one && git rev-parse HEAD"
+	commit := exec.CommandContext(t.Context(), "sh", "-c", script)
+	commit.Dir = library
+	want, err := commit.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := newFixture(t, map[string]string{"main.tf": backendBlock + fmt.Sprintf(`module "server" { source = "git::file://%s?ref=main" }`, library)})
+	u := f.with(plainSpec)
+	refused := errors.New("refused")
+	u.OnResolved = func(r driver.Resolved) error {
+		if r.Commits["server"] != strings.TrimSpace(string(want)) || r.ComputedSources {
+			t.Errorf("want the commit %s of a literal source, got %+v", want, r)
+		}
+		return refused
+	}
+	if result, err := newDriver(t, nil).Reconcile(t.Context(), u); !errors.Is(err, refused) || result.Changes.Any() {
+		t.Errorf("want the refusal and no changes, got %v and %+v", err, result.Changes)
+	}
+}
+
 // The provider cannot start, so this also shows that a failed plan reports its versions.
 func TestResolvedProviderWithoutALockFile(t *testing.T) {
 	t.Parallel()
@@ -93,7 +126,10 @@ func TestResolvedProviderWithoutALockFile(t *testing.T) {
 	d := newDriver(t, func(o *terraform.Options) { o.Env = append(o.Env, "TF_CLI_ARGS_init=-plugin-dir=mirror") })
 	u := f.with(plainSpec)
 	var got driver.Resolved
-	u.OnResolved = func(r driver.Resolved) { got = r }
+	u.OnResolved = func(r driver.Resolved) error {
+		got = r
+		return nil
+	}
 	if _, err := d.Plan(t.Context(), u); err == nil || got.Providers[address] != "1.2.3" {
 		t.Errorf("want version 1.2.3 and a failed plan, got %v and %v", got, err)
 	}

@@ -17,19 +17,25 @@ type resolving struct {
 }
 
 func (d resolving) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	u.OnResolved(d.versions)
+	if err := u.OnResolved(d.versions); err != nil {
+		return driver.Plan{}, err
+	}
 	return d.Driver.Plan(ctx, u)
 }
 
 func (d resolving) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
-	u.OnResolved(d.versions)
+	if err := u.OnResolved(d.versions); err != nil {
+		return driver.Result{}, err
+	}
 	return d.Driver.Reconcile(ctx, u)
 }
 
-// offer is the step "offer MODULE PROVIDER", which sets the versions of the module server and of the provider aws.
+// offer is the step "offer MODULE PROVIDER", which sets the versions of the module server and of the provider aws. With a third
+// argument, a variable chooses the module.
 func offer(w *enginetest.World, arguments string) {
-	module, provider, _ := strings.Cut(arguments, " ")
-	versions := driver.Resolved{Modules: map[string]string{"server": module}, Providers: map[string]string{"aws": provider}}
+	words := strings.Fields(arguments)
+	versions := driver.Resolved{Modules: map[string]string{"server": words[0]}, Providers: map[string]string{"aws": words[1]},
+		ComputedSources: len(words) > 2}
 	w.Configure = func(c *engine.Config) { c.Drivers["Terraform"] = resolving{c.Drivers["Terraform"], versions} }
 }
 
@@ -51,9 +57,11 @@ func TestOtherVersionsThanTheReleaseRan(t *testing.T) {
 		quiet    = "omits other versions"
 		tested   = "sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
 		untested = "sha256:bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb"
-		moved    = "module server is sha256:bbbbbbbbbbbb instead of sha256:aaaaaaaaaaaa…pin each module"
+		moved    = "module server is sha256:bbbbbbbbbbbb instead of sha256:aaaaaaaaaaaa…pin"
 		newer    = "module server is 5.2.0 instead of 5.1.0…pin each module"
 		inDev    = "other versions than dev ran: "
+		pin      = inDev + "module server is 5.2.0 instead of 5.1.0…pin server with version = \"5.1.0\""
+		head     = "set prod spec.policy.promote head; "
 		restored = "other versions than the restored release ran: "
 	)
 	// deployed gives dev the release v1 with the first versions, and then offers the second ones. released gives prod v1 and v2 with them.
@@ -63,6 +71,9 @@ func TestOtherVersionsThanTheReleaseRan(t *testing.T) {
 	}
 	warns := func(name, given, command, warning string) enginetest.Row {
 		return enginetest.Row{Name: name, Given: given, Succeeds: command, Then: "prints " + warning}
+	}
+	stops := func(name, given, command, cause string) enginetest.Row {
+		return enginetest.Row{Name: name, Given: given, Blocks: command, Says: cause, Allows: "ran none; offer 5.1.0 1; " + command}
 	}
 	silent := func(name, given, command string) enginetest.Row {
 		return enginetest.Row{Name: name, Given: given, Succeeds: command, Then: quiet + "; ran prod/app"}
@@ -77,26 +88,40 @@ func TestOtherVersionsThanTheReleaseRan(t *testing.T) {
 		Given: "unit dev/app; unit prod/app; set prod spec.policy.promote proven",
 		Steps: map[string]enginetest.Step{"offer": offer, "terragrunt": callModule},
 		Rows: []enginetest.Row{
-			warns("promotion: a moved branch", deployed(tested+" 1", untested+" 1"), promote, inDev+moved+"; live prod/app v1"),
-			warns("promotion: a new registry version", deployed("5.1.0 1", "5.2.0 1"), promote, inDev+newer+"; omits pin each provider"),
+			{Name: "promotion: a moved branch", Given: deployed(tested+" 1", untested+" 1"), Blocks: promote, Says: inDev + moved,
+				Allows: "live prod/app none; write modules/app/pin.tf # pinned; offer " + tested + " 1; deploy dev; " + promote + "; live prod/app v1"},
+			stops("promotion: a new registry version", deployed("5.1.0 1", "5.2.0 1"), promote, pin),
+			stops("promotion: not proven", head+deployed("5.1.0 1", "5.2.0 1"), promote, pin),
+			stops("promotion: the plan", deployed("5.1.0 1", "5.2.0 1"), "promote -e prod --plan", pin),
+			stops("promotion: the plan, not proven", head+deployed("5.1.0 1", "5.2.0 1"), "promote -e prod --plan", pin),
+			stops("promotion: a later converge", deployed("5.1.0 1", "5.2.0 1")+"; promote -e prod; release app v2; deploy dev",
+				"converge -e prod --yes", pin),
+			stops("promotion: a later converge, not proven", head+deployed("5.1.0 1", "5.2.0 1")+"; promote -e prod; release app v2; deploy dev",
+				"converge -e prod --yes --authored=false", pin),
+			stops("promotion: a counterpart of another name", "rename dev/app api; "+deployed("5.1.0 1", "5.2.0 1"), promote, pin),
+			stops("promotion: a Stack", "stack dev/shop; stack prod/shop; "+deployed("5.1.0 1", "5.2.0 1"), promote+" --stack shop", pin),
+			stops("promotion: a Stack, not proven", head+"stack dev/shop; stack prod/shop; "+deployed("5.1.0 1", "5.2.0 1"), promote, pin),
+			stops("promotion: var files of its own", "write settings/prod.tfvars size = 1; set prod/app spec.terraform.varFiles [../../settings/prod.tfvars]; "+
+				deployed("5.1.0 1", "5.2.0 1"), promote, pin),
+			stops("promotion: an older release", "offer 5.1.0 1; deploy dev; mark first desired/dev; offer 5.2.0 1; release app v2; deploy dev; "+promote,
+				promote+" --release ${first} --allow-older-source", pin),
+			stops("promotion: behind a change gate", "set prod spec.changeGate pullRequest; "+deployed("5.1.0 1", "5.2.0 1")+
+				"; promote -e prod; merge prod", "converge -e prod --yes", pin),
 			silent("promotion: an unchanged module", deployed("5.1.0 1", "5.1.0 1"), promote),
 			warns("promotion: a new provider", deployed("5.1.0 1", "5.1.0 2"), promote,
 				"provider aws is 2 instead of 1…pin each provider; omits pin each module"),
-			warns("promotion: the plan", deployed("5.1.0 1", "5.2.0 1"), "promote -e prod --plan", inDev+newer),
-			warns("promotion: a later converge", deployed("5.1.0 1", "5.2.0 1")+"; promote -e prod; release app v2; deploy dev",
-				"converge -e prod --yes", inDev+newer),
-			warns("promotion: a counterpart of another name", "rename dev/app api; "+deployed("5.1.0 1", "5.2.0 1"), promote, inDev+newer),
 			warns("promotion: a Terragrunt counterpart by path", equalEndings("postgres"), promote, inDev+newer),
 			silent("promotion: an equal ending with another module", equalEndings("mysql"), promote),
-			warns("promotion: a Stack", "stack dev/shop; stack prod/shop; "+deployed("5.1.0 1", "5.2.0 1"), promote+" --stack shop", inDev+newer),
-			warns("promotion: an older release", "offer 5.1.0 1; deploy dev; mark first desired/dev; offer 5.2.0 1; release app v2; deploy dev; "+promote,
-				promote+" --release ${first} --allow-older-source", inDev+newer),
-			warns("promotion: behind a change gate", "set prod spec.changeGate pullRequest; "+deployed("5.1.0 1", "5.2.0 1")+
-				"; promote -e prod; merge prod", "converge -e prod --yes", inDev+newer),
-			{Name: "promotion: a failed deployment", Given: deployed("5.1.0 1", "5.2.0 1") + "; break prod/app", Blocks: promote,
-				Says: inDev + newer, Allows: "mend prod/app; converge -e prod --yes"},
+			warns("promotion: a variable chooses the version", deployed("5.1.0 1 computed", "5.2.0 1 computed"), promote, inDev+newer),
+			warns("promotion: a later reapply", deployed("5.1.0 1", "5.1.0 1")+"; "+promote+"; offer 5.2.0 1",
+				"reconcile -e prod --unit app --reapply", inDev+newer),
+			silent("promotion: a later commit, not proven", head+deployed("5.1.0 1", "5.1.0 1")+"; "+promote+"; offer 5.2.0 1; var prod/app size 2; push",
+				"converge -e prod --yes"),
+			{Name: "promotion: the plan of a commit that dev will run first", Given: deployed("5.1.0 1", "5.1.0 1") + "; " + promote +
+				"; offer 5.2.0 1; var dev/app size 2; var prod/app size 2; push", Succeeds: "plan -e prod", Then: "prints 1 to create"},
+			{Name: "promotion: a hotfix that pins another version, not proven", Given: head + pinsOlder, Succeeds: promote + " --hotfix ${HEAD}",
+				Then: quiet + "; live prod/app v2"},
 			silent("promotion: a Receipt without the record", "deploy dev; offer 5.2.0 1", promote),
-			silent("promotion: not proven", "unset prod spec.policy.promote; "+deployed("5.1.0 1", "5.2.0 1"), promote),
 			{Name: "promotion: a hotfix that pins another version", Given: pinsOlder, Succeeds: "promote -e prod --plan --hotfix ${HEAD}",
 				Then: "prints 1 to update; " + quiet},
 			{Name: "promotion: an edit that pins another version", Given: pinsOlder, Succeeds: "plan -e prod", Then: "prints 1 to update; " + quiet},
