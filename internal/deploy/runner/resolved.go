@@ -65,7 +65,7 @@ func (w *Session) checkModules(ctx context.Context, t Task, now driver.Resolved)
 			refusal = refusal.Advising("pin `%s` with `%s`", name, pinOf(earlier.resolved, name))
 		}
 	}
-	return refusal.Advising("deploy that commit to %s, and promote it", earlier.name).Err()
+	return refusal.Advising("deploy the pin to %s, and then promote again", earlier.name).Err()
 }
 
 // pinOf returns the setting with which a module keeps its recorded version.

@@ -119,6 +119,9 @@ func TestOtherVersionsThanTheReleaseRan(t *testing.T) {
 				"converge -e prod --yes"),
 			{Name: "promotion: the plan of a commit that dev will run first", Given: deployed("5.1.0 1", "5.1.0 1") + "; " + promote +
 				"; offer 5.2.0 1; var dev/app size 2; var prod/app size 2; push", Succeeds: "plan -e prod", Then: "prints 1 to create"},
+			{Name: "promotion: that plan, if only promotions change prod", Given: "set prod spec.policy.changesBy promotion; " +
+				deployed("5.1.0 1", "5.1.0 1") + "; " + promote + "; offer 5.2.0 1; var dev/app size 2; var prod/app size 2; push",
+				Succeeds: "plan -e prod", Then: "prints 1 to create"},
 			{Name: "promotion: a hotfix that pins another version, not proven", Given: head + pinsOlder, Succeeds: promote + " --hotfix ${HEAD}",
 				Then: quiet + "; live prod/app v2"},
 			silent("promotion: a Receipt without the record", "deploy dev; offer 5.2.0 1", promote),
