@@ -68,8 +68,9 @@ type Unit struct {
 	Log io.Writer
 	// Tool, if set, receives the name and version of the tool: "terraform 1.11.4".
 	Tool func(name string)
-	// OnResolved, if set, receives the versions of the Unit's dependencies as soon as the tool has chosen them.
-	OnResolved func(Resolved)
+	// OnResolved, if set, receives the versions of the Unit's dependencies as soon as the tool has chosen them. After an error the driver
+	// must change nothing, and return an error that wraps it.
+	OnResolved func(Resolved) error
 	// OnWaiting and OnLoading, if set, receive the calls of Waiting and Loading.
 	OnWaiting func()
 	OnLoading func(ctx context.Context) (done func(), err error)

@@ -151,20 +151,21 @@ func (r *Reviewer) undisposable(l loss) loss {
 	return l.only(func(lost changeset.Resource) bool { return !slices.Contains(r.policy.Disposable, lost.Type) })
 }
 
-// WithRoutine returns a copy of the changes of a plan, in which the replacements of disposable resources without data are marked as
-// routine. Only pages read that mark.
+// WithRoutine returns a copy of the changes of a plan, in which the replacements of disposable servers and resources without data are
+// marked as routine. Only pages read that mark.
 func (r *Reviewer) WithRoutine(p driver.Proposal, changes driver.Changes) driver.Changes {
 	if r.policy.ForbidDestroy {
 		return changes
 	}
 	disposable := map[string]bool{}
-	for _, lost := range lossOf(p).withoutData().resources {
-		disposable[lost.Address] = lost.Stranded == "" && slices.Contains(r.policy.Disposable, lost.Type)
+	for _, lost := range lossOf(p).resources {
+		harmless := (!lost.HoldsData || lost.Server) && lost.Stranded == ""
+		disposable[lost.Address] = harmless && slices.Contains(r.policy.Disposable, lost.Type)
 	}
 	changes.Resources = slices.Clone(changes.Resources)
 	for i, c := range changes.Resources {
 		if disposable[c.Address] && changeset.Action(c.Action) == changeset.Replace {
-			changes.Resources[i].Routine = true
+			changes.Resources[i].Routine, changes.Resources[i].HoldsData = true, false
 		}
 	}
 	return changes
@@ -202,7 +203,7 @@ func (r *Reviewer) checkLoss(s Subject, p driver.Proposal) *objection {
 	return o
 }
 
-// disposableAdvice returns the sentence that suggests policy.disposable for the routine types in a guarded loss, or nothing.
+// disposableAdvice returns the sentences that suggest policy.disposable for the servers and the routine types in a guarded loss, or nothing.
 func (r *Reviewer) disposableAdvice(s Subject, l loss) []string {
 	if r.policy.ForbidDestroy || s.tearsDown() {
 		return nil
@@ -211,9 +212,9 @@ func (r *Reviewer) disposableAdvice(s Subject, l loss) []string {
 		return !slices.ContainsFunc(l.withoutData().resources, func(lost changeset.Resource) bool { return lost.Type == routine && lost.Stranded == "" })
 	})
 	if len(types) == 0 {
-		return nil
+		return r.serverAdvice(l)
 	}
-	return []string{"If releases replace them routinely, list " + wording.All(types) + " in policy.disposable of the Environment."}
+	return append(r.serverAdvice(l), "If releases replace them routinely, list "+wording.All(types)+" in policy.disposable of the Environment.")
 }
 
 // keepResources returns the operation that finishes the deletion of a Unit without its teardown.

@@ -34,7 +34,7 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dep
 		if failure = t.journal.BeginUnannounced(ctx, d); failure != nil {
 			return callReport{}, failure
 		}
-		u.OnResolved = func(r driver.Resolved) { resolved = r }
+		u.OnResolved = w.checkingVersions(ctx, t, &resolved)
 		evidence, failure = d.Reconcile(ctx, u)
 		if failure == nil {
 			failure = w.executor.Secrets.CheckOutputs(d, u, evidence.Result.Get("outputs"))

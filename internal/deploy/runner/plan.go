@@ -18,7 +18,7 @@ func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 		u.Guessed = t.preview().Guessed
 		u.MadeUp = t.preview().MadeUp
 		u.Upstream = t.preview().Upstream
-		u.OnResolved = func(r driver.Resolved) { resolved = r }
+		u.OnResolved = w.checkingVersions(ctx, t, &resolved)
 		plan, err = d.Plan(ctx, u)
 		if err != nil {
 			return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err

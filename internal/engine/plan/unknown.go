@@ -158,7 +158,7 @@ func (k *forecast) plannedCommits(u *resource.AuthoredUnit) (pointers []string) 
 // upstream returns the planned states of a Unit and its transitive producers, and the changes of those producers that no state shows. A
 // driver uses them if the Unit reads a producer's Terraform state directly.
 func (k *forecast) upstream(set workset.Set, name string) driver.Upstream {
-	upstream := driver.Upstream{ShowUnknown: !k.static && !k.previewsRollback}
+	upstream := driver.Upstream{ShowUnknown: !k.static}
 	if k.static {
 		return upstream
 	}

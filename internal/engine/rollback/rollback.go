@@ -36,7 +36,7 @@ type Operation struct {
 	// Trials reads documents and builds candidates that are only compared. It logs and renders nothing.
 	Trials *apply.Operation
 	// Plan plans the unpublished commit of a rollback.
-	Plan func(ctx context.Context, t environment.Target, candidate string, restored []string, skip workset.Skip) (operation.Outcome, error)
+	Plan func(ctx context.Context, t environment.Target, after *environment.View, restored []string, skip workset.Skip) (operation.Outcome, error)
 }
 
 // A Previewer previews the converge that deploys an unpublished state.
