@@ -93,7 +93,7 @@ func newError(op string, resp *github.Response, err error) *Error {
 	switch e.Status {
 	case http.StatusForbidden, http.StatusUnauthorized:
 		e.kind = ErrForbidden
-	case http.StatusNotFound, http.StatusGone:
+	case http.StatusNotFound: // not StatusGone, with which GitHub answers every request for a retired API version
 		e.kind = ErrNotFound
 	case http.StatusUnprocessableEntity, http.StatusConflict:
 		e.kind = ErrInvalid

@@ -72,6 +72,9 @@ var pullSteps = map[string]enginetest.Step{
 	"forbid-lookup": func(w *enginetest.World, _ string) {
 		forgeOf(w).Fail(forgetest.Failure{Method: http.MethodGet, Path: "/pulls", Status: http.StatusForbidden})
 	},
+	"retire-api": func(w *enginetest.World, _ string) {
+		forgeOf(w).Fail(forgetest.Failure{Method: http.MethodGet, Path: "/pulls", Status: http.StatusGone})
+	},
 }
 
 const (
@@ -156,6 +159,12 @@ func TestMergeDeletesOnlyWhatAPlanShowed(t *testing.T) {
 			Given:  removeSize + "push; forbid-lookup",
 			Blocks: "converge -e dev --yes",
 			Says:   unread + "…the search for reviewed plans stopped",
+			Allows: "deploy dev; live dev/db v1 image=one",
+		}, {
+			Name:   "a forge that has retired the version of its API",
+			Given:  removeSize + "push; retire-api",
+			Blocks: "converge -e dev --yes",
+			Says:   unread + "…HTTP 410",
 			Allows: "deploy dev; live dev/db v1 image=one",
 		}, {
 			Name:     "a rollback",
