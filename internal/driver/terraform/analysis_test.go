@@ -117,11 +117,12 @@ func TestUnusableVersionFileIsWarnedOf(t *testing.T) {
 		both    = "terraform tofu"
 	)
 	for name, test := range map[string]struct{ file, text, fields, installed, want string }{
-		"only OpenTofu is installed": {".terraform-version", "1.11", "", "tofu", inexact + ", so OpenTofu from PATH runs instead"},
-		"both are installed":         {".opentofu-version", "1.11", "", both, `OpenTofu "1.11", which is not an exact version, so Terraform from PATH`},
-		"the Unit names the tool":    {".opentofu-version", "1.11", "tool: opentofu", both, "so OpenTofu from PATH"},
-		"Terragrunt chooses":         {".terraform-version", "1.11", "terragrunt: {}", both, inexact + ", so OpenTofu from PATH"},
-		"none is installed":          {".terraform-version", "1.11", "", "", inexact + ", so the tool from PATH"},
+		"only OpenTofu is installed": {".terraform-version", "1.11", "", "tofu", inexact + ", so Terraform must be in PATH"},
+		"both are installed":         {".opentofu-version", "1.11", "", both, `OpenTofu "1.11", which is not an exact version, so OpenTofu must be in PATH`},
+		"the Unit names the tool":    {".opentofu-version", "1.11", "tool: opentofu", both, "so OpenTofu must be in PATH"},
+		"a Unit with Terragrunt":     {".terraform-version", "1.11", "terragrunt: {}", both, inexact + ", so Terraform must be in PATH"},
+		"Terragrunt chooses":         {".tool-versions", "terraform 1.5.0\nopentofu 1.8.0", "terragrunt: {}", both, "lists both tools, so OpenTofu from PATH runs instead"},
+		"none is installed":          {".tool-versions", "terraform 1.5.0\nopentofu 1.8.0", "", "", "lists both tools, so the tool from PATH"},
 		"the module's own file":      {"app/.terraform-version", "1.11", "", both, "app/" + inexact + ";"},
 		"an exact version":           {".terraform-version", "1.11.4", "", both, ""},
 		"the file of the other tool": {".terraform-version", "1.11", "tool: opentofu", both, ""},

@@ -111,6 +111,9 @@ func (f *Finder) Find(ctx context.Context, env []string, dir string, p Pin) (Pro
 		return f.exactly(ctx, dir, p, candidates)
 	case len(candidates) > 0:
 		return candidates[0], nil
+	case p.Product != "" && p.Ignored != nil:
+		return Program{}, &driver.Error{Op: string(p.Product), Detail: fmt.Sprintf("%s, and %s was not found in PATH", p.Ignored.Detail, p.Product),
+			Fix: p.Ignored.Fix}
 	case p.Product != "":
 		return Program{}, driver.Invalid("/terraform/tool", string(p.Product)+" was not found in PATH",
 			driver.WithUpdate(env, "install it, or set terraform.version to download it"))

@@ -22,15 +22,18 @@ type Pin struct {
 	Version string
 	// From names the file, field or input that makes the request.
 	From string
-	// Ignored is the error of a version file that was ignored, or nil.
+	// Ignored is the error of a version file whose version was ignored, or nil. If that file names one product, it still decides Product.
 	Ignored *driver.Error
 }
 
-// Warning says that a version file was ignored, and which product runs instead. runs is "" if that is unknown. It returns "" if no file
-// was ignored.
+// Warning says that the version of a version file was ignored, and which product runs. runs is "" if that is unknown. It returns "" if
+// no version was ignored.
 func (p Pin) Warning(runs Product) string {
-	if p.Ignored == nil {
+	switch {
+	case p.Ignored == nil:
 		return ""
+	case p.Product != "":
+		return fmt.Sprintf("%s, so %s must be in PATH, and runs in any version; %s", p.Ignored.Detail, p.Product.title(), p.Ignored.Fix)
 	}
 	return fmt.Sprintf("%s, so %s from PATH runs instead; %s", p.Ignored.Detail, cmp.Or(runs.title(), "the tool"), p.Ignored.Fix)
 }
@@ -77,6 +80,9 @@ func FindVersionFile(tree fs.FS, dir string, product Product) (Pin, error) {
 			if unusable, ok := errors.AsType[*driver.Error](err); ok && (at != dir || names[0] == toolVersionsFile) {
 				// The pin is ambiguous or not exact. That is only a warning in a parent directory or in .tool-versions, because
 				// such a file also serves other programs, and a version manager on PATH may be able to resolve it.
+				if len(pins) == 1 {
+					product = pins[0].Product
+				}
 				return Pin{Product: product, Ignored: unusable}, nil
 			}
 			return p, err
