@@ -48,6 +48,9 @@ func (f *scriptForge) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if answer, ok := f.answers[strings.TrimPrefix(r.URL.Path, "/repos/acme/shop/")]; ok && r.Method == http.MethodGet && r.Header.Get("Authorization") == "Bearer "+scriptToken {
+		if strings.Contains(answer, `"status": "403"`) { // GitHub repeats the status in the body of an error
+			w.WriteHeader(http.StatusForbidden)
+		}
 		_, _ = fmt.Fprint(w, answer)
 		return
 	}

@@ -96,6 +96,7 @@ const (
 	LeasedByRunningWorkflow
 	LeasedByEndedProcess
 	LeasedByEndedWorkflow
+	LeasedByForbiddenWorkflow
 	LeaseKept
 	LeaseLeftBehind
 	LeaseReleased

@@ -117,6 +117,8 @@ var wordings = map[Kind]wording{
 		page: "$locked, a process that is running on this host; wait for it to end"},
 	LeasedByRunningWorkflow: {text: "$holder, a workflow run that is under way; wait for it to end",
 		page: "$locked, a workflow run that is under way; wait for it to end"},
+	LeasedByForbiddenWorkflow: {text: "$holder, a workflow run that this job cannot look up without the permission actions: read",
+		page: "$locked, a workflow run that this job cannot look up without the permission `actions: read`"},
 	LeasedByEndedProcess:  {text: "$holder, a process that is gone", page: "$locked, a process that is gone"},
 	LeasedByEndedWorkflow: {text: "$holder, a workflow run that has ended", page: "$locked, a workflow run that has ended"},
 	LeaseKept:             {text: "needs state recovery since the run $owner: $detail; see that run's report for what to do with it"},

@@ -2,6 +2,7 @@ package leases
 
 import (
 	"context"
+	"errors"
 	"strconv"
 	"strings"
 	"sync"
@@ -41,6 +42,8 @@ func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resour
 		return reason.LeasedByEndedWorkflow.Of(facts).And(reason.RecoverWorkflow.Of(facts))
 	case known == HolderRunning:
 		return reason.LeasedByRunningWorkflow.Of(facts)
+	case known == HolderForbidden:
+		return reason.LeasedByForbiddenWorkflow.Of(facts).And(reason.AwaitHolder.Of(facts))
 	}
 	return reason.Leased.Of(facts).And(reason.AwaitHolder.Of(facts))
 }
@@ -96,6 +99,8 @@ const (
 	HolderUnknown HolderState = "unknown" // it may still be running
 	HolderRunning HolderState = "works"   // its process or its run is known to be running
 	HolderEnded   HolderState = "over"    // its process or its run has ended
+	// HolderForbidden is like HolderUnknown, but lasts: the job's token may not read workflow runs, so no later job learns more.
+	HolderForbidden HolderState = "forbidden"
 )
 
 // shutdownTime is how long after the end of a workflow run all its processes are taken to have stopped, even on a persistent machine. The
@@ -129,6 +134,8 @@ func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (kno
 	defer cancel()
 	found, err := in.workflowRun(ctx, run, attempt)
 	switch {
+	case errors.Is(err, forge.ErrForbidden):
+		return HolderForbidden, false
 	case err != nil:
 		return HolderUnknown, false
 	case !found.Over:
@@ -174,13 +181,13 @@ func (in *Inspector) workflowRun(ctx context.Context, run int64, attempt int) (f
 	return found, err
 }
 
-// Stuck reports whether a lease needs an operator: its holder has ended, or left an unsaved state.
+// Stuck reports whether a lease needs an operator: its holder has ended, has left an unsaved state, or may not be looked up.
 func (in *Inspector) Stuck(ctx context.Context, l *resource.EffectLease) bool {
 	if _, _, kept := lease.Kept(l); kept {
 		return true
 	}
 	known, _ := in.HolderOf(ctx, l)
-	return known == HolderEnded
+	return known == HolderEnded || known == HolderForbidden
 }
 
 // Outcome returns the outcome of a Unit that a lease keeps from being deployed.

@@ -28,8 +28,12 @@ func TestHolderOfALease(t *testing.T) {
 			return forge.Run{Over: true, At: now.Add(-time.Hour)}, nil
 		case run == 9005:
 			return forge.Run{Over: true, At: now, Vanished: true}, nil
+		case run == 9006:
+			return forge.Run{}, forge.ErrForbidden
+		case run == 9007:
+			return forge.Run{}, forge.ErrLimited
 		}
-		return forge.Run{}, errors.New("the token may not read actions")
+		return forge.Run{}, errors.New("no answer")
 	}
 	in := &Inspector{Owner: "9009-1-host-7", WorkflowRun: runs, Now: func() time.Time { return now }, RunURL: "https://forge.test/o/r/actions/runs/9009"}
 	s := &environment.Scope{Target: environment.Target{Environment: "dev"}}
@@ -47,6 +51,9 @@ func TestHolderOfALease(t *testing.T) {
 		"9003-1-host-7": {"leased by 9003-1-host-7 (https://forge.test/o/r/actions/runs/9003)" + wait, false, false},
 		"9004-1-host-7": {"leased by 9004-1-host-7 (https://forge.test/o/r/actions/runs/9004)" + command, true, true},
 		"9005-1-host-7": {"leased by 9005-1-host-7 (https://forge.test/o/r/actions/runs/9005)" + command, true, true},
+		"9006-1-host-7": {"leased by 9006-1-host-7 (https://forge.test/o/r/actions/runs/9006), a workflow run that this job cannot look up " +
+			"without the permission actions: read" + wait, false, true},
+		"9007-1-host-7": {"leased by 9007-1-host-7 (https://forge.test/o/r/actions/runs/9007)" + wait, false, false},
 		"9009-1-host-8": {"leased by 9009-1-host-8 (https://forge.test/o/r/actions/runs/9009)" + wait, false, false},
 		"someone":       {"leased by someone" + wait, false, false},
 		"9004-1-host-7; kept after its run: a state": {"needs state recovery since the run 9004-1-host-7: a state; see that run's report for what to do with it; then: " +
@@ -63,7 +70,7 @@ func TestHolderOfALease(t *testing.T) {
 			t.Errorf("%s: Stuck %v, want %v", owner, got, want.Stuck)
 		}
 	}
-	if asked != 5 {
-		t.Errorf("the forge was asked %d times about 5 runs", asked)
+	if asked != 7 {
+		t.Errorf("the forge was asked %d times about 7 runs", asked)
 	}
 }
