@@ -16,7 +16,8 @@
 //	unit ENV/NAME [PRODUCER]    add a Terraform Unit, whose variable input is the producer's release
 //	stack ENV/NAME              add a Stack of the template service, with the Units api and web, which reads api
 //	image ENV/NAME [CONSUMER]   add an OciImages Unit, and make its image the consumer's variable image
-//	manifests ENV/NAME          add a Unit whose release is rendered to the desired branch, unless it is "invalid"
+//	manifests ENV/NAME          add a Unit whose release is rendered to the desired branch, unless it is "invalid";
+//	                            the release v1+claim+map has two objects, and the claim holds data
 //	release NAME VERSION        change the files of a Unit or Stack, in modules/NAME; the first version is v1
 //	share NAME                  give those files the module "shared" and the link target "linked", which have releases too
 //	zone ENV/NAME VALUE         write ENV.tfvars beside them, for a Unit that names it in varFiles

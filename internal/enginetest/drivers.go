@@ -217,7 +217,22 @@ type renderer struct{ drivertest.Stub }
 
 func (renderer) Kind() string { return "KubernetesManifests" }
 
-func (renderer) Compare(context.Context, driver.Unit) (driver.Plan, error) { return driver.Plan{}, nil }
+// Compare destroys the objects that a release drops. The release "v1+claim+map" has two, of which those named claim… hold data.
+func (renderer) Compare(ctx context.Context, u driver.Unit) (driver.Plan, error) {
+	var p driver.Proposal
+	for _, object := range strings.Split(string(u.Published[release]), "+")[1:] {
+		if !slices.Contains(strings.Split(string(u.Payload[release]), "+"), object) {
+			p.Changes.Destroy++
+			p.Changes.Resources = append(p.Changes.Resources, driver.ResourceChange{Address: object, Action: string(changeset.Destroy)})
+			p.Resources = append(p.Resources,
+				changeset.Resource{Address: object, Type: object, Action: changeset.Destroy, HoldsData: strings.HasPrefix(object, "claim")})
+		}
+	}
+	if u.Reviewer == nil {
+		return driver.Plan{Changes: p.Changes}, nil
+	}
+	return driver.Plan{Changes: p.Changes}, u.Reviewer.Review(ctx, p)
+}
 
 func (renderer) Materialize(_ context.Context, r driver.Rendering) (driver.Payload, error) {
 	version, err := os.ReadFile(filepath.Join(r.SourceDir, r.Spec.Path("source", "path").Str(), release))

@@ -37,7 +37,7 @@ func deploymentPresets(f dispatch.Run, environment string) []Preset {
 		p["operation"] = string(params.Converge)
 		p["units"] = ""
 		p["reviewed-plan"] = "require"
-		return []Preset{{"operation": string(params.Promote), "to-environment": environment, "reviewed": promotionRecord}, p}
+		return []Preset{{"operation": string(params.Promote), "to-environment": environment, "reviewed": promotionRecord, "approve": p["approve"]}, p}
 	case dispatch.Rollback:
 		p["stacks"] = f.Service()
 		p["rollback-revision"] = f.Get(dispatch.Revision)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
@@ -67,7 +68,8 @@ func (p part) routeEnvironment(ctx context.Context) (Decision, error) {
 	if len(effects) > maxPreviewed {
 		return d, explainLargePreview().Advising("run it for one service at a time").Err()
 	}
-	return p.startSelected(ctx, d.then(Decision{Bindings: Bindings{Effects: effects}}), shown.dry.Last.Run.Approvals)
+	codes := slices.Concat(shown.work.Run.Approvals, shown.dry.Last.Run.Approvals)
+	return p.startSelected(ctx, d.then(Decision{Bindings: Bindings{Effects: effects}}), codes)
 }
 
 // routeStage routes a run for all members of one stage.

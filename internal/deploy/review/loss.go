@@ -132,11 +132,19 @@ func (r *Reviewer) destructive(p driver.Proposal) *objection {
 
 // guarded returns the part of a plan's loss that needs an approval.
 func (r *Reviewer) guarded(s Subject, p driver.Proposal) loss {
-	all := lossOf(p)
 	switch {
-	case s.Unit.DeliveredExternally(): // its deployment is never reviewed, so its plan must promise no approval
+	case s.Unit.DeliveredExternally(): // its driver deletes nothing; see Pruning
 		return loss{}
-	case r.policy.ForbidDestroy, s.withdraws():
+	case s.withdraws():
+		return lossOf(p)
+	}
+	return r.guardedByPolicy(lossOf(p))
+}
+
+// guardedByPolicy returns the part of a loss for which the policy requires an approval.
+func (r *Reviewer) guardedByPolicy(all loss) loss {
+	switch {
+	case r.policy.ForbidDestroy:
 		return all
 	case r.policy.Destroy == resource.DestroyApprove:
 		return r.undisposable(all)

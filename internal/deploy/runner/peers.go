@@ -25,7 +25,13 @@ func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 	if err := w.attachPayload(t, &u); err != nil {
 		return driver.Plan{}, err
 	}
-	return comparer.Compare(ctx, u)
+	var kept keptProposal
+	if t.Unit.DeliveredExternally() { // no driver plans it, so this comparison has to mark the losses of data
+		u.Reviewer = &kept
+	}
+	plan, err := comparer.Compare(ctx, u)
+	plan.Changes = kept.WithData(plan.Changes)
+	return plan, err
 }
 
 // attachPayload gives a driver the data with which it compares a Unit with its deployment and with other Units: the previous spec, the

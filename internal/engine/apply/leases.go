@@ -1,11 +1,13 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -16,46 +18,70 @@ import (
 )
 
 // A Lock explains why a Unit's change cannot be published now. A run takes a lease on a Unit while its driver works, and the
-// Unit's desired document must not change until the lease is released.
+// Unit's desired document must not change until the lease is released. New manifests may also lack an approval.
 type Lock struct {
+	// Reason is nil for a Pruning.
 	Reason reason.List
-	// Outcome is report.Locked or report.Abandoned.
+	// Outcome is report.Locked or report.Abandoned behind a lease, report.Blocked for a Pruning, and report.Waiting behind one.
 	Outcome report.Outcome
-	// Dependency names the leased Unit if the lease is on a dependency, not on the locked Unit itself.
+	// Dependency names the leased or blocked Unit if that is a dependency, not the locked Unit itself.
 	Dependency string
+	// Pruning is the loss that lacks its approval, or nil.
+	Pruning *review.Pruning
 }
 
-// unlockedEdits returns the edits of a candidate that no lease blocks. A converge leaves out the locked Units, records them
-// in locked and publishes the rest. A run that does not deploy, such as apply, fails if any edited Unit is locked. pinned
+// admittedEdits returns the edits of a candidate that no lease and no missing approval blocks. A converge leaves out the locked Units,
+// records them in locked and publishes the rest. A run that does not deploy, such as apply, fails if any edited Unit is locked. pinned
 // has the heads of the lease and hold branches that the push depends on.
-func (p *publication) unlockedEdits(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
+func (p *publication) admittedEdits(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
 	c *desired.Candidate) ([]gitstate.Edit, error) {
-	if !p.applier.Builder.Request.Deploys {
-		return c.Edits(), p.op.refuseLeased(ctx, view, pinned, c.Edits())
+	a := p.applier
+	prunings, err := a.Prunings(ctx, view, c)
+	if err != nil {
+		return nil, err
+	}
+	p.prunings = prunings
+	refusal := func() error {
+		return cmp.Or(p.op.refuseLeased(ctx, view, pinned, c.Edits()), prunings.Refusal(a.purpose.Operation, view.Environment))
+	}
+	if !a.Builder.Request.Deploys {
+		return c.Edits(), refusal()
 	}
 	all, err := p.op.Runner.Leases.Blocking(ctx, view.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
 	if err != nil {
 		return nil, err
 	}
-	for name := range c.Moves() {
-		if all[name] != nil { // a rename cannot be left out of the candidate, so the whole publication is refused
-			return nil, p.op.refuseLeased(ctx, view, pinned, c.Edits())
-		}
-	}
 	for name, l := range all {
 		p.locked[name] = Lock{Reason: p.op.Runner.Leases.Reason(ctx, view.Scope, l, ""), Outcome: p.op.Runner.Leases.Outcome(ctx, l)}
 	}
-	if err := p.keepLocked(view, c); err != nil {
+	for _, pruning := range prunings.unapproved() {
+		p.locked[pruning.Approval.Unit] = Lock{Outcome: report.Blocked, Pruning: pruning}
+	}
+	if err := p.lockDependents(view, c); err != nil {
 		return nil, err
 	}
+	for from, to := range c.Moves() {
+		if p.isLocked(from) || p.isLocked(to) { // a rename cannot be left out of the candidate, so the whole publication is refused
+			clear(p.locked)
+			return nil, refusal()
+		}
+	}
+	for name := range p.locked {
+		c.Keep(name)
+		if err := c.KeepWaiting(name, view.State.Blocks[name]); err != nil {
+			return nil, err
+		}
+	}
 	// The last level of a chain removes the approval record. The locked Units still need it, so that edit is left out too.
-	keepsApproval := p.applier.chain != nil && len(p.locked) > 0
+	keepsApproval := a.chain != nil && len(p.locked) > 0
 	return slices.DeleteFunc(c.Edits(), func(e gitstate.Edit) bool { return keepsApproval && e.Path == resource.ApprovalPath }), nil
 }
 
-// keepLocked reverts the changes of the locked Units and of their transitive dependents. A dependent that was published alone would
+func (p *publication) isLocked(name string) bool { return p.locked[name].Outcome != "" }
+
+// lockDependents locks the changes of the transitive dependents of the locked Units. A dependent that was published alone would
 // be deployed before the change that it needs.
-func (p *publication) keepLocked(view *environment.View, c *desired.Candidate) error {
+func (p *publication) lockDependents(view *environment.View, c *desired.Candidate) error {
 	if len(p.locked) == 0 {
 		return nil
 	}
@@ -66,28 +92,36 @@ func (p *publication) keepLocked(view *environment.View, c *desired.Candidate) e
 	next := after.State
 	order := workset.Set{State: next, Documents: p.applier.Documents()}.Schedule()
 	edited := editedUnits(c.Edits())
-	for name, dependency := range order.Behind(func(name string) bool { return p.locked[name].Reason != nil }) {
+	for name, dependency := range order.Behind(p.isLocked) {
 		_, changes := slices.BinarySearch(edited, name)
 		u := next.Unit(name)
 		stays := u != nil && u.Metadata.Deletion == nil
-		if changes && name != dependency && stays {
-			lock := p.locked[dependency]
-			why := reason.DependencyLocked.Introducing(lock.Reason)
-			why[0].Unit = dependency
-			p.locked[name] = Lock{Reason: why, Outcome: lock.Outcome, Dependency: dependency}
+		if changes && name != dependency && stays && p.locked[name].Pruning == nil {
+			p.locked[name] = p.locked[dependency].behind(dependency)
 		}
 	}
-	for name := range p.locked {
-		c.Keep(name)
-	}
 	return nil
+}
+
+// behind returns the Lock of a dependent of the locked Unit.
+func (l Lock) behind(dependency string) Lock {
+	if l.Outcome == report.Blocked || l.Outcome == report.Waiting {
+		return Lock{Reason: reason.ProducerBlocked.About(dependency), Outcome: report.Waiting, Dependency: dependency}
+	}
+	why := reason.DependencyLocked.Introducing(l.Reason)
+	why[0].Unit = dependency
+	return Lock{Reason: why, Outcome: l.Outcome, Dependency: dependency}
 }
 
 // reportLocked logs each locked Unit once per run.
 func (p *publication) reportLocked() {
 	for _, name := range slices.Sorted(maps.Keys(p.locked)) {
 		switch lock := p.locked[name]; {
-		case p.applier.log.locks[name]:
+		case p.applier.log.locks[name], lock.Outcome == report.Waiting: // a converge logs its waiting Units at the end
+		case lock.Pruning != nil:
+			result := report.UnitResult{Unit: name}
+			lock.Pruning.Block(&result)
+			p.op.Report.Emit(report.UnitFinished{Result: result})
 		case lock.Dependency != "":
 			p.op.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency).AsWarning())
 		default:

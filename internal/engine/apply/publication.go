@@ -2,8 +2,10 @@ package apply
 
 import (
 	"context"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -16,7 +18,7 @@ type Applied struct {
 	publish.Outcome
 	// Candidate is nil after an error.
 	Candidate *desired.Candidate
-	// Locked has the Units whose changes were left out, because a lease locks them or a dependency.
+	// Locked has the Units whose changes were left out, because they or a dependency have a lease, or lack an approval.
 	Locked map[string]Lock
 }
 
@@ -44,9 +46,10 @@ type publication struct {
 	op      *Operation
 	confirm Guard
 
-	// candidate and locked are those of the last attempt.
+	// candidate, locked and prunings are those of the last attempt.
 	candidate *desired.Candidate
 	locked    map[string]Lock
+	prunings  Prunings
 	// lifted are the holds that any attempt has lifted, as they were before.
 	lifted holds.List
 }
@@ -59,14 +62,18 @@ func (p *publication) run(ctx context.Context, view *environment.View) (publish.
 	}
 	if a.Builder.Request.Dry || len(p.candidate.Edits()) == 0 {
 		p.reportUnpublished(view)
-		return publish.Outcome{View: view}, nil
+		prunings, err := a.Prunings(ctx, view, p.candidate)
+		for _, warning := range prunings.Warnings() {
+			a.warnOnce(warning)
+		}
+		return publish.Outcome{View: view}, err
 	}
 	done, err := p.op.Publisher.Publish(ctx, view, publish.Maker{
 		Approved: !a.Proposes(view),
 		Moved:    func(view *environment.View) (*environment.View, error) { return p.prepare(ctx, view) },
 		Make:     func(view *environment.View) (*publish.Change, error) { return p.change(ctx, view, p.candidate) },
 		Admit: func(view *environment.View, pinned map[string]*gitstate.Snapshot, _ *publish.Change) ([]gitstate.Edit, error) {
-			return p.unlockedEdits(ctx, view, pinned, p.candidate)
+			return p.admittedEdits(ctx, view, pinned, p.candidate)
 		},
 	})
 	if a.chain != nil && !a.chain.PushRejected {
@@ -77,6 +84,7 @@ func (p *publication) run(ctx context.Context, view *environment.View) (publish.
 	}
 	a.Observe(done.View)
 	p.reportLocked()
+	p.op.ReportApproved(slices.DeleteFunc(p.prunings, func(pruning *review.Pruning) bool { return p.isLocked(pruning.Approval.Unit) }))
 	return done, nil
 }
 
@@ -86,7 +94,7 @@ func (p *publication) run(ctx context.Context, view *environment.View) (publish.
 func (p *publication) prepare(ctx context.Context, view *environment.View) (*environment.View, error) {
 	a := p.applier
 	p.candidate = nil
-	p.locked = map[string]Lock{}
+	p.locked, p.prunings = map[string]Lock{}, nil
 	candidate, err := a.Check(ctx, view, view)
 	if err != nil {
 		return view, err

@@ -31,6 +31,8 @@ func (u idleUnit) describe(r *report.UnitResult) {
 	case u.state == report.Invalid:
 	case u.proposed:
 		r.Outcome = report.Waiting // MarkProposed has set the reason
+	case u.lock.Outcome == report.Waiting:
+		r.Outcome, r.Reason = report.Waiting, u.lock.Reason
 	case u.lock.Reason != nil:
 		r.Outcome, r.Reason = u.lock.Outcome, reason.ChangeLocked.Introducing(u.lock.Reason)
 	case u.deletion != nil:

@@ -105,6 +105,9 @@ func (p *prediction) addPreview(ctx context.Context) error {
 		return err
 	}
 	p.run.WouldPublish = p.run.WouldPublish || len(next.publishNow) > 0
+	if err := p.addPrunings(ctx, next); err != nil {
+		return err
+	}
 	if src.proposes() && src.view.Desired.Revision() == "" { // nothing runs before the first merge
 		acts = nil
 	}
@@ -133,6 +136,16 @@ func (p *prediction) addPreview(ctx context.Context) error {
 		p.ids = append(p.ids, src.identify(ctx, added)...)
 	}
 	return nil
+}
+
+// addPrunings adds the approval codes that the first publication needs.
+func (p *prediction) addPrunings(ctx context.Context, next preview) error {
+	if next.built == nil {
+		return nil
+	}
+	prunings, err := p.source.applier.Prunings(ctx, next.view, next.built)
+	p.run.Approvals = append(p.run.Approvals, prunings.Codes()...)
+	return err
 }
 
 // results returns the state of each covered Unit at the start of its drivers, with the errors of its document.

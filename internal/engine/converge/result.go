@@ -124,6 +124,9 @@ func (res result) explain(r *report.UnitResult, idle idleUnit) {
 	if u != nil {
 		r.Template = inspect.TemplateOf(res.view.State, u)
 	}
+	if pruning := res.source.locked[r.Unit].Pruning; pruning != nil { // also if its observer has checked the previous manifests
+		pruning.Block(r)
+	}
 	// If the new document cannot be built, the Unit fails even if its previous document was deployed.
 	if d, ok := res.source.candidate.Decision(r.Unit); ok && d.Err != nil {
 		if r.Err == "" {

@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// Keep reverts the candidate's changes to one Unit. It is for a Unit that another run has locked with a lease, so that the changes
+// Keep reverts the candidate's changes to one Unit. It is for a Unit that has a lease or lacks an approval, so that the changes
 // to the other Units can still be published (docs/spec/reconcile.md, section 6.7).
 func (c *Candidate) Keep(name string) {
 	belongs := func(path string) bool {
@@ -39,6 +39,21 @@ func (c *Candidate) Keep(name string) {
 			c.Decisions[i].Changed = false
 		}
 	}
+}
+
+// KeepWaiting restores the stored reason of a kept Unit that was waiting, and does nothing for "". A run without documents builds only the
+// Units that wait, so it would otherwise never finish their promotion or rollback.
+func (c *Candidate) KeepWaiting(name, reason string) error {
+	if reason == "" {
+		return nil
+	}
+	c.Blocks[name] = reason
+	blocks, err := c.Blocks.Encode()
+	if err != nil {
+		return err
+	}
+	c.Put(resource.BlocksPath, newFile(blocks))
+	return nil
 }
 
 // keepBinding makes the Stack of a kept Unit name the Unit's current document again, because a binding must match the published

@@ -18,6 +18,9 @@ func (d *Delivery) proposal(changes []diff.Change) (driver.Proposal, error) {
 	if err != nil {
 		return p, err
 	}
+	if d.spec.External() {
+		p.Keeping = keepingExternally
+	}
 	for i, c := range changes {
 		if c.Action == diff.Replace && !c.Hook && replacePropagation(c.ID) == metav1.DeletePropagationOrphan {
 			p.Resources[i].HoldsData = false

@@ -1,21 +1,31 @@
 package delivery
 
 import (
+	"context"
 	"io"
-	"strings"
+	"slices"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 )
 
-func TestPlanWarnsThatPublishingCanDeleteData(t *testing.T) {
+// A lossWatcher is a reviewer that notes whether a plan deletes data.
+type lossWatcher struct{ losesData bool }
+
+func (w *lossWatcher) Review(_ context.Context, p driver.Proposal) error {
+	w.losesData = slices.ContainsFunc(p.Resources, func(r changeset.Resource) bool { return r.IsLoss() && r.HoldsData })
+	return nil
+}
+
+func TestMarkersAgainstExternalPruning(t *testing.T) {
 	t.Parallel()
 	const claim, flux = "PersistentVolumeClaim", "kustomize.toolkit.fluxcd.io/prune: disabled"
 	for _, c := range []struct {
 		mode, kind, annotation string
-		warns                  bool
+		losesData              bool
 	}{
 		{"external", claim, "", true},
 		{"external", claim, "helm.sh/resource-policy: keep", true},
@@ -24,21 +34,20 @@ func TestPlanWarnsThatPublishingCanDeleteData(t *testing.T) {
 		{"external", claim, flux, false},
 		{"external, observer: {type: argocd}", claim, flux, true},
 		{"external", "Service", "", false},
-		{"direct, prune: true", claim, "", false},
 	} {
 		spec, err := document.Decode("spec.yaml", []byte("delivery: {mode: "+c.mode+"}"))
 		if err != nil {
 			t.Fatal(err)
 		}
 		removed := "apiVersion: v1\nkind: " + c.kind + "\nmetadata: {name: uploads, annotations: {" + c.annotation + "}}"
-		u := driver.Unit{Spec: spec, Log: io.Discard, Published: map[string][]byte{"all.yaml": []byte(removed)}}
+		var got lossWatcher
+		u := driver.Unit{Spec: spec, Log: io.Discard, Published: map[string][]byte{"all.yaml": []byte(removed)}, Reviewer: &got}
 		d, err := New(u, Options{Clusters: &cluster.Connector{}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		plan, err := d.PlanOffline(t.Context())
-		if got := strings.Join(plan.Warnings, "\n"); err != nil || strings.Contains(got, "can delete the data of "+c.kind+" uploads") != c.warns {
-			t.Errorf("%+v: got %q and %v", c, got, err)
+		if _, err := d.PlanOffline(t.Context()); err != nil || got.losesData != c.losesData {
+			t.Errorf("%+v: got %v and %v", c, got.losesData, err)
 		}
 	}
 }

@@ -58,6 +58,9 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 		guardedCRD := c.IsCRD() && (d.spec.Helm() || d.unit.Mode.RolledBack)
 		switch {
 		case d.spec.External(): // the other controller's rules apply
+			if d.survivesExternalPruning(c) {
+				changes[i].Action, changes[i].Notes = diff.Forget, []string{"it stays, since it has a marker against pruning"}
+			}
 		case c.Action == diff.Update && guardedCRD:
 			changes[i].Notes = []string{"skipped if it would downgrade the live definition"}
 		case c.Action == diff.Update && d.spec.Delivery.Recreate:

@@ -37,11 +37,6 @@ func (d *Delivery) review(ctx context.Context, changes []diff.Change) error {
 
 // propose prints the changes of a plan and passes them to the reviewer, which records them.
 func (d *Delivery) propose(ctx context.Context, changes []diff.Change) (driver.Plan, error) {
-	if d.spec.External() && d.unit.DeletionGeneration == 0 {
-		if err := d.warnOfExternalPruning(changes); err != nil {
-			return driver.Plan{}, err
-		}
-	}
 	return d.out.Plan(changes), d.review(ctx, changes)
 }
 

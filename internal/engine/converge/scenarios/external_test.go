@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
@@ -13,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
-// An argoCD simulates an observer. Each of its plans removes a claim.
+// An argoCD simulates an observer.
 type argoCD struct {
 	driver.Driver
 	driver.Materializer
@@ -24,13 +23,8 @@ func (argoCD) Capabilities() driver.Capabilities {
 	return driver.Capabilities{AnnouncesChanges: true, ProposesChanges: true}
 }
 
-func (argoCD) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	plan := driver.Plan{Changes: driver.Changes{Destroy: 1, Resources: []driver.ResourceChange{{Address: "claim", Action: "destroy"}}}}
-	if u.Reviewer == nil {
-		return plan, nil
-	}
-	claim := changeset.Resource{Address: "claim", Action: changeset.Destroy, HoldsData: true}
-	return plan, u.Reviewer.Review(ctx, driver.Proposal{Changes: plan.Changes, Resources: []changeset.Resource{claim}})
+func (a argoCD) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
+	return a.Compare(ctx, u)
 }
 
 func (a argoCD) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
@@ -138,9 +132,6 @@ func TestPagesOfAnExternalDelivery(t *testing.T) {
 			Given: "set dev/web spec.materialize {type: helm, releaseName: web, namespace: shop, " +
 				"values: {schema: {fromReceipt: {unit: migrate, pointer: /outputs/release}}}}; deploy dev; " + both,
 			Succeeds: "plan -e dev", Then: "omits does not delay; break dev/migrate; job; omits | published",
-		}, {
-			Name: "the plan of a loss", Given: "set dev spec.policy {destroy: data}; observe; " + release,
-			Succeeds: "job operation=plan", Prints: "destroys `claim`", Then: "omits approval",
 		}},
 	}.Run(t)
 }
