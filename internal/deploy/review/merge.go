@@ -5,7 +5,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // deploysMerge reports whether a run deploys a merged pull request, or has plan files in its place. Behind a change gate, every run with a
@@ -58,21 +60,51 @@ func (f *planFinder) deployedCommits(ctx context.Context, s Subject) ([]string, 
 	return commits, nil
 }
 
-// originsOf returns the source commit of a Unit's files, and that of the run which wrote its undeployed document. They differ for a Unit that
-// has got a new value from its producer, or a deletion mark. A rollback's document comes from no such run.
+// originsOf returns the source commit of a Unit's files, and those of the runs which wrote its undeployed document and the documents of its
+// producers. They differ for a Unit that has got a new value from a producer, or a deletion mark. A rollback's document comes from no such run.
 func (f *planFinder) originsOf(ctx context.Context, s Subject) (commits []string, _ error) {
 	if files := s.Unit.Source(); files != nil {
 		commits = append(commits, files.Revision)
 	}
-	if s.Restores || s.deployed() == s.Unit.Blob {
+	if s.Restores {
 		return commits, nil
 	}
-	messages, err := publish.MessagesOf(ctx, f.store.History, s.DesiredRevision, s.Unit.Path, s.Unit.Blob)
-	if err != nil || len(messages) == 0 {
-		return commits, err
+	documents := withProducers(nil, desiredDocument{s.Unit, s.DesiredRevision}, s.State)
+	if s.deployed() == s.Unit.Blob {
+		documents = documents[1:]
 	}
-	if applied := publish.Parse(messages[0]).Source; applied != "" {
-		commits = append(commits, applied)
+	for _, d := range documents {
+		messages, err := publish.MessagesOf(ctx, f.store.History, d.revision, d.unit.Path, d.unit.Blob)
+		if err != nil {
+			return commits, err
+		}
+		if len(messages) == 0 {
+			continue
+		}
+		if applied := publish.Parse(messages[0]).Source; applied != "" {
+			commits = lists.AppendNew(commits, applied)
+		}
 	}
-	return slices.Compact(commits), nil
+	return commits, nil
+}
+
+// A desiredDocument is a Unit at a commit of its environment's desired branch.
+type desiredDocument struct {
+	unit     *observed.Unit
+	revision string
+}
+
+// withProducers appends a Unit of a state to a list, and then the Units that it follows, directly or through others, in any environment
+// that was read. dependsOn passes no values, and does not count.
+func withProducers(documents []desiredDocument, d desiredDocument, state *observed.State) []desiredDocument {
+	if slices.Contains(documents, d) {
+		return documents
+	}
+	documents = append(documents, d)
+	for _, producer := range d.unit.Follows() {
+		if owner, name := state.Locate(producer); owner != nil && owner.Unit(name) != nil {
+			documents = withProducers(documents, desiredDocument{owner.Unit(name), owner.Desired.Revision}, owner)
+		}
+	}
+	return documents
 }

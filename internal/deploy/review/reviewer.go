@@ -66,6 +66,8 @@ func New(policy Policy, scope *environment.Scope, rules environment.Rules, store
 type Subject struct {
 	Unit    *observed.Unit
 	Receipt *observed.Receipt // nil for none
+	// State has the Unit and its producers.
+	State *observed.State
 	// FormerNames are its earlier names that no other Unit has. A pull request may have been planned before the rename.
 	FormerNames []string
 	// DesiredRevision is the desired commit that holds the Unit. SourceRevision is the source commit that the run deploys, or ""

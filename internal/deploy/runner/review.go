@@ -100,7 +100,7 @@ func (w *Session) keepPlan(ctx context.Context, t Task, p driver.Proposal) error
 
 func (t Task) subject() review.Subject {
 	previewsRollback := t.action == report.Plan && t.preview().RolledBack
-	return review.Subject{Unit: t.Unit, Receipt: t.receipt, DesiredRevision: t.revision(), SourceRevision: t.SourceRevision,
+	return review.Subject{Unit: t.Unit, Receipt: t.receipt, State: t.view.State, DesiredRevision: t.revision(), SourceRevision: t.SourceRevision,
 		Repair: t.repairs(), Preserve: t.Preserve, AwaitsReview: t.awaitsReview, FormerNames: t.view.State.FormerNames(t.Unit.Name),
 		Replace: t.Replace, Restores: t.restores() || previewsRollback, InPartition: t.view.State.Roots.PartitionOf(t.Unit) != "", Asked: t.Shown != nil}
 }

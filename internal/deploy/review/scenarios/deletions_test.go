@@ -145,6 +145,40 @@ func TestMergeDeletesOnlyWhatAPlanShowed(t *testing.T) {
 			Says:   unread,
 			Allows: "deploy dev --approve ${code}; live dev/web v1 input=v2",
 		}, {
+			Name: "a direct push that retries the producer of a merge",
+			Given: `unit dev/web db; deploy dev; release db v2; merge-pull; break dev/db; ! converge -e dev --yes; mend dev/db
+				drift dev/web v1 input=v1 size=2; write README.md text; push; ! converge -e dev --yes`,
+			Blocks: "converge -e dev --yes",
+			Says:   unread,
+			Allows: "live dev/db v2 image=one size=2; deploy dev --approve ${code}; live dev/web v1 input=v2",
+		}, {
+			Name: "a direct push that retries the producer's producer",
+			Given: `unit dev/api db; unit dev/web api; deploy dev; release db v2; merge-pull; break dev/db; ! converge -e dev --yes; mend dev/db
+				drift dev/web v1 input=v1 size=2; write README.md text; push; ! converge -e dev --yes`,
+			Blocks: "converge -e dev --yes",
+			Says:   unread,
+			Allows: "live dev/api v1 input=v2; deploy dev --approve ${code}; live dev/web v1 input=v1",
+		}, {
+			Name: "a direct push that retries a producer in another environment",
+			Given: `unit prod/net; unit dev/web; var dev/web input {fromReceipt: {environment: prod, unit: net, pointer: /outputs/release}}
+				deploy prod; deploy dev; release net v2; merge-pull; break prod/net; ! converge -e prod --yes; mend prod/net
+				drift dev/web v1 input=v1 size=2; write README.md text; deploy prod`,
+			Blocks: "converge -e dev --yes",
+			Says:   unread,
+			Allows: "deploy dev --approve ${code}; live dev/web v1 input=v2",
+		}, {
+			Name: "a direct push for a reader, after a deployed merge for its producer",
+			Given: `unit dev/web db; var dev/web size 2; deploy dev; var dev/db image two; merge-pull; deploy dev
+				unset dev/web spec.terraform.variables.size; push`,
+			Succeeds: "converge -e dev --yes",
+			Then:     "live dev/web v1 input=v1",
+		}, {
+			Name: "a direct push for a Unit that only depends on the Unit of a merge",
+			Given: `unit dev/net; set dev/db spec.dependsOn [net]; deploy dev; release net v2; merge-pull; deploy dev
+				` + removeSize + "push",
+			Succeeds: "converge -e dev --yes",
+			Then:     "live dev/db v1 image=one",
+		}, {
 			Name:     "the retry of a direct push that follows a merge",
 			Given:    "write README.md text; merge-pull; " + removeSize + "push; break dev/db; ! converge -e dev --yes; mend dev/db; write README.md more; push",
 			Succeeds: "converge -e dev --yes",
