@@ -170,7 +170,7 @@ var Options = slices.Concat(
 			Help: "block Units that do more than this file from plan --out shows"},
 		{Name: "fail-on-destroy", Default: "false", CLIOnly: ops{Converge, Reconcile},
 			Help: "block Units whose plan destroys or replaces resources"},
-		{Name: "approve", List: Words, For: ops{Converge, Reconcile}, ActionOnly: thenConverging, CLIOnly: ops{Promote, Rollback},
+		{Name: "approve", List: Words, For: ops{Converge, Reconcile}, ActionOnly: ops{Promote, Rollback, Delete}, CLIOnly: ops{Promote, Rollback},
 			Text: "Approval codes from a blocked run or the plan of a promotion, separated by commas. Accepted only on workflow_dispatch. The Receipt records who approved.",
 			Help: "apply the blocked plan with this approval code"},
 		{Name: "previewed-effects", ActionOnly: ops{Deliver},

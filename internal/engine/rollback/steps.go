@@ -46,7 +46,9 @@ type draft struct {
 	// changes are the files and fields that it restores, by Unit.
 	changes map[string][]report.UnitChange
 	older   olderSecrets
-	notices []report.Problem
+	// prunings are the losses that its manifests cause in an external delivery.
+	prunings apply.Prunings
+	notices  []report.Problem
 }
 
 // A publication is a draft that was published or proposed, or that changed nothing.
@@ -131,6 +133,14 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 	if err := op.Apply.Publisher.CheckChange(ctx, view, d.change); err != nil {
 		return d, err
 	}
+	if !view.Gated() {
+		if d.prunings, err = op.Runner.Prunings(ctx, view, restored); err != nil {
+			return d, err
+		}
+	}
+	if err := d.prunings.Refusal(publish.RollBack, view.Environment); err != nil && !s.request.previews() {
+		return d, err
+	}
 	d.notices = slices.Concat(d.builder.omissionNotices(), s.images.warnings, d.builder.bypassWarnings(view, restored),
 		d.builder.separationWarnings(view), s.repetitionNotices())
 	return d, nil
@@ -169,6 +179,7 @@ func (s *steps) publish(ctx context.Context, view *environment.View) (publicatio
 		return publication{}, errors.Join(err, s.hold.withdraw(context.WithoutCancel(ctx), done.View))
 	}
 	p.outcome = done
+	s.op.Apply.ReportApproved(p.draft.prunings)
 	return p, nil
 }
 
@@ -190,7 +201,10 @@ func (s *steps) concludeDry(ctx context.Context, run report.Run, view *environme
 	s.op.Report.Diffs(units)
 	s.op.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
 		view.Refs.Desired, report.Abbreviate(d.builder.Target.Revision()), describeUnits(units)))
-	run.Result = report.RunPlanned
+	run.Result, run.Approvals = report.RunPlanned, d.prunings.Codes()
+	warnings := d.prunings.Warnings()
+	s.warn.problems(warnings)
+	run.Problems = append(run.Problems, warnings...)
 	outcome := operation.Outcome{Run: run, Rollback: s.preview(ctx, view, d), EffectIDs: s.effectIDs(ctx, view, d)}
 	if !view.Gated() || len(d.change.Edits) == 0 {
 		outcome.Draft = &operation.Draft{View: d.after, Deployment: d.builder.deployment(s.request.Target, d.after.State)}

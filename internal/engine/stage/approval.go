@@ -32,6 +32,11 @@ func (op *Operation) Approve(ctx context.Context, job Job, codes []string) (Appr
 	if err != nil {
 		return Approval{}, err
 	}
+	if manifests, err := c.approveManifests(ctx, codes); err != nil {
+		return Approval{}, err
+	} else if manifests != nil {
+		return *manifests, nil
+	}
 	state := c.own.view.State
 	var approved []string
 	for _, code := range codes {
