@@ -11,7 +11,7 @@ import (
 // An Analysis holds the findings about a Unit that need no tool run. Every error has a Pointer below spec.
 //
 // Every run analyzes every Unit, so findings that are costly or rarely needed are functions. A driver may leave them nil.
-// ExternalInputs, SoughtInputs, UntaggedInputs, Files, MissingFiles, Modules and DeclaresString need a Subject with a Tree.
+// ExternalInputs, CopiedFiles, SoughtInputs, UntaggedInputs, Files, MissingFiles, Modules and DeclaresString need a Subject with a Tree.
 type Analysis struct {
 	// Errors keep the Unit from being published.
 	Errors []*Error
@@ -49,7 +49,9 @@ type Analysis struct {
 
 	// ExternalInputs returns the parts of the tree that affect the result although the input hash does not cover them.
 	ExternalInputs func() []Part
-	// SoughtInputs returns the paths and glob patterns that ExternalInputs lists only if they exist; "." stands for any file. If an earlier
+	// CopiedFiles returns the further files that a build copies without naming them. They are untagged inputs, and there may be thousands.
+	CopiedFiles func() []string
+	// SoughtInputs returns the paths and glob patterns that those two list only if they exist; "." stands for any file. If an earlier
 	// tree has a match that this one lacks, the Unit may have lost an input. A result makes every run read that tree, so it should be rare.
 	SoughtInputs func() []string
 	// UntaggedInputs describes the inputs of a build that the tag of its result does not cover.

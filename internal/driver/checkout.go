@@ -32,8 +32,13 @@ type Checkout struct {
 	LinkTargets func(ctx context.Context) (string, error)
 	// UntaggedInputs returns a hash of the Unit's Analysis.UntaggedInputs at any commit, or "" if the repository does not have that commit.
 	UntaggedInputs func(ctx context.Context, revision string) (string, error)
+	// HasCopiedFiles reports whether the Unit's Analysis.CopiedFiles has any.
+	HasCopiedFiles func() bool
 	// Incidental adds to FileUsage.Incidental the paths that only the run reveals.
 	Incidental func(paths []string)
+	// RefuseUnlistedReads returns an error if the call has read files that are not inputs. A build calls it once its tools have ended and
+	// before it publishes, because the tag of its result would not change with those files.
+	RefuseUnlistedReads func() error
 }
 
 // A GitLink is the place of the file .git, which names the repository of a checkout.

@@ -36,9 +36,17 @@ type Deployment struct {
 	Repaired []string `json:"repaired,omitzero"`
 	// CheckoutVersion identifies how the source files were checked out for the run.
 	CheckoutVersion CheckoutVersion `json:"checkoutVersion,omitzero"`
+	// Reads are the files outside the Unit's inputs that its runs have read. They are nil if no run has observed its reads.
+	Reads Reads `json:"reads,omitzero"`
 	// Rerun is the last successful run that kept the Unit's Receipt, or the zero value. The Receipt may have been replaced since.
 	Rerun RunStamp
 }
+
+// Reads maps paths of the repository to the IDs of the content that a run found there; see source.Index.RecordReads.
+type Reads map[string]string
+
+// SelectsNoFiles reports whether a source has inputs: []. No file that its Unit reads then becomes an input.
+func (s *Source) SelectsNoFiles() bool { return s.Inputs != nil && len(s.Inputs) == 0 }
 
 // A RunStamp says when and where a driver ran.
 type RunStamp struct {
@@ -76,7 +84,7 @@ const RerunSuffix = "@changes"
 func (d Deployment) Empty() bool {
 	noGenerations := d.OutputGeneration == 0 && d.ChangeGeneration == 0 && len(d.InputGenerations) == 0
 	noDetails := d.State == "" && d.Deferred == "" && len(d.Repaired) == 0 && d.Rerun == RunStamp{}
-	return noGenerations && noDetails && d.CheckoutVersion == FirstCheckout
+	return noGenerations && noDetails && d.CheckoutVersion == FirstCheckout && d.Reads == nil
 }
 
 // DecodeDeployment reads a deployment record.
@@ -112,6 +120,7 @@ var deploymentShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Required("inputGenerations", shape.Table("", nil, shape.AnyInteger), ""),
 	shape.Omitted("repaired", shape.List(shape.AnyText), ""),
 	shape.Omitted("checkoutVersion", shape.AnyInteger, ""),
+	shape.Omitted("reads", shape.Table("", nil, shape.AnyText), ""),
 	shape.Omitted("rerunTime", shape.AnyText, ""),
 	shape.Omitted("rerunUrl", shape.AnyText, ""),
 	shape.Required("state", shape.AnyText, ""),

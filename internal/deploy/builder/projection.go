@@ -62,7 +62,7 @@ func (e Expansion) project(ctx context.Context, view *environment.View, leftOut 
 		StacksOnly: docs.FromDesiredState, OnlyPartition: docs.stacksOf,
 		Promotion: func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
 		SourceChanged: func(d *desired.Declaration, from, to string) (bool, error) {
-			moved, err := b.sourceMoved(ctx, d, from, to)
+			moved, err := b.sourceMoved(ctx, view, d, from, to)
 			return moved && !b.keepsTemplate(ctx, view, d, to), err
 		},
 		SourceLost: func(unit, declared string) (bool, error) { return e.sourceLost(ctx, unit, declared) },
@@ -166,11 +166,15 @@ func projectionContext(tree *authored.Tree, s *environment.Scope) (*stack.Contex
 
 // sourceMoved reports whether a Unit that is pinned to the commit from must move to the commit to. It must if its input files differ
 // between them, or if revisionUsable rejects from.
-func (b *Builder) sourceMoved(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
+func (b *Builder) sourceMoved(ctx context.Context, view *environment.View, d *desired.Declaration, from, to string) (bool, error) {
 	usable, err := b.revisionUsable(ctx, from, to)
 	if err != nil || !usable {
 		return true, err
 	}
-	changed, err := b.files.WithForeignSettings().WithDocuments().Changed(ctx, b.inputsOf(d), from, to)
+	files, err := b.comparerIn(view.State)
+	if err != nil {
+		return true, err
+	}
+	changed, err := files.WithForeignSettings().WithDocuments().Changed(ctx, b.inputsOf(d), from, to)
 	return len(changed) > 0, err
 }

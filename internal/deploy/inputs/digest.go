@@ -17,7 +17,7 @@ import (
 // change only other files.
 func Digest(drivers driver.Registry, u Unit, tree *source.Index) string {
 	var parts []string
-	for _, part := range driver.Tagged(external(u.analyze(drivers, tree.FileSystem()), u, tree)) {
+	for _, part := range driver.Tagged(declaredParts(u.analyze(drivers, tree.FileSystem()), u, tree)) {
 		parts = append(parts, part.Path+" "+contentOf(part, tree))
 	}
 	slices.Sort(parts)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -14,10 +15,27 @@ import (
 
 // External returns the inputs of a Unit in a tree that its input hash does not cover.
 func (c *Comparer) External(u Unit, tree *source.Index) []driver.Part {
-	return external(u.analyze(c.drivers, tree.FileSystem()), u, tree)
+	return c.external(u.analyze(c.drivers, tree.FileSystem()), u, tree)
 }
 
-func external(analysis driver.Analysis, u Unit, tree *source.Index) []driver.Part {
+// external returns the declaredParts of a Unit, and a part for each file that it copies or has read.
+func (c *Comparer) external(analysis driver.Analysis, u Unit, tree *source.Index) []driver.Part {
+	parts := declaredParts(analysis, u, tree)
+	files := tree.FilesRead(c.readsOf(u))
+	if analysis.CopiedFiles != nil {
+		files = append(files, analysis.CopiedFiles()...)
+	}
+	for _, file := range files {
+		parts = append(parts, driver.Part{Path: file, Untagged: true})
+	}
+	return parts
+}
+
+// isPlainFile reports whether a part is a file that the Unit copies or has read. Reports name those like the files of its directory.
+func isPlainFile(part driver.Part) bool { return part.Untagged && part.Name == "" }
+
+// declaredParts returns the external inputs that the driver names, and the targets of links.
+func declaredParts(analysis driver.Analysis, u Unit, tree *source.Index) []driver.Part {
 	parts := slices.Clip(analysis.ExternalInputs())
 	for _, target := range tree.LinksOut(u.Source) {
 		parts = append(parts, driver.Part{Path: target, Name: "link target " + target})
@@ -35,10 +53,18 @@ func external(analysis driver.Analysis, u Unit, tree *source.Index) []driver.Par
 // The Unit then leaves that commit, although its input hash is the same (docs/spec/apply-references.md, section 3.4).
 func (c *Comparer) ChangedExternal(ctx context.Context, u Unit, from string, tree *source.Index) (names []string, _ error) {
 	before, parts, err := c.externalSince(ctx, u, from, tree)
+	var files []string
 	for _, part := range parts {
-		if differs(part, before, tree) {
+		switch {
+		case !differs(part, before, tree):
+		case isPlainFile(part):
+			files = append(files, part.Path)
+		default:
 			names = append(names, part.Name)
 		}
+	}
+	if len(files) > 0 {
+		names = append(names, wording.Some(files, 3))
 	}
 	return names, err
 }
@@ -63,7 +89,7 @@ func (c *Comparer) SameExternal(ctx context.Context, u Unit, from, to string) bo
 // that has or seeks external inputs, and it is analyzed only if it has a sought file that the tree lacks.
 func (c *Comparer) externalSince(ctx context.Context, u Unit, from string, tree *source.Index) (*source.Index, []driver.Part, error) {
 	analysis := u.analyze(c.drivers, tree.FileSystem())
-	parts := external(analysis, u, tree)
+	parts := c.external(analysis, u, tree)
 	var sought []string
 	if analysis.SoughtInputs != nil {
 		sought = analysis.SoughtInputs()
@@ -78,8 +104,12 @@ func (c *Comparer) externalSince(ctx context.Context, u Unit, from string, tree 
 	if !slices.ContainsFunc(sought, func(pattern string) bool { return lostMatch(pattern, before, tree) }) {
 		return before, parts, nil
 	}
+	present := map[string]bool{}
+	for _, part := range parts {
+		present[part.Path] = true
+	}
 	for _, former := range c.External(u, before) {
-		if !slices.ContainsFunc(parts, func(p driver.Part) bool { return p.Path == former.Path }) {
+		if !present[former.Path] {
 			parts = append(parts, former)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 // ForeignEdits finds the edits that need no run of a Unit, because they change only its foreign settings. It is safe for concurrent use.
 //
 // A wrong answer would leave a change undeployed, so it asks for more than a Comparer does: the Unit's driver must rule out
-// that the tool reads the file. The answer depends only on the two commits, so a plan and its deployment agree.
+// that the tool reads the file. The answer depends only on the two commits and the recorded reads, so a plan and its deployment agree.
 type ForeignEdits struct {
 	mu    sync.Mutex
 	files *Comparer

@@ -1,9 +1,9 @@
 // Package inputs compares the input files of a Unit between commits. The inputs are the files that its source selects, the
-// external inputs that its driver finds, such as local modules, and the targets of its links. Its foreign settings, such as the var file of
-// another environment, are none. Nor are the Project's documents, which a Unit at the root of the repository would otherwise select.
-// These files identify a version of the Unit for all operations (docs/spec/releases.md).
+// external inputs that its driver finds, such as local modules, the targets of its links, and the files that its runs have read. Its foreign
+// settings, such as the var file of another environment, are none. Nor are the Project's documents, which a Unit at the root of the
+// repository would otherwise select. These files identify a version of the Unit for all operations (docs/spec/releases.md).
 //
-// It knows nothing about the state of environments: callers name the commits.
+// Callers name the commits. Of the state of an environment, the package uses only the recorded reads.
 package inputs
 
 import (
@@ -19,13 +19,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Unit is the part of a Unit that determines its input files. Its spec, which may be authored or desired, must have a source.
 type Unit struct {
 	Environment, Kind string
-	Spec              *document.Node
-	Source            *resource.Source
+	// Name finds the Unit's recorded reads. It is the qualified name, the local one for a Unit of a template, or "" if it is unknown.
+	Name   string
+	Spec   *document.Node
+	Source *resource.Source
 }
 
 // OfSpec returns the inputs that a spec defines.
@@ -35,11 +38,23 @@ func OfSpec(environment, kind string, spec *document.Node) Unit {
 
 // OfAuthored returns the inputs of an authored Unit.
 func OfAuthored(environment string, u *resource.AuthoredUnit) Unit {
-	return OfSpec(environment, u.Kind, u.Spec)
+	return OfSpec(environment, u.Kind, u.Spec).Named(u.Name)
 }
 
 // OfDesired returns the inputs of a desired Unit.
-func OfDesired(environment string, u *resource.Unit) Unit { return OfSpec(environment, u.Kind, u.Spec) }
+func OfDesired(environment string, u *resource.Unit) Unit {
+	name := u.Metadata.Name
+	if owner := u.Metadata.Owner; owner != nil {
+		name = owner.Name + "/" + name
+	}
+	return OfSpec(environment, u.Kind, u.Spec).Named(name)
+}
+
+// Named returns the Unit with another Name.
+func (u Unit) Named(name string) Unit {
+	u.Name = name
+	return u
+}
 
 // At returns the Unit with another revision in its source.
 func (u Unit) At(revision string) Unit {
@@ -65,6 +80,9 @@ type Comparer struct {
 	named func() namedSettings
 	// checkout is the tree that named reads, unless the caller has chosen others.
 	checkout *authored.Tree
+	// stateOf returns the state that has the reads of an environment's Units, or nil. upstream is that of a promotion's source, or nil.
+	stateOf  func(environment string) *observed.State
+	upstream *observed.State
 	// home is the directory of the Project document.
 	home          string
 	namedByCommit map[string]namedSettings
@@ -80,7 +98,7 @@ type comparison struct {
 
 // NewComparer returns a Comparer for a repository. Its checkout says which files are documents and foreign settings.
 func NewComparer(r *environment.Repository, analyzer *ownership.Analyzer, drivers driver.Registry) *Comparer {
-	c := &Comparer{store: r.Store, analyzer: analyzer, drivers: drivers, home: r.Work.Home(),
+	c := &Comparer{store: r.Store, analyzer: analyzer, drivers: drivers, home: r.Work.Home(), stateOf: r.Current,
 		namedByCommit: map[string]namedSettings{}, searched: map[string]bool{}}
 	c = c.WithSettingsOf(r.Work)
 	c.checkout = r.Work

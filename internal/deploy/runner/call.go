@@ -145,7 +145,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(*report.Expl
 	var files *checkout.Checkout
 	if src != nil {
 		ctx, files, err = w.checkouts.Open(ctx, checkout.Call{Unit: u.QualifiedName, Kind: u.Kind, Spec: u.Spec, Source: src, TempDir: temp,
-			Version: t.checkout, Warn: w.sourceWarnings(t, warn)})
+			Version: t.checkout, Reads: t.recordedReads(), Warn: w.sourceWarnings(t, warn)})
 		if err != nil {
 			return fmt.Errorf("check out its source: %w", err)
 		}
@@ -172,6 +172,12 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(*report.Expl
 	}
 	err = call(ctx, d, u)
 	u.Complete(err)
+	if err == nil && files != nil && w.followsReads(t) {
+		reads := files.RecordReads(u.Mode.RolledBack) // a plan needs no warning either, because its deployment will record them
+		if action == report.Apply && t.journal != nil {
+			t.journal.Reads = reads
+		}
+	}
 	if err != nil && optionalSecretsErr != nil {
 		return errors.Join(err, optionalSecretsErr) // a missing optional secret may be the cause
 	}

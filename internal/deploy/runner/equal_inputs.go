@@ -59,7 +59,7 @@ func (w *Session) onlyRenamed(ctx context.Context, t Task) bool {
 		then = then.Without(field)
 		now = now.Without(field)
 	}
-	files, err := w.changedFiles(ctx, before.Spec, t.Unit.Spec)
+	files, err := w.changedFiles(ctx, before.Spec, t.Unit.Spec, t.recordedReads())
 	if err != nil {
 		return false // running the driver is always safe
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
 // maxListedFiles limits the size of a plan record. More changed files are compared as one value.
@@ -44,7 +45,7 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses dri
 		change.Before = changeset.ValueOf(resource.SpecValues(deployed))
 	}
 	if withFiles {
-		files, err := r.session.changedFiles(ctx, deployed, u.Spec)
+		files, err := r.session.changedFiles(ctx, deployed, u.Spec, r.task.recordedReads())
 		if err != nil {
 			return fmt.Errorf("list its files for the review: %w", err)
 		}
@@ -68,12 +69,12 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses dri
 }
 
 // changedFiles returns the input files that differ between two specs, with their new versions. It returns nil if there are none.
-func (w *Session) changedFiles(ctx context.Context, deployed, next *document.Node) (*document.Node, error) {
-	after, err := w.inputFiles(ctx, next)
+func (w *Session) changedFiles(ctx context.Context, deployed, next *document.Node, reads resource.Reads) (*document.Node, error) {
+	after, err := w.inputFiles(ctx, next, reads)
 	if err != nil {
 		return nil, err
 	}
-	before, _ := w.inputFiles(ctx, deployed) // if the deployed commit is gone, all files count as changed
+	before, _ := w.inputFiles(ctx, deployed, reads) // if the deployed commit is gone, all files count as changed
 	for name := range before {
 		if after[name] == "" {
 			after[name] = "removed"
@@ -94,9 +95,10 @@ func (w *Session) changedFiles(ctx context.Context, deployed, next *document.Nod
 	return changed, nil
 }
 
-// inputFiles returns the versions of a spec's input files by their paths in the repository, and its directory as ".".
-// gitopsctr's own documents are left out, because their fields are compared one by one.
-func (w *Session) inputFiles(ctx context.Context, spec *document.Node) (map[string]string, error) {
+// inputFiles returns the versions of a spec's input files by their paths in the repository, and its directory as ".". They include the
+// targets of its links, and the files that its runs have read. gitopsctr's own documents are left out, because their fields are compared
+// one by one.
+func (w *Session) inputFiles(ctx context.Context, spec *document.Node, reads resource.Reads) (map[string]string, error) {
 	src := document.As[*resource.Source](spec.Get("source"))
 	if src == nil {
 		return map[string]string{}, nil
@@ -110,8 +112,17 @@ func (w *Session) inputFiles(ctx context.Context, spec *document.Node) (map[stri
 		return nil, err
 	}
 	files := map[string]string{".": path.Clean(src.Path)}
+	var selected []source.File
 	for _, input := range inputs {
-		if f := input.File; !w.scope.Project.IsDocument(f.Path) {
+		selected = append(selected, input.File)
+	}
+	for _, name := range slices.Concat(index.LinksOut(src), index.FilesRead(reads)) {
+		for _, reached := range append(index.LinkTargets(name), name) {
+			selected = slices.AppendSeq(selected, index.Below(reached))
+		}
+	}
+	for _, f := range selected {
+		if !w.scope.Project.IsDocument(f.Path) {
 			files[f.Path] = fmt.Sprintf("%o %s", f.Mode, f.Blob)
 		}
 	}

@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -13,6 +14,22 @@ import (
 func (e *Executor) sources(s *environment.Scope, open func(ctx context.Context, revision string) (*source.Index, error)) *checkout.Sources {
 	return &checkout.Sources{Revisions: source.NewRevisions(open), Pool: e.checkouts, Environment: s.Environment,
 		Exclude: s.Project.CheckoutExclude, Store: e.store, Drivers: e.Drivers, Root: e.Root, Env: e.Env, Masker: e.Masker}
+}
+
+// followsReads reports whether the files that a task reads become inputs of its Unit. That would not help a Unit with a payload, which is
+// rendered before any run, or with Artifacts, whose tags do not cover those files.
+func (w *Session) followsReads(t Task) bool {
+	kind, _ := resource.UnitKindOf(t.Unit.Kind)
+	deploys := (t.action == report.Apply || t.action == report.Plan) && t.Unit.Metadata.Deletion == nil
+	return deploys && len(kind.Artifacts) == 0 && w.executor.Drivers.Materializer(t.Unit.Kind) == nil
+}
+
+// recordedReads returns the reads of the Unit's deployment record.
+func (t Task) recordedReads() resource.Reads {
+	if t.receipt == nil {
+		return nil
+	}
+	return t.receipt.Deployment.Reads
 }
 
 // sourceWarnings returns checkout.Call.Warn for a task. It returns nil, which disables the checks of the source, for a

@@ -52,7 +52,9 @@ func (p *promotion) newIncoming(ctx context.Context, view *environment.View) (_ 
 	if in.release != nil {
 		maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return !in.release.Has(name) })
 	}
-	in.files = p.op.newComparer(envs)
+	if in.files, err = in.promoting.Comparer(p.op.newComparer(envs).WithReadsOf(view.Environment, view.State)); err != nil {
+		return nil, err
+	}
 	if in.ours, err = in.tracer.At(view.Environment, view.Desired); err != nil {
 		return nil, err
 	}
@@ -95,7 +97,7 @@ func (in *incoming) filesOf(ctx context.Context, name string) (has, gets []sourc
 	if in.release != nil {
 		revision = in.release.Units[name].Revision
 	}
-	return has, append(gets, sourceenv.Files{Name: name, Inputs: inputs.OfAuthored(in.view.Environment, d.Unit).At(revision)}), nil
+	return has, append(gets, sourceenv.Files{Name: name, Inputs: inputs.OfAuthored(in.view.Environment, d.Unit).Named(name).At(revision)}), nil
 }
 
 // brought returns the new content of a Unit: its files, its documents, and the source's documents that supply its values and its template.

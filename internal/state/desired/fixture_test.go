@@ -76,7 +76,9 @@ func (s sources) Files() []source.File {
 	return out
 }
 
-func noExternalChanges(context.Context, *Declaration, string) ([]string, error) { return nil, nil }
+func noExternalChanges(context.Context, *observed.State, *Declaration, string) ([]string, error) {
+	return nil, nil
+}
 
 // A setting is an environment with everything that an apply reads.
 type setting struct {

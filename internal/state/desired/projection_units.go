@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
@@ -170,7 +171,8 @@ func (p *projector) changesFiles(e *expansion, before *document.Node, i int) (bo
 		return false, nil
 	}
 	from, to, _ := templateMove(before, e.units[i])
-	return p.SourceChanged(&Declaration{File: e.template.content.File, Unit: e.authored[i].unit}, from, to)
+	owner := &resource.OwnerReference{Name: e.metadata.Name}
+	return p.SourceChanged(&Declaration{File: e.template.content.File, Unit: e.authored[i].unit, Owner: owner}, from, to)
 }
 
 // staysOutdated reports whether a Unit outside the request that is bound to an older projection keeps its document. With a

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// state returns the promoted state, which it reads on first use.
-func (p *Promotion) state() (*observed.State, error) {
+// State returns the promoted state, which it reads on first use.
+func (p *Promotion) State() (*observed.State, error) {
 	if p.loaded == nil {
 		state, err := observed.Load(observed.Plane{Ref: p.DesiredRef, Revision: p.DesiredRevision, Tree: p.Tree}, p.Observed, nil)
 		if err != nil {
@@ -22,7 +22,7 @@ func (p *Promotion) state() (*observed.State, error) {
 
 // stack returns the promoted state, its roots and the named Stack. It is an error if the Stack is missing or is being deleted.
 func (p *Promotion) stack(name string) (*observed.State, observed.RootIndex, *observed.Root, error) {
-	state, err := p.state()
+	state, err := p.State()
 	if err != nil {
 		return nil, nil, nil, err
 	}

@@ -101,7 +101,7 @@ func (l unitLookup) Promotion(unit string, inferred bool) (expression.Evidence, 
 
 // artifactOf returns an artifact that the Receipt of a promoted Unit recorded. A missing one is an error, as a missing Unit is.
 func (p *Promotion) artifactOf(unit, name string) (expression.Evidence, error) {
-	state, err := p.state()
+	state, err := p.State()
 	if err != nil {
 		return expression.Evidence{}, err
 	}

@@ -30,8 +30,9 @@ type Source struct {
 	// Usable reports whether a Unit may keep its source revision when it would otherwise move to another
 	// (docs/spec/apply-references.md, section 3.4).
 	Usable func(ctx context.Context, revision, other string) (bool, error)
-	// ExternalInputs returns a Unit's external inputs that differ between a revision and the one it would move to.
-	ExternalInputs func(ctx context.Context, d *Declaration, revision string) ([]string, error)
+	// ExternalInputs returns a Unit's external inputs that differ between a revision and the one it would move to. The state has
+	// the files that its runs have read.
+	ExternalInputs func(ctx context.Context, state *observed.State, d *Declaration, revision string) ([]string, error)
 	// Stays, if set, reports whether a Unit is to keep its input hash and revision although its next source has another hash.
 	Stays func(unit string, next *resource.Source) bool
 }
@@ -48,7 +49,7 @@ func pinRemedy(unborn bool) string {
 //
 // A new revision changes the document and so redeploys the Unit. A Unit with an unchanged input hash therefore keeps its current
 // revision, unless its Pinning moves it, that revision is no longer usable, or its external inputs have changed.
-func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit, environment string) error {
+func (s *Source) pin(ctx context.Context, in *unitInput, state *observed.State, current *observed.Unit, environment string) error {
 	authored := in.doc.Unit.Source()
 	if authored == nil {
 		return nil
@@ -91,7 +92,7 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit,
 		return fmt.Errorf("Unit %s: is its source revision %s still in the history: %w", in.name, prior.Revision, err)
 	}
 	if usable {
-		return s.keepRevision(ctx, in, prior.Revision)
+		return s.keepRevision(ctx, in, state, prior.Revision)
 	}
 	// The Project's policy for lost revisions does not cover a commit that a Stack or a promotion chose.
 	in.revisionLost = in.doc.SourceRevision() == ""
@@ -101,9 +102,9 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit,
 
 // keepRevision keeps the pinned revision unless external inputs, such as local modules above source.path, have changed. The input hash
 // does not cover them, so only a new revision redeploys the Unit.
-func (s *Source) keepRevision(ctx context.Context, in *unitInput, revision string) error {
+func (s *Source) keepRevision(ctx context.Context, in *unitInput, state *observed.State, revision string) error {
 	var err error
-	if in.modules, err = s.ExternalInputs(ctx, in.doc, revision); err != nil {
+	if in.modules, err = s.ExternalInputs(ctx, state, in.doc, revision); err != nil {
 		return fmt.Errorf("Unit %s: compare its external inputs with revision %s: %w", in.name, revision, err)
 	}
 	if len(in.modules) == 0 {

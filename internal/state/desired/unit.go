@@ -76,7 +76,7 @@ func (r *resolver) prepare(ctx context.Context, in *unitInput, current *observed
 	if in.doc.Unit == nil {
 		return nil
 	}
-	if err := r.Source.pin(ctx, in, current, r.Environment.Name); err != nil {
+	if err := r.Source.pin(ctx, in, r.State, current, r.Environment.Name); err != nil {
 		return err
 	}
 	if !in.revisionLost {

@@ -19,6 +19,7 @@ import (
 // consumers that may block them. The producers that it has already are refreshed.
 func (r *Repository) ReadExternal(ctx context.Context, s *Scope, state *observed.State) (_ *observed.State, err error) {
 	r.notify(state)
+	r.current.Store(s.Environment, state)
 	external := state.External()
 	names := slices.AppendSeq(state.ExternalProducers(), maps.Keys(external.Producers))
 	if external.Producers, err = r.readProducers(ctx, s, external.Producers, names); err != nil {
@@ -28,6 +29,13 @@ func (r *Repository) ReadExternal(ctx context.Context, s *Scope, state *observed
 		external.Consumers, err = r.ExternalConsumers(ctx, s)
 	}
 	return state.WithExternal(external), err
+}
+
+// Current returns the state that this run has last read from the heads of an environment, or nil if it has not read them.
+func (r *Repository) Current(environment string) *observed.State {
+	value, _ := r.current.Load(environment)
+	state, _ := value.(*observed.State)
+	return state
 }
 
 // notify passes a state to OnRead, if that is set.

@@ -41,6 +41,8 @@ type Repository struct {
 
 	// lastState is the last state that was read, nil before.
 	lastState atomic.Pointer[observed.State]
+	// current has the state that was last read from the heads of each environment, by its name.
+	current sync.Map
 	// publishedWithPins are the desired branches that this run has published with pins.
 	publishedWithPins sync.Map
 	// reportedInvalid are the environments and branches that OnInvalid has had.

@@ -54,7 +54,8 @@ func newComparer(ctx context.Context, reader *builder.Reader, r Request) (_ *com
 	if c.previous, err = r.Target.Origins().Promotions(); err != nil {
 		return nil, err
 	}
-	c.files = reader.NewComparer().WithSettingsOf(c.documents.Source)
+	c.files = reader.NewComparer().WithSettingsOf(c.documents.Source).
+		WithReadsOf(r.Target.Environment, r.Target.State).PromotingFrom(r.From.Environment, c.source)
 	if r.Settings != OwnSettings {
 		c.files = c.files.WithForeignSettings()
 	}
@@ -235,7 +236,7 @@ func (c *comparer) runningVersion(ctx context.Context, u *unit, files inputs.Uni
 }
 
 func (c *comparer) inputsOf(u *unit) inputs.Unit {
-	return inputs.OfAuthored(c.Target.Environment, u.Unit)
+	return inputs.OfAuthored(c.Target.Environment, u.Unit).Named(u.formerName())
 }
 
 func contains(sorted []string, file string) bool {

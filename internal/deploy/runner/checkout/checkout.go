@@ -1,6 +1,7 @@
 // Package checkout gives a driver call a private copy of the Unit's source, and warns about files that the copy lacks or
 // that the Unit's inputs do not cover. Before the call, it compares the copy with the user's working tree. After the call,
-// it compares the files that the tool read with the inputs. It knows no Unit kind: a driver's FileUsage only refines these checks.
+// it compares the files that the tool read with the inputs, and lists the others for the deployment record. It knows no Unit kind: a
+// driver's FileUsage only refines these checks.
 //
 // It also compares sources across revisions.
 package checkout
@@ -52,6 +53,8 @@ type Call struct {
 	Version resource.CheckoutVersion
 	// TempDir is the call's private directory, which must exist until Close.
 	TempDir string
+	// Reads are those of the Unit's deployment record.
+	Reads resource.Reads
 	// Warn receives the warnings about the Unit. Nil skips all checks, for a call that does not deploy the source.
 	Warn func(*report.Explanation)
 }
@@ -72,6 +75,11 @@ type Checkout struct {
 	inputs   inputs
 	// prepared holds the files that the prepare commands read.
 	prepared []string
+	// observed caches observe.
+	observed func() observation
+	// followed are the reads that count as inputs. refused is set once the others have failed the call.
+	followed resource.Reads
+	refused  bool
 }
 
 // Open returns a private copy of the repository at the Unit's source revision. The call must use the returned context, and
@@ -92,6 +100,10 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 		return ctx, nil, err
 	}
 	c := &Checkout{sources: s, call: call, index: index, date: request.Date}
+	c.observed = sync.OnceValue(c.observe)
+	if !call.Source.SelectsNoFiles() {
+		c.followed = call.Reads
+	}
 	c.analysis = s.Drivers.Analyze(call.Kind, driver.Subject{Environment: s.Environment, Run: s.Environment, Spec: call.Spec,
 		Tree: index.FileSystem()})
 	c.usage = c.analysis.Files()
@@ -154,14 +166,14 @@ func (c *Checkout) Close() {
 		return
 	}
 	c.checkSubmodules()
-	read, observed := c.files.Reads()
-	if !observed {
+	seen := c.observed()
+	if !seen.available {
 		c.sources.Pool.noteOnce(report.Notef("NOTE", "the temporary directory records no access times, so missing source.extraInputs go unnoticed; "+
 			"on Linux and macOS, set TMPDIR to a file system that is mounted without noatime"))
 		return
 	}
-	c.checkReads(read)
-	c.suggestExclusions(read)
+	c.checkReads(seen)
+	c.suggestExclusions(seen.read)
 }
 
 // Prepare sets the fields of u that describe the checkout, runs spec.prepare and checks the working tree. For a build
@@ -176,7 +188,9 @@ func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.U
 	u.Checkout.UntaggedInputs = func(ctx context.Context, revision string) (string, error) {
 		return c.sources.untaggedInputs(ctx, unit, revision)
 	}
+	u.Checkout.HasCopiedFiles = func() bool { return c.analysis.CopiedFiles != nil && len(c.analysis.CopiedFiles()) > 0 }
 	u.Checkout.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }
+	u.Checkout.RefuseUnlistedReads = c.refuseUnlistedReads
 	if !c.sources.Drivers.Capabilities(u.Kind).BuildContext {
 		return c.prepare(ctx, *u)
 	}

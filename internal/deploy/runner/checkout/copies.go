@@ -75,7 +75,7 @@ func copyOf(original, duplicate string) treeCopy {
 // surroundsInput reports whether tree really is a copy of a directory that contains an input of the Unit. It is if the whole directory
 // was read, and the input exists in the copy.
 func (c *Checkout) surroundsInput(tree treeCopy, read []string) bool {
-	return allRead(c.index, tree.from, read) && slices.ContainsFunc(read, func(file string) bool {
+	return c.index.AllRead(tree.from, read) && slices.ContainsFunc(read, func(file string) bool {
 		below, err := filepath.Rel(tree.from, file)
 		if err != nil || !filepath.IsLocal(below) || !c.inputs.Covers(file) {
 			return false

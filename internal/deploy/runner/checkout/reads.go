@@ -2,6 +2,7 @@ package checkout
 
 import (
 	"encoding/json"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -12,60 +13,99 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// checkReads warns about the files that were read although a change to them would not redeploy the Unit.
-func (c *Checkout) checkReads(read []string) {
-	src := c.call.Source
+// An observation has the committed files that a call has read.
+type observation struct {
+	// available is false if the file system records no access times.
+	available bool
+	// read are all files, sorted, and unlisted are those among them that are not inputs of the Unit.
+	read, unlisted []string
+	// scan is set if a tool read the whole repository, so that unlisted says nothing about the Unit.
+	scan bool
+}
+
+// observe looks at the files of the checkout, once the call's tools have ended.
+func (c *Checkout) observe() observation {
+	read, available := c.files.Reads()
 	incidental := pathsOf(c.usage.Incidental)
-	if src.Inputs != nil && len(src.Inputs) == 0 { // the user has said that no file of the directory counts
+	if c.call.Source.SelectsNoFiles() { // the user has said that no file of the directory counts
 		incidental.Add(c.inputs.dir)
 	}
-	missed := slices.DeleteFunc(slices.Clone(read), func(file string) bool {
+	unlisted := slices.DeleteFunc(slices.Clone(read), func(file string) bool {
 		_, byPrepare := slices.BinarySearch(c.prepared, file)
 		harmless := incidental.Covers(file) && !byPrepare
-		return c.inputs.Covers(file) || isMetadata(file) || harmless
+		return c.inputs.Covers(file) || source.IsMetadata(file) || harmless
 	})
-	if missed = c.withoutIdleCopies(missed, read); len(missed) == 0 {
-		return
+	unlisted = c.withoutIdleCopies(unlisted, read)
+	return observation{available: available, read: read, unlisted: unlisted, scan: scanned(unlisted, read, c.index)}
+}
+
+// RecordReads returns the reads for the deployment record after a successful call, or nil if they cannot be observed
+// (docs/spec/deployments.md, "Reads"). Their files become inputs, so Close no longer warns about them.
+//
+// A script may skip a file because its work is done, so an earlier entry stays while its file is unchanged. In a rollback all of them
+// stay, because the Unit will return to newer files.
+func (c *Checkout) RecordReads(isRollback bool) resource.Reads {
+	seen := c.observed()
+	if !seen.available {
+		return nil
 	}
-	if scanned(missed, read, c.index) {
+	if c.call.Source.SelectsNoFiles() {
+		return resource.Reads{}
+	}
+	record := c.index.UnchangedReads(c.followed)
+	if isRollback {
+		maps.Copy(record, c.followed)
+	}
+	if !seen.scan {
+		maps.Copy(record, c.index.RecordReads(seen.unlisted, seen.read))
+	}
+	c.followed = record
+	return record
+}
+
+// refuseUnlistedReads implements driver.Checkout.RefuseUnlistedReads. A Unit with source.inputs says itself which files count, so it only
+// gets the warning.
+func (c *Checkout) refuseUnlistedReads() error {
+	seen := c.observed()
+	if len(seen.unlisted) == 0 || seen.scan || c.call.Source.Inputs != nil {
+		return nil
+	}
+	c.refused = true
+	return report.Explain("the build read %s, which the Unit does not list, so an edit there would build nothing", report.Names(seen.unlisted)).
+		Advising(listAdvice, c.extraInputs(seen.unlisted, seen.read)).Err()
+}
+
+// checkReads warns about the files that were read although a change to them would not redeploy the Unit.
+func (c *Checkout) checkReads(seen observation) {
+	if seen.scan {
 		c.call.Warn(report.Explain("this Unit read the whole repository, so its inputs cannot be checked").
 			Advising("list the files that it depends on in `source.extraInputs`"))
+		return
+	}
+	missed := slices.DeleteFunc(slices.Clone(seen.unlisted), func(file string) bool { return c.followed[file] != "" })
+	if len(missed) == 0 || c.refused {
 		return
 	}
 	verb := "is not an input, so a change to it"
 	if len(missed) > 1 {
 		verb = "are not inputs, so a change to them"
 	}
-	inputs := flowList(src.ExtraInputs, c.summarize(missed, read))
 	c.call.Warn(report.Explain("this Unit read %s, which %s does not redeploy the Unit", report.Names(missed), verb).
-		Advising("set `extraInputs: %s` in `spec.source`", inputs))
+		Advising(listAdvice, c.extraInputs(missed, seen.read)))
 }
 
-// metadataNames are files that tools look for in every directory, or load with a package, without using them for the result.
-var metadataNames = lazyregexp.New(`^(\.(git|docker|helm|terraform|npm)ignore|\.git(attributes|keep|modules)|\.editorconfig|\.tool-versions|` +
-	`\.(terraform|opentofu|terragrunt)-version|\.?mise\.toml|(README|LICENSE|CHANGELOG)(\.md|\.txt)?)$`)
+const listAdvice = "set `extraInputs: %s` in `spec.source`"
 
-func isMetadata(file string) bool { return metadataNames.MatchString(path.Base(file)) }
+// extraInputs returns the value of source.extraInputs that adds some files.
+func (c *Checkout) extraInputs(files, read []string) string {
+	return flowList(c.call.Source.ExtraInputs, c.summarize(files, read))
+}
 
 // scanned reports whether a tool seems to have read the whole repository, as a linter or a search does. No deployment needs the Project
 // file. So it counts as a scan if the tool read that file and every other file below the same directory.
 func scanned(missed, read []string, index *source.Index) bool {
 	at := slices.IndexFunc(missed, func(file string) bool { return slices.Contains(resource.ProjectFileNames(), path.Base(file)) })
-	return at >= 0 && allRead(index, path.Dir(missed[at]), read)
-}
-
-// allRead reports whether every file below a directory was read, apart from hidden files and metadata, which tools often skip.
-func allRead(index *source.Index, dir string, read []string) bool {
-	for file := range index.Below(dir) {
-		_, wasRead := slices.BinarySearch(read, file.Path)
-		hidden := strings.Contains("/"+strings.TrimPrefix(file.Path, dir+"/"), "/.")
-		skippable := hidden || isMetadata(file.Path)
-		regular := !file.Symlink() && file.Mode != source.ModeSubmodule
-		if !wasRead && regular && !skippable {
-			return false
-		}
-	}
-	return true
+	return at >= 0 && index.AllRead(path.Dir(missed[at]), read)
 }
 
 // maxSuggested is the length from which a list of paths is shortened by naming their directories.
@@ -82,7 +122,7 @@ func (c *Checkout) summarize(files, read []string) []string {
 	}
 	covering := pathsOf(files)
 	for dir, n := range count {
-		if n > 1 && allRead(c.index, dir, read) {
+		if n > 1 && c.index.AllRead(dir, read) {
 			covering.Add(dir)
 		}
 	}

@@ -59,6 +59,9 @@ func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Resu
 	if j.Operation != "" { // if no driver ran, the result is still that of the recorded checkout version
 		record.CheckoutVersion = j.Checkout
 	}
+	if j.Reads != nil {
+		record.Reads = j.Reads
+	}
 	generationAdvanced := record.OutputGeneration != before.OutputGeneration || record.ChangeGeneration != before.ChangeGeneration
 	switch {
 	case !j.Repair || last == nil:

@@ -49,6 +49,8 @@ type Journal struct {
 	Repair bool
 	// Checkout is the version of the driver's checkout.
 	Checkout resource.CheckoutVersion
+	// Reads replace those of the deployment record, unless they are nil. They are set when the driver has succeeded.
+	Reads resource.Reads
 	// Predecessors are the earlier names under which the Unit's last runs are recorded.
 	Predecessors []string
 	// FormerNames are its earlier names that no other Unit has.

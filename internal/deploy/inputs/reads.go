@@ -1,0 +1,86 @@
+package inputs
+
+import (
+	"maps"
+	"path"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// The files that a Unit's runs have read are inputs too, although no document lists them. Its deployment record has them
+// (docs/spec/deployments.md, "Reads"). A Comparer takes that record from the state that the run has last read for the Unit's environment,
+// unless the caller gives it another.
+
+// WithReadsOf returns a Comparer that takes the reads of an environment's Units from a state. It is for a result that must depend only
+// on its view, such as a candidate that a change gate replays.
+func (c *Comparer) WithReadsOf(environment string, state *observed.State) *Comparer {
+	with := *c
+	with.stateOf = func(name string) *observed.State {
+		if name == environment {
+			return state
+		}
+		return c.stateOf(name)
+	}
+	return &with
+}
+
+// PromotingFrom is WithReadsOf for the source of a promotion. In addition, a Unit without recorded reads gets those of its counterpart there.
+func (c *Comparer) PromotingFrom(environment string, state *observed.State) *Comparer {
+	with := c.WithReadsOf(environment, state)
+	with.upstream = state
+	return with
+}
+
+// readsOf returns the recorded reads of a Unit. A spec that names no single Unit, such as that of a template, gets the reads of all Units
+// that it may stand for.
+func (c *Comparer) readsOf(u Unit) resource.Reads {
+	if u.Source.SelectsNoFiles() {
+		return nil
+	}
+	state := c.stateOf(u.Environment)
+	if state == nil || !u.describes(state.Unit(u.Name)) {
+		return similarReads(u, state, c.upstream)
+	}
+	if reads := recordedReads(state, u.Name); reads != nil || c.upstream == nil {
+		return reads
+	}
+	counterpart := observed.Pairer{}.Counterpart(c.upstream, observed.PairingOf(u.Name, u.Kind, u.Spec))
+	if counterpart == nil {
+		return nil
+	}
+	return recordedReads(c.upstream, counterpart.Name)
+}
+
+// similarReads joins the reads of the Units that have the kind and directory of u, and its local name if it has one. A state may be nil.
+func similarReads(u Unit, states ...*observed.State) resource.Reads {
+	all := resource.Reads{}
+	for _, state := range states {
+		if state == nil {
+			continue
+		}
+		for _, name := range state.Names() {
+			if u.Name != "" && path.Base(name) != path.Base(u.Name) {
+				continue
+			}
+			if reads := recordedReads(state, name); len(reads) > 0 && u.describes(state.Unit(name)) {
+				maps.Copy(all, reads)
+			}
+		}
+	}
+	return all
+}
+
+// describes reports whether a desired Unit, which may be nil, has the kind and source directory of u.
+func (u Unit) describes(other *observed.Unit) bool {
+	return other != nil && other.SourceKey() == resource.SourceKeyOf(u.Kind, u.Source)
+}
+
+// recordedReads returns the reads of a desired Unit, or nil if no run has recorded any.
+func recordedReads(state *observed.State, name string) resource.Reads {
+	receipt, _ := state.LastReceipt(name) // the Unit's status reports an invalid one
+	if receipt == nil {
+		return nil
+	}
+	return receipt.Deployment.Reads
+}

@@ -1,0 +1,111 @@
+package source
+
+import (
+	"iter"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+)
+
+// anyFile separates the directory and the extension in a key of resource.Reads that stands for several files.
+const anyFile = "/**/*"
+
+// RecordReads returns the entries for some files that a tool has read. read has all files that it read, sorted.
+//
+// A tool that has read all files with one extension below a directory has probably listed them, and would read a new one too. The record
+// then also has the key DIRECTORY/**/*.EXTENSION, or DIRECTORY/**/* if the tool read everything there and that is more than one file.
+func (x *Index) RecordReads(files, read []string) resource.Reads {
+	record := resource.Reads{}
+	tried := map[string]bool{}
+	for _, file := range files {
+		if !utf8.ValidString(file) { // JSON cannot hold it
+			continue
+		}
+		record[file] = x.ID(file)
+		for dir := path.Dir(file); dir != "."; dir = path.Dir(dir) {
+			for _, extension := range []string{path.Ext(file), ""} {
+				key := dir + anyFile + extension
+				if !tried[key] && x.wasListed(dir, extension, read) {
+					record[key] = x.ID(dir)
+				}
+				tried[key] = true
+			}
+		}
+	}
+	return record
+}
+
+// wasListed reports whether a tool seems to have searched a directory for the files with an extension, or for all files if that is "".
+func (x *Index) wasListed(dir, extension string, read []string) bool {
+	count := 0
+	for file := range x.ordinaryFiles(dir, extension) {
+		if _, wasRead := slices.BinarySearch(read, file); !wasRead {
+			return false
+		}
+		count++
+	}
+	return count > 1 || (count == 1 && extension != "")
+}
+
+// UnchangedReads returns the entries of a record whose content is the same in this tree.
+func (x *Index) UnchangedReads(record resource.Reads) resource.Reads {
+	unchanged := resource.Reads{}
+	for key, id := range record {
+		if name, _, _ := strings.Cut(key, anyFile); x.ID(name) == id {
+			unchanged[key] = id
+		}
+	}
+	return unchanged
+}
+
+// FilesRead returns the paths that a record names, which need not exist, and the files of this tree that its patterns match, sorted.
+func (x *Index) FilesRead(record resource.Reads) []string {
+	files := map[string]bool{}
+	for key := range record {
+		dir, extension, isPattern := strings.Cut(key, anyFile)
+		if !isPattern {
+			files[key] = true
+			continue
+		}
+		for file := range x.ordinaryFiles(dir, extension) {
+			files[file] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(files))
+}
+
+// AllRead reports whether the sorted list read has every file below a directory, apart from hidden files and metadata.
+func (x *Index) AllRead(dir string, read []string) bool {
+	for file := range x.ordinaryFiles(dir, "") {
+		if _, wasRead := slices.BinarySearch(read, file); !wasRead {
+			return false
+		}
+	}
+	return true
+}
+
+// ordinaryFiles yields the regular files below a directory whose names have an ending. It leaves out hidden files and metadata, which
+// tools often skip.
+func (x *Index) ordinaryFiles(dir, ending string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for file := range x.Below(dir) {
+			hidden := strings.Contains("/"+strings.TrimPrefix(file.Path, dir+"/"), "/.")
+			regular := !file.Symlink() && file.Mode != ModeSubmodule
+			matches := regular && !hidden && strings.HasSuffix(file.Path, ending) && !IsMetadata(file.Path)
+			if matches && !yield(file.Path) {
+				return
+			}
+		}
+	}
+}
+
+var metadataNames = lazyregexp.New(`^(\.(git|docker|helm|terraform|npm)ignore|\.git(attributes|keep|modules)|\.editorconfig|\.tool-versions|` +
+	`\.(terraform|opentofu|terragrunt)-version|\.?mise\.toml|(README|LICENSE|CHANGELOG)(\.md|\.txt)?)$`)
+
+// IsMetadata reports whether a file is one that tools look for in every directory, or load with a package, without using it for the result.
+func IsMetadata(file string) bool { return metadataNames.MatchString(path.Base(file)) }
