@@ -21,7 +21,7 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	w := workspaceOf(s.Tree, dir)
 	analysis.ExternalInputs = w.externalInputs
 	analysis.SoughtInputs = w.soughtInputs
-	analysis.Files = func() driver.FileUsage { return driver.FileUsage{Needs: fileNeed, Incidental: w.manifests()} }
+	analysis.Files = func() driver.FileUsage { return driver.FileUsage{Needs: fileNeed, Incidental: w.installedFiles()} }
 	if spec.Build.Commands == nil {
 		analysis.Broken = w.checkNpm()
 	}

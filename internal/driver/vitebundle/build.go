@@ -43,6 +43,12 @@ func (s *session) build(ctx context.Context) (archive string, err error) {
 			return "", err
 		}
 	}
+	// A rollback cannot edit the document that it restores.
+	if refuse := s.unit.Checkout.RefuseUnlistedReads; refuse != nil && !s.unit.Mode.RolledBack {
+		if err := refuse(); err != nil {
+			return "", err
+		}
+	}
 	return s.pack(ctx, source)
 }
 

@@ -110,12 +110,33 @@ func (w workspace) packages() []string {
 	return slices.Sorted(maps.Keys(found))
 }
 
-// manifests returns the package.json files of the other packages, which an installation reads.
-func (w workspace) manifests() (files []string) {
+// installedFiles returns the files that an installation reads without affecting the build: the package.json files above the root,
+// in which tools look for a workspace, those of the other packages, and their programs, which npm links. The programs of a package that
+// the root depends on are left out, because the build may run them.
+func (w workspace) installedFiles() []string {
+	files := driver.InParents(w.root, "package.json")
+	tools := dependencyNames(w.read(w.root, "package.json"))
 	for _, member := range w.members {
 		files = append(files, path.Join(member, "package.json"))
+		manifest := w.read(member, "package.json")
+		if slices.Contains(tools, manifest.Get("name").Str()) {
+			continue
+		}
+		for _, program := range manifest.Get("bin").Texts() {
+			files = append(files, path.Join(member, program))
+		}
 	}
 	return files
+}
+
+// dependencyNames returns the packages that a package.json file depends on.
+func dependencyNames(manifest *document.Node) (names []string) {
+	for _, group := range []string{"dependencies", "devDependencies", "optionalDependencies", "peerDependencies"} {
+		for _, dependency := range manifest.Get(group).Fields() {
+			names = append(names, dependency.Key)
+		}
+	}
+	return names
 }
 
 // externalInputs returns the root's lock file and settings, and the packages that the Unit's package depends on.
@@ -163,13 +184,10 @@ func (w workspace) dependencies() []string {
 	}
 	dirs := []string{w.dir}
 	for i := 0; i < len(dirs); i++ {
-		manifest := w.read(dirs[i], "package.json")
-		for _, group := range []string{"dependencies", "devDependencies", "optionalDependencies", "peerDependencies"} {
-			for _, dependency := range manifest.Get(group).Fields() {
-				if dir, inside := unvisited[dependency.Key]; inside {
-					dirs = append(dirs, dir)
-					delete(unvisited, dependency.Key)
-				}
+		for _, name := range dependencyNames(w.read(dirs[i], "package.json")) {
+			if dir, inside := unvisited[name]; inside {
+				dirs = append(dirs, dir)
+				delete(unvisited, name)
 			}
 		}
 	}

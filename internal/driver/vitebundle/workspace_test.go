@@ -42,3 +42,23 @@ func TestExternalInputsOfWorkspaces(t *testing.T) {
 		}
 	}
 }
+
+func TestFilesThatOnlyTheInstallationReads(t *testing.T) {
+	t.Parallel()
+	tree := fstest.MapFS{
+		"package.json":           {Data: []byte(`{"workspaces": ["apps/*"], "devDependencies": {"tool": "*"}}`)},
+		"package-lock.json":      {},
+		"apps/web/package.json":  {Data: []byte(`{"name": "web"}`)},
+		"apps/api/package.json":  {Data: []byte(`{"name": "api", "bin": {"serve": "./bin/serve.js"}}`)},
+		"apps/cli/package.json":  {Data: []byte(`{"name": "cli", "bin": "main.js"}`)},
+		"apps/tool/package.json": {Data: []byte(`{"name": "tool", "bin": "main.js"}`)},
+	}
+	want := []string{"apps/api/package.json", "apps/api/bin/serve.js", "apps/cli/package.json", "apps/cli/main.js", "apps/tool/package.json"}
+	if diff := cmp.Diff(want, workspaceOf(tree, "apps/web").installedFiles()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+	tree["apps/web/package-lock.json"] = &fstest.MapFile{}
+	if diff := cmp.Diff([]string{"apps/package.json", "package.json"}, workspaceOf(tree, "apps/web").installedFiles()); diff != "" {
+		t.Errorf("with its own lock file (-want +got):\n%s", diff)
+	}
+}
