@@ -33,6 +33,8 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	analysis.ExternalInputs = func() []driver.Part {
 		return untagged.withIgnoreFile(s.Tree, externalInputs(path.Clean(spec.Source.Path), files, s.Tree))
 	}
+	analysis.CopiedFiles = func() []string { return untagged.unlistedFiles(s.Tree, s.Tree) }
+	analysis.SoughtInputs = func() []string { return untagged.soughtInputs(s.Tree) }
 	analysis.UntaggedInputs = func() string { return untagged.describe(s.Tree) }
 	analysis.Files = func() driver.FileUsage { return fileUsage(s.Tree, files) }
 	if !s.Spec.Has("prepare") { // its commands may create any file
@@ -55,7 +57,7 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 
 // externalInputs returns the files that the build reads outside dir, which is source.path: the Dockerfile, its companion files and
 // the sources of COPY. The input hash does not cover them, so the tag gets a suffix with their own hash (registry.InputTag). A COPY
-// of the whole repository is ignored, because every commit would then build an image.
+// of the whole repository or of a pattern is left to unlistedFiles.
 func externalInputs(dir string, files buildFiles, tree fs.FS) (parts []driver.Part) {
 	if dir == "." {
 		return nil

@@ -20,6 +20,9 @@ func unhashedInputs(source resource.Source, files buildFiles, tree fs.FS) (notes
 	if err != nil {
 		return nil, nil // the build reports a missing or invalid Dockerfile
 	}
+	if source.Inputs == nil { // every copied file is an input, see unlistedFiles
+		return nil, inputs.UnpinnedBases
+	}
 	coverage := hashCoverage{source: source, tree: tree}
 	if missed := coverage.missedFiles(files, inputs); len(missed) > 0 {
 		notes = append(notes, fmt.Sprintf("a change of %s builds no new image: source.path and source.inputs leave it out",

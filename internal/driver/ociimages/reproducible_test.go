@@ -78,7 +78,7 @@ func TestAnImageForAnotherPlatformIsNotPushed(t *testing.T) {
 	}
 }
 
-// TestAnalyzeNamesTheBuildContextOutsideOfTheSource: the whole repository, and patterns, are none that could be compared.
+// TestAnalyzeNamesTheBuildContextOutsideOfTheSource: the whole repository and patterns are left to CopiedFiles.
 func TestAnalyzeNamesTheBuildContextOutsideOfTheSource(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, nil)

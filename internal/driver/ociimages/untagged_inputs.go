@@ -16,8 +16,8 @@ import (
 const rootIgnoreFile = ".dockerignore"
 
 // untaggedInputs are the inputs of an image that its usual tag does not cover: the content behind the links that Docker follows, the
-// modes of copied files, and the files that the root's .dockerignore leaves out. Adding them to every tag would make promotions and
-// rollbacks build published images again, so they only decide whether the image needs a variant of its tag (see chooseTag).
+// modes of copied files, the files that the root's .dockerignore leaves out, and the unlistedFiles. Adding them to every tag would make
+// promotions and rollbacks build published images again, so they only decide whether the image needs a variant of its tag (see chooseTag).
 type untaggedInputs struct {
 	source resource.Source
 	files  buildFiles
@@ -30,8 +30,10 @@ func (u untaggedInputs) withIgnoreFile(tree driver.Tree, parts []driver.Part) []
 	if u.files.context != "." || isListed || selects(u.source, rootIgnoreFile, true, matchesName) {
 		return parts
 	}
-	leftOut := func(rules driver.Tree) string { return u.leftOut(tree, rules) }
-	return append(parts, driver.Part{Path: rootIgnoreFile, Name: "file " + rootIgnoreFile, Relevant: leftOut, Untagged: true})
+	effect := func(rules driver.Tree) string {
+		return u.leftOut(tree, rules) + strings.Join(u.unlistedFiles(tree, rules), "\n")
+	}
+	return append(parts, driver.Part{Path: rootIgnoreFile, Name: "file " + rootIgnoreFile, Relevant: effect, Untagged: true})
 }
 
 // describe returns a text that is equal for two trees with the same tag if they give the same image.
@@ -45,14 +47,22 @@ func (u untaggedInputs) describe(tree driver.Tree) string {
 		}
 	}
 	for _, name := range copied {
-		if info, err := fs.Stat(tree, name); err == nil && !info.IsDir() && info.Mode()&0o111 != 0 {
+		if isExecutable(tree, name) {
 			fmt.Fprintf(&text, "executable %q\n", name)
 		}
 	}
 	if u.files.context == "." {
 		text.WriteString(u.leftOut(tree, tree))
 	}
+	for _, name := range u.unlistedFiles(tree, tree) {
+		fmt.Fprintf(&text, "copied %q %s %t\n", name, tree.ID(name), isExecutable(tree, name))
+	}
 	return text.String()
+}
+
+func isExecutable(tree fs.FS, name string) bool {
+	info, err := fs.Stat(tree, name)
+	return err == nil && !info.IsDir() && info.Mode()&0o111 != 0
 }
 
 // copiedPaths returns the Unit's paths that the Dockerfile names or matches. Docker follows a link there, but not one in a copied directory.

@@ -61,15 +61,22 @@ func (p *publisher) lookUpVariant(ctx context.Context, tag string) []lookup {
 
 // isTagOutdated reports whether the usual tag holds an image that was built from other untagged inputs, given their present hash. An
 // image is trusted if its label names no commit of the repository, or if the account may not read it.
+//
+// A Unit with unlistedFiles is the exception, because most of its edits leave the tag as it is. It uses that tag only for an image that
+// is known to be current, so its first image gets the variant too.
 func (p *publisher) isTagOutdated(ctx context.Context, inputs string) bool {
+	needsProof := p.unit.Checkout.HasCopiedFiles != nil && p.unit.Checkout.HasCopiedFiles()
 	l := p.firstWithImage()
 	if l == nil {
-		return false
+		return needsProof
 	}
 	if restores := p.unit.Mode.RolledBack && l.recorded == "" && !p.unit.Mode.Rebuild; restores {
 		return false
 	}
 	revision, err := p.revisionOf(ctx, *l)
+	if registry.IsRefusal(err) && needsProof {
+		return true
+	}
 	if registry.IsRefusal(err) { // an account that pushes need not be allowed to download blobs
 		p.warn(l.target.Repository.At(l.digest) + " is reused although an edit behind a link, of a mode or of .dockerignore may be missing, " +
 			"because this account may not read its label; allow it to pull from " + l.target.Repository.Text)
@@ -80,13 +87,13 @@ func (p *publisher) isTagOutdated(ctx context.Context, inputs string) bool {
 		return false
 	}
 	if !commitID.MatchString(revision) {
-		return false
+		return needsProof
 	}
 	built, err := p.unit.Checkout.UntaggedInputs(ctx, revision)
 	if err != nil {
 		l.fail(&driver.Error{Op: "read the commit of " + l.target.Repository.At(l.digest), Err: err})
 	}
-	return built != "" && built != inputs
+	return built != inputs && (built != "" || needsProof)
 }
 
 // revisionOf returns the revision label of the image that a lookup has found.

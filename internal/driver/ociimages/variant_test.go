@@ -27,8 +27,8 @@ func TestVariantOfTheTag(t *testing.T) {
 	for _, tt := range []struct {
 		name string
 		// label is the revision label of the image under the usual tag, and "none" stands for no such image.
-		label      string
-		hasVariant bool
+		label              string
+		hasVariant, copies bool
 		// recorded and want name an image: usual, variant or built.
 		recorded, want string
 		mode           driver.Mode
@@ -40,6 +40,11 @@ func TestVariantOfTheTag(t *testing.T) {
 		{name: "an image without the label", want: "usual", wantTag: tag},
 		{name: "a label that is no commit", label: "v1.2", want: "usual", wantTag: tag},
 		{name: "an image of a lost commit", label: lost, want: "usual", wantTag: tag},
+		{name: "a first image with unlisted files", label: "none", copies: true, want: "built", wantTag: variant},
+		{name: "unlisted files that are equal", label: equal, copies: true, want: "usual", wantTag: tag},
+		{name: "unlisted files and no label", copies: true, want: "built", wantTag: variant},
+		{name: "unlisted files and a lost commit", label: lost, copies: true, want: "built", wantTag: variant},
+		{name: "unlisted files in a recorded image", copies: true, recorded: "usual", want: "usual", wantTag: tag},
 		{name: "a commit that cannot be read", label: unreadable},
 		{name: "a recorded image", label: other, hasVariant: true, recorded: "usual", want: "usual", wantTag: tag},
 		{name: "a rebuild of a recorded image", label: other, recorded: "usual", mode: driver.Mode{Rebuild: true}, want: "built", wantTag: variant},
@@ -70,6 +75,7 @@ func TestVariantOfTheTag(t *testing.T) {
 			u := f.with("{app: {type: registry, repository: " + s.Host + "/app}}")
 			u.Spec = u.Spec.With("source", u.Spec.Get("source").With("revision", document.NewString(own)))
 			u.Mode = tt.mode
+			u.Checkout.HasCopiedFiles = func() bool { return tt.copies }
 			u.Checkout.UntaggedInputs = func(_ context.Context, revision string) (string, error) {
 				if revision == unreadable {
 					return "", errors.New("the remote is down")
@@ -169,7 +175,8 @@ func TestRootIgnoreFileCountsByTheFilesThatItLeavesOut(t *testing.T) {
 	}{
 		{"a file of the Unit", "path: app", "app", "**/*.md", true},
 		{"a file of another Unit", "path: app", "app", "web", false},
-		{"a file of another Unit, with the whole repository", "path: app", ".", "web", false},
+		{"a file of another Unit, with the whole repository", "path: app", ".", "web", true},
+		{"the same, for a Unit that lists its inputs", "path: app, inputs: ['**']", ".", "web", false},
 		{"a file of the Unit, with the whole repository", "path: app", ".", "app/*.md", true},
 		{"a file that is not copied", "path: app", "app/main.go", "**/*.md", false},
 		{"an exception", "path: app", "app", "**/*.md\n!app/mail.md", false},

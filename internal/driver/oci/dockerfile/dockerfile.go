@@ -21,8 +21,8 @@ type Inputs struct {
 	// instructions before the first FROM. A path with any other variable is left out.
 	Sources []Operand
 	// ComputedSources are the further paths that result from a stage's variables and the Unit's build arguments. A variable whose
-	// value is not known before the build becomes "*", so COPY config/$STAGE.json may yield "config/*.json". These paths serve only
-	// for warnings. Unlike Sources, they do not affect the image's tag, because that would change the tags of published images.
+	// value is not known before the build becomes "*", so COPY config/$STAGE.json may yield "config/*.json". Unlike Sources,
+	// these paths do not affect the image's usual tag, because that would change the tags of published images.
 	ComputedSources []Operand
 	// Bases are the images that FROM names, except scratch and earlier stages. Variables in them have their defaults.
 	Bases []Operand
