@@ -37,7 +37,7 @@ func TestFilesThatARunReadAreInputs(t *testing.T) {
 	enginetest.Table{
 		Programs: true,
 		Steps:    readsSteps,
-		Given:    readers + "; omits WARN; mark first desired/dev",
+		Given:    readers + "; omits WARN",
 		Rows: []enginetest.Row{{
 			Name:     "an edit runs only its reader",
 			Given:    "write shared/app.txt v2; push; plan -e dev; prints shared/app.txt changed",
@@ -96,6 +96,12 @@ func TestFilesThatARunReadAreInputs(t *testing.T) {
 			Given:    "set dev spec.changeGate pullRequest; write shared/app.txt v2; push; apply -e dev --authored; verify dev; merge dev",
 			Succeeds: "converge -e dev --yes",
 			Then:     "prints deploys v2; omits deploys o1",
+		}, {
+			Name: "a gated proposal leaves out the edit of a held Unit",
+			Given: `write shared/app.txt v2; deploy dev; rollback -e dev --unit app --to previous --reason errors --converge --yes
+				set dev spec.changeGate pullRequest; write shared/other.txt o2; push; apply -e dev --authored; verify dev; merge dev`,
+			Succeeds: "converge -e dev --yes",
+			Then:     "prints deploys o2; omits deploys v2",
 		}, {
 			Name: "a review covers the file",
 			Given: `set dev spec.policy.reviewedPlan require; write shared/app.txt v2; push; plan -e dev --out plan.json
@@ -179,6 +185,13 @@ func TestPromotionsFollowReads(t *testing.T) {
 			Blocks: promote + " --unit app --hotfix fix",
 			Says:   "dev has not run shared/app.txt",
 			Allows: approve + "; omits deploys o2; " + promote + "; prints app would lose commits; omits deploys v1",
+		}, {
+			Name: "a gated hotfix",
+			Given: proven + `set prod spec.changeGate pullRequest; push; checkout fix released; write shared/app.txt fixed; push; checkout main
+				promote -e prod --yes --unit app --hotfix fix; verify prod; merge prod`,
+			Blocks: "converge -e prod --yes",
+			Says:   "dev has not run shared/app.txt",
+			Allows: approve,
 		}, {
 			Name:   "a hotfix for a target without reads",
 			Given:  proven + "unrecord prod; checkout fix released; write shared/app.txt fixed; push; checkout main",
