@@ -46,7 +46,7 @@ func (r Reader) Untested(ctx context.Context, files *inputs.Comparer, change Cha
 	if err != nil {
 		return nil, err
 	}
-	from := upstream{name: change.Source, state: state, history: history.New(r.Store, state, cache), files: files}
+	from := upstream{name: change.Source, state: state, history: history.New(r.Store, state, cache), files: files.WithReadsOf(change.Source, state)}
 	for _, name := range slices.Sorted(maps.Keys(brought)) {
 		untested, err := from.hasNotRun(ctx, brought[name])
 		if err != nil {
