@@ -325,7 +325,7 @@ inputs:
   lift-hold:
     description: >-
       Lift the holds of the selected Units and apply the documents. Otherwise a run that would change a held Unit
-      applies nothing, or only other independent services, and ends with the result held.
+      applies only the other services, and ends with the result held.
     default: "false"
   allow-older-source:
     description: >-

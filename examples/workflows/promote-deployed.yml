@@ -15,7 +15,7 @@ permissions:
 jobs:
   promote:
     # Only pushes count. Otherwise a rollback or a promotion would start a promotion.
-    # One failed service or test job stops all. To promote the independent services that are ready, accept the conclusion "failure" too.
+    # One failed service or test job stops all. To promote the services that are ready, accept the conclusion "failure" too.
     if: github.event.workflow_run.event == 'push' && github.event.workflow_run.conclusion == 'success'
     runs-on: ubuntu-latest
     timeout-minutes: 5

@@ -29,7 +29,7 @@ func (s *ServiceSelector) explainUnpromotable(ctx context.Context, target *envir
 		if unread != nil {
 			continue
 		}
-		selected, _, _ := catalog.SelectHistory([]string{unknown.Name}) // nothing if the source lacks it too
+		selected, _ := catalog.Select([]string{unknown.Name}) // nothing if the source lacks it too
 		lacking := slices.Concat(lackedDocuments(target, source, authored.UnitsOf, selected.Units),
 			lackedDocuments(target, source, authored.StacksOf, selected.Stacks))
 		if len(lacking) > 0 {

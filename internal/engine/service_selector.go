@@ -15,7 +15,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -29,7 +28,6 @@ type ServiceSelector struct {
 	promote      *promote.Operation
 	withReview   func(promote.Request) promote.Request
 	plan         *plan.Operation
-	emit         func(report.Event)
 }
 
 // ForConverge selects among the published Units and those of the request's documents.
@@ -64,14 +62,17 @@ func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, 
 	if len(names) > 0 {
 		r.Given = slices.Concat(r.Units, names)
 	}
-	rule := func(c *workset.Catalog, names []string) (workset.Selection, []report.Note, error) {
-		selected, notes, err := c.SelectRelease(names)
+	rule := func(c *workset.Catalog, names []string) (workset.Selection, error) {
+		if c.Empty() { // the promotion refuses a target without documents, and has the remedy
+			return workset.Selection{Units: names}, nil
+		}
+		selected, err := c.Select(names)
 		if err != nil {
-			return selected, nil, s.explainUnpromotable(ctx, c.Scope(), r.From, err)
+			return selected, s.explainUnpromotable(ctx, c.Scope(), r.From, err)
 		}
 		fixed, err := s.promote.FixedProducers(ctx, s.withReview(*r), c.HotfixProducers(names))
 		selected.Units = append(selected.Units, fixed...)
-		return selected, notes, err
+		return selected, err
 	}
 	return s.expandWith(ctx, rule, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
 		view, request, err := s.promote.Specification(ctx, s.withReview(*r))
@@ -82,18 +83,9 @@ func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, 
 	})
 }
 
-// ForRollback selects among the desired Units that are not being deleted.
+// ForRollback selects among the desired Units that are not being deleted, for a rollback or a history.
 func (s *ServiceSelector) ForRollback(ctx context.Context, r *rollback.Request, names []string) error {
-	rule := func(c *workset.Catalog, names []string) (workset.Selection, []report.Note, error) {
-		r.Group = c.GroupOf(names, r.Units)
-		return c.Select(names)
-	}
-	return s.expandWith(ctx, rule, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
-}
-
-// ForHistory selects among the same Units as ForRollback, but a name means what it does for a promotion.
-func (s *ServiceSelector) ForHistory(ctx context.Context, r *rollback.Request, names []string) error {
-	return s.expandWith(ctx, (*workset.Catalog).SelectHistory, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
+	return s.expand(ctx, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
 }
 
 // ForHold selects among the published Units, for a hold or a lift.
@@ -164,8 +156,8 @@ func (s *ServiceSelector) expand(ctx context.Context, names []string, units, sta
 	return s.expandWith(ctx, (*workset.Catalog).Select, names, units, stacks, read)
 }
 
-// A catalogRule is a method of Catalog that turns names into a selection.
-type catalogRule func(c *workset.Catalog, names []string) (workset.Selection, []report.Note, error)
+// A catalogRule turns names into a selection.
+type catalogRule func(c *workset.Catalog, names []string) (workset.Selection, error)
 
 func (s *ServiceSelector) expandWith(ctx context.Context, rule catalogRule, names []string, units, stacks *[]string, read catalogReader) error {
 	if len(names) == 0 {
@@ -178,12 +170,9 @@ func (s *ServiceSelector) expandWith(ctx context.Context, rule catalogRule, name
 	if err := catalog.MarkOtherConsumers(ctx); err != nil {
 		return err
 	}
-	selected, notes, err := rule(catalog, names)
+	selected, err := rule(catalog, names)
 	if err != nil {
 		return err
-	}
-	for _, note := range notes {
-		s.emit(note)
 	}
 	*units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(*units, selected.Units))))
 	*stacks = slices.Concat(*stacks, selected.Stacks)

@@ -181,10 +181,7 @@ func (a *adviser) heldWith(stoppage builder.Stoppage, unit string) []string {
 	if len(causes) == 0 {
 		return nil
 	}
-	together := a.graph.WithProducers([]string{unit})
-	if a.view.Independent() {
-		together = slices.Concat(a.graph.ServiceOf(unit).Units, a.graph.UndeclaredProducers([]string{unit}))
-	}
+	together := slices.Concat(a.graph.ServiceOf(unit).Units, a.graph.UndeclaredProducers([]string{unit}))
 	return slices.DeleteFunc(causes, func(name string) bool {
 		return name != unit && resource.StackOf(name) != unit && !slices.Contains(together, name) // unit may be a new Stack
 	})

@@ -35,7 +35,7 @@ type PromotionPreview struct {
 	Preview
 	// Unclean are the Units that the source must deploy first.
 	Unclean []string
-	// LeftOut are the independent services that are not ready.
+	// LeftOut are the services that are not ready.
 	LeftOut selection.Exclusions
 	// Warnings describe the risks, such as commits that the target would lose.
 	Warnings []report.Note

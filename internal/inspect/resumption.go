@@ -41,7 +41,7 @@ func (r *Reader) AfterLiftOf(ctx context.Context, view *environment.View, freed 
 		return resumption
 	}
 	policy, err := view.Rules.Policy()
-	canSelect := err == nil && policy.Proven() && view.Independent()
+	canSelect := err == nil && policy.Proven()
 	if !canSelect {
 		return resumption
 	}

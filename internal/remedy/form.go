@@ -16,7 +16,7 @@ func (r Remedy) Form() dispatch.Run {
 	case KeepRestored:
 		return run(dispatch.Hold, units, entry(dispatch.Reason, r.Reason))
 	case Converge:
-		if !r.WithoutProducers && r.Branch == "" {
+		if r.Branch == "" {
 			return run(dispatch.Converge, append(r.selectingEntries(), entry(dispatch.Approve, r.Approval))...)
 		}
 	case Promote:

@@ -18,9 +18,8 @@ type Remedy struct {
 	Intent Intent
 	// Holds are the IDs of the holds to lift, and Units the selected Units.
 	Holds, Units []string
-	// Services are selected besides the Units, and Covered are the Units of both. WithoutProducers adds no producer to them.
+	// Services are selected besides the Units, and Covered are the Units of both.
 	Services, Covered []string
-	WithoutProducers  bool
 	// Entire is set if the Environment needs no selection for the same effect. Only a page's promotion, and the run for a stage, then have one.
 	Entire bool
 	// Selectable lets a page limit a remedy without a selection to the services that the page is about.
@@ -227,9 +226,6 @@ func (r Remedy) selection() string {
 	flags := listFlag("service", r.Services) + listFlag("unit", r.Units)
 	if r.Resumes {
 		flags += " --authored=false"
-	}
-	if r.WithoutProducers {
-		return flags + " --with-dependencies=false"
 	}
 	return flags
 }

@@ -131,8 +131,6 @@ type ServiceRollback struct {
 	Units []string
 	// Revision is the desired commit to restore.
 	Revision string
-	// Separation says how to spare the Units that only share a producer with the failed ones, or is "".
-	Separation string
 }
 
 // Remedy returns the operation that publishes and deploys the rollback.

@@ -18,8 +18,6 @@ type LeftOut struct {
 	Remedy *remedy.Remedy `json:"remedy,omitempty"`
 	// Because is the source of the Reason. It is nil if only the text is known, as in a saved plan.
 	Because *Explanation `json:"-"`
-	// Separation says how to release those of the Units that only share a producer with the cause, or is "".
-	Separation string `json:"separation,omitempty"`
 	// OnHold is set if a hold is the cause, in this environment or in an earlier one.
 	OnHold bool `json:"-"`
 }
@@ -49,7 +47,7 @@ func (l LeftOut) explain() *Explanation {
 	if l.Remedy != nil {
 		e = e.Offering(*l.Remedy)
 	}
-	return e.Folding(l.Separation).Concerning(l.Units...)
+	return e.Concerning(l.Units...)
 }
 
 // MarkHeld sets the result of a run that left services out, unless it failed, is stale or has Units that still wait.

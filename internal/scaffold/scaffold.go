@@ -149,8 +149,6 @@ func (e Environment) YAML() string {
     # A new container must stay up for stableSeconds, and a crash loop fails after this many restarts.
     # logLines prints the end of a failing container's log. The pod's Secrets are redacted, but a log can have other secrets.
     rollout: {stableSeconds: 10, restarts: 4, logLines: 20}
-    # named releases, holds and rolls back each service by itself: a Stack, or a Unit with its own images and tests.
-    services: named
     # Declare a shared producer to release it, and roll it back, without the Units that read from it.
     # Leave out a root that others read through remote state, because it cannot keep an output for them.
     # serviceUnits: {database: [database]}

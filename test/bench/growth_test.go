@@ -150,9 +150,9 @@ func newCompany(b *testing.B, services int) company {
   app: {`+command+`, spec: {source: {path: "services/${{ stack }}"}, commands: {apply: "true"}}},
   smoke: {`+command+`, spec: {rerunAfter: [app], commands: {apply: "true"}}}}}`)
 	for name, spec := range map[string]string{
-		"dev":     "{policy: {services: independent}}",
-		"staging": "{promotion: {allowedSources: [dev]}, policy: {promote: proven, services: independent}}",
-		"prod":    "{promotion: {allowedSources: [staging]}, policy: {promote: proven, services: independent}}",
+		"dev":     "{}",
+		"staging": "{promotion: {allowedSources: [dev]}, policy: {promote: proven}}",
+		"prod":    "{promotion: {allowedSources: [staging]}, policy: {promote: proven}}",
 	} {
 		dir := "deployment/environments/" + name
 		c.document(dir+"/environment.yaml", "Environment", name, spec)

@@ -16,7 +16,7 @@ func TestCheckoutRevertsNothing(t *testing.T) {
 	hosttest.Long(t)
 	t.Setenv("PATH", "")
 	starts := map[string]*enginetest.World{}
-	for _, policy := range []string{byCommit, byPromotion, proven, independent} {
+	for _, policy := range []string{byCommit, byPromotion, proven} {
 		starts[policy] = start(t, policy)
 	}
 	for seed := range len(changes) * hosttest.Sized(t, 3, 3, 18) {

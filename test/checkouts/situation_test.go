@@ -44,7 +44,6 @@ const (
 	byCommit    = "{}"
 	byPromotion = "{changesBy: promotion}"
 	proven      = "{promote: proven}"
-	independent = "{promote: proven, services: independent}"
 )
 
 func pick[T any](r *rand.Rand, options ...T) T { return options[r.IntN(len(options))] }
@@ -56,7 +55,7 @@ func newSituation(seed int) situation {
 		change: changes[seed%len(changes)],
 		flow:   []flow{trunk, throughDevelop, onlyOnMain}[seed/len(changes)%3],
 		entry:  pick(r, commandLine, commandLine, job, job, namingJob),
-		policy: pick(r, byCommit, byCommit, byPromotion, proven, independent),
+		policy: pick(r, byCommit, byCommit, byPromotion, proven, proven),
 		checkout: pick(r, "push", "write NOTES.md draft; push", "var prod/app input feature; push", "var prod/app input feature; push",
 			"release app feature; push"),
 	}

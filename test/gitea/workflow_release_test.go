@@ -41,7 +41,7 @@ func TestWorkflowReleases(t *testing.T) {
 	t.Run("generated now", func(t *testing.T) {
 		a := newServices(t, s, p, "current", map[string]string{
 			"dev":        "{policy: {reviewedPlan: warn}}",
-			"production": "{promotion: {allowedSources: [dev]}, policy: {promote: proven, reviewedPlan: require, services: independent}}",
+			"production": "{promotion: {allowedSources: [dev]}, policy: {promote: proven, reviewedPlan: require}}",
 		})
 		a.gitopsctr(t, "create", "workflow")
 		// Each scenario starts where the previous one ended.

@@ -68,7 +68,7 @@ func TestMoveToAUnitThatTheRunLeavesOut(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRepository(t)
-			r.setPolicy("destroy: allow, services: independent")
+			r.setPolicy("destroy: allow")
 			r.unitOfKind(c.from, "app", claim("data")+claim("obsolete"), "")
 			selection := []string{"--unit", "app"}
 			if c.held {

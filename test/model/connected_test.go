@@ -60,14 +60,14 @@ type layout struct {
 }
 
 // ofStacks has the direct Unit net, two Stacks of one template, and a pair of direct Units.
-var ofStacks = layout{policy: "services: independent", readsFrom: map[string]string{
+var ofStacks = layout{readsFrom: map[string]string{
 	"net": "", "orders/db": "net", "orders/web": "orders/db", "shop/db": "net", "shop/web": "shop/db",
 	"pair-db": "orders/web", "pair-web": "pair-db",
 }}
 
 // ofDirectUnits has no Stacks. It declares only the two services that others read.
 var ofDirectUnits = layout{
-	policy: "services: independent, serviceUnits: {net: [net], orders: [orders-db, orders-web]}",
+	policy: "serviceUnits: {net: [net], orders: [orders-db, orders-web]}",
 	readsFrom: map[string]string{
 		"net": "", "orders-db": "net", "orders-web": "orders-db", "shop-image": "", "shop-web": "net",
 		"pair-db": "orders-web", "pair-web": "pair-db",
@@ -75,7 +75,7 @@ var ofDirectUnits = layout{
 	images: map[string]string{"shop-web": "shop-image"},
 }
 
-// A platform is a company whose services are connected, under policy.services: independent. Pushes deploy dev, and prod is promoted.
+// A platform is a company whose services are connected. Pushes deploy dev, and prod is promoted.
 type platform struct {
 	*company
 	layout

@@ -17,13 +17,13 @@ type habits struct {
 	// promotes is set if prod gets proven promotions from dev. Otherwise it deploys its documents.
 	promotes bool
 	// gitFlow makes develop the default branch. prod always runs main.
-	gitFlow                    bool
-	leases, independent, gated bool
+	gitFlow       bool
+	leases, gated bool
 }
 
 // habitsOf returns the habits of a seed. Any four consecutive seeds combine promotions and git-flow in all ways.
 func habitsOf(seed uint64, random *rand.Rand) habits {
-	return habits{promotes: seed%2 == 1, gitFlow: seed/2%2 == 1, leases: random.IntN(3) == 0, independent: seed%7 > 2, gated: seed%5 == 0}
+	return habits{promotes: seed%2 == 1, gitFlow: seed/2%2 == 1, leases: random.IntN(3) == 0, gated: seed%5 == 0}
 }
 
 // A team runs the direct Units db, app and cache, of which app reads db, and the Stack shop.
@@ -75,9 +75,6 @@ func (m *team) writeDocuments() {
 		m.Do(strings.ReplaceAll(documents, "ENV", "dev") + "; set prod spec.policy.promote proven")
 	} else {
 		m.Do("unset prod spec.promotion")
-	}
-	if m.independent {
-		m.Do("set prod spec.policy.services independent")
 	}
 	if m.leases {
 		m.Do(`set project spec.effectLease {store: {branch: {ref: "gitopsctr/leases/{environment}"}}}`)

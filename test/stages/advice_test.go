@@ -103,8 +103,7 @@ func newStarts(t *testing.T) (starts []*enginetest.World) {
 	deployed := enginetest.New(t)
 	deployed.Do(`write .github/workflows/gitopsctr.yml workflow_dispatch,reapply,delete-removed
 		unit dev/db; unit dev/orders db; unit dev/billing db; unit prod/db; unit prod/orders db; unit prod/billing db
-		set dev spec.policy {services: named}
-		set prod spec.policy {services: named, promote: proven, changesBy: promotion, destroy: approve}
+		set prod spec.policy {promote: proven, changesBy: promotion, destroy: approve}
 		deploy dev; mark v1 main; promote -e prod --converge --yes`)
 	for _, steps := range []string{
 		"",

@@ -21,8 +21,8 @@ func TestFormLeadsOutOfDeadEnds(t *testing.T) {
 	start.Do(`write .github/workflows/gitopsctr.yml workflow_dispatch,reapply,delete-removed
 		unit dev/db; unit dev/orders db; unit prod/db; unit prod/orders db; stack dev/shop; stack prod/shop; stack dev/blog; stack prod/blog
 		zone prod/orders a; set prod/orders spec.terraform.varFiles [prod.tfvars]
-		set dev spec.policy {services: named, serviceUnits: {db: [db], orders: [orders]}}
-		set prod spec.policy {services: named, serviceUnits: {db: [db], orders: [orders]}, promote: proven, changesBy: promotion}
+		set dev spec.policy {serviceUnits: {db: [db], orders: [orders]}}
+		set prod spec.policy {serviceUnits: {db: [db], orders: [orders]}, promote: proven, changesBy: promotion}
 		` + release)
 	for name, test := range map[string]func(i *incident){
 		"an old address in a promoted environment": func(i *incident) {

@@ -104,14 +104,14 @@ func (o *observation) checkMigration(application string) {
 	}
 }
 
-// checkRollback checks that a successful rollback has changed the named service. Under services: named it leaves the producers of an
+// checkRollback checks that a successful rollback has changed the named service. It leaves the producers of an
 // application alone, and warns of the consumers that it restores.
 func (o *observation) checkRollback(changed []string) {
 	others := without(changed, serviceUnits(o.name))
-	if o.succeeded && len(others) == len(changed) && !o.mayRestoreInstead(changed) {
+	if o.succeeded && len(others) == len(changed) {
 		o.fail("it has succeeded, and changed only %v", changed)
 	}
-	if !o.named || len(others) == 0 {
+	if len(others) == 0 {
 		return
 	}
 	onlyCaller := o.gatewayCalls && o.name == "orders" && len(without(others, serviceUnits("gateway"))) == 0
@@ -121,18 +121,4 @@ func (o *observation) checkRollback(changed []string) {
 	if !strings.Contains(o.pages[0].Text, "also restores the Units that depend on") {
 		o.fail("it has changed %v without a warning", others)
 	}
-}
-
-// mayRestoreInstead reports whether a rollback may change some Units and not the named ones. Under services: independent, a name also
-// means a Unit's producers and its only caller, and a shared Unit is left to the scenarios.
-func (o *observation) mayRestoreInstead(changed []string) bool {
-	if o.named || len(changed) == 0 {
-		return false
-	}
-	chain := []string{"orders", "gateway", "gateway-image"}
-	others := without(changed, sharedUnits)
-	if o.gatewayCalls && slices.Contains(chain, o.name) {
-		others = without(others, chain)
-	}
-	return slices.Contains(sharedUnits, o.name) || len(others) == 0
 }

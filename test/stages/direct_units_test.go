@@ -14,8 +14,7 @@ import (
 )
 
 // TestOperationsKeepToTheirService runs the form's operations on direct Units that share a network, an image and a migration. Its jobs
-// run in memory, because only that fixture builds images without a registry. Every fourth seed has services: independent, and the others
-// have services: named.
+// run in memory, because only that fixture builds images without a registry.
 func TestOperationsKeepToTheirService(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
@@ -44,8 +43,8 @@ var (
 type platform struct {
 	*enginetest.World
 	random *rand.Rand
-	// named is set under services: named, and gatewayCalls if gateway reads orders.
-	named, gatewayCalls bool
+	// gatewayCalls is set if gateway reads orders.
+	gatewayCalls bool
 	// versions counts the releases. The commit of an application's version has a mark of that name.
 	versions int
 	// needs has the steps of the migration that each version of an application needs. A version of the migration is a list of steps.
@@ -58,19 +57,15 @@ type platform struct {
 
 func newPlatform(t *testing.T, seed uint64) *platform {
 	t.Helper()
-	p := &platform{World: enginetest.New(t), random: rand.New(rand.NewPCG(seed, 0)), named: seed%4 != 0, versions: 1,
+	p := &platform{World: enginetest.New(t), random: rand.New(rand.NewPCG(seed, 0)), versions: 1,
 		needs: map[string][]string{}, troubles: map[string]*troubles{"dev": newTroubles(), "prod": newTroubles()}, effective: map[string]int{}}
 	upstream := p.pick("orders", "network")
 	p.gatewayCalls = upstream == "orders"
 	documents := `unit ENV/network; unit ENV/migrate network; unit ENV/orders network; unit ENV/billing network
 		unit ENV/gateway ` + upstream + `; image ENV/image orders; image ENV/image billing; image ENV/gateway-image gateway
 		set ENV/orders spec.dependsOn [migrate]; set ENV/billing spec.dependsOn [migrate]; set ENV/gateway spec.dependsOn [migrate]`
-	policy := "independent"
-	if p.named {
-		policy = "named"
-	}
-	p.Do(strings.ReplaceAll(documents, "ENV", "dev") + "; set dev spec.policy {services: " + policy + "}")
-	p.Do(strings.ReplaceAll(documents, "ENV", "prod") + "; set prod spec.policy {promote: proven, services: " + policy + "}")
+	p.Do(strings.ReplaceAll(documents, "ENV", "dev"))
+	p.Do(strings.ReplaceAll(documents, "ENV", "prod") + "; set prod spec.policy {promote: proven}")
 	p.Do("deploy dev; mark v1 main; promote -e prod; deploy prod")
 	return p
 }
@@ -79,7 +74,7 @@ func (p *platform) pick(choices ...string) string { return choices[p.random.IntN
 
 func (p *platform) chance(outOf int) bool { return p.random.IntN(outOf) == 0 }
 
-// round releases some services, and then lets one or two incidents happen. Under services: named, runs without a selection follow.
+// round releases some services, and then lets one or two incidents happen. Runs without a selection follow.
 func (p *platform) round() {
 	var released []string
 	for range 1 + p.random.IntN(2) {
@@ -107,9 +102,7 @@ func (p *platform) round() {
 	if !p.chance(3) {
 		p.liftAll("prod")
 	}
-	if p.named {
-		p.releaseAll()
-	}
+	p.releaseAll()
 }
 
 // anyNameOf returns one of the names that select the service of an application.

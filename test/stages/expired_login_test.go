@@ -113,7 +113,7 @@ type workflowStep struct {
 }
 
 func newHostedRuns(t *testing.T) *hostedRuns {
-	h := &hostedRuns{world: newWorld(t, true, "login.txtar"), backend: backendtest.Start(t), github: forgetest.New(t)}
+	h := &hostedRuns{world: newWorld(t, "login.txtar"), backend: backendtest.Start(t), github: forgetest.New(t)}
 	h.backend.ExpireAfter(filepath.Join(h.dir, "expired"))
 	for _, dir := range []string{"stack-templates", "environments/shared", "environments/dev", "environments/staging", "environments/prod/stacks"} {
 		h.check(os.RemoveAll(filepath.Join(h.clone, "deployment", dir)))

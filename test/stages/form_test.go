@@ -19,7 +19,7 @@ import (
 func TestPreviewShowsTheEffect(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
-	w := newWorld(t, false, "form.txtar")
+	w := newWorld(t, "form.txtar")
 	w.commit("orders", "v0")
 	var tested []string
 	for _, c := range []struct {

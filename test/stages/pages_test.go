@@ -52,7 +52,7 @@ func TestPagesSayWhatIsTrue(t *testing.T) {
 	start.Do(twoJobs + `
 		unit dev/db; unit dev/orders db; unit dev/billing db; unit dev/search; unit prod/db; unit prod/orders db
 		write modules/orders/prod.tfvars size = 1; set prod/orders spec.terraform.varFiles [prod.tfvars]
-		set dev spec.policy {services: named}; set prod spec.policy {services: named, promote: proven, changesBy: promotion}
+		set prod spec.policy {promote: proven, changesBy: promotion}
 		deploy dev; promote -e prod --converge --yes`)
 	for _, row := range pageRows {
 		t.Run(row.name, func(t *testing.T) {

@@ -183,7 +183,7 @@ func (r *reader) failedPromotion() {
 	}
 }
 
-// failedPush takes the rollback that a failed push offers between independent services, and the step after it. No service may then wait.
+// failedPush takes the rollback that a failed push offers, and the step after it. No service may then wait.
 // It needs no offer if live, which has only web, has no work.
 func (r *reader) failedPush(othersChange bool) {
 	service := r.pick("shop/app", "cache")
@@ -194,7 +194,7 @@ func (r *reader) failedPush(othersChange bool) {
 	r.release(service)
 	r.heal()
 	page := r.page
-	if !r.independent || !r.expect(slices.Contains(page.Units("failed"), service), "the push fails") {
+	if !r.expect(slices.Contains(page.Units("failed"), service), "the push fails") {
 		r.followStatus("test")
 		return
 	}

@@ -14,7 +14,7 @@ import (
 func TestRecoveryAdvisesOnlyAConvergeThatPasses(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
-	w := newWorld(t, false, "form.txtar")
+	w := newWorld(t, "form.txtar")
 	w.commit("orders", "v0")
 	w.submit("converge", "")
 	for _, c := range []struct {
@@ -41,7 +41,7 @@ func TestRecoveryAdvisesOnlyAConvergeThatPasses(t *testing.T) {
 func TestStatusNamesEachObstacleOnceWithItsRemedy(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
-	w := newWorld(t, false, "form.txtar")
+	w := newWorld(t, "form.txtar")
 	w.commit("orders", "v0")
 	w.submit("converge", "")
 	w.submit("hold", "unit=db reason=audit")

@@ -106,8 +106,8 @@ func (r *reader) removedStack() {
 	r.commit("blog", r.newVersion())
 }
 
-// unmergedHotfix ships a hotfix with the approval that its job names. The next promotion must advise its merge. It leaves an
-// independent service out until then, and otherwise warns that it drops the fix.
+// unmergedHotfix ships a hotfix with the approval that its job names. The next promotion must advise its merge. It leaves the
+// service out until then.
 func (r *reader) unmergedHotfix() {
 	unit := r.pick(promoted...)
 	service, fix := serviceOf(unit), r.newVersion()
@@ -129,7 +129,7 @@ func (r *reader) unmergedHotfix() {
 	r.release(unit)
 	r.promoteAsStatusSays()
 	page = r.page
-	if dropped := r.live("partner", service) != fix; dropped && (r.independent || !strings.Contains(page.Text, "Fix "+service)) {
+	if r.live("partner", service) != fix {
 		r.falsehood(page, "the promotion has dropped the hotfix")
 	}
 	isOnlyObstacle := len(r.held) == 0 && r.live("test", service) == r.git("show", "HEAD:"+service+"/version")

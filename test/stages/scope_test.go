@@ -109,10 +109,10 @@ func newCompany(t *testing.T, layout serviceLayout) *company {
 		`jobs: {route: {steps: [{with: {source-branch: main}}]}}`)
 	for _, region := range regions {
 		c.Do(strings.ReplaceAll(`copy prod deployment/environments/ENV/environment.yaml; set ENV metadata.name ENV
-			set ENV spec.policy {promote: proven, services: named}; `+layout.documents, "ENV", region))
+			set ENV spec.policy {promote: proven}; `+layout.documents, "ENV", region))
 	}
 	const ship = "; deploy dev; promote -e eu --converge --yes; promote -e us --converge --yes"
-	c.Do("remove prod; set dev spec.policy {services: named}; " + strings.ReplaceAll(layout.documents, "ENV", source) + ship + "; mark v1 HEAD")
+	c.Do("remove prod; " + strings.ReplaceAll(layout.documents, "ENV", source) + ship + "; mark v1 HEAD")
 	c.Do("release orders v2; release billing v2" + ship + "; mark v2 HEAD")
 	return c
 }

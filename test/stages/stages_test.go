@@ -27,7 +27,7 @@ import (
 var (
 	sequences = flag.Uint64("sequences", 0, "number of sequences; the default depends on the test level")
 	rounds    = flag.Int("rounds", 0, "number of incidents in a sequence; the default depends on the test level")
-	firstSeed = flag.Uint64("seed", 1, "seed of the first sequence; services are independent for even seeds")
+	firstSeed = flag.Uint64("seed", 1, "seed of the first sequence")
 )
 
 func TestProductionGetsOnlyWhatPassed(t *testing.T) {
@@ -41,10 +41,11 @@ func TestProductionGetsOnlyWhatPassed(t *testing.T) {
 				s.round()
 			}
 			s.wantHeadAfterRepair()
-			if s.independent {
+			isEven := seed%2 == 0
+			if isEven {
 				s.wantRevertDespiteRollback(pick(s, services...), pick(s, "dev", "staging"))
 			}
-			if !s.independent || hosttest.Selected(t) == hosttest.LevelFull {
+			if !isEven || hosttest.Selected(t) == hosttest.LevelFull {
 				s.wantProgressDuringPushes()
 			}
 		})
@@ -77,7 +78,7 @@ type run struct {
 
 func newSequence(t *testing.T, seed uint64) *sequence {
 	t.Helper()
-	s := &sequence{world: newWorld(t, seed%2 == 0, "promoted.txtar"), random: rand.New(rand.NewPCG(seed, 0)), first: map[string]string{},
+	s := &sequence{world: newWorld(t, "promoted.txtar"), random: rand.New(rand.NewPCG(seed, 0)), first: map[string]string{},
 		onMain: map[string][]string{"orders": {"v0"}, "billing": {"v0"}}, reverted: map[string]bool{}, rolledBack: map[string]bool{}}
 	s.advance(s.push("orders"), "")
 	for _, environment := range jobs[1:] {

@@ -56,7 +56,7 @@ func newTeam(t *testing.T, seed uint64) *team {
 // openTeam returns a team that has deployed nothing. Its project has the further files of some archives.
 func openTeam(t *testing.T, seed uint64, additions ...string) *team {
 	t.Helper()
-	m := &team{world: newWorld(t, seed%2 == 0, append([]string{"reports.txtar"}, additions...)...), random: rand.New(rand.NewPCG(seed, 0)), github: forgetest.New(t)}
+	m := &team{world: newWorld(t, append([]string{"reports.txtar"}, additions...)...), random: rand.New(rand.NewPCG(seed, 0)), github: forgetest.New(t)}
 	m.check(os.Rename(filepath.Join(m.clone, "tool"), filepath.Join(m.dir, "tool")))
 	for _, environment := range jobs[1:] { // it has environments of its own
 		m.check(os.RemoveAll(filepath.Join(m.clone, "deployment/environments", environment)))

@@ -40,7 +40,6 @@ var (
 type world struct {
 	t                  *testing.T
 	dir, clone, remote string
-	independent        bool
 	// env has further variables for the jobs.
 	env []string
 	// log is the output of the last job, and page its summary.
@@ -51,15 +50,12 @@ type world struct {
 }
 
 // newWorld returns the project with the further files of some archives in testdata.
-func newWorld(t *testing.T, independent bool, additions ...string) *world {
+func newWorld(t *testing.T, additions ...string) *world {
 	t.Helper()
-	w := &world{t: t, dir: t.TempDir(), clone: t.TempDir(), remote: gittest.Bare(t), independent: independent}
-	archives, policy := []string{"../scripts/projects/pipeline.txtar"}, "together"
+	w := &world{t: t, dir: t.TempDir(), clone: t.TempDir(), remote: gittest.Bare(t)}
+	archives := []string{"../scripts/projects/pipeline.txtar"}
 	for _, name := range additions {
 		archives = append(archives, filepath.Join("testdata", name))
-	}
-	if independent {
-		policy = "independent"
 	}
 	for _, archive := range archives {
 		project, err := txtar.ParseFile(archive)
@@ -67,10 +63,7 @@ func newWorld(t *testing.T, independent bool, additions ...string) *world {
 			t.Fatal(err)
 		}
 		for _, f := range project.Files {
-			text := strings.NewReplacer("$STATE", w.dir, "$REMOTE_DIR", w.remote, "$SERVICES", policy).Replace(string(f.Data))
-			if independent {
-				text = strings.ReplaceAll(text, "spec: {}", "spec: {policy: {services: independent}}")
-			}
+			text := strings.NewReplacer("$STATE", w.dir, "$REMOTE_DIR", w.remote).Replace(string(f.Data))
 			gittest.Write(t, filepath.Join(w.clone, f.Name), text)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 
 // A Policy holds the deployment rules of an Environment (docs/spec/policy.md). An empty field is not set.
 type Policy struct {
-	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, PromoteService, GateCovers, EqualInputs, Adoption, Services string
-	// ServiceUnits applies only if the services are Independent.
+	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, GateCovers, EqualInputs, Adoption string
+	// ServiceUnits are the declared services.
 	ServiceUnits ServiceUnits
 	// Disposable lists the Kubernetes kinds and Terraform resource types that neither Destroy nor ReviewDeletions guards.
 	Disposable []string
@@ -24,32 +24,19 @@ type Policy struct {
 // IsZero reports whether no field is set.
 func (p Policy) IsZero() bool { return reflect.ValueOf(p).IsZero() }
 
-// Independent reports whether references between services carry only values, and neither versions nor holds.
-func (p Policy) Independent() bool { return p.Services == ServicesIndependent || p.NamesServices() }
-
-// NamesServices reports whether the name of an undeclared direct Unit selects only that Unit with its own Artifacts and tests, in every
-// operation. It overrides PromotesNamedService.
-func (p Policy) NamesServices() bool { return p.Services == ServicesNamed }
-
 // ReviewsAdoption reports whether a first deployment is compared with the application that it finds, also without spec.existing.
 func (p Policy) ReviewsAdoption() bool { return p.Adoption == AdoptionReview }
 
-// PromotesNamedService reports whether a promotion of one service leaves out the Units that only share a producer with the named one.
-func (p Policy) PromotesNamedService() bool { return p.PromoteService == PromoteNamed }
-
 // Values of a Policy's fields.
 const (
-	ReviewWarn          = "warn"
-	ReviewDeletions     = "deletions"
-	ReviewRequire       = "require"
-	DestroyData         = "data"
-	DestroyApprove      = "approve"
-	ChangesByPromotion  = "promotion"
-	PromoteProven       = "proven"
-	PromoteNamed        = "named"
-	ServicesIndependent = "independent"
-	ServicesNamed       = "named"
-	AdoptionReview      = "review"
+	ReviewWarn         = "warn"
+	ReviewDeletions    = "deletions"
+	ReviewRequire      = "require"
+	DestroyData        = "data"
+	DestroyApprove     = "approve"
+	ChangesByPromotion = "promotion"
+	PromoteProven      = "proven"
+	AdoptionReview     = "review"
 )
 
 // A policyRule describes a field of the Policy whose values can be ordered by strictness.
@@ -78,9 +65,6 @@ var policyRules = []policyRule{
 		"promotion: only promote releases new documents and source files, and converge deploys the last promotion.", shape.Omitted},
 	{"promote", func(p *Policy) *string { return &p.Promote }, []string{"head", PromoteProven}, "head",
 		"A promotion brings the files of its commit (head), or those that the source environment runs (proven, which implies changesBy: promotion).", shape.Omitted},
-	{"promoteService", func(p *Policy) *string { return &p.PromoteService }, []string{"connected", PromoteNamed}, "connected",
-		"named: promote --service NAME leaves out the undeclared direct Units that only share a producer or a test with NAME. services: named overrides it.",
-		shape.Added},
 	{"gateCovers", func(p *Policy) *string { return &p.GateCovers }, []string{"chain", "step"}, "step",
 		"A merge behind the change gate approves one proposal (step), or also the resulting updates of consumers (chain).", shape.Omitted},
 	{"equalInputs", func(p *Policy) *string { return &p.EqualInputs }, []string{"carry", "plan", "run"}, "run",
@@ -95,7 +79,7 @@ func (r policyRule) value(p Policy) string   { return cmp.Or(*r.of(&p), r.fallba
 func (r policyRule) strictness(p Policy) int { return slices.Index(r.values, r.value(p)) }
 
 // Tighten returns p with each value that other sets and that is at least as strict, and with the Disposable types that both list.
-// PlanCheck, Services, ServiceUnits and the Execution have no order, so p keeps its own.
+// PlanCheck, ServiceUnits and the Execution have no order, so p keeps its own.
 func (p Policy) Tighten(other Policy) Policy {
 	p.Disposable, _ = other.splitByDisposable(p.Disposable)
 	return p.withStricterValues(other)
@@ -156,7 +140,7 @@ func (p Policy) LoosenedBy(next Policy) (changes []string) {
 }
 
 func policyOf(n *document.Node) Policy {
-	p := Policy{PlanCheck: n.Get("planCheck").Str(), Services: n.Get("services").Str(), ServiceUnits: serviceUnitsOf(n.Get("serviceUnits"))}
+	p := Policy{PlanCheck: n.Get("planCheck").Str(), ServiceUnits: serviceUnitsOf(n.Get("serviceUnits"))}
 	p.Execution = executionOf(n)
 	if types := n.Get("disposable").Strs(); len(types) > 0 {
 		p.Disposable = types
@@ -204,11 +188,9 @@ func policyField() shape.Field {
 		fields = append(fields, r.field(r.name, shape.OneOf(r.values...), r.doc+" Default: "+r.fallback+"."))
 	}
 	fields = append(fields,
-		shape.Omitted("services", shape.OneOf("together", ServicesIndependent, ServicesNamed),
-			"independent: a release, rollback or hold of one service changes only the values that other services read from it. "+
-				"named: also, an undeclared direct Unit with its own Artifacts and tests is a service. Default: together."),
-		shape.Added("serviceUnits", serviceUnitsShape,
-			"Under services: named or independent, the direct Units of each declared service."),
+		shape.Omitted("services", shape.OneOf("together", "independent", "named"), "Has no effect. Services always behave as under named."),
+		shape.Added("promoteService", shape.OneOf("connected", "named"), "Has no effect."),
+		shape.Added("serviceUnits", serviceUnitsShape, "The direct Units of each declared service."),
 		shape.Added("disposable", shape.List(shape.Text(disposableType)),
 			"Kubernetes kinds and Terraform resource types whose deletion or replacement needs no approval under destroy or reviewedPlan: deletions."),
 		shape.Omitted("planCheck", shape.Text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))

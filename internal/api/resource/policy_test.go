@@ -67,13 +67,6 @@ func TestProvenPromotionsImplyChangesByPromotion(t *testing.T) {
 	}
 }
 
-func TestPromoteServicePolicyOnlyTightens(t *testing.T) {
-	named, connected := Policy{PromoteService: PromoteNamed}, Policy{PromoteService: "connected"}
-	if !named.Tighten(connected).PromotesNamedService() || !connected.Tighten(named).PromotesNamedService() || (Policy{}).PromotesNamedService() {
-		t.Error("want named to be stricter than connected, which is the default")
-	}
-}
-
 func TestAdoptionPolicyOnlyTightens(t *testing.T) {
 	review, allow := Policy{Adoption: AdoptionReview}, Policy{Adoption: "allow"}
 	if !review.Tighten(allow).ReviewsAdoption() || !allow.Tighten(review).ReviewsAdoption() || (Policy{}).ReviewsAdoption() {

@@ -2,8 +2,8 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/shape"
 
-// A ServicesRecord marks a candidate that was built under policy.services: independent. The change gate builds the candidate again with
-// the recorded rules, because the policy and the holds may have changed since.
+// A ServicesRecord has the services that a candidate was built with. The change gate builds the candidate again from the record, because
+// the policy and the holds may have changed since.
 type ServicesRecord struct {
 	// LeftOut are the Units of the services whose documents the run did not apply, sorted.
 	LeftOut []string `json:"leftOut"`

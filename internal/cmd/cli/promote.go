@@ -25,9 +25,9 @@ func newPromote(o *globalOptions) *cobra.Command {
 documents. Their fromPromotion references read the source environment's Units.
 -e names the target and has no default, not even $GITOPSCTR_ENVIRONMENT.
 
-The source must have deployed the release successfully. Under the policies
-promote: proven and services: named, this applies to each service: a promotion
-of all services leaves out those that are not ready, and releases the others.
+The source must have deployed the release successfully. Under the policy
+promote: proven, this applies to each service: a promotion of all services
+leaves out those that are not ready, and releases the others.
 
 --converge plans the promotion, asks for confirmation, publishes it and deploys
 it. A Unit that would do more than the plan showed is blocked. Without the flag,
@@ -40,8 +40,8 @@ changes of a branch, which converge blocks until they are approved. --settings
 ships only the target's own changes. Without the policy, the files come from
 HEAD even if the source has not run them.
 
-Under the policy services: named, --service selects a Stack, or a Unit with its
-own images and tests. It also brings the changes of undeclared producers.
+--service selects a Stack, a declared service, or a Unit with its own images and
+tests. It also brings the changes of undeclared producers.
 
 --plan publishes nothing and prints the resource changes. With --out, it records
 them and the commits. --reviewed publishes that promotion, with the record as

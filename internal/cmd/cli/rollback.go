@@ -27,7 +27,7 @@ previous: the last deployed state that differs and was not rolled back. Without
 --to, it lists the possible revisions and changes nothing.
 
 --service and --unit restore only the selected Units and their consumers.
-Under the policy services: named, that stops at Stacks and declared services.
+That stops at Stacks and declared services.
 Only the named Units and their producers must have been deployed at that
 revision. Units that have left a Stack since then return.
 

@@ -217,7 +217,7 @@ var Options = slices.Concat(
 	}),
 	group("Override", []Option{
 		{Name: "lift-hold", Default: "false", For: ops{Apply, Converge, Promote}, CLIOnly: ops{Plan},
-			Text: "Lift the holds of the selected Units and apply the documents. Otherwise a run that would change a held Unit applies nothing, or only other independent services, and ends with the result held.",
+			Text: "Lift the holds of the selected Units and apply the documents. Otherwise a run that would change a held Unit applies only the other services, and ends with the result held.",
 			Help: "lift the holds of the selected Units and apply the documents"},
 		{Name: "allow-older-source", Default: "false", For: authoring,
 			Text: "Allow a source commit older than the applied one. Otherwise such a run, for example a re-run, ends with the result stale. Not needed after a force-push.",

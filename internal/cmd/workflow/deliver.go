@@ -102,7 +102,7 @@ func (p part) deploy(ctx context.Context, router stage.Router, shown operation.P
 		return deployment{}, err
 	}
 	done, err := p.run(ctx, Task{Presets: deploymentPresets(p.form, name), Limits: limits, Previewed: shown, SharedID: p.job.sharedHoldID(),
-		MayBeHeld: limits.Independent && p.form.FollowsStages()})
+		MayBeHeld: limits.PassesHolds && p.form.FollowsStages()})
 	if err != nil {
 		return deployment{}, err
 	}

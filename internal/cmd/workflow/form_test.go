@@ -59,8 +59,7 @@ func TestFormRenamesOnlyItsOwnOptions(t *testing.T) {
 	}
 }
 
-// commandsOnly are the remedies that have no entry in the form, and why. Neither has a Converge that is WithoutProducers: it only saves
-// waiting for a hold, whose lift the same page offers.
+// commandsOnly are the remedies that have no entry in the form, and why.
 var commandsOnly = map[remedy.Operation]string{
 	remedy.Opaque:      "it is the text of a plan that another release has saved",
 	remedy.ShowLeases:  "only logs have it; a page offers ReleaseLease",

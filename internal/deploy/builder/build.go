@@ -125,7 +125,6 @@ func (r Result) input(ctx context.Context, view *environment.View, from *desired
 		State:             view.State,
 		Promotion:         from,
 		Followed:          view.Origins().Followed(),
-		KeepsVanished:     view.Independent(),
 		Partition:         b.Request.Partition,
 		Partial:           documents.partial,
 		FinishesDeletions: b.Request.Deploys,

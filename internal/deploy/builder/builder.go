@@ -66,7 +66,7 @@ type Request struct {
 	// of the holds to lift instead.
 	LiftHold bool
 	LiftOnly []string
-	// LeaveOut are services whose documents are not applied, in addition to the held ones. It needs policy.services: independent.
+	// LeaveOut are services whose documents are not applied, in addition to the held ones.
 	LeaveOut selection.Exclusions
 	// GateCovers is the extent of an approval: "step" or "" for one candidate, "chain" for all that follow from the same documents. It
 	// needs a change gate.

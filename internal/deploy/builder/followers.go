@@ -17,9 +17,9 @@ import (
 // which field came from which producer, so the build can update just those fields. Such a Unit is a follower (docs/spec/deployments.md,
 // "Units without a document").
 
-// followsHolds reports whether an environment has followers even without promotion. Independent services exchange values while one of
+// followsHolds reports whether an environment has followers even without promotion. Services exchange values while one of
 // them is held, and the run that deploys a rollback reads no documents.
-func followsHolds(view *environment.View) bool { return view.Independent() && len(view.Holds) > 0 }
+func followsHolds(view *environment.View) bool { return len(view.Holds) > 0 }
 
 // addFollowers adds the Units without a document to the input of a build. For these Units and for frozen ones, it also sets the
 // recorded references that they follow.
@@ -36,7 +36,7 @@ func (e Expansion) addFollowers(ctx context.Context, view *environment.View, in 
 		if !undeclared && !view.Origins().Hold(name).Frozen() {
 			continue
 		}
-		record := e.liveReferences(ctx, view, u)
+		record := liveReferences(ctx, view, u)
 		if len(record) == 0 && !abandoned[name] {
 			continue
 		}
@@ -63,13 +63,8 @@ func (e Expansion) abandonedWaits(view *environment.View) map[string]bool {
 
 // liveReferences returns the recorded references of a Unit that may take their producers' current values. It leaves out those for which a
 // hold or a rollback decides the value (docs/spec/holds.md, "Values").
-func (e Expansion) liveReferences(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
-	producers := u.ExternalProducers()
-	// Producers in the same environment count only under promote: proven or services: independent. Otherwise a promotion that leaves
-	// a Unit out also withholds their new values from it.
-	if e.promotedUnits != nil || view.Independent() {
-		producers = append(producers, u.Producers()...)
-	}
+func liveReferences(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
+	producers := slices.Concat(u.ExternalProducers(), u.Producers())
 	if len(producers) == 0 {
 		return nil
 	}

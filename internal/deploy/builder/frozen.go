@@ -47,7 +47,7 @@ func (e Expansion) buildFrozen(ctx context.Context, view *environment.View, in d
 				return nil, err
 			}
 			for _, name := range more {
-				in.Follows[name] = e.liveReferences(ctx, view, view.State.Unit(name))
+				in.Follows[name] = liveReferences(ctx, view, view.State.Unit(name))
 			}
 		}
 		if len(more) == 0 {
@@ -117,15 +117,6 @@ func leftInPlace(ctx context.Context, view *environment.View, u *observed.Unit) 
 	return slices.ContainsFunc(u.Producers(), func(producer string) bool { return view.Origins().LeftInPlace(ctx, u.Name, producer) })
 }
 
-// restoresConsumers reports whether rollbacks cover both a Unit and one of its producers. Such a Unit takes new values once the rollback
-// of its producer is deployed, so a build without documents may have work to do.
-func restoresConsumers(view *environment.View) bool {
-	restored := func(name string) bool { return view.Origins().Hold(name).Restored() }
-	return len(view.Holds) > 0 && slices.ContainsFunc(view.State.Names(), func(name string) bool {
-		return restored(name) && slices.ContainsFunc(view.State.Unit(name).Producers(), restored)
-	})
-}
-
 // stalled returns the direct Units that are frozen and still recorded as waiting for values. Their hold refuses the documents that would
 // end the wait, so a build without documents ends it, and they keep their current documents. A Unit that may complete its change despite
 // the hold is not stalled (see origin.Set.Unfinished).
@@ -140,11 +131,8 @@ func stalled(view *environment.View) []string {
 }
 
 // wouldStall returns the Units that a candidate would leave stalled. The next build would end their wait, and the one after it would
-// begin it again, without end. A change gate stops a run at its first proposal, and must replay such candidates of older releases.
+// begin it again, without end.
 func wouldStall(view *environment.View, c *desired.Candidate) []string {
-	if view.Gated() && !view.Independent() {
-		return nil
-	}
 	var names []string
 	for _, d := range c.Waiting() {
 		if cannotWait(view, d.Unit) {

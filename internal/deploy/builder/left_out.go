@@ -3,7 +3,6 @@ package builder
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -17,8 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// Under policy.services: independent, documents that would change a frozen Unit do not stop a run. It leaves out that Unit's service,
-// and builds the others (docs/spec/holds.md, "Independent services").
+// Documents that would change a frozen Unit do not stop a run. It leaves out that Unit's service, and builds the others
+// (docs/spec/holds.md, "Services that are left out").
 
 // A Lifter returns the effect of --lift-hold on the view of a build, given its Result.
 type Lifter func(Result) holds.Lift
@@ -63,7 +62,7 @@ func (r Result) furtherExclusions(ctx context.Context, view *environment.View, b
 	if conflict, ok := errors.AsType[*desired.TemplateConflictError](buildErr); ok {
 		return r.waitingForTemplate(view, conflict)
 	}
-	if buildErr != nil || !view.Independent() {
+	if buildErr != nil {
 		return nil
 	}
 	afterLift := view.WithHolds(view.Holds.After(lift(r)))
@@ -74,14 +73,10 @@ func (r Result) furtherExclusions(ctx context.Context, view *environment.View, b
 
 // withRequestedExclusions excludes each service that has a Unit of Request.LeaveOut. That list may come from another environment.
 func (r Result) withRequestedExclusions(ctx context.Context, view *environment.View) (_ Result, err error) {
-	leaveOut := r.builder.Request.LeaveOut
-	if !view.Independent() {
-		return r, fmt.Errorf("%s cannot be left out of %s without spec.policy.services: independent", leaveOut[0].Name, view.Environment)
-	}
 	if r.Expansion, err = r.withSpelling(view).Expand(ctx, view, nil); err != nil {
 		return r, err
 	}
-	for _, requested := range leaveOut {
+	for _, requested := range r.builder.Request.LeaveOut {
 		services := desired.LeaveOut(requested.Units)
 		present := slices.DeleteFunc(r.knownUnits(view), func(name string) bool { return !services.Has(name) })
 		for _, service := range r.servicesOf(view, present) {
@@ -124,7 +119,7 @@ func (r Result) heldServices(ctx context.Context, view *environment.View) (held 
 	if !slices.ContainsFunc(c.Decisions, remains) {
 		return nil
 	}
-	return append(r.withSeparations(view, c, held, frozen), waiting...)
+	return append(held, waiting...)
 }
 
 // waitingForTemplate returns the Stacks that share a template with a left-out Stack which its edit does not fit.
@@ -172,7 +167,7 @@ func (e Expansion) addLeftOut(ctx context.Context, view *environment.View, leftO
 		if u.Metadata.Owner == nil && in.Partition != "" && u.Metadata.Partition() != in.Partition {
 			continue // a declaration would move it into the partition
 		}
-		in.Follows[name] = e.liveReferences(ctx, view, u)
+		in.Follows[name] = liveReferences(ctx, view, u)
 		if !slices.Contains(held, name) { // a value of another environment may be the release that the caller keeps out
 			in.Follows[name] = slices.DeleteFunc(in.Follows[name], func(r *expression.Reference) bool { return resource.IsExternal(r.Unit) })
 		}

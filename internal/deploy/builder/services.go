@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -30,20 +29,5 @@ func (e Expansion) graph(view *environment.View) *selection.Graph {
 	for _, name := range e.knownUnits(view) {
 		units[name] = selection.Desired(view.State, name).Merge(e.Documents.Edges[name])
 	}
-	return selection.New(units, selection.GroupingOf(view.State))
-}
-
-// withSeparations returns held services with the advice for their changes that no hold freezes. refused are the frozen Units that the
-// candidate would change.
-func (e Expansion) withSeparations(view *environment.View, c *desired.Candidate, held selection.Exclusions, refused []string) selection.Exclusions {
-	graph := e.graph(view)
-	held = slices.Clone(held)
-	for i, service := range held {
-		affected := slices.DeleteFunc(slices.Clone(service.Units), func(name string) bool {
-			d, _ := c.Decision(name)
-			return !changesFreely(view, d)
-		})
-		held[i].Separation = view.Separation(graph, environment.Spread{Causes: refused, Affected: affected, Command: e.builder.selectingCommand()})
-	}
-	return held
+	return selection.New(units, view.State.ServiceUnits)
 }

@@ -31,7 +31,7 @@ func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *envi
 		return r.forPromotion(ctx, s, view, request)
 	}
 	hasWork := hasStacks || len(stalled(view)) > 0
-	if !hasWork && !restoresConsumers(view) && !followsHolds(view) {
+	if !hasWork && !followsHolds(view) {
 		return nil, nil
 	}
 	// The partition only limits which Stacks are projected. In the Request it would mean that the documents are all of its members.

@@ -32,7 +32,7 @@ func (m *matcher) judgePromoted(ctx context.Context, at *history.State, u *obser
 	}
 	if !v.hotfix { // the source never had a hotfix, so only its files identify it
 		// An image may come from a producer that only the source has.
-		builds := source.Graph.Converge(supplying, selection.ConvergeOptions{Independent: true}).Units
+		builds := source.Graph.Converge(supplying, selection.NeededProducers).Units
 		for _, name := range lists.Union(supplying, lackedBy(at.State, builds)) {
 			if theirs, err := m.judge(ctx, source, source.Unit(name)); err != nil || theirs == different || theirs == undefined {
 				return theirs, err

@@ -49,9 +49,9 @@ func (s Search) newScope(pairer observed.Pairer) scope {
 func (s scope) compared(at *history.State) []string {
 	named := s.Named(at.State)
 	if s.target == nil {
-		return lists.Union(named, at.Graph.Converge(named, selection.ConvergeOptions{Independent: true}).Units)
+		return lists.Union(named, at.Graph.Converge(named, selection.NeededProducers).Units)
 	}
-	released := at.Graph.Promotion(named, selection.PromotionOptions{Independent: s.target.Independent()}).Units
+	released := at.Graph.Promotion(named, selection.PromotionOptions{}).Units
 	return lists.Union(named, released, lackedBy(s.target.State, at.Graph.WithProducers(named)))
 }
 

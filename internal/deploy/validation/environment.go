@@ -22,6 +22,7 @@ func (v *validation) checkEnvironment(env *resource.Environment) {
 	v.checkReferences(env, own.units)
 	v.checkParameters(env, own)
 	v.checkServices(env, own)
+	v.checkGrouping(env, own)
 	v.checkDisposable(env)
 	v.numbers.addReferences(env, own)
 	v.checkPromotions(env, v.units[env.Name])

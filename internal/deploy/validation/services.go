@@ -9,19 +9,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // checkServices compares the policy.serviceUnits of an Environment with its Units and Stacks.
 func (v *validation) checkServices(env *resource.Environment, g *unitGraph) {
 	const pointer = "/spec/policy/serviceUnits"
 	services := env.Document.Path("spec", "policy", "serviceUnits").Fields()
-	if len(services) == 0 {
-		return
-	}
-	if !env.Policy.Independent() {
-		v.problems.warn(&document.Error{File: env.File, Line: services[0].Line, Column: services[0].Column, Pointer: pointer,
-			Message: "has no effect, because the services of " + env.Name + " are not independent", Fix: "add services: named to the policy"})
-	}
 	direct := v.units[env.Name]
 	movedFrom := map[string]bool{}
 	for _, u := range direct {
@@ -49,6 +43,34 @@ func (v *validation) checkServices(env *resource.Environment, g *unitGraph) {
 				Message: fmt.Sprintf("%s has no direct Unit %q", env.Name, unit), Fix: fix})
 		}
 	}
+}
+
+// checkGrouping warns about the values of policy.services and policy.promoteService that ask for other services than there are.
+func (v *validation) checkGrouping(env *resource.Environment, g *unitGraph) {
+	policy := env.Document.Path("spec", "policy")
+	needsEntry := policy.Get("services").Str() != "named"
+	for _, field := range []string{"services", "promoteService"} {
+		value := policy.Get(field)
+		if value == nil || value.Str() == "named" {
+			continue
+		}
+		fix := "remove the field"
+		if services, found := g.selectable(env).DeclaringGroups(); found && needsEntry {
+			fix += "; to keep connected Units in one service, set " + services.Line()
+			needsEntry = false
+		}
+		v.problems.warn(&document.Error{File: env.File, Line: value.Line, Column: value.Column, Pointer: "/spec/policy/" + field,
+			Message: value.Str() + " has no effect, because each service is released, held and rolled back by itself", Fix: fix})
+	}
+}
+
+// selectable returns the valid Units with the services that an Environment declares.
+func (g *unitGraph) selectable(env *resource.Environment) *selection.Graph {
+	units := selection.Map{}
+	for name, u := range g.units {
+		units[name] = selection.Authored(u)
+	}
+	return selection.New(units, env.Policy.ServiceUnits)
 }
 
 // lists reports whether the Units of a declared service include one of some names.

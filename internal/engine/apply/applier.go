@@ -45,7 +45,6 @@ type runLog struct {
 	waits        map[string]string // the reason that was last logged, by Unit
 	consumers    map[string]bool   // the Units that only wait for their producers to run
 	locks        map[string]bool
-	separations  []string         // the left-out services that AnnounceSeparations has logged
 	added        []report.Problem // the producers that the selection adds
 	returning    []report.Problem // the warnings about rolled-back Artifacts and releases, and about removed outputs
 }

@@ -151,7 +151,6 @@ func (a *Applier) NewQuestion(operation report.Operation) Question {
 // Ask is the guard that asks the user to confirm a candidate, as far as no earlier answer covers it.
 func (q Question) Ask(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 	a := q.applier
-	a.AnnounceSeparations()
 	units := c.ChangedUnits()
 	for _, d := range c.Waiting() {
 		units = append(units, d.Unit)

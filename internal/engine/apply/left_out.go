@@ -29,20 +29,7 @@ func (a *Applier) ReportLeftOut(run *report.Run) {
 		}
 		run.LeftOut = append(run.LeftOut, service)
 		run.Problems = append(run.Problems, service.Problem())
-		if !slices.Contains(a.log.separations, service.Service) {
-			a.op.Report.Emit(service.Note())
-		}
-	}
-}
-
-// AnnounceSeparations logs the left-out services that a declaration would split, once. Call it before a confirmation, because the user
-// may prefer to declare them first.
-func (a *Applier) AnnounceSeparations() {
-	for _, service := range a.built.Excluded.Report() {
-		if service.Separation != "" && !slices.Contains(a.log.separations, service.Service) {
-			a.log.separations = append(a.log.separations, service.Service)
-			a.op.Report.Emit(service.Note())
-		}
+		a.op.Report.Emit(service.Note())
 	}
 }
 

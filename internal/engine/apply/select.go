@@ -15,17 +15,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Select applies --unit and --stack to the Applier. Normally all documents are published, and the selection limits only
-// the drivers. In the cases that limitsDocuments lists, Select drops the other documents, so that a hotfix releases
-// nothing else. It also limits --lift-hold to the selected Units.
+// Select applies --unit and --stack to the Applier. It drops the other documents, so that a release of one service changes no other. It
+// also limits --lift-hold to the selected Units.
 func (a *Applier) Select(ctx context.Context, view *environment.View, selection workset.Selection) error {
-	lifts := a.Builder.Request.LiftHold && len(view.Holds) > 0
 	if !selection.ByName() {
 		return nil
 	}
 	selection = selection.In(view)
 	a.byName = true
-	if !lifts && !a.limitsDocuments(view, selection) {
+	lifts := a.Builder.Request.LiftHold && len(view.Holds) > 0
+	hasDocuments := !a.Documents().FromDesiredState
+	if !lifts && !hasDocuments {
 		return nil
 	}
 	all, err := a.Expand(ctx, view)
@@ -36,15 +36,13 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	if err := set.CheckUnits(view.Scope); err != nil {
 		return err
 	}
-	a.liftable = set.Graph().Lift(set.Targets(), set.Covered(), view.Independent())
+	a.liftable = set.Graph().Lift(set.Targets(), set.Covered())
 	a.guards.Select(a.liftable)
-	if !a.limitsDocuments(view, selection) { // the answer may differ now that --lift-hold frees fewer Units
+	if !hasDocuments {
 		return nil
 	}
 	a.selected = set.Covered()
-	if view.Independent() {
-		a.reportAdded(set)
-	}
+	a.reportAdded(set)
 	a.use(all.Restrict(a.selected))
 	// The expansion fails if a selected template has new parameters, which its unselected Stacks on the desired branch do not
 	// fit. Those Stacks have to change with the template, so their documents are put back.
@@ -74,16 +72,6 @@ func (a *Applier) reportAdded(set workset.Set) {
 	}
 }
 
-// limitsDocuments reports whether only the documents of the selected Units are applied. That is so behind a change gate,
-// between independent services, while a hold remains after --lift-hold, and if the selection leaves out producers.
-func (a *Applier) limitsDocuments(view *environment.View, selection workset.Selection) bool {
-	held := len(view.Holds.After(a.HoldLift(view))) > 0
-	if a.Documents().FromDesiredState {
-		return false
-	}
-	return view.Gated() || view.Independent() || held || selection.WithoutDependencies
-}
-
 // hasTemplateOf reports whether the documents include the template of a Stack.
 func hasTemplateOf(documents *builder.Documents, s desired.StackInput) bool {
 	return slices.ContainsFunc(documents.Templates, func(t desired.TemplateInput) bool { return t.Name == s.TemplateName() })
@@ -91,16 +79,16 @@ func hasTemplateOf(documents *builder.Documents, s desired.StackInput) bool {
 
 // onlySelected is the guard that refuses a pull request which edits unselected Units. That happens if the change to a
 // selected Stack or its template adds or removes a Unit. Renames and new values of references are allowed. Without
-// a change gate, it protects only other independent services.
+// a change gate, it protects only other services.
 func (a *Applier) onlySelected(_ context.Context, view *environment.View, built builder.Result) error {
 	c := built.Candidate
-	if a.selected == nil || c == nil || (!view.Gated() && !view.Independent()) {
+	if a.selected == nil || c == nil {
 		return nil
 	}
 	moves := c.Moves()
 	changed := c.ChangedUnits()
 	for _, d := range c.Waiting() {
-		if isNew := d.Disposition == desired.Omitted && view.State.Blocks[d.Unit] == ""; isNew && view.Independent() {
+		if isNew := d.Disposition == desired.Omitted && view.State.Blocks[d.Unit] == ""; isNew {
 			changed = append(changed, d.Unit)
 		}
 	}

@@ -82,7 +82,6 @@ func (s *source) previewMode(ctx context.Context) (p preview, err error) {
 		return p, err
 	}
 	p.next.Documents = s.applier.Documents()
-	s.applier.AnnounceSeparations()
 	p.built = candidate
 	p.changed = candidate.ChangedUnits()
 	p.publishLater = s.applier.PublicationActs(s.view, nil)

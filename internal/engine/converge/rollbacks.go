@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// pendingRollbacks are the rollbacks of independent services that a run has to deploy. They do not queue behind other services, whose
+// pendingRollbacks are the rollbacks that a run has to deploy. They do not queue behind other services, whose
 // drivers may be slow, fail or be blocked.
 type pendingRollbacks struct {
 	view func() *environment.View // returns the run's present view
@@ -22,9 +22,6 @@ type pendingRollbacks struct {
 
 func findPendingRollbacks(present func() *environment.View) pendingRollbacks {
 	view := present()
-	if !view.Independent() {
-		return pendingRollbacks{}
-	}
 	origins := view.Origins()
 	pending := slices.DeleteFunc(origins.Frozen(), func(name string) bool { return !origins.Hold(name).RolledBack || !needsDriver(view.State, name) })
 	graph := selection.OfState(view.State)

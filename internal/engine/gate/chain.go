@@ -126,11 +126,9 @@ func (op *Operation) proveChain(ctx context.Context, s *environment.Scope, view 
 	}
 	r := &replay{op: op, scope: s, view: then, head: c.Merge, heads: heads, approval: c.Approval,
 		changed: observed.ChangedUnits(c.Before, c.Merge)}
-	for _, r.view = range groupings(then) {
-		for _, attempt := range []func(context.Context) (string, error){r.promotion, r.apply} {
-			if made, err := attempt(ctx); err != nil || made != "" {
-				return err
-			}
+	for _, attempt := range []func(context.Context) (string, error){r.promotion, r.apply} {
+		if made, err := attempt(ctx); err != nil || made != "" {
+			return err
 		}
 	}
 	mismatch := &CandidateContentError{Head: c.Merge.Revision(), Base: c.Before.Revision(), Paths: r.nearest, Why: r.why}

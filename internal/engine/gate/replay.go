@@ -68,26 +68,15 @@ func (op *Operation) replay(ctx context.Context, head, base *gitstate.Snapshot, 
 	}
 	r := &replay{op: op, scope: s, view: view, head: head, heads: heads, approval: approval, changed: observed.ChangedUnits(base, head)}
 	r.refs, r.messages = op.candidateBranches(ctx, s, head, heads, c)
-	for _, r.view = range groupings(view) {
-		if made, err := r.followUp(ctx); err != nil || made != "" {
+	if made, err := r.followUp(ctx); err != nil || made != "" {
+		return made, err
+	}
+	for _, operation := range publish.Operations() {
+		if made, err := r.try(ctx, operation); err != nil || made != "" {
 			return made, err
-		}
-		for _, operation := range publish.Operations() {
-			if made, err := r.try(ctx, operation); err != nil || made != "" {
-				return made, err
-			}
 		}
 	}
 	return "", &CandidateContentError{Head: head.Revision(), Base: base.Revision(), Paths: r.nearest, Why: r.why}
-}
-
-// groupings returns the views on which a candidate may have been built. Under services: named, it may date from the value independent, or
-// from release 2b01358e. Connected Units were one service then, which decides the values that the left-out ones took.
-func groupings(view *environment.View) []*environment.View {
-	if !view.NamesServices() || len(view.ReplayedLeftOut) == 0 {
-		return []*environment.View{view}
-	}
-	return []*environment.View{view, view.WithNamedServices(false)}
 }
 
 // recordedEvidence returns a candidate's new approval record and the observed commit that the record names. Without a

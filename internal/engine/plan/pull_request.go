@@ -6,8 +6,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // judgePullRequest adjusts the results for the check of a pull request. It marks the work that was already pending on the base, and decides
@@ -42,9 +40,8 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 				edited.explainInTrial(r)
 			}
 			p.judgeAdoption(r)
-		case r.Is(report.Failed) && p.view.Independent():
-			affected := slices.DeleteFunc(graph.Line([]string{r.Unit}), func(name string) bool { return !reached.includes(name) })
-			p.judgeFailure(r, graph, affected)
+		case r.Is(report.Failed) && !slices.ContainsFunc(graph.Line([]string{r.Unit}), reached.includes):
+			p.tolerateFailure(r)
 		}
 	}
 	if edited.base != nil {
@@ -81,20 +78,6 @@ func (p *planning) judgeAdoption(r *report.UnitResult) {
 	case p.known.recorded && mergeDeploys:
 		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
 		r.AddWarning(r.Adoption.OnMerge)
-	}
-}
-
-// judgeFailure decides about the failed plan of a Unit that the pull request does not reach. affected are the Units of its service, and
-// its undeclared producers and consumers, that the pull request does reach.
-func (p *planning) judgeFailure(r *report.UnitResult, graph *selection.Graph, affected []string) {
-	if len(affected) == 0 {
-		p.tolerateFailure(r)
-		return
-	}
-	if advice := p.view.Separation(graph, environment.Spread{Causes: []string{r.Unit}, Affected: affected}); advice != "" {
-		e := report.Explain("the failure of this Unit also stops %s, in the same service", report.Names(affected)).Folding(advice)
-		r.AddWarning(e)
-		p.op.Report.Emit(report.Notef("NOTE", "%s: %s", r.Unit, e))
 	}
 }
 

@@ -252,7 +252,7 @@ func (op *Operation) readTarget(ctx context.Context, target *environment.Scope, 
 	if err != nil {
 		return nil, err
 	}
-	if plan != nil && view.Independent() {
+	if plan != nil {
 		return view.WithServiceUnits(plan.Promotion.ServiceUnits), nil
 	}
 	return view, nil

@@ -79,13 +79,10 @@ func (k planCheck) checkHistory(ctx context.Context) error {
 		"merge them into the branch that %s runs, then plan and promote again", view.Environment, strings.Join(drops, "; "), p.envs.source.Environment)
 }
 
-// checkLaterRollbacks refuses a reviewed plan that would undo an independent service's rollback, which its reviewer could not know of.
+// checkLaterRollbacks refuses a reviewed plan that would undo a service's rollback, which its reviewer could not know of.
 // While the hold of that rollback lasts, the service is left out instead.
 func (k planCheck) checkLaterRollbacks(ctx context.Context) error {
 	p, view := k.promotion, k.view
-	if !view.Independent() {
-		return nil
-	}
 	rollbacks, err := holds.RollbacksSince(ctx, p.op.Environments.Store, view.Desired, k.plan.Promotion.Base)
 	if err != nil || len(rollbacks) == 0 {
 		return err

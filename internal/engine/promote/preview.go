@@ -18,7 +18,7 @@ import (
 )
 
 // Preview builds the promotion without a selection from the current state of the source environment, with the documents at revision.
-// Like Promote, it takes the independent services that are ready. If that fails, or the services are not independent, it shows all
+// Like Promote, it takes the services that are ready. If that fails, it shows all
 // pending changes, even if the source is not clean yet. If the promotion would be refused, Preview returns both the candidate and the error.
 func (op *Operation) Preview(ctx context.Context, view, source *environment.View, revision string) (inspect.PromotionPreview, error) {
 	r := Request{From: source.Environment, To: view.Environment, Authored: true, SpecificationRevision: revision, AllowUnpushed: true}
@@ -27,12 +27,9 @@ func (op *Operation) Preview(ctx context.Context, view, source *environment.View
 	if err != nil {
 		return inspect.PromotionPreview{}, err
 	}
-	var refused error
-	if view.Independent() {
-		var ready inspect.PromotionPreview
-		if ready, refused = (previewer{op, o, envs}).preview(ctx, view); ready.Candidate != nil {
-			return ready, refused
-		}
+	ready, refused := previewer{op, o, envs}.preview(ctx, view)
+	if ready.Candidate != nil {
+		return ready, refused
 	}
 	o.allowsUnclean = true
 	pending, err := previewer{op, o, envs}.preview(ctx, view)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
@@ -18,14 +17,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// With independent services, a proven promotion leaves out the services that cannot be released, and releases the others
-// (docs/spec/proven-promotions.md, "Independent services"). Leaving one out may stop those that need it, so the release is chosen again
+// A proven promotion leaves out the services that cannot be released, and releases the others
+// (docs/spec/proven-promotions.md, "Services that are ready"). Leaving one out may stop those that need it, so the release is chosen again
 // until no further service drops out.
 
 // chooseReady returns the promotion of the services that can be released.
 func (c chooser) chooseReady(ctx context.Context) (*promotion, error) {
 	// A gate repeats the candidate's own choice, and the preview of an unclean source shows all pending changes.
-	decides := c.policy.Proven() && c.view.Independent() && c.view.Replayed == nil && !c.order.allowsUnclean
+	decides := c.policy.Proven() && c.view.Replayed == nil && !c.order.allowsUnclean
 	leftOut := c.order.leftOut(c.view)
 	for {
 		chosen, err := c.contentWithout(ctx, leftOut)
@@ -74,9 +73,6 @@ func (c chooser) nextLeftOut(ctx context.Context, p *promotion) (selection.Exclu
 			return nil, &OutdatedError{refusal}
 		case c.order.selection.Limited():
 			return nil, refusal
-		}
-		if check != nil {
-			obstacle.Separation = check.separation(ctx, service)
 		}
 		more = append(more, selection.Exclusion{Service: service.Service, Obstacle: obstacle})
 		if check != nil && check.isBystander(service, obstacle) {
@@ -192,13 +188,9 @@ func (c chooser) readUpstream(ctx context.Context) (*environment.View, error) {
 	return c.op.Environments.ReadWithHolds(ctx, c.envs.source, c.source.state.Desired, c.source.state.Observed)
 }
 
-// overridable returns an obstacle that applies only to a service which is not named. The name of an undeclared group may select only some
-// of its Units; see workset.Catalog.SelectRelease.
-func overridable(cause selection.Cause, service selection.Service, because *report.Explanation) selection.Obstacle {
-	if service.Stack || service.Declared || len(service.Units) == 1 {
-		return selection.Obstacle{Cause: cause, Because: because.Advising("to promote it anyway, select the service by name")}
-	}
-	return selection.Obstacle{Cause: cause, Because: because.Advising("to promote it anyway, select the Units `%s`", strings.Join(service.Units, ","))}
+// overridable returns an obstacle that applies only to a service which is not named.
+func overridable(cause selection.Cause, because *report.Explanation) selection.Obstacle {
+	return selection.Obstacle{Cause: cause, Because: because.Advising("to promote it anyway, select the service by name")}
 }
 
 // obstacle returns the reason why a service is not ready, if there is one.
@@ -222,11 +214,11 @@ func (r *readiness) obstacle(ctx context.Context, service content.Service) (sele
 		if commits, err := r.tried(ctx, name); commits != "" || err != nil {
 			because := report.Explain("`%s` runs commits that `%s` lacks", r.from, r.in.policy.Branch).Quoting(commits).
 				Advising("merge them into `%s` first", r.in.policy.Branch)
-			return overridable(selection.Unmerged, service.Service, because), err
+			return overridable(selection.Unmerged, because), err
 		}
 		if lost, err := r.in.lost(ctx, name); lost.commits != "" || err != nil {
 			because := report.Explain("`%s` would lose commits that `%s` does not run", name, r.from).Quoting(lost.commits).Advising("%s", r.keepAdvice(lost))
-			return overridable(selection.LosesCommits, service.Service, because), err
+			return overridable(selection.LosesCommits, because), err
 		}
 	}
 	return r.returning(ctx, service.Service)

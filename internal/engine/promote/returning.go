@@ -102,7 +102,7 @@ func (r *readiness) returning(ctx context.Context, service selection.Service) (s
 		}
 		if !fixed {
 			because := report.Explain("it would get %s", apply.DescribeRelease(r.in.view.Environment, back.Rollback))
-			return overridable(selection.Returns, service, because.Quoting(back.Rollback.Reason)), nil
+			return overridable(selection.Returns, because.Quoting(back.Rollback.Reason)), nil
 		}
 	}
 	return selection.Obstacle{}, nil

@@ -28,7 +28,7 @@ func (s *steps) preview(ctx context.Context, view *environment.View, d draft) *r
 	namer, services := s.op.Inspect.NewNamer(view.Scope), selection.OfState(d.after.State)
 	for _, name := range d.change.Units {
 		u := report.RestoredUnit{Effect: report.Effect{Unit: name, Action: action, Reason: reasonOf(d.changes[name])},
-			Service: services.ServiceNames([]string{name})[0]}
+			Service: services.ServiceOf(name).Name}
 		if now := view.State.Unit(name); now != nil {
 			u.From = namer.Name(ctx, history.VersionOf(now.Unit))
 		}

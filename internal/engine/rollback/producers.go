@@ -11,13 +11,10 @@ import (
 )
 
 // A chart and the image that only it reads are one release. If the image's Unit kept the bad version, the chart would take that image
-// again as soon as its hold is lifted. So the rollback of an independent service restores such producers too.
+// again as soon as its hold is lifted. So a rollback restores such producers too.
 
 // addProducers adds the producers of Artifacts that only the restored Units read.
 func (b *Builder) addProducers(ctx context.Context, view *environment.View) error {
-	if !view.Independent() {
-		return nil
-	}
 	accept := func(producer string) (bool, error) { return b.acceptsProducer(ctx, view, producer) }
 	selected, err := selection.OfState(b.current).WithOwnArtifacts(selection.Result{Units: b.materialized}, accept)
 	b.materialized = selected.Units

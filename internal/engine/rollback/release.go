@@ -26,7 +26,7 @@ func (op *Operation) resolveTarget(ctx context.Context, view *environment.View, 
 		if err != nil {
 			return previous, preferUnknownName(view, s, err)
 		}
-		return previous, op.checkNeighbors(ctx, view, r, previous.Revision)
+		return previous, nil
 	}
 	name, isRelease := release.Parse(ctx, store, head, s.ToDesiredRevision)
 	if !isRelease {

@@ -25,7 +25,7 @@ const (
 	needsDeleted                 // it depended on a Unit of such a Stack
 )
 
-// selectRequested chooses the requested Units, their transitive consumers and the producers of their own Artifacts.
+// selectRequested chooses the requested Units, their transitive Bound consumers and the producers of their own Artifacts.
 func (b *Builder) selectRequested(ctx context.Context, view *environment.View) error {
 	if err := b.expandRequest(view); err != nil {
 		return err
@@ -97,8 +97,7 @@ func (b *Builder) expandRequest(view *environment.View) error {
 // it. It leaves out a consumer whose document at the target was never deployed, and the Units that are reached only
 // through that consumer.
 func (b *Builder) withConsumers(ctx context.Context, view *environment.View) (selection.Result, error) {
-	options := selection.RollbackOptions{Independent: view.Independent(),
-		Restorable: func(unit string) (bool, error) { return b.restorable(ctx, view, unit) }}
+	options := selection.RollbackOptions{Restorable: func(unit string) (bool, error) { return b.restorable(ctx, view, unit) }}
 	if b.wholeStacks {
 		options.Companions = b.companions
 	}

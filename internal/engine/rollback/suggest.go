@@ -48,7 +48,7 @@ func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deplo
 	if failed = slices.DeleteFunc(failed, func(name string) bool { return !slices.Contains(reached, name) }); len(failed) == 0 {
 		return nil
 	}
-	services := servicesToRestore(view, graph, changed, failed)
+	services := servicesToRestore(graph, changed, failed)
 	s, _ := selectionOf(services)
 	revision, err := release.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}.Previous(ctx)
 	if err != nil {
@@ -102,7 +102,7 @@ func (op *Operation) SuggestEarlier(ctx context.Context, restored []string, depl
 	if err != nil {
 		return nil
 	}
-	services := servicesToRestore(view, graph, restored, failed)
+	services := servicesToRestore(graph, restored, failed)
 	s, _ := selectionOf(services)
 	earlier, err := op.newWalk(view, s).BeforeRestored(ctx)
 	if err != nil || earlier.Revision == "" {
@@ -173,12 +173,12 @@ func recordsPromotion(parent, commit *gitstate.Snapshot) bool {
 	return is != nil && (was == nil || *was != *is || before.PromotedID() != after.PromotedID())
 }
 
-// servicesToRestore returns the services whose rollback undoes a failure. Independent services that have failed with their own release
+// servicesToRestore returns the services whose rollback undoes a failure. Services that have failed with their own release
 // are restored alone. Otherwise the cause may be in any service that the promotion changed.
-func servicesToRestore(view *environment.View, graph *selection.Graph, changed, failed []string) []selection.Service {
+func servicesToRestore(graph *selection.Graph, changed, failed []string) []selection.Service {
 	released := graph.WholeServices(changed)
 	failedByProducer := slices.ContainsFunc(failed, func(name string) bool { return !slices.Contains(released, name) })
-	if view.Independent() && !failedByProducer {
+	if !failedByProducer {
 		return graph.Services(failed)
 	}
 	return graph.Services(changed)

@@ -51,11 +51,8 @@ func (w warner) announce(b *Builder, restored *environment.View, changed []strin
 	}
 }
 
-// bypassWarnings returns a warning for each restored Unit of an independent service that does not wait for an unfinished producer.
-func (b *Builder) bypassWarnings(view *environment.View, restored *observed.State) (warnings []report.Problem) {
-	if !view.Independent() {
-		return nil
-	}
+// bypassWarnings returns a warning for each restored Unit that does not wait for an unfinished producer.
+func (b *Builder) bypassWarnings(restored *observed.State) (warnings []report.Problem) {
 	for _, name := range b.materialized {
 		producers := slices.Concat(selection.Desired(restored, name).Producers, restored.Unit(name).ExternalProducers())
 		producers = slices.DeleteFunc(producers, func(producer string) bool {
@@ -67,4 +64,18 @@ func (b *Builder) bypassWarnings(view *environment.View, restored *observed.Stat
 		}
 	}
 	return warnings
+}
+
+// consumerWarnings warns if the rollback restores other services, because they are undeclared consumers of the requested ones.
+func (b *Builder) consumerWarnings(view *environment.View) []report.Problem {
+	if !b.request.limited() {
+		return nil
+	}
+	consumers := selection.OfState(view.State).UndeclaredConsumers(b.requested())
+	consumers = slices.DeleteFunc(consumers, func(name string) bool { return !b.restores(name) })
+	if len(consumers) == 0 {
+		return nil
+	}
+	e := report.Explain("the rollback also restores the Units that depend on the selected ones: %s", report.Names(consumers))
+	return []report.Problem{e.Problem(report.Warning)}
 }

@@ -137,7 +137,7 @@ func (c *check) approvalOf(approved, withConsumers []string) Approval {
 			a.Stale = append(a.Stale, f)
 		}
 	}
-	objections := slices.Concat(c.verdict.Withdrawn, c.verdict.Held)
+	objections := slices.Clone(c.verdict.Withdrawn)
 	for _, service := range c.verdict.LeaveOut {
 		for _, unit := range service.Units {
 			add(&objections, unit, service.Reason())

@@ -79,7 +79,7 @@ func (c *check) checkEarlier(ctx context.Context, own *release, ch change, t *ta
 	}
 	for _, u := range counterparts(ch, own, theirs) {
 		freezing := t.view.Origins().Freezing(theirs.graph.Line([]string{u.name}))
-		if len(freezing) > 0 && t.policy.Independent() {
+		if len(freezing) > 0 {
 			unrelated, err := c.followHolds(ctx, own, ch, heldUnit{releasedUnit: u, in: t, graph: theirs.graph, holds: freezing})
 			if err != nil {
 				return err
@@ -207,8 +207,7 @@ func (c *check) checkWithdrawn(ctx context.Context, ch change, t *target, u rele
 	return nil
 }
 
-// checkPassed objects to a change whose counterpart has not passed. Later stages can start without it only if t has independent services,
-// or has skipped the job's shared build for a later one. Otherwise this is just a remark.
+// checkPassed leaves out the service of a change whose counterpart has not passed.
 func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *target, u releasedUnit, a history.Aspect) error {
 	passed, err := t.history.Passed(ctx, u.current, func(v history.Version) bool { return a.Same(u.Version, v) })
 	if passed || err != nil {
@@ -216,27 +215,11 @@ func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *tar
 	}
 	because := report.Explain("`%s` has not deployed this version of `%s`", t.name, u.name)
 	add(&c.verdict.Untested, ch.name, because.String())
-	switch {
-	case !t.policy.Independent() && !c.hasOtherBuild(ch, t, u):
-	case c.own.policy.Independent():
-		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.NotPassed, Because: because})
-	default:
-		add(&c.verdict.Held, ch.name, because.String()+", and the services of "+c.own.name+" are not independent")
-	}
+	c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.NotPassed, Because: because})
 	return nil
 }
 
-// hasOtherBuild reports whether a late job would take a value from another environment that differs from the present one of the
-// counterpart u.
-func (c *check) hasOtherBuild(ch change, t *target, u releasedUnit) bool {
-	differing := c.comparer(t, u).NewValues(t.history.Current(u.current), u.Version)
-	return c.head != "" && slices.ContainsFunc(differing, func(producer string) bool {
-		return resource.IsExternal(producer) && slices.Contains(ch.values, producer)
-	})
-}
-
 func (c *check) leaveOut(own *release, unit string, obstacle selection.Obstacle) {
-	c.stopped = append(c.stopped, unit)
 	service := own.graph.ServiceOf(unit)
 	if !slices.ContainsFunc(c.verdict.LeaveOut, func(l selection.Exclusion) bool { return slices.Contains(l.Units, unit) }) {
 		c.verdict.LeaveOut = append(c.verdict.LeaveOut, selection.Exclusion{Service: service, Obstacle: obstacle})

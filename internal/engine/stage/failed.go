@@ -14,16 +14,12 @@ import (
 )
 
 // Rollbacks returns the rollbacks after which the other services continue to the next stage, although Units have failed in an environment
-// of the stage with an index. It returns none if they would not: no stage waits, services are not independent, or a Unit has nothing to
-// return to.
+// of the stage with an index. It returns none if they would not: no stage waits, or a Unit has nothing to return to.
 func (r Router) Rollbacks(ctx context.Context, index int, name string, failed []string) (rollbacks []report.ServiceRollback, err error) {
 	if len(failed) == 0 || index+1 >= len(r.Stages) {
 		return nil, nil
 	}
 	err = r.Open(ctx, name, nil, func(s Session) error {
-		if independent, err := s.allIndependent(ctx, append([]string{name}, r.Stages[index+1]...)); !independent {
-			return err
-		}
 		view, err := s.Environments.View(ctx, s.Converge.Target)
 		if err != nil {
 			return err
@@ -83,19 +79,6 @@ func afterRollback(w Work, restored, failed []string) Work {
 	return w
 }
 
-func (op *Operation) allIndependent(ctx context.Context, names []string) (bool, error) {
-	for _, name := range names {
-		scope, err := op.Environments.Open(ctx, environment.Target{Environment: name})
-		if err != nil {
-			return false, err
-		}
-		if policy, err := op.Environments.ReadRules(ctx, scope).Policy(); err != nil || !policy.Independent() {
-			return false, err
-		}
-	}
-	return true, nil
-}
-
 // rollbacksOf returns a rollback for each service with failed Units, or none unless they restore all of those.
 func (op *Operation) rollbacksOf(ctx context.Context, view *environment.View, failed []string) (rollbacks []report.ServiceRollback) {
 	graph, err := workset.ServiceGraph(ctx, view)
@@ -117,7 +100,6 @@ func (op *Operation) rollbacksOf(ctx context.Context, view *environment.View, fa
 		request := rollback.Selection{ToDesiredRevision: revision, Stacks: []string{service.Name}}
 		if !service.Stack {
 			request.Stacks, request.Units, offer.Units = nil, units, units
-			offer.Separation = view.Separation(graph, environment.Spread{Causes: failed, Affected: units})
 		}
 		if !op.Rollback.Undoes(ctx, view, request, []string{unit}) {
 			return nil

@@ -12,7 +12,7 @@ import (
 )
 
 // StopsPush reports whether the declined work of a search may include a change of the run's own push. before is the commit that the push
-// has replaced. It is false only if independent services are held, and the push is known to have edited none of them.
+// has replaced. It is false only if single services are held, and the push is known to have edited none of them.
 func (r Router) StopsPush(ctx context.Context, next Next, before string) bool {
 	return next.Declined.State != ServicesHeld || slices.ContainsFunc(next.Held, func(w Work) bool { return r.mayHaveEdited(ctx, w, before) })
 }

@@ -49,10 +49,7 @@ func (c *check) followHolds(ctx context.Context, own *release, ch change, u held
 	if unrelated, err := c.isOwnSetting(ctx, ch, u); unrelated || err != nil {
 		return unrelated, err
 	}
-	if c.own.policy.Independent() {
-		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.HeldUpstream, Remedy: new(u.holds.Remedy()), Because: u.explain()})
-		c.adviseOfHold(ch, u)
-	}
+	c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.HeldUpstream, Remedy: new(u.holds.Remedy()), Because: u.explain()})
 	return false, nil
 }
 

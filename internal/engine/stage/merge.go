@@ -2,11 +2,9 @@ package stage
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -32,8 +30,8 @@ func (op *Operation) MarkHeld(ctx context.Context, documents apply.Request, earl
 	if c.own, err = op.newTarget(view, documents); err != nil {
 		return nil, err
 	}
-	for i, t := range c.earlier {
-		stopped, err := c.stoppedBy(ctx, i, planned)
+	for _, t := range c.earlier {
+		stopped, err := c.stoppedBy(ctx, t, planned)
 		if err != nil {
 			return warnings, err
 		}
@@ -100,9 +98,8 @@ func (t *target) stoppageOf(ctx context.Context, commit string, units []string) 
 	return stoppage{stopped, t.view.Origins().Freezing(causes)}, err
 }
 
-// stoppedBy returns the planned Units that the holds of the earlier environment with an index stop.
-func (c *check) stoppedBy(ctx context.Context, index int, planned []string) (stoppage, error) {
-	t := c.earlier[index]
+// stoppedBy returns the planned Units that the holds of an earlier environment stop.
+func (c *check) stoppedBy(ctx context.Context, t *target, planned []string) (stoppage, error) {
 	if !t.hasHolds() {
 		return stoppage{}, nil
 	}
@@ -110,34 +107,11 @@ func (c *check) stoppedBy(ctx context.Context, index int, planned []string) (sto
 	if theirs == nil {
 		return stoppage{}, err
 	}
-	if !t.policy.Independent() {
-		if refusing, err := t.refusingHolds(ctx, c.commit); len(refusing) > 0 || err != nil {
-			return stoppage{planned, refusing}, err
-		}
-	}
 	own, err := c.own.releaseAt(ctx, c.commit)
 	if own == nil {
 		return stoppage{}, err
 	}
-	stopped, err := c.heldServices(ctx, own, theirs, t, planned)
-	independent := c.own.policy.Independent() && !slices.ContainsFunc(c.earlier[index:], func(t *target) bool { return !t.policy.Independent() })
-	if len(stopped.units) > 0 && !independent {
-		stopped.units = planned
-	}
-	return stopped, err
-}
-
-// refusingHolds returns the holds that refuse the documents of a commit.
-func (t *target) refusingHolds(ctx context.Context, commit string) (holds.List, error) {
-	a, err := t.applierAt(ctx, commit)
-	if err != nil {
-		return nil, err
-	}
-	err = a.CheckHold(ctx, t.view)
-	if held, ok := errors.AsType[*builder.HeldError](err); ok {
-		return held.Holds, nil
-	}
-	return nil, err
+	return c.heldServices(ctx, own, theirs, t, planned)
 }
 
 // heldServices returns the planned Units of the services that follow the holds in t, and of those that wait with them. They may also wait
@@ -187,7 +161,7 @@ func (c *check) willStop(ctx context.Context, ch change, u heldUnit) (bool, erro
 		return false, nil
 	case len(ch.edits)+len(ch.values) == 0: // only the plan knows of its change, such as the value of a shared build
 		return len(u.externalProducers()) > 0, nil
-	case !u.in.policy.Independent(), c.isRestored(ctx, ch, u):
+	case c.isRestored(ctx, ch, u):
 		return false, nil
 	}
 	unrelated, err := c.isOwnSetting(ctx, ch, u)

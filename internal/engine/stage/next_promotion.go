@@ -74,8 +74,8 @@ func (w *upstream) notDeployed(ctx context.Context, index int, units []string) (
 		more, err := w.notPromoted(ctx, index, units)
 		return stopped.and(more), err
 	}
-	for i := range w.earlier {
-		more, err := w.stoppedBy(ctx, i, units)
+	for _, t := range w.earlier {
+		more, err := w.stoppedBy(ctx, t, units)
 		if err != nil {
 			return stopped, err
 		}

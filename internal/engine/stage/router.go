@@ -3,7 +3,6 @@ package stage
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -82,7 +81,7 @@ func (r Router) Unfinished(ctx context.Context, index int, deployed string, l Li
 	for _, name := range r.Stages[index] {
 		var work Work
 		if name == deployed {
-			work = r.workWithin(ctx, name, l)
+			work = r.Preview(ctx, name, l)
 		} else {
 			work = r.workAt(ctx, index, name)
 		}
@@ -122,19 +121,11 @@ func (r Router) workAt(ctx context.Context, index int, name string) Work {
 	if err != nil {
 		return r.unplanned(name, err)
 	}
-	work := r.workWithin(ctx, name, l)
+	work := r.Preview(ctx, name, l)
 	if r.staysBehind(ctx, index, work, l) {
 		return Work{Environment: name}
 	}
 	return work
-}
-
-// workWithin returns the work of a converge that keeps to the limits.
-func (r Router) workWithin(ctx context.Context, name string, l Limits) Work {
-	if len(l.Held) > 0 {
-		return Work{Environment: name, State: Held, Reason: errors.New(Describe(l.Held))}
-	}
-	return r.Preview(ctx, name, l)
 }
 
 // Preview returns the work of an environment's job, whose converge keeps to the limits. No driver runs.
@@ -150,7 +141,7 @@ func (r Router) Preview(ctx context.Context, name string, l Limits) Work {
 		if len(l.Unfinished) > 0 { // the documents of their waiting Units are no reason for a job
 			predicted.Run.WouldPublish = false
 		}
-		work = workOf(name, predicted, l.Independent)
+		work = workOf(name, predicted, l.PassesHolds)
 		r.Log(name + ": " + wording.Count(len(work.Effects), "Unit") + " with work")
 		return nil
 	})

@@ -52,16 +52,15 @@ type Job struct {
 
 // A Verdict holds the limits within which a Job may deploy.
 type Verdict struct {
-	// Independent reports that the environment can leave out single services.
-	Independent bool
+	// PassesHolds is set if later stages may start although holds stop all changes, because they check each service themselves. It is not
+	// set for an approval, or for a job that is compared with no stage.
+	PassesHolds bool
 	// Producers are the Receipts of other environments that the converge must read; see environment.Job.FixedProducers.
 	Producers resource.ExternalReceipts
-	// LeaveOut are the independent services that must stay as they are.
+	// LeaveOut are the services that must stay as they are.
 	LeaveOut selection.Exclusions
 	// Withdrawn are the changes that were reverted or rolled back, and Untested those that an earlier stage has not passed.
 	Withdrawn, Untested []Finding
-	// Held are the changes that an earlier stage has left out, although this environment cannot leave them out.
-	Held []Finding
 	// Stale are the findings that forbid the whole job, because leaving out services does not settle them.
 	Stale []Finding
 	// Unfinished are the promotions that an unattended job reports. Its converge skips them.
@@ -106,8 +105,6 @@ type check struct {
 	earlier      []*target
 	files        *inputs.Comparer
 	verdict      Verdict
-	// stopped are the Units because of whose changes the verdict leaves services out.
-	stopped []string
 }
 
 func (op *Operation) open(ctx context.Context, job Job) (_ *check, err error) {
@@ -126,7 +123,7 @@ func (op *Operation) open(ctx context.Context, job Job) (_ *check, err error) {
 	if job.Branch == "" {
 		return c, nil
 	}
-	c.verdict.Independent = c.own.policy.Independent()
+	c.verdict.PassesHolds = true
 	head, _, err := store.Remote.Head(ctx, job.Branch)
 	if err != nil {
 		return nil, err
@@ -186,8 +183,7 @@ func (c *check) run(ctx context.Context) error {
 	if release == nil {
 		return err
 	}
-	changes := c.changesOf(ctx, release)
-	for _, change := range changes {
+	for _, change := range c.changesOf(ctx, release) {
 		if err := c.checkHead(ctx, change); err != nil {
 			return err
 		}
@@ -197,7 +193,6 @@ func (c *check) run(ctx context.Context) error {
 			}
 		}
 	}
-	c.adviseOfStopped(release, changes)
 	c.verdict.LeaveOut = append(c.verdict.LeaveOut, c.waitingWith(ctx, c.own, release, c.verdict.LeaveOut)...)
 	c.conclude(ctx, release)
 	return ctx.Err()
@@ -205,11 +200,9 @@ func (c *check) run(ctx context.Context) error {
 
 // conclude finds the objections that forbid the whole job.
 func (c *check) conclude(ctx context.Context, r *release) {
-	leftOut := c.verdict.LeaveOut.Units()
-	if c.own.policy.Independent() { // the converge leaves out the services that are held here
-		leftOut = append(leftOut, r.graph.WholeServices(c.own.view.Holds.Units())...)
-	}
-	for _, f := range slices.Concat(c.verdict.Withdrawn, c.verdict.Held) {
+	held := r.graph.WholeServices(c.own.view.Holds.Units()) // the converge leaves these out
+	leftOut := slices.Concat(c.verdict.LeaveOut.Units(), held)
+	for _, f := range c.verdict.Withdrawn {
 		if !slices.Contains(leftOut, f.Unit) || c.isPublished(ctx, r, f.Unit) {
 			add(&c.verdict.Stale, f.Unit, f.Reason)
 		}

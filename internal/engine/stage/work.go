@@ -34,9 +34,9 @@ const (
 	UpToDate State = iota
 	// Pending means that the converge would publish or run something. A failed prediction counts, so that the converge reports the error.
 	Pending
-	// ServicesHeld means that only held, independent services have changes. Later stages may start, because they check each service.
+	// ServicesHeld means that only held services have changes. Later stages may start, because they check each service.
 	ServicesHeld
-	// Held means that a hold stops the changes, and the later stages with them.
+	// Held means that a hold stops the changes, and the later stages with them; see Verdict.PassesHolds.
 	Held
 	// Refused is like Held for any other cause, such as a commit that is older than the applied one.
 	Refused
@@ -46,9 +46,9 @@ const (
 func (s State) Stops() bool { return s == Held || s == Refused }
 
 // workOf returns the work of a predicted converge.
-func workOf(environment string, predicted operation.Outcome, independent bool) Work {
+func workOf(environment string, predicted operation.Outcome, passesHolds bool) Work {
 	held := Held
-	if independent {
+	if passesHolds {
 		held = ServicesHeld
 	}
 	w := Work{Environment: environment, Effects: predicted.Effects.Units, Run: predicted.Run, EffectIDs: predicted.EffectIDs}

@@ -100,11 +100,8 @@ func (c *Catalog) add(unit string, edges selection.Unit) {
 }
 
 // MarkOtherConsumers notes the direct Units that Stacks or other environments read, which are no application's own images or tests. The
-// Catalog lacks those consumers, so it takes them from the desired branches. Only services: named needs them.
+// Catalog lacks those consumers, so it takes them from the desired branches.
 func (c *Catalog) MarkOtherConsumers(ctx context.Context) error {
-	if !c.view.NamesServices() {
-		return nil
-	}
 	graph := c.graph()
 	inStack := func(unit string) bool { return resource.StackOf(unit) != "" }
 	var read []string
@@ -144,9 +141,9 @@ func ServiceGraph(ctx context.Context, view *environment.View) (*selection.Graph
 		units[name] = selection.Desired(view.State, name)
 	}
 	maps.Copy(units, c.direct)
-	return selection.New(units, selection.GroupingOf(view.State)), nil
+	return selection.New(units, view.State.ServiceUnits), nil
 }
 
 func (c *Catalog) graph() *selection.Graph {
-	return selection.New(c.direct, selection.GroupingOf(c.view.State))
+	return selection.New(c.direct, c.view.State.ServiceUnits)
 }

@@ -26,15 +26,13 @@ type Selection struct {
 	// Skip takes Units out of any selection. It makes none Limited.
 	Skip Skip
 
-	// independent and initial are set by In.
-	independent bool
-	initial     *observed.State
+	// initial is set by In.
+	initial *observed.State
 }
 
-// In returns the selection under the policy.services of a view. Call it once, at the start of a run: a producer that the environment
-// lacks at that time stays selected after it has been deployed.
+// In returns the selection without the producers of other services that a view has deployed. Call it once, at the start of a run: a
+// producer that the environment lacks at that time stays selected after it has been deployed.
 func (s Selection) In(view *environment.View) Selection {
-	s.independent = view.Independent()
 	s.initial = view.State
 	return s
 }
@@ -116,12 +114,19 @@ func (s Set) requested() selection.Result {
 	if !s.Limited() {
 		return selection.Result{Units: s.Known()}
 	}
-	return s.Graph().Converge(s.Targets(), selection.ConvergeOptions{WithoutProducers: s.WithoutDependencies, Independent: s.independent})
+	producers := selection.NeededProducers
+	switch {
+	case s.WithoutDependencies:
+		producers = selection.NoProducers
+	case s.initial == nil:
+		producers = selection.AllProducers
+	}
+	return s.Graph().Converge(s.Targets(), producers)
 }
 
 // Graph returns the graph of all known Units, with the edges of both their desired and their authored documents.
 func (s Set) Graph() *selection.Graph {
-	return selection.New(knownUnits{s}, selection.GroupingOf(s.State))
+	return selection.New(knownUnits{s}, s.State.ServiceUnits)
 }
 
 type knownUnits struct{ Set }
@@ -130,7 +135,7 @@ func (k knownUnits) Names() []string { return k.Known() }
 
 func (k knownUnits) Lookup(name string) (selection.Unit, bool) {
 	u := selection.Desired(k.State, name).Merge(k.Documents.Edges[name])
-	u.Missing = k.independent && neverDeployed(k.initial, name)
+	u.Missing = k.initial != nil && neverDeployed(k.initial, name)
 	return u, k.has(name)
 }
 

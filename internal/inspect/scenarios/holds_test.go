@@ -44,10 +44,7 @@ var predictionSteps = map[string]enginetest.Step{
 	"next": enginetest.Macro("status -e $1; follow"),
 }
 
-const (
-	promote     = "promote -e prod --converge --yes"
-	independent = "set prod spec.policy.services independent; push; "
-)
+const promote = "promote -e prod --converge --yes"
 
 func TestNextPromotionUnderHold(t *testing.T) {
 	const releases = "release app v2; release shop v2; deploy dev; "
@@ -63,18 +60,13 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Then:   "omits would bring; predicts | app shop/api shop/web; unchanged " + promote,
 			Allows: "next prod; predicts app shop/api shop/web |; next prod; live prod/app v2; live prod/shop/web v2 input=v2",
 		}, {
-			Name:     "a hold on one service stops the whole promotion, and a selection releases the other",
-			Given:    releases + "hold -e prod --unit app --reason audit",
-			Succeeds: "predicts | app shop/api shop/web",
-			Then:     "unchanged " + promote + "; next prod; live prod/app v1; live prod/shop/web v2 input=v2",
-		}, {
-			Name:     "an independent service is released around it",
-			Given:    independent + releases + "hold -e prod --stack shop --reason audit",
+			Name:     "another service is released around it",
+			Given:    releases + "hold -e prod --stack shop --reason audit",
 			Succeeds: "predicts app | shop/api shop/web",
 			Then:     "next prod; live prod/app v2; live prod/shop/api v1; next prod; next prod; live prod/shop/api v2",
 		}, {
 			Name:     "a service that needs the held one waits with it",
-			Given:    independent + "unit dev/db; unit prod/db; deploy dev; " + promote + "; hold -e prod --unit db --reason audit; " + readsNewOutput,
+			Given:    "unit dev/db; unit prod/db; deploy dev; " + promote + "; hold -e prod --unit db --reason audit; " + readsNewOutput,
 			Succeeds: "predicts app | db shop/api",
 			Then:     "next prod; live prod/app v2; live prod/shop/api v1; next prod; next prod; live prod/shop/api v1 size=2",
 		}, {
@@ -89,7 +81,7 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Then:     "next prod; live prod/app v2",
 		}, {
 			Name:     "a fix waits for the end of a rollback's hold",
-			Given:    independent + releases + promote + "; rollback -e prod --unit app --to previous --reason errors --converge --yes; release app v3; deploy dev",
+			Given:    releases + promote + "; rollback -e prod --unit app --to previous --reason errors --converge --yes; release app v3; deploy dev",
 			Succeeds: "predicts | app",
 			Then:     promote + "; live prod/app v1; next prod; next prod; live prod/app v3",
 		}, {
@@ -101,7 +93,7 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Then:     "next prod; live prod/shop/api v2; live prod/app v1 input=v1 size=1",
 		}, {
 			Name:     "a new Stack is kept out",
-			Given:    independent + "hold -e prod --reason freeze; stack dev/blog; stack prod/blog; deploy dev",
+			Given:    "hold -e prod --reason freeze; stack dev/blog; stack prod/blog; deploy dev",
 			Succeeds: "predicts | blog",
 			Then:     promote + "; live prod/blog/api none; next prod; next prod; live prod/blog/api v1",
 		}},
@@ -143,7 +135,7 @@ func TestAdviceAfterALift(t *testing.T) {
 			Then:     "omits NEXT; ! " + promote,
 		}, {
 			Name:     "not if it would bring back a rolled-back release",
-			Given:    independent + "release app v2; deploy dev; " + promote + "; rollback -e prod --unit app --to previous --reason errors --converge --yes",
+			Given:    "release app v2; deploy dev; " + promote + "; rollback -e prod --unit app --to previous --reason errors --converge --yes",
 			Succeeds: "lift-hold -e prod",
 			Says:     "the next promotion from dev changes nothing in prod",
 			Then:     "omits NEXT; " + promote + "; live prod/app v1",
@@ -190,11 +182,6 @@ func TestAdviceAfterARollback(t *testing.T) {
 		}, {
 			Name:     "so does status",
 			Given:    rollback,
-			Succeeds: "next dev",
-			Then:     restored,
-		}, {
-			Name:     "also between independent services",
-			Given:    "set dev spec.policy.services independent; push; " + rollback,
 			Succeeds: "next dev",
 			Then:     restored,
 		}, {

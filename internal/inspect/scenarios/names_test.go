@@ -20,7 +20,7 @@ func TestChangeNamesItsTarget(t *testing.T) {
 				w.T.Fatalf("exit code %d:\n%s", exit, w.Output())
 			}
 		}},
-		Given: `unit dev/app; unit prod/app; stack dev/shop; stack prod/shop; set prod spec.policy {promote: proven, services: named}; push
+		Given: `unit dev/app; unit prod/app; stack dev/shop; stack prod/shop; set prod spec.policy {promote: proven}; push
 			release app v2; release shop v2; commit Older
 			write modules/app/timeout 30; write modules/shop/timeout 30; commit Tune; deploy dev; ` + promote,
 		Rows: []enginetest.Row{{

@@ -16,7 +16,7 @@ const (
 	failedApp = "release app v2; break dev/app; land; says 1 failed: `app`; "
 	gated     = "set dev spec.changeGate pullRequest; push; "
 	// heldWeb leaves a pushed change that a hold stops.
-	heldWeb = "set dev spec.policy.services independent; deploy dev; hold -e dev --unit web --reason audit; release web v2; push; "
+	heldWeb = "deploy dev; hold -e dev --unit web --reason audit; release web v2; push; "
 )
 
 // stories have the steps of enginetest, and these:
@@ -56,15 +56,15 @@ var stories = map[string]string{
 	"a rollback": "mark good desired/dev; " + failedApp + "mend dev/app; rollback -e dev --unit app --to ${good} --reason broken --yes" +
 		"; form; live dev/app v1 input=v1; says 1 Rolled back in `dev`; lift-hold -e dev; form; says 1 succeeded",
 
-	"a rollback behind a newer change": "set dev spec.policy.services independent; deploy dev; mark good desired/dev; var dev/web size 2; land" +
+	"a rollback behind a newer change": "deploy dev; mark good desired/dev; var dev/web size 2; land" +
 		"; release app v2; land; rollback -e dev --unit web --to ${good} --reason slow --yes; form; says 1 Rolled back; says 2 succeeded" +
 		"; lift-hold -e dev; break dev/web; form; says 1 failed: `web`; mend dev/web; form; says 1 succeeded; live dev/web v1 size=2",
-	"a partial run beside a change that returns": "set dev spec.policy.services independent; deploy dev; mark good desired/dev; var dev/db size 2; land" +
+	"a partial run beside a change that returns": "deploy dev; mark good desired/dev; var dev/db size 2; land" +
 		"; rollback -e dev --unit db --to ${good} --reason slow --yes; form; lift-hold -e dev; form; says 1 succeeded" +
 		"; release app v2; release web v2; land units=app; live dev/web v1; says 2 is incomplete",
 
 	"a cancelled job": "release app v2; propose; accept; release web v2; push; form units=web; says 1 Plan for; form; says 1 succeeded",
-	"a held change": "set dev spec.policy.services independent; deploy dev; hold -e dev --unit web --reason audit; release web v2; land" +
+	"a held change": "deploy dev; hold -e dev --unit web --reason audit; release web v2; land" +
 		"; says 1 left out `web`; release app v2; land; says 2 succeeded; lift-hold -e dev; form; says 1 succeeded; live dev/web v2",
 	"an unplanned change beside a held one": heldWeb + "release app v2; propose unplanned; accept; job; says 1 succeeded; hides 1 left out" +
 		"; lift-hold -e dev; form; live dev/web v2; hides 1 | `web`",

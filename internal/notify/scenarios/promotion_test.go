@@ -75,7 +75,7 @@ func TestPullRequestSaysWhereItsChangeRuns(t *testing.T) {
 	hosttest.Long(t)
 	t.Setenv("PATH", "")
 	start := enginetest.New(t)
-	start.Do(`unit dev/app; unit dev/web; unit prod/app; unit prod/web; set prod spec.policy {promote: proven, services: independent}
+	start.Do(`unit dev/app; unit dev/web; unit prod/app; unit prod/web; set prod spec.policy {promote: proven}
 		deploy dev; promote -e prod --converge --yes; mark first desired/prod`)
 	for name, story := range promotionStories {
 		t.Run(name, func(t *testing.T) {

@@ -23,8 +23,8 @@ func TestTrial(t *testing.T) {
 	start.Do(`write .github/CODEOWNERS *; unit dev/db; unit dev/app db; stack dev/shop; unit prod/db
 		set dev/db spec.existing true; set dev/app spec.existing true; set prod/db spec.existing true
 		set template spec.unitTemplates.api.spec.existing true; var dev/db disk 1
-		set dev spec.policy {reviewedPlan: deletions, destroy: data, adoption: review, services: named}
-		set prod spec.policy {reviewedPlan: deletions, promote: proven, destroy: approve, services: named}; push
+		set dev spec.policy {reviewedPlan: deletions, destroy: data, adoption: review}
+		set prod spec.policy {reviewedPlan: deletions, promote: proven, destroy: approve}; push
 		drift dev/db v1 disk=1; drift dev/app v1 input=v1; drift dev/shop/api v1; drift dev/shop/web v1 input=v1; drift prod/db v1`)
 	for name, story := range map[string]string{
 		"an edit":                edit + trial + "says 1 1 Unit changes; shows 1 its files or settings changed; omits " + differs,

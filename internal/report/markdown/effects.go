@@ -48,9 +48,6 @@ func ServiceRollbacks(rollbacks []report.ServiceRollback, othersWait bool, o Opt
 			form += line + "\n\nWith the environment's credentials, you can also run:"
 		}
 		s.parts = append(s.parts, part{"\n##### " + codeSpan(r.Service) + "\n\n" + form + "\n\n" + CodeBlock(rollback.Command()), rankFailed})
-		if r.Separation != "" {
-			s.parts = append(s.parts, part{"\n" + folded("How to spare the Units that have not failed", inline(wording.Capitalize(r.Separation))+"\n"), rankFailed})
-		}
 	}
 	return newTopic(phrase.Waiting, stagesStopped, page{head: head, sections: []section{s}}, nextStageLimit)
 }

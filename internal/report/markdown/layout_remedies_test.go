@@ -22,7 +22,6 @@ func TestRemedies(t *testing.T) {
 	lease := reason.Lease{Environment: "prod", Unit: "db", UID: "d1-1", Token: "t", Owner: "9001"}
 	abandoned := report.UnitResult{Unit: "db", Outcome: report.Abandoned,
 		Reason: reason.LeasedByEndedWorkflow.Of(lease).And(reason.RecoverWorkflow.Of(lease))}
-	const alone = "run `gitopsctr converge --environment prod --unit b --with-dependencies=false`"
 	for _, tt := range []struct {
 		name          string
 		run           report.Run
@@ -35,8 +34,6 @@ func TestRemedies(t *testing.T) {
 		{"the form cannot name a service to converge",
 			leftOut(&remedy.Remedy{Operation: remedy.Converge, Environment: "prod", Services: []string{"b"}, Covered: []string{"b/api", "b/web"}}),
 			"the operation `converge` and `unit` set to `b/api,b/web`", "run `gitopsctr converge --environment prod --service b`"},
-		{"the form lacks a flag", leftOut(&remedy.Remedy{Operation: remedy.Converge, Environment: "prod", Units: []string{"b"}, WithoutProducers: true}),
-			alone, alone},
 		{"a state lock", failed(remedy.Remedy{Operation: remedy.UnlockState, Environment: "prod", Name: "db", ID: "7c1f"}),
 			"run the workflow for `prod` with the operation `unlock-state`, `unit` set to `db` and `id` set to `7c1f`.",
 			"start the Action with `operation` set to `unlock-state`, `units` set to `db` and `id` set to `7c1f`, or run `gitopsctr exec"},

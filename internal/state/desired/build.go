@@ -39,9 +39,6 @@ type Input struct {
 	LeftOut LeftOut
 	// Followed are the Units that a rollback restored without their consumers in other services; see vanishedLookup.
 	Followed []string
-	// KeepsVanished lets a consumer keep the last value of an output that another service lacks, even if that service is not Followed.
-	// Lifting the hold of a rollback does not bring the output back.
-	KeepsVanished bool
 	// Frozen are the Units whose declarations are ignored: they keep their current document, and do not wait.
 	Frozen []string
 	// Follows lists, for some frozen Units, the recorded references that still get new values.

@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// LeftOut holds the services whose documents a request does not apply (docs/spec/holds.md, "Independent services"). They are neither
+// LeftOut holds the services whose documents a request does not apply (docs/spec/holds.md, "Services that are left out"). They are neither
 // changed nor deleted. The zero value is empty.
 type LeftOut struct{ stacks, direct map[string]bool }
 

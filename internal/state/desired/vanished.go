@@ -35,8 +35,7 @@ func (l vanishedLookup) withKept(producer, artifact string, evidence expression.
 	r := l.resolver
 	separate := r.State.ServiceUnits.Separates(l.consumer.name, producer)
 	restored := separate && slices.Contains(r.Followed, producer)
-	independent := separate && r.KeepsVanished
-	tolerated := restored || independent || l.consumer.doc.Published
+	tolerated := separate || l.consumer.doc.Published
 	if !tolerated || resource.IsExternal(producer) || evidence.Imported != nil {
 		return evidence, err
 	}

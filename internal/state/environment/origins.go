@@ -19,7 +19,7 @@ func (v *View) Promotions() origin.Records { return origin.RecordsAt(v.Desired) 
 func (r *Repository) newOrigins(rules Rules) *origin.Reader {
 	s := rules.own
 	byPromotion := s.Configuration != nil && s.Configuration.Policy.ChangesBy == resource.ChangesByPromotion
-	return &origin.Reader{History: history{r}, ByPromotion: byPromotion, Independent: rules.policy.Independent()}
+	return &origin.Reader{History: history{r}, ByPromotion: byPromotion}
 }
 
 // history implements origin.History.

@@ -74,7 +74,6 @@ func (r *Repository) combinedPolicy(ctx context.Context, s *Scope, declared []de
 		policy.Branch = d.branch
 		policy.BranchHead = d.head.Revision()
 		policy.tree = authored.Follow(d.head).Of(r.Work.Home())
-		policy.Services = theirs.Services
 		policy.ServiceUnits = theirs.ServiceUnits
 		policy.Execution = theirs.Execution
 		policy.Loosened = theirs.LoosenedBy(own)

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -31,7 +30,6 @@ func (r *Repository) ReadReplay(ctx context.Context, rules Rules, replay Replay)
 	}
 	v.Replayed = replay.Candidate
 	v.ReplayedLeftOut = record.LeftOut
-	v.origins.Independent = replay.Candidate.BlobID(resource.ServicesPath) != ""
 	v = v.WithServiceUnits(record.ServiceUnits)
 	if !replay.WithoutHolds {
 		if v, err = v.WithCurrentHolds(ctx); err != nil {

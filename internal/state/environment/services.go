@@ -12,31 +12,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// Independent reports whether the rules of policy.services: independent apply to operations on the view.
-func (v *View) Independent() bool { return v.origins.Independent }
-
-// NamesServices reports whether the rules of policy.services: named apply to operations on the view.
-func (v *View) NamesServices() bool { return v.named }
-
-// WithNamedServices returns the view with or without the rules of services: named, whatever its policy says.
-func (v *View) WithNamedServices(named bool) *View {
-	next := *v
-	next.named = named
-	return next.WithServiceUnits(v.services)
-}
-
-// declaredServices returns the ServiceUnits with both names of each Unit that has movedFrom, or nil unless services are independent.
+// declaredServices returns the ServiceUnits with both names of each Unit that has movedFrom.
 func (p *Policy) declaredServices() resource.ServiceUnits {
-	if !p.Independent() {
-		return nil
-	}
 	return p.ServiceUnits.Following(p.renames)
 }
 
 // authoredRenames returns Policy.renames, from the run's own documents and those beside the policy. The policy may use a new name long
 // before the environment gets it, and a rollback reads no other documents.
 func (r *Repository) authoredRenames(s *Scope, policy *Policy) map[string]string {
-	if len(policy.declaredServices()) == 0 {
+	if len(policy.ServiceUnits) == 0 {
 		return nil
 	}
 	trees := []*authored.Tree{cmp.Or(s.Tree, r.Work)}
@@ -65,7 +49,6 @@ func (v *View) WithServiceUnits(services resource.ServiceUnits) *View {
 
 // declareServices puts the services into a new State.
 func (v *View) declareServices() {
-	v.State.NamedServices = v.named
 	v.State.ServiceUnits = nil
 	if len(v.services) > 0 {
 		v.State.ServiceUnits = v.services.Following(references.RenamesIn(v.State))
@@ -94,13 +77,16 @@ func servicesRecordOf(candidate *gitstate.Snapshot) (*resource.ServicesRecord, e
 }
 
 // RecordServices returns the edits of a candidate together with the record that ReadReplay reads. The record alone is never a change.
+// An empty one is not written, unless the candidate that is replayed has it.
 func (v *View) RecordServices(edits []gitstate.Edit, leftOut []string) ([]gitstate.Edit, error) {
 	edits = slices.DeleteFunc(slices.Clone(edits), func(e gitstate.Edit) bool { return e.Path == resource.ServicesPath })
 	if len(edits) == 0 {
 		return nil, nil
 	}
 	current := v.Desired.BlobID(resource.ServicesPath)
-	if !v.Independent() || !v.Gated() {
+	hasContent := len(leftOut)+len(v.services) > 0
+	isReplayed := v.Replayed != nil && v.Replayed.BlobID(resource.ServicesPath) != ""
+	if !v.Gated() || (!hasContent && !isReplayed) {
 		if current != "" {
 			edits = append(edits, gitstate.Edit{Path: resource.ServicesPath, Delete: true})
 		}

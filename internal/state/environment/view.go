@@ -40,8 +40,6 @@ type View struct {
 	others          *others
 	// services are the declared services; see ServiceUnits.
 	services resource.ServiceUnits
-	// named is the result of NamesServices.
-	named bool
 	// noImpliedHold is set once the history is known to imply no hold, so that a refresh need not search it again.
 	noImpliedHold bool
 	// producersPinned is set for a Replay, which fixes the producers in other environments.
@@ -174,7 +172,7 @@ func (r *Repository) ReadAt(s *Scope, desired, observedHead *gitstate.Snapshot) 
 func (r *Repository) ReadUnder(rules Rules, desired, observedHead *gitstate.Snapshot) (*View, error) {
 	v := &View{Scope: rules.own, Rules: rules, Desired: orEmpty(desired), Observed: orEmpty(observedHead), Cache: observed.NewCache(),
 		repository: r, origins: r.newOrigins(rules), freshness: r.newChecker(), others: &others{},
-		services: rules.policy.declaredServices(), named: rules.policy.NamesServices()}
+		services: rules.policy.declaredServices()}
 	return v, v.load()
 }
 

@@ -25,7 +25,6 @@ func Next(before *State, desired, observed Plane) (*State, error) {
 		return nil, err
 	}
 	s.ServiceUnits = before.ServiceUnits
-	s.NamedServices = before.NamedServices
 	s.external = before.external
 	return s, nil
 }

@@ -63,8 +63,6 @@ type State struct {
 	// ServiceUnits are the declared services by which the Units are grouped. They come from the policy, so Load leaves them unset.
 	// Next keeps them.
 	ServiceUnits resource.ServiceUnits
-	// NamedServices is set under policy.services: named, and is kept in the same way.
-	NamedServices bool
 	// Blocks are the "transition blocks": the reasons of the waiting Units, by qualified name, as the desired branch stores them.
 	Blocks resource.TransitionBlocks
 	Roots  *Roots

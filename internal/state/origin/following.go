@@ -13,17 +13,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// Under policy.services: independent, a rollback restores one service. The consumers in other services follow it: they keep their
+// A rollback restores one service. The consumers in other services follow it: they keep their
 // releases, and take the outputs that the service has afterwards (docs/spec/holds.md, "Values").
 
-// crossesServices reports whether a consumer and its producer are in different independent services of the environment.
+// crossesServices reports whether a consumer and its producer are in different services of the environment.
 func (s Set) crossesServices(consumer, producer string) bool {
-	return s.reader.Independent && !resource.IsExternal(producer) && s.state.ServiceUnits.Separates(consumer, producer)
+	return !resource.IsExternal(producer) && s.state.ServiceUnits.Separates(consumer, producer)
 }
 
 // Followed returns the restored Units that other services follow, sorted.
 func (s Set) Followed() []string {
-	if !s.reader.Independent || len(s.holds) == 0 {
+	if len(s.holds) == 0 {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(s.state.Names()), func(unit string) bool { return !s.Hold(unit).Restored() })
@@ -45,7 +45,7 @@ func (s Set) vanished(consumer string, ref *expression.Reference) bool {
 // follows reports whether a Unit's next run differs from its last complete one only in inputs that rollbacks have changed.
 func (s Set) follows(ctx context.Context, unit string) bool {
 	u := s.state.Unit(unit)
-	if !s.reader.Independent || len(s.holds) == 0 || u == nil {
+	if len(s.holds) == 0 || u == nil {
 		return false
 	}
 	receipt, _ := s.state.Receipt(unit) // the Unit's status reports both errors

@@ -33,11 +33,11 @@ func (h Hold) Target() string {
 // lastRollback returns the newest rollback of a restored Unit.
 func (h Hold) lastRollback() holds.Hold { return h.Rollbacks[len(h.Rollbacks)-1] }
 
-// Bypasses reports whether a restored Unit deploys without waiting for a producer. Between independent services, a rollback waits only
+// Bypasses reports whether a restored Unit deploys without waiting for a producer. A rollback waits only
 // for the Units that it restored itself. Its documents already have the values of the others.
 func (s Set) Bypasses(consumer, producer string) bool {
 	h := s.Hold(consumer)
-	return s.reader.Independent && h.Restored() && !h.lastRollback().Restores(producer)
+	return h.Restored() && !h.lastRollback().Restores(producer)
 }
 
 // Hold returns the effect of the holds on a Unit, which need not exist yet.
@@ -122,7 +122,7 @@ func (s Set) Predates(ctx context.Context, unit string) bool {
 
 // LeftInPlace reports whether the rollback of a producer left a consumer unchanged because the restored state did not have the
 // consumer. The producer may now lack the outputs that the consumer reads, so the consumer gets new values only when its
-// documents are applied. A consumer in another independent service follows the rollback instead.
+// documents are applied. A consumer in another service follows the rollback instead.
 func (s Set) LeftInPlace(ctx context.Context, consumer, producer string) bool {
 	h := s.Hold(producer)
 	if !h.Restored() || s.Hold(consumer).Restored() || s.crossesServices(consumer, producer) {

@@ -42,7 +42,7 @@ func (s Set) LinkOf(ctx context.Context, consumer *observed.Unit, ref *expressio
 }
 
 // Link returns the link between a consumer and a producer, for references of the kind FromReceipt or FromArtifact. Between
-// independent services, LinkOf can give another answer for a single reference.
+// services, LinkOf can give another answer for a single reference.
 func (s Set) Link(ctx context.Context, consumer *observed.Unit, producer string, kind expression.Kind) Link {
 	consumerHold := s.Hold(consumer.Name)
 	producerHold := s.Hold(producer)
@@ -84,10 +84,10 @@ func (s Set) takesSharedValue(ctx context.Context, u *observed.Unit, producer st
 	return s.rollbacksKept(ctx, u, s.Recorded(u).From(producer)) && s.rollbackDeployed(ctx, u)
 }
 
-// takesAddress is takesSharedValue under policy.services: independent. It decides for each value of a Receipt, from another service of
-// any environment. A manual hold still pins the value.
+// takesAddress is takesSharedValue for a single value of a Receipt, from another service of any
+// environment. A manual hold still pins the value.
 func (s Set) takesAddress(ctx context.Context, u *observed.Unit, ref *expression.Reference) bool {
-	otherService := s.crossesServices(u.Name, ref.Unit) || (s.reader.Independent && resource.IsExternal(ref.Unit))
+	otherService := s.crossesServices(u.Name, ref.Unit) || resource.IsExternal(ref.Unit)
 	if !otherService || ref.Kind != expression.FromReceipt || !s.heldTogether(s.Hold(u.Name).Manual, ref.Unit) {
 		return false
 	}
@@ -116,7 +116,7 @@ func (s Set) rollbacksKept(ctx context.Context, u *observed.Unit, fields referen
 	return true
 }
 
-// tookSharedValue reports whether a restored Unit has got a value since its rollback from another environment, or from an independent
+// tookSharedValue reports whether a restored Unit has got a value since its rollback from another environment, or from another
 // service that is not restored.
 func (s Set) tookSharedValue(ctx context.Context, u *observed.Unit) bool {
 	shared := u.ExternalProducers()

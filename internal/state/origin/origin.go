@@ -41,8 +41,6 @@ type Reader struct {
 	History History
 	// ByPromotion is set if the environment changes only by promotion.
 	ByPromotion bool
-	// Independent is set under policy.services: independent.
-	Independent bool
 
 	recorded   memo[references.Record]       // by the blobs of Unit and record
 	derived    memo[references.Record]       // by Unit blob and restored commit

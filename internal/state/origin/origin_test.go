@@ -137,10 +137,9 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-func TestIndependentServicesDifferByStack(t *testing.T) {
+func TestServicesDifferByStack(t *testing.T) {
 	t.Parallel()
 	set := origins(t, nil, state(t, "v1", "north"))
-	set.reader.Independent = true
 	for pair, want := range map[[2]string]bool{
 		{"app", "db"}: false, {"a/app", "a/db"}: false, {"a/app", "db"}: true, {"app", "a/db"}: true, {"a/app", "b/db"}: true,
 	} {
@@ -164,21 +163,18 @@ func TestRolledBackServiceTakesAnAddress(t *testing.T) {
 	}
 	later[references.Path("app")] = string(encoded)
 	for _, tt := range []struct {
-		name        string
-		independent bool
-		present     tree
-		holds       holds.List
-		want        Link
+		name    string
+		present tree
+		holds   holds.List
+		want    Link
 	}{
-		{"the rollback kept it", true, later, holds.List{rollback("2", "1", "app")}, Live},
-		{"services deploy together", false, later, holds.List{rollback("2", "1", "app")}, Pinned},
-		{"the rollback changed it", true, later, holds.List{rollback("3", "1", "app")}, Pinned},
-		{"the rollback is not deployed", true, history["1"], holds.List{rollback("2", "1", "app")}, Pinned},
-		{"it is also on hold", true, later, holds.List{rollback("2", "1", "app"), manual("app")}, Pinned},
+		{"the rollback kept it", later, holds.List{rollback("2", "1", "app")}, Live},
+		{"the rollback changed it", later, holds.List{rollback("3", "1", "app")}, Pinned},
+		{"the rollback is not deployed", history["1"], holds.List{rollback("2", "1", "app")}, Pinned},
+		{"it is also on hold", later, holds.List{rollback("2", "1", "app"), manual("app")}, Pinned},
 	} {
 		set := origins(t, history, tt.present, tt.holds...)
 		set.reader.ByPromotion = false
-		set.reader.Independent = tt.independent
 		if got := set.LinkOf(t.Context(), set.state.Unit("app"), record[0]); got != tt.want {
 			t.Errorf("%s: want %d, got %d", tt.name, tt.want, got)
 		}

@@ -3,20 +3,50 @@ package selection
 import (
 	"maps"
 	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// An application is an undeclared direct Unit with the producers of Artifacts that only it reads, and with its own tests. Under
-// policy.services: named, it is the service of those Units (docs/spec/policy.md, "Named services").
+// An application is an undeclared direct Unit with the producers of Artifacts that only it reads, and with its own tests. It is
+// the service of those Units (docs/spec/policy.md, "Applications").
 
 // applicationOf returns the application of an undeclared direct Unit.
 func (g *Graph) applicationOf(unit string) Service {
 	if g.applications[unit] == nil {
-		maps.Copy(g.applications, g.splitGroup(g.groupOf(unit).Units))
+		maps.Copy(g.applications, g.splitGroup(g.groupOf(unit)))
 	}
 	return *g.applications[unit]
 }
 
-// A partition has the application or the group of each Unit. The Units of one share the pointer.
+// groupOf returns an undeclared direct Unit and the others that are connected to it, sorted.
+func (g *Graph) groupOf(unit string) []string {
+	undeclared := func(a Addition) bool { return !g.declared.Assigned(a.Unit) }
+	connected := g.grow(where([]string{unit}, g.has), only(g.toProducers, undeclared), only(g.toConsumers, undeclared))
+	return union(connected.Units, []string{unit})
+}
+
+// DeclaringGroups returns the declared services, and one more for each group of connected applications. It returns false if there is no
+// such group.
+func (g *Graph) DeclaringGroups() (resource.ServiceUnits, bool) {
+	all := g.declared
+	for _, unit := range g.units.Names() {
+		if all.Assigned(unit) {
+			continue
+		}
+		group := g.groupOf(unit)
+		if len(g.Services(group)) == 1 {
+			continue
+		}
+		name := unit
+		for len(g.membersOf(name))+len(all[name]) > 0 {
+			name += "-group"
+		}
+		all = all.With(name, group...)
+	}
+	return all, len(all) > len(g.declared)
+}
+
+// A partition has the application of each Unit. The Units of one share the pointer.
 type partition map[string]*Service
 
 // splitGroup returns the applications of a group. Each Unit starts as one, and an application then joins the one that owns it, until

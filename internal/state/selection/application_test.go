@@ -46,7 +46,7 @@ func TestApplications(t *testing.T) {
 		{name: "a Command with a consumer", more: Map{"seed": tests("db"), "web": reads("seed")}, want: "api[api image]"},
 		{name: "another kind that reruns", more: Map{"web": {Producers: names("db"), Tested: names("db")}}, want: "api[api image]"},
 	} {
-		g := New(applicationUnits(c.more), Grouping{Declared: c.declared, Named: true})
+		g := New(applicationUnits(c.more), c.declared)
 		var got []string
 		for _, application := range g.AllServices() {
 			if len(application.Units) > 1 {
@@ -91,14 +91,14 @@ func TestEachUnitIsInOneApplication(t *testing.T) {
 		}
 		// A Graph remembers its answers, so each name asks a new one.
 		selects := func(name string) Service {
-			return New(units, Grouping{Declared: declared, Named: true}).ServiceOf(name)
+			return New(units, declared).ServiceOf(name)
 		}
-		g := New(units, Grouping{Declared: declared})
+		g := New(units, declared)
 		for name, u := range units {
 			own := selects(name)
 			isOutside := func(unit string) bool { return !slices.Contains(own.Units, unit) }
-			if isOutside(name) || len(without(own.Units, g.ServiceOf(name).Units)) > 0 {
-				fail("%s selects %v, and its group has %v", name, own.Units, g.ServiceOf(name).Units)
+			if isOutside(name) || (!declared.Assigned(name) && len(without(own.Units, g.groupOf(name))) > 0) {
+				fail("%s selects %v, and its group has %v", name, own.Units, g.groupOf(name))
 			}
 			for _, member := range own.Units {
 				if other := selects(member); !slices.Equal(other.Units, own.Units) {
@@ -126,11 +126,11 @@ func TestEachUnitIsInOneApplication(t *testing.T) {
 
 // reversedApplications returns the application of each undeclared Unit as it is if the Units of its group are visited in reverse.
 func reversedApplications(units Map, declared resource.ServiceUnits) map[string][]string {
-	g := New(units, Grouping{Declared: declared})
+	g := New(units, declared)
 	members := map[string][]string{}
 	for name := range units {
 		if !declared.Assigned(name) {
-			group := slices.Clone(g.ServiceOf(name).Units)
+			group := g.groupOf(name)
 			slices.Reverse(group)
 			members[name] = g.splitGroup(group)[name].Units
 		}

@@ -10,8 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// An Exclusion is a service whose documents a request does not apply, under policy.services: independent. The service keeps its release
-// and its settings.
+// An Exclusion is a service whose documents a request does not apply. The service keeps its release and its settings.
 type Exclusion struct {
 	Service
 	Obstacle
@@ -25,8 +24,6 @@ type Obstacle struct {
 	Remedy  *remedy.Remedy
 	// Brief, if set, replaces the Reason in the brief output of a terminal.
 	Brief string
-	// Separation says how to release the Units that only share a producer with the cause, or is "".
-	Separation string
 	// Behind is set for the cause GoesWith. It has the Units of the service whose own obstacle began the wait.
 	Behind []string
 	// Unlisted is set for a service that has no change and is not the cause. It is left out only so that it needs no proof.
@@ -140,7 +137,7 @@ func (e Exclusions) Listed() Exclusions {
 func (e Exclusions) Report() (services []report.LeftOut) {
 	for _, service := range e.Listed() {
 		services = append(services, report.LeftOut{Service: service.Name, Units: service.Units, Reason: service.Reason(), Remedy: service.Remedy,
-			Because: service.Because, Separation: service.Separation, OnHold: service.Cause == Held || service.Cause == HeldUpstream})
+			Because: service.Because, OnHold: service.Cause == Held || service.Cause == HeldUpstream})
 	}
 	return services
 }

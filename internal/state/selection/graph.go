@@ -10,13 +10,11 @@ import (
 // A Graph has the Units of one environment and their dependencies. It looks Units up on demand, so following producers costs no more
 // than the Units that are reached. It is not safe for concurrent use.
 type Graph struct {
-	units     Units
-	declared  resource.ServiceUnits
-	named     bool
-	consumers map[string][]string // nil until first used
-	members   map[string][]string // by Stack; nil until first used
-	// groups and applications are filled on demand.
-	groups, applications partition
+	units        Units
+	declared     resource.ServiceUnits
+	consumers    map[string][]string // nil until first used
+	members      map[string][]string // by Stack; nil until first used
+	applications partition           // filled on demand
 }
 
 // Units supplies the nodes of a Graph.
@@ -52,17 +50,9 @@ func (m Map) Lookup(name string) (Unit, bool) {
 	return u, ok
 }
 
-// A Grouping has the policy that divides direct Units into services. In the zero value, all connected Units are one service.
-type Grouping struct {
-	// Declared is policy.serviceUnits.
-	Declared resource.ServiceUnits
-	// Named is policy.services: named.
-	Named bool
-}
-
-// New returns the Graph of some Units.
-func New(units Units, grouping Grouping) *Graph {
-	return &Graph{units: units, declared: grouping.Declared, named: grouping.Named, groups: partition{}, applications: partition{}}
+// New returns the Graph of some Units, with the services that policy.serviceUnits declares.
+func New(units Units, declared resource.ServiceUnits) *Graph {
+	return &Graph{units: units, declared: declared, applications: partition{}}
 }
 
 func (g *Graph) has(name string) bool {
@@ -118,4 +108,10 @@ func union(lists ...[]string) []string {
 // where returns the names that meet a condition, sorted. It never returns nil.
 func where(names []string, condition func(name string) bool) []string {
 	return slices.DeleteFunc(union(names), func(name string) bool { return !condition(name) })
+}
+
+// without returns the names that are not among others, sorted.
+func without(names, others []string) []string {
+	excluded := setOf(others)
+	return where(names, func(name string) bool { return !excluded[name] })
 }

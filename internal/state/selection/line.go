@@ -2,11 +2,9 @@ package selection
 
 import "slices"
 
-// Under policy.services: named, an edge between undeclared direct Units may join two services, such as a migration and its application.
+// An edge between undeclared direct Units may join two services, such as a migration and its application.
 // Nobody has said that they can be released apart, and the consumer may read the producer through remote state. So selections and evidence
 // follow such edges, but in one direction: they never reach a sibling, which only shares a producer or a consumer.
-//
-// Under the other values, those Units are one service. The methods of this file then find nothing beyond it.
 
 // Bound reports whether a selection follows the edge between two Units: both are in one Stack or declared service, or both are undeclared.
 func (g *Graph) Bound(a, b string) bool {

@@ -13,7 +13,7 @@ import (
 // NamedServices returns the Stacks and the declared services of a state, for the commands that reports print. Their members are the
 // desired and the waiting Units, and those in added, which documents are about to add.
 //
-// It leaves out the groups of undeclared Units. One more reference can make such a name select other Units.
+// It leaves out the applications of undeclared Units. One more reference can make such a name select other Units.
 func NamedServices(state *observed.State, added ...string) report.Services {
 	return namedServices(union(state.Names(), state.Blocks.Units(), added), state.ServiceUnits)
 }

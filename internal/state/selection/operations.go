@@ -6,19 +6,27 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// ConvergeOptions are the options of Graph.Converge. Here and in the other options, Independent is policy.services: independent.
-type ConvergeOptions struct {
-	WithoutProducers bool
-	Independent      bool
-}
+// Producers says which producers a converge adds to the named Units.
+type Producers int
 
-// Converge selects the Units of a converge or a plan: the named ones and their producers.
-func (g *Graph) Converge(named []string, o ConvergeOptions) Result {
+// The choices of producers.
+const (
+	NeededProducers Producers = iota // the Bound and the missing ones, and those of Artifacts
+	AllProducers                     // also those of other services
+	NoProducers
+)
+
+// Converge selects the Units of a converge or a plan: the named ones and some of their producers.
+func (g *Graph) Converge(named []string, producers Producers) Result {
 	named = where(named, g.has)
-	if o.WithoutProducers {
+	switch producers {
+	case NoProducers:
 		return g.grow(named)
+	case AllProducers:
+		return g.grow(named, g.toProducers)
+	default:
+		return g.grow(named, g.neededProducers())
 	}
-	return g.grow(named, g.neededProducers(o.Independent))
 }
 
 // A PromotionKind says what a promotion brings.
@@ -33,8 +41,7 @@ const (
 
 // PromotionOptions are the options of Graph.Promotion.
 type PromotionOptions struct {
-	Kind        PromotionKind
-	Independent bool
+	Kind PromotionKind
 	// Regrouped reports whether a Stack gains or loses Units. Such a Stack is released only as a whole. It may be nil.
 	Regrouped func(stack string) bool
 	// RenamedReaders has the present consumers of each Unit that the promotion renames, by the Unit's new name.
@@ -60,27 +67,26 @@ func (g *Graph) Promotion(named []string, o PromotionOptions) Result {
 	case Setting:
 		return g.grow(named, only(g.toProducers, g.isMissing), readers, members)
 	default:
-		released := g.grow(named, g.neededProducers(o.Independent), readers, members)
-		return g.addTests(released, func(a Addition) bool { return !regrouped(a.Unit) && (!o.Independent || g.isBound(a)) })
+		released := g.grow(named, g.neededProducers(), readers, members)
+		return g.addTests(released, func(a Addition) bool { return !regrouped(a.Unit) && g.isBound(a) })
 	}
 }
 
 // RollbackOptions are the options of Graph.Rollback.
 type RollbackOptions struct {
-	Independent bool
 	// Restorable reports whether a Unit that was not named can be restored. The selection does not grow through one that cannot.
 	Restorable func(unit string) (bool, error)
 	// Companions returns the Units that share a Stack's documents. It is set only to replay the candidate of an older release.
 	Companions func(stack string) []string
 }
 
-// Rollback selects the Units to restore: the named ones and their consumers. A named Unit need not be in the Graph, because a rollback
+// Rollback selects the Units to restore: the named ones and their Bound consumers. A named Unit need not be in the Graph, because a rollback
 // can bring it back.
 func (g *Graph) Rollback(named []string, o RollbackOptions) (Result, error) {
 	var err error
 	restorable := setOf(named)
 	allowed := func(a Addition) bool {
-		if err != nil || (o.Independent && !g.isBound(a)) {
+		if err != nil || !g.isBound(a) {
 			return false
 		}
 		if _, asked := restorable[a.Unit]; !asked {
@@ -100,7 +106,7 @@ func (g *Graph) Rollback(named []string, o RollbackOptions) (Result, error) {
 }
 
 // WithOwnArtifacts adds to a selection the producers of its Artifacts that have no consumer outside it, such as the image of a chart. A
-// rollback or hotfix of an independent service includes them. accept is called once for each, and can leave it out.
+// rollback or hotfix includes them. accept is called once for each, and can leave it out.
 func (g *Graph) WithOwnArtifacts(r Result, accept func(producer string) (bool, error)) (Result, error) {
 	r = Result{Units: union(r.Units), Added: slices.Clone(r.Added)}
 	selected := setOf(r.Units)
@@ -131,26 +137,18 @@ func (g *Graph) WithOwnArtifacts(r Result, accept func(producer string) (bool, e
 // A given Unit need not be in the Graph, because it may still wait for its first document.
 func (g *Graph) Deployment(changed []string) []string { return g.grow(changed, g.toConsumers).Units }
 
-// Lift returns the Units of a selection that --lift-hold frees. Under independent, an added Unit keeps its holds unless it is in the Line
-// of the named ones.
-func (g *Graph) Lift(named, selected []string, independent bool) []string {
+// Lift returns the Units of a selection that --lift-hold frees. An added Unit keeps its holds unless it is in the Line of the named ones.
+func (g *Graph) Lift(named, selected []string) []string {
 	services := map[serviceID]bool{}
 	for _, unit := range g.Line(named) {
 		services[g.idOf(unit)] = true
 	}
-	return where(selected, func(unit string) bool { return !independent || services[g.idOf(unit)] })
-}
-
-// Unblocked returns those of the changed Units that can be deployed although a hold refuses others. It leaves out the refused Units and
-// their consumers, because selecting a Unit also selects its producers.
-func (g *Graph) Unblocked(changed, refused []string) []string {
-	blocked := setOf(g.grow(refused, g.toConsumers).Units)
-	return where(changed, func(unit string) bool { return !blocked[unit] })
+	return where(selected, func(unit string) bool { return services[g.idOf(unit)] })
 }
 
 // WithProducers returns some Units and their transitive producers in any service, sorted.
 func (g *Graph) WithProducers(units []string) []string {
-	return g.Converge(units, ConvergeOptions{}).Units
+	return g.Converge(units, AllProducers).Units
 }
 
 // WithTests returns some Units and those whose rerunAfter names one of them, sorted.

@@ -22,12 +22,12 @@ func shop() *Graph {
 		"web/app":   {Producers: names("api/app net")},
 		"jobs/app":  {Producers: names("api/image net queue"), Artifacts: names("api/image")},
 		"smoke":     {Producers: names("api/app web/app"), Tested: names("api/app web/app")},
-	}, Grouping{})
+	}, nil)
 }
 
 func TestOperations(t *testing.T) {
 	g := shop()
-	converge := func(named string, o ConvergeOptions) []string { return g.Converge(names(named), o).Units }
+	converge := func(named string, p Producers) []string { return g.Converge(names(named), p).Units }
 	promote := func(named string, o PromotionOptions) []string { return g.Promotion(names(named), o).Units }
 	rollBack := func(named, undeployed string, o RollbackOptions) []string {
 		o.Restorable = func(unit string) (bool, error) { return unit != undeployed, nil }
@@ -42,35 +42,31 @@ func TestOperations(t *testing.T) {
 		name, want string
 		got        []string
 	}{
-		{"converge adds all producers", "api/app api/image net vpc web/app", converge("web/app", ConvergeOptions{})},
-		{"converge without producers", "web/app", converge("web/app", ConvergeOptions{WithoutProducers: true})},
-		{"converge of a deleted Unit is empty and not nil", "", converge("gone", ConvergeOptions{})},
-		{"independent converge leaves other services", "web/app", converge("web/app", ConvergeOptions{Independent: true})},
-		{"independent converge grows within a service", "net vpc", converge("net", ConvergeOptions{Independent: true})},
-		{"independent converge adds missing producers and Artifacts", "api/image jobs/app queue", converge("jobs/app", ConvergeOptions{Independent: true})},
+		{"converge with all producers", "api/app api/image net vpc web/app", converge("web/app", AllProducers)},
+		{"converge without producers", "web/app", converge("web/app", NoProducers)},
+		{"converge of a deleted Unit is empty and not nil", "", converge("gone", AllProducers)},
+		{"converge leaves other services", "web/app", converge("web/app", NeededProducers)},
+		{"converge adds undeclared producers", "net vpc", converge("net", NeededProducers)},
+		{"converge adds missing producers and Artifacts", "api/image jobs/app queue", converge("jobs/app", NeededProducers)},
 
-		{"a release adds tests without their producers", "api/app api/check api/image net smoke vpc", promote("api/app", PromotionOptions{})},
-		{"an independent release adds its own tests", "api/app api/check api/image", promote("api/app", PromotionOptions{Independent: true})},
+		{"a release adds its own tests", "api/app api/check api/image", promote("api/app", PromotionOptions{})},
 		{"a setting adds missing producers", "jobs/app queue", promote("jobs/app", PromotionOptions{Kind: Setting})},
 		{"a hotfix adds nothing", "api/app jobs/app", promote("api/app jobs/app", PromotionOptions{Kind: Hotfix})},
 		{"a regrouped Stack is whole", "api/app api/check api/image", promote("api/app", PromotionOptions{Kind: Hotfix, Regrouped: isAPI})},
 		{"a rename adds readers", "net vpc", promote("vpc", PromotionOptions{Kind: Hotfix, RenamedReaders: map[string][]string{"vpc": {"net"}}})},
 
-		{"a rollback adds all consumers", "api/app api/check smoke web/app", rollBack("api/app", "", RollbackOptions{})},
 		{"a rollback stops at an undeployed consumer", "vpc", rollBack("vpc", "net", RollbackOptions{})},
 		{"a rollback keeps a Unit that returns", "api/old", rollBack("api/old", "", RollbackOptions{})},
-		{"an independent rollback stays in its Stack", "api/app api/check api/image", rollBack("api/image", "", RollbackOptions{Independent: true})},
-		{"an independent rollback stays in its group", "net vpc", rollBack("vpc", "", RollbackOptions{Independent: true})},
-		{"an old rollback adds companions", "jobs/app smoke web/app",
-			rollBack("jobs/app", "", RollbackOptions{Companions: func(string) []string { return names("web/app") }})},
+		{"a rollback stays in its Stack", "api/app api/check api/image", rollBack("api/image", "", RollbackOptions{})},
+		{"a rollback adds undeclared consumers", "net vpc", rollBack("vpc", "", RollbackOptions{})},
+		{"an old rollback adds companions", "api/app api/check api/image",
+			rollBack("api/check", "", RollbackOptions{Companions: func(string) []string { return names("api/image") }})},
 
 		{"a deployment adds consumers and keeps waiting Units", "new smoke web/app", g.Deployment(names("web/app new"))},
-		{"a lift frees the selection", "api/image jobs/app", g.Lift(names("jobs/app"), names("api/image jobs/app"), false)},
-		{"an independent lift frees the named services", "api/app api/image", g.Lift(names("api/app"), names("api/app api/image net"), true)},
-		{"a lift of nothing is not nil", "", g.Lift(nil, nil, false)},
-		{"a hold blocks consumers", "jobs/app", g.Unblocked(names("api/app jobs/app web/app"), names("api/app"))},
+		{"a lift frees the named services", "api/app api/image", g.Lift(names("api/app"), names("api/app api/image net"))},
+		{"a lift of nothing is not nil", "", g.Lift(nil, nil)},
 		{"tests", "smoke web/app", g.WithTests(names("web/app"))},
-		{"whole services", "api/app api/check api/image net vpc", g.WholeServices(names("vpc api/app"))},
+		{"whole services", "api/app api/check api/image vpc", g.WholeServices(names("vpc api/app"))},
 
 		{"--stack names members", "a/x", Named(names("a a/x b/x"), nil, names("a"))},
 		{"--unit names a Unit before a Stack", "a b/x", Named(names("a a/x b/x"), names("a b"), nil)},
@@ -86,7 +82,7 @@ func TestWithOwnArtifacts(t *testing.T) {
 		return Unit{Producers: names(producers + " net"), Artifacts: names(producers)}
 	}
 	g := New(Map{"net": {}, "base": {}, "image": reads("base"), "app": reads("base image shared:logo"),
-		"tools": {}, "cron": reads("tools"), "worker": reads("tools")}, Grouping{})
+		"tools": {}, "cron": reads("tools"), "worker": reads("tools")}, nil)
 	for _, c := range []struct{ name, named, refused, want string }{
 		{"adds producers transitively", "app", "", "app base image"},
 		{"stops at a refused producer", "app", "image", "app"},
@@ -103,7 +99,7 @@ func TestWithOwnArtifacts(t *testing.T) {
 
 func TestAdditionsHaveReasons(t *testing.T) {
 	var got []string
-	for _, a := range shop().Promotion(names("api/app"), PromotionOptions{Independent: true}).Added {
+	for _, a := range shop().Promotion(names("api/app"), PromotionOptions{}).Added {
 		got = append(got, a.Unit+": "+a.Why())
 	}
 	if diff := cmp.Diff([]string{"api/image: api/app depends on it", "api/check: it tests api/app"}, got); diff != "" {
@@ -111,9 +107,9 @@ func TestAdditionsHaveReasons(t *testing.T) {
 	}
 }
 
-func TestServicesAreStacksOrConnectedDirectUnits(t *testing.T) {
+func TestServicesAreStacksOrApplications(t *testing.T) {
 	want := []Service{{Name: "api", Units: names("api/app api/check api/image"), Stack: true}, {Name: "gone", Units: names("gone")},
-		{Name: "smoke", Units: names("smoke")}, {Name: "net", Units: names("net vpc")}}
+		{Name: "smoke", Units: names("smoke")}, {Name: "vpc", Units: names("vpc")}}
 	if diff := cmp.Diff(want, shop().Services(names("vpc smoke api/app api/new gone"))); diff != "" {
 		t.Error(diff)
 	}

@@ -6,10 +6,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Service is a Stack, an entry of policy.serviceUnits, or some of the other direct Units: an application under policy.services: named,
-// and otherwise a group that references and dependencies connect. An independent one is released, held and rolled back by itself.
+// A Service is a Stack, an entry of policy.serviceUnits, or an application of the other direct Units. It is released, held and rolled back
+// by itself.
 type Service struct {
-	// Name is the name of the Stack or the entry, or of the first Unit of the application or the group.
+	// Name is the name of the Stack or the entry, or of the first Unit of the application.
 	Name string
 	// Units are sorted. The caller must not modify them.
 	Units []string
@@ -25,23 +25,7 @@ func (g *Graph) ServiceOf(unit string) Service {
 	if name := g.declared.ServiceOf(unit); name != "" {
 		return Service{Name: name, Units: union(where(g.declared[name], g.has), []string{unit}), Declared: true}
 	}
-	if g.named {
-		return g.applicationOf(unit)
-	}
-	return g.groupOf(unit)
-}
-
-// groupOf returns the Units that are connected to an undeclared direct Unit.
-func (g *Graph) groupOf(unit string) Service {
-	if known := g.groups[unit]; known != nil {
-		return *known
-	}
-	units := union(g.grow(where([]string{unit}, g.has), g.groupNeighbours).Units, []string{unit})
-	service := &Service{Name: units[0], Units: units}
-	for _, member := range service.Units {
-		g.groups[member] = service
-	}
-	return *service
+	return g.applicationOf(unit)
 }
 
 // Service returns the service that a user means by a name: a Stack, or else a declared service, or else the service of the direct Unit
@@ -60,12 +44,6 @@ func (g *Graph) Service(name string) (Service, bool) {
 
 // AllServices returns the Services of all Units.
 func (g *Graph) AllServices() []Service { return g.Services(g.units.Names()) }
-
-// groupNeighbours is the step to the producers and consumers that are neither in a Stack nor declared.
-func (g *Graph) groupNeighbours(unit string) []Addition {
-	neighbours := slices.Concat(g.toProducers(unit), g.toConsumers(unit))
-	return slices.DeleteFunc(neighbours, func(a Addition) bool { return g.declared.Assigned(a.Unit) })
-}
 
 // SameService reports whether two Units belong to one service.
 func (g *Graph) SameService(a, b string) bool {
@@ -87,24 +65,10 @@ func (g *Graph) Services(units []string) (services []Service) {
 	return services
 }
 
-// ServiceNames returns the names under which a report lists the services of some Units, in the order of Services. A group has no name of
-// its own, and its first Unit may be another application. It is therefore listed by the given Units, apart from their images and tests.
+// ServiceNames returns the names of the Services of some Units.
 func (g *Graph) ServiceNames(units []string) (names []string) {
-	given := setOf(units)
 	for _, service := range g.Services(units) {
-		if service.Stack || service.Declared || g.named {
-			names = append(names, service.Name)
-			continue
-		}
-		applications := where(service.Units, func(unit string) bool {
-			isTest := slices.ContainsFunc(g.unit(unit).Tested, func(tested string) bool { return given[tested] })
-			return given[unit] && !isTest
-		})
-		var images []string
-		for _, unit := range applications {
-			images = append(images, g.unit(unit).Artifacts...)
-		}
-		names = append(names, without(applications, images)...)
+		names = append(names, service.Name)
 	}
 	return names
 }

@@ -11,7 +11,7 @@ import (
 
 // applications returns two direct applications on a shared database, with some Units added or replaced.
 func applications(declared resource.ServiceUnits, more Map) *Graph {
-	return New(applicationUnits(more), Grouping{Declared: declared})
+	return New(applicationUnits(more), declared)
 }
 
 func applicationUnits(more Map) Map {
@@ -30,11 +30,11 @@ func TestDeclaredServices(t *testing.T) {
 		declared resource.ServiceUnits
 		want     string
 	}{
-		"nothing is declared":                   {nil, "api[api db image web]"},
-		"no group passes a declared Unit":       {resource.ServiceUnits{"data": names("db")}, "api[api image] data[db] web[web]"},
-		"the members need no connection":        {resource.ServiceUnits{"edge": names("image web")}, "api[api db] edge[image web]"},
-		"unknown Units are ignored":             {resource.ServiceUnits{"data": names("db pg"), "mail": names("smtp")}, "api[api image] data[db] web[web]"},
-		"a group may have the name of an entry": {resource.ServiceUnits{"web": names("db")}, "api[api image] web[db] web[web]"},
+		"nothing is declared":                  {nil, "api[api image] db[db] web[web]"},
+		"a Unit is declared":                   {resource.ServiceUnits{"data": names("db")}, "api[api image] data[db] web[web]"},
+		"the members need no connection":       {resource.ServiceUnits{"edge": names("image web")}, "api[api] db[db] edge[image web]"},
+		"unknown Units are ignored":            {resource.ServiceUnits{"data": names("db pg"), "mail": names("smtp")}, "api[api image] data[db] web[web]"},
+		"a Unit may have the name of an entry": {resource.ServiceUnits{"web": names("db")}, "api[api image] web[db] web[web]"},
 	} {
 		var services []string
 		for _, service := range applications(c.declared, nil).AllServices() {
@@ -55,36 +55,25 @@ func TestServiceByName(t *testing.T) {
 	}
 }
 
-func TestSeparation(t *testing.T) {
-	reads := func(producers string) Unit { return Unit{Producers: names(producers)} }
-	test := Unit{Producers: names("api"), Tested: names("api")}
+func TestDeclaringGroups(t *testing.T) {
 	for _, c := range []struct {
-		name, causes, affected string
-		declared               resource.ServiceUnits
-		more                   Map
-		line, spared           string
+		name     string
+		declared resource.ServiceUnits
+		more     Map
+		want     string
 	}{
-		{name: "from one consumer to another", causes: "api", affected: "api image web", line: "db: [db]", spared: "web"},
-		{name: "from the producer", causes: "db", affected: "api db web", line: "db: [db]", spared: "api web"},
-		{name: "from the producer's producer", causes: "net", affected: "api db", more: Map{"net": {}, "db": reads("net")}, line: "db: [db]", spared: "api db"},
-		{name: "two shared producers", causes: "api", affected: "web", more: Map{"dns": {}, "api": reads("db dns"), "web": reads("db dns")},
-			line: "db: [db], dns: [dns]", spared: "web"},
-		{name: "only the producers in between", causes: "web", affected: "a api b", more: Map{"a": reads("api"), "b": reads("api")},
-			line: "db: [db]", spared: "a api b"},
-		{name: "a producer keeps its image and its test", causes: "a", affected: "b", more: Map{"a": reads("api"), "b": reads("api"), "check": test},
-			line: "api: [api, check, image]", spared: "b"},
-		{name: "a Stack has the name", causes: "api", affected: "web", more: Map{"db/proxy": {}}, line: "db-shared: [db]", spared: "web"},
-		{name: "nothing else is affected", causes: "api", affected: "api"},
-		{name: "an application's own image", causes: "image", affected: "api"},
-		{name: "an application's own tests", causes: "api", affected: "a b", more: Map{"a": test, "b": test}},
-		{name: "a single consumer", causes: "db", affected: "api", more: Map{"web": {}}},
-		{name: "consumers that read each other", causes: "db", affected: "api web", more: Map{"web": reads("api db")}},
-		{name: "declared as one service", causes: "db", affected: "api web", declared: resource.ServiceUnits{"shop": names("api db web")}},
-		{name: "separate already", causes: "db", affected: "api web", declared: resource.ServiceUnits{"db": names("db")}},
+		{name: "applications that share a producer", want: "api: [api, db, image, web]"},
+		{name: "two groups and a single Unit", more: Map{"cron": {}, "dns": {}, "mail": {Producers: names("dns")}},
+			want: "api: [api, db, image, web], dns: [dns, mail]"},
+		{name: "no group passes a declared Unit", declared: resource.ServiceUnits{"edge": names("web")}, more: Map{"cdn": {Producers: names("web")}},
+			want: "api: [api, db, image], edge: [web]"},
+		{name: "a Stack has the name", more: Map{"api/proxy": {Producers: names("db")}}, want: "api-group: [api, db, image, web]"},
+		{name: "an entry has the name", declared: resource.ServiceUnits{"api": names("web")}, want: "api: [web], api-group: [api, db, image]"},
+		{name: "an application needs no entry", declared: resource.ServiceUnits{"db": names("db")}},
 	} {
-		got, found := applications(c.declared, c.more).Separation(names(c.causes), names(c.affected))
-		if got.Services.Line() != "serviceUnits: {"+c.line+"}" || strings.Join(got.Spared, " ") != c.spared || found != (c.line != "") {
-			t.Errorf("%s: want {%s} to spare %q, got %+v, %t", c.name, c.line, c.spared, got, found)
+		got, found := applications(c.declared, c.more).DeclaringGroups()
+		if found != (c.want != "") || (found && got.Line() != "serviceUnits: {"+c.want+"}") {
+			t.Errorf("%s: want {%s}, got %s, %t", c.name, c.want, got.Line(), found)
 		}
 	}
 }

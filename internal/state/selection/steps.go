@@ -119,12 +119,9 @@ func (g *Graph) isBound(a Addition) bool { return g.Bound(a.Unit, a.Because) }
 
 func (g *Graph) isMissing(a Addition) bool { return g.unit(a.Unit).Missing }
 
-// neededProducers returns the step to the producers that are deployed with a Unit. An independent service takes the outputs of a
+// neededProducers returns the step to the producers that are deployed with a Unit. A service takes the outputs of a
 // producer that is not Bound to it as they are, unless there are none yet. It also needs those whose Artifacts are part of its own release.
-func (g *Graph) neededProducers(independent bool) step {
-	if !independent {
-		return g.toProducers
-	}
+func (g *Graph) neededProducers() step {
 	return only(g.toProducers, func(a Addition) bool {
 		return g.isBound(a) || g.isMissing(a) || slices.Contains(g.unit(a.Because).Artifacts, a.Unit)
 	})

@@ -8,12 +8,7 @@ import (
 )
 
 // OfState returns the Graph of the desired Units, with the services of the state.
-func OfState(state *observed.State) *Graph { return New(DesiredUnits(state), GroupingOf(state)) }
-
-// GroupingOf returns the Grouping that a view has put into its state.
-func GroupingOf(state *observed.State) Grouping {
-	return Grouping{Declared: state.ServiceUnits, Named: state.NamedServices}
-}
+func OfState(state *observed.State) *Graph { return New(DesiredUnits(state), state.ServiceUnits) }
 
 // DesiredUnits returns the Units of a state.
 func DesiredUnits(state *observed.State) Units { return desiredUnits{state} }

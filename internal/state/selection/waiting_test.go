@@ -3,7 +3,6 @@ package selection
 import (
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -21,7 +20,7 @@ func siblings(declared resource.ServiceUnits, more Map) *Graph {
 		"billing": {Producers: names("db")},
 	}
 	maps.Copy(units, more)
-	return New(units, Grouping{Declared: declared, Named: true})
+	return New(units, declared)
 }
 
 func TestLineHasNoSibling(t *testing.T) {
@@ -74,19 +73,6 @@ func TestWaiting(t *testing.T) {
 	}
 }
 
-func TestGroupsHaveNothingBeyondThem(t *testing.T) {
-	for seed := range uint64(200) {
-		units, declared := randomUnits(rand.New(rand.NewPCG(seed, 0)))
-		g := New(units, Grouping{Declared: declared})
-		for _, service := range g.AllServices() {
-			related, waiting := g.Related(service.Units), g.Waiting(Obstacle{Cause: Held}.Exclude(service), units.Names(), nil)
-			if len(related)+len(waiting) > 0 {
-				t.Fatalf("seed %d: %s has %v, and %v wait\n%+v", seed, service.Name, related, waiting.Units(), units)
-			}
-		}
-	}
-}
-
 // countedUnits counts the lookups of a Graph.
 type countedUnits struct {
 	Map
@@ -104,7 +90,7 @@ func TestWaitingIsLinear(t *testing.T) {
 		for i := 1; i < length; i++ {
 			chain[fmt.Sprint("u", i)] = Unit{Producers: []string{fmt.Sprint("u", i-1)}}
 		}
-		g := New(countedUnits{chain, &lookups}, Grouping{Named: true})
+		g := New(countedUnits{chain, &lookups}, nil)
 		if waiting := g.Waiting(Obstacle{Cause: Held}.Exclude(g.ServiceOf("u9")), chain.Names(), nil); len(waiting) != length-1 {
 			t.Errorf("want all others of %d Units to wait, got %d", length, len(waiting))
 		}

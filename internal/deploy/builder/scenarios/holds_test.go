@@ -1,8 +1,6 @@
 package scenarios
 
 import (
-	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -87,7 +85,7 @@ func TestFrozenStack(t *testing.T) {
 
 func TestHeldService(t *testing.T) {
 	enginetest.Table{
-		Given: `stack dev/shop; stack dev/blog; set dev spec.policy.services independent; deploy dev
+		Given: `stack dev/shop; stack dev/blog; deploy dev
 			hold -e dev --stack shop --reason incident`,
 		Rows: []enginetest.Row{{
 			Name:      "beside another",
@@ -127,18 +125,13 @@ func TestHeldService(t *testing.T) {
 	}.Run(t)
 }
 
-func TestOnlyIndependentServicesAreLeftOut(t *testing.T) {
+func TestRequestLeavesOutAService(t *testing.T) {
 	t.Setenv("PATH", "")
 	w := enginetest.New(t)
 	w.Do("unit dev/db; unit dev/app; push")
 	request := apply.Request{Target: environment.Target{Environment: "dev"}, Authored: true, SourceRevision: "HEAD",
 		LeaveOut: selection.Unreviewed([]string{"app"}, "it failed earlier")}
 	_, err := w.Engine().Apply(t.Context(), request)
-	if want := "app cannot be left out of dev"; !strings.Contains(fmt.Sprint(err), want) {
-		t.Fatalf("want %q, got %v", want, err)
-	}
-	w.Do("set dev spec.policy.services independent; push")
-	_, err = w.Engine().Apply(t.Context(), request)
 	w.Check(err)
 	w.Do("deploy dev --authored=false; live dev/db v1; live dev/app none")
 }

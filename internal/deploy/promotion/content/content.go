@@ -84,11 +84,11 @@ type Release struct {
 	Chosen   []string
 	// Added are the selected Units that the user did not name, with the reasons. They need not be released, or have changes.
 	Added []selection.Addition
-	// Services are the released services if they are independent, and nil otherwise.
+	// Services are the released services.
 	Services []Service
 	// Graph has the Units of the target's documents.
 	Graph *selection.Graph
-	// Needed are the Units that must be clean in the source; nil for all.
+	// Needed are the Units that must be clean in the source.
 	Needed []string
 	// Values has, for each Unit of the source, the producers whose current values it must have run with.
 	Values map[string][]string
@@ -200,9 +200,7 @@ func Choose(ctx context.Context, reader *builder.Reader, r Request) (*Release, e
 		return nil, err
 	}
 	d.requireProof(selected)
-	if r.Target.Independent() {
-		d.result.Services = d.services(selected)
-	}
+	d.result.Services = d.services(selected)
 	d.result.Documents, d.result.Graph = d.documents, d.graph
 	return &d.result, nil
 }

@@ -97,7 +97,7 @@ func (d *draft) readUnits(ctx context.Context) error {
 			d.members[stack] = append(d.members[stack], name)
 		}
 	}
-	d.graph = selection.New(nodes, selection.GroupingOf(d.Target.State))
+	d.graph = selection.New(nodes, d.Target.State.ServiceUnits)
 	return nil
 }
 

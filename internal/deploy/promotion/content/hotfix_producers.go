@@ -12,7 +12,7 @@ import (
 // image. It asks the target's state, because the selection decides which documents are used.
 func (h *hotfix) addOwnArtifacts(ctx context.Context) error {
 	isLegacy := h.Settings != OwnSettings // it repeats a candidate or plan of a release up to d40b0358, which added no producers
-	if !h.Selection.Limited() || !h.Target.Independent() || isLegacy {
+	if !h.Selection.Limited() || isLegacy {
 		return nil
 	}
 	state := h.Target.State

@@ -86,7 +86,7 @@ func (d *draft) checkUsers(t desired.TemplateInput, current *observed.Root, rele
 // makesTemplateWait reports whether a Stack that a new text does not fit is left out, instead of refusing the promotion. The build then
 // leaves out the other Stacks of its template too.
 func (d *draft) makesTemplateWait(stack string) bool {
-	return d.Target.Independent() && !d.Selection.Limited() && d.skippedStacks[stack] != ""
+	return !d.Selection.Limited() && d.skippedStacks[stack] != ""
 }
 
 // followsTemplate reports whether a desired Stack that is not among the documents gets the new text of its template. It does in an

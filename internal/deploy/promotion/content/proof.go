@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -15,18 +14,13 @@ import (
 // the Units that must be clean there, and Release.Values the producers whose current values they must have run with.
 func (d *draft) requireProof(selected []string) {
 	d.result.Values = d.followValues(selected)
-	if d.Selection.Limited() || d.KeepValues || d.Target.Independent() {
-		d.result.Needed = d.needed(selected)
-	}
+	d.result.Needed = d.needed(selected)
 }
 
 // needed returns the Units of the source that must be clean for the selected Units to be released, sorted. These are the counterparts,
 // the Units whose values are promoted, the producers of both, the consumers of new values, and the Units that test any of them through
 // rerunAfter. Content that a Unit keeps needs no proof.
-func (d *draft) needed(selected []string) []string { return d.neededWith(selected, d.provingProducers) }
-
-// neededWith is needed with a function that chooses the producers.
-func (d *draft) neededWith(selected []string, producers func(units []string) []string) []string {
+func (d *draft) needed(selected []string) []string {
 	needed := []string{} // not nil, which would mean all Units
 	// tests must be clean, but their producers need not be.
 	var tests []string
@@ -45,9 +39,6 @@ func (d *draft) neededWith(selected []string, producers func(units []string) []s
 			// It is not released.
 		case u.keepsValues && !u.needsProof:
 			// It gets nothing new from the source.
-		case u.counterpart != nil && u.Unit.Spec.Has("rerunAfter") && !d.isNamed(name) && !d.Target.Independent():
-			// It is a test that was selected with a Unit that it tests. Its other producers belong to other services.
-			tests = append(tests, u.counterpart.Name)
 		default:
 			add(desired.PromotedUnits(u.Declaration)...)
 			if u.counterpart != nil {
@@ -56,7 +47,7 @@ func (d *draft) neededWith(selected []string, producers func(units []string) []s
 		}
 	}
 	own := slices.Clone(needed)
-	add(producers(needed)...)
+	add(d.provingProducers(needed)...)
 	add(slices.Collect(maps.Keys(d.followValues(selected)))...) // after the producers, because the promotion brings nothing from their other producers
 	for _, name := range d.source.Names() {
 		u := d.deployed(name)
@@ -72,22 +63,16 @@ func (d *draft) neededWith(selected []string, producers func(units []string) []s
 	return slices.Compact(needed)
 }
 
-// provingProducers returns some Units of the source together with the producers that must be clean with them. For independent services
-// these are not the other services that they only read. A service that is released without being named must be clean as a whole, and
-// so must its undeclared consumers.
+// provingProducers returns some Units of the source together with the producers that must be clean with them. These are not the other
+// services that they only read. A service that is released without being named must be clean as a whole, and so must its undeclared
+// consumers.
 func (d *draft) provingProducers(units []string) []string {
-	if d.Target.Independent() {
-		g := d.sourceGraph()
-		var consumers []string
-		if !d.Selection.Limited() && !d.KeepValues {
-			units, consumers = g.WholeServices(units), g.UndeclaredConsumers(units)
-		}
-		return append(g.Converge(units, selection.ConvergeOptions{Independent: true}).Units, consumers...)
+	g := d.sourceGraph()
+	var consumers []string
+	if !d.Selection.Limited() && !d.KeepValues {
+		units, consumers = g.WholeServices(units), g.UndeclaredConsumers(units)
 	}
-	isUndeployed := func(name string) bool { return d.deployed(name) == nil }
-	return graph.Reachable(units, func(name string) []string {
-		return slices.DeleteFunc(slices.Clone(d.source.Unit(name).Producers()), isUndeployed)
-	})
+	return append(g.Converge(units, selection.NeededProducers).Units, consumers...)
 }
 
 // followValues returns Release.Values for some released Units. A producer that gets new content may get new outputs. Its consumers in

@@ -39,7 +39,7 @@ func (d *draft) serviceMembers() []selection.Addition {
 
 // withCompanions returns some Units and those that must be released with them.
 func (d *draft) withCompanions(units []string) selection.Result {
-	options := selection.PromotionOptions{Independent: d.Target.Independent(), Regrouped: d.changesMembers, RenamedReaders: map[string][]string{}}
+	options := selection.PromotionOptions{Regrouped: d.changesMembers, RenamedReaders: map[string][]string{}}
 	switch {
 	case d.Selection.Hotfix:
 		options.Kind = selection.Hotfix

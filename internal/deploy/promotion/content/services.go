@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// A Service is one of the independent services in a Release, with the facts that decide whether it can go ahead.
+// A Service is one of the services in a Release, with the facts that decide whether it can go ahead.
 type Service struct {
 	selection.Service
 	// Counterparts are the Units of the source that supply its content. Needed is its part of Release.Needed.
@@ -22,15 +22,6 @@ type Service struct {
 	Related []string
 	// Unmet describes something that it needs from a service which is not released, or is "".
 	Unmet string
-
-	draft *draft // nil for a Stack that is skipped
-}
-
-// Alone returns the facts about one Unit of a service of direct Units, regardless of its producers and the rest of the service.
-func (s Service) Alone(unit string) Service {
-	units := []string{unit}
-	needed := s.draft.neededWith(units, func([]string) []string { return nil })
-	return s.draft.service(selection.Service{Name: unit, Units: units}, units, needed)
 }
 
 // leaveOut removes the services of Request.LeaveOut from the Release, and returns the selected Units that remain.
@@ -44,15 +35,14 @@ func (d *draft) leaveOut(selected []string) []string {
 // services groups the selected Units.
 func (d *draft) services(selected []string) (services []Service) {
 	for _, group := range d.graph.Services(selected) {
-		units := common(group.Units, selected)
-		services = append(services, d.service(group, units, d.needed(units)))
+		services = append(services, d.service(group, common(group.Units, selected)))
 	}
 	return append(services, d.skippedServices()...)
 }
 
 // service returns the facts about the selected Units of one group.
-func (d *draft) service(group selection.Service, units, needed []string) Service {
-	service := Service{Service: group, Needed: needed, draft: d}
+func (d *draft) service(group selection.Service, units []string) Service {
+	service := Service{Service: group, Needed: d.needed(units)}
 	units = slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !d.result.Has(name) })
 	service.Unmet = d.leftOutCompanion(units)
 	for _, name := range units {
@@ -79,9 +69,7 @@ func (d *draft) sourceGraph() *selection.Graph {
 			ours[theirs.Name] = max(ours[theirs.Name], name) // a replay must choose the same one
 		}
 	}
-	grouping := selection.GroupingOf(d.Target.State)
-	grouping.Declared = grouping.Declared.Following(ours)
-	d.theirGraph = selection.New(selection.DesiredUnits(d.source), grouping)
+	d.theirGraph = selection.New(selection.DesiredUnits(d.source), d.Target.State.ServiceUnits.Following(ours))
 	return d.theirGraph
 }
 
@@ -153,10 +141,10 @@ func (d *draft) keepsValue(u *unit, ref *expression.Reference) bool {
 	return d.isPatch() && current != nil && origins.Hold(ref.Unit).Restored() && origins.Recorded(current).Has(ref)
 }
 
-// onlyReads reports whether a Unit takes a producer as the target has it. That is so between independent services that are not
+// onlyReads reports whether a Unit takes a producer as the target has it. That is so between services that are not
 // bound to each other, unless the Unit reads the producer's Artifacts.
 func (d *draft) onlyReads(u *unit, producer string) bool {
-	if !d.Target.Independent() || d.Target.State.Unit(producer) == nil {
+	if d.Target.State.Unit(producer) == nil {
 		return false
 	}
 	return !d.graph.Bound(u.Name(), producer) && !slices.Contains(selection.Authored(u.Unit).Artifacts, producer)

@@ -88,7 +88,7 @@ func TestReleaseWhoseUnitsWait(t *testing.T) {
 	const readsNet = "spec.overrides.api.terraform.variables.input {fromReceipt: {unit: net, pointer: /outputs/release}}; "
 	enginetest.Table{
 		Given: "unit dev/net; unit prod/net; stack dev/shop; stack prod/shop; set dev/shop " + readsNet + "set prod/shop " + readsNet +
-			"set prod spec.policy {promote: proven, services: independent}; deploy dev; release shop v2; tag v2",
+			"set prod spec.policy {promote: proven}; deploy dev; release shop v2; tag v2",
 		Rows: []enginetest.Row{{
 			Name:    "an earlier wait does not spoil the advice",
 			Refuses: "promote -e prod --release v2",

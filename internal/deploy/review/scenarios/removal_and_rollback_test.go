@@ -54,7 +54,7 @@ func TestPlanFromBeforeARollback(t *testing.T) {
 	const rollBack = `promote -e prod --plan --out ${dir}/plan.json
 		rollback -e prod --stack billing --reason errors --converge --yes --to-desired-revision ${good}`
 	enginetest.Table{
-		Given: `set prod spec.policy {promote: proven, services: independent}
+		Given: `set prod spec.policy {promote: proven}
 			stack dev/orders; stack dev/billing; stack prod/orders; stack prod/billing
 			deploy dev; promote -e prod --converge --yes; mark good desired/prod
 			release orders v2; release billing v2; deploy dev; promote -e prod --stack billing --converge --yes`,

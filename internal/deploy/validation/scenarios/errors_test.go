@@ -50,7 +50,7 @@ func TestConfiguration(t *testing.T) {
 			Allows:  "set project spec.effectLease.store.branch.ref leases/{environment}; validate",
 		}, {
 			Name:    "a service with the name of a Stack",
-			Given:   "stack dev/shop; set dev spec.policy {services: independent, serviceUnits: {shop: [db]}}",
+			Given:   "stack dev/shop; set dev spec.policy {serviceUnits: {shop: [db]}}",
 			Refuses: "validate",
 			Says:    "the Stack shop is a service of this name already",
 			Allows:  "set dev spec.policy.serviceUnits {data: [db]}; validate",

@@ -140,7 +140,7 @@ func TestRemovedStackIsReportedWithItsDeletion(t *testing.T) {
 }
 
 const environmentWithServices = `apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: dev}\nspec:\n` +
-	`  policy:\n    services: independent\n    serviceUnits:\n      shared: [network]\n      web: [web]`
+	`  policy:\n    serviceUnits:\n      shared: [network]\n      web: [web]`
 
 func TestDeclaredServices(t *testing.T) {
 	enginetest.Table{
@@ -158,24 +158,61 @@ func TestDeclaredServices(t *testing.T) {
 			Name:     "a service with the name of another Unit",
 			Given:    "replace dev web: site: [network] #; replace dev shared: net: [web] #",
 			Succeeds: "validate -e dev",
-			Says: "environment.yaml:8:7: /spec/policy/serviceUnits/net: the service net does not contain the Unit net…" +
+			Says: "environment.yaml:7:7: /spec/policy/serviceUnits/net: the service net does not contain the Unit net…" +
 				"add the Unit to it, or give the service another name",
 		}, {
 			Name:     "a misspelt Unit",
 			Given:    "replace dev [web] [weeb]",
 			Succeeds: "validate -e dev",
-			Says:     `environment.yaml:9:13: /spec/policy/serviceUnits/web/0: dev has no direct Unit "weeb" did you mean "web"`,
-		}, {
-			Name:     "services that are not independent",
-			Given:    "replace dev independent together",
-			Succeeds: "validate -e dev",
-			Says:     "has no effect…add services: named",
+			Says:     `environment.yaml:8:13: /spec/policy/serviceUnits/web/0: dev has no direct Unit "weeb" did you mean "web"`,
 		}, {
 			Name:    "a service with the name of a Stack",
 			Given:   "replace dev web: orders:",
 			Refuses: "validate -e dev",
-			Says:    "environment.yaml:9:7: …the Stack orders is a service of this name already give this service another name",
+			Says:    "environment.yaml:8:7: …the Stack orders is a service of this name already give this service another name",
 			Allows:  "replace dev orders: site:; validate -e dev",
+		}},
+	}.Run(t)
+}
+
+func TestGroupingFields(t *testing.T) {
+	const (
+		entry   = "{billing: [billing, net, orders], jobs: [cron]}"
+		ignored = " has no effect, because each service is released, held and rolled back by itself"
+		fix     = "…remove the field; to keep connected Units in one service, set serviceUnits: " + entry
+	)
+	enginetest.Table{
+		Given: "unit dev/net; unit dev/orders net; unit dev/billing net; unit dev/cron; set dev spec.policy.serviceUnits {jobs: [cron]}",
+		Rows: []enginetest.Row{{
+			Name:     "the printed entry keeps the group together",
+			Given:    "set dev spec.policy.services together",
+			Succeeds: "validate -e dev",
+			Says:     "/spec/policy/services: together" + ignored + fix,
+			Then: "set dev spec.policy.serviceUnits " + entry + `; validate -e dev; prints remove the field; omits to keep
+				unset dev spec.policy.services; validate -e dev; omits no effect
+				deploy dev; release orders v2; release billing v2; deploy dev
+				rollback -e dev --service orders --to previous --reason bad --converge --yes; live dev/billing v1 input=v1`,
+		}, {
+			Name:     "a plan",
+			Given:    "set dev spec.policy.services independent; push",
+			Succeeds: "plan -e dev",
+			Says:     "/spec/policy/services: independent" + ignored + fix,
+		}, {
+			Name:     "promoteService",
+			Given:    "set dev spec.policy.promoteService connected",
+			Succeeds: "validate -e dev",
+			Says:     "/spec/policy/promoteService: connected" + ignored + fix,
+		}, {
+			Name:     "promoteService beside named services, which had no groups",
+			Given:    "set dev spec.policy.promoteService connected; set dev spec.policy.services named",
+			Succeeds: "validate -e dev",
+			Says:     "connected" + ignored,
+			Then:     "omits to keep",
+		}, {
+			Name:     "named",
+			Given:    "set dev spec.policy.promoteService named; set dev spec.policy.services named",
+			Succeeds: "validate -e dev",
+			Then:     "omits no effect",
 		}},
 	}.Run(t)
 }

@@ -208,7 +208,7 @@ func TestSelection(t *testing.T) {
 			Allows:  "converge -e dev --yes --stack shop --stack blog; merge dev",
 		}, {
 			Name:    "a deployment that deletes a Unit of another service",
-			Given:   "set dev spec.policy.services independent; unset template spec.unitTemplates.web; push",
+			Given:   "unset template spec.unitTemplates.web; push",
 			Refuses: "converge -e dev --yes --stack shop",
 			Says:    "cannot deploy…alone: the change to the Stack or its template also changes blog/web",
 			Allows:  "converge -e dev --yes --stack shop --stack blog; live dev/blog/web none",

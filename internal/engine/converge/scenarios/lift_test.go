@@ -20,7 +20,7 @@ func TestConvergeThatLiftsNoHold(t *testing.T) {
 			}
 			w.Do(match[1])
 		}},
-		Given: `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy {promote: proven, services: named}
+		Given: `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy {promote: proven}
 			deploy dev; promote -e prod --converge --yes; hold -e prod --unit app,cron --reason incident`,
 		Rows: []enginetest.Row{{
 			Name:  "in a promoted environment",

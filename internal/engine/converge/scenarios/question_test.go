@@ -43,7 +43,7 @@ var dialogues = []dialogue{
 	{name: "a hotfix during a later question", given: "release cache v2", command: "converge",
 		answers: []string{"y drift dev/cache manual", "y " + hotfixApp, "n"}, exit: 1, prints: "another run has changed app",
 		then: "converge -e dev --yes --authored=false; live dev/app fix input=v1"},
-	{name: "a deployment of another service", given: "set dev spec.policy.services independent; release cache v2", command: "converge --unit cache",
+	{name: "a deployment of another service", given: "release cache v2", command: "converge --unit cache",
 		answers: []string{"y " + hotfixApp}, then: "live dev/app fix input=v1; live dev/cache v2"},
 	{name: "a job deploys the same commit", given: "release db v2", command: "converge",
 		answers: []string{"y deploy dev"}, then: "live dev/app v1 input=v2"},

@@ -139,7 +139,7 @@ func TestReapplyWarnsOfTheWorkThatItLeaves(t *testing.T) {
 			Name: "a merge whose job it has displaced", Given: "release shop v2; push",
 			Succeeds: reapply + "units=cache", Prints: warns("`shop/api` and `shop/web`"), Then: "ran dev/cache; step; live dev/shop/web v2 input=v2",
 		}, {
-			Name: "also between independent services", Given: "set dev spec.policy.services independent; deploy dev; release app v2; push",
+			Name: "also one of a direct Unit", Given: "release app v2; push",
 			Succeeds: reapply + "units=cache", Prints: warns("`app`"),
 		}, {
 			Name: "no reader of unchanged outputs", Succeeds: reapply + "units=db", Then: silent,

@@ -44,7 +44,7 @@ func TestPlanOfAMergeRequest(t *testing.T) {
 			Then:     plan + "; prints gone cannot be fetched; stdout 2 to change",
 		}, {
 			Name:     "the failure of another service still fails the plan",
-			Given:    "set dev spec.policy {services: independent}; remove modules/app/release; push; checkout later main; release web v3; push",
+			Given:    "remove modules/app/release; push; checkout later main; release web v3; push",
 			Succeeds: "into main",
 			Then:     "! " + plan + "; omits is behind; omits does not change its service",
 		}},

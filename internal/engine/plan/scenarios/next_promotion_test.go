@@ -8,11 +8,10 @@ import (
 
 func TestNextPromotionUnderHold(t *testing.T) {
 	const (
-		promote     = "promote -e prod --converge --yes"
-		independent = "set prod spec.policy.services independent; push; "
-		merge       = "branch main topic; checkout main topic; deploy dev; " + promote
-		held        = "#### On hold Merging does not deploy these changes, and a hold keeps them out of the next promotion."
-		brought     = "The next promotion brings them"
+		promote = "promote -e prod --converge --yes"
+		merge   = "branch main topic; checkout main topic; deploy dev; " + promote
+		held    = "#### On hold Merging does not deploy these changes, and a hold keeps them out of the next promotion."
+		brought = "The next promotion brings them"
 		// throughStaging puts an environment between dev and prod.
 		throughStaging = `copy prod deployment/environments/staging/environment.yaml; set staging metadata.name staging; unit staging/app
 			stack staging/shop; set prod spec.promotion.allowedSources [staging]; push; promote -e staging --converge --yes; ` + promote + "; "
@@ -48,34 +47,28 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Prints:   brought,
 			Then:     "omits #### On hold; " + merge + "; live prod/app v2",
 		}, {
-			Name:     "an earlier change of a held service stops the whole promotion",
-			Given:    "hold -e prod --stack shop --reason audit; release shop v2; deploy dev",
-			Succeeds: "comment release app v2",
-			Prints:   held + "…`app`",
-			Then:     "omits " + brought + "; " + merge + "; live prod/app v1",
-		}, {
-			Name:     "an independent service is released around it",
-			Given:    independent + "hold -e prod --stack shop --reason audit",
+			Name:     "another service is released around it",
+			Given:    "hold -e prod --stack shop --reason audit",
 			Succeeds: "comment release-both",
 			Prints:   "Next promotion to `prod`: 1 Unit changes · on hold: 2 Units change…" + brought + "…`app`…" + held + "…`shop/api`",
 			Then:     merge + "; live prod/app v2; live prod/shop/api v1",
 		}, {
 			Name: "the fix of a rolled-back service waits",
-			Given: independent + "release shop bad; deploy dev; " + promote +
+			Given: "release shop bad; deploy dev; " + promote +
 				"; rollback -e prod --stack shop --to previous --reason errors --converge --yes",
 			Succeeds: "comment release shop v2",
 			Prints:   held,
 			Then:     "omits " + brought + "; " + merge + "; live prod/shop/api v1; lift-hold -e prod; " + promote + "; live prod/shop/api v2",
 		}, {
 			Name:     "a hold in the source stops new files",
-			Given:    "hold -e dev --unit app --reason audit",
+			Given:    "hold -e dev --reason audit",
 			Succeeds: "comment release-both",
 			Prints:   "a hold in `dev`…> audit…gitopsctr lift-hold --environment dev…" + held + "…`app`…`shop/api`",
 			Then: "omits " + brought + "; " + merge + "; live prod/app v1; live prod/shop/api v1; lift-hold -e dev; deploy dev; " +
 				promote + "; live prod/app v2",
 		}, {
-			Name:     "an independent service passes the hold in the source",
-			Given:    "set dev spec.policy.services independent; push; hold -e dev --stack shop --reason audit",
+			Name:     "another service passes the hold in the source",
+			Given:    "hold -e dev --stack shop --reason audit",
 			Succeeds: "comment release-both",
 			Prints:   "Next promotion to `prod`: 1 Unit changes · on hold: 2 Units change…" + brought + "…`app`…" + held + "…`shop/api`…`shop/web`",
 			Then:     merge + "; live prod/app v2; live prod/shop/api v1",
@@ -93,7 +86,7 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Then:     "omits #### On hold; " + merge + "; live prod/app v1 size=2",
 		}, {
 			Name: "a rollback in the source stops a setting too",
-			Given: independent + "release app bad; deploy dev; rollback -e dev --unit app --to previous --reason errors --converge --yes" +
+			Given: "release app bad; deploy dev; rollback -e dev --unit app --to previous --reason errors --converge --yes" +
 				"; release app v1; push",
 			Succeeds: "comment var prod/app size 2",
 			Prints:   "a hold in `dev`…> errors…" + held,

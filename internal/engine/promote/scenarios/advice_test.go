@@ -12,7 +12,7 @@ func TestAdviceAroundAPromotion(t *testing.T) {
 	const ship = "promote -e prod --converge --yes"
 	enginetest.Table{
 		Given: `unit dev/app; unit dev/web; unit prod/app; unit prod/web
-			set prod spec.policy {promote: proven, changesBy: promotion, services: named}; deploy dev; mark released main`,
+			set prod spec.policy {promote: proven, changesBy: promotion}; deploy dev; mark released main`,
 		Rows: []enginetest.Row{{
 			Name:     "a target without a promotion has no drift",
 			Succeeds: "verify -e prod",
@@ -80,7 +80,7 @@ func TestFixOfAFailedHotfixIsAHotfix(t *testing.T) {
 	t.Parallel()
 	w := enginetest.New(t)
 	w.Do(`unit dev/app; unit dev/web; unit prod/app; unit prod/web
-		set prod spec.policy {promote: proven, changesBy: promotion, services: named}; deploy dev; mark released main
+		set prod spec.policy {promote: proven, changesBy: promotion}; deploy dev; mark released main
 		promote -e prod --converge --yes; release app v2; release web v2; deploy dev
 		checkout fix released; release app tried; push; checkout main; break prod/app`)
 	form := map[string]string{"operation": "promote", "environment": "prod", "service": "app", "revision": "fix"}

@@ -10,7 +10,7 @@ import (
 
 // withDisks runs v1 of net, of db, which reads net, and of cache, in dev and in prod. In prod, db and cache have a disk with data.
 const withDisks = `unit dev/net; unit dev/db net; unit dev/cache; unit prod/net; unit prod/db net; unit prod/cache
-	var prod/db disk big; var prod/cache disk big; set prod spec.policy {promote: proven, services: independent, destroy: approve}
+	var prod/db disk big; var prod/cache disk big; set prod spec.policy {promote: proven, destroy: approve}
 	tag v1; deploy dev; promote -e prod --converge --yes
 `
 

@@ -41,8 +41,8 @@ func TestEvidenceOfTheDefaultBranch(t *testing.T) {
 			Says:    demand,
 			Allows:  "require materialized; promote -e prod --reviewed plan.json",
 		}, {
-			Name:      "independent services",
-			Given:     "checkout main; set prod spec.policy.services independent; push; branch old main; require reconciled",
+			Name:      "a service that lacks the evidence is left out",
+			Given:     "checkout main; push; branch old main; require reconciled",
 			LeavesOut: "promote -e prod --converge --yes",
 			Says:      "site is left out…" + demand,
 			Allows:    "live prod/app v2",

@@ -10,7 +10,7 @@ func TestPromotionAroundHold(t *testing.T) {
 	enginetest.Table{
 		Steps: releaseSteps,
 		Given: `stack dev/shop; stack dev/blog; stack prod/shop; stack prod/blog
-			set prod spec.policy {promote: proven, reviewedPlan: require, services: independent}; deploy dev; plan-promotion; publish-plan
+			set prod spec.policy {promote: proven, reviewedPlan: require}; deploy dev; plan-promotion; publish-plan
 			hold -e prod --stack shop --reason audit; release shop v2; release blog v2; deploy dev`,
 		Rows: []enginetest.Row{{
 			Name:      "the services that are not held are released",
@@ -37,7 +37,7 @@ func TestPublicationKeepsTheReasonsOfItsPlan(t *testing.T) {
 	enginetest.Table{
 		Steps: releaseSteps,
 		Given: `unit dev/app; stack dev/shop; stack dev/blog; unit prod/app; stack prod/shop; stack prod/blog
-			set prod spec.policy {promote: proven, services: independent}; deploy dev; ship
+			set prod spec.policy {promote: proven}; deploy dev; ship
 			release app v2; release shop v2; release blog v2; push`,
 		Rows: []enginetest.Row{{
 			Name:     "each service has its own",

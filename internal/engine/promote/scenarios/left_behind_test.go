@@ -29,13 +29,13 @@ func TestConsumerThatStaysBehind(t *testing.T) {
 		Steps: leftBehindSteps(),
 		Given: neighbours,
 		Rows: []enginetest.Row{{
-			Name:     "in the producer's group",
+			Name:     "of an undeclared producer",
 			Given:    "start; swap",
 			Succeeds: ship + "--service orders",
 			Then:     "prints " + keepsLastValue + "; omits known after apply; " + leftBehind,
 		}, {
-			Name:     "with services together, behind a producer that is a consumer too",
-			Given:    "unset prod spec.policy.services; both unit base; both unit network base; start; swap",
+			Name:     "behind a producer that is a consumer too",
+			Given:    "both unit base; both unit network base; start; swap",
 			Succeeds: ship + "--service orders",
 			Then:     leftBehind,
 		}, {
@@ -60,7 +60,7 @@ func TestConsumerThatStaysBehind(t *testing.T) {
 			Then:     "live prod/billing v1 input=v1 size=big; converge -e prod --yes; ran none; prints " + keepsLastValue,
 		}, {
 			Name: "in a Stack",
-			Given: `unset prod spec.policy.services; both stack shop
+			Given: `both stack shop
 				set template spec.unitTemplates.api.spec.terraform.variables.input {fromReceipt: {unit: network, pointer: /outputs/release}}
 				both unit base; both unit network base; start
 				set template spec.unitTemplates.api.spec.terraform.variables.input.fromReceipt.pointer /outputs/size; swap`,

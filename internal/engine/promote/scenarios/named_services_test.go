@@ -2,9 +2,7 @@ package scenarios
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -22,7 +20,6 @@ import (
 )
 
 const (
-	named            = "set dev spec.policy.services named; set prod spec.policy.services named"
 	rollBackOrders   = "rollback -e prod --service orders --to previous --reason bad --converge --yes"
 	badOrders        = "release orders bad; deploy dev; ship --unit orders"
 	goodBilling      = "release billing v2; deploy dev; ship --unit billing"
@@ -30,16 +27,6 @@ const (
 	billingAndNewNet = "release network v2; " + goodBilling
 )
 
-// namedSteps adds "follow PREFIX", which runs the command with that prefix that the last one has printed.
-func namedSteps() map[string]enginetest.Step {
-	steps := maps.Clone(neighbourSteps)
-	steps["follow"] = func(w *enginetest.World, prefix string) {
-		w.Do(prefix + regexp.MustCompile(`gitopsctr ` + prefix + `([^;\n]*)`).FindStringSubmatch(w.Output())[1] + " --yes")
-	}
-	return steps
-}
-
-// These rows keep promoteService: named in prod, which the value overrides.
 func TestNamedServices(t *testing.T) {
 	const (
 		// The simulated plans do not know that an image is known after apply, so ship would block its reader.
@@ -48,13 +35,13 @@ func TestNamedServices(t *testing.T) {
 		migration  = "both unit migrate; both set orders spec.dependsOn [migrate]; both set billing spec.dependsOn [migrate]; tag base; deploy dev; ship"
 	)
 	enginetest.Table{
-		Steps: namedSteps(),
-		Given: neighbours + "; " + named + "; start",
+		Steps: neighbourSteps,
+		Given: neighbours + "; start",
 		Rows: []enginetest.Row{{
 			Name:     "a rollback restores the named service after a release of its neighbor",
 			Given:    badOrders + "; " + goodBilling,
 			Succeeds: rollBackOrders,
-			Then:     "ran prod/orders; omits SHARED; " + ordersTakenBack,
+			Then:     "ran prod/orders; " + ordersTakenBack,
 		}, {
 			Name:     "a new output of a producer is no release",
 			Given:    badOrders + "; " + billingAndNewNet,
@@ -129,7 +116,7 @@ func TestNamedServices(t *testing.T) {
 			Then:     "omits migrate is promoted; ran prod/orders; live prod/migrate v1",
 		}, {
 			Name:     "a hold leaves the neighbor's promotion alone",
-			Given:    "work; hold -e prod --service billing --reason audit; omits SHARED",
+			Given:    "work; hold -e prod --service billing --reason audit",
 			Succeeds: ship + "--service orders",
 			Then:     onlyOrders,
 		}, {
@@ -160,18 +147,13 @@ func TestNamedServices(t *testing.T) {
 	}.Run(t)
 }
 
-func TestChangeToNamedServices(t *testing.T) {
+func TestHoldOfSeveralServices(t *testing.T) {
 	enginetest.Table{
 		Steps: neighbourSteps,
-		Given: neighbours + "; both stack shop; start",
+		Given: neighbours + "; start; work",
 		Rows: []enginetest.Row{{
-			Name:     "deploys nothing",
-			Given:    named + "; push",
-			Succeeds: "converge -e dev --yes",
-			Then:     "ran none; ship; ran none",
-		}, {
-			Name:      "leaves a hold its Units",
-			Given:     "work; hold -e prod --service orders --reason audit; " + named + "; push; lift-hold -e prod --service orders",
+			Name:      "the lift of one leaves the others frozen",
+			Given:     "hold -e prod --unit billing,network,orders --reason audit; lift-hold -e prod --service orders",
 			LeavesOut: ship + "--service billing",
 			Says:      "audit",
 			Allows:    "ship --service orders; " + onlyOrders,
@@ -179,59 +161,17 @@ func TestChangeToNamedServices(t *testing.T) {
 	}.Run(t)
 }
 
-func TestRollbackOfOnlyNeighbors(t *testing.T) {
-	const refusal = "would take back the last release of billing, and none of orders"
-	enginetest.Table{
-		Steps: namedSteps(),
-		Given: neighbours + "; start",
-		Rows: []enginetest.Row{{
-			Name:    "is refused",
-			Given:   badOrders + "; " + goodBilling,
-			Refuses: rollBackOrders,
-			Says:    refusal + "…gitopsctr rollback -e prod --unit orders --to",
-			Allows:  "follow rollback; " + ordersTakenBack,
-		}, {
-			Name:    "with services together",
-			Given:   "unset prod spec.policy.services; " + badOrders + "; " + goodBilling,
-			Refuses: rollBackOrders,
-			Says:    refusal,
-			Allows:  "follow rollback; " + ordersTakenBack,
-		}, {
-			Name:    "with a shared producer that gave the service a new value",
-			Given:   badOrders + "; " + billingAndNewNet,
-			Refuses: rollBackOrders,
-			Says:    "the last release of billing, network, and none of orders",
-			Allows:  "follow rollback; live prod/orders v1 input=v1; live prod/billing v2 input=v2",
-		}, {
-			Name: "with the service's only caller, which was released with the neighbor",
-			Given: "both unit caller orders; deploy dev; ship; " + badOrders +
-				"; release billing v2; release caller v2; deploy dev; ship --unit billing --unit caller",
-			Refuses: rollBackOrders,
-			Says:    "the last release of billing, caller, and none of orders…--unit orders --to",
-			Allows:  "follow rollback; " + ordersTakenBack,
-		}, {
-			Name:    "of a service without an earlier release",
-			Given:   goodBilling,
-			Refuses: rollBackOrders,
-			Says:    refusal + "…to roll back other Units, name them",
-			Allows:  rollBackOrders + " --unit billing; live prod/billing v1 input=v1",
-		}, {
-			Name:     "not if the service was released with the neighbor",
-			Given:    "work; ship",
+func TestGroupingFieldsDecideNothing(t *testing.T) {
+	var rows []enginetest.Row
+	for _, policy := range []string{"services together", "services independent", "services named", "promoteService connected"} {
+		rows = append(rows, enginetest.Row{
+			Name:     policy,
+			Given:    "set prod spec.policy." + policy + "; work; ship --service orders; " + onlyOrders + "; ship --service billing",
 			Succeeds: rollBackOrders,
-			Then:     "live prod/orders v1 input=v1; live prod/billing v1 input=v1",
-		}, {
-			Name:     "not if only its producer was released",
-			Given:    "release network v2; deploy dev; ship",
-			Succeeds: rollBackOrders,
-			Then:     "live prod/network v1; live prod/orders v1 input=v1",
-		}, {
-			Name:     "not with a revision",
-			Given:    "mark before desired/prod; " + goodBilling,
-			Succeeds: "rollback -e prod --service orders --to ${before} --reason bad --converge --yes",
-			Then:     "live prod/billing v1 input=v1",
-		}},
-	}.Run(t)
+			Then:     "ran prod/orders; live prod/orders v1 input=v1; live prod/billing unfinished input=v1",
+		})
+	}
+	enginetest.Table{Steps: neighbourSteps, Given: neighbours + "; start", Rows: rows}.Run(t)
 }
 
 // randomProject returns the steps that give the environment ENV direct Units with random edges, and their names.
@@ -275,19 +215,19 @@ func selections(t *testing.T, w *enginetest.World, s *engine.ServiceSelector, na
 	var status engine.StatusRequest
 	status.Target = prod
 	release := promote.Request{To: "prod"}
-	restore, history := rollback.Request{Target: prod}, rollback.Request{Target: prod}
+	restore := rollback.Request{Target: prod}
 	freeze := hold.Request{Target: prod}
 	verify := reconcile.VerifyRequest{Target: prod}
 	unlock := recovery.RecoverLeasesRequest{Target: prod}
 	for _, err := range []error{
 		s.ForConverge(ctx, &deploy, names), s.ForPlan(ctx, &preview, names), s.ForStatus(ctx, &status, names), s.ForPromotion(ctx, &release, names),
-		s.ForRollback(ctx, &restore, names), s.ForHistory(ctx, &history, names), s.ForHold(ctx, &freeze, names), s.ForVerify(ctx, &verify, names),
+		s.ForRollback(ctx, &restore, names), s.ForHold(ctx, &freeze, names), s.ForVerify(ctx, &verify, names),
 		s.ForRecovery(ctx, &unlock, names),
 	} {
 		w.Check(err)
 	}
 	return map[string][]string{"converge": deploy.Units, "plan": preview.Units, "status": status.Units, "promote": release.Units,
-		"rollback": restore.Units, "history": history.Units, "hold": freeze.Units, "verify": verify.Members, "recover": unlock.Members}
+		"rollback": restore.Units, "hold": freeze.Units, "verify": verify.Members, "recover": unlock.Members}
 }
 
 func TestEveryOperationSelectsTheSameUnits(t *testing.T) {
@@ -295,7 +235,7 @@ func TestEveryOperationSelectsTheSameUnits(t *testing.T) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			steps, units := randomProject(rand.New(rand.NewPCG(seed, 0)))
 			w := enginetest.New(t)
-			w.Do("set dev spec.policy {services: named}; set prod spec.policy {promote: proven, services: named}")
+			w.Do("set prod spec.policy {promote: proven}")
 			for _, name := range []string{"dev", "prod"} {
 				w.Do(strings.ReplaceAll(strings.Join(steps, "\n"), "ENV", name))
 			}

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -23,7 +22,7 @@ var neighbourSteps = map[string]enginetest.Step{
 
 // neighbours has the documents of orders and billing, which read one network.
 const neighbours = `both unit network; both unit orders network; both unit billing network
-	set dev spec.policy {services: independent}; set prod spec.policy {promote: proven, services: independent, promoteService: named}`
+	set prod spec.policy {promote: proven}`
 
 const onlyOrders = "live prod/orders v2 input=v1; live prod/billing v1 input=v1"
 
@@ -34,11 +33,11 @@ func TestPromotionOfNamedService(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:     "leaves out the neighbour",
 			Succeeds: ship + "--service orders",
-			Then:     `prints NOTE this promotion of orders leaves out the files and settings of billing; omits SHARED; omits INCLUDES; ran prod/orders; ` + onlyOrders,
+			Then:     `omits INCLUDES; ran prod/orders; ` + onlyOrders,
 		}, {
 			Name:     "takes both by name",
 			Succeeds: ship + "--service orders,billing",
-			Then:     "omits leaves out; live prod/orders v2 input=v1; live prod/billing unfinished input=v1",
+			Then:     "live prod/orders v2 input=v1; live prod/billing unfinished input=v1",
 		}, {
 			Name:     "brings and lists a pending change of the network",
 			Given:    "release network v2; deploy dev",
@@ -54,35 +53,12 @@ func TestPromotionOfNamedService(t *testing.T) {
 			Name:     "the shared producer is a service too",
 			Given:    "release network v2; deploy dev",
 			Succeeds: ship + "--service network",
-			Then:     "prints leaves out the files and settings of billing, orders; live prod/orders v1 input=v2; live prod/billing v1 input=v2",
+			Then:     "live prod/orders v1 input=v2; live prod/billing v1 input=v2",
 		}, {
 			Name:     "a neighbour that has failed in dev",
 			Given:    "break dev/billing; release billing broken; push; ! converge -e dev --yes",
 			Succeeds: ship + "--service orders",
 			Then:     onlyOrders,
-		}, {
-			Name:     "without the field, the warning names it",
-			Given:    "unset prod spec.policy.promoteService; push",
-			Succeeds: "promote -e prod --service orders --dry-run",
-			Then: `prints SHARED the service of orders consists of billing, network, orders
-				prints to promote it without billing, set this field in spec.policy of deployment/environments/prod/environment.yaml: services: named
-				prints INCLUDES billing is promoted too, because it reads from network; omits network is promoted too
-				ship --service orders; live prod/billing unfinished input=v1`,
-		}, {
-			Name:     "a branch cannot loosen the policy",
-			Given:    "checkout loose main; set prod spec.policy.promoteService connected; push",
-			Succeeds: ship + "--service orders",
-			Then:     onlyOrders,
-		}, {
-			Name:     "with services together",
-			Given:    "unset prod spec.policy.services; push",
-			Succeeds: ship + "--service orders",
-			Then:     onlyOrders,
-		}, {
-			Name:     "with services together, the warning names the field that changes only promotions",
-			Given:    "unset prod spec.policy.services; unset prod spec.policy.promoteService; push",
-			Succeeds: "promote -e prod --service orders --dry-run",
-			Then:     "prints environment.yaml: promoteService: named",
 		}, {
 			Name:     "a declared service stays whole",
 			Given:    "set prod spec.policy.serviceUnits {shop: [billing, orders]}; push",
@@ -99,19 +75,6 @@ func TestPromotionOfNamedService(t *testing.T) {
 			Succeeds: "promote -e prod --service orders --reviewed plan.json",
 			Then:     "converge -e prod --yes; " + onlyOrders,
 		}, {
-			Name:     "a reviewed plan after the field was removed",
-			Given:    "promote -e prod --service orders --plan --out plan.json; unset prod spec.policy.promoteService; push",
-			Succeeds: "promote -e prod --service orders --reviewed plan.json",
-			Then:     "converge -e prod --yes; " + onlyOrders,
-		}, {
-			Name: "a plan from before the field",
-			Given: `unset prod spec.policy.promoteService; push; promote -e prod --service orders --plan --out plan.json
-				set prod spec.policy.promoteService named; push`,
-			Refuses: "promote -e prod --service orders --reviewed plan.json",
-			Exit:    cli.ExitUsage,
-			Says:    "the reviewed plan was made with other Units or Stacks",
-			Allows:  "ship --service orders; " + onlyOrders,
-		}, {
 			Name:     "behind a change gate",
 			Given:    "set prod spec.changeGate pullRequest; push",
 			Succeeds: "promote -e prod --service orders",
@@ -122,12 +85,6 @@ func TestPromotionOfNamedService(t *testing.T) {
 			Given:    "hold -e prod --unit billing --reason audit",
 			Succeeds: ship + "--service orders",
 			Then:     onlyOrders,
-		}, {
-			Name:      "a hold still covers the connected Units",
-			Given:     "hold -e prod --service orders --reason audit; prints SHARED",
-			LeavesOut: ship + "--service billing",
-			Says:      "audit",
-			Allows:    "ship --service orders --lift-hold; " + onlyOrders + "; ship --service billing; " + onlyOrders,
 		}, {
 			Name:     "a rollback afterwards",
 			Given:    "ship --service orders",
@@ -187,10 +144,10 @@ func TestWhatNamedServicesShare(t *testing.T) {
 			Succeeds: ship + "--service orders",
 			Then:     "prints network is promoted too; omits migrate is promoted too",
 		}, {
-			Name:     "its only consumer and its own test",
+			Name:     "its own test, but not its only consumer",
 			Given:    "both unit web orders; both unit smoke; both set smoke spec.rerunAfter [orders]; start; release web v2; release smoke v2; work",
 			Succeeds: ship + "--service orders",
-			Then:     "prints web is promoted too, because it reads from orders; prints smoke is promoted too, because it tests orders",
+			Then:     "prints smoke is promoted too, because it tests orders; live prod/smoke v2; live prod/web v1 input=v2",
 		}, {
 			Name:     "a test of both",
 			Given:    test + "; start; release e2e v2; work",
@@ -202,84 +159,61 @@ func TestWhatNamedServicesShare(t *testing.T) {
 			Succeeds: ship + "--service orders",
 			Then:     "live prod/orders v1 input=v1; live prod/billing none; ship --service billing; live prod/e2e v1",
 		}, {
-			Name:     "a test of both, without the field",
-			Given:    test + "; unset prod spec.policy.promoteService; start; work",
-			Succeeds: ship + "--service orders",
-			Then:     "prints SHARED; prints services: named; live prod/billing unfinished input=v1",
-		}, {
 			Name:     "a Unit that reads both",
 			Given:    "both unit gateway orders; both set gateway spec.dependsOn [billing]; start; release gateway v2; work",
 			Succeeds: ship + "--service orders",
-			Then:     "prints leaves out the files and settings of billing, gateway; live prod/gateway v1 input=v2; " + onlyOrders,
+			Then:     "live prod/gateway v1 input=v2; " + onlyOrders,
 		}, {
 			Name:     "a Stack beside them",
 			Given:    "both stack shop; start; release shop v2; work",
 			Succeeds: ship + "--service shop",
-			Then:     "omits leaves out; live prod/shop/web v2 input=v2; live prod/orders v1 input=v1; ship --service orders; " + onlyOrders,
+			Then:     "live prod/shop/web v2 input=v2; live prod/orders v1 input=v1; ship --service orders; " + onlyOrders,
 		}},
 	}.Run(t)
 }
 
-// Printed commands use --service only for Stacks and declared services, whose Units do not depend on the policy.
-func TestAdviceForNamedServices(t *testing.T) {
+func TestPromotionAroundHeldService(t *testing.T) {
 	const released = "live prod/shop/api v2; " + onlyOrders
 	enginetest.Table{
 		Steps: neighbourSteps,
 		Given: neighbours + "; both stack shop; start; release shop v2; work; hold -e prod --unit billing --reason audit",
 		Rows: []enginetest.Row{{
-			Name:     "of status",
-			Given:    "unset prod spec.policy.services; push",
-			Succeeds: "status -e prod",
-			Prints:   "gitopsctr promote -e prod --service shop --unit orders --from-environment dev --converge",
-			Then:     "promote -e prod --service shop --unit orders --from-environment dev --converge --yes; " + released,
-		}, {
-			Name:   "of a promotion that a hold stops",
-			Given:  "unset prod spec.policy.services; push",
-			Skips:  "promote -e prod",
-			Says:   "gitopsctr promote --environment prod --service shop --unit orders",
-			Allows: "promote --environment prod --service shop --unit orders; deploy prod; " + released,
-		}, {
-			Name:     "of a promotion that leaves the group out",
+			Name:     "releases its neighbours",
 			Succeeds: "promote -e prod",
-			Says:     "gitopsctr promote --environment prod --unit orders",
-			Then:     "promote --environment prod --unit orders; deploy prod; " + released,
+			Says:     "billing is left out",
+			Then:     "deploy prod; " + released,
 		}},
 	}.Run(t)
 }
 
-// A group of direct Units has the name of its first one, billing. The obstacles below are those of orders.
-func TestAdviceToPromoteAGroupAnyway(t *testing.T) {
+func TestAdviceToPromoteAnyway(t *testing.T) {
 	const (
-		advice = "to promote it anyway, select the Units billing,network,orders"
-		follow = "ship --unit billing,network,orders; live prod/orders "
+		advice = "to promote it anyway, select the service by name"
+		follow = "ship --service orders; live prod/orders "
 	)
-	for _, policy := range []string{"named", "connected"} {
-		t.Run(policy, func(t *testing.T) {
-			enginetest.Table{
-				Steps: neighbourSteps,
-				Given: neighbours + "; set prod spec.policy.promoteService " + policy + "; both unit cron; start",
-				Rows: []enginetest.Row{{
-					Name:      "the source runs an unmerged commit",
-					Given:     "checkout topic main; release orders trial; deploy dev; checkout main",
-					LeavesOut: ship,
-					Says:      "commits that main lacks…" + advice,
-					Allows:    follow + "trial input=v1",
-				}, {
-					Name: "it would lose a hotfix",
-					Given: `checkout fix v1; release orders fixed; push; checkout main; ! ` + ship + `--unit orders --hotfix fix
-						converge -e prod --yes --approve ${code}; release orders v2; deploy dev`,
-					LeavesOut: ship,
-					Says:      "commits that dev does not run…" + advice,
-					Allows:    follow + "v2 input=v1",
-				}, {
-					Name: "it was rolled back",
-					Given: `release orders v2; deploy dev; ship; rollback -e prod --to previous --unit orders --reason bad --converge --yes
-						lift-hold -e prod`,
-					LeavesOut: ship,
-					Says:      ": bad; " + advice,
-					Allows:    follow + "v2 input=v1",
-				}},
-			}.Run(t)
-		})
-	}
+	enginetest.Table{
+		Steps: neighbourSteps,
+		Given: neighbours + "; both unit cron; start",
+		Rows: []enginetest.Row{{
+			Name:      "the source runs an unmerged commit",
+			Given:     "checkout topic main; release orders trial; deploy dev; checkout main",
+			LeavesOut: ship,
+			Says:      "commits that main lacks…" + advice,
+			Allows:    follow + "trial input=v1",
+		}, {
+			Name: "it would lose a hotfix",
+			Given: `checkout fix v1; release orders fixed; push; checkout main; ! ` + ship + `--unit orders --hotfix fix
+				converge -e prod --yes --approve ${code}; release orders v2; deploy dev`,
+			LeavesOut: ship,
+			Says:      "commits that dev does not run…" + advice,
+			Allows:    follow + "v2 input=v1",
+		}, {
+			Name: "it was rolled back",
+			Given: `release orders v2; deploy dev; ship; rollback -e prod --to previous --unit orders --reason bad --converge --yes
+				lift-hold -e prod`,
+			LeavesOut: ship,
+			Says:      ": bad; " + advice,
+			Allows:    follow + "v2 input=v1",
+		}},
+	}.Run(t)
 }

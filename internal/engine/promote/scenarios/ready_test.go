@@ -129,7 +129,7 @@ func TestHalfOfRolledBackRelease(t *testing.T) {
 	enginetest.Table{
 		Steps: releaseSteps,
 		Given: `stack dev/shop; stack prod/shop; stack dev/blog; stack prod/blog; unit dev/app; unit prod/app
-			set prod spec.policy {promote: proven, services: independent}; deploy dev; ship; release shop bad; release app bad
+			set prod spec.policy {promote: proven}; deploy dev; ship; release shop bad; release app bad
 			var prod/app size 3; set prod/shop spec.overrides.api.terraform.variables.size 3
 			set prod/blog spec.overrides.api.terraform.variables.size 0; deploy dev; ship
 			rollback -e prod --to previous --reason errors --converge --yes; lift-hold -e prod; omits RETURNS

@@ -24,7 +24,7 @@ func TestLiftKeepsTheSelection(t *testing.T) {
 	const staysFrozen = "; promote -e prod --service blog --converge --yes; live prod/blog/api v1"
 	enginetest.Table{
 		Steps: requestSteps,
-		Given: `stack dev/shop; stack dev/blog; stack prod/shop; stack prod/blog; set prod spec.policy {promote: proven, services: named}
+		Given: `stack dev/shop; stack dev/blog; stack prod/shop; stack prod/blog; set prod spec.policy {promote: proven}
 			deploy dev; promote -e prod --converge --yes; hold -e prod --reason freeze; release shop v2; release blog v2; deploy dev`,
 		Rows: []enginetest.Row{{
 			Name:   "a promotion",
@@ -82,7 +82,7 @@ func TestNamedStateThatWasWithdrawn(t *testing.T) {
 	const rollBack = "rollback -e dev --unit app --to previous --reason errors --converge --yes"
 	const promote = "promote -e prod --release ${bad} --converge --yes"
 	enginetest.Table{
-		Given: `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy {promote: proven, services: named}
+		Given: `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy {promote: proven}
 			deploy dev; promote -e prod --converge --yes; release app v2; release cron v2; deploy dev; mark bad desired/dev`,
 		Rows: []enginetest.Row{{
 			Name:    "a rollback",

@@ -7,8 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-// twoServices runs v1 of the independent services app and cron in dev and in prod. It ends with v2 of app in dev.
-const twoServices = `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy {promote: proven, services: independent}
+// twoServices runs v1 of the services app and cron in dev and in prod. It ends with v2 of app in dev.
+const twoServices = `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy {promote: proven}
 	tag v1; deploy dev; promote -e prod; deploy prod; release app v2; tag v2; deploy dev`
 
 var releaseSteps = map[string]enginetest.Step{

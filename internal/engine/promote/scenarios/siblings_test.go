@@ -12,7 +12,7 @@ import (
 // siblings has orders and billing, which read one database. orders also has a migration.
 const siblings = `both unit database; both unit migrate; both set migrate spec.dependsOn [database]
 	both unit orders database; both set orders spec.dependsOn [migrate]; both unit billing database
-	set dev spec.policy {services: named}; set prod spec.policy {promote: proven, services: named}; start`
+	set prod spec.policy {promote: proven}; start`
 
 func siblingSteps() map[string]enginetest.Step {
 	steps := namedSteps()

@@ -42,7 +42,7 @@ func TestSettingWhileTheSourceIsAhead(t *testing.T) {
 	steps["paste"] = pasteHotfix
 	enginetest.Table{
 		Steps: steps,
-		Given: `set prod spec.policy {promote: proven, services: named}; both unit app; both stack shop; share app; share shop
+		Given: `set prod spec.policy {promote: proven}; both unit app; both stack shop; share app; share shop
 			zone dev/app a; zone prod/app a; zone dev/shop a; zone prod/shop a
 			set dev/app spec.terraform.varFiles [dev.tfvars]; set prod/app spec.terraform.varFiles [prod.tfvars]
 			set template spec.unitTemplates.api.spec.terraform.varFiles ["${{ environment }}.tfvars"]

@@ -30,7 +30,7 @@ func TestTerragruntUnitsPairByTheirPaths(t *testing.T) {
 	}
 	enginetest.Table{
 		Steps: steps,
-		Given: `set dev spec.policy {services: named}; set prod spec.policy {promote: proven, services: named}; release common v1
+		Given: `set prod spec.policy {promote: proven}; release common v1
 			terragrunt dev/one test/eu/app; terragrunt dev/two test/us/app; terragrunt prod/europe live/eu/app; terragrunt prod/asia live/ap/app
 			deploy dev; ` + release,
 		Rows: []enginetest.Row{{

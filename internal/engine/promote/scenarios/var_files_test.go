@@ -9,7 +9,7 @@ import (
 )
 
 // varFiles has the Unit app in dev and prod. Each names its own var file and common.tfvars. The commit of both has the tag v1.
-const varFiles = `set prod spec.policy {promote: proven, services: named}; both unit app; share app; zone dev/app a; zone prod/app a
+const varFiles = `set prod spec.policy {promote: proven}; both unit app; share app; zone dev/app a; zone prod/app a
 	write modules/app/common.tfvars # one
 	set dev/app spec.terraform.varFiles [common.tfvars, dev.tfvars]; set prod/app spec.terraform.varFiles [common.tfvars, prod.tfvars]
 	tag v1; deploy dev; promote -e prod --converge --yes`

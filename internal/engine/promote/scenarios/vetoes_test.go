@@ -10,7 +10,7 @@ import (
 // tenants has one Stack per customer: acme and bank in dev, and corp in prod. Their Units api and web run modules/acme and modules/bank.
 const tenants = `stack dev/acme; stack dev/bank; stack prod/corp; unit dev/cron; unit prod/cron
 	set template spec.unitTemplates.api.spec.source.path modules/acme; set template spec.unitTemplates.web.spec.source.path modules/bank
-	set dev spec.policy {services: independent}; set prod spec.policy {promote: proven, services: independent}; tag v1; deploy dev; ship`
+	set prod spec.policy {promote: proven}; tag v1; deploy dev; ship`
 
 func tenantSteps() map[string]enginetest.Step {
 	steps := adviceSteps()
@@ -61,13 +61,6 @@ func TestOtherCounterpartVetoes(t *testing.T) {
 			Refuses: corp,
 			Says:    rolledBack,
 			Allows:  "deploy dev; live dev/bank/api v2; ship; live prod/corp/api v2",
-		}, {
-			Name:    "it was rolled back, and services are not independent",
-			Given:   "set prod spec.policy {promote: proven}; release acme v2; deploy dev; roll-back-bank",
-			Refuses: promote,
-			Says:    rolledBack,
-			Then:    "status -e prod; prints " + rolledBack,
-			Allows:  "deploy dev --lift-hold; ship; live prod/corp/api v2",
 		}, {
 			Name:    "it was rolled back while the plan waited",
 			Given:   "release acme v2; deploy dev; plan-promotion; roll-back-bank",

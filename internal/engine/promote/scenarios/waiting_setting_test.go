@@ -17,7 +17,7 @@ func TestWaitingSettingFinishesNoOtherRelease(t *testing.T) {
 	)
 	enginetest.Table{
 		Steps: adviceSteps(),
-		Given: `set prod spec.policy {promote: proven, services: named}; both unit app; both unit other; deploy dev; ` + release + `
+		Given: `set prod spec.policy {promote: proven}; both unit app; both unit other; deploy dev; ` + release + `
 			var prod/app size 2; push`,
 		Rows: []enginetest.Row{{
 			Name:    "a failed release of its service",

@@ -9,7 +9,7 @@ import (
 func TestAnotherRunDuringTheQuestion(t *testing.T) {
 	enginetest.Table{
 		Steps: map[string]enginetest.Step{"agree-after": agreeAfter},
-		Given: `unit dev/app; unit dev/cron; set dev spec.policy.services independent; deploy dev
+		Given: `unit dev/app; unit dev/cron; deploy dev
 			release app v2; push; apply -e dev --authored`,
 		Rows: []enginetest.Row{{
 			Name:      "a newer release of the Unit makes the answer expire",

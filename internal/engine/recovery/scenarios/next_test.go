@@ -23,7 +23,7 @@ func TestNextStepFinishesNoOtherRelease(t *testing.T) {
 	}
 	enginetest.Table{
 		Steps: all,
-		Given: `set project spec.effectLease {store: {branch: {ref: gitopsctr/leases}}}; set prod spec.policy {promote: proven, services: named}
+		Given: `set project spec.effectLease {store: {branch: {ref: gitopsctr/leases}}}; set prod spec.policy {promote: proven}
 			stack dev/orders; stack prod/orders; unit dev/billing; unit prod/billing; deploy dev; promote -e prod --converge --yes
 			release orders v2; release billing v2; deploy dev; promote -e prod --service billing --yes; promote -e prod --service orders --yes`,
 		Rows: []enginetest.Row{{

@@ -58,8 +58,8 @@ func TestFixInPlaceOfRollback(t *testing.T) {
 				w.Stdout, w.Stderr = w.Summary(), ""
 			},
 		},
-		Given: `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; stack dev/shop; set dev spec.policy.services named
-			set prod spec.policy {promote: proven, services: named, destroy: data}; tag v1; deploy dev; ` + promote + `
+		Given: `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; stack dev/shop
+			set prod spec.policy {promote: proven, destroy: data}; tag v1; deploy dev; ` + promote + `
 			release app v2; release cron v2; release shop v2; deploy dev; ` + promote,
 		Rows: []enginetest.Row{{
 			Name: "the rollback offers both", Given: "upgrade", Succeeds: "! " + rollBack + "dev --service app",

@@ -38,34 +38,34 @@ func TestRollbackOfImage(t *testing.T) {
 				rollback -e dev --to ${good} --reason bad --unit app --converge --yes; live dev/app v1 image=v1`,
 		}, {
 			Name:   "a producer that another run has locked",
-			Given:  "set dev spec.policy.services independent; lock dev/img",
+			Given:  "lock dev/img",
 			Skips:  "rollback -e dev --to ${good} --reason bad --unit app --dry-run",
 			Says:   "img: this Unit is not rolled back with the Units that use its build: another run has locked it",
 			Allows: "unlock dev/img; rollback -e dev --to ${good} --reason bad --unit app --dry-run; prints img is rolled back too",
 		}, {
 			Name:  "a producer that is being deleted",
-			Given: "set dev spec.policy.services independent; push; delete unit img -e dev --yes",
+			Given: "delete unit img -e dev --yes",
 			Skips: "rollback -e dev --to ${good} --reason bad --unit app --dry-run",
 			Says:  "img: this Unit is not rolled back with the Units that use its build: it is being deleted",
 			Allows: `delete unit img -e dev --yes --cancel; rollback -e dev --to ${good} --reason bad --unit app --dry-run
 				prints img is rolled back too`,
 		}, {
 			Name: "a producer that had another kind",
-			Given: `set dev spec.policy.services independent; unit dev/other; deploy dev; mark good desired/dev; image dev/other app
+			Given: `unit dev/other; deploy dev; mark good desired/dev; image dev/other app
 				release other v3; deploy dev`,
 			LeavesOut: "rollback -e dev --to ${good} --reason bad --unit app --converge --yes",
 			Says:      "other: this Unit is not rolled back with the Units that use its build: it had another kind at",
 			Allows:    "live dev/other v3; live dev/app v1 image=v2",
 		}, {
 			Name: "a producer that had not run",
-			Given: `set dev spec.policy.services independent; image dev/other; push; apply -e dev --authored; mark good desired/dev
+			Given: `image dev/other; push; apply -e dev --authored; mark good desired/dev
 				image dev/other app; release other v3; deploy dev`,
 			LeavesOut: "rollback -e dev --to ${good} --reason bad --unit app --converge --yes",
 			Says:      "other: this Unit is not rolled back with the Units that use its build: it was never deployed as",
 			Allows:    "live dev/other v3; live dev/app v1 image=v2",
 		}, {
 			Name: "a producer that needed a deleted Unit",
-			Given: `set dev spec.policy.services independent; unit dev/db; set dev/img spec.dependsOn [db]; deploy dev
+			Given: `unit dev/db; set dev/img spec.dependsOn [db]; deploy dev
 				mark good desired/dev; image dev/img; release img v3; deploy dev; delete unit db -e dev --yes`,
 			Skips: "rollback -e dev --to ${good} --reason bad --unit app --dry-run",
 			Says:  "use its build: it needed db, which has been deleted",
@@ -73,14 +73,14 @@ func TestRollbackOfImage(t *testing.T) {
 				prints img is rolled back too`,
 		}, {
 			Name: "a producer whose source commit is gone",
-			Given: `set dev spec.policy.services independent; release img v3; tag v3; deploy dev; mark lost desired/dev
-				checkout main main~; set dev spec.policy.services independent; release img v4; deploy dev; lose v3`,
+			Given: `release img v3; tag v3; deploy dev; mark lost desired/dev
+				checkout main main~; release img v4; deploy dev; lose v3`,
 			Skips:  "rollback -e dev --to ${lost} --reason bad --unit app --dry-run",
 			Says:   "img: this Unit is not rolled back with the Units that use its build: its source commit…is not available",
 			Allows: "rollback -e dev --to ${good} --reason bad --unit app; prints img is rolled back too",
 		}, {
 			Name:      "a producer that is newer than the target",
-			Given:     "set dev spec.policy.services independent; release app v2; image dev/other app; deploy dev",
+			Given:     "release app v2; image dev/other app; deploy dev",
 			LeavesOut: "rollback -e dev --to ${good} --reason bad --unit app --converge --yes",
 			Says:      "other: this Unit is not rolled back with the Units that use its build: it did not exist at",
 			Allows:    "live dev/other v1; live dev/app v1 image=v1",

@@ -18,8 +18,8 @@ const (
 	// beforeTheMove has the Stack shop and the direct Unit app, which read the address of db, in dev and in a promoted prod.
 	beforeTheMove = `unit dev/db; unit prod/db; unit dev/app db; unit prod/app db; stack dev/shop; stack prod/shop
 		set template spec.unitTemplates.api.spec.terraform.variables.input {fromReceipt: {unit: db, pointer: /outputs/release}}
-		set dev spec.policy {services: named, serviceUnits: {db: [db], app: [app]}}
-		set prod spec.policy {promote: proven, changesBy: promotion, services: named, serviceUnits: {db: [db], app: [app]}}
+		set dev spec.policy {serviceUnits: {db: [db], app: [app]}}
+		set prod spec.policy {promote: proven, changesBy: promotion, serviceUnits: {db: [db], app: [app]}}
 		ship`
 	move         = "release db moved; release app bad; release shop bad; ship"
 	rollBackApp  = "rollback -e prod --service app --to previous --reason errors --yes"

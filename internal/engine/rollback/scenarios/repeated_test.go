@@ -14,7 +14,7 @@ func TestRepeatedRollbackGoesBackOnce(t *testing.T) {
 		fails = "release db v3; push; break dev/db; ! converge -e dev --yes; drift dev/db partly; "
 	)
 	enginetest.Table{
-		Given: "unit dev/db; unit dev/app db; unit dev/other; set dev spec.policy.services named; deploy dev; release db v2; tag v2; deploy dev",
+		Given: "unit dev/db; unit dev/app db; unit dev/other; deploy dev; release db v2; tag v2; deploy dev",
 		Rows: []enginetest.Row{{
 			Name: "the release and its rollback have failed", Given: fails + "! " + previous + "; mend dev/db",
 			Succeeds: previous, Then: "live dev/db v2; " + previous + "; live dev/db v1",

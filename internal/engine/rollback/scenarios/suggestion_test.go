@@ -30,10 +30,10 @@ func TestRollbackOfFailedPromotion(t *testing.T) {
 				w.Do("mend prod/app; " + command[1] + " --reason failed --converge --yes")
 			},
 		},
-		Given: `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy {promote: proven, services: independent}
+		Given: `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron; set prod spec.policy {promote: proven}
 			deploy dev`,
 		Rows: []enginetest.Row{{
-			Name:     "an independent service is restored alone",
+			Name:     "the failed service is restored alone",
 			Given:    promote + "; release app v2; release cron v2; deploy dev; break prod/app",
 			Succeeds: "! " + promote,
 			Says:     "NEXT to restore the previous release: gitopsctr rollback -e prod --unit app --to",

@@ -92,7 +92,7 @@ func TestPageHasTheRowsOfTheApprovedJob(t *testing.T) {
 			approved("a rollback behind a change gate", "release cache v2; deploy dev; "+gated, rollback+" unit=cache",
 				"propose cache", "ran none"),
 			{Name: "a rollback names a service, and not its image",
-				Given: "set dev spec.policy {services: named}; image dev/build cache; deploy dev; release build v2; deploy dev",
+				Given: "image dev/build cache; deploy dev; release build v2; deploy dev",
 				Skips: "page operation=rollback reason=errors revision=previous service=build", Prints: "Preview of the rollback of `cache` in `dev`",
 				Allows: "rollback -e dev --service build --to previous --reason errors --converge --yes; live dev/cache v1 image=v1"},
 			approved("a rollback of a release that never ran", "release cache v2; push; apply -e dev --authored", rollback+" unit=cache",

@@ -119,7 +119,7 @@ func runStage(w *enginetest.World, fields string) {
 
 var stageEntrySteps = map[string]enginetest.Step{
 	"region": enginetest.Macro(`copy prod deployment/environments/$1/environment.yaml; set $1 metadata.name $1; unit $1/app
-		set $1 spec.policy {promote: proven, services: independent, destroy: approve}`),
+		set $1 spec.policy {promote: proven, destroy: approve}`),
 	"run": runStage,
 	// regions AP EU US asserts the live releases.
 	"regions": func(w *enginetest.World, releases string) {
@@ -201,7 +201,7 @@ func TestPromotionOfAStage(t *testing.T) {
 			Then:     "regions v2 v2 v2; at desired/ap ap; at desired/ops ops",
 		}, {
 			Name:      "a member on hold stops no other",
-			Given:     "set us spec.policy.services together; push; hold -e us --reason audit; hold -e eu --unit app --reason audit",
+			Given:     "hold -e us --reason audit; hold -e eu --unit app --reason audit",
 			LeavesOut: "run " + promote,
 			Prints:    "¶" + planned + "start ap¶",
 			Then:      "prints nothing is promoted to `eu` and `us`; regions v2 v1 v1; unchanged run " + promote + "; prints start:failed",

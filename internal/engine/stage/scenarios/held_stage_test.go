@@ -6,25 +6,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-func TestStageThatCannotLeaveOutAHeldService(t *testing.T) {
-	enginetest.Table{
-		Steps: stageSteps,
-		Given: twoStages + "; independent dev; deploy dev",
-		Rows: []enginetest.Row{{
-			Name:   "does not start",
-			Given:  "hold -e dev --unit app --reason audit; release app v2; var prod/cron size 2; push",
-			Skips:  "next-stage",
-			Prints: "stops at prod: app: …the services of prod are not independent",
-			Then:   "omits starts",
-			Allows: "independent prod; push; next-stage; stdout starts prod",
-		}},
-	}.Run(t)
-}
-
 func TestNextPromotionFollowsTheStagesOfItsSource(t *testing.T) {
 	enginetest.Table{
 		Steps: stageSteps,
-		Given: twoStages + `; independent dev; independent prod; copy prod deployment/environments/partner/environment.yaml
+		Given: twoStages + `; copy prod deployment/environments/partner/environment.yaml
 			set partner metadata.name partner; set partner spec.promotion.allowedSources [prod]; set partner spec.policy.promote proven
 			unit partner/app; unit partner/cron; push; promote -e partner --converge --yes`,
 		Rows: []enginetest.Row{{

@@ -37,7 +37,7 @@ func workflowSteps() map[string]enginetest.Step {
 
 // sharedDatabase runs v1 of orders and billing, which read db, in dev and in prod.
 const sharedDatabase = generated + `unit dev/db; unit dev/orders db; unit dev/billing db; unit prod/db; unit prod/orders db; unit prod/billing db
-	set dev spec.policy {services: named}; set prod spec.policy {promote: proven, services: named}
+	set prod spec.policy {promote: proven}
 	deploy dev; tag v1; promote -e prod --converge --yes
 	`
 

@@ -94,7 +94,7 @@ func TestPreviewBindsItsJob(t *testing.T) {
 	)
 	enginetest.Table{
 		Steps: waitingSteps,
-		Given: `set dev spec.policy {services: named, serviceUnits: {db: [db]}}; unit dev/db; unit dev/orders db; unit dev/billing db
+		Given: `set dev spec.policy {serviceUnits: {db: [db]}}; unit dev/db; unit dev/orders db; unit dev/billing db
 			deploy dev; release orders bad; deploy dev`,
 		Rows: []enginetest.Row{
 			allowedJob("nothing happens meanwhile", rollback, "live dev/orders v1 input=v1"),

@@ -20,7 +20,6 @@ const twoStages = `unset prod spec.promotion; unit dev/app; unit dev/cron; unit 
 
 // stageSteps ask the Router of a run for the checked-out commit. They print its answer, and change nothing.
 var stageSteps = map[string]enginetest.Step{
-	"independent":  enginetest.Macro("set $1 spec.policy.services independent"),
 	"limits":       printLimits,
 	"next-stage":   printNextStage,
 	"rollbacks":    printRollbacks,

@@ -17,8 +17,7 @@ func TestStagesOfSiblings(t *testing.T) {
 			promote -e partner --converge --yes; `
 	)
 	steps := maps.Clone(stageSteps)
-	steps["connect"] = enginetest.Macro(`unit $1/db; unit $1/migrate db; set $1/app spec.dependsOn [migrate]; set $1/cron spec.dependsOn [db]
-		set $1 spec.policy.services named`)
+	steps["connect"] = enginetest.Macro(`unit $1/db; unit $1/migrate db; set $1/app spec.dependsOn [migrate]; set $1/cron spec.dependsOn [db]`)
 	steps["job"] = func(w *enginetest.World, _ string) {
 		w.EventJob(map[string]any{}, map[string]string{"GITHUB_EVENT_NAME": "push", "GITOPSCTR_STAGES": "dev prod"}, "operation=deliver", "environment=prod")
 	}

@@ -81,7 +81,7 @@ func TestMergeFinishesNoPromotion(t *testing.T) {
 	enginetest.Table{
 		Steps: eventSteps,
 		Given: generated + `unit dev/migrate; unit dev/orders migrate; unit dev/billing; unit prod/migrate; unit prod/orders migrate; unit prod/billing
-			set prod spec.policy {promote: proven, services: named}; deploy dev; promote -e prod --converge --yes`,
+			set prod spec.policy {promote: proven}; deploy dev; promote -e prod --converge --yes`,
 		Rows: []enginetest.Row{{
 			Name: "a failed promotion", Given: failed + notes, LeavesOut: "merged",
 			Prints: unfinished + "…jobs: route 0.", Then: stays + "; omits up to date",
@@ -170,7 +170,7 @@ func TestHoldFailsOnlyTheMergesThatItStops(t *testing.T) {
 	)
 	enginetest.Table{
 		Steps: eventSteps,
-		Given: generated + `unit dev/orders; unit dev/billing; set dev spec.policy.services independent; deploy dev
+		Given: generated + `unit dev/orders; unit dev/billing; deploy dev
 			release orders bad; deploy dev; rollback -e dev --service orders --to previous --reason bad --converge --yes`,
 		Rows: []enginetest.Row{{
 			Name: "a merge that changes no Unit", Given: "write NOTES.md more", LeavesOut: "merged",

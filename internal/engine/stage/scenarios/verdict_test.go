@@ -35,13 +35,13 @@ func TestLateJobDeploysNoWithdrawnChange(t *testing.T) {
 			Allows: "deploy dev; limits" + nothing,
 		}, {
 			Name:   "a hold in the job's environment leaves it out, unless it is published",
-			Given:  "independent prod; push; apply -e prod --authored; release cron v2; deploy dev; hold -e prod --unit app --reason bad; " + rolledBack,
+			Given:  "apply -e prod --authored; release cron v2; deploy dev; hold -e prod --unit app --reason bad; " + rolledBack,
 			Skips:  "limits",
 			Prints: "refused app: dev has since returned app",
 			Allows: "branch desired/prod desired/prod~; limits" + nothing,
 		}, {
 			Name:   "no other service has work",
-			Given:  "independent prod; push; hold -e prod --unit app --reason bad; " + rolledBack,
+			Given:  "hold -e prod --unit app --reason bad; " + rolledBack,
 			Skips:  "limits",
 			Prints: "refused app: dev has since returned app",
 			Allows: "release cron v2; deploy dev --unit cron; limits" + nothing,
@@ -57,59 +57,44 @@ func TestLateJobDeploysNoWithdrawnChange(t *testing.T) {
 }
 
 func TestJobFollowsTheEarlierStage(t *testing.T) {
-	const (
-		independent = "independent dev; independent prod; "
-		readsDNS    = "{fromReceipt: {environment: prod, unit: dns, pointer: /outputs/release}}"
-	)
+	const readsDNS = "{fromReceipt: {environment: prod, unit: dns, pointer: /outputs/release}}"
 	enginetest.Table{
 		Steps: stageSteps,
 		Given: twoStages,
 		Rows: []enginetest.Row{{
-			Name:     "without independent services, a version that has not passed is only a remark",
-			Given:    "release app v2; push",
-			Succeeds: "limits",
-			Prints:   "untested app: dev has not deployed this version of app",
-			Then:     "omits refused; omits left out",
-		}, {
 			Name:      "a service that has not passed is left out",
-			Given:     independent + "release app v2; release cron v2; deploy dev --unit cron",
+			Given:     "release app v2; release cron v2; deploy dev --unit cron",
 			LeavesOut: "limits",
 			Prints:    "left out app: dev has not deployed this version of app",
 			Allows:    "omits cron; omits refused; deploy dev; limits" + nothing,
 		}, {
-			Name:   "an environment that cannot leave it out is refused",
-			Given:  "independent dev; release app v2; release cron v2; deploy dev --unit cron",
-			Skips:  "limits",
-			Prints: "refused app: dev has not deployed this version of app, and the services of prod are not independent",
-			Allows: "deploy dev; limits" + nothing,
-		}, {
 			Name:      "a service that is held there is left out",
-			Given:     independent + "release app v2; deploy dev; hold -e dev --unit app --reason audit",
+			Given:     "release app v2; deploy dev; hold -e dev --unit app --reason audit",
 			LeavesOut: "limits",
 			Prints:    "left out app: it is on hold in dev (…): audit",
 			Allows:    "lift-hold -e dev; limits" + nothing,
 		}, {
 			Name:      "a setting passes a hold, unless the held Unit has it too",
-			Given:     independent + "var dev/app size 2; deploy dev; hold -e dev --unit app --reason audit; var prod/app size 2; push",
+			Given:     "var dev/app size 2; deploy dev; hold -e dev --unit app --reason audit; var prod/app size 2; push",
 			LeavesOut: "limits",
 			Prints:    "left out app: it is on hold in dev (…): audit",
 			Allows:    "unset prod/app spec.terraform.variables.size; var prod/app disk 3; push; limits" + nothing,
 		}, {
 			Name: "the version that a rollback has deployed passes its hold",
-			Given: independent + `release app v2; deploy dev; release app v3; deploy dev
+			Given: `release app v2; deploy dev; release app v3; deploy dev
 				rollback -e dev --to previous --unit app --reason bad; release app v2; push`,
 			LeavesOut: "limits",
 			Prints:    "left out app: it is on hold in dev (…): bad",
 			Allows:    "deploy dev; limits" + nothing + "; hold -e dev --unit app --reason audit; limits; stdout left out app",
 		}, {
 			Name:      "a counterpart with another name has the same directory",
-			Given:     independent + "unit dev/mail; unit prod/smtp; set prod/smtp spec.source.path modules/mail; push",
+			Given:     "unit dev/mail; unit prod/smtp; set prod/smtp spec.source.path modules/mail; push",
 			LeavesOut: "limits",
 			Prints:    "left out smtp: dev has not deployed this version of mail",
 			Allows:    "set prod/smtp spec.source.path modules/smtp; push; limits" + nothing,
 		}, {
 			Name: "a Terragrunt Unit with the same ending is one, unless its module is another",
-			Given: independent + `unit dev/orders; set dev/orders spec.source.path test/db; unit prod/reports; set prod/reports spec.source.path live/db
+			Given: `unit dev/orders; set dev/orders spec.source.path test/db; unit prod/reports; set prod/reports spec.source.path live/db
 				set dev/orders spec.terraform.terragrunt {}; set dev/orders spec.terraform.backend {}
 				set prod/reports spec.terraform.terragrunt {}; set prod/reports spec.terraform.backend {}
 				write test/db/terragrunt.hcl terraform { source = "../../modules/orders" }; copy test/db/terragrunt.hcl live/db/terragrunt.hcl; push`,
@@ -118,15 +103,15 @@ func TestJobFollowsTheEarlierStage(t *testing.T) {
 			Allows:    `write live/db/terragrunt.hcl terraform { source = "../../modules/reports" }; push; limits` + nothing,
 		}, {
 			Name:     "a counterpart that waits may wait for this stage",
-			Given:    independent + "unit prod/dns; unit prod/mail; unit dev/mail; var dev/mail input " + readsDNS + "; push",
+			Given:    "unit prod/dns; unit prod/mail; unit dev/mail; var dev/mail input " + readsDNS + "; push",
 			Succeeds: "limits",
 			Prints:   "¶nothing¶",
 		}, {
-			Name:   "a hold stops the later stages",
-			Given:  "hold -e dev --unit app --reason audit; release app v2; var prod/cron size 2; push",
-			Skips:  "next-stage",
-			Prints: "stops at dev: a hold stops…: audit",
-			Allows: independent + "push; next-stage; stdout starts prod; lift-hold -e dev; next-stage; stdout starts dev",
+			Name:     "a hold lets the other services reach the later stages",
+			Given:    "hold -e dev --unit app --reason audit; release app v2; var prod/cron size 2; push",
+			Succeeds: "next-stage",
+			Prints:   "starts prod",
+			Then:     "lift-hold -e dev; next-stage; stdout starts dev",
 		}, {
 			Name:   "an older commit stops the later stages",
 			Given:  "release app v2; push; mark job main; release app v3; deploy dev; checkout late job",
@@ -134,11 +119,11 @@ func TestJobFollowsTheEarlierStage(t *testing.T) {
 			Prints: "stops at dev: …already has the newer commit",
 			Allows: "checkout main; next-stage; stdout starts prod; deploy prod; next-stage" + nothing,
 		}, {
-			Name:   "the plan of a pull request names all changes that a hold stops",
+			Name:   "the plan of a pull request names the changes that a hold stops",
 			Given:  "hold -e dev --unit app --reason audit; release app v2; release cron v2; push",
 			Skips:  "plan-merge",
-			Prints: "¶a hold in the earlier stage dev stops the changes to app, cron (placed by…): audit¶",
-			Allows: independent + "push; plan-merge; stdout stops the changes to app (placed; release app v1; var prod/app size 2; push; plan-merge" + nothing,
+			Prints: "¶a hold in the earlier stage dev stops the changes to app (placed by…): audit¶",
+			Allows: "release app v1; var prod/app size 2; push; plan-merge" + nothing,
 		}},
 	}.Run(t)
 }
@@ -146,14 +131,8 @@ func TestJobFollowsTheEarlierStage(t *testing.T) {
 func TestRollbacksThatLetOtherServicesContinue(t *testing.T) {
 	enginetest.Table{
 		Steps: stageSteps,
-		Given: twoStages + "; independent dev; independent prod; release app v2; push; break dev/app; ! converge -e dev --yes",
+		Given: twoStages + "; release app v2; push; break dev/app; ! converge -e dev --yes",
 		Rows: []enginetest.Row{{
-			Name:   "none if the next stage deploys its services together",
-			Given:  "unset prod spec.policy; push",
-			Skips:  "rollbacks app",
-			Prints: "¶nothing¶",
-			Allows: "independent prod; push; rollbacks app; stdout ¶app to ${good}¶",
-		}, {
 			Name:   "none if a service has no earlier release",
 			Given:  "unit dev/mail; push; break dev/mail; ! converge -e dev --yes",
 			Skips:  "rollbacks app mail",
@@ -197,7 +176,7 @@ func TestConvergeAfterRollbackIsAdvisedOnlyIfItHelps(t *testing.T) {
 	)
 	enginetest.Table{
 		Steps: stageSteps,
-		Given: twoStages + "; independent dev; independent prod",
+		Given: twoStages,
 		Rows: []enginetest.Row{{
 			Name:     "only the failed service has changed",
 			Given:    "push" + fail,

@@ -39,13 +39,6 @@ func TestSiblingsWaitTogether(t *testing.T) {
 				"release net v2; release db v2; " + plansBilling + laterOrders + "; break prod/net; ! promote -e prod --service orders --converge --yes; mend prod/net",
 			Succeeds: "deploy-job", Prints: "exit 0.", Then: "ran prod/net prod/db prod/billing",
 		}, {
-			Name: "Stacks that include their producer",
-			Given: `stack dev/shop; stack prod/shop; stack dev/cart; stack prod/cart; set prod spec.policy.services together
-				set template spec.unitTemplates.api.spec.terraform.variables.input {fromReceipt: {unit: db, pointer: /outputs/release}}
-				deploy dev; promote -e prod --converge --yes; release db v2; release cart v2; deploy dev; plan-job service=cart
-				release shop v2; deploy dev; promote -e prod --service shop --converge --yes`,
-			Succeeds: "deploy-job", Prints: "exit 0.", Then: "live prod/cart/api v2 input=v2; live prod/cart/web v2 input=v2",
-		}, {
 			Name: "a lift has made new values due for another Stack",
 			Given: `stack dev/shop; stack prod/shop; set template spec.unitTemplates.api.spec.terraform.variables.input {fromReceipt: {unit: db, pointer: /outputs/release}}
 				stack dev/cart; stack prod/cart; deploy dev; promote -e prod; deploy prod; release shop v2; deploy dev; promote -e prod; deploy prod

@@ -14,7 +14,7 @@ import (
 
 const (
 	// waiting has the Unit app between its producer and its consumer, under afterFailure: wait.
-	waiting = "set dev spec.policy {afterFailure: wait, services: named}; unit dev/db; unit dev/app db; unit dev/web app; unit dev/other; deploy dev"
+	waiting = "set dev spec.policy {afterFailure: wait}; unit dev/db; unit dev/app db; unit dev/web app; unit dev/other; deploy dev"
 	// leavesApp is the warning of a pull request whose merge does not start app.
 	leavesApp = "merge does not deploy `app`"
 	// repeatsApp is the warning of one whose merge may start its failed release again.

@@ -8,7 +8,7 @@ import (
 
 func TestTemplateOfAHeldStack(t *testing.T) {
 	enginetest.Table{
-		Given: `stack dev/shop; stack dev/blog; unit dev/cron; set dev spec.policy.services independent; deploy dev
+		Given: `stack dev/shop; stack dev/blog; unit dev/cron; deploy dev
 			hold -e dev --service blog --reason audit; release cron v2`,
 		Rows: []enginetest.Row{{
 			Name:      "an edit that would remove one of its Units waits in all Stacks",
@@ -34,7 +34,7 @@ func TestTemplateFromAChangedSource(t *testing.T) {
 			`metadata: {name: service}, spec: {source: {fromPromotion: {stack: shop}}}}; push`,
 		Rows: []enginetest.Row{{
 			Name: "the Stack that supplies it to another service is being deleted",
-			Given: `stack dev/blog; stack prod/blog; set prod spec.policy {services: independent, promote: proven}; deploy dev
+			Given: `stack dev/blog; stack prod/blog; set prod spec.policy {promote: proven}; deploy dev
 				mark deployed desired/dev; delete stack shop -e dev --yes`,
 			Refuses: "promote -e prod --service blog",
 			Says:    `the Stack "shop" is being deleted in the promoted state of environment dev`,

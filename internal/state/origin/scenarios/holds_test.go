@@ -17,7 +17,7 @@ func TestUnitsThatAHoldCovers(t *testing.T) {
 			Allows: "lift-hold -e dev; hold -e dev --unit app --reason audit; deploy dev; live dev/shop/web v1 input=v1",
 		}, {
 			Name: "a new Unit of a declared service, unless another of its Units is free",
-			Given: `unit dev/cron; deploy dev; set dev spec.policy {services: independent, serviceUnits: {jobs: [app, cron, mail]}}; push
+			Given: `unit dev/cron; deploy dev; set dev spec.policy {serviceUnits: {jobs: [app, cron, mail]}}; push
 				hold -e dev --unit app,cron --reason audit; unit dev/mail; push`,
 			Skips:  "converge -e dev --yes",
 			Says:   "jobs is left out",
@@ -44,7 +44,7 @@ func TestUnitsThatAHoldCovers(t *testing.T) {
 func TestOnlyTheRunOfARollbackNeedsNoReview(t *testing.T) {
 	const restore = "rollback -e dev --to ${good} --reason bad --unit "
 	enginetest.Table{
-		Given: `unit dev/net; stack dev/shop; set dev spec.policy.services independent
+		Given: `unit dev/net; stack dev/shop
 			set dev/shop spec.overrides.api.terraform.variables.input {fromReceipt: {unit: net, pointer: /outputs/release}}
 			deploy dev; mark good desired/dev; release net v2; release shop v2; deploy dev; set dev spec.policy.reviewedPlan require; push`,
 		Rows: []enginetest.Row{{

@@ -6,7 +6,6 @@ spec:
   changeGate: none
   policy:
     destroy: data
-    services: named
     adoption: review
     equalInputs: carry
     maxRunning: 10

@@ -7,7 +7,6 @@ spec:
     reviewedPlan: require # deploy only what the pull request's plan showed
     destroy: data # delete data only with an approval
     equalInputs: carry
-    services: named
     adoption: review
     disposable: [Job, ConfigMap, aws_ecs_task_definition]
     maxRunning: 10

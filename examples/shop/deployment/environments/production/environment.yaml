@@ -9,7 +9,6 @@ spec:
     destroy: approve
     disposable: [Job, ConfigMap, aws_ecs_task_definition]
     equalInputs: carry
-    services: named
     adoption: review
     reviewedPlan: deletions
     maxRunning: 10

@@ -4,7 +4,6 @@ metadata: {name: shared}
 spec:
   policy:
     destroy: data
-    services: named
     adoption: review
     reviewedPlan: deletions
     disposable: [Job, ConfigMap, aws_ecs_task_definition]

@@ -147,7 +147,7 @@ func TestHotfixOfSeveralUnits(t *testing.T) {
 		Given: `write common one; unit dev/app; unit dev/cron; set dev/app spec.source.extraInputs [common]
 			set dev/cron spec.source.extraInputs [common]; unit prod/app; unit prod/cron; set prod/app spec.source.extraInputs [common]
 			set prod/cron spec.source.extraInputs [common]; image dev/img app; image prod/img app
-			set prod spec.policy {promote: proven, services: independent}; tag released; deploy dev; ship
+			set prod spec.policy {promote: proven}; tag released; deploy dev; ship
 			release app v2; push; release cron v2; deploy dev; ship --unit cron`,
 		Rows: []enginetest.Row{{
 			Name:    "services that run different commits need a branch each",

@@ -153,7 +153,7 @@ func TestTextOfSharedTemplate(t *testing.T) {
 				ship --stack billing; live prod/billing/app v1 disk=t1 input=z1 size=1`,
 		}, {
 			Name: "all Stacks of a template wait for the one that its new Unit does not fit",
-			Given: `set prod spec.policy.services independent; mark good desired/dev; replace template t1 t2; add-job; release web v2; deploy dev
+			Given: `mark good desired/dev; replace template t1 t2; add-job; release web v2; deploy dev
 				rollback -e dev --to ${good} --unit billing/app --reason slow --converge --yes`,
 			LeavesOut: "ship",
 			Prints:    "¶…orders is left out: …cannot be applied without billing",
@@ -170,11 +170,11 @@ func TestTextOfSharedTemplate(t *testing.T) {
 	}.Run(t)
 }
 
-func TestIndependentServiceTakesItsProducerAsItIs(t *testing.T) {
+func TestServiceTakesItsProducerAsItIs(t *testing.T) {
 	hosttest.Long(t)
 	enginetest.Table{
 		Steps: serviceSteps,
-		Given: services + "; set prod spec.policy.services independent; push",
+		Given: services + "; push",
 		Rows: []enginetest.Row{{
 			Name:      "the source runs another version",
 			Given:     "release net z2; release orders-app v2; deploy dev",
