@@ -160,7 +160,7 @@ func TestRunningConvergeKeepsRollback(t *testing.T) {
 			return err
 		}
 		out := s.converge(report.RunHeld, func(r *converge.Request) { r.LiftHold = lift })
-		if problems := fmt.Sprint(out.Run.Problems); strings.Contains(problems, "pass --lift-hold") == lift {
+		if problems := fmt.Sprint(out.Run.Problems); !strings.Contains(problems, "net is left out: it is on hold") {
 			t.Errorf("--lift-hold is %t, and the warnings are %s", lift, problems)
 		}
 		s.wantLive("first", "net", "app", "web")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
@@ -20,7 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// The same history deploys the same Units with the same files and values, whether the services are direct Units or Stacks.
+// The same history deploys the same Units with the same files and values, whether the services are declared or Stacks.
 func TestStacksBehaveAsDirectUnits(t *testing.T) {
 	t.Parallel()
 	seeds := hosttest.Sized[uint64](t, 1, 3, 3)
@@ -135,6 +136,7 @@ func (f *fleet) writeDocuments() {
 		f.file("stack-templates/service.yaml", "{apiVersion: gitopsctr.io/v1, kind: StackTemplate, metadata: {name: service}, "+
 			"spec: {interpolate: true, parameters: [{name: own, type: string}], unitTemplates: {"+strings.Join(units, ", ")+"}}}")
 	}
+	var declared resource.ServiceUnits
 	for n, own := range f.values {
 		service := fmt.Sprint("s", n)
 		if f.separator == "/" {
@@ -145,8 +147,10 @@ func (f *fleet) writeDocuments() {
 		for i, value := range []string{own, outputOf(f.name(n, "db")), f.shared} {
 			name := f.name(n, fleetUnits[i])
 			f.file("units/"+name+".yaml", "{"+head+"metadata: {name: "+name+"}, "+spec(service, fleetUnits[i], value)+"}")
+			declared = declared.With(service, name)
 		}
 	}
+	f.file("environment.yaml", "{apiVersion: gitopsctr.io/v1, kind: Environment, metadata: {name: dev}, spec: {policy: {"+declared.Line()+"}}}")
 }
 
 // deploy converges, and logs the result with the files and the value of each run.

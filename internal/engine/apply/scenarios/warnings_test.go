@@ -21,7 +21,7 @@ func TestWarningAboutALooserPolicy(t *testing.T) {
 
 func TestWarningAboutALift(t *testing.T) {
 	enginetest.Table{
-		Given: `unit dev/app; image dev/img app; unit dev/db; deploy dev; mark good desired/dev
+		Given: `unit dev/app; image dev/img app; unit dev/cron; image dev/img cron; unit dev/db; deploy dev; mark good desired/dev
 			release db v2; release img v2; deploy dev`,
 		Rows: []enginetest.Row{{
 			Name:   "that brings back a rolled-back release",

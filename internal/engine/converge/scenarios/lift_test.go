@@ -29,11 +29,10 @@ func TestConvergeThatLiftsNoHold(t *testing.T) {
 			Allows: `follow; release app v2; release cron v2; deploy dev; promote -e prod --converge --yes
 				live prod/app v2; live prod/cron v1`,
 		}, {
-			Name:   "without documents",
-			Given:  "hold -e dev --reason freeze",
-			Skips:  "converge -e dev --yes --authored=false --lift-hold",
-			Says:   "no documents are applied, so this run lifts no hold",
-			Allows: "follow; release app v2; deploy dev; live dev/app v2",
+			Name:     "any other environment needs no documents for it",
+			Given:    "hold -e dev --reason freeze",
+			Succeeds: "converge -e dev --yes --authored=false --lift-hold",
+			Then:     "omits lifts no hold; release app v2; deploy dev; live dev/app v2",
 		}, {
 			Name:     "the selection has no hold",
 			Given:    "lift-hold -e prod --unit app",

@@ -38,15 +38,18 @@ func TestRecordOfServices(t *testing.T) {
 			Name:     "is not written without content",
 			Given:    "apply -e dev --authored; files candidate; omits services.json; checkout candidate",
 			Succeeds: checkDev,
+			Then:     "checkout main; merge dev; converge -e dev --yes; live dev/app v2; live dev/cron v2",
 		}, {
 			Name:     "has the declared services",
 			Given:    "set dev spec.policy.serviceUnits {jobs: [cron]}; push; apply -e dev --authored; show " + record + "; stdout jobs; checkout candidate",
 			Succeeds: checkDev,
+			Then:     "checkout main; merge dev; converge -e dev --yes; live dev/app v2; live dev/cron v2",
 		}, {
 			Name: "has the left-out Units, and goes with their hold",
 			Given: "hold -e dev --unit cron --reason audit; apply -e dev --authored; show " + record + `; stdout "cron"
 				merge dev; lift-hold -e dev; apply -e dev --authored; files candidate; omits services.json; checkout candidate`,
 			Succeeds: checkDev,
+			Then:     "checkout main; merge dev; converge -e dev --yes; live dev/app v2; live dev/cron v2",
 		}},
 	}.Run(t)
 }

@@ -2,7 +2,9 @@ package scenarios
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -26,6 +28,15 @@ const (
 	ordersTakenBack  = "live prod/orders v1 input=v1; live prod/billing v2 input=v1"
 	billingAndNewNet = "release network v2; " + goodBilling
 )
+
+// namedSteps adds "follow PREFIX", which runs the command with that prefix that the last one has printed.
+func namedSteps() map[string]enginetest.Step {
+	steps := maps.Clone(neighbourSteps)
+	steps["follow"] = func(w *enginetest.World, prefix string) {
+		w.Do(prefix + regexp.MustCompile(`gitopsctr ` + prefix + `([^;\n]*)`).FindStringSubmatch(w.Output())[1] + " --yes")
+	}
+	return steps
+}
 
 func TestNamedServices(t *testing.T) {
 	const (
