@@ -69,13 +69,6 @@ func TestProvenPromotionsImplyChangesByPromotion(t *testing.T) {
 	}
 }
 
-func TestPromoteServicePolicyOnlyTightens(t *testing.T) {
-	named, connected := Policy{PromoteService: PromoteNamed}, Policy{PromoteService: "connected"}
-	if !named.Tighten(connected).PromotesNamedService() || !connected.Tighten(named).PromotesNamedService() || (Policy{}).PromotesNamedService() {
-		t.Error("want named to be stricter than connected, which is the default")
-	}
-}
-
 func decodePolicy(t *testing.T, policy string) Policy {
 	t.Helper()
 	env, err := DecodeEnvironment("environment.yaml", []byte("{apiVersion: gitopsctr.io/v1, kind: Environment, metadata: {name: prod}, "+

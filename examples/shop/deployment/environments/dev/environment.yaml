@@ -6,6 +6,5 @@ spec:
   policy:
     reviewedPlan: require # deploy only what the pull request's plan showed
     equalInputs: carry
-    services: named
     disposable: [Job, ConfigMap, aws_ecs_task_definition]
     rollout: {logLines: 20}

@@ -9,6 +9,5 @@ spec:
     destroy: approve
     disposable: [Job, ConfigMap, aws_ecs_task_definition]
     equalInputs: carry
-    services: named
     reviewedPlan: deletions
     rollout: {logLines: 20}

@@ -3,7 +3,6 @@ kind: Environment
 metadata: {name: shared}
 spec:
   policy:
-    services: named
     reviewedPlan: deletions
     disposable: [Job, ConfigMap, aws_ecs_task_definition]
     equalInputs: carry
