@@ -16,7 +16,8 @@ func TestCheckoutThatLacksPromotedDocuments(t *testing.T) {
 		hotfix  = "checkout fix main; var prod/app size 7; commit Fix; push; " + release + " --hotfix HEAD; "
 		stale   = `STALE …it lacks merged changes that app has now: … "Scale"`
 	)
-	for _, policy := range []string{"{}", "{promote: proven}"} {
+	// A proven promotion drops a hotfix only if it names the service.
+	for policy, naming := range map[string]string{"{}": "", "{promote: proven}": " --service app"} {
 		t.Run(policy, enginetest.Table{
 			Given: "unit dev/app; unit prod/app; var prod/app size 1; set prod spec.policy " + policy + "; deploy dev; " + release + "; mark fork main",
 			Rows: []enginetest.Row{
@@ -31,7 +32,7 @@ func TestCheckoutThatLacksPromotedDocuments(t *testing.T) {
 				{Name: "behind a gate", Given: scale + "set prod spec.changeGate pullRequest; push; " + feature, Skips: "promote -e prod", Says: stale,
 					Allows: "promote -e prod --allow-older-source; prints CANDIDATE"},
 				{Name: "below an unmerged hotfix", Given: scale + hotfix + feature, Skips: release, Says: stale,
-					Allows: "checkout main; write README next; push; " + release + `; prints DROPS … "Fix"; live prod/app v1 size=5`},
+					Allows: "checkout main; write README next; push; " + release + naming + `; prints DROPS … "Fix"; live prod/app v1 size=5`},
 				{Name: "a squashed hotfix", Given: hotfix + "checkout main; var prod/app size 7; push; " + feature, Skips: release,
 					Says:   `STALE … that app has now: … "Fix"`,
 					Allows: "checkout main; var prod/app size 8; push; " + release + "; omits DROPS; live prod/app v1 size=8"},

@@ -31,7 +31,7 @@ func TestEvidenceOfTheDefaultBranch(t *testing.T) {
 		}, {
 			Name:    "a setting does too",
 			Given:   "require reconciled; var prod/app size 2; push",
-			Refuses: "promote -e prod",
+			Refuses: "promote -e prod --unit site",
 			Says:    demand,
 			Allows:  "promote -e prod --settings --converge --yes; live prod/app v1 size=2",
 		}, {

@@ -277,7 +277,7 @@ func TestPagesLeadThroughTheForm(t *testing.T) {
 				"new-machine; failing operation=recover",
 			Succeeds: "follow release-lease",
 			Prints:   "To finish the interrupted work, run the workflow for `dev` with the operation `converge`.",
-			Then:     "failing operation=converge; live dev/app v1",
+			Then:     "job operation=converge; prints left out `app`; live dev/app v1",
 		}, {
 			Name: "a rollback that was interrupted, without the form",
 			Given: "mark good desired/dev; " + deploys + "; failure killed; failing operation=rollback unit=app revision=${good} reason=errors; " +

@@ -30,8 +30,8 @@ func TestRollbackOfImage(t *testing.T) {
 		Steps: registrySteps,
 		Given: "unit dev/app; image dev/img app; tag v1; deploy dev; mark good desired/dev; release img v2; deploy dev",
 		Rows: []enginetest.Row{{
-			Name:    "an image that its registry has deleted",
-			Given:   "expire v1",
+			Name:    "a shared image that its registry has deleted",
+			Given:   "unit dev/cron; image dev/img cron; release img v2; deploy dev; expire v1",
 			Refuses: "rollback -e dev --to ${good} --reason bad --unit app",
 			Says:    "is gone from its registry, and no Unit of the rollback publishes it",
 			Allows: `rollback -e dev --to ${good} --reason bad --unit app --dry-run; prints the rollback will be refused; expire v0

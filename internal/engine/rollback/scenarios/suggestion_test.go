@@ -38,11 +38,6 @@ func TestRollbackOfFailedPromotion(t *testing.T) {
 			Succeeds: "! " + promote,
 			Says:     "NEXT to restore the previous release: gitopsctr rollback -e prod --unit app --to",
 		}, {
-			Name:     "other services are restored together",
-			Given:    "unset prod spec.policy.services; push; " + promote + "; release app v2; release cron v2; deploy dev; break prod/app",
-			Succeeds: "! " + promote,
-			Says:     "gitopsctr rollback -e prod --unit app,cron --to",
-		}, {
 			Name:     "a repeated promotion offers it again",
 			Given:    failed + "; unit dev/idle; deploy dev",
 			Succeeds: "! " + promote,
@@ -61,7 +56,7 @@ func TestRollbackOfFailedPromotion(t *testing.T) {
 			Then:     "omits gitopsctr rollback; live prod/app v1 size=9",
 		}, {
 			Name: "a failure that the promotion has not caused",
-			Given: "unset prod spec.policy.services; push; " + promote + `; break prod/cron; drift prod/cron v0
+			Given: promote + `; break prod/cron; drift prod/cron v0
 				! reconcile -e prod --unit cron --reapply --yes; release app v2; deploy dev`,
 			Succeeds: "! " + promote,
 			Then:     "omits gitopsctr rollback; live prod/app v2",

@@ -185,9 +185,6 @@ func TestHoldFailsOnlyTheMergesThatItStops(t *testing.T) {
 		}, {
 			Name: "a frozen environment", Given: "hold -e dev --reason freeze; write NOTES.md more", LeavesOut: "merged",
 			Prints: "jobs: route 1.", Then: held, Allows: fix,
-		}, {
-			Name: "services that are released together", Given: "unset dev spec.policy.services; push; write NOTES.md more", LeavesOut: "merged",
-			Prints: "jobs: route 1.", Then: held, Allows: fix,
 		}},
 	}.Run(t)
 }
