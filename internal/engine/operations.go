@@ -105,7 +105,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.holding = &hold.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Inspect: e.Inspect, Report: e.report}
 	e.recoveries = &recovery.Operation{Environments: e.environments, Runner: e.runner, Reconcile: e.reconcile, Inspect: e.Inspect, Report: e.report}
 	e.Services = &ServiceSelector{environments: e.environments, apply: e.newPreviewer().apply, promote: promoter, withReview: e.withReview,
-		plan: e.plan, emit: e.emit}
+		plan: e.plan}
 	e.apply = applier
 	e.promote = promoter
 	e.rollbacks = e.rollback

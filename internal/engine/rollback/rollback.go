@@ -52,9 +52,7 @@ type Previewer interface {
 type Request struct {
 	environment.Target
 	Selection
-	// Group has the Units of the Selection that are only connected to the services that the user named.
-	Group workset.Group
-	Dry   bool
+	Dry bool
 	// Plan asks the drivers for the resource changes. Like Dry, it publishes nothing.
 	Plan bool
 	// ConfirmsDeployment adds the actions and plans of the following converge to the question, so that the user accepts or declines both.

@@ -141,8 +141,8 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 	if err := d.prunings.Refusal(publish.RollBack, view.Environment); err != nil && !s.request.previews() {
 		return d, err
 	}
-	d.notices = slices.Concat(d.builder.omissionNotices(), s.images.warnings, d.builder.bypassWarnings(view, restored),
-		d.builder.separationWarnings(view), s.repetitionNotices())
+	d.notices = slices.Concat(d.builder.omissionNotices(), s.images.warnings, d.builder.bypassWarnings(restored),
+		d.builder.consumerWarnings(view), s.repetitionNotices())
 	return d, nil
 }
 

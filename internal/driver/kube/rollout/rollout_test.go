@@ -321,11 +321,11 @@ func TestPreexistingFault(t *testing.T) {
 		s.release.Before = slices.DeleteFunc(s.release.Before, func(o *unstructured.Unstructured) bool { return o.GetName() != s.release.Objects[0].Name })
 	}
 	runRows(t, map[string]row{
-		"until the time is over":     {"crash-loop", nil, again, list(says, timesOut, marked)},
+		"until the time is over":     {"crash-loop", allZero, again, list(says, timesOut, marked)},
 		"until a verdict":            {"crash-loop", impatient, again, list(says, "after 2 restarts", marked)},
-		"the release has changed it": {"crash-loop", nil, nil, list(timesOut, "!not ready before", "!"+marked)},
+		"the release has changed it": {"crash-loop", allZero, nil, list(timesOut, "!not ready before", "!"+marked)},
 		"another workload fails too": {"two-crash", impatient, changesOther, list("result: .*was not ready before", "!"+marked)},
-		"a hook": {"crash-loop", nil, func(s *situation) {
+		"a hook": {"crash-loop", allZero, func(s *situation) {
 			again(s)
 			s.wait.For = Hook
 		}, list(timesOut, "!"+marked)},
