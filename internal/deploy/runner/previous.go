@@ -61,17 +61,6 @@ func (w *Session) previousUnit(ctx context.Context, t Task) *resource.Unit {
 	return previous
 }
 
-// AsDeployed returns a copy of a task for the last deployed version of its Unit. It returns false if that is unavailable.
-func (w *Session) AsDeployed(ctx context.Context, t Task) (Task, bool) {
-	if t.receipt == nil {
-		return t, false
-	}
-	deployed := *t.Unit
-	deployed.Unit, deployed.Blob = w.previousUnit(ctx, t), t.receipt.UnitBlob
-	t.Unit, t.checkout = &deployed, t.receipt.Deployment.CheckoutVersion
-	return t, deployed.Unit != nil
-}
-
 // withPrevious implements driver.Previous.WithUnit.
 func (w *Session) withPrevious(ctx context.Context, t Task, call func(driver.Unit) error) error {
 	revision := t.receipt.DesiredRevision

@@ -91,22 +91,3 @@ func TestOutputRunsOnlyForValuesThatThePlanLacks(t *testing.T) {
 		})
 	}
 }
-
-func TestPlanOfOnlyARepeatedBuildIsRecurring(t *testing.T) {
-	t.Parallel()
-	const module = `
-variable "region" {}
-resource "terraform_data" "network" { triggers_replace = var.region }
-resource "terraform_data" "build" { triggers_replace = timestamp() }
-`
-	f := newFixture(t, nil)
-	f.write(map[string]string{"main.tf": backendBlock + module})
-	d := newDriver(t, nil)
-	mustReconcile(t, d, f.with("{backend: BACKEND, variables: {region: east}}"))
-	for region, want := range map[string]bool{"east": true, "west": false} {
-		plan, err := d.Plan(t.Context(), f.with("{backend: BACKEND, variables: {region: "+region+"}}"))
-		if err != nil || plan.Changes.Replace == 0 || plan.Recurring != want {
-			t.Errorf("%s: want a replacement and Recurring %t, got %+v, %t and the error %v", region, want, plan.Changes, plan.Recurring, err)
-		}
-	}
-}

@@ -108,7 +108,7 @@ func (p *planning) adoptAll(ctx context.Context, nested *planning, units, needed
 	if err != nil {
 		return err
 	}
-	env, ofJob := nested.scope.Environment, nested.jobDependence(ctx)
+	env := nested.scope.Environment
 	for _, unit := range units {
 		switch {
 		case slices.Contains(stopped, unit):
@@ -116,14 +116,36 @@ func (p *planning) adoptAll(ctx context.Context, nested *planning, units, needed
 			if status, err := nested.view.State.Status(unit); err != nil || status.Condition != observed.Clean {
 				p.known.predictions[resource.ExternalName(env, unit)] = prediction{result: document.NewMap(), external: &externalProducer{stopped: true}}
 			}
-		case nested.predictsNothing(unit, ofJob):
-			p.leaveUnplanned(env, unit)
-		case p.adopt(nested, unit, ofJob(unit)):
+		case p.adopt(nested, unit):
 		case nested.known.leavesUnplanned(unit, slices.Contains(needed, unit)):
 			p.leaveUnplanned(env, unit)
 		}
 	}
 	return nil
+}
+
+// stoppedProducers returns those of some Units whose changes wait behind a hold or a blocked plan, also that of one of their own producers.
+// It leaves out the Units that the pull request reaches, because only its plan reviews their effect on the readers.
+func (p *planning) stoppedProducers(ctx context.Context, units []string) ([]string, error) {
+	stoppage, _ := p.applier.Stoppage(ctx, p.view) // that environment's own plan reports an error
+	isStopped := func(name string) bool {
+		attempt, _ := p.view.State.Attempt(name) // the Unit's status reports an invalid one
+		return stoppage.Stops(name) || (attempt != nil && attempt.Blocked != nil)
+	}
+	stopped := slices.DeleteFunc(slices.Clone(units), func(name string) bool {
+		return !slices.ContainsFunc(withProducers(p.units(), name), isStopped)
+	})
+	if len(stopped) == 0 {
+		return nil, nil
+	}
+	if unmerged, err := p.isUnmerged(ctx); err != nil || !unmerged {
+		return stopped, err
+	}
+	edited, err := p.pullRequestEdits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(stopped, p.newReach(ctx, edited).includes), nil
 }
 
 // leaveUnplanned records that Units of another environment may change, and have no plan. Their readers wait for the second round, and
@@ -167,14 +189,12 @@ func (op *Operation) nested(prefix string) *Operation {
 	return &nested
 }
 
-// adopt copies a Unit's planned outputs from a nested plan, except those in ofJob, which depend on the job. It returns false if the nested
-// plan has no successful plan for it.
-func (p *planning) adopt(nested *planning, unit string, ofJob []string) bool {
+// adopt copies a Unit's planned outputs from a nested plan. It returns false if that has no successful plan for it.
+func (p *planning) adopt(nested *planning, unit string) bool {
 	plan := nested.known.plans[unit]
 	if plan == nil || plan.result.Outcome != report.Planned {
 		return false
 	}
-	nested.known.keepDeployed(unit, ofJob)
 	name := resource.ExternalName(nested.scope.Environment, unit)
 	p.known.plans[name] = plan
 	inexact := slices.ContainsFunc(withProducers(nested.units(), unit), func(producer string) bool {

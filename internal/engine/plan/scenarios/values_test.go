@@ -18,8 +18,7 @@ import (
 
 // An inputReporter adds a warning with the variable input of each Unit that it plans, and says whether that is unknown. The output of a
 // Unit whose release is "computed" is known only after an apply. The plan of the release "broken" fails, and that of "typo" fails with any values.
-// The release "plain" looks nothing up. The output of a Unit whose size is "per-job" depends on the job, so its plan has another value than its deployment.
-// A Unit with the output disk replaces that in every plan. The size "stamped" makes the release unknown by a build that every plan repeats.
+// The release "plain" looks nothing up. A Unit with the output disk replaces that in every plan.
 type inputReporter struct{ driver.Driver }
 
 func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
@@ -35,13 +34,6 @@ func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, er
 		plan.NoLookups = true
 	case "computed":
 		plan.Outputs = plan.Outputs.With("release", document.NewString(expression.Placeholder))
-	}
-	switch u.Spec.Path("terraform", "variables", "size").Str() {
-	case "per-job":
-		plan.Outputs = plan.Outputs.With("release", document.NewString("of-this-job"))
-	case "stamped":
-		plan.Outputs = plan.Outputs.With("release", document.NewString(expression.Placeholder))
-		plan.Changes, plan.Recurring = driver.Changes{Replace: 1, Outputs: 1}, true
 	}
 	if plan.Outputs.Has("disk") {
 		plan.Outputs, plan.Changes.Replace = plan.Outputs.With("disk", document.NewString(expression.Placeholder)), 1
@@ -67,7 +59,6 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 			`commands: {apply: "true", plan: 'echo {\"zones\":{\"a\":1}} > $GITOPSCTR_OUTPUTS && exit 2'}}}`
 		absentKey = "var dev/db input {fromReceipt: {unit: net, pointer: /outputs/release/private}}"
 		external  = "unit prod/dns; deploy prod; var dev/net input {fromReceipt: {environment: prod, unit: dns, pointer: /outputs/release}}; deploy dev; "
-		perJob    = "var prod/dns size per-job; deploy prod; deploy dev; "
 		built     = "set prod/dns spec.terraform.observeOutputs [release, disk]; write modules/dns/disk.tf output \"disk\" { value = \"today\" }; " +
 			"var prod/dns disk today; deploy prod; deploy dev; "
 		held     = external + "hold -e prod --unit dns --reason window; release dns v2; push; checkout topic main; "
@@ -125,35 +116,9 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("a producer of another environment that cannot be planned", external+"release dns broken", "net: input=v1 unknown=false",
 			"prints "+oldValues),
 		green("the failure of its reader is excused", external+"release dns broken; release net broken", "", "prints 1 not planned"),
-		green("an output that depends on the job", external+perJob+"release dns v2", "net: input=v1 unknown=false", "prints "+oldValues),
-		green("such an output of an indirect producer", external+"unit prod/zone; var prod/zone size per-job; "+
-			"var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; deploy prod; deploy dev; release zone v2; release dns v2",
-			"net: input=v1 unknown=false", "prints "+oldValues),
-		green("an output that a failed deployment has changed", external+perJob+"release dns v2; push; break prod/dns; ! converge -e prod --yes; "+
-			"mend prod/dns; release dns v3", "net: input=of-this-job", "omits "+oldValues),
-		green("such an output behind a failed deployment", external+"unit prod/zone; var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; "+
-			perJob+"release zone v2; push; break prod/zone; ! converge -e prod --yes; mend prod/zone; release zone v3; release dns v2",
-			"net: input=of-this-job", "omits "+oldValues),
-		green("such an output of a current Unit behind a failed deployment", external+"unit prod/zone; set prod/dns spec.dependsOn [zone]; "+
-			perJob+"release zone v2; push; break prod/zone; ! converge -e prod --yes; mend prod/zone; release zone v3; release dns v2",
-			"net: input=of-this-job", "omits "+oldValues),
-		green("such an output of a Unit that lags behind its producer", external+"unit prod/zone; "+
-			"var prod/dns input {fromReceipt: {unit: zone, pointer: /outputs/release}}; "+perJob+"release zone v2; push; converge -e prod --unit zone --yes; "+
-			"release dns v2", "net: input=of-this-job", "omits "+oldValues),
-		green("such an output of a Unit that is deployed with its producer", external+"unit prod/zone; set prod/dns spec.dependsOn [zone]; "+
-			perJob+"release dns v2", "net: input=v1 unknown=false", "prints "+oldValues),
-		green("such an output behind a new producer", external+"unit prod/zone; "+perJob+"unit prod/cert zone; "+
-			"set prod/dns spec.dependsOn [cert]; release dns v2", "net: input=v1 unknown=false", "prints "+oldValues),
-		green("such an output of a Unit whose change is on hold", external+perJob+"release dns v2; push; apply -e prod --authored; "+
-			"hold -e prod --unit dns --reason window; checkout topic main; release dns v3", "net: input=v1 unknown=false", "prints "+oldValues),
-		green("an output that every apply changes", external+"var prod/dns size stamped; deploy prod; deploy dev; release dns v2",
-			"net: input=v1 unknown=true", "omits "+oldValues),
-		green("an output that the commit changes beside it", external+built+"release dns v2", "net: input=v2", ""),
-		green("an output that depends on the job beside that", external+built+"replace dev/net /release /disk; deploy dev; release dns v2",
-			"net: input=today unknown=false", ""),
-		green("an output that the commit adds beside it", external+built+"set prod/dns spec.terraform.observeOutputs [release, disk, size]; "+
-			"write modules/dns/size.tf output \"size\" { value = \"small\" }; var prod/dns size small; replace dev/net /release /size",
-			"net: input=small unknown=false", ""),
+		green("an output that every plan of that producer changes", external+built+"replace dev/net /release /disk; deploy dev; release dns v2",
+			"net: input=today unknown=true", "omits "+oldValues),
+		green("an output that the commit changes beside it", external+built+"release dns v2", "net: input=v2", "omits "+oldValues),
 		green("a script may write what its readers find", "write deployment/environments/dev/units/script.yaml "+script+
 			"; set dev/net spec.dependsOn [script]", "net: provisional", ""),
 		green("a held producer of another environment", held+"release app v2", "app: input=v1", "omits net: input"),
