@@ -239,18 +239,22 @@ func TestVariableThatOnlyTheDeploymentSets(t *testing.T) {
 	t.Parallel()
 	const missing, refused = `variable "owner" {}`, "Refused."
 	password := validated("owner", `var.owner != ""`)
+	limited := "variable \"limit\" { default = 10 }\n" + validated("size", "var.size <= var.limit")
 	for name, c := range map[string]struct {
 		source, job, variable, before, says string
 		edited, final                       bool
 	}{
-		"a missing variable":         {source: missing, says: `"owner"`},
-		"an empty secret":            {source: password, job: "TF_VAR_owner=", says: refused},
-		"an expression that uses it": {source: missing + "\noutput \"o\" { value = jsondecode(var.owner) }", job: "TF_VAR_owner=", says: "jsondecode"},
-		"edited files":               {source: missing, edited: true, says: `"owner"`, final: true},
-		"a value of the Unit":        {source: password, variable: `, owner: ""`, says: refused, final: true},
-		"a value of a var file":      {source: validated("zone", `var.zone == "west"`), says: refused, final: true},
-		"a deleted variable":         {source: missing, before: "/terraform/variables/owner", says: `"owner"`, final: true},
-		"a deleted var file":         {source: missing, before: "/terraform/varFiles", says: `"owner"`, final: true},
+		"a missing variable":                      {source: missing, says: `"owner"`},
+		"an empty secret":                         {source: password, job: "TF_VAR_owner=", says: refused},
+		"an expression that uses it":              {source: missing + "\noutput \"o\" { value = jsondecode(var.owner) }", job: "TF_VAR_owner=", says: "jsondecode"},
+		"edited files":                            {source: missing, edited: true, says: `"owner"`, final: true},
+		"a value of the Unit":                     {source: password, variable: `, owner: ""`, says: refused, final: true},
+		"a value of a var file":                   {source: validated("zone", `var.zone == "west"`), says: refused, final: true},
+		"a deleted variable":                      {source: missing, before: "/terraform/variables/owner", says: `"owner"`, final: true},
+		"a default beside the deployed variables": {source: limited, variable: ", size: 20", says: refused},
+		"a default beside an edited variable":     {source: limited, variable: ", size: 20", before: "/terraform/variables/size", says: refused, final: true},
+		"a missing variable beside an edited one": {source: missing, before: "/terraform/variables/id", says: `"owner"`},
+		"a deleted var file":                      {source: missing, before: "/terraform/varFiles", says: `"owner"`, final: true},
 	} {
 		since{tools.OpenTofu: "1.9"}.run(t, name, func(t *testing.T, tool string) {
 			f := newFixture(t, map[string]string{"main.tf": backendBlock + "variable \"id\" {}\n" + c.source, "terraform.tfvars": `zone = "east"`})

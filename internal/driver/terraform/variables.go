@@ -81,7 +81,8 @@ func (c *cli) inVarFile(name string) bool {
 }
 
 // leavesToJob reports whether the job that deploys may give a variable a value that this job lacks. That is so if nothing else sets the
-// variable, and the Unit was last deployed with the same files and without setting it either.
+// variable, and the Unit was last deployed with the same files and without setting it either. If the variable has a default, the Unit's
+// other variables must be unchanged too: most jobs set no such variable, so an edit is the likelier cause of an error.
 func (c *cli) leavesToJob(ctx context.Context, name string) bool {
 	value, _ := driver.Lookup(c.env, "TF_VAR_"+name)
 	ofJob, _ := driver.Lookup(c.options.Env, "TF_VAR_"+name)
@@ -93,14 +94,15 @@ func (c *cli) leavesToJob(ctx context.Context, name string) bool {
 	deployed := previous.Spec(ctx)
 	differs := func(field []string) bool { return !document.Equal(deployed.Path(field...), c.unit.Spec.Path(field...)) }
 	otherSources := [][]string{{"env"}, {"secretEnv"}, {"prepare"}, {"terraform", "varFiles"}}
+	if v, _ := c.module.Variable(name); !v.Required {
+		otherSources = append(otherSources, []string{"terraform", "variables"})
+	}
 	return deployed != nil && !deployed.Path("terraform", "variables").Has(name) && !slices.ContainsFunc(otherSources, differs)
 }
 
-// leavesDefaultToJob reports whether the Unit has its deployed variables, and leaves one with a default to the job.
+// leavesDefaultToJob reports whether the Unit leaves a variable with a default to the job.
 func (c *cli) leavesDefaultToJob(ctx context.Context) bool {
-	isLeft := func(v config.Variable) bool { return !v.Required && c.leavesToJob(ctx, v.Name) }
-	return slices.ContainsFunc(c.module.Variables, isLeft) &&
-		document.Equal(c.unit.Previous.Spec(ctx).Path("terraform", "variables"), c.unit.Spec.Path("terraform", "variables"))
+	return slices.ContainsFunc(c.module.Variables, func(v config.Variable) bool { return !v.Required && c.leavesToJob(ctx, v.Name) })
 }
 
 // variableFlags returns the -var-file flags for a subcommand and its nested one, or nil if it does not need or accept them.
