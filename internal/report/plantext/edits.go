@@ -1,7 +1,6 @@
 package plantext
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
@@ -17,9 +16,9 @@ type Edit struct {
 	Text string
 }
 
-// Edits returns the changes of a block. It omits the text that differs between any two deployments of one change: unchanged attributes
-// such as IDs, the old values of a removed resource, and those of attributes that become unknown. A change in a multi-line text also has
-// its position, because two sections of a file or two statements of a policy can have equal lines.
+// Edits returns the changes of a block. It omits the old values of a removed resource. For Terraform, it also omits the other text that
+// differs between any two deployments of one change: unchanged attributes such as IDs, and the old values of those that become unknown.
+// A change in a multi-line text also has its position, because two sections of a file or two statements of a policy can have equal lines.
 func (p Plan) Edits(b Block) (edits []Edit) {
 	switch {
 	case p.Plain: // nothing tells its names from its values
@@ -130,33 +129,19 @@ func describesChange(line Line) bool {
 // fieldStart matches the symbol and the key of a changed line in the diff of an object.
 var fieldStart = lazyregexp.New(`^([-+])[ -]*([\w./-]+):(?: |$)`)
 
-// bareOption matches an unchanged item of a list, such as "--debug", whose value may be the next item.
-var bareOption = lazyregexp.New(`^ +- --?[\w.-]+$`)
-
+// objectEdits returns all lines of an object's diff, and the location of each hunk. Only the unchanged lines say which option, rule or
+// section a changed line belongs to.
 func objectEdits(lines []Line) (edits []Edit) {
-	path, isInText := "", false
-	for i, line := range lines {
-		m := fieldStart.FindStringSubmatch(line.Text)
-		precedesRemoval := i+1 < len(lines) && lines[i+1].Mark == Removed
-		switch {
-		case line.Mark == Hunk:
-			at := locationOf(line.Text)
-			path, isInText = at.path(), at.isInText()
-			if isInText {
-				edits = append(edits, Edit{Text: string(at)})
-			}
-		case precedesRemoval && bareOption.MatchString(line.Text):
-			edits = append(edits, Edit{Text: path + line.Text})
-		case line.Mark == Context && indentOf(line.Text) > 0 && !isInText:
-		case m == nil:
-			edits = append(edits, Edit{Text: path + line.Text})
-		default:
-			field := path + "." + m[2]
-			if strings.HasSuffix(line.Text, unknown) {
-				edits = slices.DeleteFunc(edits, func(e Edit) bool { return e.Attribute == "-"+field })
-			}
-			edits = append(edits, Edit{m[1] + field, path + line.Text})
+	var at location
+	for _, line := range lines {
+		edit := Edit{Text: line.Text}
+		if line.Mark == Hunk {
+			at = locationOf(line.Text)
+			edit.Text = string(at)
+		} else if m := fieldStart.FindStringSubmatch(line.Text); m != nil {
+			edit.Attribute = m[1] + at.path() + "." + m[2]
 		}
+		edits = append(edits, edit)
 	}
 	return edits
 }

@@ -64,6 +64,4 @@ func locationOf(heading string) location {
 // lineInText matches the end of a location within a multi-line text.
 var lineInText = lazyregexp.New(`, line \d+$`)
 
-func (l location) isInText() bool { return lineInText.MatchString(string(l)) }
-
 func (l location) path() string { return lineInText.ReplaceAllLiteralString(string(l), "") }

@@ -80,33 +80,27 @@ func TestEditsOfTwoSectionsOfATextAreDistinctPlans(t *testing.T) {
 	}
 }
 
-func TestEditsOfTwoOptionsAreDistinctPlans(t *testing.T) {
+// Each row makes the same edit in two places, which only the unchanged lines around it tell apart.
+func TestEqualEditsInOtherPlacesAreDistinctPlans(t *testing.T) {
 	t.Parallel()
-	with := func(tenant, debug, readOnly string) map[string]any {
-		return map[string]any{"spec": map[string]any{"args": []any{"--tenant=" + tenant, "--debug", debug, "--read-only", readOnly}}}
+	type fields = map[string]any
+	args := func(items ...any) fields { return fields{"spec": fields{"args": items}} }
+	rule := func(resource string, verbs ...any) fields {
+		return fields{"rules": []any{fields{"resources": []any{resource}, "verbs": verbs}}}
 	}
-	debug := digestsOfChange(with("a", "true", "true"), with("a", "false", "true"))
-	readOnly := digestsOfChange(with("a", "true", "true"), with("a", "true", "false"))
-	if debug.Changes != readOnly.Changes || debug.Values == readOnly.Values {
-		t.Errorf("want that the edits of two options differ only in values, got %v and %v", debug, readOnly)
+	data := func(text, version string) fields {
+		return fields{"data": fields{"access.ini": text, "version": version}}
 	}
-	if other := digestsOfChange(with("b", "true", "false"), with("b", "false", "false")); other != debug {
-		t.Errorf("want that unchanged options do not count, got %v and %v", debug, other)
-	}
-}
-
-func TestOtherItemsBeforeAnEditDoNotSplitPlans(t *testing.T) {
-	t.Parallel()
-	digests := func(earlier ...any) markdown.Digests {
-		with := func(last string) map[string]any {
-			return map[string]any{"spec": map[string]any{"args": append(slices.Clone(earlier), last)}}
-		}
-		return digestsOfChange(with("old"), with("new"))
-	}
-	want := digests("--debug", "--tenant=a")
-	for _, earlier := range [][]any{{"--quiet", "--tenant=a"}, {"--debug", "--tenant=b"}} {
-		if got := digests(earlier...); got != want {
-			t.Errorf("after %v: want %v, got %v", earlier, want, got)
+	for name, c := range map[string]struct{ before, after, otherBefore, otherAfter fields }{
+		"the value of an option": {args("--debug", "true"), args("--debug", "false"), args("--read-only", "true"), args("--read-only", "false")},
+		"a new argument":         {args("--keep", "/a"), args("--keep", "/a", "/b"), args("--delete", "/a"), args("--delete", "/a", "/b")},
+		"a verb of a rule":       {rule("configmaps", "get"), rule("configmaps", "get", "list"), rule("secrets", "get"), rule("secrets", "get", "list")},
+		"the end of a text, and the next key": {data("[public]\nlogin = true\n", "1"), data("[public]\nlogin = false\n", "2"),
+			data("[admin]\nlogin = true\n", "1"), data("[admin]\nlogin = false\n", "2")},
+	} {
+		one, other := digestsOfChange(c.before, c.after), digestsOfChange(c.otherBefore, c.otherAfter)
+		if one.Changes != other.Changes || one.Values == other.Values {
+			t.Errorf("%s: want plans that differ only in values, got %v and %v", name, one, other)
 		}
 	}
 }
