@@ -105,9 +105,14 @@ func (u *UnitResult) Fail(message string) {
 	}
 }
 
+// ErrUnneededApproval stops a Unit that has an approval code, although nothing blocks its plan.
+var ErrUnneededApproval = errors.New("this run would apply unapproved changes too, because nothing checks the Unit's approval code; " +
+	"if the plan needs no approval any more, omit the code, and otherwise keep the option that blocked the Unit")
+
 // FailWith is Fail for an error, whose place in a document or another file it keeps.
 func (u *UnitResult) FailWith(err error) {
 	u.Fail(err.Error())
+	u.UnneededApproval = errors.Is(err, ErrUnneededApproval)
 	u.ErrAt = Problems(err)[0].Position
 	if located, ok := errors.AsType[*ToolError](err); ok {
 		u.ToolErrAt = located.At

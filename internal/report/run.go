@@ -47,6 +47,8 @@ type UnitResult struct {
 	// Approver is the user who gave the Approval. NeededApproval is the code that would unblock the Unit, if there is one.
 	// In a plan, it is the code that the teardown, or the deployment of a promotion, will need.
 	Approver, NeededApproval string
+	// UnneededApproval is set if the Unit has failed with ErrUnneededApproval. A re-run has the same code, and would fail too.
+	UnneededApproval bool
 	// GuardedData names the things with data that a plan may delete only with an approval.
 	GuardedData []string
 	// Stranded are the losses of a blocked deployment that come from a move or an import which a rollback has crossed.

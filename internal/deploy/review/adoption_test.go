@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -176,7 +177,7 @@ func TestCodeForADeployedUnitMustMeetABlock(t *testing.T) {
 	if !blocked {
 		t.Fatalf("want a block, got %v", err)
 	}
-	if _, err := reviewer(needed.Code).Admit(t.Context(), deployed, update); !errors.Is(err, review.ErrNothingBlocked) {
+	if _, err := reviewer(needed.Code).Admit(t.Context(), deployed, update); !errors.Is(err, report.ErrUnneededApproval) {
 		t.Errorf("with a code that nothing checks: got %v", err)
 	}
 	approved := reviewer(needed.Code)

@@ -195,7 +195,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 		return verdict, err
 	}
 	if len(found.objections) == 0 && r.isStray(s, p) {
-		return verdict, fmt.Errorf("%w: %w; if the plan needs no approval any more, omit the code", ErrBlocked, ErrNothingBlocked)
+		return verdict, fmt.Errorf("%w: %w", ErrBlocked, report.ErrUnneededApproval)
 	}
 	if len(found.objections) > 0 {
 		if verdict.Approval, err = r.approval(ctx, s, p, found.objections); err != nil {

@@ -151,6 +151,8 @@ func (l layout) deploymentSteps() (steps []string) {
 		switch {
 		case u.Is(report.Blocked) && u.NeededApproval != "":
 			steps = append(steps, l.blockedSteps(u)...)
+		case u.UnneededApproval:
+			steps = append(steps, codeSpan(u.Unit)+" does not need the approval code of this run. To deploy all its changes, "+l.withoutCodes()+".")
 		case u.LeftUnsavedState(), u.HasLockedState():
 			steps = append(steps, l.stateStep(u))
 		case u.Is(report.Failed):
@@ -391,6 +393,19 @@ func (l layout) approvingRun() (words string, run dispatch.Run) {
 	}
 	entries := append(l.formEntries(prose, run, longestArgument), "`approve` set to")
 	return words + " for " + codeSpan(shorten(l.run.Environment, 100)) + " with " + wording.All(entries), run
+}
+
+// withoutCodes words the start of a run that continues the page's deployment without its approval codes.
+func (l layout) withoutCodes() string {
+	switch {
+	case l.Workflow.Generated:
+		return l.starting(prose, l.approvingEntries(), longestArgument)
+	case l.run.Operation != report.OpConverge:
+		return "start the same manual run without that code"
+	case slices.ContainsFunc(l.run.Units, isBlockedReapply):
+		return "start a manual run that reapplies the same Units, without that code"
+	}
+	return "start a manual run with an empty form"
 }
 
 // isBlockedReapply reports whether a blocked Unit has no pending work, so that only another reapply would make the same plan.

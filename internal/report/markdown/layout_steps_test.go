@@ -41,6 +41,7 @@ func TestManualRunNamesItsOperation(t *testing.T) {
 		return report.UnitResult{Unit: name, Outcome: report.Blocked, Action: action, NeededApproval: name + ":12"}
 	}
 	db := []report.UnitResult{blocked("db", report.Apply)}
+	unneeded := []report.UnitResult{{Unit: "db", Outcome: report.Blocked, Action: report.Apply, UnneededApproval: true}}
 	removed := cleanUnit("db")
 	removed.NeededApproval, removed.DeleteWith = "db:12", &remedy.Remedy{Operation: remedy.Delete, Kind: "unit", Name: "db"}
 	for _, tt := range []struct {
@@ -52,6 +53,8 @@ func TestManualRunNamesItsOperation(t *testing.T) {
 		{report.Run{Operation: report.OpReconcile, Units: db}, "the operation `reapply`, `unit` set to `db` and `approve` set to `db:12`."},
 		{report.Run{Operation: report.OpDelete, Units: []report.UnitResult{blocked("a", report.Destroy), blocked("b", report.Destroy)}},
 			"the operation `converge` and `approve` set to:\n"},
+		{report.Run{Operation: report.OpConverge, Units: unneeded}, "with the operation `converge`."},
+		{report.Run{Operation: report.OpReconcile, Units: unneeded}, "with the operation `reapply` and `unit` set to `db`."},
 		{planRun(removed), "the operation `delete-removed` and `approve` set to:\n"},
 	} {
 		if got := Comment(tt.run, inGeneratedWorkflow); !strings.Contains(got, tt.want) {

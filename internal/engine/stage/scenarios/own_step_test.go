@@ -63,6 +63,7 @@ func TestOwnStepDeploysNoWithdrawnChange(t *testing.T) {
 			refused("after the tests", reverted, "after fails push main job"),
 			refused("a named Unit", reverted, "pushed fails units=app"),
 			deployed("the branch has only moved on", "release app v3; push; checkout late job", "pushed passes"),
+			deployed("the branch has removed the document of a deployed Unit", "remove dev/app; push; checkout late job", "pushed passes"),
 			deployed("a tag", reverted+"; tag v2", "tagged passes operation=converge"),
 			deployed("a chosen commit", reverted, "pushed passes source-revision=${job}"),
 			deployed("an older commit on purpose", reverted, "pushed passes allow-older-source=true"),
@@ -81,6 +82,12 @@ func TestOwnStepDeploysNoWithdrawnChange(t *testing.T) {
 				Prints: "has taken back…shop/api: main is now at",
 				Allows: "checkout main; manual passes; live dev/app v2; live dev/shop/api none",
 			}, {
+				Name:   "a new Unit whose document the branch has removed",
+				Given:  "unit dev/db; push; mark job main; remove dev/db; push; checkout late job",
+				Skips:  "pushed fails",
+				Prints: "has taken back…db: main is now at",
+				Allows: "checkout main; manual passes; live dev/app v2; live dev/db none",
+			}, {
 				Name:   "a newer commit is deployed",
 				Given:  "release app v3; deploy dev; checkout late job",
 				Skips:  "pushed passes",
@@ -88,6 +95,28 @@ func TestOwnStepDeploysNoWithdrawnChange(t *testing.T) {
 				Allows: "pushed passes operation=apply authored=true; prints result=stale.; live dev/app v3",
 			},
 		},
+	}.Run(t)
+}
+
+// The policy accepts any code, and the plan of db needs none.
+func TestOwnStepWithAnUnneededCode(t *testing.T) {
+	const code = "approve=db:0123456789abcdef"
+	enginetest.Table{
+		Steps: ownSteps,
+		Given: "set dev spec.policy {destroy: data, reviewedPlan: warn, adoption: review}; unit dev/db; deploy dev",
+		Rows: []enginetest.Row{{
+			Name:     "a deployment",
+			Given:    "release db v2; push",
+			Succeeds: "manual fails " + code,
+			Prints:   "`db` does not need the approval code of this run…start a manual run with an empty form",
+			Then:     "omits job again; omits --fail-on-destroy; omits --reviewed; live dev/db v1; manual passes; live dev/db v2",
+		}, {
+			Name:     "a reapply",
+			Given:    "drift dev/db v0",
+			Succeeds: "manual fails units=db reapply=true " + code,
+			Prints:   "start a manual run that reapplies the same Units, without that code",
+			Then:     "omits job again; live dev/db v0; manual passes units=db reapply=true; live dev/db v1",
+		}},
 	}.Run(t)
 }
 
