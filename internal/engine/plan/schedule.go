@@ -114,6 +114,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		return err
 	}
 	t.Preview.Upstream = p.known.upstream(p.units(), name)
+	t.Preview.Upstream.Inexact = t.Preview.Upstream.Inexact || p.omitsProducerOf(name)
 	t.Preview.Upstream.Pending = p.pendingProducers(ctx, t.Unit)
 	t.Preview.Unknown = p.known.unknownValues(name)
 	t.Preview.Guessed, t.Preview.MadeUp = p.known.guessedValues(name)

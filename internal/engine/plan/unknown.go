@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -183,6 +184,18 @@ func (k *forecast) upstream(set workset.Set, name string) driver.Upstream {
 		}
 	}
 	return upstream
+}
+
+// omitsProducerOf reports whether the user has left out a direct or indirect producer of a Unit. The plan then does not read that
+// producer's document, and so does not know how the commit changes it.
+func (p *planning) omitsProducerOf(name string) bool {
+	if !p.request.WithoutDependencies || !p.applier.SelectsByName() {
+		return false
+	}
+	set := p.units()
+	selected := set.Covered()
+	isOmitted := func(producer string) bool { return !slices.Contains(selected, producer) }
+	return slices.ContainsFunc(withProducers(set, name), func(unit string) bool { return slices.ContainsFunc(set.Producers(unit), isOmitted) })
 }
 
 // withProducers returns a Unit and its transitive producers in the same environment.

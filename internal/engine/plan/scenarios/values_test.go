@@ -41,6 +41,9 @@ func (d inputReporter) Plan(ctx context.Context, u driver.Unit) (driver.Plan, er
 	if u.Upstream.Provisional {
 		plan.Warnings = append(plan.Warnings, u.QualifiedName+": provisional")
 	}
+	if u.Upstream.Inexact {
+		plan.Warnings = append(plan.Warnings, u.QualifiedName+": a producer is not known")
+	}
 	plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s: input=%s unknown=%t", u.QualifiedName,
 		u.Spec.Path("terraform", "variables", "input").Str(), slices.Contains(u.Unknown, "/terraform/variables/input")))
 	return plan, err
@@ -132,6 +135,11 @@ func TestValuesOfAReadersPlan(t *testing.T) {
 		green("the failure of a reader of a changing state is excused", onlyPath+"release db v2; release app broken", "", "prints 1 not planned"),
 		red("unless its driver calls it final", onlyPath+"release db v2; release app typo", "FAILED: app"),
 		red("or the state does not change", onlyPath+"release app broken", "FAILED: app"),
+		{
+			Name: "a producer that is not selected", Given: "release db v2; release app v2; push; report-inputs",
+			Succeeds: plan + " --unit db,app --with-dependencies=false", Says: "app: a producer is not known",
+			Then: plan + " --unit net,db,app --with-dependencies=false; omits is not known; " + plan + " --unit app; omits is not known",
+		},
 	}
 	for name, policy := range map[string]string{"no policy": "", "reviewed plans": "set dev spec.policy {reviewedPlan: warn}; "} {
 		t.Run(name, func(t *testing.T) {
