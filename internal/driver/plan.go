@@ -27,6 +27,8 @@ type Plan struct {
 	FailsAnyway bool
 	// NoLookups is set if the Unit is known to read none of the resources that its producers write, apart from their outputs.
 	NoLookups bool
+	// LeftUnknown lists the pointers of Unit.Unknown that were planned as unknown, and not with their values in the spec.
+	LeftUnknown []string
 	// Recurring is set if the plan changes no resource but those that every plan changes, such as a build with the trigger timestamp().
 	Recurring bool
 }

@@ -153,6 +153,13 @@ func (pl *planner) unknownVariables() (variables []config.PlannedVariable) {
 	return variables
 }
 
+// leftUnknown returns driver.Plan.LeftUnknown. Only variables can be made unknown, and an inexact plan may have used their values.
+func (pl *planner) leftUnknown(p *plans.Plan) []string {
+	return slices.DeleteFunc(slices.Clone(pl.unit.Unknown), func(pointer string) bool {
+		return p.Inexact != "" || !strings.HasPrefix(pointer, "/terraform/variables/")
+	})
+}
+
 // unknownSecrets returns the declared variables that secretEnv sets to an unknown value, unless the spec overrides them.
 func (pl *planner) unknownSecrets() (variables []config.PlannedVariable) {
 	for _, entry := range pl.cli.spec.SecretEnv {

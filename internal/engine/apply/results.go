@@ -113,8 +113,16 @@ func waitReason(d desired.Decision) (why reason.List) {
 	return why
 }
 
-// ReportWaits logs each new reason for waiting once. Units that only need their producers to run share one line.
+// ReportWaits logs the waiting Units of a candidate, and the dryFallback values in its documents.
 func (a *Applier) ReportWaits(c *desired.Candidate) {
+	a.ReportWaitingUnits(c)
+	for _, d := range c.Decisions {
+		a.op.Report.Fallbacks(d)
+	}
+}
+
+// ReportWaitingUnits logs each new reason for waiting once. Units that only need their producers to run share one line.
+func (a *Applier) ReportWaitingUnits(c *desired.Candidate) {
 	var consumers []string
 	known := map[string]bool{}
 	for _, d := range c.Decisions {
@@ -145,9 +153,6 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 	if len(consumers) > 0 {
 		a.op.Report.Emit(report.Note{Word: report.LabelWait, Text: "until their producers have run: " + wording.Some(consumers, 10),
 			Routine: true, Previewed: true})
-	}
-	for _, d := range c.Decisions {
-		a.op.Report.Fallbacks(d)
 	}
 }
 

@@ -47,6 +47,24 @@ func (k *forecast) approximates(name string) bool {
 	return d != nil && len(d.Assumed) > 0
 }
 
+// asPlanned returns a decision in which the references that the Unit's plan has left unknown are assumed values, and no longer fallbacks.
+func (k *forecast) asPlanned(d desired.Decision) desired.Decision {
+	plan := k.plans[d.Unit]
+	if plan == nil {
+		return d
+	}
+	fallbacks := d.Fallbacks
+	d.Fallbacks, d.Assumed = nil, slices.Clone(d.Assumed)
+	for _, ref := range fallbacks {
+		if slices.Contains(plan.leftUnknown, ref.At) {
+			d.Assumed = append(d.Assumed, &expression.Unavailable{Reference: ref, Cause: expression.NotPlanned, Producer: ref.Unit})
+		} else {
+			d.Fallbacks = append(d.Fallbacks, ref)
+		}
+	}
+	return d
+}
+
 // awaited describes the values that a Unit waits for.
 func (k *forecast) awaited(waits []*expression.Unavailable) []report.Awaited {
 	var out []report.Awaited

@@ -70,6 +70,8 @@ type unitPlan struct {
 	// upstream describes the changes of its producers, and noLookups is that of driver.Plan.
 	upstream  driver.Upstream
 	noLookups bool
+	// leftUnknown is that of driver.Plan.
+	leftUnknown []string
 	// failsAnyway is set if the plan has failed, and would with any other values.
 	failsAnyway bool
 	result      report.UnitResult

@@ -19,7 +19,10 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	op := p.op
 	s := p.newSummary()
 	var err error
-	p.applier.ReportWaits(p.known.candidate)
+	p.applier.ReportWaitingUnits(p.known.candidate)
+	for _, d := range p.known.candidate.Decisions {
+		op.Report.Fallbacks(p.known.asPlanned(d))
+	}
 	if run.Units, err = p.results(ctx, s); err != nil {
 		return operation.Outcome{}, err
 	}

@@ -87,6 +87,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	if d == nil {
 		return
 	}
+	d = new(s.known.asPlanned(*d))
 	for _, ref := range d.Fallbacks {
 		if !s.known.onlyOrders(r.Unit, ref) {
 			f.Fallbacks = append(f.Fallbacks, report.Fallback{At: "/spec" + ref.At, Reference: ref.String()})
@@ -106,7 +107,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		f.Awaited = s.known.awaited(s.known.fallbacksOfFailed(r.Unit))
 	case len(d.Assumed) > 0:
 		f.Awaited = s.known.awaited(d.Assumed)
-		s.completeApproximate(r)
+		s.completeApproximate(r, d.Assumed)
 	case f.Certainty == report.DocumentOnly:
 	case len(f.Fallbacks) > 0:
 		f.Certainty = report.WithFallbacks
@@ -159,7 +160,7 @@ func (s *summary) readsPlannedOutputs(r *report.UnitResult) bool {
 }
 
 // completeApproximate marks a successful plan with assumed values as approximate.
-func (s *summary) completeApproximate(r *report.UnitResult) {
+func (s *summary) completeApproximate(r *report.UnitResult, assumed []*expression.Unavailable) {
 	f := r.Forecast
 	if f.Certainty == report.DocumentOnly || r.Outcome == report.Failed {
 		return
@@ -167,7 +168,7 @@ func (s *summary) completeApproximate(r *report.UnitResult) {
 	f.Certainty = report.Approximate
 	plan := s.known.plans[r.Unit]
 	unknown := s.known.leavesUnknown(r.Unit) && plan != nil && plan.inexact == ""
-	for i, w := range s.known.decision(r.Unit).Assumed {
+	for i, w := range assumed {
 		f.Awaited[i].Unknown = unknown && !s.known.valueOf(w.Reference).keepsLast
 	}
 	r.Reason = plannedWith(f.Awaited, slices.ContainsFunc(f.Awaited, func(a report.Awaited) bool { return a.Unknown }))

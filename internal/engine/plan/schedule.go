@@ -163,7 +163,7 @@ func (p *planning) collect(results []runner.Result) {
 		plan := p.known.plans[r.Unit]
 		var next prediction
 		plan.result = r.UnitResult
-		plan.failsAnyway, plan.noLookups = r.Plan.FailsAnyway, r.Plan.NoLookups
+		plan.failsAnyway, plan.noLookups, plan.leftUnknown = r.Plan.FailsAnyway, r.Plan.NoLookups, r.Plan.LeftUnknown
 		if r.Outcome == report.Planned {
 			next.result = predict(plan.unit, r.Plan, plan.receipt)
 			plan.inexact = cmp.Or(r.Plan.Inexact, p.known.stateGap(r.Unit))
