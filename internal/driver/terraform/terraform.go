@@ -126,7 +126,7 @@ func (s *session) plan(ctx context.Context) (driver.Plan, error) {
 	}
 	known := s.observer.plannedOutputs(ctx, p)
 	return driver.Plan{Changes: p.Changes, Text: p.Text, Warnings: s.warned, Outputs: known, State: s.plannedState(p, inexact == ""),
-		Inexact: inexact, NoLookups: !gaps.lookups, Recurring: !p.LastingChanges().ChangesResources()}, s.planner.review(ctx, p)
+		Inexact: inexact, NoLookups: !gaps.lookups, LeftUnknown: s.planner.leftUnknown(p)}, s.planner.review(ctx, p)
 }
 
 // PlanTeardown previews Destroy without locking or writing the state.

@@ -114,6 +114,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		return err
 	}
 	t.Preview.Upstream = p.known.upstream(p.units(), name)
+	t.Preview.Upstream.Inexact = t.Preview.Upstream.Inexact || p.omitsProducerOf(name)
 	t.Preview.Upstream.Pending = p.pendingProducers(ctx, t.Unit)
 	t.Preview.Unknown = p.known.unknownValues(name)
 	t.Preview.Guessed, t.Preview.MadeUp = p.known.guessedValues(name)
@@ -162,7 +163,7 @@ func (p *planning) collect(results []runner.Result) {
 		plan := p.known.plans[r.Unit]
 		var next prediction
 		plan.result = r.UnitResult
-		plan.failsAnyway, plan.noLookups = r.Plan.FailsAnyway, r.Plan.NoLookups
+		plan.failsAnyway, plan.noLookups, plan.leftUnknown = r.Plan.FailsAnyway, r.Plan.NoLookups, r.Plan.LeftUnknown
 		if r.Outcome == report.Planned {
 			next.result = predict(plan.unit, r.Plan, plan.receipt)
 			plan.inexact = cmp.Or(r.Plan.Inexact, p.known.stateGap(r.Unit))

@@ -50,7 +50,7 @@ func (ch change) includesAny(edits []string) bool {
 }
 
 // checkHead objects to a change if the head of the source branch gives the Unit what it already runs. The run of that head has no work
-// for the Unit, so nothing would undo the change.
+// for the Unit, so nothing would undo the change. A deployed Unit stays if its document is removed, so that takes nothing back.
 func (c *check) checkHead(ctx context.Context, ch change) error {
 	head, err := c.own.releaseAt(ctx, c.head)
 	if head == nil {
@@ -63,6 +63,8 @@ func (c *check) checkHead(ctx context.Context, ch change) error {
 		if len(later.edits) > 0 || takesValuesToo || unknown {
 			return nil
 		}
+	} else if ch.running.Exists() {
+		return nil
 	}
 	add(&c.verdict.Withdrawn, ch.name, fmt.Sprintf("%s is now at %s, which does not make this change in %s", c.branch, report.Abbreviate(c.head), c.own.name))
 	return nil
