@@ -237,7 +237,7 @@ inputs:
   reviewed-plan:
     description: >-
       What to do with a Unit whose plan does more than its merged pull requests showed: require blocks it, deletions
-      blocks it if it destroys or replaces more, warn reports the difference, off compares nothing. Prefer the
+      blocks it if it destroys or replaces more, warn reports the difference, off adds nothing to the policy. Prefer the
       Environment's policy.reviewedPlan, which covers every step; this input can only tighten it. Needs pull-requests
       read.
     default: "off"
@@ -285,7 +285,8 @@ inputs:
     default: step
   require-proven-source:
     description: >-
-      Refuse to promote source files that the source environment has not deployed. Otherwise they cause a warning.
+      Refuse to promote any source files that the source environment does not run, also in a hotfix or under
+      policy.promote: head.
     default: "false"
   report:
     description: >-
