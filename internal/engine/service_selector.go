@@ -63,10 +63,7 @@ func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, 
 		r.Given = slices.Concat(r.Units, names)
 	}
 	rule := func(c *workset.Catalog, names []string) (workset.Selection, error) {
-		if c.Empty() { // the promotion refuses a target without documents, and has the remedy
-			return workset.Selection{Units: names}, nil
-		}
-		selected, err := c.Select(names)
+		selected, err := c.SelectUnlessEmpty(names)
 		if err != nil {
 			return selected, s.explainUnpromotable(ctx, c.Scope(), r.From, err)
 		}
@@ -83,9 +80,14 @@ func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, 
 	})
 }
 
-// ForRollback selects among the desired Units that are not being deleted, for a rollback or a history.
+// ForRollback selects among the desired Units that are not being deleted.
 func (s *ServiceSelector) ForRollback(ctx context.Context, r *rollback.Request, names []string) error {
 	return s.expand(ctx, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
+}
+
+// ForHistory selects as ForRollback does, and leaves it to the operation to explain an environment without Units.
+func (s *ServiceSelector) ForHistory(ctx context.Context, r *rollback.Request, names []string) error {
+	return s.expandWith(ctx, (*workset.Catalog).SelectUnlessEmpty, names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
 }
 
 // ForHold selects among the published Units, for a hold or a lift.

@@ -76,7 +76,11 @@ func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h hi
 	forPeople := screen.Brief && !o.structured()
 	ofServices := len(h.Stacks)+len(o.services) > 0 && !h.complete
 	ofOne := len(h.Units)+len(h.Stacks)+len(o.services) == 1
-	if err := e.Services.ForRollback(ctx, &h.Request, o.services); err != nil {
+	selectServices := e.Services.ForHistory
+	if h.complete {
+		selectServices = e.Services.ForRollback
+	}
+	if err := selectServices(ctx, &h.Request, o.services); err != nil {
 		return err
 	}
 	listsReleases := forPeople || ofServices

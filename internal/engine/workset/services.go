@@ -22,8 +22,14 @@ func (c *Catalog) Select(names []string) (Selection, error) {
 	return selected, nil
 }
 
-// Empty reports whether the Catalog has no service.
-func (c *Catalog) Empty() bool { return len(c.direct)+len(c.stacks) == 0 }
+// SelectUnlessEmpty is Select for an operation that refuses an environment without Units itself, and has the remedy. An empty Catalog
+// passes the names on as Units.
+func (c *Catalog) SelectUnlessEmpty(names []string) (Selection, error) {
+	if len(c.direct)+len(c.stacks) == 0 {
+		return Selection{Units: names}, nil
+	}
+	return c.Select(names)
+}
 
 // HotfixProducers returns the producers that a hotfix of the named services brings if it changes them.
 func (c *Catalog) HotfixProducers(names []string) []string {

@@ -226,19 +226,19 @@ func selections(t *testing.T, w *enginetest.World, s *engine.ServiceSelector, na
 	var status engine.StatusRequest
 	status.Target = prod
 	release := promote.Request{To: "prod"}
-	restore := rollback.Request{Target: prod}
+	restore, history := rollback.Request{Target: prod}, rollback.Request{Target: prod}
 	freeze := hold.Request{Target: prod}
 	verify := reconcile.VerifyRequest{Target: prod}
 	unlock := recovery.RecoverLeasesRequest{Target: prod}
 	for _, err := range []error{
 		s.ForConverge(ctx, &deploy, names), s.ForPlan(ctx, &preview, names), s.ForStatus(ctx, &status, names), s.ForPromotion(ctx, &release, names),
-		s.ForRollback(ctx, &restore, names), s.ForHold(ctx, &freeze, names), s.ForVerify(ctx, &verify, names),
+		s.ForRollback(ctx, &restore, names), s.ForHistory(ctx, &history, names), s.ForHold(ctx, &freeze, names), s.ForVerify(ctx, &verify, names),
 		s.ForRecovery(ctx, &unlock, names),
 	} {
 		w.Check(err)
 	}
 	return map[string][]string{"converge": deploy.Units, "plan": preview.Units, "status": status.Units, "promote": release.Units,
-		"rollback": restore.Units, "hold": freeze.Units, "verify": verify.Members, "recover": unlock.Members}
+		"rollback": restore.Units, "history": history.Units, "hold": freeze.Units, "verify": verify.Members, "recover": unlock.Members}
 }
 
 func TestEveryOperationSelectsTheSameUnits(t *testing.T) {
