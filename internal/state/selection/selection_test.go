@@ -117,7 +117,7 @@ func TestServicesAreStacksOrApplications(t *testing.T) {
 
 func TestRollbackReturnsTheErrorOfAProof(t *testing.T) {
 	want := errors.New("unreadable")
-	_, err := shop().Rollback(names("net"), RollbackOptions{Restorable: func(string) (bool, error) { return false, want }})
+	_, err := shop().Rollback(names("vpc"), RollbackOptions{Restorable: func(string) (bool, error) { return false, want }})
 	if !errors.Is(err, want) {
 		t.Errorf("want %v, got %v", want, err)
 	}

@@ -14,28 +14,28 @@ func TestFrozenUnit(t *testing.T) {
 		Given: `unit dev/db; unit dev/app db; unit dev/cron; deploy dev --authored --partition all
 			hold -e dev --unit app --reason incident`,
 		Rows: []enginetest.Row{{
-			Name:   "new files",
-			Given:  "release app v2; release cron v2; push",
-			Skips:  "converge -e dev --yes",
-			Says:   "the documents would change app…to deploy the other changes: gitopsctr converge --environment dev --unit cron",
-			Allows: "deploy dev --unit cron; live dev/cron v2; live dev/app v1 input=v1",
+			Name:      "new files",
+			Given:     "release app v2; release cron v2; push",
+			LeavesOut: "converge -e dev --yes",
+			Says:      "app is left out: it is on hold",
+			Allows:    "live dev/cron v2; live dev/app v1 input=v1",
 		}, {
 			Name:   "a new setting",
 			Given:  "var dev/app size 2; push",
 			Skips:  "converge -e dev --yes",
-			Says:   "the documents would change app",
+			Says:   "app is left out: it is on hold",
 			Allows: "deploy dev --lift-hold; live dev/app v1 input=v1 size=2",
 		}, {
 			Name:   "its deletion",
 			Given:  "remove dev/app; push",
 			Skips:  "converge -e dev --yes --authored --partition all",
-			Says:   "the documents would change app",
+			Says:   "app is left out: it is on hold",
 			Allows: "converge -e dev --yes --authored --partition all --lift-hold; live dev/app none",
 		}, {
 			Name:   "a lift for other Units",
 			Given:  "release app v2; release cron v2; deploy dev --unit cron --lift-hold",
 			Skips:  "converge -e dev --yes",
-			Says:   "the documents would change app",
+			Says:   "app is left out: it is on hold",
 			Allows: "deploy dev --unit app --lift-hold; live dev/app v2 input=v1",
 		}, {
 			Name:   "a new Unit in a frozen environment",
@@ -47,15 +47,15 @@ func TestFrozenUnit(t *testing.T) {
 			Name: "a promotion that cannot select Units",
 			Given: `unit prod/app; unit prod/cron; push; promote -e prod; hold -e prod --unit app --reason incident; release app v2
 				release cron v2; push`,
-			Skips:  "promote -e prod",
-			Says:   "the documents would change app",
-			Allows: "omits the other changes; promote -e prod --lift-hold --converge --yes; live prod/app v2",
+			LeavesOut: "promote -e prod",
+			Says:      "app is left out: it is on hold",
+			Allows:    "deploy prod; live prod/cron v2; live prod/app v1; promote -e prod --lift-hold --converge --yes; live prod/app v2",
 		}, {
 			Name: "a value that a rollback has pinned",
 			Given: `lift-hold -e dev; release db v2; mark good desired/dev; deploy dev
 				rollback -e dev --to ${good} --unit app --reason bad --converge --yes`,
 			Skips:  "converge -e dev --yes",
-			Says:   "the documents would change app",
+			Says:   "app is left out: it is on hold",
 			Allows: "live dev/app v1 input=v1; deploy dev --lift-hold; live dev/app v1 input=v2",
 		}},
 	}.Run(t)

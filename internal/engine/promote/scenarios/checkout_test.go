@@ -31,7 +31,7 @@ func TestCheckoutThatLacksPromotedDocuments(t *testing.T) {
 					Allows: "checkout main; var prod/app size 1; push; checkout feature; " + release + "; live prod/app v1 size=1"},
 				{Name: "behind a gate", Given: scale + "set prod spec.changeGate pullRequest; push; " + feature, Skips: "promote -e prod", Says: stale,
 					Allows: "promote -e prod --allow-older-source; prints CANDIDATE"},
-				{Name: "below an unmerged hotfix", Given: scale + hotfix + feature, Skips: release, Says: stale,
+				{Name: "below an unmerged hotfix", Given: scale + hotfix + feature, Skips: release + naming, Says: stale,
 					Allows: "checkout main; write README next; push; " + release + naming + `; prints DROPS … "Fix"; live prod/app v1 size=5`},
 				{Name: "a squashed hotfix", Given: hotfix + "checkout main; var prod/app size 7; push; " + feature, Skips: release,
 					Says:   `STALE … that app has now: … "Fix"`,

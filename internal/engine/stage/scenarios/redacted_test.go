@@ -25,7 +25,7 @@ func printDeclinedWithSecret(w *enginetest.World, secret string) {
 	if next.Declined == nil || strings.Contains(next.Declined.Reason.Error(), secret) {
 		w.T.Fatalf("want a declined stage without the secret, got %+v", next.Declined)
 	}
-	printLines(w, []string{fmt.Sprintf("held %v: %v", next.Declined.State == stage.Held, next.Declined.Reason)})
+	printLines(w, []string{fmt.Sprintf("held %v: %v", next.Declined.State == stage.ServicesHeld, next.Declined.Reason)})
 }
 
 func TestReasonOfADeclinedStageIsRedacted(t *testing.T) {

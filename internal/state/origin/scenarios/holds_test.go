@@ -13,8 +13,8 @@ func TestUnitsThatAHoldCovers(t *testing.T) {
 			Name:   "a new Unit of a Stack that is held as a whole",
 			Given:  "hold -e dev --stack shop --reason audit; unset dev/shop spec.units; push",
 			Skips:  "converge -e dev --yes",
-			Says:   "would change shop/web",
-			Allows: "lift-hold -e dev; hold -e dev --unit app --reason audit; deploy dev; live dev/shop/web v1 input=v1",
+			Says:   "shop is left out",
+			Allows: "live dev/shop/web none; lift-hold -e dev; hold -e dev --unit app --reason audit; deploy dev; live dev/shop/web v1 input=v1",
 		}, {
 			Name: "a new Unit of a declared service, unless another of its Units is free",
 			Given: `unit dev/cron; deploy dev; set dev spec.policy {serviceUnits: {jobs: [app, cron, mail]}}; push
@@ -30,12 +30,11 @@ func TestUnitsThatAHoldCovers(t *testing.T) {
 			Says:   "RESULT HELD",
 			Allows: "deploy dev --lift-hold; live dev/shop/web v3 input=v3",
 		}, {
-			Name: "a consumer that is newer than the restored state keeps its value",
-			Given: `mark good desired/dev; release app v2; stack dev/blog; set dev/blog spec.units [api]
-				set dev/blog spec.overrides.api.terraform.variables.input {fromReceipt: {unit: app, pointer: /outputs/release}}; deploy dev`,
+			Name:      "a consumer that is newer than the restored state keeps its value",
+			Given:     `mark good desired/dev; release app v2; unit dev/blog app; deploy dev`,
 			LeavesOut: "rollback -e dev --to ${good} --unit app --reason bad --converge --yes",
-			Says:      "blog/api: this Unit did not exist",
-			Allows:    "deploy dev --authored=false; live dev/app v1; live dev/blog/api v1 input=v2",
+			Says:      "blog: this Unit did not exist",
+			Allows:    "deploy dev --authored=false; live dev/app v1; live dev/blog v1 input=v2",
 		}},
 	}.Run(t)
 }
