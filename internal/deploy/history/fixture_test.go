@@ -37,7 +37,7 @@ type fixture struct {
 //	a2+b?   does several things at once
 //	a1@0    is a rollback to step 0
 //
-// The Unit t is a test, which depends on a.
+// The Unit t is a test, which depends on a and is declared in its service.
 func play(t *testing.T, steps string) *fixture {
 	t.Helper()
 	store, err := gitstate.Open(t.Context(), gitstate.Options{Dir: t.TempDir(), RemoteURL: t.TempDir()})
@@ -156,6 +156,7 @@ func (f *fixture) commit(parent *gitstate.Snapshot, message string, edits ...git
 func (f *fixture) historyAt(desired *gitstate.Snapshot) *History {
 	state, err := observed.Load(observed.PlaneOf("desired", desired), observed.PlaneOf("observed", f.observed), nil)
 	f.check(err)
+	state.ServiceUnits = resource.ServiceUnits{"a": {"a", "t"}}
 	return New(f.store, state, observed.NewCache())
 }
 
