@@ -83,7 +83,7 @@ var Options = slices.Concat(
 		{Name: "settings", Default: "false", CLIOnly: ops{Promote},
 			Help: "promote only the target's own changes, and stay on the current release"},
 		{Name: "specification-revision", Flag: "hotfix", LongFlag: "specification-revision", For: ops{Promote}, Strict: true,
-			Text: "Branch, tag or commit to read the target environment's documents from. Defaults to the workflow's commit, or on workflow_run to the checked-out one. Under promote: proven, setting it makes a hotfix with the files of that commit.",
+			Text: "Branch, tag or commit to read the target environment's documents from. Defaults to the workflow's commit, or on workflow_run to the checked-out one. Setting it makes a hotfix with the files of that commit, even if the source environment has not run them.",
 			Help: "branch or commit whose changes to ship"},
 		{Name: "desired-revision", For: ops{Prepare, Reconcile, Status, Get}, Strict: true, NotDelegated: true,
 			Text: "Desired commit to use instead of the branch head.",

@@ -3,6 +3,7 @@ package builder
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
@@ -56,14 +57,14 @@ func (e Expansion) untestedWarnings(ctx context.Context, view *environment.View,
 	return append(warnings, report.Problems(err)...)
 }
 
-// untested returns the source of the last promotion, and the Units to which a candidate brings files that it has not run. The commit of
-// that promotion has passed its check, or was a hotfix.
+// untested returns the source of the last promotion, and the Units to which a candidate brings files that it has not run. A Unit that
+// still waits for the commit of that promotion has passed its check, or is part of a hotfix.
 func (e Expansion) untested(ctx context.Context, view *environment.View, c *desired.Candidate) (source string, units []string, err error) {
 	if e.builder.Promoting != nil || e.Documents.FromDesiredState {
 		return "", nil, nil
 	}
 	last, err := view.Promotions().Last()
-	if err != nil || last == nil || last.SpecificationRevision == e.Documents.Revision {
+	if err != nil || last == nil || !slices.Contains(view.Rules.AllowedSources(), last.Environment) {
 		return "", nil, err
 	}
 	change := sourceenv.Change{Target: view, Candidate: c, Specification: e.Documents.Revision,
@@ -71,6 +72,9 @@ func (e Expansion) untested(ctx context.Context, view *environment.View, c *desi
 	units, err = e.builder.reader.promotions().Untested(ctx, e.builder.files, change)
 	if err != nil {
 		return "", nil, fmt.Errorf("cannot check whether %s has run the new files: %w", last.Environment, err)
+	}
+	if last.SpecificationRevision == e.Documents.Revision {
+		units = slices.DeleteFunc(units, func(name string) bool { return view.State.Blocks[name] != "" })
 	}
 	return last.Environment, units, nil
 }

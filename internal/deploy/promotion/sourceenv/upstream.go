@@ -130,5 +130,7 @@ func (e *UntestedError) Error() string { return e.Explain().String() }
 func (e *UntestedError) Explain() *report.Explanation {
 	return report.Explain("`%s` does not get the new files of %s, because `%s` has not run them, or has taken them back",
 		e.Target, report.Names(e.Units), e.Source).
-		Advising("deploy them to `%s` first, or promote this commit as a hotfix", e.Source)
+		Advising("deploy them to `%s` first, or revert them", e.Source).
+		Advising("only if `%s` is not meant to run them, promote a hotfix with %s, or set `spec.policy.promote` to `head`",
+			e.Source, report.Option("specification-revision"))
 }

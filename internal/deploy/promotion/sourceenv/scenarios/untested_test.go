@@ -9,9 +9,10 @@ import (
 // prod has no policy, and runs v1 from a promotion.
 func TestUntestedFilesAreRefused(t *testing.T) {
 	const (
-		refused  = "prod does not get the new files of db, because dev has not run them"
-		promote  = "promote -e prod --converge --yes"
-		converge = "converge -e prod --yes"
+		refused     = "prod does not get the new files of db, because dev has not run them"
+		promote     = "promote -e prod --converge --yes"
+		webDocument = "deployment/environments/prod/units/web.yaml"
+		converge    = "converge -e prod --yes"
 	)
 	enginetest.Table{
 		Given: "unit dev/db; unit dev/app db; unit prod/db; unit prod/app db; deploy dev; " + promote,
@@ -43,11 +44,26 @@ func TestUntestedFilesAreRefused(t *testing.T) {
 		}, {
 			Name:    "a new Stack",
 			Given:   "stack dev/shop; deploy dev; stack prod/shop; release shop v2; push",
-			Refuses: converge, Says: "does not get the new files of shop/api and shop/web",
+			Refuses: converge, Says: "does not get the new files of shop/api, shop/web",
 			Allows: "deploy dev; deploy prod; live prod/shop/api v2",
 		}, {
-			Name: "a plan only warns", Given: "release db v2; push", Succeeds: "promote -e prod --plan", Says: refused,
-			Then: "plan -e prod; prints prod refuses them until then",
+			Name:    "a Unit that the promotion of this commit has left out",
+			Given:   "unit dev/web; unit prod/web; deploy dev; " + promote + "; release db v2; push; promote -e prod --file " + webDocument,
+			Refuses: converge, Says: refused,
+			Allows: "deploy dev; deploy prod; live prod/db v2",
+		}, {
+			Name:     "the rest of a hotfix",
+			Given:    "release db v2; release app v2; push; promote -e prod --hotfix HEAD",
+			Succeeds: converge,
+			Then:     "live prod/app v2 input=v2",
+		}, {
+			Name:     "a source that is no longer allowed",
+			Given:    "unset prod spec.promotion; release db v2; push",
+			Succeeds: converge,
+			Then:     "omits has not run; live prod/db v2",
+		}, {
+			Name: "a plan only warns", Given: "release db v2; push", Succeeds: "promote -e prod --plan",
+			Then: "prints " + refused + "; plan -e prod; prints prod refuses them until then",
 		}, {
 			Name:     "a release that dev has replaced since",
 			Given:    "release db v2; deploy dev; mark tested HEAD; release db v3; deploy dev",
@@ -60,7 +76,7 @@ func TestUntestedFilesAreRefused(t *testing.T) {
 			Then:     "live prod/db v2 size=2",
 		}, {
 			Name:     "a Unit and a var file that only prod has",
-			Given:    "unit prod/mail; zone prod/db east; push",
+			Given:    "unit prod/mail; set prod/db spec.terraform.varFiles [prod.tfvars]; zone prod/db east; push",
 			Succeeds: promote,
 			Then:     "live prod/mail v1; zone prod/db west; release mail v2; deploy prod; live prod/mail v2",
 		}, {
