@@ -23,6 +23,8 @@ const (
 	RestoreEarlier
 	// OverrideFile promotes settings that have been moved from a var file to the document.
 	OverrideFile
+	// ApproveLosses deploys with the approval codes of some losses.
+	ApproveLosses
 	// NewValues marks the LiftHold, the Converge and the KeepRestored that give a rolled-back Unit the present values of its producers.
 	// They are steps of one remedy, for one environment.
 	NewValues
@@ -73,6 +75,7 @@ var intents = map[Intent]string{
 	Replan:               "to plan again, because the source has changed between these plans",
 	RestoreEarlier:       "if that release cannot be deployed, to restore the one before it",
 	OverrideFile:         "to deploy a value in one step, undo its edit, set it in the Unit's variables, which override the file, and then",
+	ApproveLosses:        "to approve these losses",
 	NewValuesAfterRevert: "if the old values no longer work, first revert the release of this Unit, and then",
 }
 

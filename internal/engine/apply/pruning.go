@@ -57,7 +57,8 @@ func (all Prunings) Refusal(op publish.Operation, environment string) error {
 			Hinting("on the command line, that option needs --converge").Err()
 	}
 	// apply takes no code, and the progress of Stacks reads no documents.
-	return e.Offering(remedy.Remedy{Operation: remedy.Converge, Environment: environment, Approval: approval, Resumes: op == publish.StackProgress}).Err()
+	converge := remedy.Remedy{Operation: remedy.Converge, Environment: environment, Approval: approval, Resumes: op == publish.StackProgress}
+	return e.Offering(converge.To(remedy.ApproveLosses)).Err()
 }
 
 // Warnings returns the warnings of a dry run, which have the codes.

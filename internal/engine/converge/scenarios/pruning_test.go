@@ -62,7 +62,7 @@ func TestPublishingDeletesNoDataWithoutAnApproval(t *testing.T) {
 			Name:    "apply advises a converge",
 			Given:   "release api v2; " + dropClaim,
 			Refuses: "apply -e dev --authored",
-			Says:    deletesData + "…gitopsctr converge…--approve web:",
+			Says:    deletesData + "…to approve these losses: gitopsctr converge…--approve web:",
 			Allows:  approve + lostClaim,
 		}, {
 			Name:    "a rollback",
