@@ -49,12 +49,13 @@ type Analysis struct {
 
 	// ExternalInputs returns the parts of the tree that affect the result although the input hash does not cover them.
 	ExternalInputs func() []Part
-	// CopiedFiles returns the further files that a build copies without naming them. They are untagged inputs, and there may be thousands.
+	// CopiedFiles returns the further files that a build copies without naming them. They are untagged inputs, apart from
+	// the Project's documents, and there may be thousands.
 	CopiedFiles func() []string
 	// SoughtInputs returns the paths and glob patterns that those two list only if they exist; "." stands for any file. If an earlier
 	// tree has a match that this one lacks, the Unit may have lost an input. A result makes every run read that tree, so it should be rare.
 	SoughtInputs func() []string
-	// UntaggedInputs describes the inputs of a build that the tag of its result does not cover.
+	// UntaggedInputs describes the other inputs of a build that the tag of its result does not cover.
 	UntaggedInputs func() string
 	// Files returns how the tool will use the file system.
 	Files func() FileUsage

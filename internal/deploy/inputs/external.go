@@ -23,7 +23,7 @@ func (c *Comparer) external(analysis driver.Analysis, u Unit, tree *source.Index
 	parts := declaredParts(analysis, u, tree)
 	files := tree.FilesRead(c.readsOf(u))
 	if analysis.CopiedFiles != nil {
-		files = append(files, analysis.CopiedFiles()...)
+		files = append(files, slices.DeleteFunc(analysis.CopiedFiles(), c.isDocument)...)
 	}
 	for _, file := range files {
 		parts = append(parts, driver.Part{Path: file, Untagged: true})

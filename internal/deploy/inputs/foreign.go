@@ -20,7 +20,7 @@ import (
 // the checkout, such as a promotion that a change gate replays. A nil tree has no Units.
 func (c *Comparer) WithSettingsOf(trees ...*authored.Tree) *Comparer {
 	with := *c
-	with.checkout, with.differences = nil, map[comparison][]string{}
+	with.checkout, with.withDocuments, with.differences = nil, false, map[comparison][]string{}
 	with.projects = sync.OnceValue(func() []environment.Project { return projectsOf(trees...) })
 	with.named = sync.OnceValue(func() namedSettings { return c.readSettings(trees...) })
 	return &with

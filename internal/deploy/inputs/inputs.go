@@ -74,8 +74,9 @@ type Comparer struct {
 	store    *gitstate.Store
 	analyzer *ownership.Analyzer
 	drivers  driver.Registry
-	// projects returns the Projects whose documents are ignored. It is nil if documents count.
-	projects func() []environment.Project
+	// projects returns the Projects, whose documents are ignored unless withDocuments is set.
+	projects      func() []environment.Project
+	withDocuments bool
 	// named returns the setting files that the Units of all environments name. It is nil if foreign settings count.
 	named func() namedSettings
 	// checkout is the tree that named reads, unless the caller has chosen others.
@@ -108,7 +109,7 @@ func NewComparer(r *environment.Repository, analyzer *ownership.Analyzer, driver
 // WithDocuments returns a Comparer that counts documents too. They make no version, but a Unit that selects one runs again after its edit.
 func (c *Comparer) WithDocuments() *Comparer {
 	with := *c
-	with.projects = nil
+	with.withDocuments = true
 	return &with
 }
 
@@ -177,7 +178,7 @@ func (c *Comparer) Exist(ctx context.Context, src *resource.Source, revision str
 
 // different returns the files that differ between two commits and are not ignored, sorted.
 func (c *Comparer) different(ctx context.Context, from, to string) ([]string, error) {
-	key := comparison{from, to, c.projects == nil}
+	key := comparison{from, to, c.withDocuments}
 	if files, known := c.differences[key]; known || from == to {
 		return files, nil
 	}
@@ -201,7 +202,11 @@ func (c *Comparer) different(ctx context.Context, from, to string) ([]string, er
 }
 
 func (c *Comparer) ignores(file string) bool {
-	return c.projects != nil && slices.ContainsFunc(c.projects(), func(p environment.Project) bool { return p.IsDocument(file) })
+	return !c.withDocuments && c.isDocument(file)
+}
+
+func (c *Comparer) isDocument(file string) bool {
+	return slices.ContainsFunc(c.projects(), func(p environment.Project) bool { return p.IsDocument(file) })
 }
 
 // A selection is a set of files and directories.

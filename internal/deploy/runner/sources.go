@@ -13,7 +13,8 @@ import (
 // sources returns the checkouts of an environment's Units. open reads the tree of a revision.
 func (e *Executor) sources(s *environment.Scope, open func(ctx context.Context, revision string) (*source.Index, error)) *checkout.Sources {
 	return &checkout.Sources{Revisions: source.NewRevisions(open), Pool: e.checkouts, Environment: s.Environment,
-		Exclude: s.Project.CheckoutExclude, Store: e.store, Drivers: e.Drivers, Root: e.Root, Env: e.Env, Masker: e.Masker}
+		Exclude: s.Project.CheckoutExclude, IsDocument: s.Project.IsDocument,
+		Store: e.store, Drivers: e.Drivers, Root: e.Root, Env: e.Env, Masker: e.Masker}
 }
 
 // followsReads reports whether the files that a task reads become inputs of its Unit. That would not help a Unit with a payload, which is

@@ -36,7 +36,7 @@ func (u untaggedInputs) withIgnoreFile(tree driver.Tree, parts []driver.Part) []
 	return append(parts, driver.Part{Path: rootIgnoreFile, Name: "file " + rootIgnoreFile, Relevant: effect, Untagged: true})
 }
 
-// describe returns a text that is equal for two trees with the same tag if they give the same image.
+// describe returns a text that is equal for two trees with the same tag and the same unlistedFiles if they give the same image.
 func (u untaggedInputs) describe(tree driver.Tree) string {
 	var text strings.Builder
 	copied := u.copiedPaths(tree)
@@ -53,9 +53,6 @@ func (u untaggedInputs) describe(tree driver.Tree) string {
 	}
 	if u.files.context == "." {
 		text.WriteString(u.leftOut(tree, tree))
-	}
-	for _, name := range u.unlistedFiles(tree, tree) {
-		fmt.Fprintf(&text, "copied %q %s %t\n", name, tree.ID(name), isExecutable(tree, name))
 	}
 	return text.String()
 }

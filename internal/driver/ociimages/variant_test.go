@@ -196,7 +196,7 @@ func TestRootIgnoreFileCountsByTheFilesThatItLeavesOut(t *testing.T) {
 					"app/mail.md": {}, "lib/log.go": {}, "web/notes.txt": {}, "web/[id].tsx": {}, ".dockerignore": {Data: []byte(rule)}}}
 				analysis := ociimages.New(f.Options).Analyze(driver.Subject{Spec: u.Spec, Tree: tree})
 				parts := analysis.ExternalInputs()
-				return parts[len(parts)-1].Relevant(tree), analysis.UntaggedInputs()
+				return parts[len(parts)-1].Relevant(tree), analysis.UntaggedInputs() + strings.Join(analysis.CopiedFiles(), " ")
 			}
 			relevant, untagged := describe(tt.rule)
 			relevantBefore, untaggedBefore := describe("")

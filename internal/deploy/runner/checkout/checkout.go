@@ -30,8 +30,10 @@ type Sources struct {
 	Environment string
 	// Exclude holds the Project's checkout.exclude.
 	Exclude []string
-	Store   *gitstate.Store
-	Drivers driver.Registry
+	// IsDocument reports whether a file is a document of the Project.
+	IsDocument func(file string) bool
+	Store      *gitstate.Store
+	Drivers    driver.Registry
 	// Root is the user's worktree, and Env the filtered environment of the job.
 	Root   string
 	Env    []string

@@ -43,8 +43,14 @@ func (s *Sources) untaggedInputs(ctx context.Context, u *resource.Unit, revision
 		return "", err
 	}
 	var inputs strings.Builder
-	if describe := s.analyze(u, index).UntaggedInputs; describe != nil {
-		inputs.WriteString(describe())
+	analysis := s.analyze(u, index)
+	if analysis.UntaggedInputs != nil {
+		inputs.WriteString(analysis.UntaggedInputs())
+	}
+	if analysis.CopiedFiles != nil { // a document would give each environment its own image of one release
+		for _, file := range slices.DeleteFunc(analysis.CopiedFiles(), s.IsDocument) {
+			fmt.Fprintf(&inputs, "copied %q %s\n", file, index.FullID(file))
+		}
 	}
 	if u.Spec.Has("prepare") { // its commands may follow any link
 		for _, target := range index.LinksOut(u.Source()) {
