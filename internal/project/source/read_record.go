@@ -52,15 +52,21 @@ func (x *Index) wasListed(dir, extension string, read []string) bool {
 	return count > 1 || (count == 1 && extension != "")
 }
 
-// UnchangedReads returns the entries of a record whose content is the same in this tree.
-func (x *Index) UnchangedReads(record resource.Reads) resource.Reads {
-	unchanged := resource.Reads{}
+// KeptReads returns the entries of an earlier record that still count after a run that read some files, sorted. A file stays while its
+// content is the same. A pattern stays while one of its files stays or was read, because a script may read only the new ones.
+func (x *Index) KeptReads(record resource.Reads, read []string) resource.Reads {
+	counts := func(file string) bool {
+		_, wasRead := slices.BinarySearch(read, file)
+		return wasRead || (record[file] != "" && record[file] == x.ID(file))
+	}
+	kept := resource.Reads{}
 	for key, id := range record {
-		if name, _, _ := strings.Cut(key, anyFile); x.ID(name) == id {
-			unchanged[key] = id
+		name, extension, isPattern := strings.Cut(key, anyFile)
+		if x.ID(name) == id || (isPattern && slices.ContainsFunc(slices.Collect(x.ordinaryFiles(name, extension)), counts)) {
+			kept[key] = x.ID(name)
 		}
 	}
-	return unchanged
+	return kept
 }
 
 // FilesRead returns the paths that a record names, which need not exist, and the files of this tree that its patterns match, sorted.

@@ -52,7 +52,7 @@ func (c *Checkout) RecordReads(isRollback bool) resource.Reads {
 	if c.call.Source.SelectsNoFiles() {
 		return resource.Reads{}
 	}
-	record := c.index.UnchangedReads(c.followed)
+	record := c.index.KeptReads(c.followed, seen.read)
 	if isRollback {
 		maps.Copy(record, c.followed)
 	}

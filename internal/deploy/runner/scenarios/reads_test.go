@@ -54,6 +54,12 @@ func TestFilesThatARunReadAreInputs(t *testing.T) {
 			Succeeds: "converge -e dev --yes",
 			Then:     "prints deploys s1 s2; write sql/more.txt n; push; unchanged converge -e dev --yes",
 		}, {
+			Name: "a script that reads only the newest file",
+			Given: `write sql/1.sql s1; reader dev/db $(ls sql/*.sql|tail -1); deploy dev
+				write sql/2.sql s2; deploy dev; prints deploys s2; write sql/3.sql s3; push`,
+			Succeeds: "converge -e dev --yes",
+			Then:     "prints deploys s3",
+		}, {
 			Name:     "a run that skips a file keeps it",
 			Given:    "write job/skip yes; deploy dev; omits deploys v1; write shared/app.txt v2; push",
 			Succeeds: "converge -e dev --yes",
