@@ -56,7 +56,7 @@ func (m *team) checkCalls(before []call) {
 			m.t.Errorf("%s went back behind a newer commit: %+v", m.last().job, c)
 		case c.creates && slices.Contains(resourcesAfter(journal[:i], unitOf(c.resource)), c.resource):
 			m.t.Errorf("%s created a second %s", m.last().job, c.resource)
-		case !c.creates && m.destroy != "" && !m.accepted[c.resource]:
+		case !c.creates && !m.accepted[c.resource]:
 			m.t.Errorf("%s destroyed %s, which nobody has seen or asked for", m.last().job, c.resource)
 		}
 	}
