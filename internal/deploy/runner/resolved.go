@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	unitinputs "github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -55,7 +56,11 @@ func (w *Session) checkModules(ctx context.Context, t Task, now driver.Resolved)
 		return nil
 	}
 	earlier, _ := w.earlierRun(ctx, t) // like a Receipt without the record, a lost commit leaves nothing to compare
-	modules := otherVersions("module", now.Modules, earlier.resolved.Modules, nil)
+	var deployed driver.Resolved       // a module that the Unit runs already is not brought by this promotion
+	if t.receipt != nil {
+		deployed = resolvedIn(t.receipt.Receipt)
+	}
+	modules := otherVersions("module", now.Modules, earlier.resolved.Modules, deployed.Modules)
 	if !earlier.binding || len(modules) == 0 {
 		return nil
 	}
@@ -65,7 +70,7 @@ func (w *Session) checkModules(ctx context.Context, t Task, now driver.Resolved)
 			refusal = refusal.Advising("pin `%s` with `%s`", name, pinOf(earlier.resolved, name))
 		}
 	}
-	return refusal.Advising("deploy the pin to %s, and then promote again", earlier.name).Err()
+	return refusal.Advising("deploy that pin or a newer one to %s, and then promote again; any other edit of the root lets it test the new version", earlier.name).Err()
 }
 
 // pinOf returns the setting with which a module keeps its recorded version.
@@ -158,7 +163,7 @@ func (w *Session) restoredRun(ctx context.Context, t Task, target string) (earli
 
 // promotedRun returns the run of the Unit's counterpart in the state that its promotion has read.
 func (w *Session) promotedRun(ctx context.Context, t Task) (earlierRun, error) {
-	from, err := t.deployedPromotion()
+	from, err := w.deployedPromotion(ctx, t)
 	if err != nil || from.ObservedRevision == "" {
 		return earlierRun{}, err
 	}
@@ -186,13 +191,16 @@ func (w *Session) promotedRun(ctx context.Context, t Task) (earlierRun, error) {
 	if !w.executor.NewComparer().Same(ctx, files, theirs.SourceRevision(), t.Unit.SourceRevision()) {
 		return earlierRun{}, nil // other files, as in a hotfix, may pin other versions
 	}
-	run.binding = t.receipt == nil || t.receipt.UnitBlob != t.Unit.Blob
+	// Terragrunt may take the source of the root module from a variable.
+	mayPinByVariable := run.resolved.Modules[driver.RootModule] != "" && !document.Equal(theirs.Spec.Get("env"), t.Unit.Spec.Get("env"))
+	isNew := t.receipt == nil || t.receipt.UnitBlob != t.Unit.Blob
+	run.binding = isNew && !mayPinByVariable
 	return run, nil
 }
 
 // deployedPromotion returns the promotion that the task's document comes from, or the zero value. Unproven content has none, and so have
-// the documents of another commit, which an environment may deploy between its promotions.
-func (t Task) deployedPromotion() (resource.Promotion, error) {
+// the documents that another commit has written, which an environment may deploy between its promotions.
+func (w *Session) deployedPromotion(ctx context.Context, t Task) (resource.Promotion, error) {
 	proven, err := t.view.Origins().ProvenPromotion(t.Unit.Name)
 	if err != nil || proven.Unproven != "" {
 		return resource.Promotion{}, err
@@ -201,8 +209,18 @@ func (t Task) deployedPromotion() (resource.Promotion, error) {
 		return proven.Promotion, nil
 	}
 	last, err := t.view.Origins().LastPromotion()
-	if last == nil || (t.DocumentsRevision != "" && t.DocumentsRevision != last.SpecificationRevision) {
+	if last == nil {
 		return resource.Promotion{}, err
+	}
+	if t.DocumentsRevision == "" || t.DocumentsRevision == last.SpecificationRevision {
+		return *last, nil
+	}
+	messages, err := publish.MessagesOf(ctx, w.executor.store.History, t.revision(), t.Unit.Path, t.Unit.Blob)
+	if len(messages) == 0 || t.view.Gated() { // behind a gate, no commit records its source
+		return resource.Promotion{}, err
+	}
+	if applied := publish.Parse(messages[0]).Source; applied != "" && applied != last.SpecificationRevision { // a promotion records none
+		return resource.Promotion{}, nil
 	}
 	return *last, nil
 }

@@ -43,20 +43,6 @@ func (s Set) ProvenPromotion(unit string) (promotionrecord.Unit, error) {
 	return s.reader.promotions.put(blob, record).Unit(unit), nil
 }
 
-// LastPromotion returns the newest promotion, or nil. Like ProvenPromotion, it reads the files of the state.
-func (s Set) LastPromotion() (*resource.Promotion, error) {
-	tree := s.state.Desired.Tree
-	file, err := resource.Representation(resource.PromotionStem, func(path string) bool { return len(tree.Files(path)) > 0 })
-	if err != nil || file == "" {
-		return nil, err
-	}
-	data, err := tree.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	return resource.DecodePromotion(file, data)
-}
-
 // promotions returns the cached record of promoted Units. Before the first proven promotion, it derives one.
 func (s Set) promotions() (*promotionrecord.Record, error) {
 	if record, known := s.reader.promotions.get(s.desired.Revision()); known {

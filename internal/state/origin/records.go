@@ -93,3 +93,17 @@ func (r Records) Plan() (*changeset.Record, error) {
 
 // PlanID identifies the result of Plan without decoding it. It is "" if there is no plan.
 func (r Records) PlanID() string { return r.desired.BlobID(promotionrecord.PlanPath) }
+
+// LastPromotion returns the newest promotion, or nil. Like ProvenPromotion, it reads the files of the state.
+func (s Set) LastPromotion() (*resource.Promotion, error) {
+	tree := s.state.Desired.Tree
+	file, err := resource.Representation(resource.PromotionStem, func(path string) bool { return len(tree.Files(path)) > 0 })
+	if err != nil || file == "" {
+		return nil, err
+	}
+	data, err := tree.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return resource.DecodePromotion(file, data)
+}

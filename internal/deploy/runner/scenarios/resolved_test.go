@@ -94,6 +94,8 @@ func TestOtherVersionsThanTheReleaseRan(t *testing.T) {
 			stops("promotion: not proven", head+deployed("5.1.0 1", "5.2.0 1"), promote, pin),
 			stops("promotion: the plan", deployed("5.1.0 1", "5.2.0 1"), "promote -e prod --plan", pin),
 			stops("promotion: the plan, not proven", head+deployed("5.1.0 1", "5.2.0 1"), "promote -e prod --plan", pin),
+			stops("promotion: a converge of a later commit, not proven", head+deployed("5.1.0 1", "5.2.0 1")+"; promote -e prod; write README.md text; push",
+				"converge -e prod --yes", pin),
 			stops("promotion: a later converge", deployed("5.1.0 1", "5.2.0 1")+"; promote -e prod; release app v2; deploy dev",
 				"converge -e prod --yes", pin),
 			stops("promotion: a later converge, not proven", head+deployed("5.1.0 1", "5.2.0 1")+"; promote -e prod; release app v2; deploy dev",

@@ -179,7 +179,7 @@ func TestGroupingFields(t *testing.T) {
 	const (
 		entry   = "{billing: [billing, net, orders], jobs: [cron]}"
 		ignored = " has no effect, because each service is released, held and rolled back by itself"
-		fix     = "…remove the field; to keep connected Units in one service, set serviceUnits: " + entry
+		fix     = "…remove the field to keep connected Units in one service, set serviceUnits: " + entry
 	)
 	enginetest.Table{
 		Given: "unit dev/net; unit dev/orders net; unit dev/billing net; unit dev/cron; set dev spec.policy.serviceUnits {jobs: [cron]}",
