@@ -84,7 +84,7 @@ func TestEveryGuardIsAsked(t *testing.T) {
 			Given:   "unit prod/db; set prod spec.policy.changesBy promotion; push",
 			Refuses: "apply -e prod --authored",
 			Says:    "no promotion has released them",
-			Allows:  "promote -e prod",
+			Allows:  "deploy dev; promote -e prod",
 		}, {
 			Name:    "NotEmpty",
 			Given:   "remove dev/db; push",
@@ -142,8 +142,9 @@ func TestLockedUnit(t *testing.T) {
 		}, {
 			Name:      "converge with a dependent",
 			Given:     "release db v2; release app v2; release cron v2; push",
-			LeavesOut: "converge -e dev --yes",
+			LeavesOut: "! converge -e dev --yes",
 			Says:      "app: the next run publishes its change, because it depends on db…db: it is locked by a lease",
+			Then:      "stderr the lease of another run has stopped app, db",
 			Allows:    "live dev/db v1; live dev/app v1; live dev/cron v2; unlock dev/db; converge -e dev --yes; live dev/app v2",
 		}, {
 			Name:   "a lift whose publication is refused",

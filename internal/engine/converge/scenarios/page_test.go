@@ -17,22 +17,24 @@ func TestPageOfAUnitThatRunsTwice(t *testing.T) {
 	t.Parallel()
 	const (
 		publish = "; push; apply -e dev --authored; "
+		lost    = "`db` destroyed `disk` (holds data)."
 		earlier = "Earlier in this run, `db` destroyed 1 resource, updated 1 resource."
 	)
 	for name, test := range map[string]struct {
 		next, meanwhile, live string
 		want                  []string
 	}{
-		"the second apply succeeds": {next: "release db v3", live: "v3", want: []string{"`db` destroyed `disk`."}},
+		"the second apply succeeds": {next: "release db v3", live: "v3", want: []string{lost}},
 		"it creates the disk again": {next: "var dev/db disk 2", live: "v2 disk=2", want: []string{"`db` replaced `disk`."}},
-		"it fails":                  {next: "release db v3", meanwhile: "break dev/db", live: "v2", want: []string{"`db` destroyed `disk`.", earlier}},
+		"it fails":                  {next: "release db v3", meanwhile: "break dev/db", live: "v2", want: []string{lost, earlier}},
 		"it fails to destroy more": {next: "release db v3", meanwhile: "break dev/db; drift dev/db v2 log=1", live: "v2 log=1",
-			want: []string{"`db` destroyed `disk`. `db` was to destroy `log`.", earlier}},
+			want: []string{lost + " `db` was to destroy `log`.", earlier}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := enginetest.New(t)
-			w.Do("unit dev/db; unit dev/web; deploy dev; drift dev/db v1 disk=1; release db v2; release web v2" + publish)
+			w.Do("set dev spec.policy.destroy allow; unit dev/db; unit dev/web; deploy dev")
+			w.Do("drift dev/db v1 disk=1; release db v2; release web v2" + publish)
 			first := w.Revision("desired/dev")
 			w.Do(test.next + publish)
 			second := w.Revision("desired/dev")

@@ -93,7 +93,7 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Then:     "omits " + brought + "; " + merge + "; live prod/app v1",
 		}, {
 			Name:     "a promotion that needs no proof takes the files of the source branch",
-			Given:    "set prod spec.policy {changesBy: promotion}; push; hold -e dev --unit app --reason audit",
+			Given:    "set prod spec.policy {changesBy: promotion, promote: head}; push; hold -e dev --unit app --reason audit",
 			Succeeds: "comment release app v2",
 			Prints:   brought,
 			Then:     "omits #### On hold; " + merge + "; live prod/app v2",

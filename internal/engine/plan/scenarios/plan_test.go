@@ -62,18 +62,24 @@ func TestWarningAdvisesOnlyMissingSettings(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:     "without a policy",
 			Succeeds: plan,
-			Says:     "which dev has not run",
+			Says:     "files that dev has not run…deploy them to dev first, because prod refuses them until then",
+			Then:     "omits spec.policy",
+		}, {
+			Name:     "with promotions of the head",
+			Given:    "set prod spec.policy.promote head; push",
+			Succeeds: plan,
+			Says:     "files that dev has not run…to refuse such files, remove spec.policy.promote",
 		}, {
 			Name:     "with changesBy",
 			Given:    "set prod spec.policy.changesBy promotion; push",
 			Succeeds: plan,
-			Says:     "set spec.policy.promote to proven",
-			Then:     "omits set spec.policy.changesBy; omits --authored=false",
+			Says:     "deploy them to dev first",
+			Then:     "omits spec.policy; omits --authored=false",
 		}, {
 			Name:     "with proven promotions",
 			Given:    "set prod spec.policy.promote proven; push",
 			Succeeds: plan,
-			Then:     "omits set spec.policy",
+			Then:     "omits spec.policy; omits has not run",
 		}},
 	}.Run(t)
 }

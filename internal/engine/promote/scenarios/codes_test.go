@@ -149,7 +149,7 @@ func TestPlanPrintsApprovalCodes(t *testing.T) {
 		}, {
 			Name: "a Stack that loses a disk and a Unit",
 			Given: `stack dev/orders; stack prod/orders; set template spec.unitTemplates.api.spec.terraform.variables.disk big; deploy dev
-				promote -e prod --converge --yes; unset template spec.unitTemplates.api.spec.terraform.variables.disk
+				set dev spec.policy.destroy allow; push; promote -e prod --converge --yes; unset template spec.unitTemplates.api.spec.terraform.variables.disk
 				unset template spec.unitTemplates.web; deploy dev; plan-codes --service orders; prints --approve orders/api:…,orders/web:`,
 			Succeeds: "follow",
 			Then:     "live prod/orders/api v1; live prod/orders/web none",

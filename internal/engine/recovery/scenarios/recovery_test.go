@@ -21,7 +21,7 @@ const (
 	confirmState = "recover state -e dev --unit app --confirm-dealt-with"
 	reapply      = "reconcile -e dev --unit app --yes --reapply"
 	// leased and free assert whether the driver of app may run.
-	leased = reapply + "; ran none"
+	leased = "! " + reapply + "; stderr the lease of another run has stopped app; ran none"
 	free   = reapply + "; ran dev/app"
 )
 
@@ -167,7 +167,7 @@ func TestRecoveryWithoutLeases(t *testing.T) {
 			Given:   "lose-state app",
 			Refuses: endedRuns + " --unit app --confirm-stopped",
 			Says:    "the Project has no lease branch (spec.effectLease), so no run can lock Unit app",
-			Then:    leased,
+			Then:    reapply + "; stderr needs state recovery; ran none",
 			Allows:  endedRuns + " --unit app --confirm-dealt-with; " + free,
 		}, {
 			Name:    "a lease by its token",

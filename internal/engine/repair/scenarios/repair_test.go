@@ -9,7 +9,8 @@ import (
 func TestRepairDrift(t *testing.T) {
 	const repair = "converge -e dev --yes --repair-drift"
 	enginetest.Table{
-		Given: "unit dev/db; unit dev/app db; unit dev/cache; deploy dev",
+		// The policy allows deletions, so that only the repair itself refuses them.
+		Given: "set dev spec.policy.destroy allow; unit dev/db; unit dev/app db; unit dev/cache; deploy dev",
 		Rows: []enginetest.Row{{
 			Name:   "Units without drift do not run",
 			Skips:  repair,

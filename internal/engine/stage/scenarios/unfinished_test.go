@@ -80,8 +80,10 @@ func TestMergeFinishesNoPromotion(t *testing.T) {
 	)
 	enginetest.Table{
 		Steps: eventSteps,
+		// Pushes may repeat a failed release, so that only the rule for promotions stops them.
 		Given: generated + `unit dev/migrate; unit dev/orders migrate; unit dev/billing; unit prod/migrate; unit prod/orders migrate; unit prod/billing
-			set prod spec.policy {promote: proven}; deploy dev; promote -e prod --converge --yes`,
+			set dev spec.policy.afterFailure retry; set prod spec.policy {promote: proven, afterFailure: retry}
+			deploy dev; promote -e prod --converge --yes`,
 		Rows: []enginetest.Row{{
 			Name: "a failed promotion", Given: failed + notes, LeavesOut: "merged",
 			Prints: unfinished + "…jobs: route 0.", Then: stays + "; omits up to date",

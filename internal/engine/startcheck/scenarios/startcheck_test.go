@@ -83,7 +83,14 @@ func TestRemovedDocument(t *testing.T) {
 		Name: "a hold that refuses the documents changes nothing about it", Given: reverted + "; hold -e dev --unit app --reason freeze; release app v2; push",
 		Succeeds: "pushed passes", Then: "ran none",
 	}, {
-		Name: "the returning document is deployed", Given: reverted + "; unit dev/search; push",
+		Name: "the returning document is a failed release again", Given: reverted + "; unit dev/search; push",
+		LeavesOut: "pushed fails", Prints: "failed in an earlier run", Then: "ran none; omits document was removed",
+		Allows: "rerun passes; live dev/search v1",
+	}, {
+		Name: "it is deployed if it returns with a fix", Given: reverted + "; unit dev/search; release search v2; push",
+		Succeeds: "pushed passes", Then: "live dev/search v2",
+	}, {
+		Name: "or if pushes retry", Given: reverted + "; set dev spec.policy.afterFailure retry; unit dev/search; push",
 		Succeeds: "pushed passes", Then: "live dev/search v1",
 	}, {
 		Name: "predictions agree", Given: reverted,
@@ -134,7 +141,7 @@ func TestRemovedDocument(t *testing.T) {
 func TestFailedRelease(t *testing.T) {
 	const (
 		failed  = "release app v2; break dev/app; push; pushed fails; mend dev/app"
-		retries = "unset dev spec.policy.afterFailure; "
+		retries = "set dev spec.policy.afterFailure retry; "
 	)
 	enginetest.Table{
 		Steps: steps,
@@ -159,7 +166,11 @@ func TestFailedRelease(t *testing.T) {
 			Name: "a fix is deployed", Given: failed + "; release app v3; push",
 			Succeeds: "pushed passes", Then: "live dev/web v1 input=v3",
 		}, {
-			Name: "without the field, a night tries again", Given: retries + failed + "; prints Each push or scheduled run tries `app` again…gitopsctr rollback",
+			Name: "without the field, a night leaves it too", Given: "unset dev spec.policy.afterFailure; " + failed,
+			Skips: "night fails", Prints: "failed in an earlier run",
+			Allows: "rerun passes; ran dev/app dev/web",
+		}, {
+			Name: "with retry, a night tries again", Given: retries + failed + "; prints Each push or scheduled run tries `app` again…gitopsctr rollback",
 			Succeeds: "night passes", Then: "ran dev/app dev/web",
 		}, {
 			Name: "a cancelled run is continued", Given: "release app v2; interrupt dev/app; push; pushed fails; mend dev/app",
@@ -219,7 +230,7 @@ func TestFailedRelease(t *testing.T) {
 			Name: "a first release has no rollback", Given: "unit dev/new; break dev/new; push",
 			Succeeds: "pushed fails", Then: "omits gitopsctr rollback",
 		}, {
-			Name: "a hold acts as the field", Given: retries + failed + "; hold -e dev --service app --reason incident",
+			Name: "a hold overrides retry", Given: retries + failed + "; hold -e dev --service app --reason incident",
 			Skips: "night fails", Prints: "failed: `app`",
 			Allows: "lift-hold -e dev; night passes; ran dev/app dev/web",
 		}},
