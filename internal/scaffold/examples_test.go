@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Users copy the examples, and the defaults of absent fields are those of the first release.
+// Users copy the examples, so they have the fields that init adds to the defaults. Only those of the demo show an Environment without a policy.
 func TestExamplesHaveThePolicyOfANewEnvironment(t *testing.T) {
 	t.Parallel()
 	type environment struct {
@@ -18,8 +18,8 @@ func TestExamplesHaveThePolicyOfANewEnvironment(t *testing.T) {
 		}
 	}
 	decode := func(text []byte) (e environment) {
-		if err := yaml.Unmarshal(text, &e); err != nil || len(e.Spec.Policy) == 0 {
-			t.Fatalf("want a policy, got %v:\n%s", err, text)
+		if err := yaml.Unmarshal(text, &e); err != nil {
+			t.Fatalf("%v:\n%s", err, text)
 		}
 		return e
 	}
@@ -33,9 +33,20 @@ func TestExamplesHaveThePolicyOfANewEnvironment(t *testing.T) {
 			t.Fatal(err)
 		}
 		example := decode(text).Spec
-		_, err = os.Stat(filepath.Join(file, "../../../../.github"))
+		root := filepath.Join(file, "../../../..")
+		if name := filepath.Base(root); name == "quickstart" || name == "commands" {
+			if example.Policy != nil {
+				t.Errorf("%s has a policy, but the demo must run with the defaults", file)
+			}
+			continue
+		}
+		_, err = os.Stat(filepath.Join(root, ".github"))
 		created := Environment{Name: "new", ChangeGate: "none", Reviewed: err == nil, PromoteFrom: example.Promotion.AllowedSources}
-		for field := range decode([]byte(created.YAML())).Spec.Policy {
+		policy := decode([]byte(created.YAML())).Spec.Policy
+		if len(policy) == 0 {
+			t.Fatalf("want a policy:\n%s", created.YAML())
+		}
+		for field := range policy {
 			if example.Policy[field] == nil {
 				t.Errorf("%s lacks policy.%s", file, field)
 			}

@@ -68,11 +68,14 @@ func TestNewUnitsDeleteTheirResources(t *testing.T) {
 	}
 }
 
-func TestNewChartWaitsForItsJobs(t *testing.T) {
+// By default, a release waits for its workloads and Jobs.
+func TestNewChartKeepsTheDefaultWaits(t *testing.T) {
 	t.Parallel()
 	u := decode(t, "a.yaml", []byte(Unit{Name: "a", Kind: "HelmRelease", SourcePath: "."}.YAML()))
-	if !document.As[bool](u.Path("spec", "waitForJobs")) {
-		t.Error("want waitForJobs to be true")
+	for _, field := range []string{"wait", "waitForJobs"} {
+		if u.Path("spec", field) != nil {
+			t.Errorf("want no spec.%s", field)
+		}
 	}
 }
 
