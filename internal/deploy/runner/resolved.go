@@ -60,7 +60,7 @@ func (w *Session) checkModules(ctx context.Context, t Task, now driver.Resolved)
 	if t.receipt != nil {
 		deployed = resolvedIn(t.receipt.Receipt)
 	}
-	modules := otherVersions("module", now.Modules, earlier.resolved.Modules, deployed.Modules)
+	modules := otherVersions("module", now.Modules, earlier.resolved.Modules, nil)
 	if !earlier.binding || len(modules) == 0 {
 		return nil
 	}
