@@ -3,6 +3,7 @@ package stage
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -121,6 +122,8 @@ func (w *upstream) notPromoted(ctx context.Context, index int, units []string) (
 			unedited = append(unedited, u)
 		case sharesEdit(edits, compare.Edits(ctx, versionIn(preview.Candidate, u.name), u.Version)):
 			lacking = append(lacking, u)
+		case t.policy.RefusesUntested() && slices.ContainsFunc(edits, editsFiles): // the source must run them first
+			lacking = append(lacking, u)
 		}
 	}
 	inSource, err := w.notDeployed(ctx, index+1, counterpartNames(own, theirs, lacking...))
@@ -167,6 +170,9 @@ func versionIn(c *desired.Candidate, unit string) history.Version {
 	d, _ := c.Decision(unit)
 	return releasedUnitOf(c, d).Version
 }
+
+// editsFiles reports whether a result of history.Comparer.Edits changes the files of a Unit, and not only a setting.
+func editsFiles(edit string) bool { return edit == "/source" || !strings.HasPrefix(edit, "/") }
 
 // sharesEdit reports whether two results of history.Comparer.Edits have an edit in common. That of a whole Unit or source includes all.
 func sharesEdit(a, b []string) bool {

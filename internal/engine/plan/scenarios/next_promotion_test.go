@@ -98,6 +98,19 @@ func TestNextPromotionUnderHold(t *testing.T) {
 			Prints:   brought,
 			Then:     "omits #### On hold; " + merge + "; live prod/app v2",
 		}, {
+			Name:     "by default, it waits until the source has run them",
+			Given:    "set prod spec.policy {changesBy: promotion}; push; hold -e dev --unit app --reason audit",
+			Succeeds: "comment release app v2",
+			Prints:   "a hold in `dev`…> audit…" + held,
+			Then: "omits " + brought + "; branch main topic; checkout main topic; deploy dev; ! " + promote +
+				"; lift-hold -e dev; deploy dev; " + promote + "; live prod/app v2",
+		}, {
+			Name:     "but a setting does not",
+			Given:    "set prod spec.policy {changesBy: promotion}; push; hold -e dev --unit app --reason audit",
+			Succeeds: "comment var prod/app size 2",
+			Prints:   brought,
+			Then:     "omits #### On hold; " + merge + "; live prod/app v1 size=2",
+		}, {
 			Name:     "a hold before the source",
 			Given:    throughStaging + "hold -e dev --unit app --reason audit",
 			Succeeds: "comment release app v2",
