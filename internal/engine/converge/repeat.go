@@ -75,6 +75,7 @@ func combineChanges(first, c driver.Changes) driver.Changes {
 			*counters[c.Resources[i].Action]--
 			c.Replace++
 			c.Resources[i].Action, c.Resources[i].ForcedBy = "replace", r.ForcedBy
+			c.Resources[i].HoldsData = r.HoldsData
 		}
 	}
 	return c

@@ -25,7 +25,7 @@ func TestPageOfAUnitThatRunsTwice(t *testing.T) {
 		want                  []string
 	}{
 		"the second apply succeeds": {next: "release db v3", live: "v3", want: []string{lost}},
-		"it creates the disk again": {next: "var dev/db disk 2", live: "v2 disk=2", want: []string{"`db` replaced `disk`."}},
+		"it creates the disk again": {next: "var dev/db disk 2", live: "v2 disk=2", want: []string{"`db` replaced `disk` (holds data)."}},
 		"it fails":                  {next: "release db v3", meanwhile: "break dev/db", live: "v2", want: []string{lost, earlier}},
 		"it fails to destroy more": {next: "release db v3", meanwhile: "break dev/db; drift dev/db v2 log=1", live: "v2 log=1",
 			want: []string{lost + " `db` was to destroy `log`.", earlier}},
