@@ -19,6 +19,8 @@ const (
 	heldWeb = "deploy dev; hold -e dev --unit web --reason audit; release web v2; push; "
 )
 
+const retries = "set dev spec.policy.afterFailure retry; push; "
+
 // stories have the steps of enginetest, and these:
 //
 //	propose [unplanned]  push the edits as the next pull request, and plan it; accept merges it, and land also runs its job
@@ -39,7 +41,7 @@ var stories = map[string]string{
 
 	"the failure of another change": failedApp + "release web v2; land; says 1 failed: `app`; says 2 succeeded: 1 Unit was deployed" +
 		"; shows 2 also failed for `app`; live dev/web v2; mend dev/app; form; says 1 succeeded; hides 1 | `web`",
-	"a change to no Unit":           failedApp + "write README text; mend dev/app; land; says 2 nothing to do; says 1 succeeded",
+	"a change to no Unit":           retries + failedApp + "write README text; mend dev/app; land; says 2 nothing to do; says 1 succeeded",
 	"a run for other Units":         failedApp + "release web v2; push; form units=web; live dev/web v2; says 1 failed: `app`",
 	"a repair by hand":              failedApp + "mend dev/app; deploy dev; release web v2; land; says 1 failed: `app`",
 	"without a plan":                "release app v2; break dev/app; propose unplanned; accept; job; release web v2; push; form units=web; says 1 failed; mend dev/app; form units=app; says 1 succeeded",
@@ -52,7 +54,7 @@ var stories = map[string]string{
 		"; write modules/app/release a\\nb\\nc\\n; land; mend dev/app; write modules/app/release a\\nc\\n; land; says 1 failed; says 2 succeeded",
 	"a revert of a document":  "var dev/app size 1; deploy dev; var dev/app size 2; break dev/app; land; mend dev/app; var dev/app size 1; land; says 1 failed",
 	"a revert before any job": "release app v2; propose; accept; release app v1; release web v2; land; says 1 Plan for; says 2 succeeded",
-	"a change that returns":   failedApp + "mend dev/app; release app v1; push; release app v2; land; says 1 succeeded; live dev/app v2 input=v1",
+	"a change that returns":   retries + failedApp + "mend dev/app; release app v1; push; release app v2; land; says 1 succeeded; live dev/app v2 input=v1",
 	"a rollback": "mark good desired/dev; " + failedApp + "mend dev/app; rollback -e dev --unit app --to ${good} --reason broken --yes" +
 		"; form; live dev/app v1 input=v1; says 1 Rolled back in `dev`; lift-hold -e dev; form; says 1 succeeded",
 
@@ -195,6 +197,9 @@ func (r *repository) plan(base, branch, head string, inputs []string) {
 		same := map[string]any{"full_name": forgetest.Repository}
 		pull := map[string]any{"number": r.pulls, "head": map[string]any{"ref": branch, "sha": head, "repo": same},
 			"base": map[string]any{"ref": base, "sha": r.Revision(base), "repo": same}}
+		path := fmt.Sprint("pulls/", r.pulls)
+		r.forge.Answer(path, fmt.Sprintf(`{"number": %d, "state": "open", "head": {"sha": %q}}`, r.pulls, head))
+		defer r.forge.Answer(path, "")
 		r.runs++
 		r.job("pull_request", pull, r.runs, 1, inputs)
 	}

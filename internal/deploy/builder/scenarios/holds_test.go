@@ -75,7 +75,7 @@ func TestFrozenStack(t *testing.T) {
 		}, {
 			Name: "new values without documents",
 			Given: `set template spec.unitTemplates.web.spec.source.inputs [main.tf]; deploy dev
-				hold -e dev --unit blog/web --reason busy; release blog v3; deploy dev; prints RESULT HELD`,
+				hold -e dev --unit blog/web --reason busy; release blog v3; deploy dev --unit blog/api`,
 			LeavesOut: "converge -e dev --yes --authored=false",
 			Says:      "blog/web: this Unit keeps its old values until the hold is lifted",
 			Allows:    "live dev/blog/api v3; live dev/blog/web v1 input=v1; deploy dev --lift-hold; live dev/blog/web v1 input=v3",

@@ -13,11 +13,11 @@ func TestLock(t *testing.T) {
 		Given: "unit dev/app; deploy dev",
 		Steps: steps,
 		Rows: []enginetest.Row{{
-			Name:   "a Unit that another run has leased",
-			Given:  "lock dev/app; drift dev/app manual",
-			Skips:  reconcile + " --reapply",
-			Says:   "app: leased by run-",
-			Allows: "unlock dev/app; " + reconcile + " --reapply; live dev/app v1",
+			Name:    "a Unit that another run has leased",
+			Given:   "lock dev/app; drift dev/app manual",
+			Refuses: reconcile + " --reapply",
+			Says:    "app: leased by run-…the lease of another run has stopped app",
+			Allows:  "unlock dev/app; " + reconcile + " --reapply; live dev/app v1",
 		}, {
 			Name: "a document that changes while the lease is taken",
 			Given: `leases; release app v2; push; apply -e dev --authored; release app v3; push; apply -e dev --authored
@@ -45,14 +45,14 @@ func TestLock(t *testing.T) {
 			Given:  "leases; fail killed",
 			Blocks: reconcile + " --reapply",
 			Says:   "Its changes are unknown, so the Unit stays leased",
-			Then:   "reset-engine; " + reconcile + " --reapply; ran none",
+			Then:   "reset-engine; ! " + reconcile + " --reapply; ran none",
 			Allows: "unlock dev/app; " + reconcile + " --reapply; ran dev/app",
 		}, {
 			Name:   "an unsaved state keeps the lease",
 			Given:  "leases; fail unsaved",
 			Blocks: reconcile + " --reapply",
 			Says:   "The Unit needs state recovery",
-			Then:   "reset-engine; " + reconcile + " --reapply; stderr needs state recovery since the run; ran none",
+			Then:   "reset-engine; ! " + reconcile + " --reapply; stderr needs state recovery since the run; ran none",
 			Allows: "recover state -e dev --unit app --confirm-dealt-with; " + reconcile + " --reapply; ran dev/app",
 		}, {
 			Name:   "an unsaved state blocks this machine in a Project without leases",

@@ -82,10 +82,10 @@ func TestTextOfFindings(t *testing.T) {
     INVALID  deployment/environments/dev/units/app.yaml:10:9: /spec/terraform/variables/api_url: fromEnvironment /nam can never be resolved: there is no "nam"
              there is name
              correct the pointer, or add the value to deployment/environments/dev/environment.yaml`},
-		{"an unknown source of promotions", "replace dev {} {promotion: {allowedSources: [devv]}}; validate", `
+		{"an unknown source of promotions", "replace dev {} {promotion: {allowedSources: [devv]}, policy: {promote: head}}; validate", `
     WARN     deployment/environments/dev/environment.yaml:4:37: /spec/promotion/allowedSources/0: there is no environment "devv" to promote from
              did you mean "dev"? correct the name, or create the environment
-    NOTE     deployment/environments/dev/environment.yaml:4:8: a promotion to dev takes its files from HEAD, even if the source environment has not run them; set spec.policy.promote to proven`},
+    NOTE     deployment/environments/dev/environment.yaml:4:8: a promotion to dev takes its files from HEAD, even if the source environment has not run them; remove spec.policy.promote, or set it to proven`},
 		{"a variable of another type", "replace dev/infrastructure dev} [dev]}; ! validate", `
     INVALID  deployment/environments/dev/units/infrastructure.yaml:8:17: /spec/terraform/variables/environment: the root module in infrastructure expects a string for the variable "environment" (type string), not a list`},
 		{"a misspelt producer", "replace dev/app infrastructure infrastrcture; validate", `

@@ -95,7 +95,7 @@ func TestHotfixMustStartFromTheRunningVersion(t *testing.T) {
 			Refuses: "promote -e prod --stack billing --hotfix fix --plan",
 			Says:    "prod has renamed billing to invoices",
 			Allows: `ship-approved --stack invoices --hotfix fix; live prod/billing/app fixed disk=t1 input=z1 size=1
-				status -e prod; stdout CLEAN invoices/worker; omits ¶billing/; omits ¶… billing/; stdout DROPS the promotion removes commits from invoices/app: …"Fix the app"`,
+				status -e prod; stdout CLEAN invoices/worker; omits ¶billing/; omits ¶… billing/; stdout invoices/app would lose commits that dev does not run: …"Fix the app"`,
 		}, {
 			Name: "files that have moved since",
 			Given: `files-of shop-app; files-of shop-worker; remove modules/orders-app modules/orders-worker

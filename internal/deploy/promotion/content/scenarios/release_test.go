@@ -15,19 +15,19 @@ func TestReleaseNeedsProof(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:    "a consumer has failed with the new value of a producer",
 			Given:   "release net z2; push; break dev/web; ! converge -e dev --yes",
-			Refuses: "promote -e prod --stack orders --plan",
+			Refuses: "promote -e prod --stack orders --unit net --plan",
 			Says:    "dev is not clean at…: web (",
-			Allows: `mend dev/web; deploy dev; ship --stack orders; live prod/web v1 image=i1 input=z2 size=small
+			Allows: `mend dev/web; deploy dev; ship --stack orders --unit net; live prod/web v1 image=i1 input=z2 size=small
 				release web v2; release orders-app v2; push; break dev/web; ! converge -e dev --yes; ship --stack orders
 				live prod/orders/app v2 disk=t1 input=z2 size=1; live prod/web v1 image=i1 input=z2 size=small`,
 		}, {
 			Name: "a rollback has pinned the earlier value of a consumer",
 			Given: `mark good desired/dev; release net z2; deploy dev; rollback -e dev --to ${good} --unit web --reason errors
 				deploy dev --authored=false`,
-			Refuses: "promote -e prod --stack orders --plan",
+			Refuses: "promote -e prod --stack orders --unit net --plan",
 			Says:    "web (wait: it has not run since net has changed /outputs/release)",
-			Allows: `unchanged ! promote -e prod --plan; stderr web (wait:
-				deploy dev --lift-hold; ship --stack orders; live prod/web v1 image=i1 input=z2 size=small`,
+			Allows: `promote -e prod --plan; prints net is left out
+				deploy dev --lift-hold; ship --stack orders --unit net; live prod/web v1 image=i1 input=z2 size=small`,
 		}, {
 			Name: "a test of the Unit has failed",
 			Given: `unit dev/smoke; set dev/smoke spec.rerunAfter [web]; release web v2; release orders-app v2; push; break dev/smoke
@@ -135,7 +135,7 @@ func TestTextOfSharedTemplate(t *testing.T) {
 			Given:   "release net z2; deploy dev; promote -e prod; replace template t1 t2; deploy dev",
 			Refuses: "promote -e prod --stack orders",
 			Says:    "billing/app waits for its producers, and would then get the new text of the template service",
-			Allows:  "ship --stack orders,billing; live prod/billing/app v1 disk=t2 input=z2 size=1",
+			Allows:  "ship --stack orders,billing --unit net; live prod/billing/app v1 disk=t2 input=z2 size=1",
 		}, {
 			Name: "a Stack does not fit the text that the source runs",
 			Given: `replace template directory folder; set prod/orders spec.parameters.folder orders; push
@@ -146,7 +146,7 @@ func TestTextOfSharedTemplate(t *testing.T) {
 		}, {
 			Name: "the source has rolled a Stack back to another text",
 			Given: `mark good desired/dev; replace template t1 t2; deploy dev
-				rollback -e dev --to ${good} --stack billing --reason errors --converge --yes`,
+				rollback -e dev --to ${good} --stack billing --reason errors --converge --yes; lift-hold -e dev`,
 			LeavesOut: "ship",
 			Says:      "SKIPS billing is not promoted: dev runs it with another text of the template service",
 			Allows: `live prod/orders/app v1 disk=t2 input=z1 size=1; live prod/billing/app v1 disk=t1 input=z1 size=1

@@ -15,7 +15,7 @@ func TestSettingKeepsTheSharedContent(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name: "an unmerged hotfix stays after another service released their producer",
 			Given: `branch-from fix orders/app; release orders-app fixed; finish Fix the app; ship-approved --stack orders --hotfix fix
-				release net z2; release orders-worker v2; deploy dev; ship --stack billing; set prod/orders spec.parameters.replicas 9; push`,
+				release net z2; release orders-worker v2; deploy dev; ship --stack billing --unit net; set prod/orders spec.parameters.replicas 9; push`,
 			Succeeds: "ship --stack orders --settings",
 			Then: `live prod/orders/app fixed disk=t1 input=z2 size=9; live prod/orders/worker v1 disk=t1 input=z2 size=9
 				live prod/billing/app v1 disk=t1 input=z2 size=1

@@ -90,8 +90,8 @@ func TestOnlyNeededUnitsMustBeClean(t *testing.T) {
 			Allows: `promote -e prod --stack blog --converge --yes; live prod/shop/api v1; live prod/shop/web v1 input=v1
 				live prod/blog/api v2; live prod/blog/web v2 input=v2
 				release blog v3; deploy dev; hold -e prod --unit shop/web --reason draining; promote -e prod
-				stderr ¶…to promote the other changes: gitopsctr promote --environment prod --service blog;
-				promote -e prod --service blog --converge --yes; live prod/shop/api v1; live prod/shop/web v1 input=v1
+				stderr shop is left out: it is on hold
+				deploy prod; live prod/shop/api v1; live prod/shop/web v1 input=v1
 				live prod/blog/api v3; live prod/blog/web v3 input=v3`,
 		}, {
 			Name: "a consumer has not run with the new value",

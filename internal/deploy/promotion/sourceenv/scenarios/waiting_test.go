@@ -76,7 +76,7 @@ func TestRolledBackReleaseReturnsWithNewContent(t *testing.T) {
 	enginetest.Table{
 		Steps: promotionSteps,
 		Given: `unit dev/app; var dev/app size 1; unit prod/app; var prod/app size {fromPromotion: {}}; unit dev/test app; unit prod/test app
-			set prod spec.policy {promote: proven}; deploy dev; ship; release test v2; deploy dev; ship
+			set prod spec.policy {promote: proven, serviceUnits: {app: [app, test]}}; deploy dev; ship; release test v2; deploy dev; ship
 			rollback -e prod --to previous --reason bad --converge --yes; lift-hold -e prod`,
 		Rows: []enginetest.Row{{
 			Name:    "a promoted value",
