@@ -39,7 +39,7 @@ func TestContention(t *testing.T) {
 			all.Wait()
 			took := time.Since(start)
 			for i, r := range runs {
-				if r.code != 0 {
+				if r.code != 0 && (!leases || !r.metLease()) {
 					t.Errorf("process %d ended with %d:\n%s", i, r.code, r.stderr)
 				}
 			}

@@ -112,10 +112,14 @@ func (s *shop) settle(t *testing.T) (recovered int) {
 	var last run
 	for range 3 {
 		last = s.converge(t)
-		if last.code != 0 {
-			t.Fatalf("a run without faults ended with %d:\n%s", last.code, last.stderr)
-		}
 		commands := recoveries(last.stderr)
+		endedAsDue := last.code == 0
+		if len(commands) > 0 {
+			endedAsDue = last.metLease()
+		}
+		if !endedAsDue {
+			t.Fatalf("a run without faults ended with %d, and named %d leases to recover:\n%s", last.code, len(commands), last.stderr)
+		}
 		if len(commands) == 0 {
 			if strings.Contains(last.stderr, "no drivers ran") {
 				return recovered

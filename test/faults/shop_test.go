@@ -134,6 +134,11 @@ type run struct {
 	stderr string
 }
 
+// metLease reports whether the run failed because a lease stopped a Unit.
+func (r run) metLease() bool {
+	return r.code == 1 && strings.Contains(r.stderr, "gitopsctr: the lease of another run has stopped ")
+}
+
 // patience is how long a run may take; none of the faults lasts longer than a few seconds.
 const patience = 5 * time.Minute
 

@@ -52,7 +52,7 @@ func (g *generator) kill(t *testing.T) {
 		g.note("  push %d of %s", f.nth, f.ref)
 		g.shop.remote.disturb(f)
 	}
-	if r := g.run(t, false, g.convergeArgs()...); r.code > 0 {
+	if r := g.run(t, false, g.convergeArgs()...); r.code > 0 && !r.metLease() {
 		t.Errorf("converge ended with %d", r.code)
 	}
 }

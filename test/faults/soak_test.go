@@ -152,7 +152,7 @@ func (g *generator) inspect(t *testing.T) {
 	}
 }
 
-// run runs the program, hears what it tells, and with fine set fails when it fails.
+// run runs the program, hears what it tells, and with fine set fails when anything but a lease makes it fail.
 func (g *generator) run(t *testing.T, fine bool, args ...string) run {
 	t.Helper()
 	r := g.shop.run(t, args...)
@@ -164,7 +164,7 @@ func (g *generator) heard(t *testing.T, r run, fine bool, args []string) {
 	t.Helper()
 	g.inspector.hear(t, r)
 	g.note("  %s: %d\n%s", strings.Join(args, " "), r.code, r.stderr)
-	if fine && r.code != 0 {
+	if fine && r.code != 0 && !r.metLease() {
 		t.Errorf("%s ended with %d", strings.Join(args, " "), r.code)
 	}
 }
