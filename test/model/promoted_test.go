@@ -94,15 +94,15 @@ func TestBareConvergeReleasesNothingElse(t *testing.T) {
 	t.Parallel()
 	promoteNet := call((*engine.Engine).Promote, promote.Request{From: "dev", To: "prod", Files: []string{prodUnits + "net.yaml"}})
 	for name, change := range map[string]func(w *world) (app string){
-		"a value that the promotion left out": func(w *world) string {
+		"a consumer that the promotion left out takes only the new value": func(w *world) string {
 			w.must(promoteNet)
-			return "v1(v1())"
+			return "v1(v2())"
 		},
 		"a document that the promotion left out": func(w *world) string {
 			w.extra[prodUnits+"app.yaml"] = unit("app", "v3", "net")
 			w.commit()
 			w.must(promoteNet)
-			return "v1(v1())"
+			return "v1(v2())"
 		},
 		"a Unit that was deleted": func(w *world) string {
 			w.must(call((*engine.Engine).Delete, deletion.Request{Target: target("prod"), Name: "app"}))

@@ -301,6 +301,7 @@ type release struct {
 }
 
 // promotion returns the release of a service, or of all for "". Its Units get the content of the source, and the settings of main.
+// A direct Unit brings its producer along, and a Stack does not.
 func (p *pipeline) promotion(to, service string) release {
 	r := release{request: promote.Request{To: to}, changes: map[string]running{}}
 	if service != "" {
@@ -308,7 +309,7 @@ func (p *pipeline) promotion(to, service string) release {
 	}
 	source := p.live(sourceOf(to))
 	for unit := range pipelineUnits {
-		if service == "" || serviceOf(unit) == service || (unit == "net" && service != "cron") {
+		if service == "" || serviceOf(unit) == service || (unit == "net" && service == "app") {
 			r.changes[unit] = running{Text: source[unit].Text, File: source[unit].File, Setting: p.settings[to+"/"+serviceOf(unit)]}
 		}
 	}
@@ -378,6 +379,7 @@ func (p *pipeline) checkRefusal(r release, err error) {
 	settled := p.isSettled(r.request.To)
 	switch text := err.Error(); {
 	case errors.As(err, new(*sourceenv.UncleanError)) && !patch:
+	case strings.HasPrefix(text, "no service is ready to be promoted") && !patch && r.request.Units == nil:
 	case strings.Contains(text, "runs it with another text") && !patch:
 	case errors.As(err, new(*content.MergeError)) && (r.plan != nil || !settled):
 	case strings.Contains(text, "waits for its producers") && !settled:
@@ -398,8 +400,13 @@ func (p *pipeline) publish(r release) {
 	j := p.start(promoteIt, fault{})
 	p.t.Logf("promote %v to %s (late: %v) with %+v: %s, %v", r.request.Units, to, r.plan != nil, r.changes, j.outcome.Run.Result, j.err)
 	p.checkRefusal(r, j.err)
-	if result := j.outcome.Run.Result; j.err != nil || result == report.RunHeld || result == report.RunStale {
+	if run := j.outcome.Run; j.err != nil || run.Stopped || run.Result == report.RunStale {
 		return
+	}
+	for _, service := range j.outcome.Run.LeftOut {
+		for _, unit := range service.Units {
+			delete(r.changes, unit)
+		}
 	}
 	for unit, change := range r.changes {
 		was := want[unit]
@@ -480,8 +487,13 @@ func (p *pipeline) everywhere() {
 		for unit, r := range p.live(stages[i]) {
 			p.allowed[to+"/"+unit+" "+r.content()] = true
 		}
-		p.accept(p.must(call((*engine.Engine).Promote, promote.Request{To: to, AllowOlderSource: true})))
+		all := p.must(call((*engine.Engine).Promote, promote.Request{To: to, AllowOlderSource: true}))
+		p.accept(all)
 		p.converge(to, fault{})
+		if names := advisedNames(p.t, all.Run); names != nil {
+			p.accept(p.must(call((*engine.Engine).Promote, promote.Request{To: to, Units: names, AllowOlderSource: true})))
+			p.converge(to, fault{})
+		}
 	}
 	dev, prod := p.live("dev"), p.live("prod")
 	for unit := range pipelineUnits {

@@ -268,12 +268,12 @@ func (c *company) act() {
 	switch c.random.IntN(16) {
 	case 0, 1:
 		c.edit(service, c.next("f"))
-		c.deployDev()
+		c.converge("dev")
 		c.promoteService("staging", service)
 		c.promoteService("prod", service)
 	case 2:
 		c.edit(service, c.next(failsIn("prod")))
-		c.deployDev()
+		c.converge("dev")
 		c.promoteAll("staging")
 		c.promoteAll("prod")
 	case 3:
@@ -301,10 +301,7 @@ func (c *company) edit(service, file string) {
 	c.commit()
 }
 
-var (
-	otherChanges = regexp.MustCompile(`the other changes: gitopsctr \S+ \S+ \S+ --unit ([^\s;]+)`)
-	liftCommand  = regexp.MustCompile(`to lift the hold: gitopsctr lift-hold --environment (\S+) --hold ([^\s;]+)`)
-)
+var liftCommand = regexp.MustCompile(`to lift the hold: gitopsctr lift-hold --environment (\S+) --hold ([^\s;]+)`)
 
 // printed returns the submatches of a remedy in the problems of a run, or nil.
 func printed(run report.Run, remedy *regexp.Regexp) []string {
@@ -314,18 +311,6 @@ func printed(run report.Run, remedy *regexp.Regexp) []string {
 		}
 	}
 	return nil
-}
-
-// deployDev deploys main. If a hold stops that, the selection that the run prints must deploy.
-func (c *company) deployDev() {
-	match := printed(c.converge("dev"), otherChanges)
-	if match == nil {
-		return
-	}
-	c.t.Log("follow the printed selection", match[1])
-	if run := c.converge("dev", strings.Split(match[1], ",")...); run.Result == report.RunHeld {
-		c.t.Fatalf("the printed selection is held too: %v", run.Problems)
-	}
 }
 
 // promote publishes a promotion, unless its source is not ready for it, and deploys the target.
@@ -356,15 +341,7 @@ func (c *company) promoteService(to, service string) {
 	c.only(to, service, func() { c.promote(promote.Request{To: to, Units: c.authoredUnits(service)}) })
 }
 
-func (c *company) promoteAll(to string) {
-	match := printed(c.promote(promote.Request{To: to}), otherChanges)
-	if match == nil {
-		return
-	}
-	if run := c.promote(promote.Request{To: to, Units: strings.Split(match[1], ",")}); run.Result == report.RunHeld {
-		c.t.Fatalf("the printed selection is held too: %v", run.Problems)
-	}
-}
+func (c *company) promoteAll(to string) { c.promote(promote.Request{To: to}) }
 
 // rollBack restores one of the listed states, which must not be refused. It reports whether there was one.
 func (c *company) rollBack(env string, units []string) bool {
@@ -462,7 +439,7 @@ func (c *company) toggleWeb(service string) {
 	c.t.Log(service, "without web:", c.withoutWeb[service])
 	c.extra[service+"/version"] = c.next("f")
 	c.commitStacks()
-	c.deployDev()
+	c.converge("dev")
 	c.promoteAll("staging")
 }
 
@@ -498,7 +475,8 @@ func (c *company) liftAll() {
 	clear(c.frozen)
 }
 
-// releaseAll fixes the services that fail in prod, and brings main to all environments. It lifts only the holds that a run names.
+// releaseAll fixes the services that fail in prod, and brings main to all environments. It lifts only the holds that a run names,
+// and selects only the services that a run advises selecting.
 func (c *company) releaseAll() {
 	c.t.Helper()
 	for _, service := range teams {
@@ -508,22 +486,43 @@ func (c *company) releaseAll() {
 	}
 	c.followRemedies(func() report.Run { return c.converge("dev") })
 	for _, to := range stages[1:] {
-		c.followRemedies(func() report.Run { return c.promote(promote.Request{To: to}) })
+		run := c.followRemedies(func() report.Run { return c.promote(promote.Request{To: to}) })
+		if names := advisedNames(c.t, run); names != nil {
+			c.followRemedies(func() report.Run { return c.promote(promote.Request{To: to, Units: names}) })
+		}
 	}
 }
 
-// followRemedies repeats a run until no hold stops it.
-func (c *company) followRemedies(run func() report.Run) {
+// advisedNames returns the Stacks and direct Units that a promotion has left out. It fails unless the run advises selecting them, as it
+// does for a withdrawn release or an unmerged hotfix.
+func advisedNames(t *testing.T, run report.Run) (names []string) {
+	t.Helper()
+	for _, service := range run.LeftOut {
+		if !strings.Contains(service.String(), "select the service by name") {
+			t.Fatalf("no advice releases the service: %v", service)
+		}
+		t.Log("follow the advice:", service)
+		for _, unit := range service.Units {
+			names = append(names, serviceOf(unit))
+		}
+	}
+	return slices.Compact(names)
+}
+
+// followRemedies repeats a run until no hold stops it, and returns the last one.
+func (c *company) followRemedies(run func() report.Run) report.Run {
 	c.t.Helper()
 	for range 2 * *actions {
-		match := printed(run(), liftCommand)
+		last := run()
+		match := printed(last, liftCommand)
 		if match == nil {
-			return
+			return last
 		}
 		c.t.Log("follow the printed remedy", match[0])
 		c.must(call((*engine.Engine).LiftHold, hold.Request{Target: target(match[1]), IDs: strings.Split(match[2], ",")}))
 	}
 	c.t.Fatal("the printed remedies do not end the holds")
+	return report.Run{}
 }
 
 // finish releases main, and checks that every environment is clean and runs it.
