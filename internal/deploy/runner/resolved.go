@@ -56,10 +56,6 @@ func (w *Session) checkModules(ctx context.Context, t Task, now driver.Resolved)
 		return nil
 	}
 	earlier, _ := w.earlierRun(ctx, t) // like a Receipt without the record, a lost commit leaves nothing to compare
-	var deployed driver.Resolved       // a module that the Unit runs already is not brought by this promotion
-	if t.receipt != nil {
-		deployed = resolvedIn(t.receipt.Receipt)
-	}
 	modules := otherVersions("module", now.Modules, earlier.resolved.Modules, nil)
 	if !earlier.binding || len(modules) == 0 {
 		return nil
