@@ -166,7 +166,7 @@ func aRollback(t *testing.T, w *team) {
 	wants(t, "the rollback", back.summary, "rolled back", "r2 loses orders")
 	wants(t, "staging's app", w.state("staging-app"), "r1 in")
 	held := w.operate(t, "converge", "environment=staging").ends(t, 1, "held")
-	wants(t, "a run while it is held", held.summary, "the new changes were left out", "lift-hold")
+	wants(t, "a run while it is held", held.summary, "left out `app`", "lift-hold")
 	wants(t, "staging's app", w.state("staging-app"), "r1 in")
 	w.operate(t, "lift-hold", "environment=staging").ends(t, 0, "published")
 	w.operate(t, "converge", "environment=staging").ends(t, 0, "clean")

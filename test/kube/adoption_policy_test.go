@@ -9,10 +9,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
-// reviewAdoptions gives an environment the policy "adoption: review", and no other.
+// allowAdoptions lets the Units of dev change what another tool has deployed, unless they are marked as existing.
+func (r *repository) allowAdoptions() { r.setPolicy("adoption: allow") }
+
+// reviewAdoptions gives an environment the default policy, which has "adoption: review".
 func (r *repository) reviewAdoptions(environment string) {
 	r.write("deployment/environments/"+environment+"/environment.yaml",
-		"apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: "+environment+"}\nspec: {policy: {adoption: review}}\n")
+		"apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: "+environment+"}\nspec: {}\n")
 }
 
 // copyImage writes the Unit "image", and returns a reference to its image and the digest.

@@ -76,6 +76,7 @@ func TestAdoptHelmReleaseAndRename(t *testing.T) {
 	for _, flag := range []string{"--server-side=false", "--server-side=true"} { // Helm 3 and Helm 4
 		t.Run(flag, func(t *testing.T) {
 			r := newRepository(t)
+			r.allowAdoptions()
 			r.runNode()
 			r.chart("shop", web("one", "", debug), "")
 			r.helm("install", "shop", filepath.Join(r.dir, "shop"), flag)

@@ -28,6 +28,7 @@ func TestApplicationContract(t *testing.T) {
 		migrations = append(migrations, migration{tool, manifestsKind}, migration{tool, releaseKind})
 	}
 	forEachMigration(t, migrations, func(s *subject, tool previousTool) {
+		s.setPolicy("adoption: allow, destroy: allow")
 		app := newApplication(s)
 		s.deployWith(tool, app.first)
 		eventually(s.t, "the pods of the Deployment, StatefulSet and Job", func() bool { return len(s.uids(pods)) == 3 })

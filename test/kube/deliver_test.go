@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests"
 )
 
-const direct = "{mode: direct, kubeContext: admin, prune: true, wait: null}"
+const direct = "{mode: direct, kubeContext: admin, prune: true, wait: null, waitForWorkloads: false}"
 
 // configMap is a manifest in one line.
 func configMap(name, data string) string {

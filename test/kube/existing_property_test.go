@@ -50,6 +50,7 @@ func TestFirstDeploymentChangesNothing(t *testing.T) {
 					t.Fatalf("with a wrong %s, the objects changed (-want +got):\n%s", wrong, difference)
 				}
 			}
+			r.allowAdoptions()
 			if g.policy {
 				r.reviewAdoptions("dev")
 				image, _ := r.copyImage()

@@ -87,6 +87,8 @@ func TestHookThatReplacesALiveSecret(t *testing.T) {
 		}
 		s.shell("kubectl -n NS create secret generic key --from-literal key=precious")
 		declare(web("one", "", ""))
+		s.contains(s.converge(1), "destroy: data", "replace Secret NS/key")
+		s.setPolicy("adoption: allow, destroy: allow")
 		s.contains(s.converge(1, "--fail-on-destroy"), "replace Secret NS/key")
 		s.contains(s.secretValue("key", "key"), "precious")
 
@@ -98,6 +100,7 @@ func TestHookThatReplacesALiveSecret(t *testing.T) {
 
 func TestUpgradeHookReplacesASecretOnlyInAnAdoption(t *testing.T) {
 	r := newRepository(t)
+	r.allowAdoptions()
 	r.shopChart(generatedKey("pre-install,pre-upgrade") + configMap("a", ""))
 	r.shell("helm install shop chart -n NS")
 	r.shop("wait: false")

@@ -26,8 +26,16 @@ var (
 	crds    = schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"}
 )
 
-// delivery returns the direct delivery of the tests with additional fields.
+// delivery returns the direct delivery of the tests with additional fields. The cluster has no nodes, so it waits only if they say so.
 func delivery(fields string) string {
+	if !strings.Contains(fields, "wait") {
+		fields = "waitForWorkloads: false, " + fields
+	}
+	return defaultDelivery(fields)
+}
+
+// defaultDelivery is delivery with the product's default for waiting.
+func defaultDelivery(fields string) string {
 	return "{mode: direct, kubeContext: admin, prune: true, namespace: NS, deletionPolicy: delete, " + fields + "}"
 }
 

@@ -12,12 +12,14 @@ type migration struct {
 	kind string
 }
 
-// forEachMigration runs a scenario in parallel for the migrations.
+// forEachMigration runs a scenario in parallel for the migrations. They need no review, unless the scenario calls reviewAdoptions.
 func forEachMigration(t *testing.T, migrations []migration, scenario func(*subject, previousTool)) {
 	t.Parallel()
 	for _, m := range migrations {
 		t.Run(m.from.name+" to "+m.kind, func(t *testing.T) {
-			scenario(&subject{repository: newRepository(t), kind: m.kind}, m.from)
+			s := &subject{repository: newRepository(t), kind: m.kind}
+			s.allowAdoptions()
+			scenario(s, m.from)
 		})
 	}
 }

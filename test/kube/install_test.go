@@ -90,3 +90,39 @@ func TestWaitForWorkloads(t *testing.T) {
 	c.refused(c.next(last, web("broken", "", "")+job("fails", "broken", "", ""), how), "Job NS/fails to be ready", "it has failed")
 	c.wantOnly(configMaps, "old")
 }
+
+func TestFailedJobFailsItsUnitByDefault(t *testing.T) {
+	t.Parallel()
+	const listed = "wait: [{resource: configmap/app, namespace: NS, condition: Current, timeoutSeconds: 60}]"
+	for _, row := range []struct {
+		kind, fields string
+		fails        bool
+	}{
+		{manifestsKind, "", true},
+		{manifestsKind, "wait: []", true},
+		{manifestsKind, listed, false},
+		{manifestsKind, listed + ", waitForWorkloads: true", true},
+		{manifestsKind, "waitForWorkloads: false", false},
+		{releaseKind, "", true},
+		{releaseKind, "wait: false", false},
+		{releaseKind, "waitForJobs: false", false},
+	} {
+		t.Run(row.kind+" "+row.fields, func(t *testing.T) {
+			r := newRepository(t)
+			manifests := configMap("app", "") + job("migrate", "broken", "", "")
+			if row.kind == manifestsKind {
+				r.plain("app", manifests, defaultDelivery(row.fields))
+			} else {
+				r.shopChart(manifests)
+				r.shop(row.fields)
+			}
+			if row.fails {
+				r.runNode()
+				r.contains(failureOf(r.converge(1)), "NS/migrate")
+				return
+			}
+			r.converge(0) // without a node, the Job never finishes
+			r.wantOnly(jobs, "migrate")
+		})
+	}
+}

@@ -184,7 +184,7 @@ func TestRevertOfAFailedUpgrade(t *testing.T) {
 // The objects come from a KubernetesManifests Unit. The later change fails if that still owns the image.
 func TestTakeoverLeavesNoEarlierField(t *testing.T) {
 	forEachKind(t, func(_ *testing.T, s *subject) {
-		s.plain("old", web("one", "minReadySeconds: 7", debug), "{mode: direct, kubeContext: admin, prune: true, deletionPolicy: orphan}")
+		s.plain("old", web("one", "minReadySeconds: 7", debug), "{mode: direct, kubeContext: admin, prune: true, deletionPolicy: orphan, waitForWorkloads: false}")
 		s.deploy(configMap("app", ""))
 		uid := s.uids(deployments)["web"]
 		s.edit(deployments, "web", `{"metadata": {"labels": {"added": "by-others"}}}`)

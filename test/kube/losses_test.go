@@ -7,6 +7,9 @@ import (
 	"testing"
 )
 
+// allowDeletions lets the Units of dev delete data without an approval.
+func (r *repository) allowDeletions() { r.setPolicy("destroy: allow") }
+
 // guardDeletions gives the environment dev a value of the policy destroy, and no other policy.
 func (r *repository) guardDeletions(value string) {
 	r.write("deployment/environments/dev/environment.yaml",

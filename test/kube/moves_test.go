@@ -103,6 +103,7 @@ func TestManifestsLeaveAdoptedObjects(t *testing.T) {
 
 func TestReleaseLeavesObjectsToManifests(t *testing.T) {
 	r := newRepository(t)
+	r.allowAdoptions()
 	r.shopChart(configMap("app", "") + configMap("data", "x: one"))
 	r.helm("install", "shop", filepath.Join(r.dir, "chart"))
 	uid := r.uids(configMaps)["data"]

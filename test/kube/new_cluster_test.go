@@ -55,6 +55,7 @@ output "token" {
 
 func TestOneRunCreatesAClusterAndDeploysToIt(t *testing.T) {
 	r := newRepository(t)
+	r.allowDeletions()
 	r.ownProcess = true
 	state, plugin := filepath.Join(t.TempDir(), "cluster.tfstate"), filepath.Join(t.TempDir(), "login")
 	gittest.Program(t, plugin, "#!/bin/sh\n"+
@@ -68,7 +69,7 @@ func TestOneRunCreatesAClusterAndDeploysToIt(t *testing.T) {
 	r.shopChart(generating)
 	r.helmUnit("app", "source: {path: chart}, releaseName: shop, namespace: NS, values: {tag: one}, deletionPolicy: delete, "+access(token))
 	r.plain("plain", web("one", "", "ports: [{containerPort: 80}]")+bare("ConfigMap", "name: plain"), "{mode: direct, namespace: NS, deletionPolicy: delete, "+
-		access("exec: {command: '"+plugin+"', args: [canary], env: {NUMBER: '4711'}}")+"}")
+		"waitForWorkloads: false, "+access("exec: {command: '"+plugin+"', args: [canary], env: {NUMBER: '4711'}}")+"}")
 	out := r.reviewed()
 	r.contains(out, "# Release NS/shop (helm.sh): create", "# Deployment NS/web: create")
 	r.wantOnly(configMaps, "app", "plain")

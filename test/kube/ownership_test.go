@@ -69,6 +69,7 @@ func TestRandomMoves(t *testing.T) {
 
 func TestNamespaceAndCRDStayWhileDeclared(t *testing.T) {
 	r := newRepository(t)
+	r.allowDeletions()
 	r.plain("base", configMap("base", "")+bare("Namespace", "name: NS-data")+thingCRD("a", "v1"), direct)
 	r.plain("db", configMap("db", "")+bare("ConfigMap", "name: data, namespace: NS-data")+thing("one", "v1", "size: 1"), direct)
 	r.contains(r.preview(0), "must be applied first")

@@ -77,7 +77,7 @@ func (r *repository) asUser(change func(*clientcmdapi.AuthInfo)) *repository {
 // declareApp writes the Unit "app" of an environment.
 func (l *lockedDown) declareApp(environment, namespace, fields string) {
 	spec := "source: {path: chart/templates}, materialize: {type: plain, allowSecrets: true}, " +
-		"delivery: {mode: direct, kubeContext: admin, prune: true, deletionPolicy: delete, namespace: " + namespace + ", " + fields + "}"
+		"delivery: {mode: direct, kubeContext: admin, prune: true, deletionPolicy: delete, waitForWorkloads: false, namespace: " + namespace + ", " + fields + "}"
 	kind := "KubernetesManifests"
 	if l.kind == releaseKind {
 		kind = "HelmRelease"

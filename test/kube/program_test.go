@@ -40,7 +40,7 @@ func TestExample(t *testing.T) {
 	check(t, err)
 	head, rest, _ := strings.Cut(string(text), "      image:\n")
 	_, rest, _ = strings.Cut(rest, "pointer: /images/web/uri\n")
-	rest, _, _ = strings.Cut(rest, "    waitForWorkloads:")
+	rest = strings.ReplaceAll(rest, "waitForWorkloads: true", "waitForWorkloads: false")
 	rest = strings.ReplaceAll(rest, "kubeContext: dev", "kubeContext: admin")
 	rest = strings.ReplaceAll(rest, "namespace: shop", "namespace: "+c.namespace)
 	head = strings.ReplaceAll(head, "namespace: shop", "namespace: "+c.namespace)

@@ -16,6 +16,7 @@ func TestUpgradeOfAFluxReleaseRemovesWhatTheChartLacks(t *testing.T) {
 
 func TestFluxReleaseThatIsStoredElsewhere(t *testing.T) {
 	s := &subject{repository: newRepository(t), kind: releaseKind}
+	s.allowAdoptions()
 	s.deployWith(byFluxHelm3, configMap("a", "x: one"))
 	uid := s.uids(configMaps)["a"]
 	s.tool("kubectl", "", "delete", "secret", "--namespace", s.namespace, "--selector", "owner=helm,name=shop")

@@ -15,6 +15,7 @@ func TestReleaseTakeover(t *testing.T) {
 	for name, serverSide := range map[string]string{"Helm 4": "true", "client-side apply as in Helm 3": "false"} {
 		t.Run(name, func(t *testing.T) {
 			r := newRepository(t)
+			r.allowAdoptions()
 			r.shopChart(generating + configMap("other", "x: one, {{ .Values.tag }}: set"))
 			r.helm("install", "shop", filepath.Join(r.dir, "chart"), "--set", "tag=one", "--server-side="+serverSide)
 			password := r.secretValue("db", "kept")
@@ -136,6 +137,7 @@ func TestReleaseRecoversFromAKilledRun(t *testing.T) {
 
 func TestReleaseWaitsForAnotherProgram(t *testing.T) {
 	r := newRepository(t)
+	r.allowAdoptions()
 	r.shopChart(tagged("app"))
 	r.helm("install", "shop", filepath.Join(r.dir, "chart"))
 	pendingSince := func(began time.Time) {

@@ -17,6 +17,7 @@ func TestReleaseSecretValues(t *testing.T) {
 	const first, second = "first-canary-4711", "second-canary-0815"
 	t.Setenv("HIDDEN", first)
 	r := repositoryOn(connect(t))
+	r.allowDeletions()
 	r.ownProcess = true
 	r.shopChart(doc("apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {password: '{{ .Values.auth.password }}'}") +
 		configMap("app", "x: '"+tagValue+"', url: 'db://user:{{ .Values.auth.password }}@host', hash: '{{ sha256sum .Values.auth.password }}', "+

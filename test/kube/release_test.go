@@ -37,6 +37,7 @@ var generating = doc("apiVersion: v1\nkind: Secret\nmetadata: {name: db}\ndata:\
 
 func TestReleaseLifecycleUnderReview(t *testing.T) {
 	r := newRepository(t)
+	r.allowDeletions()
 	r.ownProcess = true
 	r.runNode()
 	hooks := hookMap("backup", "pre-upgrade") + hookMap("schema", "pre-upgrade") + "data: {schema: '" + tagValue + "'}\n"

@@ -18,7 +18,7 @@ func TestReviewedPlanBindsReleasesAndTeardowns(t *testing.T) {
 	r.edit(configMaps, "a", `{"data": {"z": "hotfix"}}`)
 	r.contains(r.converge(1, "--reviewed", file), "unreviewed value for data/z")
 	r.contains(r.converge(1, "--fail-on-destroy"), "destroy ConfigMap "+r.namespace+"/b")
-	r.contains(r.converge(1, "--plan-check", `! grep -q '"delete"'`), "blocked by plan-check")
+	r.contains(r.converge(1, "--plan-check", `! grep -q '"delete"'`), "blocked: the plan check failed", "plan-check: exit status 1")
 	r.contains(r.value("a", "x")+" "+r.value("a", "z"), "one hotfix")
 	r.wantOnly(configMaps, "a", "b", "c")
 

@@ -33,7 +33,8 @@ func TestRolloutPolicy(t *testing.T) {
 			s.push()
 			out := fail()
 			s.contains(out, "LOG     > "+line)
-			s.contains(failureOf(out), ": Pod NS/web-0, container web: CrashLoopBackOff") // directly after the operation
+			s.contains(failureOf(out), ": StatefulSet NS/web was not ready before this deployment", // directly after the operation
+				"Pod NS/web-0, container web: CrashLoopBackOff")
 			s.hides(failureOf(out)+s.everythingInGit()+fail("CI_PROJECT_VISIBILITY=public"), line)
 
 			s.set(statefulSet("fix"), setting{manifests: "waitForWorkloads: true"})

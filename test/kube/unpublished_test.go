@@ -68,7 +68,7 @@ func TestMoveToAUnitThatTheRunLeavesOut(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRepository(t)
-			r.setPolicy("destroy: allow")
+			r.allowDeletions()
 			r.unitOfKind(c.from, "app", claim("data")+claim("obsolete"), "")
 			selection := []string{"--unit", "app"}
 			if c.held {
@@ -101,6 +101,7 @@ func TestMoveToAUnitThatTheRunLeavesOut(t *testing.T) {
 // The job that deploys has no documents, and the claim's name comes from the Environment.
 func TestMoveToAStackThatIsNotApplied(t *testing.T) {
 	r := newRepository(t)
+	r.allowDeletions()
 	r.unitOfKind(releaseKind, "app", claim("data")+claim("obsolete"), "")
 	r.deployAuthored(0)
 	data := map[string]types.UID{"data": r.uids(claims)["data"]}
@@ -111,7 +112,7 @@ func TestMoveToAStackThatIsNotApplied(t *testing.T) {
 		r.specOfKind(releaseKind, "db", claim("'{{ .Values.claim }}'"), "values: {claim: {fromEnvironment: {pointer: /parameters/claim}}}")+"}}}\n")
 	r.write("deployment/environments/dev/stacks/store.yaml", "apiVersion: gitopsctr.io/v1\nkind: Stack\nmetadata: {name: store}\nspec: {template: store}\n")
 	r.write("deployment/environments/dev/environment.yaml",
-		"apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: dev}\nspec: {changeGate: none, parameters: {claim: data}}\n")
+		"apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: dev}\nspec: {changeGate: none, parameters: {claim: data}, policy: {destroy: allow}}\n")
 	r.push()
 	r.run(0, "apply", "--environment", "dev", "--file", unitFile("app"), "--source-revision", "HEAD")
 	r.lacks(r.run(0, "reconcile", "--environment", "dev", "--unit", "app", "--yes"), "could not check")
@@ -120,6 +121,7 @@ func TestMoveToAStackThatIsNotApplied(t *testing.T) {
 
 func TestChangeOfKindKeepsObjects(t *testing.T) {
 	r := newRepository(t)
+	r.allowDeletions()
 	r.releaseClaims()
 	r.unitOfKind(manifestsKind, "app", claim("data")+claim("first")+claim("second"), "")
 	r.deployAuthored(0)
@@ -141,6 +143,7 @@ func TestChangeOfKindKeepsObjects(t *testing.T) {
 
 func TestDataStaysIfADocumentCannotBeAsked(t *testing.T) {
 	r := newRepository(t)
+	r.allowDeletions()
 	onlyApp := []string{"--file", unitFile("app"), "--source-revision", "HEAD"}
 	ran := filepath.Join(t.TempDir(), "ran")
 	secret := bare("Secret", "name: key") + "stringData: {key: not-a-real-secret}\n"
@@ -172,6 +175,7 @@ func TestDataStaysIfADocumentCannotBeAsked(t *testing.T) {
 
 func TestDeletedUnitKeepsNothingByItsDocument(t *testing.T) {
 	r := newRepository(t)
+	r.allowDeletions()
 	r.unitOfKind(manifestsKind, "base", bare("Namespace", "name: NS-team"), "")
 	r.unitOfKind(manifestsKind, "app", bare("ConfigMap", "name: a, namespace: NS-team"), "dependsOn: [base]")
 	r.deployAuthored(0)

@@ -135,9 +135,9 @@ func (p *project) write(name, text string) {
 func (p *project) environment(name string, in *namespace, fields string) {
 	dir := "deployment/environments/" + name
 	p.write(dir+"/environment.yaml", fmt.Sprintf("apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: %s}\nspec: {changeGate: none, %s}\n", name, fields))
-	spec := "materialize: {type: plain}, delivery: {mode: direct, kubeContext: admin, prune: true, waitForWorkloads: true, namespace: " + in.name + ", " + p.settings + "}"
+	spec := "materialize: {type: plain}, delivery: {mode: direct, kubeContext: admin, prune: true, namespace: " + in.name + ", " + p.settings + "}"
 	if p.kind == releaseKind {
-		spec = "releaseName: app, cluster: {kubeContext: admin}, waitForJobs: true, namespace: " + in.name + ", " + p.settings
+		spec = "releaseName: app, cluster: {kubeContext: admin}, namespace: " + in.name + ", " + p.settings
 	}
 	p.write(dir+"/units/app.yaml", fmt.Sprintf("apiVersion: unit.gitopsctr.io/v1\nkind: %s\nmetadata: {name: app}\nspec: {source: {path: app}, %s}\n", p.kind, spec))
 }
