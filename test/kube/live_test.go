@@ -202,6 +202,7 @@ func TestTakeoverLeavesNoEarlierField(t *testing.T) {
 
 func TestReadOnlyDriftCheck(t *testing.T) {
 	forEachKind(t, func(_ *testing.T, s *subject) {
+		s.allowAdoptions()
 		s.deploy(autoscaler + web("one", "replicas: 2", "resources: {limits: {cpu: 0.5}}, ports: [{containerPort: 80}], args: [a]") +
 			bare("Secret", "name: keys") + "stringData: {key: x}\n" +
 			bare("ConfigMap", "name: script") + "data:\n  run: |\n    echo done  \n\n" + bare("ConfigMap", "name: text") + "data:\n  end: |+\n    kept \n\n")

@@ -136,7 +136,7 @@ func (f *fixture) spec(manifests, settings string) *document.Node {
 	if f.chart {
 		materialize = "{type: helm, releaseName: web, namespace: shop}"
 	}
-	fields := f.node("{mode: direct, kubeContext: test, prune: true, deletionPolicy: delete, timeoutSeconds: 1}")
+	fields := f.node("{mode: direct, kubeContext: test, prune: true, deletionPolicy: delete, timeoutSeconds: 1, waitForWorkloads: false}")
 	for _, field := range f.node("{" + settings + "}").Fields() {
 		fields = fields.With(field.Key, field.Value)
 	}
