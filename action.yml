@@ -129,8 +129,8 @@ inputs:
   specification-revision:
     description: >-
       Branch, tag or commit to read the target environment's documents from. Defaults to the workflow's commit, or on
-      workflow_run to the checked-out one. Under promote: proven, setting it makes a hotfix with the files of that
-      commit.
+      workflow_run to the checked-out one. Setting it makes a hotfix with the files of that commit, even if the source
+      environment has not run them.
     default: ""
   desired-revision:
     description: >-
