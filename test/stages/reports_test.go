@@ -264,6 +264,7 @@ func (m *team) pullRequest(fails bool) {
 	if fails && m.random.IntN(2) == 0 {
 		m.heal()
 		m.release("api")
+		m.operate("converge", "test") // a push does not repeat the failed Unit
 	} else {
 		m.retryIf(fails)
 	}

@@ -216,6 +216,9 @@ func (m *team) plan(p pullRequest, environments ...string) {
 	gittest.Write(m.t, filepath.Join(m.dir, "event.json"), fmt.Sprintf(`{"repository": {"default_branch": "main"}, "pull_request": {"number": %d,
 		"head": {"ref": "topic", "sha": %q, "repo": {"full_name": %q}}, "base": {"ref": "main", "repo": {"full_name": %[3]q}}}}`,
 		p.number, p.commit, forgetest.Repository))
+	path := fmt.Sprint("pulls/", p.number)
+	m.github.Answer(path, fmt.Sprintf(`{"number": %d, "state": "open", "head": {"sha": %q}}`, p.number, p.commit))
+	defer m.github.Answer(path, "")
 	for _, environment := range environments {
 		m.startWithEvent(p.commit, environment, "GITHUB_EVENT_NAME=pull_request", fmt.Sprintf("GITHUB_REF=refs/pull/%d/merge", p.number))
 		p.plans[environment] = m.page
