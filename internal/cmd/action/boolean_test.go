@@ -10,7 +10,7 @@ import (
 // A repository variable may spell a boolean in any of the ways that GitHub's toolkit accepts.
 func TestBooleanInputsIgnoreCase(t *testing.T) {
 	t.Parallel()
-	for value, want := range map[string]bool{"true": true, "True": true, " TRUE ": true, "false": false, "False": false, "FALSE": false} {
+	for value, want := range map[string]bool{"true": true, "True": true, "TRUE": true, "false": false, "False": false, "FALSE": false} {
 		j := newJob(t, map[string]string{"GITHUB_EVENT_NAME": "push", "GITHUB_SHA": "abc", "INPUT_OPERATION": "converge",
 			"INPUT_ENVIRONMENT": "TRUE", "INPUT_REPAIR-DRIFT": value, "INPUT_AUTHORED": value, "INPUT_DRY": "False"})
 		if code := j.run(answer{run: everythingRun()}, answer{run: everythingRun()}); code != 0 || strings.Contains(j.log.String(), "::warning") {

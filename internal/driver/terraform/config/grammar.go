@@ -63,7 +63,7 @@ func checkNesting(lex lexer, data []byte, name string, start hcl.Pos) *NestingEr
 	tokens, _ := lex(data, name, start) // the parser reports the same errors
 	depth := 0
 	for _, token := range tokens {
-		switch token.Type { //nolint:exhaustive // the other tokens are no brackets
+		switch token.Type {
 		case hclsyntax.TokenOParen, hclsyntax.TokenOBrack, hclsyntax.TokenOBrace, hclsyntax.TokenTemplateInterp, hclsyntax.TokenTemplateControl:
 			depth++
 		case hclsyntax.TokenCParen, hclsyntax.TokenCBrack, hclsyntax.TokenCBrace, hclsyntax.TokenTemplateSeqEnd:
