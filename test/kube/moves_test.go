@@ -160,6 +160,7 @@ func claim(name string) string {
 
 func TestObjectStaysForAReleaseThatMayNotTakeIt(t *testing.T) {
 	forEachMigration(t, nativeMigrations, func(s *subject, _ previousTool) {
+		s.setPolicy("destroy: allow, adoption: allow")
 		app, data := configMap("app", ""), configMap("data", "x: one")
 		s.deploy(app + data + claim("volume") + configMap("obsolete", ""))
 		uid := s.uids(configMaps)["data"]

@@ -33,7 +33,7 @@ func newLockedDown(t *testing.T, kind string) *lockedDown {
 	t.Helper()
 	r := newRepository(t)
 	const environment = "apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: "
-	r.write("deployment/environments/dev/environment.yaml", environment+"dev}\nspec: {policy: {reviewedPlan: require}}\n")
+	r.write("deployment/environments/dev/environment.yaml", environment+"dev}\nspec: {policy: {reviewedPlan: require, destroy: allow}}\n")
 	r.write("deployment/environments/prod/environment.yaml",
 		environment+"prod}\nspec: {promotion: {allowedSources: [dev]}, policy: {changesBy: promotion, reviewedPlan: require}}\n")
 	r.shell("kubectl create namespace NS-prod && for n in NS NS-prod; do kubectl -n $n create rolebinding deploy --clusterrole admin --group NS-deploy; done")

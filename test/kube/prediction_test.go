@@ -86,6 +86,7 @@ type predictor struct {
 }
 
 func (p *predictor) install() {
+	p.setPolicy("destroy: allow, adoption: allow")
 	offline := p.asReader()
 	check(p.t, os.Remove(offline.kubeconfig))
 	p.planners = map[gap]*repository{0: p.repository, noDryRuns: p.asReader(), noCluster: offline}
