@@ -78,7 +78,7 @@ func TestFrozenStack(t *testing.T) {
 				hold -e dev --unit blog/web --reason busy; release blog v3; deploy dev --unit blog/api`,
 			LeavesOut: "converge -e dev --yes --authored=false",
 			Says:      "blog/web: this Unit keeps its old values until the hold is lifted",
-			Allows:    "live dev/blog/api v3; live dev/blog/web v1 input=v1; deploy dev --lift-hold; live dev/blog/web v1 input=v3",
+			Allows:    "live dev/blog/api v3; live dev/blog/web v1 input=v1; deploy dev --lift-hold; live dev/blog/web v3 input=v3",
 		}},
 	}.Run(t)
 }
