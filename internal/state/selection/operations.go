@@ -85,8 +85,9 @@ type RollbackOptions struct {
 func (g *Graph) Rollback(named []string, o RollbackOptions) (Result, error) {
 	var err error
 	restorable := setOf(named)
+	crossesServices := o.Companions != nil // as the rollbacks of those releases did
 	allowed := func(a Addition) bool {
-		if err != nil || !g.isBound(a) {
+		if err != nil || (!crossesServices && !g.isBound(a)) {
 			return false
 		}
 		if _, asked := restorable[a.Unit]; !asked {

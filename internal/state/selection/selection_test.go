@@ -59,8 +59,8 @@ func TestOperations(t *testing.T) {
 		{"a rollback keeps a Unit that returns", "api/old", rollBack("api/old", "", RollbackOptions{})},
 		{"a rollback stays in its Stack", "api/app api/check api/image", rollBack("api/image", "", RollbackOptions{})},
 		{"a rollback adds undeclared consumers", "net vpc", rollBack("vpc", "", RollbackOptions{})},
-		{"an old rollback adds companions", "api/app api/check api/image",
-			rollBack("api/check", "", RollbackOptions{Companions: func(string) []string { return names("api/image") }})},
+		{"an old rollback adds companions", "jobs/app smoke web/app",
+			rollBack("jobs/app", "", RollbackOptions{Companions: func(string) []string { return names("web/app") }})},
 
 		{"a deployment adds consumers and keeps waiting Units", "new smoke web/app", g.Deployment(names("web/app new"))},
 		{"a lift frees the named services", "api/app api/image", g.Lift(names("api/app"), names("api/app api/image net"))},

@@ -150,20 +150,11 @@ fail_repair() { # UNIT: changes the live value of a Terraform Unit in dev, and f
 	if converge dev --repair-drift; then fail "$1 did not fail"; fi
 	rm "$LAB/fail"
 }
-check_out_candidate() { # ENVIRONMENT: sets base and head for the only open candidate
+merge_candidate() { # ENVIRONMENT: runs the required check on the only open candidate, and merges it
 	git fetch --quiet --prune
 	base=$(git rev-parse "origin/gitopsctr/desired/$1")
 	head=$(git for-each-ref --no-merged "$base" --format='%(objectname)' "refs/remotes/origin/gitopsctr/candidates/$1")
 	git checkout --quiet "$head"
-}
-close_refused_candidate() { # ENVIRONMENT: the required check must fail on the only open candidate, whose branch is then deleted
-	check_out_candidate "$1"
-	if gitopsctr check-candidate --head "$head" --base "$base"; then fail "the candidate passed"; fi
-	git checkout --quiet main
-	git push --quiet --delete origin "$(git for-each-ref --points-at "$head" --format='%(refname:lstrip=3)' refs/remotes/origin)"
-}
-merge_candidate() { # ENVIRONMENT: runs the required check on the only open candidate, and merges it
-	check_out_candidate "$1"
 	gitopsctr check-candidate --head "$head" --base "$base"
 	git checkout --quiet main
 	merge=$(git commit-tree -m 'Merge pull request' -p "$base" -p "$head" "$head^{tree}")
