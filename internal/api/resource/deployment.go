@@ -84,7 +84,8 @@ const RerunSuffix = "@changes"
 func (d Deployment) Empty() bool {
 	noGenerations := d.OutputGeneration == 0 && d.ChangeGeneration == 0 && len(d.InputGenerations) == 0
 	noDetails := d.State == "" && d.Deferred == "" && len(d.Repaired) == 0 && d.Rerun == RunStamp{}
-	return noGenerations && noDetails && d.CheckoutVersion == FirstCheckout && d.Reads == nil
+	noFiles := d.CheckoutVersion == FirstCheckout && d.Reads == nil
+	return noGenerations && noDetails && noFiles
 }
 
 // DecodeDeployment reads a deployment record.

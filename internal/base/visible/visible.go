@@ -8,8 +8,7 @@ import (
 
 // Text applies Line to each line of a text, and keeps the line feeds and carriage returns that end them.
 func Text(text string) string {
-	isUnusual := func(r rune) bool { return r > '~' || (r < ' ' && r != '\n' && r != '\t') }
-	if !strings.ContainsFunc(text, isUnusual) {
+	if !strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && !isPlain(r) }) {
 		return text
 	}
 	var b strings.Builder
@@ -32,7 +31,7 @@ func Line(line string) string {
 		follows := previous
 		previous = r
 		switch {
-		case r == '\t' || (r >= ' ' && r <= '~'):
+		case isPlain(r):
 			return r
 		case r == '\v', r == '\f', r == '\u0085', unicode.In(r, unicode.Zl, unicode.Zp):
 			return ' '
@@ -43,6 +42,9 @@ func Line(line string) string {
 		return r
 	}, withoutEscapes(line))
 }
+
+// isPlain reports whether r is a tab or printable ASCII.
+func isPlain(r rune) bool { return r == '\t' || (r >= ' ' && r <= '~') }
 
 // The invisible characters that change the shape of the character before them.
 const (

@@ -24,7 +24,8 @@ func (c *Comparer) Difference(ctx context.Context, u Unit, from, to string) diff
 	hashed.addSource(before, u.Source)
 	hashed.addSource(after, u.Source)
 	for _, part := range slices.Concat(c.External(u, after), c.External(u, before)) {
-		if hashed[part.Path] || isPlainFile(part) || !differs(part, before, after) || slices.Contains(files.Modules, part.Name) {
+		isOwn := hashed[part.Path] || isPlainFile(part)
+		if isOwn || !differs(part, before, after) || slices.Contains(files.Modules, part.Name) {
 			continue
 		}
 		module := selection{}

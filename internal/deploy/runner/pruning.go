@@ -29,7 +29,10 @@ func (e *Executor) Prunings(ctx context.Context, view *environment.View, next *o
 // manifests of one Unit, also across a rename, and starts no tool.
 func (e *Executor) Pruning(ctx context.Context, view *environment.View, next *observed.State, name string) (*review.Pruning, error) {
 	u, published := next.Unit(name), publishedVersion(view.State, next, name)
-	if u == nil || published == nil || !published.DeliveredExternally() || published.PayloadDigest() == u.PayloadDigest() {
+	if u == nil || published == nil {
+		return nil, nil
+	}
+	if !published.DeliveredExternally() || published.PayloadDigest() == u.PayloadDigest() {
 		return nil, nil
 	}
 	declared, err := view.Rules.Policy()

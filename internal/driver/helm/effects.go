@@ -113,8 +113,9 @@ func (c *comparer) findEffects(ctx context.Context) error {
 	var conflicts []error
 	for _, e := range all {
 		mayChange := e.After != nil && len(e.next.unknown) > 0 // it has a field whose value is known only at the apply
+		isApplied := e.next != nil && !e.shared && !e.left
 		// A server-side apply may refuse an unchanged manifest that a client-side one has tolerated, so that needs a dry run too.
-		mayBeRefused := c.intent.writer.switches() && e.next != nil && !e.shared && !e.left
+		mayBeRefused := c.intent.writer.switches() && isApplied
 		if e.Action != diff.None || mayChange || mayBeRefused {
 			c.intent.effects = append(c.intent.effects, *e)
 		}

@@ -49,7 +49,8 @@ func (pl *planner) routesFor(ctx context.Context, a attempt) (moved.Routes, erro
 	if a.plan != nil {
 		mayMatter = slices.ContainsFunc(a.plan.Instances, func(i plans.Instance) bool {
 			mayRecreate := i.Action == changeset.Create && pl.unit.Previous.Result != nil // the hold of a rollback may have been lifted
-			return i.Moved() || i.Action.Loses() || mayRecreate || pl.unit.Mode.RolledBack
+			mayBeStranded := i.Action.Loses() || mayRecreate
+			return i.Moved() || mayBeStranded || pl.unit.Mode.RolledBack
 		})
 	}
 	if !mayMatter || pl.unit.Previous.Routes == nil {

@@ -227,8 +227,11 @@ func (w *watch) isToBlame(of workload, verdict *Verdict) bool {
 	if verdict != nil && verdict.workload == of.id {
 		return true
 	}
+	if of.isDone() {
+		return false
+	}
 	hasCause := slices.ContainsFunc(w.findings.causes[of.id], func(c cause) bool { return !c.provisional })
-	return !of.isDone() && (hasCause || of.hasFailed() || time.Now().After(w.deadline))
+	return hasCause || of.hasFailed() || time.Now().After(w.deadline)
 }
 
 func includes(ids []manifest.ID, id manifest.ID) bool {

@@ -89,7 +89,10 @@ func (w workload) isUnchanged() bool {
 
 // staysUnready reports whether a workload was not ready before the release, is unchanged, and is still not ready.
 func (w workload) staysUnready() bool {
-	return w.live != nil && w.isUnchanged() && !isDone(w.before) && !w.isDone()
+	if w.live == nil || !w.isUnchanged() {
+		return false
+	}
+	return !isDone(w.before) && !w.isDone()
 }
 
 // IsSuspended reports whether a Deployment is paused or a Job is suspended. Neither makes progress.
