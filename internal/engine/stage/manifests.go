@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 )
 
 // approveManifests returns the Approval of some codes if one of them is for manifests that another controller deploys, and that the job's
@@ -15,11 +16,7 @@ func (c *check) approveManifests(ctx context.Context, codes []string) (*Approval
 	delivers := func(name string) bool {
 		return view.State.Unit(name) != nil && view.State.Unit(name).DeliveredExternally()
 	}
-	var approved []string
-	for _, code := range codes {
-		name, _, _ := strings.Cut(code, ":")
-		approved = append(approved, name)
-	}
+	approved := review.Policy{Approvals: codes}.ApprovedUnits()
 	if view.Gated() || len(view.Origins().Freezing(approved)) > 0 || !slices.ContainsFunc(view.State.Names(), delivers) {
 		return nil, nil
 	}

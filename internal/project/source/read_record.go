@@ -42,14 +42,19 @@ func (x *Index) RecordReads(files, read []string) resource.Reads {
 
 // wasListed reports whether a tool seems to have searched a directory for the files with an extension, or for all files if that is "".
 func (x *Index) wasListed(dir, extension string, read []string) bool {
-	count := 0
-	for file := range x.ordinaryFiles(dir, extension) {
+	count := x.countIfRead(dir, extension, read)
+	return count > 1 || (count == 1 && extension != "")
+}
+
+// countIfRead returns the number of ordinaryFiles, or -1 if the sorted list read lacks one of them.
+func (x *Index) countIfRead(dir, ending string, read []string) (count int) {
+	for file := range x.ordinaryFiles(dir, ending) {
 		if _, wasRead := slices.BinarySearch(read, file); !wasRead {
-			return false
+			return -1
 		}
 		count++
 	}
-	return count > 1 || (count == 1 && extension != "")
+	return count
 }
 
 // KeptReads returns the entries of an earlier record that still count after a run that read some files, sorted. A file stays while its
@@ -86,14 +91,7 @@ func (x *Index) FilesRead(record resource.Reads) []string {
 }
 
 // AllRead reports whether the sorted list read has every file below a directory, apart from hidden files and metadata.
-func (x *Index) AllRead(dir string, read []string) bool {
-	for file := range x.ordinaryFiles(dir, "") {
-		if _, wasRead := slices.BinarySearch(read, file); !wasRead {
-			return false
-		}
-	}
-	return true
-}
+func (x *Index) AllRead(dir string, read []string) bool { return x.countIfRead(dir, "", read) >= 0 }
 
 // ordinaryFiles yields the regular files below a directory whose names have an ending. It leaves out hidden files and metadata, which
 // tools often skip.
