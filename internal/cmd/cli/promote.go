@@ -38,7 +38,8 @@ the source runs, and --service releases a single service. --release
 takes the state in which the source ran a tag or commit. --hotfix ships the
 changes of a branch, which converge blocks until they are approved. --settings
 ships only the target's own changes. Without the policy, the files come from
-HEAD even if the source has not run them.
+HEAD, and promote refuses those that the source deploys and has not run, except
+in a hotfix or under promote: head.
 
 --service selects a Stack, a declared service, or a Unit with its own images and
 tests. It also brings the changes of undeclared producers.
