@@ -4,10 +4,9 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A PlanID names the plan of a promotion, so that a later run can release exactly what was read (docs/spec/stages.md, "Plan IDs"). The zero
@@ -46,7 +45,7 @@ func digestOf(work []string) string {
 	return hex.EncodeToString(sum[:])[:digestDigits]
 }
 
-var planID = lazyregexp.New(`^([0-9a-f]{8,40})-([0-9a-f]{8,40})-([0-9a-f]{12})$`)
+var planID = regexp.MustCompile(`^([0-9a-f]{8,40})-([0-9a-f]{8,40})-([0-9a-f]{12})$`)
 
 func (id PlanID) String() string { return id.Source + "-" + id.Documents + "-" + id.Digest }
 

@@ -2,9 +2,8 @@ package driver
 
 import (
 	"cmp"
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // ContainerVariable is set by the entry point of the Action's container. Tools inherit it.
@@ -39,7 +38,7 @@ func inJob(env []string) bool {
 }
 
 // missingProgram matches the reports of a missing program by Go, client-go, dash and bash, and the exit status that shells use for it.
-var missingProgram = lazyregexp.New(`executable file not found|executable \S+ not found|: \d+: \S+: not found|: command not found|exit status 127\b`)
+var missingProgram = regexp.MustCompile(`executable file not found|executable \S+ not found|: \d+: \S+: not found|: command not found|exit status 127\b`)
 
 // lacksProgram reports whether a tool's error says that it could not find another program. Terraform wraps such messages and draws a
 // border beside them.

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
@@ -58,7 +58,7 @@ func reserved(name string) bool {
 		"GITHUB_STEP_SUMMARY", "GITHUB_ARTIFACTS"}, name)
 }
 
-var variableName = lazyregexp.New(`^[A-Za-z_][A-Za-z0-9_]*$`)
+var variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
 // matches reports whether a name equals a pattern, or starts with one that ends in "*".
 func matches(patterns []string, name string) bool {

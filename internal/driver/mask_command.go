@@ -1,9 +1,8 @@
 package driver
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // maskCommand is the workflow command with which a script tells GitHub's runner to redact a value. The runner never executes the output
@@ -11,7 +10,7 @@ import (
 const maskCommand = "::add-mask::"
 
 // beforeMaskCommand matches the text that may precede the command: indentation, and Terraform's prefix for the output of a provisioner.
-var beforeMaskCommand = lazyregexp.New(`^(\S.* \((local|remote)-exec\): )?\s*$`)
+var beforeMaskCommand = regexp.MustCompile(`^(\S.* \((local|remote)-exec\): )?\s*$`)
 
 var unescapeCommandData = strings.NewReplacer("%0D", "\r", "%0A", "\n", "%25", "%")
 

@@ -3,13 +3,13 @@ package driver
 import (
 	"context"
 	"errors"
+	"regexp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // missesGit matches the output of a tool that looked for .git, but not names such as .gitignore or repository.git.
-var missesGit = lazyregexp.New(`\B\.git\b|InvalidGitRepositoryError`)
+var missesGit = regexp.MustCompile(`\B\.git\b|InvalidGitRepositoryError`)
 
 // RunScripts calls run, which starts the Unit's own shell commands, while the checkout is a Git repository. spec.gitInRoot decides
 // where .git is. If a command seems to have failed for lack of it, the error names that setting.

@@ -3,10 +3,10 @@ package driver
 import (
 	"encoding/json"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
@@ -28,7 +28,7 @@ func SecretsFromEnv(parent []string) []string {
 }
 
 // passwordName matches the names of variables that hold a secret itself, rather than its name or a setting.
-var passwordName = lazyregexp.New(`(?i)(PASSWORD|PASSWD|PASSPHRASE|SECRET|TOKEN|_PASS|_PWD|(API|ACCESS|SECRET|PRIVATE)_KEY)$`)
+var passwordName = regexp.MustCompile(`(?i)(PASSWORD|PASSWD|PASSPHRASE|SECRET|TOKEN|_PASS|_PWD|(API|ACCESS|SECRET|PRIVATE)_KEY)$`)
 
 // NamesPassword reports whether a variable's name leaves little doubt that its value is a secret. It implies SuggestsSecret.
 func NamesPassword(name string) bool {
@@ -87,15 +87,15 @@ func SuggestsSecret(name string) bool {
 
 var (
 	// userInfo matches the credentials of a URL.
-	userInfo = lazyregexp.New(`[a-zA-Z][a-zA-Z0-9+.-]*://([^\s/?#"'<>]*)@`)
+	userInfo = regexp.MustCompile(`[a-zA-Z][a-zA-Z0-9+.-]*://([^\s/?#"'<>]*)@`)
 	// login matches "user:password@host", an address without a scheme that database drivers and git accept.
-	login = lazyregexp.New(`^[^\s:/@]+:([^\s/]+)@[^\s@]+$`)
+	login = regexp.MustCompile(`^[^\s:/@]+:([^\s/]+)@[^\s@]+$`)
 	// header matches the credentials in the value of an Authorization header.
-	header = lazyregexp.New(`(?i)\b(?:basic|bearer)\s+([A-Za-z0-9+/=._~-]{6,})`)
+	header = regexp.MustCompile(`(?i)\b(?:basic|bearer)\s+([A-Za-z0-9+/=._~-]{6,})`)
 	// pair is "name=value" in a connection string, a query or a cookie.
-	pair = lazyregexp.New(`(?:^|[;&?,\s])\s*([A-Za-z][A-Za-z0-9 _.-]*?)\s*=\s*("[^"]*"|'[^']*'|[^;&\s"']+)`)
+	pair = regexp.MustCompile(`(?:^|[;&?,\s])\s*([A-Za-z][A-Za-z0-9 _.-]*?)\s*=\s*("[^"]*"|'[^']*'|[^;&\s"']+)`)
 	// hook is an address whose path is the secret.
-	hook = lazyregexp.New(`(?i)^https?://[^/\s]+/\S*(?:/services/|/?webhooks?/|/hooks?/)\S*$|^https?://hooks\.\S+$`)
+	hook = regexp.MustCompile(`(?i)^https?://[^/\s]+/\S*(?:/services/|/?webhooks?/|/hooks?/)\S*$|^https?://hooks\.\S+$`)
 )
 
 // minToken is the length from which a URL's user without password is taken for a token rather than for a name.

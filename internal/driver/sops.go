@@ -4,9 +4,8 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A Decrypter runs sops with a Unit's environment, and registers the decrypted values for redaction.
@@ -46,9 +45,9 @@ const (
 )
 
 var (
-	ciphertext = lazyregexp.New(`ENC\[AES256_GCM,data:[A-Za-z0-9+/=]*,iv:[A-Za-z0-9+/=]+,tag:[A-Za-z0-9+/=]+,type:(?:str|int|float|bool|bytes|time)\]`)
+	ciphertext = regexp.MustCompile(`ENC\[AES256_GCM,data:[A-Za-z0-9+/=]*,iv:[A-Za-z0-9+/=]+,tag:[A-Za-z0-9+/=]+,type:(?:str|int|float|bool|bytes|time)\]`)
 	// sopsMetadata matches the start of the metadata in YAML, dotenv and INI.
-	sopsMetadata = lazyregexp.New(`(?m)^(?:sops:|sops_mac=|\[sops\])`)
+	sopsMetadata = regexp.MustCompile(`(?m)^(?:sops:|sops_mac=|\[sops\])`)
 )
 
 // HasCiphertext reports whether text contains a value that SOPS encrypted.

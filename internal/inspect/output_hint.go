@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -17,9 +17,9 @@ import (
 )
 
 var (
-	mentionsOutputs = lazyregexp.New(`\boutputs?\b`)
+	mentionsOutputs = regexp.MustCompile(`\boutputs?\b`)
 	// lastKey matches the last field of the first path.
-	lastKey = lazyregexp.New(`([\w-]+)['\]]*(?:\}|$)`)
+	lastKey = regexp.MustCompile(`([\w-]+)['\]]*(?:\}|$)`)
 )
 
 // OutputHints says where the outputs of a Unit are, if the query's jsonpath looks for one in a single document and finds nothing. As

@@ -7,12 +7,12 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -66,9 +66,9 @@ func (r *Reader) versionReader(u *resource.Unit) func(fs.FS) string {
 
 var (
 	// taggedImage requires a registry host, to exclude other strings with a colon.
-	taggedImage = lazyregexp.New(`^[a-z0-9-]+(\.[a-z0-9-]+)+(:\d+)?(/[a-z0-9._-]+)+:\w[\w.-]*$`)
+	taggedImage = regexp.MustCompile(`^[a-z0-9-]+(\.[a-z0-9-]+)+(:\d+)?(/[a-z0-9._-]+)+:\w[\w.-]*$`)
 	// versionNumber matches v2, r17, 1.4 and 1.4.0-rc.1.
-	versionNumber = lazyregexp.New(`^([vr]\d{1,6}|v?\d+(\.\d+){1,2}(-[a-z]+\.?\d*)?)$`)
+	versionNumber = regexp.MustCompile(`^([vr]\d{1,6}|v?\d+(\.\d+){1,2}(-[a-z]+\.?\d*)?)$`)
 )
 
 // imagesOfSpec returns the images that a desired spec names, redacted.

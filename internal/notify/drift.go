@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -103,7 +103,7 @@ func closeIssues(ctx context.Context, repo *forge.Repository, issues []forge.Iss
 const maxSince = 16_000
 
 // sinceMark matches the hidden line of an issue that stores when the drift of each Unit was first detected.
-var sinceMark = lazyregexp.New(`(?m)^<!-- gitopsctr:since (\S*) -->`)
+var sinceMark = regexp.MustCompile(`(?m)^<!-- gitopsctr:since (\S*) -->`)
 
 // driftedSince returns the Units that count as drifted, each with the time when its drift was first detected, and the line that stores them
 // in the issue. These are the Units that drifted in this run, and the Units in the oldest issue that this run did not verify. A Unit that

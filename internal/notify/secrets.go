@@ -6,12 +6,12 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -51,16 +51,16 @@ func (n Notifier) secretVariables() (names []string) {
 }
 
 var (
-	expression   = lazyregexp.New(`(?s)\$\{\{.*?\}\}`)
-	readsSecrets = lazyregexp.New(`(?i)[^\w.'-]secrets\s*[.\[)]`)
+	expression   = regexp.MustCompile(`(?s)\$\{\{.*?\}\}`)
+	readsSecrets = regexp.MustCompile(`(?i)[^\w.'-]secrets\s*[.\[)]`)
 	// assignment matches NAME=value, as in a script that writes to $GITHUB_ENV. The value is quoted, or ends at a space outside expressions.
-	assignment = lazyregexp.New(`([A-Za-z_][\w-]*)=("[^"\n]*"|(?:\$\{\{.*?\}\}|\S)*)`)
+	assignment = regexp.MustCompile(`([A-Za-z_][\w-]*)=("[^"\n]*"|(?:\$\{\{.*?\}\}|\S)*)`)
 	// readsVariable matches $NAME, ${NAME} and env.NAME.
-	readsVariable = lazyregexp.New(`(?:\$\{?|\benv\.)(\w+)`)
+	readsVariable = regexp.MustCompile(`(?:\$\{?|\benv\.)(\w+)`)
 	// readsInput matches inputs.NAME and inputs['NAME'].
-	readsInput = lazyregexp.New(`(?i)\binputs(?:\.|\[\s*')([\w-]+)`)
+	readsInput = regexp.MustCompile(`(?i)\binputs(?:\.|\[\s*')([\w-]+)`)
 	// localAction matches "uses: ./DIR", and captures a directory of the workspace.
-	localAction = lazyregexp.New(`\buses:\s*["']?(\./[^\s"',}]*)`)
+	localAction = regexp.MustCompile(`\buses:\s*["']?(\./[^\s"',}]*)`)
 )
 
 // A variable is one place in a workflow or an action that sets an environment variable, or the input of an action. value is the text with

@@ -7,22 +7,22 @@ import (
 	"net/url"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-var workflowName = lazyregexp.New(`(?m)^name:[ \t]*["']?([^"'\n#]+)`)
+var workflowName = regexp.MustCompile(`(?m)^name:[ \t]*["']?([^"'\n#]+)`)
 
 // serviceDescription is a part of the description of the generated field service.
 const serviceDescription = "rollback, hold, lift-hold: only this service"
 
-var readsService = lazyregexp.New(`\binputs\.service([^\w-]|$)`)
+var readsService = regexp.MustCompile(`\binputs\.service([^\w-]|$)`)
 
 // FindWorkflow returns the manual workflow that reports link to, or the zero value. inStages reports that the generated workflow runs this
 // job and deploys the environment; its file is then preferred. Otherwise the result is the first of the manualWorkflows.
@@ -167,7 +167,7 @@ func (n Notifier) dispatchOf(file string, workflow []byte) markdown.Dispatch {
 	return markdown.Dispatch{}
 }
 
-var startsStage = lazyregexp.New(`outputs\.next == '(\d+)'\s+&& 'start'`)
+var startsStage = regexp.MustCompile(`outputs\.next == '(\d+)'\s+&& 'start'`)
 
 // stageJobsIn returns dispatch.Definition.StageJobs.
 func stageJobsIn(workflow []byte) map[string]string {

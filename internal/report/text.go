@@ -2,11 +2,11 @@ package report
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -35,7 +35,7 @@ const (
 )
 
 // formatPart matches a backtick, a verb, or the words between them.
-var formatPart = lazyregexp.New("`|%[^a-zA-Z%]*[a-zA-Z%]?|[^`%]+")
+var formatPart = regexp.MustCompile("`|%[^a-zA-Z%]*[a-zA-Z%]?|[^`%]+")
 
 // Textf formats a Text. In the format, backticks enclose code, and verbs have no argument index. An argument is a value, whose backticks
 // mean nothing. An argument that is a Text keeps its spans.

@@ -8,13 +8,13 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A Layout holds the directories of a repository's documents.
@@ -55,7 +55,7 @@ func head(gvk resource.GVK, profile resource.Profile, name string) string {
 }
 
 var (
-	plain     = lazyregexp.New(`^(\.|(\./)?[a-zA-Z][a-zA-Z0-9._/{}-]*)$`)
+	plain     = regexp.MustCompile(`^(\.|(\./)?[a-zA-Z][a-zA-Z0-9._/{}-]*)$`)
 	ambiguous = []string{"true", "false", "yes", "no", "on", "off", "null", "y", "n"}
 )
 

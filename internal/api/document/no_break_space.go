@@ -2,16 +2,15 @@ package document
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 const noBreakSpace = "\u00a0"
 
 // syntacticNoBreakSpace matches a no-break space where YAML needs a space: in indentation, after a dash or colon, or at the end.
-var syntacticNoBreakSpace = lazyregexp.New(`^[ -]*\x{a0}|^[^#"']*?:\x{a0}|^[^#]*\x{a0}\s*$`)
+var syntacticNoBreakSpace = regexp.MustCompile(`^[ -]*\x{a0}|^[^#"']*?:\x{a0}|^[^#]*\x{a0}\s*$`)
 
 // NoBreakSpaces returns a finding for each key and string in n that has a no-break space in place of YAML white space.
 // Text that is pasted from a web page has them, and they are invisible in an editor.

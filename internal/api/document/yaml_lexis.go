@@ -2,11 +2,10 @@ package document
 
 import (
 	"bytes"
+	"regexp"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // checkLexis refuses text that the parser accepts but the specification does not: tabs as separators or indentation, the escape \',
@@ -50,7 +49,7 @@ type lexisScan struct {
 }
 
 // gluedComment matches a block scalar's header that is directly followed by a comment.
-var gluedComment = lazyregexp.New(`[|>][-+0-9]*#`)
+var gluedComment = regexp.MustCompile(`[|>][-+0-9]*#`)
 
 // mayHaveGluedComment reports whether a "#" follows a character that can end a block scalar's header. It is much faster than searching
 // a whole document for gluedComment.

@@ -1,9 +1,9 @@
 package document
 
 import (
-	"go.yaml.in/yaml/v3"
+	"regexp"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"go.yaml.in/yaml/v3"
 )
 
 // markNonSpecific marks each scalar with the non-specific tag "!" as plain, so that its type follows from its text even if it is quoted.
@@ -30,6 +30,6 @@ func markNonSpecific(data []byte, roots []*yaml.Node) {
 }
 
 var (
-	nonSpecific       = lazyregexp.New(`!\s`)
-	propertiesWithTag = lazyregexp.New(`^(?:&\S+\s+)?!\s`)
+	nonSpecific       = regexp.MustCompile(`!\s`)
+	propertiesWithTag = regexp.MustCompile(`^(?:&\S+\s+)?!\s`)
 )

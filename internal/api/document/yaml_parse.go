@@ -5,12 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // parseYAML returns the root value of each document of a stream. It has to accept the same texts as the Python implementation, and the
@@ -80,7 +79,7 @@ func runParser(text []byte, limit parseLimit) (roots []*yaml.Node, err error) {
 	}
 }
 
-var parserMessage = lazyregexp.New(`^yaml: (?:line ([0-9]+): )?(.*)$`)
+var parserMessage = regexp.MustCompile(`^yaml: (?:line ([0-9]+): )?(.*)$`)
 
 // parserError converts an error of the parser.
 func parserError(file string, err error) *Error {
@@ -94,7 +93,7 @@ func parserError(file string, err error) *Error {
 	return out
 }
 
-var versionDirective = lazyregexp.New(`^%YAML +1\.[0-9]+`)
+var versionDirective = regexp.MustCompile(`^%YAML +1\.[0-9]+`)
 
 // normalizeVersion rewrites a %YAML 1.x directive before the first content to 1.1, which the parser accepts. It pads the directive with
 // spaces, so that positions do not change.

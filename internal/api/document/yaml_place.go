@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // bisectLimit is the size of the largest document that firstBroken searches.
@@ -63,7 +61,7 @@ func locateTab(invalid *Error, lines [][]byte) *Error {
 	return invalid
 }
 
-var unknownAnchor = lazyregexp.New(`unknown anchor '(.*)' referenced$`)
+var unknownAnchor = regexp.MustCompile(`unknown anchor '(.*)' referenced$`)
 
 // locateAlias finds the first alias of an anchor that does not exist.
 func locateAlias(invalid *Error, lines [][]byte, name string) *Error {

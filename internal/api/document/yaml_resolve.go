@@ -1,9 +1,8 @@
 package document
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // scalarTag is the YAML 1.1 type that a plain scalar resolves to.
@@ -34,8 +33,8 @@ var (
 		`\d{4}-\d\d?-\d\d?([Tt]|[ \t]+)\d\d?:\d\d:\d\d(\.\d*)?([ \t]*(Z|[-+]\d\d?(:\d\d)?))?`)
 )
 
-func anyOf(patterns ...string) *lazyregexp.Regexp {
-	return lazyregexp.New(`^(?:` + strings.Join(patterns, "|") + `)$`)
+func anyOf(patterns ...string) *regexp.Regexp {
+	return regexp.MustCompile(`^(?:` + strings.Join(patterns, "|") + `)$`)
 }
 
 // resolvePlain returns the type of a plain scalar. The emitter uses it too, to quote exactly the strings that would be read

@@ -3,14 +3,13 @@ package document
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // standIns hides text from the parser that it refuses but the Python implementation accepts: surrogate escapes, U+FEFF in values, and
@@ -28,8 +27,8 @@ type standIns struct {
 const firstPrivate, lastPrivate = '\ue000', '\uf8ff'
 
 var (
-	surrogateEscape = lazyregexp.New(`\\(?:u|U0000)[dD][89abAB][0-9a-fA-F]{2}|\\(?:u|U0000)[dD][c-fC-F][0-9a-fA-F]{2}`)
-	privateEscape   = lazyregexp.New(`\\(?:u|U0000)([eEfF][0-9a-fA-F]{3})`)
+	surrogateEscape = regexp.MustCompile(`\\(?:u|U0000)[dD][89abAB][0-9a-fA-F]{2}|\\(?:u|U0000)[dD][c-fC-F][0-9a-fA-F]{2}`)
+	privateEscape   = regexp.MustCompile(`\\(?:u|U0000)([eEfF][0-9a-fA-F]{3})`)
 	byteOrderMark   = []byte("\ufeff")
 )
 
@@ -104,7 +103,7 @@ func (s *standIns) replaceEscapes(data []byte) []byte {
 }
 
 // blockHeader matches the start of a block scalar whose content begins with a tab.
-var blockHeader = lazyregexp.New(`(?:^|[ \t:\-?])[|>][-+]?[ \t]*(?: #[^\n]*)?\r?\n((?:[ \t]*\r?\n)*) +\t`)
+var blockHeader = regexp.MustCompile(`(?:^|[ \t:\-?])[|>][-+]?[ \t]*(?: #[^\n]*)?\r?\n((?:[ \t]*\r?\n)*) +\t`)
 
 // replaceTabs substitutes the tab at the start of each block scalar, and reports whether there was one.
 func (s *standIns) replaceTabs(data []byte) ([]byte, bool) {

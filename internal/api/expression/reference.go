@@ -8,12 +8,12 @@ package expression
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Kind is the key that makes a mapping a reference.
@@ -276,4 +276,4 @@ func kindOf(n *document.Node) string {
 }
 
 // upperCamel matches the name of a kind, such as ContainerImages.
-var upperCamel = lazyregexp.New(`^[A-Z][A-Za-z0-9]*$`)
+var upperCamel = regexp.MustCompile(`^[A-Z][A-Za-z0-9]*$`)

@@ -1,12 +1,11 @@
 package moved
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
-var instanceKey = lazyregexp.New(`\[(?:"(?:[^"\\]|\\.)*"|\d+)\]`)
+var instanceKey = regexp.MustCompile(`\[(?:"(?:[^"\\]|\\.)*"|\d+)\]`)
 
 // InstanceKeys returns the count and for_each keys in a Terraform address, with their brackets. They are its only parts that come from
 // values, and so the only ones that can be secret.

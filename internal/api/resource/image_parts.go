@@ -2,18 +2,18 @@ package resource
 
 import (
 	"path"
+	"regexp"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Most charts take an image in parts, such as image.repository and image.tag. A ContainerImages artifact stores only its uri, so the
 // parts are derived when a pointer names one (docs/spec/apply-references.md, section 5.3).
 
 // imageField matches a pointer to a field of an image. Its groups are the pointer to the image and the name of the field.
-var imageField = lazyregexp.New(`^(/images/[^/]+)/([^/]+)$`)
+var imageField = regexp.MustCompile(`^(/images/[^/]+)/([^/]+)$`)
 
 // imageParts lists the derived fields of an image.
 var imageParts = []string{"repository", "registry", "path", "digest", "tag"}

@@ -2,8 +2,7 @@ package shape
 
 import (
 	"fmt"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"regexp"
 )
 
 // A Rule restricts a string. The published JSON Schemas use its patterns. The decoders call OK instead, which may be a faster
@@ -26,8 +25,8 @@ func Pattern(pattern, says string) *Rule { return Compiled(Rule{Pattern: pattern
 
 // Compiled returns r with an OK function that checks Pattern, Not and Longest.
 func Compiled(r Rule) *Rule {
-	must := lazyregexp.New(r.Pattern)
-	mustNot := lazyregexp.New(r.Not)
+	must := regexp.MustCompile(r.Pattern)
+	mustNot := regexp.MustCompile(r.Not)
 	r.OK = func(s string) bool {
 		if r.Longest != 0 && len(s) > r.Longest {
 			return false

@@ -1,19 +1,18 @@
 package excerpt
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 var (
-	color = lazyregexp.New(`\x1b\[[0-9;]*m`)
+	color = regexp.MustCompile(`\x1b\[[0-9;]*m`)
 	// margin matches the text that Terraform, BuildKit and loggers put before a message: a border, the number of a step, and a time.
-	margin = lazyregexp.New(`^[\s│╷╵]*(#\d+ (\d+\.\d+ )?)?(\[?([\d/-]{10}[T ])?\d\d:\d\d:\d\d\S* )?\s*`)
+	margin = regexp.MustCompile(`^[\s│╷╵]*(#\d+ (\d+\.\d+ )?)?(\[?([\d/-]{10}[T ])?\d\d:\d\d:\d\d\S* )?\s*`)
 	// errorLine matches only at the start of a message, because commands and the names of passed tests mention errors too.
-	errorLine = lazyregexp.New(`^(` + strings.Join([]string{
+	errorLine = regexp.MustCompile(`^(` + strings.Join([]string{
 		`(\S+: ){0,2}(?i:(fatal )?error|fatal|panic)( TS\d+|\[\w+\]| during build)?:`, // most tools, perhaps after a program or a position
 		`\[?(ERROR|FATAL)\]? +\S`,                    // loggers
 		`(E +)?[\w.]*(Error|Exception)( \[\w+\])?: `, // Python, JavaScript and Java
@@ -24,7 +23,7 @@ var (
 		`nil pointer evaluating|- at '[^']*': `, // Helm
 	}, "|") + `)`)
 	// notCause matches the error lines that precede the specific one, or that do not stop the tool.
-	notCause = lazyregexp.New(`^Error: (Terraform|OpenTofu) encountered problems|^npm \S+ (code|errno|syscall|path) |cache importer|# TODO`)
+	notCause = regexp.MustCompile(`^Error: (Terraform|OpenTofu) encountered problems|^npm \S+ (code|errno|syscall|path) |cache importer|# TODO`)
 )
 
 // FirstError returns the first line of an output that reports an error, or "". A line that ends with a colon is joined with the next.

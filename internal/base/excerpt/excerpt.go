@@ -3,11 +3,11 @@
 package excerpt
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -123,7 +123,7 @@ func Shorten(message string, bytes int) string {
 	return heading + "\n" + b.within(limit{whole.lines, max(bytes-len(heading), bytes/2)})
 }
 
-var gap = lazyregexp.New(`^… (\d{1,9}) lines? left out …$`)
+var gap = regexp.MustCompile(`^… (\d{1,9}) lines? left out …$`)
 
 // Omitted returns the number of lines that a line of an excerpt stands for, or 0 if the tool has printed it.
 func Omitted(text string) int {

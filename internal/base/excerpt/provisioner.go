@@ -1,9 +1,8 @@
 package excerpt
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A provisionerFilter removes the commands of Terraform's local-exec provisioners from a tool's output, and the output that Terraform has
@@ -34,14 +33,14 @@ const (
 )
 
 var (
-	terragruntPrefix = lazyregexp.New(`^(STDOUT|STDERR|ERROR) +(\[[^\]]*\] )?[\w.-]+:( |$)`)
-	commandStart     = lazyregexp.New(`^Error running command( '|$)`)
+	terragruntPrefix = regexp.MustCompile(`^(STDOUT|STDERR|ERROR) +(\[[^\]]*\] )?[\w.-]+:( |$)`)
+	commandStart     = regexp.MustCompile(`^Error running command( '|$)`)
 	// commandEnd captures the error of Go's package exec, and the start of the output.
-	commandEnd = lazyregexp.New(`': (exit status \w+|(?:signal:|exec:|fork/exec|chdir|stat|context) [^']*?)\. Output:(.*)`)
+	commandEnd = regexp.MustCompile(`': (exit status \w+|(?:signal:|exec:|fork/exec|chdir|stat|context) [^']*?)\. Output:(.*)`)
 	// location follows the title of a diagnostic, and tells it from a line of a script that starts with "Error:".
-	location = lazyregexp.New(`^(with \S+\.\S.*,|on .+ line \d+(, in .+)?:)$`)
+	location = regexp.MustCompile(`^(with \S+\.\S.*,|on .+ line \d+(, in .+)?:)$`)
 	// stateError matches the titles of the errors that can follow an apply without a location.
-	stateError = lazyregexp.New(`^Error: (Failed to save state|Failed to persist state to backend|Error releasing the state lock)$`)
+	stateError = regexp.MustCompile(`^Error: (Failed to save state|Failed to persist state to backend|Error releasing the state lock)$`)
 )
 
 // next takes the next line, without its line feed, and returns the lines to quote in its place.

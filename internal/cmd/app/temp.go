@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/rescue"
@@ -27,7 +27,7 @@ const (
 	foreignAge = 24 * time.Hour
 )
 
-var tempName = lazyregexp.New(`^` + tempPrefix + `[0-9]+$`)
+var tempName = regexp.MustCompile(`^` + tempPrefix + `[0-9]+$`)
 
 // makeTemp makes a run's temporary directory below parent.
 func makeTemp(parent string) (dir string, remove func() error, err error) {

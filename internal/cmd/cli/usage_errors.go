@@ -3,13 +3,13 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 )
@@ -64,7 +64,7 @@ func invalidValue(e *pflag.InvalidValueError) string {
 	return fmt.Sprintf("--%s: %q is invalid: expected %s", flag.Name, value, wants)
 }
 
-var digits = lazyregexp.New(`^[0-9]+$`)
+var digits = regexp.MustCompile(`^[0-9]+$`)
 
 func unknownCommand(c *cobra.Command, name string) error {
 	what := fmt.Sprintf("unknown command %q", name)
@@ -93,8 +93,8 @@ func parseError(root *cobra.Command, args []string, err error) error {
 }
 
 var (
-	unknownCommandText = lazyregexp.New(`^unknown command "(.*)" for `)
-	exclusiveText      = lazyregexp.New(`\[([^]]*)\] were all set$`)
+	unknownCommandText = regexp.MustCompile(`^unknown command "(.*)" for `)
+	exclusiveText      = regexp.MustCompile(`\[([^]]*)\] were all set$`)
 )
 
 // helpCommand returns a help command that fails for an unknown command. Cobra's own succeeds.

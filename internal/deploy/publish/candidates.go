@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -113,7 +112,7 @@ func candidateNames(s *environment.Scope) (*regexp.Regexp, error) {
 	return regexp.Compile("^" + strings.ReplaceAll(pattern, operation, "[a-z-]+") + "$")
 }
 
-var objectNames = lazyregexp.New(`\b[0-9a-f]{12,64}\b`)
+var objectNames = regexp.MustCompile(`\b[0-9a-f]{12,64}\b`)
 
 // topic returns the candidate's subject without commit and candidate IDs. It is equal for repeated proposals of one change.
 func (c Candidate) topic() string { return objectNames.ReplaceAllString(c.Subject, "") }

@@ -3,9 +3,9 @@ package publish
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
@@ -59,9 +59,9 @@ func (m Message) withSources() string {
 }
 
 var (
-	approvedLine = lazyregexp.New(`(?m)^` + approvedTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
-	deployerLine = lazyregexp.New(`(?m)^` + deployerTrailer + `: (.+)$`)
-	olderLine    = lazyregexp.New(`(?m)^` + olderTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
+	approvedLine = regexp.MustCompile(`(?m)^` + approvedTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
+	deployerLine = regexp.MustCompile(`(?m)^` + deployerTrailer + `: (.+)$`)
+	olderLine    = regexp.MustCompile(`(?m)^` + olderTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
 )
 
 // Parse reads the subject and trailers of any commit message. The first of repeated trailers counts.
@@ -101,7 +101,7 @@ func (r Rollback) String() string {
 		r.Environment, r.Target, r.From, r.Target, proof, requested, strings.Join(r.Materialized, ", "), r.Reason)
 }
 
-var rollbackText = lazyregexp.New(`^Rollback (\S+) to [0-9a-f]{40}\n\nFrom-Desired-Revision: ([0-9a-f]{40})\nTarget-Desired-Revision: ([0-9a-f]{40})\n` +
+var rollbackText = regexp.MustCompile(`^Rollback (\S+) to [0-9a-f]{40}\n\nFrom-Desired-Revision: ([0-9a-f]{40})\nTarget-Desired-Revision: ([0-9a-f]{40})\n` +
 	`Target-Observed-Revision: (None|[0-9a-f]{40})\nRequested-Units: ([^\n]*)\nMaterialized-Units: ([^\n]*)\nReason: ((?s:.*?))\n*$`)
 
 // ParseRollback reads the message of a rollback; ok is false for any other.
@@ -124,7 +124,7 @@ func ParseRollback(text string) (r Rollback, ok bool) {
 }
 
 // rollbackSubject also matches that of a squashed candidate.
-var rollbackSubject = lazyregexp.New(`^Rollback \S+ to ([0-9a-f]{40})\b`)
+var rollbackSubject = regexp.MustCompile(`^Rollback \S+ to ([0-9a-f]{40})\b`)
 
 // RollbackTarget returns the restored commit that the subject of a rollback names, or "" for any other message.
 func RollbackTarget(message string) string {
@@ -138,12 +138,12 @@ func RollbackTarget(message string) string {
 func Mark(resources string) string { return "Mark " + resources + " for deletion" }
 
 // markText also matches the subject of a squashed candidate, which ends in the number of its pull request.
-var markText = lazyregexp.New(`^Mark .+ for deletion\b`)
+var markText = regexp.MustCompile(`^Mark .+ for deletion\b`)
 
 // IsMark reports whether a commit has such a message.
 func IsMark(message string) bool { return markText.MatchString(message) }
 
-var requesterLine = lazyregexp.New(`\n` + requesterTrailer + `: (.+)\n*$`)
+var requesterLine = regexp.MustCompile(`\n` + requesterTrailer + `: (.+)\n*$`)
 
 // messageBy returns the message of a direct commit, with a trailer that names the user who requested it. Applies and Stack
 // progress get no such trailer, and neither does a change if by is "".

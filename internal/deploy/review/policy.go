@@ -12,12 +12,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -128,7 +128,7 @@ type PullRequest struct {
 	Verify func(context.Context) error
 }
 
-var approvalCode = lazyregexp.New(`^\S+:[0-9a-f]{16}$`)
+var approvalCode = regexp.MustCompile(`^\S+:[0-9a-f]{16}$`)
 
 // CheckApprovals refuses malformed approval codes.
 func (p Policy) CheckApprovals() error {

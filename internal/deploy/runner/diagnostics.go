@@ -4,12 +4,12 @@ import (
 	"context"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -34,7 +34,7 @@ func locateIn(ctx context.Context, sources *checkout.Sources, src *resource.Sour
 }
 
 // toolPosition matches the location in a diagnostic of Terraform or OpenTofu.
-var toolPosition = lazyregexp.New(`^on ([^:]+?) line (\d{1,9})\b`)
+var toolPosition = regexp.MustCompile(`^on ([^:]+?) line (\d{1,9})\b`)
 
 // diagnosticPosition returns the first position in a message that is in a file of the repository, and so not in a downloaded, copied or
 // generated one. It skips the warnings that an error quotes. dir is the tool's directory. resolve follows the links in a path, and
@@ -62,7 +62,7 @@ func diagnosticPosition(message, dir string, resolve func(string) (string, bool)
 
 // helmPosition matches a template in an error of Helm, after the name of its chart. The line of a YAML error is one of the rendered text,
 // so such an error has only the file.
-var helmPosition = lazyregexp.New(`(?:^|[\s(])[\w.-]+/((?:charts/[\w.-]+/)*templates/[^\s:"()]+):(\d{1,9})?`)
+var helmPosition = regexp.MustCompile(`(?:^|[\s(])[\w.-]+/((?:charts/[\w.-]+/)*templates/[^\s:"()]+):(\d{1,9})?`)
 
 // templatePosition is diagnosticPosition for Helm. An error names an included template after its caller, so the last position counts.
 func templatePosition(message, dir string, resolve func(string) (string, bool)) report.Position {

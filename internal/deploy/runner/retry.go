@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
@@ -75,7 +74,7 @@ func matchesAny(patterns []string, text string) bool {
 }
 
 // lineBreak matches the place where a tool wrapped a message, with the indentation and the border that Terraform draws.
-var lineBreak = lazyregexp.New(`[ \t]*\n[\s│]*`)
+var lineBreak = regexp.MustCompile(`[ \t]*\n[\s│]*`)
 
 type timeoutError struct{ limit time.Duration }
 

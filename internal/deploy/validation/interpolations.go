@@ -2,15 +2,15 @@ package validation
 
 import (
 	"fmt"
+	"regexp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // interpolation matches ${UNIT.outputs.NAME} and ${UNIT.NAME}, unless a second dollar sign escapes them.
-var interpolation = lazyregexp.New(`(?:^|[^$])(\$\{\s*([a-z0-9/-]+)\.(outputs?\.)?([\w-]+)[^{}]*\})`)
+var interpolation = regexp.MustCompile(`(?:^|[^$])(\$\{\s*([a-z0-9/-]+)\.(outputs?\.)?([\w-]+)[^{}]*\})`)
 
 // checkInterpolations warns about the strings of a Unit that read the output of another Unit in the syntax of Terraform. Nothing expands
 // them. name is the Unit's qualified name, and units are those of its environment.

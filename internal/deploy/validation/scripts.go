@@ -3,11 +3,11 @@ package validation
 import (
 	"bytes"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
@@ -50,9 +50,9 @@ type startedFile struct {
 var (
 	// unfollowed matches a here-document or a change of directory. The search stops there, because later words may not be commands, and
 	// later paths may be relative to another directory.
-	unfollowed = lazyregexp.New(`<<|\b(cd|pushd)\s`)
+	unfollowed = regexp.MustCompile(`<<|\b(cd|pushd)\s`)
 	// commandStart matches the start of a simple command. It captures the shell, if it starts one, and the first other word.
-	commandStart = lazyregexp.New(`(?m)(?:^|[;&|])[ \t]*(?:(?:if|then|else|do|exec|!|\w+=\S*)[ \t]+)*` +
+	commandStart = regexp.MustCompile(`(?m)(?:^|[;&|])[ \t]*(?:(?:if|then|else|do|exec|!|\w+=\S*)[ \t]+)*` +
 		`(?:(sh|bash|source|\.)[ \t]+(?:-[eux]+[ \t]+)*)?([\w.][\w./-]*)`)
 )
 

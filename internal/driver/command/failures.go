@@ -2,10 +2,10 @@ package command
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -62,16 +62,16 @@ func shellOf(interpreter []string) (shell, options string) {
 // These match statements, one on each line.
 var (
 	// decidesErrexit matches a choice of what happens after a failure: -e, an explicit +e, or a trap.
-	decidesErrexit  = lazyregexp.New(`(?m)\bset (.* )?([-+][a-zA-Z]*e[a-zA-Z]*|errexit)( |$)|\btrap .* ERR\b`)
-	readsPipeStatus = lazyregexp.New(`(?m)\bset .*\bpipefail\b|(?i:pipestatus)`)
-	readsExitCode   = lazyregexp.New(`\$\?|(?i:pipestatus)`)
+	decidesErrexit  = regexp.MustCompile(`(?m)\bset (.* )?([-+][a-zA-Z]*e[a-zA-Z]*|errexit)( |$)|\btrap .* ERR\b`)
+	readsPipeStatus = regexp.MustCompile(`(?m)\bset .*\bpipefail\b|(?i:pipestatus)`)
+	readsExitCode   = regexp.MustCompile(`\$\?|(?i:pipestatus)`)
 	// harmless matches a command whose failure is unlikely or is a condition: shell syntax, an assignment, or a builtin such as echo.
-	harmless = lazyregexp.New(`^(\w+\+?=[^ (\x60]*( |$))*$|^\w+\+?=\(|^cat <<|^(if|elif|else|while|until|for|case|done|fi|esac|\[\[?|test|!|` +
+	harmless = regexp.MustCompile(`^(\w+\+?=[^ (\x60]*( |$))*$|^\w+\+?=\(|^cat <<|^(if|elif|else|while|until|for|case|done|fi|esac|\[\[?|test|!|` +
 		`echo|printf|set|shopt|trap|export|local|readonly|declare|unset|exec|exit|return|break|continue|true|:)( |$)`)
-	blockEnd = lazyregexp.New(`^(esac|\}|\))$`)
+	blockEnd = regexp.MustCompile(`^(esac|\}|\))$`)
 	// conditionStart matches the keywords before a condition, which tests only the exit code of tee.
-	conditionStart = lazyregexp.New(`^((if|elif|while|until|!) )+`)
-	intoTee        = lazyregexp.New(`\|&? ?(sudo )?tee( |$)`)
+	conditionStart = regexp.MustCompile(`^((if|elif|while|until|!) )+`)
+	intoTee        = regexp.MustCompile(`\|&? ?(sudo )?tee( |$)`)
 )
 
 // continuesAfterFailure reports whether a statement that can fail is followed by another one, which does not read its exit code.
@@ -130,14 +130,14 @@ func canFail(statement string) bool {
 }
 
 var (
-	hereDocument = lazyregexp.New(`(?:^|[^<])<<-?\s*['"\\]?([A-Za-z_]\w*)`)
+	hereDocument = regexp.MustCompile(`(?:^|[^<])<<-?\s*['"\\]?([A-Za-z_]\w*)`)
 	// literal matches an escaped character, a quoted string or a comment.
-	literal = lazyregexp.New(`(?s)\\.|'[^']*'|"(?:[^"\\]|\\.)*"|(?:^|\s)#[^\n]*`)
+	literal = regexp.MustCompile(`(?s)\\.|'[^']*'|"(?:[^"\\]|\\.)*"|(?:^|\s)#[^\n]*`)
 	// operator matches the characters that separate words and commands, unless they are quoted.
-	operator  = lazyregexp.New(`[\s;&|]`)
-	continued = lazyregexp.New(`([&|]{2}|\|)\s+`)
+	operator  = regexp.MustCompile(`[\s;&|]`)
+	continued = regexp.MustCompile(`([&|]{2}|\|)\s+`)
 	// blockStart matches the keywords and function headers before the first command of a block.
-	blockStart = lazyregexp.New(`^((then|do|\{|\(|function \S+|[\w-]+ ?\(\))( |$))+`)
+	blockStart = regexp.MustCompile(`^((then|do|\{|\(|function \S+|[\w-]+ ?\(\))( |$))+`)
 )
 
 // statementsOf splits a script at line breaks and semicolons. It leaves out comments and here-documents, and turns each quoted string

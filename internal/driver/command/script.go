@@ -3,9 +3,9 @@ package command
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -31,7 +31,7 @@ func interpreterOf(script string) []string {
 }
 
 // bashOnly matches the most common Bash syntax that the sh of Debian and Ubuntu lacks, at the start of a command.
-var bashOnly = lazyregexp.New(`(?m)(?:^|[;&|]|\b(?:if|while|until|then|do)\b)\s*(\[\[ |source |set -\w*o pipefail)`)
+var bashOnly = regexp.MustCompile(`(?m)(?:^|[;&|]|\b(?:if|while|until|then|do)\b)\s*(\[\[ |source |set -\w*o pipefail)`)
 
 // shellWarnings warns about CRLF line endings, hidden failures, and Bash syntax in a script that runs with sh. In sh, such syntax
 // either fails with the exit code that means changes, or makes a condition false.

@@ -3,12 +3,11 @@ package helm
 import (
 	"encoding/json"
 	"maps"
+	"regexp"
 	"slices"
 
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	release "helm.sh/helm/v4/pkg/release/v1"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A secrecy records which values and fields of a revision are secret. A later plan uses it to hide them, even if the secrets or
@@ -90,8 +89,8 @@ func (c *loadedChart) withoutKeywords(v values) []string {
 }
 
 var (
-	comparison = lazyregexp.New(`[({ ](eq|ne|has|list) [^}]*`)
-	quotedWord = lazyregexp.New(`"([\w.-]+)"`)
+	comparison = regexp.MustCompile(`[({ ](eq|ne|has|list) [^}]*`)
+	quotedWord = regexp.MustCompile(`"([\w.-]+)"`)
 )
 
 // keywordsOf returns the quoted words that the templates of a chart and of its dependencies pass to eq, ne, has or list.

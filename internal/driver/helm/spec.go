@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"net/url"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -17,7 +18,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
@@ -136,7 +136,7 @@ func (d *Driver) Analyze(subject driver.Subject) driver.Analysis {
 	}
 }
 
-var digestPattern = lazyregexp.New(`^sha256:[0-9a-f]{64}$`)
+var digestPattern = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
 // textRules validate the string fields in which a Unit may also write a reference to another Unit's output. The schema has to
 // accept references there, so it cannot check the form of the string.

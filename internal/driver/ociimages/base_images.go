@@ -2,10 +2,10 @@ package ociimages
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/dockerfile"
 )
@@ -40,8 +40,8 @@ func baseImages(file string, bases []dockerfile.Base) (images []driver.BaseImage
 }
 
 var (
-	dockerHub     = lazyregexp.New(`^(?:(?:index\.|registry-1\.)?docker\.io/)?(?:library/)?`)
-	nonIdentifier = lazyregexp.New(`\W+`)
+	dockerHub     = regexp.MustCompile(`^(?:(?:index\.|registry-1\.)?docker\.io/)?(?:library/)?`)
+	nonIdentifier = regexp.MustCompile(`\W+`)
 )
 
 // shortRepository returns the one spelling of a repository that leaves out Docker Hub's defaults.

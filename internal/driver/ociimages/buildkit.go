@@ -2,11 +2,11 @@ package ociimages
 
 import (
 	"context"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -59,10 +59,10 @@ func selectsClassicBuilder(env []string) bool {
 
 var (
 	// driverLine and kitVersion match the builder's driver and BuildKit's minor version in the output of docker buildx inspect.
-	driverLine = lazyregexp.New(`(?m)^Driver:\s*(\S+)`)
-	kitVersion = lazyregexp.New(`(?m)^\s*BuildKit(?: version)?:\s*v0\.(\d+)\.`)
+	driverLine = regexp.MustCompile(`(?m)^Driver:\s*(\S+)`)
+	kitVersion = regexp.MustCompile(`(?m)^\s*BuildKit(?: version)?:\s*v0\.(\d+)\.`)
 	// buildxVersion matches the minor version in the output of docker buildx version.
-	buildxVersion = lazyregexp.New(`\bv0\.(\d+)\.`)
+	buildxVersion = regexp.MustCompile(`\bv0\.(\d+)\.`)
 )
 
 // probeBuildKit asks the docker command whether buildx is installed and can write OCI layouts.

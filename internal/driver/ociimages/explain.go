@@ -8,10 +8,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -29,7 +29,7 @@ func (b *builder) runBuild(ctx context.Context, c driver.Command) error {
 }
 
 // missingFile matches the builders' errors for a COPY source that is not in the build context.
-var missingFile = lazyregexp.New(`excluded by \.dockerignore: stat ([^:\s]+): file does not exist|"(/[^"]+)": not found`)
+var missingFile = regexp.MustCompile(`excluded by \.dockerignore: stat ([^:\s]+): file does not exist|"(/[^"]+)": not found`)
 
 // explainBuild adds remedies to common Docker failures.
 func (b *builder) explainBuild(err error) error {

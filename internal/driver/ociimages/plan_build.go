@@ -3,11 +3,11 @@ package ociimages
 import (
 	"context"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -68,11 +68,11 @@ func (s settings) missingVariables(env []string) (missing []string) {
 
 var (
 	// accessDenied matches the words of BuildKit and of the classic builder for a registry that refuses a request.
-	accessDenied = lazyregexp.New(`401 Unauthorized|403 Forbidden|access denied|no basic auth credentials|failed to authorize|\b(?:unauthorized|denied): `)
+	accessDenied = regexp.MustCompile(`401 Unauthorized|403 Forbidden|access denied|no basic auth credentials|failed to authorize|\b(?:unauthorized|denied): `)
 	// pullFailure matches the start of their errors for an image that cannot be pulled. The output of a RUN step has a prefix.
-	pullFailure = lazyregexp.New(`^(?:ERROR: )?(?:failed to (?:build|solve)\b|invalid from flag|pull access|Head "|Get "|unauthorized: |denied: )`)
+	pullFailure = regexp.MustCompile(`^(?:ERROR: )?(?:failed to (?:build|solve)\b|invalid from flag|pull access|Head "|Get "|unauthorized: |denied: )`)
 	// otherFailure matches the errors for a RUN step, and for a name without an owner. Such an image is public, so its name is misspelt.
-	otherFailure = lazyregexp.New(`did not complete successfully|returned a non-zero code|executor failed running|` +
+	otherFailure = regexp.MustCompile(`did not complete successfully|returned a non-zero code|executor failed running|` +
 		`docker\.io/library/|pull access denied for [^/ ]+,`)
 )
 

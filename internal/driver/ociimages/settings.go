@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -63,9 +63,9 @@ func (s settings) variables() (env []string) {
 }
 
 var (
-	argumentName = lazyregexp.New(`^[A-Za-z_][A-Za-z0-9_]*$`)
-	secretName   = lazyregexp.New(`^[A-Za-z0-9_.-]+$`)
-	tagName      = lazyregexp.New(`^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$`)
+	argumentName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
+	secretName   = regexp.MustCompile(`^[A-Za-z0-9_.-]+$`)
+	tagName      = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$`)
 )
 
 // readSettings reads the optional settings file of a Dockerfile.
@@ -130,7 +130,7 @@ func (s *settings) set(f document.Field) error {
 
 // eachSettingPair calls add for each entry of a mapping. Keys must match name, and values must be strings, integers or
 // booleans.
-func eachSettingPair(n *document.Node, name *lazyregexp.Regexp, add func(name, value string)) error {
+func eachSettingPair(n *document.Node, name *regexp.Regexp, add func(name, value string)) error {
 	if n == nil || n.Kind != document.Map {
 		return errors.New("is not a mapping")
 	}

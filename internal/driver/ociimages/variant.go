@@ -2,11 +2,11 @@ package ociimages
 
 import (
 	"context"
+	"regexp"
 	"slices"
 
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -14,7 +14,7 @@ import (
 // revisionLabel is the label with the commit that an image was built from.
 const revisionLabel = "org.opencontainers.image.revision"
 
-var commitID = lazyregexp.New(`^[0-9a-f]{40}$`)
+var commitID = regexp.MustCompile(`^[0-9a-f]{40}$`)
 
 // chooseTag decides between the Unit's usual tag, which the lookups have, and its variant, which ends in a hash of the untaggedInputs.
 // It returns the suffix that it has added to the tag, or "". Errors are kept in the lookups.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -11,7 +12,6 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -108,15 +108,15 @@ func isWorker(key string) bool {
 
 var (
 	// hashedDirectory matches the directories in which Next.js and SvelteKit put only versioned files.
-	hashedDirectory = lazyregexp.New(`(^|/)(_next/static|_app/immutable)/`)
+	hashedDirectory = regexp.MustCompile(`(^|/)(_next/static|_app/immutable)/`)
 	// dottedHash matches main.3f2a9c1b.chunk.js, as webpack names files.
-	dottedHash = lazyregexp.New(`\.([0-9a-f]{8,})(\.chunk)?\.\w+(\.map)?$`)
+	dottedHash = regexp.MustCompile(`\.([0-9a-f]{8,})(\.chunk)?\.\w+(\.map)?$`)
 	// codeHash matches index-3f2a9c1b.js and index-B4x9Qm1a.js, as Rollup names files.
-	codeHash = lazyregexp.New(`[-.]([0-9a-f]{8,}|[\w-]{8})\.(m?js|css|wasm)(\.map)?$`)
+	codeHash = regexp.MustCompile(`[-.]([0-9a-f]{8,}|[\w-]{8})\.(m?js|css|wasm)(\.map)?$`)
 	// hexHash matches hexadecimal numbers that have both digits and letters.
-	hexHash = lazyregexp.New(`^[0-9a-f]*([0-9][a-f]|[a-f][0-9])[0-9a-f]*$`)
+	hexHash = regexp.MustCompile(`^[0-9a-f]*([0-9][a-f]|[a-f][0-9])[0-9a-f]*$`)
 	// words matches names such as settings, myWidget, SemiBold, UI-theme and 2024-v10.
-	words = lazyregexp.New(`^([A-Z]?[a-z]{2,}|[A-Z]{2,}|[a-z]?[0-9]+|[-_])+$`)
+	words = regexp.MustCompile(`^([A-Z]?[a-z]{2,}|[A-Z]{2,}|[a-z]?[0-9]+|[-_])+$`)
 )
 
 // hasContentHash reports whether a file's name shows that its content never changes. When in doubt it returns false, because

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
@@ -85,11 +85,11 @@ func (s *session) changesUnrecordedOutputs(p *plans.Plan) bool {
 
 var (
 	// applyOnlyFlag matches the flags of destroy that plan does not accept.
-	applyOnlyFlag = lazyregexp.New(`(^|\s)--?(auto-approve|backup|state-out|suppress-forget-errors)(=\S*)?`)
+	applyOnlyFlag = regexp.MustCompile(`(^|\s)--?(auto-approve|backup|state-out|suppress-forget-errors)(=\S*)?`)
 	// narrowingFlag matches the flags that restrict a plan to some resources, to a refresh or to an action.
-	narrowingFlag = lazyregexp.New(`(^|\s)--?(refresh-only(=\S+)?|((target|exclude)(-file)?|invoke)[= ]\S+)`)
+	narrowingFlag = regexp.MustCompile(`(^|\s)--?(refresh-only(=\S+)?|((target|exclude)(-file)?|invoke)[= ]\S+)`)
 	// executionFlag matches the flags that the apply of a saved plan accepts.
-	executionFlag = lazyregexp.New(`(^|\s)--?((parallelism|lock-timeout|lock|backup|state-out)[= ]\S+|suppress-forget-errors(=\S+)?)`)
+	executionFlag = regexp.MustCompile(`(^|\s)--?((parallelism|lock-timeout|lock|backup|state-out)[= ]\S+|suppress-forget-errors(=\S+)?)`)
 )
 
 // useDestroyArguments makes a teardown obey TF_CLI_ARGS_destroy. The driver runs plan -destroy and apply in place of destroy, so it

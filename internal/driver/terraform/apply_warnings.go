@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
@@ -18,12 +18,12 @@ import (
 
 var (
 	// failedCondition matches the summary of a warning whose text is an error_message.
-	failedCondition = lazyregexp.New(`^[^\n]*(assertion|condition) failed:`)
+	failedCondition = regexp.MustCompile(`^[^\n]*(assertion|condition) failed:`)
 	// warningPlace matches the location of a warning, and checkPlace one in a check block.
-	warningPlace = lazyregexp.New(`(?m)^ *on (.+?) line (\d{1,9})\b.*$`)
-	checkPlace   = lazyregexp.New(`(?m)^ *on .+? line \d+, in check "`)
+	warningPlace = regexp.MustCompile(`(?m)^ *on (.+?) line (\d{1,9})\b.*$`)
+	checkPlace   = regexp.MustCompile(`(?m)^ *on .+? line \d+, in check "`)
 	// valueLine matches a line below the quoted source, which has the value of an expression.
-	valueLine = lazyregexp.New(`\n *[├│].*`)
+	valueLine = regexp.MustCompile(`\n *[├│].*`)
 )
 
 // addApplyWarnings adds the warnings of a successful apply to those of its plan. The apply has evaluated all check blocks again, so it

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
@@ -38,7 +38,7 @@ type observer struct {
 //	# gitopsctr:observe-sensitive NAME [NAME ...]
 //
 // It is part of the source so that it is reviewed with the output, and changes the input hash.
-var optIn = lazyregexp.New(`^\s*(?:#|//)\s*gitopsctr:observe-sensitive[ \t]+(\S.*)$`)
+var optIn = regexp.MustCompile(`^\s*(?:#|//)\s*gitopsctr:observe-sensitive[ \t]+(\S.*)$`)
 
 // optedIn returns the names of the outputs that the root module in dir allows to be observed although they are sensitive.
 func optedIn(source fs.FS, dir string) ([]string, error) {

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
@@ -28,18 +28,18 @@ func isFinal(err error) bool { return errors.As(err, new(finalError)) }
 // These match the detail of a diagnostic.
 var (
 	// sourceLine matches the line above a snippet, and mentionedLine one in the explanation.
-	sourceLine    = lazyregexp.New(` on (\S+) line (\d+)[,:]`)
-	mentionedLine = lazyregexp.New(` at \S+\.(tf|tofu)(\.json)?:\d`)
+	sourceLine    = regexp.MustCompile(` on (\S+) line (\d+)[,:]`)
+	mentionedLine = regexp.MustCompile(` at \S+\.(tf|tofu)(\.json)?:\d`)
 	// evaluatedByInit matches the things for which init uses values: the terraform block, module calls and variables.
-	evaluatedByInit = lazyregexp.New(`, in terraform:| module "| for var\.| on -backend-config`)
+	evaluatedByInit = regexp.MustCompile(`, in terraform:| module "| for var\.| on -backend-config`)
 	// missingOutsideFile matches the error of a function such as file for an absolute path. A producer may create that file.
-	missingOutsideFile = lazyregexp.New(` no file exists at "?/`)
+	missingOutsideFile = regexp.MustCompile(` no file exists at "?/`)
 	// unusableVariable matches the name of a root variable that has no value, or one of a wrong type.
-	unusableVariable = lazyregexp.New(` root module input variable "([^"]+)" is not set| value (?:is not suitable )?for var\.(\S+) `)
+	unusableVariable = regexp.MustCompile(` root module input variable "([^"]+)" is not set| value (?:is not suitable )?for var\.(\S+) `)
 	// protectedResource matches the address of a resource that the plan may not destroy.
-	protectedResource = lazyregexp.New(` Resource (?:instance )?(\S.*?) has (?:lifecycle\.)?prevent_destroy set`)
+	protectedResource = regexp.MustCompile(` Resource (?:instance )?(\S.*?) has (?:lifecycle\.)?prevent_destroy set`)
 	// failedRule matches the line of a validation rule that is not met, or that cannot be evaluated.
-	failedRule = lazyregexp.New(` validation rule at (\S+):(\d+),|^ on (\S+) line (\d+), in variable "`)
+	failedRule = regexp.MustCompile(` validation rule at (\S+):(\d+),|^ on (\S+) line (\d+), in variable "`)
 )
 
 // failsInitAnyway reports whether the output of a failed init names a line whose error no unknown value can explain.

@@ -3,12 +3,12 @@ package terraform
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -53,13 +53,13 @@ const remoteStatePrefix = "data.terraform_remote_state."
 
 var (
 	// shownValue matches a reference whose value a diagnostic shows below its snippet.
-	shownValue = lazyregexp.New(`│ (\S+) (?:is|has) `)
+	shownValue = regexp.MustCompile(`│ (\S+) (?:is|has) `)
 	// missingKey matches the name in an error about a missing attribute, or in the snippet of one about a missing index.
-	missingKey = lazyregexp.New(`(?:an attribute named|no attribute|find key|with the key) "([^"]+)"|\["([^"]+)"\].* does not identify an element`)
+	missingKey = regexp.MustCompile(`(?:an attribute named|no attribute|find key|with the key) "([^"]+)"|\["([^"]+)"\].* does not identify an element`)
 	// literalIndex matches an index in a snippet.
-	literalIndex = lazyregexp.New(`\["([^"]+)"\]`)
+	literalIndex = regexp.MustCompile(`\["([^"]+)"\]`)
 	// shownOutputs matches the description of all outputs of a remote state, or of a mapping in them, and captures the path to that.
-	shownOutputs = lazyregexp.New(`│ data\.terraform_remote_state\.\S+\.outputs((?:\.[\w-]+)*) is (?:object|map of \w+) with `)
+	shownOutputs = regexp.MustCompile(`│ data\.terraform_remote_state\.\S+\.outputs((?:\.[\w-]+)*) is (?:object|map of \w+) with `)
 )
 
 // gaps returns the gaps of the session's plan, apart from lookups. With Terragrunt, it needs the resolved dependencies.

@@ -2,8 +2,8 @@ package terraform
 
 import (
 	"bytes"
+	"regexp"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
@@ -21,11 +21,11 @@ const addressPrefix = `^((?:[\pL\pN_.-]|\[\d+\]|\["(?:[^"\\]|\\.)*"\])+)`
 
 var (
 	// startedLine matches a line such as "aws_instance.web: Creating...". By then the tool has verified and loaded its providers.
-	startedLine = lazyregexp.New(addressPrefix + `(?: \(deposed object \w+\))?: (Creating|Modifying|Destroying)\.\.\.`)
+	startedLine = regexp.MustCompile(addressPrefix + `(?: \(deposed object \w+\))?: (Creating|Modifying|Destroying)\.\.\.`)
 	// readingLine is its counterpart in a plan, such as "aws_instance.web: Refreshing state...".
-	readingLine = lazyregexp.New(addressPrefix + `: (Refreshing state|Reading)\.\.\.`)
+	readingLine = regexp.MustCompile(addressPrefix + `: (Refreshing state|Reading)\.\.\.`)
 	// completedLine matches a line such as "aws_instance.web: Creation complete after 2s".
-	completedLine = lazyregexp.New(addressPrefix + `: (Creation|Modifications|Destruction) complete after `)
+	completedLine = regexp.MustCompile(addressPrefix + `: (Creation|Modifications|Destruction) complete after `)
 )
 
 func (p *progress) Write(lines []byte) (int, error) {

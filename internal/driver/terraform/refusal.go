@@ -2,9 +2,9 @@ package terraform
 
 import (
 	"errors"
+	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
@@ -22,33 +22,33 @@ var (
 
 // These match the errors of backends and providers, with all white space reduced to single spaces.
 var (
-	expiredLogin = lazyregexp.New(`(?i)\b(ExpiredToken|RequestExpired|ExpiredAuthenticationToken|AADSTS(700024|70043|700082)\b|` +
+	expiredLogin = regexp.MustCompile(`(?i)\b(ExpiredToken|RequestExpired|ExpiredAuthenticationToken|AADSTS(700024|70043|700082)\b|` +
 		`token (included in the request )?(has|is) expired|is stale to sign-in)`)
 	// rejectedToken is Google's answer to an expired access token, and also to a wrong one.
-	rejectedToken = lazyregexp.New(`googleapi: (Error|got HTTP response code) 401\b`)
-	refusal       = lazyregexp.New(`(?i)(StatusCode[:=] ?|Error |status |RESPONSE |response code )403\b|AccessDenied|` +
+	rejectedToken = regexp.MustCompile(`googleapi: (Error|got HTTP response code) 401\b`)
+	refusal       = regexp.MustCompile(`(?i)(StatusCode[:=] ?|Error |status |RESPONSE |response code )403\b|AccessDenied|` +
 		`is forbidden|not authorized to perform|permission denied|endpoint invalid auth`)
 	// namedPermission matches the permission in a refusal of AWS, Google Cloud or Azure Resource Manager.
-	namedPermission = lazyregexp.New(`not authorized to perform: ([\w-]+:\w+)|does not have ([a-z]+(?:\.\w+)+) access|` +
+	namedPermission = regexp.MustCompile(`not authorized to perform: ([\w-]+:\w+)|does not have ([a-z]+(?:\.\w+)+) access|` +
 		`(?:Permission|Required) '([a-z]+(?:\.\w+)+)'|authorization to perform action '([\w./]+)'`)
-	refusedS3Operation = lazyregexp.New(`operation error S3: (\w+), https response error StatusCode: 403\b`)
+	refusedS3Operation = regexp.MustCompile(`operation error S3: (\w+), https response error StatusCode: 403\b`)
 	// stateCreation matches the failure of a backend to lock or write a state. Only an apply writes one that exists.
-	stateCreation     = lazyregexp.New(`failed to lock (s3|azure) state|failed to upload state|writing "gs://[^"]+\.tflock" failed`)
-	unlistedWorkspace = lazyregexp.New(`Currently selected workspace "[^"]+" does not exist`)
+	stateCreation     = regexp.MustCompile(`failed to lock (s3|azure) state|failed to upload state|writing "gs://[^"]+\.tflock" failed`)
+	unlistedWorkspace = regexp.MustCompile(`Currently selected workspace "[^"]+" does not exist`)
 	// lockConflict matches the answer of a backend that has a lock, which it may be unable to describe. Most backends say so. The others
 	// refuse a conditional write, a lease or a file lock.
-	lockConflict = lazyregexp.New(`(?i)already locked|lock file \S+ exists|Condition(al)?CheckFail|ConditionalRequestConflict|` +
+	lockConflict = regexp.MustCompile(`(?i)already locked|lock file \S+ exists|Condition(al)?CheckFail|ConditionalRequestConflict|` +
 		`(StatusCode: |Status Code: |Error )412\b|LeaseAlreadyPresent|resource temporarily unavailable`)
 )
 
 var (
 	// decoration matches the colours and the border of a command that runs without -no-color.
-	decoration = lazyregexp.New(`\x1b\[[0-9;]*m|│`)
+	decoration = regexp.MustCompile(`\x1b\[[0-9;]*m|│`)
 	// errorStart matches the first line of an error. Plain errors, such as those of "state pull", have no common prefix.
-	errorStart = lazyregexp.New(`(?m)^\W*(Error|Failed)\b`)
+	errorStart = regexp.MustCompile(`(?m)^\W*(Error|Failed)\b`)
 	// lockInfoID matches the ID in the tool's description of a lock, and lockMessageID that in the error of the backend http or of HCP.
-	lockInfoID    = lazyregexp.New(`(?m)^[^\w\n]*ID:[ \t]+(` + lockIDPattern + `)\s*$`)
-	lockMessageID = lazyregexp.New(`(?:already locked: ID=|\(lock ID: ")(` + lockIDPattern + `)`)
+	lockInfoID    = regexp.MustCompile(`(?m)^[^\w\n]*ID:[ \t]+(` + lockIDPattern + `)\s*$`)
+	lockMessageID = regexp.MustCompile(`(?:already locked: ID=|\(lock ID: ")(` + lockIDPattern + `)`)
 )
 
 // lockIDPattern covers UUIDs, the generation numbers of gcs and the workspace names of HCP. An ID cannot be taken for a flag.
@@ -111,7 +111,7 @@ func (c *cli) explain(err error, st step, output string) error {
 
 // gitRefusal matches the failure of Git to log in while the tool or Terragrunt downloads a source. GitHub and GitLab report a private
 // repository that the credentials do not cover as missing.
-var gitRefusal = lazyregexp.New(`(?i)git exited with 128:.*(could not read (Username|Password)|Authentication failed|Permission denied \(|` +
+var gitRefusal = regexp.MustCompile(`(?i)git exited with 128:.*(could not read (Username|Password)|Authentication failed|Permission denied \(|` +
 	`returned error: 40[13]|Repository not found|or you don't have permission)`)
 
 // explainDownload adds a remedy to the error of an operation in which Git was refused a module or another source.

@@ -5,11 +5,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
@@ -60,7 +60,7 @@ func (s *session) moduleSources() (commits map[string]string, computed bool) {
 	return commits, computed
 }
 
-var commitID = lazyregexp.New(`^[0-9a-f]{40,64}$`)
+var commitID = regexp.MustCompile(`^[0-9a-f]{40,64}$`)
 
 // checkedOut returns the commit of a fresh clone, or "" for any other directory.
 func checkedOut(dir string) string {

@@ -8,11 +8,11 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -21,7 +21,7 @@ import (
 )
 
 // quoted matches the strings in the HCL or JSON value of a TF_VAR_ variable. Its second group is the separator after a key.
-var quoted = lazyregexp.New(`("(?:[^"\\]|\\.)*")(\s*[:=])?`)
+var quoted = regexp.MustCompile(`("(?:[^"\\]|\\.)*")(\s*[:=])?`)
 
 // maskVariables registers the values of the module's sensitive variables for redaction, before the tool runs. It looks in the var
 // files, Terragrunt's -var flags, terraform.variables and the TF_VAR_ variables. It reads the declarations both as Terraform and as

@@ -2,12 +2,12 @@ package terraform
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
@@ -79,7 +79,7 @@ func (f *siteFinder) find(unit driver.EditedUnit, change driver.ResourceChange) 
 }
 
 // addressStep matches a module call or a resource in an address, and its for_each key.
-var addressStep = lazyregexp.New(`([^][. ]+\.[^][. ]+)(?:\[("(?:[^"\\]|\\.)*")\])?`)
+var addressStep = regexp.MustCompile(`([^][. ]+\.[^][. ]+)(?:\[("(?:[^"\\]|\\.)*")\])?`)
 
 // follow returns the declarations that lead to a resource, the innermost first. That is the call of a module if the module is downloaded,
 // or cannot be read. removed reports that one of the declarations does not exist.

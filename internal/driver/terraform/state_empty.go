@@ -8,10 +8,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 )
@@ -122,7 +122,7 @@ const (
 )
 
 // backendConfigFlag matches a -backend-config flag and its value in a command line.
-var backendConfigFlag = lazyregexp.New(`(^|\s)("--?backend-config=[^"]*"|'--?backend-config=[^']*'|--?backend-config(=|\s+)("[^"]*"|'[^']*'|\S)*)`)
+var backendConfigFlag = regexp.MustCompile(`(^|\s)("--?backend-config=[^"]*"|'--?backend-config=[^']*'|--?backend-config(=|\s+)("[^"]*"|'[^']*'|\S)*)`)
 
 // withEmptyState overrides the module's backend with an empty local one. It returns the cli and the arguments for its init, which have no
 // settings of the real backend.

@@ -8,9 +8,9 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -30,7 +30,7 @@ func (d *Driver) UnlockState(ctx context.Context, u driver.Unit, workspace, id s
 	})
 }
 
-var validLockID = lazyregexp.New(`^` + lockIDPattern + `$`)
+var validLockID = regexp.MustCompile(`^` + lockIDPattern + `$`)
 
 func (s *session) unlock(ctx context.Context, id string) (removed bool, err error) {
 	c := s.cli

@@ -3,10 +3,10 @@ package terraform
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
@@ -14,7 +14,7 @@ import (
 
 // selectsWorkspace matches text that may select a workspace, such as TF_WORKSPACE or "workspace select" in a hook. It does not match
 // backend settings such as workspace_key_prefix.
-var selectsWorkspace = lazyregexp.New(`(?i)workspace\b`)
+var selectsWorkspace = regexp.MustCompile(`(?i)workspace\b`)
 
 // backendClaim returns the claim on the unit's state, with which the controller detects two Units that share a state. It returns nil if
 // the location of the state may depend on anything but the repository and the Unit's spec. The caller then uses directoryClaim.

@@ -2,10 +2,10 @@ package terraform
 
 import (
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
@@ -13,9 +13,9 @@ import (
 
 var (
 	// lackingCollection matches the error about a key or an index that a mapping or a list lacks.
-	lackingCollection = lazyregexp.New(`This object does not have an attribute named|does not identify an element in this collection`)
+	lackingCollection = regexp.MustCompile(`This object does not have an attribute named|does not identify an element in this collection`)
 	// computedOperand matches the values that Terragrunt shows if the collection or the key is the result of an expression.
-	computedOperand = lazyregexp.New(` with \S+ (as|set to) `)
+	computedOperand = regexp.MustCompile(` with \S+ (as|set to) `)
 )
 
 // judgeTerragruntError makes an error of a plan final if it is Terragrunt's own, and no unknown value can have caused it. An error of the

@@ -3,22 +3,22 @@ package terraform
 import (
 	"errors"
 	"io"
+	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 var (
 	// rejectedArgument matches the heading of a diagnostic about an argument that must be known, and the place of that argument.
-	rejectedArgument = lazyregexp.New(`^Invalid (for_each|count|import id) argument\s+on (\S+ line \d+)`)
-	untilApply       = lazyregexp.New(`(until|after)\s+apply`)
+	rejectedArgument = regexp.MustCompile(`^Invalid (for_each|count|import id) argument\s+on (\S+ line \d+)`)
+	untilApply       = regexp.MustCompile(`(until|after)\s+apply`)
 	// generatedName matches the local values that config.Rewrite puts in place of a variable or of another local value, and
 	// generatedState those in place of a remote state.
-	generatedName  = lazyregexp.New(`local\.gitopsctr_(?:known_)?(var|local)_`)
-	generatedState = lazyregexp.New(`local\.gitopsctr_(?:known_)?data_terraform_remote_state_`)
+	generatedName  = regexp.MustCompile(`local\.gitopsctr_(?:known_)?(var|local)_`)
+	generatedState = regexp.MustCompile(`local\.gitopsctr_(?:known_)?data_terraform_remote_state_`)
 	// generatedValue matches the other generated local values, which stand for nothing that the user wrote.
-	generatedValue = lazyregexp.New(`local\.gitopsctr_\w+(\[\d+\])?`)
+	generatedValue = regexp.MustCompile(`local\.gitopsctr_\w+(\[\d+\])?`)
 )
 
 // withUserNames restores the references that config.Rewrite has replaced, in a text of the tool.

@@ -6,15 +6,15 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
+	"regexp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-var nodeVersionPattern = lazyregexp.New(`^[0-9]+(\.[0-9]+){0,2}$`)
+var nodeVersionPattern = regexp.MustCompile(`^[0-9]+(\.[0-9]+){0,2}$`)
 
 // A spec is the spec of a ViteOciBundle Unit (docs/spec/drivers.md, section 3.2).
 type spec struct {

@@ -3,13 +3,13 @@ package deletion
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -149,7 +149,7 @@ func (op *Operation) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueReque
 	})
 }
 
-var safeAPIVersion, safeKind = lazyregexp.New(`^[a-z0-9][a-z0-9.-]*/[a-z0-9]+$`), lazyregexp.New(`^[A-Z][A-Za-z0-9]*$`)
+var safeAPIVersion, safeKind = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]*/[a-z0-9]+$`), regexp.MustCompile(`^[A-Z][A-Za-z0-9]*$`)
 
 // tombstoneKind returns the API version and kind for the tombstone of an unreadable document. They become part of a
 // file path, so unsafe values are replaced by OpaqueUnit.

@@ -9,11 +9,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -70,7 +70,7 @@ func (e *CandidateContentError) difference() (text string) {
 	return text
 }
 
-var objectID = lazyregexp.New(`^([0-9a-fA-F]{40}|[0-9a-fA-F]{64})$`)
+var objectID = regexp.MustCompile(`^([0-9a-fA-F]{40}|[0-9a-fA-F]{64})$`)
 
 // CheckCandidate verifies the checked-out commit of a pull request into a desired branch. The commit must sit directly on
 // the head of that branch, its documents must be readable, and replaying an operation must give the same tree.

@@ -2,9 +2,9 @@ package gate
 
 import (
 	"context"
+	"regexp"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
@@ -29,7 +29,7 @@ const (
 
 // candidateIDs finds the candidate IDs in a branch name. An ID has 12 hexadecimal digits and hashes, among other things, the
 // source commit.
-var candidateIDs = lazyregexp.New(`(?:^|[^0-9a-f])([0-9a-f]{12})(?:$|[^0-9a-f])`)
+var candidateIDs = regexp.MustCompile(`(?:^|[^0-9a-f])([0-9a-f]{12})(?:$|[^0-9a-f])`)
 
 // apply replays apply, and converge with documents, for each source commit that the run may have read.
 func (r *replay) apply(ctx context.Context) (string, error) {

@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
@@ -141,7 +141,7 @@ func (op *Operation) rehearse(ctx context.Context, view *environment.View, b *Bu
 	return c, op.Apply.Publisher.CheckChange(ctx, view, c)
 }
 
-var fullRevision = lazyregexp.New(`\b[0-9a-f]{40}\b`)
+var fullRevision = regexp.MustCompile(`\b[0-9a-f]{40}\b`)
 
 // describeChange names a change by its promotion or source commit.
 func (op *Operation) describeChange(ctx context.Context, s *environment.Scope, at *gitstate.Snapshot, event inspect.Event) string {

@@ -8,11 +8,11 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
@@ -143,9 +143,9 @@ func withProposed(environments []workflowfile.Environment, files []WrittenFile, 
 }
 
 var (
-	remoteHost = lazyregexp.New(`^(?:\w+://)?(?:[^/@]+@)?([\w-]+\.[\w.-]+)[:/]`)
+	remoteHost = regexp.MustCompile(`^(?:\w+://)?(?:[^/@]+@)?([\w-]+\.[\w.-]+)[:/]`)
 	// githubHost also matches SSH aliases such as github.com-work.
-	githubHost = lazyregexp.New(`(?i)(^|\.)(github|ghe)\.com([-_][\w-]+)?$`)
+	githubHost = regexp.MustCompile(`(?i)(^|\.)(github|ghe)\.com([-_][\w-]+)?$`)
 )
 
 // isSelfHosted reports whether a remote URL is on a server that GitHub does not run. It returns false if the URL shows no

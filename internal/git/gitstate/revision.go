@@ -5,14 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
 	"github.com/go-git/go-git/v5/plumbing/storer"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Resolve returns the full ID of the commit that "git rev-parse" finds for a revision in the clone. A full ID, a tag or a branch
@@ -108,9 +107,9 @@ func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, e
 
 var (
 	errAmbiguous   = errors.New("several commits begin with these digits")
-	abbreviation   = lazyregexp.New(`^[0-9a-fA-F]{4,39}$`)
-	simpleRevision = lazyregexp.New(`^([^~^]+)((?:[~^][0-9]*)*)$`)
-	parentStep     = lazyregexp.New(`[~^][0-9]*`)
+	abbreviation   = regexp.MustCompile(`^[0-9a-fA-F]{4,39}$`)
+	simpleRevision = regexp.MustCompile(`^([^~^]+)((?:[~^][0-9]*)*)$`)
+	parentStep     = regexp.MustCompile(`[~^][0-9]*`)
 )
 
 // resolve returns the commit that a revision names. It reads HEAD only once, which saves processes and keeps a run on one commit

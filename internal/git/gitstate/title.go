@@ -1,11 +1,11 @@
 package gitstate
 
-import "github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+import "regexp"
 
 // mergeMessages match the messages that GitHub and Gitea give the merge commit of a pull request.
-var mergeMessages = []*lazyregexp.Regexp{
-	lazyregexp.New(`^Merge pull request (?P<number>#\d+) from \S+\s*\n(?P<title>\S[^\r\n]*)`),
-	lazyregexp.New(`^Merge pull request '(?P<title>.+)' \((?P<number>[#!]\d+)\) from `),
+var mergeMessages = []*regexp.Regexp{
+	regexp.MustCompile(`^Merge pull request (?P<number>#\d+) from \S+\s*\n(?P<title>\S[^\r\n]*)`),
+	regexp.MustCompile(`^Merge pull request '(?P<title>.+)' \((?P<number>[#!]\d+)\) from `),
 }
 
 // Title describes the commit to users. It is the subject, except for the merge of a pull request: those subjects all begin alike, so it

@@ -4,11 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // An address is a parsed remote URL or path.
@@ -24,7 +23,7 @@ type secret struct{ user, text string }
 // minQuerySecret is the minimum length of a query value that is redacted. Shorter ones would garble messages.
 const minQuerySecret = 6
 
-var schemeOf = lazyregexp.New(`^[A-Za-z][A-Za-z0-9+.-]*://`)
+var schemeOf = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)
 
 // parseAddress parses a URL, user@host:path or a path. It returns a form that is safe to show, and the secrets that the address contains,
 // so that they can be redacted from messages. Its errors never quote the input, which may contain a password.
@@ -119,9 +118,9 @@ func isPort(port string) bool {
 
 var (
 	// urlInText matches a URL within a message.
-	urlInText = lazyregexp.New("[A-Za-z][A-Za-z0-9+.-]*://[^\\s\"'<>`]+")
+	urlInText = regexp.MustCompile("[A-Za-z][A-Za-z0-9+.-]*://[^\\s\"'<>`]+")
 	// scpInText matches user:password@host, followed by a colon or slash. It captures the part after the @.
-	scpInText = lazyregexp.New(`[^\s"'<>/@:]+:[^\s"'<>@]+@([A-Za-z0-9][A-Za-z0-9.-]*[:/])`)
+	scpInText = regexp.MustCompile(`[^\s"'<>/@:]+:[^\s"'<>@]+@([A-Za-z0-9][A-Za-z0-9.-]*[:/])`)
 )
 
 // RedactURLs removes credentials, queries and fragments from every URL in text, including the form

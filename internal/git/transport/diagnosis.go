@@ -7,12 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/crypto/ssh/knownhosts"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A diagnosis is a specific cause of a failure and its remedy.
@@ -22,11 +21,11 @@ type diagnosis struct {
 	detail, fix string
 }
 
-var dubiousOwnership = lazyregexp.New(`detected dubious ownership in repository at '([^'\n]+)'`)
+var dubiousOwnership = regexp.MustCompile(`detected dubious ownership in repository at '([^'\n]+)'`)
 
 // pushProtection matches GitHub's refusal of a secret, which has the same code as that of a ruleset. Only the end of a long message is
 // kept, where a link still shows the cause.
-var pushProtection = lazyregexp.New(`push protection|push cannot contain secrets|/secret-scanning/`)
+var pushProtection = regexp.MustCompile(`push protection|push cannot contain secrets|/secret-scanning/`)
 
 // diagnose recognizes failures whose remedy depends on more than their kind.
 func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {

@@ -6,16 +6,15 @@ import (
 	"fmt"
 	"net/url"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // identitySchemes are the URL schemes that documents may use for a repository.
 var identitySchemes = []string{"file", "git", "http", "https", "ssh"}
 
-var scpAddress = lazyregexp.New(`^(?:[^/@:]+@)?([^/@:]+):(.*)$`)
+var scpAddress = regexp.MustCompile(`^(?:[^/@:]+@)?([^/@:]+):(.*)$`)
 
 // RepositoryIdentity returns the canonical, credential-free form of an address (docs/spec/stacks.md, section 4.5). Paths
 // are relative to root, "~" is home, and symbolic links are resolved. Errors do not quote the address.

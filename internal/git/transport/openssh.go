@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +16,6 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/transport"
 	gitssh "github.com/go-git/go-git/v5/plumbing/transport/ssh"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
@@ -103,7 +103,7 @@ type sshTarget struct {
 
 // sshName matches the user and host names that can be neither an option nor shell code. Documents can name repositories, and ssh inserts
 // both names into the shell commands of its configuration.
-var sshName = lazyregexp.New(`^[\w:][\w.:@+-]*$`)
+var sshName = regexp.MustCompile(`^[\w:][\w.:@+-]*$`)
 
 // parseSSHTarget returns the target for an SSH address and its endpoint, or false if one of its parts is not safe.
 func parseSSHTarget(address string, ep *transport.Endpoint) (sshTarget, bool) {

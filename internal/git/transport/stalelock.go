@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"regexp"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 )
 
@@ -19,7 +19,7 @@ func (r *Remote) uninterrupted(ctx context.Context) (context.Context, context.Ca
 	return pause.WithGracePeriod(ctx)
 }
 
-var lockFile = lazyregexp.New(`Unable to create '([^'\n]+\.lock)': File exists`)
+var lockFile = regexp.MustCompile(`Unable to create '([^'\n]+\.lock)': File exists`)
 
 // StaleLockAge is the age at which a lock file counts as abandoned. Git holds locks only briefly.
 const StaleLockAge = 10 * time.Second

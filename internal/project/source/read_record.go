@@ -4,12 +4,12 @@ import (
 	"iter"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // anyFile separates the directory and the extension in a key of resource.Reads that stands for several files.
@@ -108,7 +108,7 @@ func (x *Index) ordinaryFiles(dir, ending string) iter.Seq[string] {
 	}
 }
 
-var metadataNames = lazyregexp.New(`^(\.(git|docker|helm|terraform|npm)ignore|\.git(attributes|keep|modules)|\.editorconfig|\.tool-versions|` +
+var metadataNames = regexp.MustCompile(`^(\.(git|docker|helm|terraform|npm)ignore|\.git(attributes|keep|modules)|\.editorconfig|\.tool-versions|` +
 	`\.(terraform|opentofu|terragrunt)-version|\.?mise\.toml|(README|LICENSE|CHANGELOG)(\.md|\.txt)?)$`)
 
 // IsMetadata reports whether a file is one that tools look for in every directory, or load with a package, without using it for the result.

@@ -1,17 +1,17 @@
 package stack
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 var (
 	// workflowExpression matches an unescaped expression that reads a context of GitHub Actions, and captures the first property.
-	workflowExpression = lazyregexp.New(`(?:^|[^$])\$\{\{(?:[^}]*?[\s(!,])??((?:github|secrets|vars|env|inputs|steps|needs|matrix|runner|job)\.[\w.-]+)`)
+	workflowExpression = regexp.MustCompile(`(?:^|[^$])\$\{\{(?:[^}]*?[\s(!,])??((?:github|secrets|vars|env|inputs|steps|needs|matrix|runner|job)\.[\w.-]+)`)
 	// workflowFile matches the text of a workflow or an Action, which a Unit may write to a repository.
-	workflowFile = lazyregexp.New(`(?m)^\s*(jobs|steps):`)
+	workflowFile = regexp.MustCompile(`(?m)^\s*(jobs|steps):`)
 )
 
 // workflowPropertiesIn returns the properties, such as github.sha, that a text expects GitHub to fill in.

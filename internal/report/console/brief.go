@@ -2,10 +2,10 @@ package console
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/plantext"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -161,7 +161,7 @@ func (t *Terminal) briefNote(to stream, n report.Note) {
 }
 
 // leadingUnits matches the Units at the start of a message, as in "db, app: ".
-var leadingUnits = lazyregexp.New(`^\S+(, \S+)*( and \d+ more)?: `)
+var leadingUnits = regexp.MustCompile(`^\S+(, \S+)*( and \d+ more)?: `)
 
 // briefLabel returns the label and the text of a note. Brief output has few labels, so most words follow WARN or NOTE in lower case.
 func briefLabel(n report.Note) (word, message string) {

@@ -1,9 +1,9 @@
 package console
 
 import (
+	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
@@ -62,7 +62,7 @@ func (t *Terminal) quote(output string) {
 const policyLine = `serviceUnits: \{[^}]*\}\S*`
 
 // unbreakable matches the pieces of prose that stay on one line, so that they can be copied or read at a glance.
-var unbreakable = lazyregexp.New(strings.Join([]string{
+var unbreakable = regexp.MustCompile(strings.Join([]string{
 	// A shell loop.
 	`for \w+ in .*; done\S*`,
 	// A command, up to a remark in parentheses or the end of its clause.

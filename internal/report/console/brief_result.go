@@ -2,10 +2,10 @@ package console
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -39,7 +39,7 @@ func (t *Terminal) briefResult(run report.Run) {
 }
 
 // countedUnits matches a number of Units as logs spell it. Scripts read the logs, so only brief output has the capital letter.
-var countedUnits = lazyregexp.New(`(\d) unit(s?)\b`)
+var countedUnits = regexp.MustCompile(`(\d) unit(s?)\b`)
 
 // briefRemainder writes the Units that fail, change or wait although no line has said so, mostly because their driver did not run. Units
 // that wait for the same reason share a line.

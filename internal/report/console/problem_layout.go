@@ -1,15 +1,15 @@
 package console
 
 import (
+	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 // shellLoop matches the semicolons of a for loop in a suggested command.
-var shellLoop = lazyregexp.New(`^; (do gitopsctr|done)\b`)
+var shellLoop = regexp.MustCompile(`^; (do gitopsctr|done)\b`)
 
 // remedyBelow replaces each "; " in a message with a line break. Errors are written as "problem; remedy", which suits JSON, annotations
 // and wrapped errors, but a log is easier to read with the remedy below the problem.

@@ -1,11 +1,11 @@
 package console
 
 import (
+	"regexp"
 	"strings"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
@@ -123,7 +123,7 @@ func (s Screen) paragraph(lead span, body span) (lines []Line) {
 	return lines
 }
 
-var wordOrPolicyLine = lazyregexp.New(policyLine + `|\S+`)
+var wordOrPolicyLine = regexp.MustCompile(policyLine + `|\S+`)
 
 // wrap breaks a text between words. A command that follows a colon is never broken, so that it can be copied.
 func (s Screen) wrap(prose string, indent int) (lines []string) {

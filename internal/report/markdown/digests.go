@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -73,7 +72,7 @@ type digester struct {
 }
 
 // longNumber matches a number such as an account ID. It counts as a value, even as part of an address or a key.
-var longNumber = lazyregexp.New(`\d{6,}`)
+var longNumber = regexp.MustCompile(`\d{6,}`)
 
 // add records a change and its value in a place, such as a resource. Either may be "".
 func (d *digester) add(place, change, value string) {

@@ -1,13 +1,12 @@
 package markdown
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // digestLine matches a changed line of a diff whose value is a digest, a commit or the ID of a future Receipt.
-var digestLine = lazyregexp.New(`^[+-]\s*(- )?[\w./-]+:\s*["']?(sha256:)?([0-9a-f]{32,64}|\(known after apply\))["']?\s*$`)
+var digestLine = regexp.MustCompile(`^[+-]\s*(- )?[\w./-]+:\s*["']?(sha256:)?([0-9a-f]{32,64}|\(known after apply\))["']?\s*$`)
 
 // changesOnlyDigests reports whether a diff changes only digests and revisions.
 func changesOnlyDigests(diff string) bool {

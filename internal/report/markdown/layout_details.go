@@ -2,10 +2,10 @@ package markdown
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -42,7 +42,7 @@ func (l layout) errors(units []report.UnitResult, unitIsKnown bool) section {
 }
 
 // moduleDirectory matches the directory in the location of a Terraform diagnostic. It is relative to the root module.
-var moduleDirectory = lazyregexp.New(`(?m)^ *on \S+/`)
+var moduleDirectory = regexp.MustCompile(`(?m)^ *on \S+/`)
 
 // errorKey returns a text that is equal for two copies of an error, which is at a place in the repository. The copies of a shared module
 // differ in the path from each root, and the tool repeats them for each call of the module.

@@ -2,11 +2,11 @@ package markdown
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -183,7 +183,7 @@ func (l layout) place(p report.Problem) string {
 }
 
 // command matches a command of ours in a message, up to the end of its clause. So a message must end the clause with the command.
-var command = lazyregexp.New(`gitopsctr(?: [a-z][a-z-]*){1,2} --?[a-z](?:'[^']*'|,\b|[^,;()\n])*`)
+var command = regexp.MustCompile(`gitopsctr(?: [a-z][a-z-]*){1,2} --?[a-z](?:'[^']*'|,\b|[^,;()\n])*`)
 
 // withCommands returns a function that escapes a message, and formats its commands with code, so that they can be copied.
 func withCommands(code func(string) string) func(message string) string {

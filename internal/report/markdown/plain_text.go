@@ -2,14 +2,13 @@ package markdown
 
 import (
 	"html"
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 var (
-	backticks       = lazyregexp.New("`+")
-	backslashEscape = lazyregexp.New(`\\(.)`)
+	backticks       = regexp.MustCompile("`+")
+	backslashEscape = regexp.MustCompile(`\\(.)`)
 )
 
 // plainText returns the text that a reader sees in a line made by inline and codeSpan.

@@ -1,13 +1,14 @@
 package markdown
 
 import (
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
+	"regexp"
+
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
 // linkable matches the URLs that cannot end an autolink or a table cell.
-var linkable = lazyregexp.New(`^https?://[\w.:/%~+-]+$`)
+var linkable = regexp.MustCompile(`^https?://[\w.:/%~+-]+$`)
 
 // Preview renders the state and the URLs of a pull request's preview, within the limit.
 func Preview(run report.Run, o Options) string {

@@ -2,9 +2,9 @@ package markdown
 
 import (
 	"net/url"
+	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -40,7 +40,7 @@ func (s site) blob(rev, path string) string {
 }
 
 // commitID matches the revisions that may be linked. Others are unpublished, or untrusted text.
-var commitID = lazyregexp.New(`^([0-9a-f]{40}|[0-9a-f]{64})$`)
+var commitID = regexp.MustCompile(`^([0-9a-f]{40}|[0-9a-f]{64})$`)
 
 func (s site) commit(rev string) string {
 	if s.base == "" || !commitID.MatchString(rev) {
@@ -54,7 +54,7 @@ func (s site) commitLink(rev string) string {
 	return link(codeSpan(report.Abbreviate(rev)), s.commit(rev))
 }
 
-var workflowRunPath = lazyregexp.New(`^/actions/runs/\d+(/attempts/\d+)?$`)
+var workflowRunPath = regexp.MustCompile(`^/actions/runs/\d+(/attempts/\d+)?$`)
 
 // workflowRun returns address if it is a workflow run of this repository, and "" otherwise. The address is untrusted,
 // because it was read from a branch.

@@ -1,11 +1,11 @@
 package phrase
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -146,7 +146,7 @@ func Field(pointer string) string {
 }
 
 // specPointer matches a JSON Pointer into a spec, with the character before it, which tells it from the end of a path.
-var specPointer = lazyregexp.New(`(^|[\s(])(/spec(?:/[\w~-]+(?:\.[\w~-]+)*)+)`)
+var specPointer = regexp.MustCompile(`(^|[\s(])(/spec(?:/[\w~-]+(?:\.[\w~-]+)*)+)`)
 
 // Fields replaces the JSON Pointers in a message with the names of their fields.
 func Fields(message string) string {
@@ -157,7 +157,7 @@ func Fields(message string) string {
 }
 
 // exitStatus matches the end of the first line of a failed command's error. The command's output follows that line.
-var exitStatus = lazyregexp.New(`exit status \d+:?$`)
+var exitStatus = regexp.MustCompile(`exit status \d+:?$`)
 
 // failureMessage returns the cause of a failure in one line. If that line ends with an exit status, the status is replaced
 // by the cause in the command's output. An annotation has the whole output of a plan check instead, and a page shows that elsewhere.

@@ -1,11 +1,11 @@
 package plantext
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // An Edit is a line of a plan that describes a change, in a form that can be compared with the plan of another environment.
@@ -43,7 +43,7 @@ func (p Plan) Edits(b Block) (edits []Edit) {
 const unknown = "(known after apply)"
 
 // attributeStart matches the symbol and the name of a changed attribute or nested block in Terraform's plan.
-var attributeStart = lazyregexp.New(`^ +([-+~]) ([\w-]+|"(?:[^"\\]|\\.)*")(?: += | \{| \()`)
+var attributeStart = regexp.MustCompile(`^ +([-+~]) ([\w-]+|"(?:[^"\\]|\\.)*")(?: += | \{| \()`)
 
 // terraformEdits returns the edits of some attributes, with those of the lines that are nested in each. parent is their path.
 func terraformEdits(lines []Line, parent string) (edits []Edit) {
@@ -85,7 +85,7 @@ func terraformEdits(lines []Line, parent string) (edits []Edit) {
 }
 
 // hiddenElements matches Terraform's count of the elements that it omits from a list.
-var hiddenElements = lazyregexp.New(`^ +# \(\d+ unchanged elements? hidden\)$`)
+var hiddenElements = regexp.MustCompile(`^ +# \(\d+ unchanged elements? hidden\)$`)
 
 // positionsIn returns the numbers of the changed lines of a heredoc or a JSON text, and the counts of the elements that it omits.
 func positionsIn(text []Line) Edit {
@@ -127,7 +127,7 @@ func describesChange(line Line) bool {
 }
 
 // fieldStart matches the symbol and the key of a changed line in the diff of an object.
-var fieldStart = lazyregexp.New(`^([-+])[ -]*([\w./-]+):(?: |$)`)
+var fieldStart = regexp.MustCompile(`^([-+])[ -]*([\w./-]+):(?: |$)`)
 
 // objectEdits returns all lines of an object's diff, and the location of each hunk. Only the unchanged lines say which option, rule or
 // section a changed line belongs to.

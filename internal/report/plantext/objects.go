@@ -1,14 +1,14 @@
 package plantext
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // objectHeading matches the address, the action and the notes of a Kubernetes object.
-var objectHeading = lazyregexp.New(`^# (\S.*?): (create|update|replace|destroy|forget|move|import)( \(.*)?$`)
+var objectHeading = regexp.MustCompile(`^# (\S.*?): (create|update|replace|destroy|forget|move|import)( \(.*)?$`)
 
 // readObjects reads the format of driver/kube/diff. Each object has a heading, optional comments, and the hunks of a unified diff. Only the
 // first column has a meaning.
@@ -62,6 +62,6 @@ func locationOf(heading string) location {
 }
 
 // lineInText matches the end of a location within a multi-line text.
-var lineInText = lazyregexp.New(`, line \d+$`)
+var lineInText = regexp.MustCompile(`, line \d+$`)
 
 func (l location) path() string { return lineInText.ReplaceAllLiteralString(string(l), "") }

@@ -1,28 +1,28 @@
 package plantext
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Patterns for the lines that start a block. Values are indented further, so they cannot match.
 var (
-	legendStart     = lazyregexp.New(`^(Terraform|OpenTofu) (used the selected providers |will perform the following actions:$)`)
-	totalLine       = lazyregexp.New(`^Plan: \d+ to `)
-	resourceHeading = lazyregexp.New(`^ {1,2}# ((?:[^\s"(]|"(?:[^"\\]|\\.)*")+)(?: \(deposed object \w+\))? (.*)`)
+	legendStart     = regexp.MustCompile(`^(Terraform|OpenTofu) (used the selected providers |will perform the following actions:$)`)
+	totalLine       = regexp.MustCompile(`^Plan: \d+ to `)
+	resourceHeading = regexp.MustCompile(`^ {1,2}# ((?:[^\s"(]|"(?:[^"\\]|\\.)*")+)(?: \(deposed object \w+\))? (.*)`)
 )
 
 // Patterns for the lines of a resource.
 var (
 	// valueEnd matches the end of an old value of several lines, which the new value follows.
-	valueEnd = lazyregexp.New(`^ +([\]})]|EOT) -> `)
+	valueEnd = regexp.MustCompile(`^ +([\]})]|EOT) -> `)
 	// itemName matches an unchanged attribute by which Terraform identifies a nested block or object.
-	itemName = lazyregexp.New(`^ {12,}(name|id) += `)
+	itemName = regexp.MustCompile(`^ {12,}(name|id) += `)
 	// alignment matches a name and the padding after it, which depends on the resource's other attributes.
-	alignment = lazyregexp.New(`^( +(?:[-+~] )?(?:[\w-]+|"(?:[^"\\]|\\.)*")) += `)
+	alignment = regexp.MustCompile(`^( +(?:[-+~] )?(?:[\w-]+|"(?:[^"\\]|\\.)*")) += `)
 )
 
 // actionPhrases are the words after the address in a resource's heading. Changes outside Terraform have other words, and so stay in the

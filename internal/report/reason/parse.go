@@ -1,12 +1,12 @@
 package reason
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Parse reads the text of a List from a branch or a saved plan, which another release or the Python implementation may have written. A
@@ -54,7 +54,7 @@ func parseClause(clause string) Reason {
 }
 
 // placeholder splits a wording at its fact.
-var placeholder = lazyregexp.New(`^([^$]*)(?:\$(\w+)(.*))?$`)
+var placeholder = regexp.MustCompile(`^([^$]*)(?:\$(\w+)(.*))?$`)
 
 // parseAs returns the reason of the first kind whose wording matches the text, or else an opaque one.
 func parseAs(kinds []Kind, text string) Reason {
@@ -73,7 +73,7 @@ func parseAs(kinds []Kind, text string) Reason {
 	return Reason{Detail: text}
 }
 
-var nameList = lazyregexp.New(`^([^\s,]+(?:, [^\s,]+)*)(?: and (\d{1,9}) more)?$`)
+var nameList = regexp.MustCompile(`^([^\s,]+(?:, [^\s,]+)*)(?: and (\d{1,9}) more)?$`)
 
 // withFact returns a reason with the value of one fact, and false if that fact cannot have the value.
 func withFact(kind Kind, fact, value string) (Reason, bool) {
@@ -93,7 +93,7 @@ func withFact(kind Kind, fact, value string) (Reason, bool) {
 	return Reason{Kind: kind}, value == ""
 }
 
-var waitText = lazyregexp.New(`^([a-z ]+?)` + // the cause
+var waitText = regexp.MustCompile(`^([a-z ]+?)` + // the cause
 	`(?:: ([^\s,]*[^\s,:]))?` + // the producer
 	`(?: \((.+?)\))??` + // the detail
 	`(?: \((/spec[^()]*?), ([^()]*)\))?` + // the field and the reference

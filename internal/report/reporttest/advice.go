@@ -1,9 +1,8 @@
 package reporttest
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Advice is the first next step of a page. The zero value means that the page has none.
@@ -16,9 +15,9 @@ type Advice struct {
 }
 
 var (
-	formOperationValue = lazyregexp.New("the operation `([a-z-]+)`")
-	formEnvironment    = lazyregexp.New(" for `([^`]+)` with ")
-	repetition         = lazyregexp.New(`[Tt]hen repeat this run`)
+	formOperationValue = regexp.MustCompile("the operation `([a-z-]+)`")
+	formEnvironment    = regexp.MustCompile(" for `([^`]+)` with ")
+	repetition         = regexp.MustCompile(`[Tt]hen repeat this run`)
 )
 
 // FirstAdvice returns the first advice of a page of the generated workflow.

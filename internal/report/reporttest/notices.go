@@ -3,9 +3,8 @@ package reporttest
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // longestFact limits the words of the fact with which a notice begins.
@@ -13,13 +12,13 @@ const longestFact = 25
 
 var (
 	// notice matches the label and the fact of a problem, and the start of the lines below it.
-	notice = lazyregexp.New(`(?m)^- \*\*(Error|Warning|Notice):\*\* (.*)(\n  )?`)
+	notice = regexp.MustCompile(`(?m)^- \*\*(Error|Warning|Notice):\*\* (.*)(\n  )?`)
 	// documentFinding matches the finding about a field or a line of a document. It has the words of its annotation.
-	documentFinding = lazyregexp.New("(?m)^- \\*\\*\\w+:\\*\\* .*(?:field `[^`]*`|:\\d+`(?:\\]\\S*)?)\\)(?:\n  - .*)?$")
+	documentFinding = regexp.MustCompile("(?m)^- \\*\\*\\w+:\\*\\* .*(?:field `[^`]*`|:\\d+`(?:\\]\\S*)?)\\)(?:\n  - .*)?$")
 	// place matches the Units or the lines that follow a fact.
-	place = lazyregexp.New(" \\(\\[?`.*\\)$")
+	place = regexp.MustCompile(" \\(\\[?`.*\\)$")
 	// nameList matches a name, or a list of names.
-	nameList = lazyregexp.New("`[^`]+`(?:(?:,| and) `[^`]+`)*(?: and \\d+ more)?")
+	nameList = regexp.MustCompile("`[^`]+`(?:(?:,| and) `[^`]+`)*(?: and \\d+ more)?")
 )
 
 // CheckNotices returns an error for each notice of a page whose fact is too long, or has a command that belongs among its remedies. A

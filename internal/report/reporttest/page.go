@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A Page is a comment, an issue or a job summary as its reader understands it. It is parsed from the Markdown and shares no code with
@@ -23,14 +21,14 @@ type Page struct {
 }
 
 var (
-	codeBlock   = lazyregexp.New("(?ms)^ *```.*?^ *```+$")
-	topHeading  = lazyregexp.New(`(?m)^#{1,3} (.*)`)
-	unitRow     = lazyregexp.New("(?m)^\\| \\[?`([^`]+)`[^|]*\\| ([^|]*) \\|")
-	unitList    = lazyregexp.New(`(?s)<summary>(\d+) Units? ([^<]+)</summary>(.*?)</details>`)
-	listItem    = lazyregexp.New("(?m)^- `([^`]+)`")
-	failedNames = lazyregexp.New(`(?m)^### .*?(?:failed|is blocked): [^;\n]*|<summary>.*: the error<`)
-	codeName    = lazyregexp.New("(?:`|<code>)([^`<]+)(?:`|</code>)")
-	unitCount   = lazyregexp.New(`(up to )?(\d+) (?:of \d+ )?(?:removed Unit|Unit|script)s? ([^,;·:]+)`)
+	codeBlock   = regexp.MustCompile("(?ms)^ *```.*?^ *```+$")
+	topHeading  = regexp.MustCompile(`(?m)^#{1,3} (.*)`)
+	unitRow     = regexp.MustCompile("(?m)^\\| \\[?`([^`]+)`[^|]*\\| ([^|]*) \\|")
+	unitList    = regexp.MustCompile(`(?s)<summary>(\d+) Units? ([^<]+)</summary>(.*?)</details>`)
+	listItem    = regexp.MustCompile("(?m)^- `([^`]+)`")
+	failedNames = regexp.MustCompile(`(?m)^### .*?(?:failed|is blocked): [^;\n]*|<summary>.*: the error<`)
+	codeName    = regexp.MustCompile("(?:`|<code>)([^`<]+)(?:`|</code>)")
+	unitCount   = regexp.MustCompile(`(up to )?(\d+) (?:of \d+ )?(?:removed Unit|Unit|script)s? ([^,;·:]+)`)
 	singular    = strings.NewReplacer("are ", "is ", "were ", "was ", "match ", "matches ", "run without", "runs without")
 )
 

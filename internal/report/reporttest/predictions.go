@@ -1,10 +1,9 @@
 package reporttest
 
 import (
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Patterns for Page.Units, in the result of NextJob and NextPromotion.
@@ -18,9 +17,9 @@ const (
 
 var (
 	// futureTable matches a table whose second column says what will happen.
-	futureTable = lazyregexp.New(`(?m)^\| Unit \| (?:Action|Will|Change) \|.*\n(?:\|.*\n)+`)
-	futureRow   = lazyregexp.New("(?m)^\\| \\[?`?([a-z0-9][^` |]*)[^|]*\\| ([^|⚠]*)")
-	subheading  = lazyregexp.New(`(?m)^#### `)
+	futureTable = regexp.MustCompile(`(?m)^\| Unit \| (?:Action|Will|Change) \|.*\n(?:\|.*\n)+`)
+	futureRow   = regexp.MustCompile("(?m)^\\| \\[?`?([a-z0-9][^` |]*)[^|]*\\| ([^|⚠]*)")
+	subheading  = regexp.MustCompile(`(?m)^#### `)
 )
 
 // NextJob returns the page as the approver of the following job reads it: Says has the action of that job on each Unit.
@@ -59,10 +58,10 @@ type Step struct {
 }
 
 var (
-	sentenceEnd = lazyregexp.New(`\. |\n`)
-	command     = lazyregexp.New("(?:^|`)(gitopsctr ([a-z-]+)[^`]*)")
-	operation   = lazyregexp.New("`(converge|plan-promotion|promote|rollback|hold|lift-hold|reapply|delete|delete-removed|recover|unlock-state|push-unsaved-state|confirm-state-stored)`")
-	field       = lazyregexp.New("`?\\b(unit|service|stack|from|revision|reason|approve|id)`?(?: set to)? `([^`]+)`")
+	sentenceEnd = regexp.MustCompile(`\. |\n`)
+	command     = regexp.MustCompile("(?:^|`)(gitopsctr ([a-z-]+)[^`]*)")
+	operation   = regexp.MustCompile("`(converge|plan-promotion|promote|rollback|hold|lift-hold|reapply|delete|delete-removed|recover|unlock-state|push-unsaved-state|confirm-state-stored)`")
+	field       = regexp.MustCompile("`?\\b(unit|service|stack|from|revision|reason|approve|id)`?(?: set to)? `([^`]+)`")
 )
 
 // Steps returns the advice of a page, in order. A sentence is advice if it has a command, or if it has an operation as

@@ -3,25 +3,24 @@ package reporttest
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A formEntry pairs a command that a page may name with the words by which the page offers the same in the form.
-type formEntry struct{ command, offer *lazyregexp.Regexp }
+type formEntry struct{ command, offer *regexp.Regexp }
 
 // argument matches the text between the words of one command.
 const argument = "[^\n;,`]*?"
 
 // option matches an option, and the command that it belongs to.
 func option(name, offer string) formEntry {
-	return formEntry{lazyregexp.New(`(?:gitopsctr ` + argument + `)?` + name), lazyregexp.New(offer)}
+	return formEntry{regexp.MustCompile(`(?:gitopsctr ` + argument + `)?` + name), regexp.MustCompile(offer)}
 }
 
 func subcommand(name, offer string) formEntry {
-	return formEntry{lazyregexp.New(`gitopsctr ` + name + `\b`), lazyregexp.New(offer)}
+	return formEntry{regexp.MustCompile(`gitopsctr ` + name + `\b`), regexp.MustCompile(offer)}
 }
 
 func formOperation(names string) string { return "operations? `?(?:" + names + ")(?:[^a-z-]|$)" }
@@ -55,32 +54,32 @@ var formEntries = []formEntry{
 
 var (
 	// quotedOption matches the quotation of an option that the user has given.
-	quotedOption = lazyregexp.New(`^ +> (?:&#8203;)?--[a-z-]+\s*$`)
+	quotedOption = regexp.MustCompile(`^ +> (?:&#8203;)?--[a-z-]+\s*$`)
 	// otherCommand matches the remaining commands and overrides, which the form lacks. It omits those that only use the user's checkout,
 	// such as create, because their result is a pull request.
-	otherCommand = lazyregexp.New(`gitopsctr (?:exec|get|plan|verify|history|recover)\b|--allow-[a-z-]+`)
+	otherCommand = regexp.MustCompile(`gitopsctr (?:exec|get|plan|verify|history|recover)\b|--allow-[a-z-]+`)
 )
 
 // An administratorTask is a problem that the form cannot solve. Some words identify it on a page.
 type administratorTask struct {
 	words    string
-	commands *lazyregexp.Regexp
+	commands *regexp.Regexp
 }
 
 // administratorTasks are the exceptions of CheckRemedies. docs/guides/runbooks.md lists them for users.
 var administratorTasks = []administratorTask{
 	// Without leases, only the machine of the failed run knows of its unsaved state.
-	{"start no deployment until an administrator has stored the state", lazyregexp.New(`gitopsctr (?:exec|recover state) .*`)},
+	{"start no deployment until an administrator has stored the state", regexp.MustCompile(`gitopsctr (?:exec|recover state) .*`)},
 	// A killed run has left its state on a machine that is used again.
-	{"left a state that the backend did not take", lazyregexp.New(`gitopsctr recover state .*`)},
+	{"left a state that the backend did not take", regexp.MustCompile(`gitopsctr recover state .*`)},
 	// The form deploys a selection with its producers, so a held producer must be released first.
-	{"--with-dependencies=false", lazyregexp.New(`gitopsctr [^;]*--with-dependencies=false`)},
+	{"--with-dependencies=false", regexp.MustCompile(`gitopsctr [^;]*--with-dependencies=false`)},
 	// An environment whose document was removed has no job.
-	{"restore it and run this before removing it again", lazyregexp.New(`before removing it again: .*`)},
+	{"restore it and run this before removing it again", regexp.MustCompile(`before removing it again: .*`)},
 	// A StackTemplate has no resources, so it may as well stay.
-	{"is not authored any more, and stays until it is deleted", lazyregexp.New(`gitopsctr delete stacktemplate`)},
+	{"is not authored any more, and stays until it is deleted", regexp.MustCompile(`gitopsctr delete stacktemplate`)},
 	// The observed branch was edited.
-	{"restore it on the observed branch", lazyregexp.New("deploy the producer again with `?gitopsctr reconcile .* --reapply")},
+	{"restore it on the observed branch", regexp.MustCompile("deploy the producer again with `?gitopsctr reconcile .* --reapply")},
 }
 
 // CheckRemedies returns an error for each command on a page of the generated workflow that its reader cannot run. The reader has only the

@@ -3,14 +3,13 @@ package reporttest
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // internalTerm matches the terms of gitopsctr that a page must not use. Its reader needs only these: Unit, environment, service, release,
 // promotion, hold, blocked, reviewed plan, stage and drift.
-var internalTerm = lazyregexp.New(`(?i)\b(?:` + strings.Join([]string{
+var internalTerm = regexp.MustCompile(`(?i)\b(?:` + strings.Join([]string{
 	`converg\w+`, `reconcil\w+`, `(?:re)?appl(?:y|ies|ied|ying)`, `teardowns?`, `(?:tears?|tearing|tore|torn)(?: it| them)? down`,
 	`desired`, `observ\w+`, `specifications?`, `receipts?`, `artifacts?`, `(?:un)?publi(?:sh|cat)\w*`, `(?:un)?clean`, `uids?`, `lease[ds]?`,
 	`candidates?`, `partitions?`, `materiali[sz]\w+`, `evidence`, `change gates?`, `gated`, `drivers?`, `producers?`, `consumers?`, `upstream`,
@@ -18,24 +17,24 @@ var internalTerm = lazyregexp.New(`(?i)\b(?:` + strings.Join([]string{
 }, "|") + `)\b`)
 
 // notProse matches the parts of a page that may have any word. The first group of each pattern stays.
-var notProse = []*lazyregexp.Regexp{
+var notProse = []*regexp.Regexp{
 	// a quotation below a notice
-	lazyregexp.New(`(?m)^  > .*`),
+	regexp.MustCompile(`(?m)^  > .*`),
 	documentFinding,
 	// an error with nothing below it, which may be the text of a tool
-	lazyregexp.New(`(?m)^(?:- \*\*Error:\*\* .*\n)+(\n|-|\z)`),
-	lazyregexp.New("<!--.*?-->|<code>.*?</code>|``+ .*? ``+|``.*?``|`[^`\n]*`"),
-	lazyregexp.New(`\[[^\]\n]*\]\([^)\s]*\)|<https?://\S+>`),
+	regexp.MustCompile(`(?m)^(?:- \*\*Error:\*\* .*\n)+(\n|-|\z)`),
+	regexp.MustCompile("<!--.*?-->|<code>.*?</code>|``+ .*? ``+|``.*?``|`[^`\n]*`"),
+	regexp.MustCompile(`\[[^\]\n]*\]\([^)\s]*\)|<https?://\S+>`),
 	// the result of a Unit that another controller deploys
-	lazyregexp.New(`(Unit was|Units were|\|) published`),
+	regexp.MustCompile(`(Unit was|Units were|\|) published`),
 	// the input reapply, where the fields of a team's own form are unknown
-	lazyregexp.New(`(a manual run that) reapplies`),
+	regexp.MustCompile(`(a manual run that) reapplies`),
 	// Terraform's own phrase
-	lazyregexp.New(`known after apply`),
+	regexp.MustCompile(`known after apply`),
 	// the message of a tool or a check, in the row of its Unit
-	lazyregexp.New(`(?m)(\| \*\*(?:fail|fails|failed|cancelled|blocked|be blocked)\*\* \|).*`),
+	regexp.MustCompile(`(?m)(\| \*\*(?:fail|fails|failed|cancelled|blocked|be blocked)\*\* \|).*`),
 	// the reason that a user gave for a hold or a rollback
-	lazyregexp.New(`(?m)(^Reason:| on \d+ [A-Z]\w+:)[^|\n]*`),
+	regexp.MustCompile(`(?m)(^Reason:| on \d+ [A-Z]\w+:)[^|\n]*`),
 }
 
 // CheckVocabulary returns an error for each internal term that the reader of a page sees. It ignores code, links, folded parts, and the

@@ -2,10 +2,10 @@ package adopt
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
@@ -20,20 +20,20 @@ const (
 
 var (
 	// deployCommand matches a command line that changes infrastructure or a cluster.
-	deployCommand = lazyregexp.New(`(?m)\b(?:(?:terraform|tofu|terragrunt|helmfile|argocd) (?:.* )?(?:apply|sync)|` +
+	deployCommand = regexp.MustCompile(`(?m)\b(?:(?:terraform|tofu|terragrunt|helmfile|argocd) (?:.* )?(?:apply|sync)|` +
 		`helm3? (?:-\S+ (?:\S+ )?|secrets )*(?:upgrade|install)|(?:kubectl|oc) (?:.* )?(?:apply|replace|set image)|` +
 		`kustomize edit set image|skaffold (?:run|deploy))\b.*$`)
 	// deployStep matches an action, a reusable workflow or a script whose name says that it deploys.
-	deployStep = lazyregexp.New(`(?i)\buses: *\S*(?:deploy|-apply).*|\b(?:run|command|script): *["']?\S*/deploy.*`)
+	deployStep = regexp.MustCompile(`(?i)\buses: *\S*(?:deploy|-apply).*|\b(?:run|command|script): *["']?\S*/deploy.*`)
 	// harmlessWords mark a match that deploys nothing, or nothing that a Unit replaces.
-	harmlessWords = lazyregexp.New(`--dry-run\s*$|--dry-run(?:=\w+)? [^|]*$|deploy-pages|pages-deploy`)
+	harmlessWords = regexp.MustCompile(`--dry-run\s*$|--dry-run(?:=\w+)? [^|]*$|deploy-pages|pages-deploy`)
 	// makeCall matches a call of make, just or task whose target suggests a deployment.
-	makeCall = lazyregexp.New(`\b(?:make|just|task) .*(?:deploy|apply|release)`)
+	makeCall = regexp.MustCompile(`\b(?:make|just|task) .*(?:deploy|apply|release)`)
 	// kubernetesWord matches the name of Kubernetes, or of one of its tools or services.
-	kubernetesWord = lazyregexp.New(`(?i)kube|k8s|helm|kustomize|argocd|skaffold|openshift|\b(?:oc|eks|gke|aks)\b`)
+	kubernetesWord = regexp.MustCompile(`(?i)kube|k8s|helm|kustomize|argocd|skaffold|openshift|\b(?:oc|eks|gke|aks)\b`)
 	// testCluster matches the start of a cluster that lives only as long as its job.
-	testCluster  = lazyregexp.New(`kind-action|setup-kind|\bkind create cluster|minikube|\bk3d\b`)
-	continuation = lazyregexp.New(` *\\\r?\n\s*`)
+	testCluster  = regexp.MustCompile(`kind-action|setup-kind|\bkind create cluster|minikube|\bk3d\b`)
+	continuation = regexp.MustCompile(` *\\\r?\n\s*`)
 )
 
 // DeployingJobs returns Proposal.DeployingJobs without making a proposal.

@@ -1,9 +1,8 @@
 package adopt
 
 import (
+	"regexp"
 	"slices"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 const noteJobBackend = "passes -backend-config, which may select another state than that of the Units. " +
@@ -11,9 +10,9 @@ const noteJobBackend = "passes -backend-config, which may select another state t
 
 var (
 	// passedBackend matches Terraform's flag, and the inputs of the actions that wrap it.
-	passedBackend = lazyregexp.New(`-backend-config\b|\bbackend[_-]config(?:[_-]file)?:`)
+	passedBackend = regexp.MustCompile(`-backend-config\b|\bbackend[_-]config(?:[_-]file)?:`)
 	// passedSetting matches those of them that pass a single setting instead of a file.
-	passedSetting = lazyregexp.New(`-backend-config[ =]+[\\"']*[\w.-]+=|\bbackend[_-]config:`)
+	passedSetting = regexp.MustCompile(`-backend-config[ =]+[\\"']*[\w.-]+=|\bbackend[_-]config:`)
 )
 
 // reportJobBackends notes the workflows and scripts that pass backend settings to the root of a new Unit. It leaves out the Units that

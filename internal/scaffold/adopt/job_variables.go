@@ -2,10 +2,10 @@ package adopt
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -18,14 +18,14 @@ const noteSetByJob = "sets Terraform variables that the Units do not, so those m
 
 var (
 	// passedVariable matches TF_VAR_name and -var name=.
-	passedVariable = lazyregexp.New(`\bTF_VAR_([\w-]+)|-var[ =]+[\\"']*([\w-]+)=`)
+	passedVariable = regexp.MustCompile(`\bTF_VAR_([\w-]+)|-var[ =]+[\\"']*([\w-]+)=`)
 	// externalWorkflow matches the call of a reusable workflow in another repository.
-	externalWorkflow = lazyregexp.New(`\buses:[ \t]*["']?([\w-][\w.-]*/[\w.-]+/\.\w+/workflows/[^\s@"']+)`)
-	terraformWord    = lazyregexp.New(`(?i)terraform|terragrunt|tofu`)
+	externalWorkflow = regexp.MustCompile(`\buses:[ \t]*["']?([\w-][\w.-]*/[\w.-]+/\.\w+/workflows/[^\s@"']+)`)
+	terraformWord    = regexp.MustCompile(`(?i)terraform|terragrunt|tofu`)
 	// writesVariables matches a job that writes a var file, or passes the contents of one to an action.
-	writesVariables = lazyregexp.New(`(>|\btee\b).*\.tfvars|\bvariables: *[|>]`)
+	writesVariables = regexp.MustCompile(`(>|\btee\b).*\.tfvars|\bvariables: *[|>]`)
 	// assignedVariable matches an assignment in a var file, in HCL or JSON.
-	assignedVariable = lazyregexp.New(`(?m)(?:^|["'{,])[ \t]*([\w-]+)(?:[ \t]*=|\\?":)`)
+	assignedVariable = regexp.MustCompile(`(?m)(?:^|["'{,])[ \t]*([\w-]+)(?:[ \t]*=|\\?":)`)
 )
 
 // reportJobVariables notes the Terraform variables that the repository's workflows and scripts set, and the new Units do not.
@@ -51,7 +51,7 @@ func (a *adoption) reportJobVariables() {
 }
 
 // unsetVariables returns the variables that a pattern finds in text, and that a new Unit accepts but does not set.
-func (a *adoption) unsetVariables(pattern *lazyregexp.Regexp, text string, accepts func(*instance, string) bool) (names []string) {
+func (a *adoption) unsetVariables(pattern *regexp.Regexp, text string, accepts func(*instance, string) bool) (names []string) {
 	for _, match := range pattern.FindAllStringSubmatch(text, -1) {
 		name := strings.Join(match[1:], "")
 		if slices.ContainsFunc(a.instances, func(in *instance) bool { return in.existing == nil && accepts(in, name) && !in.sets(name) }) {

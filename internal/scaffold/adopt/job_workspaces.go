@@ -4,8 +4,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 const askJobWorkspace = "skipped, because this file selects a workspace (see terraform workspace list). " +
@@ -13,7 +11,7 @@ const askJobWorkspace = "skipped, because this file selects a workspace (see ter
 
 // selectedWorkspace matches the command or variable that selects a workspace. The program's name is not part of it, because scripts often
 // keep that in a variable. The group is the workspace, if it is a literal.
-var selectedWorkspace = lazyregexp.New(
+var selectedWorkspace = regexp.MustCompile(
 	`(?:[ \t]workspace[ \t]+["']?(?:select|new)\b["']?(?:[ \t]+-\S+)*|\bTF_WORKSPACE\b["']?[ \t]*[:?]?=?)[ \t]*["']?([\w-]*)`)
 
 // findJobWorkspaces marks the roots for which a Makefile, a script or a CI configuration selects a workspace. The name is usually computed,

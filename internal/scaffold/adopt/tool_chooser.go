@@ -4,9 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"path"
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 const lockFile = ".terraform.lock.hcl"
@@ -22,7 +21,7 @@ const (
 )
 
 // oldTerragrunt matches the versions before 0.67.
-var oldTerragrunt = lazyregexp.New(`^0\.([1-5]?\d|6[0-6])\.`)
+var oldTerragrunt = regexp.MustCompile(`^0\.([1-5]?\d|6[0-6])\.`)
 
 // A toolChooser decides whether each instance runs with Terraform or with OpenTofu, and which versions its document pins.
 type toolChooser struct {

@@ -3,10 +3,10 @@ package adopt
 import (
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
@@ -61,17 +61,17 @@ func (e evidence) tool() program {
 }
 
 var (
-	exactVersion = lazyregexp.New(`^\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?$`)
+	exactVersion = regexp.MustCompile(`^\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?$`)
 	// lockRegistry matches a provider in a lock file. Its registry shows which tool wrote the file.
-	lockRegistry = lazyregexp.New(`(?m)^provider "registry\.(terraform|opentofu)\.`)
+	lockRegistry = regexp.MustCompile(`(?m)^provider "registry\.(terraform|opentofu)\.`)
 	// pinnedTool matches a line of .tool-versions or mise.toml.
-	pinnedTool = lazyregexp.New(`(?m)^\s*(terraform|opentofu|terragrunt)[ \t]+(?:=\s*)?["']?v?([\w.-]*)|^\s*(terraform|opentofu|terragrunt)=["']?v?([\w.-]*)`)
+	pinnedTool = regexp.MustCompile(`(?m)^\s*(terraform|opentofu|terragrunt)[ \t]+(?:=\s*)?["']?v?([\w.-]*)|^\s*(terraform|opentofu|terragrunt)=["']?v?([\w.-]*)`)
 	// installedTool matches a setup action, an image or a version setting in a CI configuration.
-	installedTool = lazyregexp.New(`(?i)setup-(terraform|opentofu)\b|(?:hashicorp|opentofu)/(terraform|opentofu):([\w.-]*)|` +
+	installedTool = regexp.MustCompile(`(?i)setup-(terraform|opentofu)\b|(?:hashicorp|opentofu)/(terraform|opentofu):([\w.-]*)|` +
 		`\b(terraform|opentofu|tofu|terragrunt|tg|tf)[_-]?version["']?[ \t]*[:=][ \t]*["']?v?([\w.-]*)`)
 	// calledTool matches a command line that runs the tool.
-	calledTool = lazyregexp.New(`\b(terraform|tofu) (?:-chdir|init|plan|apply)\b`)
-	comment    = lazyregexp.New(`(?m)(^|\s)#.*$`)
+	calledTool = regexp.MustCompile(`\b(terraform|tofu) (?:-chdir|init|plan|apply)\b`)
+	comment    = regexp.MustCompile(`(?m)(^|\s)#.*$`)
 )
 
 // programNamed returns the program for one of its usual spellings or for the path of its binary. It returns "" for other names.
@@ -91,7 +91,7 @@ func programNamed(name string) program {
 
 // scan searches files, without their comments, for a pattern. The first group that matched is a program, and the second, if any,
 // its version.
-func (repo *repository) scan(pattern *lazyregexp.Regexp, files ...string) evidence {
+func (repo *repository) scan(pattern *regexp.Regexp, files ...string) evidence {
 	found := evidence{}
 	for _, file := range files {
 		data, _ := repo.tree.ReadFile(file) // a missing file is no evidence

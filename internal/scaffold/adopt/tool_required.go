@@ -2,9 +2,8 @@ package adopt
 
 import (
 	"cmp"
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 const (
@@ -14,7 +13,7 @@ const (
 )
 
 // exactConstraint matches a constraint that allows one version, and captures MAJOR.MINOR and the rest.
-var exactConstraint = lazyregexp.New(`(?:^|,)\s*=?\s*v?(\d+\.\d+)(\.\d+(?:-[0-9A-Za-z.]+)?)?\s*(?:,|$)`)
+var exactConstraint = regexp.MustCompile(`(?:^|,)\s*=?\s*v?(\d+\.\d+)(\.\d+(?:-[0-9A-Za-z.]+)?)?\s*(?:,|$)`)
 
 // followRequiredVersion pins the exact required_version of an instance, if it names a release of the instance's tool and nothing else
 // pins that. It notes a required version with which the instance may not run.

@@ -7,11 +7,10 @@ package answerflag
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // An Answer is one value of an answer flag. An empty Root or Environment means that the answer is not limited to one.
@@ -92,7 +91,7 @@ func EnvironmentsOf(texts []string, dir string) []string {
 	return nil
 }
 
-var placeholder = lazyregexp.New(`\{(\w+)\}`)
+var placeholder = regexp.MustCompile(`\{(\w+)\}`)
 
 // Expand returns the value with its placeholders replaced. An unknown placeholder stays.
 func (a Answer) Expand(dir, environment string) string {

@@ -2,10 +2,10 @@ package application
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/answerflag"
 )
 
@@ -18,17 +18,17 @@ type Flag struct {
 	Name string
 	// Placeholder stands for the value in a printed command. It is never a valid answer.
 	Placeholder string
-	valid       *lazyregexp.Regexp
+	valid       *regexp.Regexp
 	// form describes a valid value.
 	form string
 }
 
 var (
-	registryFlag = &Flag{"registry", "REGISTRY", lazyregexp.New(`^[a-z0-9][a-z0-9.-]*(:\d+)?(/[a-z0-9][a-z0-9._-]*)*$`),
+	registryFlag = &Flag{"registry", "REGISTRY", regexp.MustCompile(`^[a-z0-9][a-z0-9.-]*(:\d+)?(/[a-z0-9][a-z0-9._-]*)*$`),
 		"a registry's host and path in lower case, such as ghcr.io/acme"}
-	contextFlag = &Flag{"kube-context", "CONTEXT", lazyregexp.New(`^[[:print:]]+$`),
+	contextFlag = &Flag{"kube-context", "CONTEXT", regexp.MustCompile(`^[[:print:]]+$`),
 		"a name that kubectl config get-contexts lists"}
-	namespaceFlag = &Flag{"namespace", "NAMESPACE", lazyregexp.New(`^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$`),
+	namespaceFlag = &Flag{"namespace", "NAMESPACE", regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$`),
 		"at most 63 lower-case letters, digits and hyphens"}
 	flags = []*Flag{registryFlag, contextFlag, namespaceFlag}
 )
@@ -43,7 +43,7 @@ func (as Answers) IsEmpty() bool {
 }
 
 // unscopedValue matches the values whose first colon ends no ROOT: a host with a port, and the contexts of EKS and OpenShift.
-var unscopedValue = lazyregexp.New(`^arn:|^[^:]*:\d+/|^([^:]*\.[^:]*|localhost):\d+$`)
+var unscopedValue = regexp.MustCompile(`^arn:|^[^:]*:\d+/|^([^:]*\.[^:]*|localhost):\d+$`)
 
 // of returns the answers of a flag, broadest first.
 func (as Answers) of(flag *Flag) []answerflag.Answer {

@@ -2,26 +2,26 @@ package application
 
 import (
 	"io/fs"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/dockerfile"
 )
 
 var (
-	commentLine = lazyregexp.New(`(?m)^\s*#.*$`)
+	commentLine = regexp.MustCompile(`(?m)^\s*#.*$`)
 	// argumentOption matches --build-arg, and inputs of actions such as build-args.
-	argumentOption = lazyregexp.New(`(?i)build[-_]?arg`)
-	argumentFlag   = lazyregexp.New(`--build-arg[ =]+["']?(\w+)`)
+	argumentOption = regexp.MustCompile(`(?i)build[-_]?arg`)
+	argumentFlag   = regexp.MustCompile(`--build-arg[ =]+["']?(\w+)`)
 	// argumentList matches such an input with the lines of NAME=VALUE that follow it.
-	argumentList = lazyregexp.New(`(?i)build[-_]?args?:.*(?:\n\s*(?:- )?["']?\w+=.*)*`)
-	assignment   = lazyregexp.New(`\b(\w+)=`)
+	argumentList = regexp.MustCompile(`(?i)build[-_]?args?:.*(?:\n\s*(?:- )?["']?\w+=.*)*`)
+	assignment   = regexp.MustCompile(`\b(\w+)=`)
 	// foreignBuild matches the call of another repository's workflow that is named like an image build.
-	foreignBuild = lazyregexp.New(`(?i)uses: *["']?\w[^/\s]*/[^/\s]+/\.github/workflows/[^@\s]*(?:docker|image|container)`)
+	foreignBuild = regexp.MustCompile(`(?i)uses: *["']?\w[^/\s]*/[^/\s]+/\.github/workflows/[^@\s]*(?:docker|image|container)`)
 	// automaticArgument matches the names of the arguments that the builder sets.
-	automaticArgument = lazyregexp.New(`^(?:TARGET|BUILD)(?:PLATFORM|OS|OSVERSION|ARCH|VARIANT|STAGE)$`)
+	automaticArgument = regexp.MustCompile(`^(?:TARGET|BUILD)(?:PLATFORM|OS|OSVERSION|ARCH|VARIANT|STAGE)$`)
 )
 
 // remarkOnBuildArguments notes the new images whose Dockerfile declares an argument that a job seems to pass. Jobs compute the paths of
@@ -85,7 +85,7 @@ func (job buildJob) passedOf(declared []dockerfile.Argument) []string {
 }
 
 // captures returns the first group of each match.
-func captures(pattern *lazyregexp.Regexp, text string) (groups []string) {
+func captures(pattern *regexp.Regexp, text string) (groups []string) {
 	for _, match := range pattern.FindAllStringSubmatch(text, -1) {
 		groups = append(groups, match[1])
 	}

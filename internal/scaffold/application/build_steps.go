@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -102,15 +101,15 @@ func (r *Repository) stepsThatBuild(dockerfile string, all []buildStep) []buildS
 
 var (
 	// buildAction matches the actions that build an image.
-	buildAction = lazyregexp.New(`(?i)build-push|buildah-build|kaniko`)
+	buildAction = regexp.MustCompile(`(?i)build-push|buildah-build|kaniko`)
 	// buildCommand captures the arguments of a command that does.
-	buildCommand = lazyregexp.New(`\b(?:docker|podman|buildah)(?: +(?:buildx|image))? +(?:build|bud) +([^\n;&|]*)`)
-	pushCommand  = lazyregexp.New(`\b(?:docker|podman|buildah)(?: +image)? +push\b|--push\b`)
+	buildCommand = regexp.MustCompile(`\b(?:docker|podman|buildah)(?: +(?:buildx|image))? +(?:build|bud) +([^\n;&|]*)`)
+	pushCommand  = regexp.MustCompile(`\b(?:docker|podman|buildah)(?: +image)? +push\b|--push\b`)
 	// computedPart matches the expressions of workflows, and the variables and substitutions of shells and make.
-	computedPart  = lazyregexp.New(`\$\{\{.*?\}\}|\$\{[^}]*\}|\$\([^)]*\)|\$\w+`)
-	envExpression = lazyregexp.New(`\$\{\{ *env\.(\w+) *\}\}`)
-	gitContext    = lazyregexp.New(`^\{\{ *defaultContext *\}\}:?`)
-	continuedLine = lazyregexp.New(`\\\r?\n`)
+	computedPart  = regexp.MustCompile(`\$\{\{.*?\}\}|\$\{[^}]*\}|\$\([^)]*\)|\$\w+`)
+	envExpression = regexp.MustCompile(`\$\{\{ *env\.(\w+) *\}\}`)
+	gitContext    = regexp.MustCompile(`^\{\{ *defaultContext *\}\}:?`)
+	continuedLine = regexp.MustCompile(`\\\r?\n`)
 	// switches are the flags of docker build that take no value.
 	switches = strings.Fields("--push --load --pull --no-cache --quiet -q --rm --force-rm --squash --compress --layers")
 )

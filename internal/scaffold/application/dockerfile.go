@@ -3,10 +3,10 @@ package application
 import (
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/dockerfile"
 )
 
@@ -14,7 +14,7 @@ const defaultDockerfile = "Dockerfile"
 
 var (
 	// dockerfileName matches Dockerfile, VARIANT.Dockerfile and Dockerfile.VARIANT, and captures the variant.
-	dockerfileName = lazyregexp.New(`^(?:(?:Docker|Container)file(?:[.-]([\w-]+))?|([\w-]+)\.[Dd]ockerfile)$`)
+	dockerfileName = regexp.MustCompile(`^(?:(?:Docker|Container)file(?:[.-]([\w-]+))?|([\w-]+)\.[Dd]ockerfile)$`)
 	// otherExtensions mark a file that accompanies or generates a Dockerfile.
 	otherExtensions = strings.Fields(".dockerignore .md .j2 .tpl .tmpl .template .in .bak .orig")
 	// packagingDirs hold the Dockerfile for the code in a parent directory.

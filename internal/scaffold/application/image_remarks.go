@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -49,7 +49,7 @@ func (p *proposer) remarkOnConnections(d *draft, e Environment, isRun map[string
 }
 
 // dockerHub matches the host that the name of a repository may omit.
-var dockerHub = lazyregexp.New(`^(?:index\.)?docker\.io/`)
+var dockerHub = regexp.MustCompile(`^(?:index\.)?docker\.io/`)
 
 // remarkOnRepositories notes the connections that move an image to another repository. A name without a slash, or with a variable, only
 // stands for the repository that a job fills in.

@@ -4,17 +4,16 @@ import (
 	"cmp"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 
 	"sigs.k8s.io/yaml"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 var (
 	kustomizationNames = []string{"kustomization.yaml", "kustomization.yml", "Kustomization"}
 	// remoteEntry matches the resources that kustomize clones or downloads.
-	remoteEntry = lazyregexp.New(`(?i)^(git::|[a-z]+://|[a-z][a-z0-9-]*@|github\.com[/:])`)
+	remoteEntry = regexp.MustCompile(`(?i)^(git::|[a-z]+://|[a-z][a-z0-9-]*@|github\.com[/:])`)
 )
 
 // A kustomization is what the files of a kustomization and its bases say. It is not built, because a build may need files that only

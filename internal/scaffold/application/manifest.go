@@ -5,12 +5,11 @@ import (
 	"encoding/json"
 	"io/fs"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 var (
@@ -105,11 +104,11 @@ type manifestFile struct {
 func (f manifestFile) hasWorkload() bool { return f.contents.hasWorkload() }
 
 var (
-	documentStart = lazyregexp.New(`(?m)^---`)
+	documentStart = regexp.MustCompile(`(?m)^---`)
 	// typeFields matches the start of a manifest in a document that cannot be parsed.
-	typeFields = lazyregexp.New(`(?m)^apiVersion: .*\n(?:.*\n)*?kind: |^kind: .*\n(?:.*\n)*?apiVersion: `)
+	typeFields = regexp.MustCompile(`(?m)^apiVersion: .*\n(?:.*\n)*?kind: |^kind: .*\n(?:.*\n)*?apiVersion: `)
 	// controllerType matches an object of Argo CD or Flux in such a document.
-	controllerType = lazyregexp.New(`(?m)^apiVersion: ["']?(argoproj\.io/.*\nkind: ["']?App|\S+\.fluxcd\.io/)`)
+	controllerType = regexp.MustCompile(`(?m)^apiVersion: ["']?(argoproj\.io/.*\nkind: ["']?App|\S+\.fluxcd\.io/)`)
 )
 
 // manifestAt reads a file. A missing one has no objects.

@@ -1,11 +1,10 @@
 package application
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // unitNames are the names that the Units of any environment have.
@@ -50,8 +49,8 @@ func (p *proposer) newName(s source, holders map[string][]source) string {
 }
 
 var (
-	wordStart  = lazyregexp.New(`([a-z0-9])([A-Z])`)
-	separators = lazyregexp.New(`[^a-z0-9]+`)
+	wordStart  = regexp.MustCompile(`([a-z0-9])([A-Z])`)
+	separators = regexp.MustCompile(`[^a-z0-9]+`)
 )
 
 // slug turns a text such as orderService into order-service. The result is short enough for a Helm release's name with a suffix.

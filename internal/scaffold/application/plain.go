@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -151,7 +151,7 @@ func (r *Repository) otherFilesBeside(set plainSet) []string {
 	})
 }
 
-var globSyntax = lazyregexp.New(`[*?\[]`)
+var globSyntax = regexp.MustCompile(`[*?\[]`)
 
 // patterns returns the value of materialize.paths that selects exactly the files of a set. It prefers wildcards, so that the Unit also
 // deploys the files that are added later.

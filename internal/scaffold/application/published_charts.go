@@ -4,19 +4,18 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 var (
 	// helmArguments matches a command that installs a release, and captures its arguments.
-	helmArguments = lazyregexp.New(`(?m)^[^#\n]*?\bhelm3? +(?:-\S+ +(?:\S+ +)?|secrets +)*(?:upgrade|install) +([^\n;&|#]*)`)
+	helmArguments = regexp.MustCompile(`(?m)^[^#\n]*?\bhelm3? +(?:-\S+ +(?:\S+ +)?|secrets +)*(?:upgrade|install) +([^\n;&|#]*)`)
 	// jobExpression matches an expression of a CI system or the shell, which may contain spaces.
-	jobExpression = lazyregexp.New(`\$?\{\{.*?\}\}|\$\(.*?\)`)
+	jobExpression = regexp.MustCompile(`\$?\{\{.*?\}\}|\$\(.*?\)`)
 	// repositoryChart matches REPOSITORY/CHART, which may also be a path.
-	repositoryChart = lazyregexp.New(`^\w[\w-]*/[\w-]+$`)
+	repositoryChart = regexp.MustCompile(`^\w[\w-]*/[\w-]+$`)
 	// helmSwitches are the common flags of helm that take no value.
 	helmSwitches = strings.Fields(`-i --install --wait --wait-for-jobs --atomic --rollback-on-failure --create-namespace --debug --force --devel
 		--cleanup-on-fail --reuse-values --reset-values --reset-then-reuse-values --dependency-update --no-hooks --skip-crds --take-ownership`)

@@ -3,11 +3,11 @@ package application
 import (
 	"fmt"
 	"io/fs"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -73,7 +73,7 @@ func (p *proposer) remarkOnChart(d *draft, usedValues, installed map[string]bool
 }
 
 // helmCommand matches a command that installs a release, and captures its first argument if no flag with a value precedes it.
-var helmCommand = lazyregexp.New(`\bhelm +(?:upgrade|install)(?: +(?:--install|-i|--wait|--atomic|--create-namespace|(?:-n|--namespace)[ =]\S+))* +["']?([\w.-]+)["']? `)
+var helmCommand = regexp.MustCompile(`\bhelm +(?:upgrade|install)(?: +(?:--install|-i|--wait|--atomic|--create-namespace|(?:-n|--namespace)[ =]\S+))* +["']?([\w.-]+)["']? `)
 
 // installedReleases returns the names of the releases that the CI configurations and scripts install.
 func (p *proposer) installedReleases() map[string]bool {

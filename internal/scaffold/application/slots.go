@@ -3,10 +3,9 @@ package application
 import (
 	"cmp"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A slot is a place in which a source takes an image: a value of a chart, or the name of an image in manifests.
@@ -50,7 +49,7 @@ var (
 	// stockImages commonly run beside an application, and are not built from its Dockerfile.
 	stockImages = strings.Fields("alpine busybox curl envoy mariadb memcached mongo mysql nginx postgres postgresql rabbitmq redis valkey")
 	// placeholders matches a text of variables such as ${A}, $(A), {{ a }} and <a>, or of capitals, which no image's name may have.
-	placeholders = lazyregexp.New(`^(?:\$\{[^}]*\}+|\$\([^)]*\)|\$\w+|\{\{[^}]*\}\}|<[^>]*>|[A-Z_-])+$`)
+	placeholders = regexp.MustCompile(`^(?:\$\{[^}]*\}+|\$\([^)]*\)|\$\w+|\{\{[^}]*\}\}|<[^>]*>|[A-Z_-])+$`)
 )
 
 func isStock(repository string) bool { return slices.Contains(stockImages, path.Base(repository)) }

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -18,7 +18,7 @@ import (
 type cloud struct {
 	name string
 	// signs is a pattern that matches the documents and Terraform files of Units that use the cloud.
-	signs *lazyregexp.Regexp
+	signs *regexp.Regexp
 	// variables configure the login, which is skipped until the first is set.
 	variables []string
 	// action is the login Action. inputs are its inputs, in the order of the variables that they receive.
@@ -31,16 +31,16 @@ type cloud struct {
 }
 
 var clouds = []*cloud{
-	{name: "AWS", signs: lazyregexp.New(`amazonaws\.(com|eu)|\.dkr-ecr|[/"]aws["_ ]|backend[ =]*"s3"|CloudFront`),
+	{name: "AWS", signs: regexp.MustCompile(`amazonaws\.(com|eu)|\.dkr-ecr|[/"]aws["_ ]|backend[ =]*"s3"|CloudFront`),
 		action:    "aws-actions/configure-aws-credentials@v6",
 		variables: []string{"AWS_ROLE", "AWS_REGION"}, inputs: []string{"role-to-assume", "aws-region"},
 		duration: "role-duration-seconds: ${{ vars.AWS_ROLE_DURATION || 3600 }}"},
-	{name: "Google Cloud", signs: lazyregexp.New(`\.pkg\.dev|[/"]google["_]|backend[ =]*"gcs"|gcloud`), action: "google-github-actions/auth@v3",
+	{name: "Google Cloud", signs: regexp.MustCompile(`\.pkg\.dev|[/"]google["_]|backend[ =]*"gcs"|gcloud`), action: "google-github-actions/auth@v3",
 		variables: []string{"GCP_PROVIDER", "GCP_SERVICE_ACCOUNT"}, inputs: []string{"workload_identity_provider", "service_account"}},
 	azure,
 }
 
-var azure = &cloud{name: "Azure", signs: lazyregexp.New(`azurecr\.io|[/"](azurerm|azuread|azapi)["_]|"az |kubelogin`), action: "azure/login@v3", host: true,
+var azure = &cloud{name: "Azure", signs: regexp.MustCompile(`azurecr\.io|[/"](azurerm|azuread|azapi)["_]|"az |kubelogin`), action: "azure/login@v3", host: true,
 	variables: []string{"AZURE_CLIENT_ID", "AZURE_TENANT_ID", "AZURE_SUBSCRIPTION_ID"}, inputs: []string{"client-id", "tenant-id", "subscription-id"}}
 
 // login returns the cloud's step, which runs only if the conditions hold.
@@ -57,7 +57,7 @@ func (c *cloud) login(conditions []string) setupStep {
 }
 
 // forgeRegistry matches the container registries of github.com and Enterprise Server.
-var forgeRegistry = lazyregexp.New(`["/](ghcr\.io|containers\.[\w.-]+)/`)
+var forgeRegistry = regexp.MustCompile(`["/](ghcr\.io|containers\.[\w.-]+)/`)
 
 // accessOf returns the clouds, packages and downloads that a Unit with its source in dir uses.
 func accessOf(tree fs.FS, dir string, u *resource.AuthoredUnit) (n Needs) {

@@ -3,12 +3,12 @@ package workflowfile
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -20,7 +20,7 @@ type Action struct {
 	host            bool
 }
 
-var actionName = lazyregexp.New(`^(https?://[\w.-]+(:\d+)?/)?\w[\w.-]*/[\w.-]+(/host)?@\w[\w./+-]*$`)
+var actionName = regexp.MustCompile(`^(https?://[\w.-]+(:\d+)?/)?\w[\w.-]*/[\w.-]+(/host)?@\w[\w./+-]*$`)
 
 // ParseAction reads "OWNER/REPO@REF". It returns the zero Action for "".
 func ParseAction(text string) (Action, error) {

@@ -3,12 +3,12 @@ package workflowfile
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -105,7 +105,7 @@ func (w Workflow) cacheTokenLine(file *yaml.Node, environment string) string {
 	return "driver-env: " + strings.Join(slices.Concat(passed, missing), ", ")
 }
 
-var nameSeparator = lazyregexp.New(`[^\w.-]+`)
+var nameSeparator = regexp.MustCompile(`[^\w.-]+`)
 
 // lacksBuilds reports whether a value of buildInput leaves out a build. One that selects no environments, such as false, is the team's choice.
 func (w Workflow) lacksBuilds(value string) bool {

@@ -1,10 +1,10 @@
 package workflowfile
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -79,7 +79,7 @@ func listEntry(indent int, key string, list []string) string {
 	return key + ":" + dash + strings.Join(items, dash)
 }
 
-var nameWithExpression = lazyregexp.New(`^(\w[\w.-]*)?\$\{\{ [\w.]+ \}\}[\w.-]*$`)
+var nameWithExpression = regexp.MustCompile(`^(\w[\w.-]*)?\$\{\{ [\w.]+ \}\}[\w.-]*$`)
 
 // blockValue renders a string as the value of a mapping entry.
 func blockValue(s string) string {

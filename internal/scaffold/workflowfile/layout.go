@@ -2,9 +2,8 @@ package workflowfile
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // fileLayout is the number that a comment in the workflow gives. A release refuses to update a file with a higher one, so raise it only if
@@ -12,7 +11,7 @@ import (
 const fileLayout = 1
 
 // layoutComment matches the start of that comment, which must stay the same in all releases.
-var layoutComment = lazyregexp.New(`(?m)^# Layout (\d{1,9})\.`)
+var layoutComment = regexp.MustCompile(`(?m)^# Layout (\d{1,9})\.`)
 
 // A NewerLayoutError refuses to update the workflow of a newer release.
 type NewerLayoutError struct{ layout int }

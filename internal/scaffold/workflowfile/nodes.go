@@ -3,12 +3,11 @@ package workflowfile
 import (
 	"bytes"
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // These functions read and edit yaml.Node trees, which keep the comments of a workflow file. Most accept nil for a missing node. The
@@ -56,7 +55,7 @@ func textNode(text string) *yaml.Node {
 }
 
 // mentions reports whether a pattern matches any scalar of a tree.
-func mentions(n *yaml.Node, pattern *lazyregexp.Regexp) bool {
+func mentions(n *yaml.Node, pattern *regexp.Regexp) bool {
 	return pattern.MatchString(n.Value) || slices.ContainsFunc(n.Content, func(child *yaml.Node) bool { return mentions(child, pattern) })
 }
 

@@ -3,9 +3,8 @@ package workflowfile
 import (
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // FindGenerated returns the path and the text of the generated workflow of the Project in home, with the team's edits. The path is "" if
@@ -23,8 +22,8 @@ func FindGenerated(tree fs.FS, home string) (string, []byte) {
 
 var (
 	// allSecrets matches the expression with which a step can export any secret.
-	allSecrets   = lazyregexp.New(`(?i)toJSON\(\s*secrets\s*\)`)
-	variableWord = lazyregexp.New(`[\w-]+`)
+	allSecrets   = regexp.MustCompile(`(?i)toJSON\(\s*secrets\s*\)`)
+	variableWord = regexp.MustCompile(`[\w-]+`)
 )
 
 // Unnamed returns those variables of an environment's jobs whose names occur nowhere in a workflow. Any mention counts, also in a comment,

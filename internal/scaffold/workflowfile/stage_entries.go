@@ -2,11 +2,11 @@ package workflowfile
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 )
@@ -71,7 +71,7 @@ func (j job) PlannedEnvironments() expression {
 }
 
 // readsFormEnvironment matches the form's environment in an expression.
-var readsFormEnvironment = lazyregexp.New(`\b(?:github\.event\.)?inputs\.environment\b([^-]|$)`)
+var readsFormEnvironment = regexp.MustCompile(`\b(?:github\.event\.)?inputs\.environment\b([^-]|$)`)
 
 // selectPlannedEnvironment makes the team's settings and steps in the job plan-promotion read the environment from the matrix if the job
 // has one, and otherwise from the form.
@@ -102,8 +102,8 @@ func (u *update) warnOfStageEntries(jobs *yaml.Node) {
 
 var (
 	// singlePlan matches the artifact with a promotion's plan in a workflow that promotes no stage, and memberPlans those in one that does.
-	singlePlan  = lazyregexp.New(`\bgitopsctr-promotion([^\w.*-]|$)`)
-	memberPlans = lazyregexp.New(`\bgitopsctr-promotion-`)
+	singlePlan  = regexp.MustCompile(`\bgitopsctr-promotion([^\w.*-]|$)`)
+	memberPlans = regexp.MustCompile(`\bgitopsctr-promotion-`)
 )
 
 // warnOfRenamedPlan names the jobs in which the team reads the artifact of a promotion by a name that the update replaces.

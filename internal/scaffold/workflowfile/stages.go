@@ -2,11 +2,11 @@ package workflowfile
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A tier is the position of an environment on the way to production.
@@ -24,7 +24,7 @@ const (
 // tierNames are tried in order, so pre-prod is not production, and shared-prod is.
 var tierNames = []struct {
 	tier  tier
-	words *lazyregexp.Regexp
+	words *regexp.Regexp
 }{
 	{stagingTier, anyWord("(pre|non)-?(prod|production|prd)")},
 	{productionTier, anyWord("prod", "production", "prd")},
@@ -35,8 +35,8 @@ var tierNames = []struct {
 	{productionTier, anyWord("live")},
 }
 
-func anyWord(patterns ...string) *lazyregexp.Regexp {
-	return lazyregexp.New(`\b(` + strings.Join(patterns, "|") + `)\d*\b`)
+func anyWord(patterns ...string) *regexp.Regexp {
+	return regexp.MustCompile(`\b(` + strings.Join(patterns, "|") + `)\d*\b`)
 }
 
 // tierOf guesses the tier of an environment from its name. An unknown name counts as shared if read is set, which means that other

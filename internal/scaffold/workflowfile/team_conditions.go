@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // The condition of a test or follower has a part that the team wrote and a part that an update generates. The functions in this file
@@ -70,10 +68,10 @@ const (
 )
 
 var (
-	statusFunction = lazyregexp.New(`(?i)\b(always|success|failure|cancelled)\(\)`)
+	statusFunction = regexp.MustCompile(`(?i)\b(always|success|failure|cancelled)\(\)`)
 	// writtenCondition matches the result of setCondition, and captures the team's part.
-	writtenCondition = lazyregexp.New(`(?s)^(?:\((.*)\)\n&& )?` + regexp.QuoteMeta(nothingFailed) + `(?:` + testLines + `|` + followerLines + `)$`)
-	braces           = lazyregexp.New(`(?s)^\$\{\{(.*)\}\}$`)
+	writtenCondition = regexp.MustCompile(`(?s)^(?:\((.*)\)\n&& )?` + regexp.QuoteMeta(nothingFailed) + `(?:` + testLines + `|` + followerLines + `)$`)
+	braces           = regexp.MustCompile(`(?s)^\$\{\{(.*)\}\}$`)
 )
 
 // ownCondition returns the part of a job's condition that the team wrote, without braces.

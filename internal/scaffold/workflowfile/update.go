@@ -11,7 +11,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 )
 
@@ -82,7 +81,7 @@ type update struct {
 }
 
 // earlierComments matches the comments of earlier releases' files that the template now words differently.
-var earlierComments = lazyregexp.New(`(?m)^ *# Add logins and set-up steps here .*\n| # on every runner, later steps can read .*$`)
+var earlierComments = regexp.MustCompile(`(?m)^ *# Add logins and set-up steps here .*\n| # on every runner, later steps can read .*$`)
 
 func newUpdate(w Workflow, existing string) *update {
 	u := &update{Workflow: w.WithStagesOf([]byte(existing)).WithVariantOf([]byte(existing)),
@@ -103,7 +102,7 @@ func newUpdate(w Workflow, existing string) *update {
 	return u
 }
 
-var readsNext = lazyregexp.New(`needs\.[\w*-]+\.outputs\.next\b`)
+var readsNext = regexp.MustCompile(`needs\.[\w*-]+\.outputs\.next\b`)
 
 // actionWarnings returns the warnings about an Action that the user did not choose.
 func (u *update) actionWarnings() []string {
@@ -278,7 +277,7 @@ func (u *update) carryJob(job *yaml.Node, id string, workflow *yaml.Node, source
 func setsQueue(job *yaml.Node) bool { return field(job, "concurrency", "queue") != nil }
 
 // generatedOutput matches the job outputs with which any release starts a stage, as "NAME: VALUE".
-var generatedOutput = lazyregexp.New(`^(next|matrix|deploy-\S+|stage-\S+): \$\{\{ steps\.gitopsctr\.outputs\.(next|matrix)\s`)
+var generatedOutput = regexp.MustCompile(`^(next|matrix|deploy-\S+|stage-\S+): \$\{\{ steps\.gitopsctr\.outputs\.(next|matrix)\s`)
 
 // removeGeneratedOutputs leaves only the team's own entries in a job's outputs.
 func removeGeneratedOutputs(outputs *yaml.Node) {

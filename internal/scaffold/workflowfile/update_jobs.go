@@ -9,7 +9,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 )
@@ -24,7 +23,7 @@ type AmbiguousEditError struct{ problem, remedy string }
 func (e *AmbiguousEditError) Error() string { return e.problem + "; " + e.remedy }
 
 // quotedName matches an environment in the expression of a matrix; see job.StartedEnvironments.
-var quotedName = lazyregexp.New(`"([\w.-]+)"`)
+var quotedName = regexp.MustCompile(`"([\w.-]+)"`)
 
 // deployedBy returns the environments of a stage's job in a workflow, or nil if they cannot be read. step is the job's gitopsctr step.
 func deployedBy(workflow *yaml.Node, id string, step *yaml.Node) (names []string) {
@@ -161,8 +160,8 @@ const (
 )
 
 var (
-	wholeMatrixValue = lazyregexp.New(`\$\{\{\s*matrix\.environment\s*\}\}`)
-	readsMatrix      = lazyregexp.New(`\bmatrix\.environment\b`)
+	wholeMatrixValue = regexp.MustCompile(`\$\{\{\s*matrix\.environment\s*\}\}`)
+	readsMatrix      = regexp.MustCompile(`\bmatrix\.environment\b`)
 )
 
 // parseFor parses the existing file, and prepares its job old for a stage. A stage of one environment has no matrix, so it gets the name.

@@ -2,16 +2,16 @@ package workflowfile
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // readsJob matches an expression that names a job, or the output that starts it. It captures the text before the ID, and the ID.
-var readsJob = lazyregexp.New(`\b(needs\.(?:route|\*)\.outputs\.|needs\.|needs\[')([\w-]+)`)
+var readsJob = regexp.MustCompile(`\b(needs\.(?:route|\*)\.outputs\.|needs\.|needs\[')([\w-]+)`)
 
 // followStages makes one of the team's jobs name the successors of the stage jobs that it named.
 func (u *update) followStages(id string, job *yaml.Node) error {

@@ -10,7 +10,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -158,7 +157,7 @@ func addLoginDuration(fresh, old *yaml.Node) {
 }
 
 // earlierLogin matches the condition of a cloud login in earlier releases' files.
-var earlierLogin = lazyregexp.New(`^` + regexp.QuoteMeta(isTrusted) + `( && vars\.\w+)$`)
+var earlierLogin = regexp.MustCompile(`^` + regexp.QuoteMeta(isTrusted) + `( && vars\.\w+)$`)
 
 // skipDependabotLogins makes the logins in an earlier release's job check depend on DOCUMENTS_ONLY. It does nothing if the team has changed
 // the input documents-only, as it does to give Dependabot full plans.

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"io/fs"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -45,7 +45,7 @@ const (
 )
 
 // containerKubeconfig matches the two ways to give the container a kubeconfig: the variable, and its own home directory.
-var containerKubeconfig = lazyregexp.New(`\bKUBECONFIG[:=]|_github_home/\.kube`)
+var containerKubeconfig = regexp.MustCompile(`\bKUBECONFIG[:=]|_github_home/\.kube`)
 
 // WithVariantOf returns the workflow with the variant of an existing file, which may be empty.
 func (w Workflow) WithVariantOf(existing []byte) Workflow {

@@ -3,9 +3,9 @@ package holds
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -14,10 +14,10 @@ import (
 
 var (
 	// rollbackSubject also matches the title of a rollback's pull request, which a squash merge uses.
-	rollbackSubject = lazyregexp.New(`^Roll ?back (\S+) to ([0-9a-f]{7,40})`)
-	rollbackReason  = lazyregexp.New(`(?m)^Reason: (.*)$`)
+	rollbackSubject = regexp.MustCompile(`^Roll ?back (\S+) to ([0-9a-f]{7,40})`)
+	rollbackReason  = regexp.MustCompile(`(?m)^Reason: (.*)$`)
 	// progressSubject matches commits that apply no documents.
-	progressSubject = lazyregexp.New(`^(Finalize deletion of |Mark .* for deletion|Advance durable Stack projections|Advance the rollback of )`)
+	progressSubject = regexp.MustCompile(`^(Finalize deletion of |Mark .* for deletion|Advance durable Stack projections|Advance the rollback of )`)
 )
 
 // maxImpliedDepth bounds the history that a run reads to find a rollback.

@@ -2,11 +2,11 @@ package lease
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -16,7 +16,7 @@ const keptMark = "; kept after its run: "
 
 // stateMark matches the end of that reason if it identifies an unsaved state. Earlier releases reject an unknown field in a lease, and
 // read this as part of the reason.
-var stateMark = lazyregexp.New(`; state sha256:([0-9a-f]{64}) of workspace (\S+)$`)
+var stateMark = regexp.MustCompile(`; state sha256:([0-9a-f]{64}) of workspace (\S+)$`)
 
 // Keep marks the caller's lease as kept for an operator after the run ends, and records the reason and the state, which may be the zero
 // value. An earlier mark stays. It returns the marked lease, or nil if the lease is gone or belongs to another run.

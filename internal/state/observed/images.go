@@ -2,10 +2,9 @@ package observed
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // An ImagePin is an image or a bundle of another Unit that a desired document names by digest.
@@ -21,7 +20,7 @@ type ImagePin struct {
 // Outdated reports whether the producer has recorded another image since.
 func (p ImagePin) Outdated() bool { return p.Now != "" && p.Now != p.URI }
 
-var pinnedImage = lazyregexp.New(`^[^\s@]+/[^\s@]+@sha256:[0-9a-f]{64}$`)
+var pinnedImage = regexp.MustCompile(`^[^\s@]+/[^\s@]+@sha256:[0-9a-f]{64}$`)
 
 // IsImagePin reports whether a string has the form REPOSITORY@DIGEST.
 func IsImagePin(s string) bool { return pinnedImage.MatchString(s) }

@@ -14,12 +14,12 @@ package pins
 import (
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -117,7 +117,7 @@ func parseOwner(ref string) (owner, bool) {
 	return owner{branch, parts[1], parts[2]}, err == nil && escape(branch) == parts[0]
 }
 
-var claimName = lazyregexp.New(`^([0-9]{20})-[0-9a-f]{16}-[0-9a-f]{12}/(.+)$`)
+var claimName = regexp.MustCompile(`^([0-9]{20})-[0-9a-f]{16}-[0-9a-f]{12}/(.+)$`)
 
 // claimLife is how long a claim is valid: the time that a publication may take, plus a margin for clock skew.
 const claimLife = (3600 + 900) * time.Second

@@ -3,9 +3,8 @@
 package trailers
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // The keys of the trailers. Candidates omit both, because the Python implementation recognizes a candidate by its message.
@@ -14,7 +13,7 @@ const (
 	NewestKey = "Newest-Source-Revision"
 )
 
-var line = lazyregexp.New(`(?m)^(` + SourceKey + `|` + NewestKey + `): ([0-9a-f]{40})$`)
+var line = regexp.MustCompile(`(?m)^(` + SourceKey + `|` + NewestKey + `): ([0-9a-f]{40})$`)
 
 // Source returns the source commit that a desired commit applied, or "" if its message does not record one.
 func Source(message string) string { return first(message, SourceKey) }

@@ -1,9 +1,9 @@
 package demo
 
 import (
+	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -12,7 +12,7 @@ type Excerpts struct{ To report.Sink }
 
 // changedLine matches the lines of a plan that say what changes: a line of a script's diff, or Terraform's name of a resource or its
 // changed attribute.
-var changedLine = lazyregexp.New(`(?m)^(?:[-+~] | +# \w| +[-+~] \w+ += ).*\n?`)
+var changedLine = regexp.MustCompile(`(?m)^(?:[-+~] | +# \w| +[-+~] \w+ += ).*\n?`)
 
 // Event forwards an event. Of a plan, it keeps only the changed lines.
 func (x Excerpts) Event(event report.Event) {

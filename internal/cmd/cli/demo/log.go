@@ -1,9 +1,8 @@
 package demo
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A Log is the output of the Action. It has workflow commands, which the runner of a surrounding job would execute, so it is never
@@ -11,8 +10,8 @@ import (
 type Log string
 
 var (
-	workflowCommand = lazyregexp.New(`(?m)^::.*\n`)
-	lineAnnotation  = lazyregexp.New(`(?m)^::(?:notice|warning|error) [^:]*?file=([^,:]+),line=(\d+)[^:]*::(.*)$`)
+	workflowCommand = regexp.MustCompile(`(?m)^::.*\n`)
+	lineAnnotation  = regexp.MustCompile(`(?m)^::(?:notice|warning|error) [^:]*?file=([^,:]+),line=(\d+)[^:]*::(.*)$`)
 	commandEscapes  = strings.NewReplacer("%0A", "\n", "%25", "%")
 )
 

@@ -6,12 +6,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -244,7 +244,7 @@ func (s *Source) evidence() history.Evidence {
 	return history.Clean
 }
 
-var immutableImage = lazyregexp.New(`@sha256:[0-9a-f]{64}$`)
+var immutableImage = regexp.MustCompile(`@sha256:[0-9a-f]{64}$`)
 
 // Images returns the immutable image references in the source's direct Units, sorted (docs/spec/promotion-git-action.md, section 8.4).
 func (s *Source) Images() ([]string, error) {

@@ -7,10 +7,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/locallock"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/rescue"
@@ -39,7 +39,7 @@ const (
 	maxLockWait = 10 * time.Minute
 )
 
-var placeName = lazyregexp.New(`^` + placePrefix + `[0-9a-f]{16}$`)
+var placeName = regexp.MustCompile(`^` + placePrefix + `[0-9a-f]{16}$`)
 
 // errUnusable marks the reason why a Unit cannot have its own place.
 var errUnusable = errors.New("its checkout cannot have its usual path")

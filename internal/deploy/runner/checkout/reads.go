@@ -4,11 +4,11 @@ import (
 	"encoding/json"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -147,8 +147,8 @@ func (c *Checkout) summarize(files, read []string) []string {
 var (
 	globLiteral = strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]")
 	// plainScalar matches paths that YAML reads as strings without quotes.
-	plainScalar = lazyregexp.New(`^[A-Za-z_][\w./-]*$`)
-	yamlKeyword = lazyregexp.New(`^(?i:true|false|yes|no|on|off|null)$`)
+	plainScalar = regexp.MustCompile(`^[A-Za-z_][\w./-]*$`)
+	yamlKeyword = regexp.MustCompile(`^(?i:true|false|yes|no|on|off|null)$`)
 )
 
 // flowList returns a YAML list of the existing globs, followed by globs for the paths.

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -46,7 +46,7 @@ func (c *Checkout) checkUntracked(w worktree) error {
 }
 
 // localState matches the names of caches, settings and leftovers that people and tools keep in a working tree.
-var localState = lazyregexp.New(`^(\..*|node_modules|__pycache__|venv|charts|Chart\.lock|` +
+var localState = regexp.MustCompile(`^(\..*|node_modules|__pycache__|venv|charts|Chart\.lock|` +
 	`.*\.(log|pyc|swp|bak|orig|tfstate|backup)|.*~|gha-creds-.*\.json)$`)
 
 // needs returns how much a file matters to the tool. The driver decides if it can. Otherwise any file may matter, except

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
@@ -139,7 +139,7 @@ func keyErrors(message string) string {
 	return strings.TrimSpace(message)
 }
 
-var quotedString = lazyregexp.New(`"((?:[^"\\]|\\.)*)"`)
+var quotedString = regexp.MustCompile(`"((?:[^"\\]|\\.)*)"`)
 
 // encryptedValues returns the values of a decrypted file, except those that the encrypted file shows too.
 func encryptedValues(name string, format driver.SopsFormat, encrypted, plain []byte) []string {

@@ -3,18 +3,18 @@ package chart
 import (
 	"io/fs"
 	"path"
+	"regexp"
 	"strings"
 
 	"sigs.k8s.io/yaml"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // These match a JSON Pointer that ends in a key such as tag and imageTag, or app_version.
 var (
-	tagKey     = lazyregexp.New(`(?:[/_-](?i:tag)|Tag)$`)
-	versionKey = lazyregexp.New(`(?:[/_-](?i:version)|Version)$`)
+	tagKey     = regexp.MustCompile(`(?:[/_-](?i:tag)|Tag)$`)
+	versionKey = regexp.MustCompile(`(?:[/_-](?i:version)|Version)$`)
 )
 
 // DeclaresString reports whether the chart in dir expects a string at a pointer into a Unit's inline values. The default in its

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -13,8 +14,6 @@ import (
 	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 	"sigs.k8s.io/yaml"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A Dependency names one version of a chart to download. Repository is an HTTP URL, or an oci:// URL for a registry.
@@ -111,7 +110,7 @@ func LocalDependencies(tree fs.FS, dir string) (paths []string) {
 }
 
 // exactVersion matches a complete version such as 1.2.3. It does not match 1.2, which Helm reads as a range.
-var exactVersion = lazyregexp.New(`^v?\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?$`)
+var exactVersion = regexp.MustCompile(`^v?\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?$`)
 
 // locked returns the chart's i-th dependency at the version that Chart.lock pins, so that a commit always means the same chart.
 // Without a Chart.lock, the version in Chart.yaml must be exact.

@@ -1,11 +1,11 @@
 package chart
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A Failure is the error of a rendering. Helm's errors have no types, so its methods read their text.
@@ -13,12 +13,12 @@ type Failure string
 
 var (
 	// failedValue matches the path of the value at which a template has failed, and nilValue does so for a nil pointer.
-	failedValue = lazyregexp.New(`at <\$?\.Values((?:\.\w+)+)>`)
-	nilValue    = lazyregexp.New(`at <\$?\.Values(?:\.\w+)+>:\s+nil pointer`)
+	failedValue = regexp.MustCompile(`at <\$?\.Values((?:\.\w+)+)>`)
+	nilValue    = regexp.MustCompile(`at <\$?\.Values(?:\.\w+)+>:\s+nil pointer`)
 	// refusedValue matches the JSON Pointer in a violation of the values schema.
-	refusedValue = lazyregexp.New(`- at '([^']*)':`)
+	refusedValue = regexp.MustCompile(`- at '([^']*)':`)
 	// missingValue matches the errors that an absent key causes: a nil pointer, a bad index, and the functions required and fail.
-	missingValue = lazyregexp.New(`nil pointer|error calling index|execution error at \(`)
+	missingValue = regexp.MustCompile(`nil pointer|error calling index|execution error at \(`)
 )
 
 // IsSyntaxError reports whether a template cannot be parsed.
@@ -53,7 +53,7 @@ func (f Failure) IsInGuessedValue(spec *document.Node, at string, guessed []stri
 }
 
 // dependencyName matches the name of a dependency in the path of a template.
-var dependencyName = lazyregexp.New(`/charts/([^/\s]+)`)
+var dependencyName = regexp.MustCompile(`/charts/([^/\s]+)`)
 
 // namedValues returns the JSON Pointers that the values in the error may have. A dependency's template reads those below its name, unless
 // they are global or its parent has called it.

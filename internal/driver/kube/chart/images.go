@@ -1,15 +1,15 @@
 package chart
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // imageHash matches the end of an image from an Artifact: its digest, or the tag that it has in a local cluster.
-var imageHash = lazyregexp.New(`\b[0-9a-f]{64}$`)
+var imageHash = regexp.MustCompile(`\b[0-9a-f]{64}$`)
 
 // ImageWarnings returns a warning for each image in a Unit's inline values that the rendered manifests lack. Helm ignores a value
 // that no template reads, so the release would keep running the chart's default image.

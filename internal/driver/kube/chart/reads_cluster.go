@@ -1,15 +1,14 @@
 package chart
 
 import (
+	"regexp"
 	"slices"
 
 	chart "helm.sh/helm/v4/pkg/chart/v2"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // clusterRead matches a template action that uses lookup or .Capabilities.APIVersions.
-var clusterRead = lazyregexp.New(`\{\{(?:[^}]|\}[^}])*(?:\blookup\s|\.APIVersions\b)`)
+var clusterRead = regexp.MustCompile(`\{\{(?:[^}]|\}[^}])*(?:\blookup\s|\.APIVersions\b)`)
 
 // ReadsCluster reports whether a chart or one of its dependencies may read the objects or types of the cluster. It also searches
 // values and plain files, which a chart may render with tpl.

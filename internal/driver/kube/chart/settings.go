@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,7 +13,6 @@ import (
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -78,8 +78,8 @@ func mayBeValuesFile(name string) bool {
 }
 
 var (
-	filesObject   = lazyregexp.New("\\.Files\\b|[\"`]Files\\\\?[\"`]")
-	namedTemplate = lazyregexp.New("\\b(define|block|include|template)\\s+\\\\?[\"`]([^\"`\\\\]+)")
+	filesObject   = regexp.MustCompile("\\.Files\\b|[\"`]Files\\\\?[\"`]")
+	namedTemplate = regexp.MustCompile("\\b(define|block|include|template)\\s+\\\\?[\"`]([^\"`\\\\]+)")
 )
 
 // mayReadFiles reports whether a template may read the plain files of a chart. A dependency has its own files, and gets those of the chart

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes/scheme"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -56,9 +56,9 @@ func Error(op string, err error) *driver.Error {
 // These match the messages in which the server repeats a value of the wrong type, the whole object of a malformed patch, and the whole pod
 // template of a Job.
 var (
-	mistypedValue = lazyregexp.New(`(: expected [a-z ()]+), got .*`)
-	quotedPatch   = lazyregexp.New(`(patch: Invalid value): "(?:[^"\\]|\\.)*"`)
-	quotedPod     = lazyregexp.New(`(spec\.template): Invalid value: [\w.]*\{.*?\}(: field is immutable)`)
+	mistypedValue = regexp.MustCompile(`(: expected [a-z ()]+), got .*`)
+	quotedPatch   = regexp.MustCompile(`(patch: Invalid value): "(?:[^"\\]|\\.)*"`)
+	quotedPod     = regexp.MustCompile(`(spec\.template): Invalid value: [\w.]*\{.*?\}(: field is immutable)`)
 )
 
 // WithoutValues removes the values that could not be decoded from a message of the server. Redaction would miss a secret among them,
@@ -87,7 +87,7 @@ type versionError struct {
 func (e *versionError) Error() string { return e.err.Error() }
 func (e *versionError) Unwrap() error { return e.err }
 
-var undecodable = lazyregexp.New(`failed to create typed patch object|quantities must match|illegal base64 data`)
+var undecodable = regexp.MustCompile(`failed to create typed patch object|quantities must match|illegal base64 data`)
 
 // IsInvalid reports whether the server rejected the content of a manifest.
 func IsInvalid(err error) bool {
@@ -161,7 +161,7 @@ func IsNamespaceMissing(err error) bool {
 	return apierrors.IsNotFound(err) && strings.HasPrefix(statusOf(err).Message, "namespaces ")
 }
 
-var denied = lazyregexp.New(`cannot \w+ resource`)
+var denied = regexp.MustCompile(`cannot \w+ resource`)
 
 // IsDenied reports whether the credentials lack a permission. It also checks the message, because admission controllers use the
 // same status code.
@@ -174,7 +174,7 @@ func IsInaccessible(err error) bool {
 	return IsDenied(err) || apierrors.IsUnauthorized(err) || errors.As(err, new(*url.Error))
 }
 
-var immutable = lazyregexp.New(`immutable|may not change|cannot change roleRef|updates to .* are forbidden`)
+var immutable = regexp.MustCompile(`immutable|may not change|cannot change roleRef|updates to .* are forbidden`)
 
 // IsImmutable reports whether the server rejected a change to an immutable field.
 func IsImmutable(err error) bool {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,17 +13,16 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 var (
-	deniedRequest    = lazyregexp.New(`User "([^"]*)" cannot (\w+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?`)
-	digestInLabel    = lazyregexp.New(`(?i)(labels|selector): Invalid value: "[^"]*@sha256`)
-	repeatedVariable = lazyregexp.New(`\.env: duplicate entries for key \[name="([^"]+)"\]`)
-	changedJob       = lazyregexp.New(`\bJob\.batch "[^"]+" is invalid: .*field is immutable`)
-	allocatedPort    = lazyregexp.New(`nodePort: Invalid value: (\d+): provided port is already allocated`)
+	deniedRequest    = regexp.MustCompile(`User "([^"]*)" cannot (\w+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?`)
+	digestInLabel    = regexp.MustCompile(`(?i)(labels|selector): Invalid value: "[^"]*@sha256`)
+	repeatedVariable = regexp.MustCompile(`\.env: duplicate entries for key \[name="([^"]+)"\]`)
+	changedJob       = regexp.MustCompile(`\bJob\.batch "[^"]+" is invalid: .*field is immutable`)
+	allocatedPort    = regexp.MustCompile(`nodePort: Invalid value: (\d+): provided port is already allocated`)
 )
 
 // expiredFix is the remedy for credentials that the server does not accept. The server does not say why.

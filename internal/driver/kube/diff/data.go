@@ -1,10 +1,10 @@
 package diff
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -49,7 +49,7 @@ func (c Change) isSupersededBy(other manifest.Key) bool {
 }
 
 // hashedName matches the suffix of Kustomize's generators, and a hexadecimal digest such as a chart's sha256sum.
-var hashedName = lazyregexp.New(`^(.+)-([2456789bcdfghkmt]{10}|[0-9a-f]{8,})$`)
+var hashedName = regexp.MustCompile(`^(.+)-([2456789bcdfghkmt]{10}|[0-9a-f]{8,})$`)
 
 // withoutHash returns a name without its hash suffix, or "" if it has none. Digits alone are more likely a date or a counter.
 func withoutHash(name string) string {

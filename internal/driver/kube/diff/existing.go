@@ -2,13 +2,13 @@ package diff
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -89,7 +89,7 @@ func (c *Change) revert(matches func(pointer, value string) bool) (reverted bool
 }
 
 // tagBeforeDigest matches the tag of REPOSITORY:TAG@DIGEST, which container runtimes ignore.
-var tagBeforeDigest = lazyregexp.New(`:[^/:@]+@`)
+var tagBeforeDigest = regexp.MustCompile(`:[^/:@]+@`)
 
 // isConnected reports whether a field has the image of one of the Unit's Artifacts. A plan assumes so of an image that is yet to be built.
 func isConnected(pointer, image string, u driver.Unit) bool {

@@ -1,12 +1,12 @@
 package diff
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -54,9 +54,9 @@ func (c *Change) showKnown(rendered *unstructured.Unstructured, mark func(pointe
 }
 
 var (
-	wordOrCharacter = lazyregexp.New(`(?s)[\pL\pN]+|.`)
+	wordOrCharacter = regexp.MustCompile(`(?s)[\pL\pN]+|.`)
 	// unknownWords matches the parts of one unknown value, such as a host name or a URL.
-	unknownWords = lazyregexp.New(`\(known after apply\)([[:punct:]]*\(known after apply\))+`)
+	unknownWords = regexp.MustCompile(`\(known after apply\)([[:punct:]]*\(known after apply\))+`)
 )
 
 // commonText returns a text with "(known after apply)" wherever it differs from another.

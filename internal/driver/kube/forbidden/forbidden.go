@@ -4,11 +4,11 @@
 package forbidden
 
 import (
+	"regexp"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -46,14 +46,14 @@ func isEffective(c diff.Change) bool {
 
 // These match the messages of the built-in admission plugins.
 var (
-	byQuota         = lazyregexp.New(`(exceeded|failed|insufficient|status unknown for) quota`)
-	byServiceQuota  = lazyregexp.New(`exceeded quota.*services\.(loadbalancers|nodeports)`)
-	byLimits        = lazyregexp.New(`(maximum|minimum) \S+ usage per|limit to request ratio|(exceeded|failed) quota.*(cpu|memory)`)
-	byNamespace     = lazyregexp.New(`violates PodSecurity|is being terminated|namespace node label selector`)
-	byAccount       = lazyregexp.New(`service account`)
-	byPriorityClass = lazyregexp.New(`PriorityClass`)
-	byRuntimeClass  = lazyregexp.New(`RuntimeClass`)
-	byStorageClass  = lazyregexp.New(`must support resize`)
+	byQuota         = regexp.MustCompile(`(exceeded|failed|insufficient|status unknown for) quota`)
+	byServiceQuota  = regexp.MustCompile(`exceeded quota.*services\.(loadbalancers|nodeports)`)
+	byLimits        = regexp.MustCompile(`(maximum|minimum) \S+ usage per|limit to request ratio|(exceeded|failed) quota.*(cpu|memory)`)
+	byNamespace     = regexp.MustCompile(`violates PodSecurity|is being terminated|namespace node label selector`)
+	byAccount       = regexp.MustCompile(`service account`)
+	byPriorityClass = regexp.MustCompile(`PriorityClass`)
+	byRuntimeClass  = regexp.MustCompile(`RuntimeClass`)
+	byStorageClass  = regexp.MustCompile(`must support resize`)
 )
 
 // mayCure reports whether a change is that of an object on which a refusal depends.

@@ -6,12 +6,12 @@ package inuse
 
 import (
 	"context"
+	"regexp"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -76,8 +76,8 @@ func leavesWith(job *unstructured.Unstructured, deleted map[manifest.Key]bool) b
 
 // These match the JSON Pointers at which a pod's spec names its settings.
 var (
-	namesConfigMap = lazyregexp.New(`/(configMap|configMapRef|configMapKeyRef)/name$`)
-	namesSecret    = lazyregexp.New(`/(secret|secretRef|secretKeyRef|nodePublishSecretRef|imagePullSecrets/\d+)/name$|/secretName$`)
+	namesConfigMap = regexp.MustCompile(`/(configMap|configMapRef|configMapKeyRef)/name$`)
+	namesSecret    = regexp.MustCompile(`/(secret|secretRef|secretKeyRef|nodePublishSecretRef|imagePullSecrets/\d+)/name$|/secretName$`)
 )
 
 // settingsOf returns the ConfigMaps and Secrets that the template of a Job names.

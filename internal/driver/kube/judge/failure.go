@@ -5,12 +5,12 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"regexp"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -44,7 +44,7 @@ func (j Judge) ConflictRemedies() []remedy.Remedy {
 
 // onlyImmutableSpec matches the causes of a StatefulSet's refusal if a change to its immutable fields is the only one. The server names
 // just the spec for that, and puts several causes in brackets.
-var onlyImmutableSpec = lazyregexp.New(`^spec(\.volumeClaimTemplates)?: `)
+var onlyImmutableSpec = regexp.MustCompile(`^spec(\.volumeClaimTemplates)?: `)
 
 // StorageRemedy returns the remedy for a write that was refused because it shrinks a claim or changes a claim template, or "". It reads
 // the text of the objection, because Helm passes on only that. kubeContext may be "".

@@ -3,10 +3,10 @@ package judge
 import (
 	"path"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -49,7 +49,7 @@ func behaviorOf(hook manifest.Object) map[string]any {
 }
 
 // clusterClient matches the image, command or variable of a pod that calls the cluster.
-var clusterClient = lazyregexp.New(`(?i)kubectl|kube_?config`)
+var clusterClient = regexp.MustCompile(`(?i)kubectl|kube_?config`)
 
 // hasCredentials reports whether the pods of a hook name a ServiceAccount, or mount a volume that may hold a kubeconfig or a token. Pods
 // that mention kubectl or a kubeconfig count too, because they may use the default account or a variable.

@@ -3,13 +3,12 @@ package manifest
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A Phase is a point in a Helm release at which hooks run.
@@ -115,7 +114,7 @@ func (o Object) weight() int {
 	return weight
 }
 
-var crdDirectory = lazyregexp.New(`^[^/]+(/charts/[^/]+)*/crds/`)
+var crdDirectory = regexp.MustCompile(`^[^/]+(/charts/[^/]+)*/crds/`)
 
 // FromCRDDirectory reports whether the object comes from a chart's crds/ directory, whose objects Helm never deletes.
 func (o Object) FromCRDDirectory() bool { return crdDirectory.MatchString(o.Template) }

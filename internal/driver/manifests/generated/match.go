@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -63,7 +62,7 @@ const (
 )
 
 // tokens splits a text into words and single other characters.
-var tokens = lazyregexp.New(word + `|(?s:.)`)
+var tokens = regexp.MustCompile(word + `|(?s:.)`)
 
 // pattern returns a regular expression for a generated value. It keeps the text that the two stand-in values share, and replaces
 // the rest with the strictest wildcard for which all three values match. For example, "app:aaaa@db" and "app:bbbb@db" give "app:",

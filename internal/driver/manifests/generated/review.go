@@ -2,14 +2,14 @@ package generated
 
 import (
 	"reflect"
+	"regexp"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-var indexes = lazyregexp.New(`/\d+`)
+var indexes = regexp.MustCompile(`/\d+`)
 
 // Mask returns a copy of after, the planned state of an object, with digests in place of the values that its manifest o has
 // generated. A value that is the same in before, the live state, is not replaced. before may be nil.

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,8 +17,6 @@ import (
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Version is the release of the kustomize command that corresponds to the library.
@@ -101,10 +100,10 @@ func (r *repository) ReadFile(name string) ([]byte, error) {
 }
 
 // remote matches the references that kustomize clones or downloads.
-var remote = lazyregexp.New(`(?i)^(git::|[a-z]+://|[a-z][a-z0-9-]*@|github\.com[/:])`)
+var remote = regexp.MustCompile(`(?i)^(git::|[a-z]+://|[a-z][a-z0-9-]*@|github\.com[/:])`)
 
 // credentials matches the user and password of a URL.
-var credentials = lazyregexp.New(`//[^/]*@`)
+var credentials = regexp.MustCompile(`//[^/]*@`)
 
 func checkSupported(k *types.Kustomization) error {
 	if len(k.HelmCharts)+len(k.HelmChartInflationGenerator) > 0 {

@@ -2,12 +2,11 @@ package dockerfile
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/moby/buildkit/frontend/dockerfile/instructions"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A Base is the image of a FROM instruction, given the build arguments. A part that is not known before the build is AnyValue.
@@ -20,7 +19,7 @@ type Base struct {
 // String returns the image with its line.
 func (b Base) String() string { return fmt.Sprintf("%s (line %d)", b.Text, b.Line) }
 
-var wholeArgument = lazyregexp.New(`^\$(?:(\w+)|\{(\w+)\})$`)
+var wholeArgument = regexp.MustCompile(`^\$(?:(\w+)|\{(\w+)\})$`)
 
 // unpinnedBases returns the base images that are known not to be pinned by digest.
 func unpinnedBases(stages []instructions.Stage, global scope) (bases []Base) {

@@ -8,11 +8,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -128,7 +128,7 @@ func configHost(key string) string {
 	return host
 }
 
-var helperName = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
+var helperName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
 
 // runHelper runs a Docker credential helper. Its output may be secret, so errors never include it.
 func runHelper(ctx context.Context, env []string, helper string, r Repository) (_ login, ok bool, err error) {

@@ -4,13 +4,13 @@ import (
 	"context"
 	"encoding/base64"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/service/ecr"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/awsconfig"
 )
@@ -26,12 +26,12 @@ type ecrHost struct {
 const ecrEndpoint = `ecr(-fips)?\.((?:[a-z]{2}(?:-gov)?|eusc-[a-z]{2})-[a-z]+-[0-9])`
 
 var (
-	ecrIPv4      = lazyregexp.New(`^[0-9]{12}\.dkr\.` + ecrEndpoint + `\.amazonaws\.(?:com|com\.cn|eu)$`)
-	ecrDualStack = lazyregexp.New(`^[0-9]{12}\.dkr-` + ecrEndpoint + `\.on\.(?:aws|amazonwebservices\.com\.cn)$`)
+	ecrIPv4      = regexp.MustCompile(`^[0-9]{12}\.dkr\.` + ecrEndpoint + `\.amazonaws\.(?:com|com\.cn|eu)$`)
+	ecrDualStack = regexp.MustCompile(`^[0-9]{12}\.dkr-` + ecrEndpoint + `\.on\.(?:aws|amazonwebservices\.com\.cn)$`)
 )
 
 func parseECRHost(host string) (ecrHost, bool) {
-	for _, pattern := range []*lazyregexp.Regexp{ecrIPv4, ecrDualStack} {
+	for _, pattern := range []*regexp.Regexp{ecrIPv4, ecrDualStack} {
 		if m := pattern.FindStringSubmatch(host); m != nil {
 			return ecrHost{region: m[2], fips: m[1] != "", dualStack: pattern == ecrDualStack}, true
 		}

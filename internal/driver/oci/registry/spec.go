@@ -3,10 +3,10 @@ package registry
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -18,7 +18,7 @@ type CredentialProvider struct {
 // ECR reports whether the credentials come from AWS.
 func (p CredentialProvider) ECR() bool { return p.Type == "aws-ecr" }
 
-var sha256Pattern = lazyregexp.New(`^sha256:[0-9a-f]{64}$`)
+var sha256Pattern = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
 // IsDigest reports whether s is a SHA-256 digest.
 func IsDigest(s string) bool { return sha256Pattern.MatchString(s) }

@@ -5,10 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // BackendText returns the text of a module's backend and cloud blocks, without comments and layout. If two revisions of a module give
@@ -28,9 +27,9 @@ func BackendText(files map[string][]byte) string {
 }
 
 var (
-	blockHead = lazyregexp.New(`(?m)^\s*(backend\s+"?[A-Za-z0-9_-]+"?|cloud)\s*\{`)
-	comments  = lazyregexp.New(`(?m)(^|\s)(#|//).*$|/\*(?s:.*?)\*/`)
-	spaces    = lazyregexp.New(`\s+`)
+	blockHead = regexp.MustCompile(`(?m)^\s*(backend\s+"?[A-Za-z0-9_-]+"?|cloud)\s*\{`)
+	comments  = regexp.MustCompile(`(?m)(^|\s)(#|//).*$|/\*(?s:.*?)\*/`)
+	spaces    = regexp.MustCompile(`\s+`)
 )
 
 // nativeBlocks returns the backend and cloud blocks of a file in native syntax. It finds their ends by counting braces, so an

@@ -3,13 +3,13 @@ package config
 import (
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -59,7 +59,7 @@ func (f *fileSearch) visit(scope *stringScope, node hclsyntax.Node) {
 	}
 }
 
-var fileCall = lazyregexp.New(`file\w*\(`)
+var fileCall = regexp.MustCompile(`file\w*\(`)
 
 // isReadBy reports whether a file function may read the file, given its first argument.
 func (f *fileSearch) isReadBy(function, name string) bool {
@@ -106,7 +106,7 @@ func (f *fileSearch) isNamedIn(text string) bool {
 	})
 }
 
-var directoryAttribute = lazyregexp.New(`(^|_)(dir|directory|path|context|chart)$`)
+var directoryAttribute = regexp.MustCompile(`(^|_)(dir|directory|path|context|chart)$`)
 
 // isBelow reports whether an attribute names a directory that has the file, as the source_dir of an archive may.
 func (f *fileSearch) isBelow(attribute, value string) bool {

@@ -3,14 +3,13 @@ package config
 import (
 	"io/fs"
 	"path"
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 var (
-	protectionText  = lazyregexp.New(`(?m)prevent_destroy|\bdestroy"?\s*[=:]\s*"?false|^\s*removed\s*(\{|/\*|$)|"removed"\s*:`)
-	localSourceText = lazyregexp.New(`source"?\s*[=:]\s*"(\.\.?/[^"\s]*)`)
+	protectionText  = regexp.MustCompile(`(?m)prevent_destroy|\bdestroy"?\s*[=:]\s*"?false|^\s*removed\s*(\{|/\*|$)|"removed"\s*:`)
+	localSourceText = regexp.MustCompile(`source"?\s*[=:]\s*"(\.\.?/[^"\s]*)`)
 )
 
 // Protection returns a file of Terraform or Terragrunt that has prevent_destroy, destroy = false or a removed block, or "". It searches

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
@@ -19,9 +18,9 @@ const maxFailures = 2
 
 var (
 	// blockPlace matches a place in our file, in the snippet or in the text of an error.
-	blockPlace = lazyregexp.New(regexp.QuoteMeta(FileName) + `(?: line |:)(\d+)`)
+	blockPlace = regexp.MustCompile(regexp.QuoteMeta(FileName) + `(?: line |:)(\d+)`)
 	// sharedDestination matches the error for two blocks with one destination. Its groups are their sources.
-	sharedDestination = lazyregexp.New(`declared that (.+?) moved to .+, but this statement instead declares that (.+?) moved there`)
+	sharedDestination = regexp.MustCompile(`declared that (.+?) moved to .+, but this statement instead declares that (.+?) moved there`)
 )
 
 // Failed takes the errors of a plan with the present blocks. It reports whether another plan may succeed.

@@ -8,11 +8,11 @@ package moves
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
@@ -147,10 +147,10 @@ func codeOf(instances []plans.Instance) code {
 // keyPattern matches the key of a resource or module instance.
 const keyPattern = `\[(?:\d+|"(?:[^"\\\n]|\\.)*")\]`
 
-var instanceKey = lazyregexp.New(keyPattern)
+var instanceKey = regexp.MustCompile(keyPattern)
 
 // instanceAddress matches the whole address of a managed resource instance. Its group is the type.
-var instanceAddress = lazyregexp.New(strings.NewReplacer("NAME", `[\pL\pM\pN_-]+`, "KEY", "(?:"+keyPattern+")?").
+var instanceAddress = regexp.MustCompile(strings.NewReplacer("NAME", `[\pL\pM\pN_-]+`, "KEY", "(?:"+keyPattern+")?").
 	Replace(`^(?:module\.NAMEKEY\.)*(NAME)\.NAMEKEY$`))
 
 // typeOf returns the resource type in an address, or "" for any other text.

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 )
@@ -27,7 +26,7 @@ type caller struct {
 }
 
 // assumedRole captures the partition, the account and the role of a session on AWS.
-var assumedRole = lazyregexp.New(`^arn:([^:]+):sts::(\d+):assumed-role/([^/]+)/`)
+var assumedRole = regexp.MustCompile(`^arn:([^:]+):sts::(\d+):assumed-role/([^/]+)/`)
 
 // patterns returns a regular expression for each name of the caller's principal.
 func (c caller) patterns() (patterns []string) {

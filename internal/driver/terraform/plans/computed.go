@@ -1,16 +1,16 @@
 package plans
 
 import (
+	"regexp"
 	"slices"
 
 	tfjson "github.com/hashicorp/terraform-json"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 )
 
 // instanceKey matches the index of a module or a resource in an address.
-var instanceKey = lazyregexp.New(`\[(\d+|"(\\.|[^"\\])*")\]`)
+var instanceKey = regexp.MustCompile(`\[(\d+|"(\\.|[^"\\])*")\]`)
 
 // addUnknownUpdate notes an update that changes no known value. A list that becomes unknown may come from a dynamic block, which the
 // plan's configuration omits, so such an update is only counted.

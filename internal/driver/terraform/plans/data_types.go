@@ -1,12 +1,12 @@
 package plans
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // dataTypes lists the resource types that hold data, which the policy "destroy: data" guards. A type belongs here if its deletion
@@ -500,7 +500,7 @@ func holdsData(resourceType string, attributes *document.Node) bool {
 }
 
 // addressType matches the modules of a resource's address, with their instance keys, and then its type.
-var addressType = lazyregexp.New(`^(?:module\.[^.\[]+(?:\[(?:\d+|"(?:[^"\\]|\\.)*")\])?\.)*([^.]+)\.`)
+var addressType = regexp.MustCompile(`^(?:module\.[^.\[]+(?:\[(?:\d+|"(?:[^"\\]|\\.)*")\])?\.)*([^.]+)\.`)
 
 // ListedResources returns the changes of a plan that was read from text, which has only their addresses and actions.
 func (p *Plan) ListedResources() (resources []changeset.Resource) {

@@ -2,26 +2,25 @@ package plans
 
 import (
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
 
 	tfjson "github.com/hashicorp/terraform-json"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Patterns for the lines that structure the output of plan. Values are always indented further, so they cannot match.
 var (
-	planHeading = lazyregexp.New(`^(No changes\.|Note: Objects have changed outside|Changes to Outputs:|Plan: |` +
+	planHeading = regexp.MustCompile(`^(No changes\.|Note: Objects have changed outside|Changes to Outputs:|Plan: |` +
 		`(Terraform|OpenTofu) (used the selected providers|will perform the following))`)
-	planFooter     = lazyregexp.New(`^(╷|Warning: |Saved the plan to|Note: You didn't use|Releasing state lock)`)
-	actionsHeading = lazyregexp.New(`(?m)^((Terraform|OpenTofu) will perform the following actions|Changes to Outputs):`)
-	resourceLine   = lazyregexp.New(`^ {1,2}# ((?:[^\s"(]|"(?:[^"\\]|\\.)*")+)(?: \(deposed object (\w+)\))? (.*)`)
-	movedFromLine  = lazyregexp.New(`^ {1,2}# \(moved from (.+)\)$`)
-	outputLine     = lazyregexp.New(`^  [-+~] (\S+) += `)
-	totalsLine     = lazyregexp.New(`^Plan: .*?(\d+) to add, (\d+) to change, (\d+) to destroy`)
-	importsTotal   = lazyregexp.New(`^Plan: (\d+) to import`)
-	colorCode      = lazyregexp.New(`\x1b\[[0-9;]*m`)
+	planFooter     = regexp.MustCompile(`^(╷|Warning: |Saved the plan to|Note: You didn't use|Releasing state lock)`)
+	actionsHeading = regexp.MustCompile(`(?m)^((Terraform|OpenTofu) will perform the following actions|Changes to Outputs):`)
+	resourceLine   = regexp.MustCompile(`^ {1,2}# ((?:[^\s"(]|"(?:[^"\\]|\\.)*")+)(?: \(deposed object (\w+)\))? (.*)`)
+	movedFromLine  = regexp.MustCompile(`^ {1,2}# \(moved from (.+)\)$`)
+	outputLine     = regexp.MustCompile(`^  [-+~] (\S+) += `)
+	totalsLine     = regexp.MustCompile(`^Plan: .*?(\d+) to add, (\d+) to change, (\d+) to destroy`)
+	importsTotal   = regexp.MustCompile(`^Plan: (\d+) to import`)
+	colorCode      = regexp.MustCompile(`\x1b\[[0-9;]*m`)
 )
 
 // IsHeading reports whether a line of the tool's output starts a part of the plan.

@@ -1,9 +1,8 @@
 package plans
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Limits for the tool's warnings.
@@ -14,7 +13,7 @@ const (
 
 // progressLine matches a line of progress or of a provisioner, which starts with the address of a resource. The warning of a backend
 // comes before those lines.
-var progressLine = lazyregexp.New(`^[\pL_][\pL\pN_-]*\.(?:[\pL\pN_.-]|\[\d+\]|\["(?:[^"\\]|\\.)*"\])+(?: \([^)]*\))?: `)
+var progressLine = regexp.MustCompile(`^[\pL_][\pL\pN_-]*\.(?:[\pL\pN_.-]|\[\d+\]|\["(?:[^"\\]|\\.)*"\])+(?: \([^)]*\))?: `)
 
 // A WarningReader extracts the warnings from the tool's output, as "summary: explanation".
 type WarningReader struct {

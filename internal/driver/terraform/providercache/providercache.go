@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sync"
 
@@ -15,7 +16,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
@@ -30,7 +30,7 @@ const (
 )
 
 // checksumMismatch matches init's error for a rejected package, wherever its lines wrap.
-var checksumMismatch = lazyregexp.New(`match\s+any\s+of\s+the\s+checksums`)
+var checksumMismatch = regexp.MustCompile(`match\s+any\s+of\s+the\s+checksums`)
 
 // A Cache is a directory of provider packages that the Units of a run share as TF_PLUGIN_CACHE_DIR.
 //

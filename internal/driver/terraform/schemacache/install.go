@@ -6,10 +6,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -121,7 +121,7 @@ var (
 	// sourceVariables hold the paths from which the tools take their CLI configuration, implied mirrors and plugin cache.
 	sourceVariables = []string{"TF_CLI_CONFIG_FILE", "TERRAFORM_CONFIG", "TF_PLUGIN_CACHE_DIR", "HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME",
 		"XDG_DATA_DIRS"}
-	pluginDirFlag = lazyregexp.New(`-plugin-dir[= ]\S+`)
+	pluginDirFlag = regexp.MustCompile(`-plugin-dir[= ]\S+`)
 )
 
 // source identifies the settings that decide where init gets its packages. Another mirror may have other files for the same version.

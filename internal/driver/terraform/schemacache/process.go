@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -20,7 +21,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
@@ -34,7 +34,7 @@ var handshakeVariables = []string{
 }
 
 // handshake matches the first line of a provider that serves gRPC on a Unix socket.
-var handshake = lazyregexp.New(`^1\|([56])\|unix\|([^|]+)\|grpc\|?\n$`)
+var handshake = regexp.MustCompile(`^1\|([56])\|unix\|([^|]+)\|grpc\|?\n$`)
 
 // A launch describes how to start a provider.
 type launch struct {

@@ -9,10 +9,9 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A reduction holds the types that the schemas of a plan omit, and the evidence that the plan does not need them. The zero value omits none.
@@ -81,7 +80,7 @@ func (r reduction) searchedConfigurationOf(plan *zip.Reader) bool {
 }
 
 // stateHeader matches the start of a state in the format that names its types in plain text.
-var stateHeader = lazyregexp.New(`^\{\s*"version":\s*4,`)
+var stateHeader = regexp.MustCompile(`^\{\s*"version":\s*4,`)
 
 // typesInStateOf returns the sorted types in the state from which a saved plan was made.
 func (r reduction) typesInStateOf(plan fs.FS) ([]string, error) {

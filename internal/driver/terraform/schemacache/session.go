@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"regexp"
 	"slices"
 	"strconv"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
@@ -188,7 +188,7 @@ func (s *Session) checkPlan(file string) error {
 }
 
 // schemaError matches the errors about providers and their schemas. Those about an unknown type suggest a name from the schema.
-var schemaError = lazyregexp.New(`(?i)^Error: (invalid (resource type|data source)|.*(plugin|schema|instantiate))`)
+var schemaError = regexp.MustCompile(`(?i)^Error: (invalid (resource type|data source)|.*(plugin|schema|instantiate))`)
 
 // A diagnosis reads the output of a plan, in whole lines, to find out whether its result may depend on the cache.
 type diagnosis struct {

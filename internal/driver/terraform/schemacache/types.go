@@ -2,9 +2,8 @@ package schemacache
 
 import (
 	"encoding/hex"
+	"regexp"
 	"slices"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A typeSet holds names of resource types and data sources.
@@ -59,7 +58,7 @@ func isWord(name []byte) bool {
 }
 
 // asciiEscape matches the escape sequences with which HCL and JSON can spell a character of a block's label.
-var asciiEscape = lazyregexp.New(`\\(u|U0000)00[0-7][[:xdigit:]]`)
+var asciiEscape = regexp.MustCompile(`\\(u|U0000)00[0-7][[:xdigit:]]`)
 
 // scanSource reads a configuration file.
 func (f *typeFinder) scanSource(source []byte) {

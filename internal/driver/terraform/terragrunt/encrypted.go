@@ -4,9 +4,9 @@ import (
 	"context"
 	"io"
 	"path/filepath"
+	"regexp"
 	"sync"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
@@ -17,7 +17,7 @@ import (
 // module, but lacks an encryption block of the module or of a generated file.
 
 // encryptionError matches OpenTofu's errors for a state without its encryption settings, or with only those of TF_ENCRYPTION.
-var encryptionError = lazyregexp.New(`(?i)encrypt|decrypt|key.provider`)
+var encryptionError = regexp.MustCompile(`(?i)encrypt|decrypt|key.provider`)
 
 // retryWithModule returns the reply to a dependency's "output -json" that has failed. If the call lacked the module's encryption settings,
 // it reads the outputs again with the module. Otherwise it returns failure.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"runtime"
 	"strings"
 	"sync"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -60,9 +60,9 @@ type Pin struct {
 	From string
 }
 
-var pinnedVersion = map[string]*lazyregexp.Regexp{
-	".terragrunt-version": lazyregexp.New(`(?m)^\s*v?(\d+\.\d+\.\d+\S*)\s*$`),
-	".tool-versions":      lazyregexp.New(`(?m)^\s*terragrunt\s+v?(\d+\.\d+\.\d+[^\s#]*)`),
+var pinnedVersion = map[string]*regexp.Regexp{
+	".terragrunt-version": regexp.MustCompile(`(?m)^\s*v?(\d+\.\d+\.\d+\S*)\s*$`),
+	".tool-versions":      regexp.MustCompile(`(?m)^\s*terragrunt\s+v?(\d+\.\d+\.\d+[^\s#]*)`),
 }
 
 // FindPin returns the exact version in the nearest version file, from dir up to the root of the tree.
@@ -113,8 +113,8 @@ func (f *Finder) Find(ctx context.Context, env []string, dir string, pin Pin) (P
 }
 
 var (
-	versionLine   = lazyregexp.New(`(?m)^terragrunt version v?(\S+)`)
-	renderCommand = lazyregexp.New(`(?m)^\s+render\s`)
+	versionLine   = regexp.MustCompile(`(?m)^terragrunt version v?(\S+)`)
+	renderCommand = regexp.MustCompile(`(?m)^\s+render\s`)
 )
 
 // inspect asks a program for its commands and version. Some builds report no version, so the commands are read from its help.

@@ -14,11 +14,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
@@ -102,7 +102,7 @@ func (u *Unit) invoke(ctx context.Context, command driver.Command, answer func(r
 }
 
 // epilogue matches the lines that follow Terragrunt's error message.
-var epilogue = lazyregexp.New(`(\n\s*(\* )?(exit status \d+|Unable to determine underlying exit code.*))+$`)
+var epilogue = regexp.MustCompile(`(\n\s*(\* )?(exit status \d+|Unable to determine underlying exit code.*))+$`)
 
 // withCauseLast ends an error with Terragrunt's message, because reports quote the last line if they recognize no error.
 func withCauseLast(err error) error {

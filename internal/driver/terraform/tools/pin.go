@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -43,7 +43,7 @@ type Request struct{ Tool, Version string }
 
 const toolVersionsFile = ".tool-versions"
 
-var exactVersion = lazyregexp.New(`^v?([0-9]+\.[0-9]+\.[0-9]+(?:-[0-9A-Za-z.]+)?)$`)
+var exactVersion = regexp.MustCompile(`^v?([0-9]+\.[0-9]+\.[0-9]+(?:-[0-9A-Za-z.]+)?)$`)
 
 // Requested returns the tool that the root module in dir asks for: by the Unit's fields, the run's options or a version file.
 func (f *Finder) Requested(unit Request, tree fs.FS, dir string) (Pin, error) {

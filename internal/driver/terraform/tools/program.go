@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
@@ -66,7 +66,7 @@ func Environment(env []string) []string {
 const LockFile = ".terraform.lock.hcl"
 
 // lockRegistry matches the default registry in a lock file, which reveals the tool that wrote it.
-var lockRegistry = lazyregexp.New(`(?m)^provider "registry\.(terraform|opentofu)\.`)
+var lockRegistry = regexp.MustCompile(`(?m)^provider "registry\.(terraform|opentofu)\.`)
 
 // LockFileWarning returns a warning if the other tool wrote the module's lock file, or "".
 func (t Program) LockFileWarning(module string) string {

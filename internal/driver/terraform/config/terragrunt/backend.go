@@ -3,11 +3,11 @@ package terragrunt
 import (
 	"maps"
 	"path"
+	"regexp"
 	"strings"
 
 	"github.com/zclconf/go-cty/cty"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
@@ -52,10 +52,10 @@ func unknownBackend() *config.Backend {
 
 // Each pattern starts with a literal, which makes the search fast.
 var (
-	backendBlock = lazyregexp.New(`backend(\s+"|\s+\w+\s*\{|"\s*:)`)
-	cloudBlock   = lazyregexp.New(`cloud(\s*\{|"\s*:)`)
+	backendBlock = regexp.MustCompile(`backend(\s+"|\s+\w+\s*\{|"\s*:)`)
+	cloudBlock   = regexp.MustCompile(`cloud(\s*\{|"\s*:)`)
 	// likelyBackend is stricter: it does not match longer names that end in "backend" or "cloud".
-	likelyBackend = lazyregexp.New(`\bbackend\s+"|\bcloud\s*\{|"backend"\s*:`)
+	likelyBackend = regexp.MustCompile(`\bbackend\s+"|\bcloud\s*\{|"backend"\s*:`)
 )
 
 // mayHaveBackend reports whether a text may contain a backend or cloud block. It saves parsing large generated files that have none.
