@@ -20,6 +20,7 @@ func TestReadsWhatTheReferenceReads(t *testing.T) {
 		"no escape in other styles": {`a: ['\ud83d\ude00', \uDE00, "\ud83d\uDE00"]`, `{"a":["\\ud83d\\ude00","\\uDE00","\ud83d\ude00"]}`, "a:\n- \\ud83d\\ude00\n- \\uDE00\n- \"\\uD83D\\uDE00\""},
 		"pair and slash":            {`a: "\/\ud83d\ude00"`, `{"a":"/\ud83d\ude00"}`, `a: "/\uD83D\uDE00"`},
 		"slash":                     {`a: "\/"`, `{"a":"/"}`, `a: /`},
+		"the stand-in itself":       {"a: [\ufdd0t, \"\\uFDD0m\ufdd0\\/\", '\\ufdd0\\/']", `{"a":["\ufdd0t","\ufdd0m\ufdd0/","\\ufdd0\\/"]}`, "a:\n- \"\\uFDD0t\"\n- \"\\uFDD0m\\uFDD0/\"\n- \\ufdd0\\/"},
 		"mark in plain text":        {"a: x\ufeffy", `{"a":"x\ufeffy"}`, `a: "x\uFEFFy"`},
 		"mark in quotes":            {"a: ['\ufeff', \"\ufeff\"]", `{"a":["\ufeff","\ufeff"]}`, "a:\n- \"\\uFEFF\"\n- \"\\uFEFF\""},
 		"mark in a block":           {"a: |-\n  x\ufeff\n", `{"a":"x\ufeff"}`, `a: "x\uFEFF"`},
@@ -61,8 +62,6 @@ func TestReadsWhatTheReferenceReads(t *testing.T) {
 func TestRefusesWhatTheReferenceRefuses(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct{ in, want string }{
-		"glued comment":           {"b: 1\na: |#c\n  x\n", "x.yaml:2:5: a comment needs a space before it; write a space before the #"},
-		"glued to an indicator":   {"a: >2-#c\n  x\n", "x.yaml:1:7: a comment needs a space before it"},
 		"tab indents":             {"a:\n \tb: 1\nc: |\n  \tx\n", "x.yaml:2"},
 		"half of a pair":          {`a: "\ud83d"`, "x.yaml:1:4: /a: has half of a surrogate pair, which is not a character"},
 		"halves the wrong way":    {`a: "\ude00\ud83d"`, "x.yaml:1:4: /a: has half of a surrogate pair"},

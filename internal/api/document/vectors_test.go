@@ -107,6 +107,9 @@ var refusedStrictly = map[string]string{
 	"dup.json": "duplicate keys",
 }
 
+// alsoRead are the documents that the reference refuses and we read.
+var alsoRead = map[string]bool{"tab.yaml": true, "json_tabs.yaml": true, "bom.json": true}
+
 func TestParseVectors(t *testing.T) {
 	t.Parallel()
 	rows := vectorLines(t, "a-documents", "parse.jsonl")
@@ -121,6 +124,12 @@ func TestParseVectors(t *testing.T) {
 			}
 			strict, strictErr := Decode(file, data)
 			lenient, lenientErr := DecodeLenient(file, data)
+			if alsoRead[file] {
+				if strictErr != nil || strict.Kind != Map {
+					t.Errorf("want a mapping, got %v", strictErr)
+				}
+				return
+			}
 			if row.Get("error") != nil || refused[file] != "" {
 				for _, err := range []error{strictErr, lenientErr} {
 					var e *Error

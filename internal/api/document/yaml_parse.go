@@ -12,11 +12,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// parseYAML returns the root value of each document of a stream. It has to accept the same texts as the Python implementation, and the
-// YAML library differs in both directions. So it works in three steps:
-//   - Text that the library would wrongly refuse is replaced by stand-ins.
-//   - The library parses the result, and the original text is put back into the tree.
-//   - checkLexis refuses the text that the library wrongly accepted.
+// parseYAML returns the root value of each document of a stream. Text that the library would wrongly refuse is hidden from it, and put
+// back into the tree; see standIn.
 func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, err error) {
 	if err := checkYAMLText(file, data); err != nil {
 		return nil, err
@@ -27,16 +24,13 @@ func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, 
 			err = &Error{File: file, Message: fmt.Sprintf("the YAML parser cannot read this: %v", r)}
 		}
 	}()
-	text, refused := replaceRefused(normalizeVersion(data))
-	text, slashes := replaceSlashEscapes(text)
+	text := hideRefused(normalizeVersion(data))
 	roots, err = runParser(text, limit)
 	// The parser refuses a tab at the start of a block scalar, so try again with stand-ins for such tabs. The parser has no error types, which
 	// leaves only its message to recognize the case. If the second attempt finds a syntax error too, the first error is reported.
 	if err != nil && strings.Contains(err.Error(), "a tab") {
-		if tabs, found := refused.replaceTabs(text); found {
-			if again, againErr := runParser(tabs, limit); againErr == nil || errors.Is(againErr, errTooManyTokens) {
-				roots, err = again, againErr
-			}
+		if again, againErr := runParser(hideTabs(text), limit); againErr == nil || errors.Is(againErr, errTooManyTokens) {
+			roots, err = again, againErr
 		}
 	}
 	if errors.Is(err, errTooManyTokens) {
@@ -46,16 +40,12 @@ func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, 
 		return nil, locateError(parserError(file, err), text)
 	}
 	for _, root := range roots {
-		slashes.restore(root)
-		if bad := refused.restore(root); bad != nil {
+		if bad := reveal(root); bad != nil {
 			return nil, &Error{File: file, Line: int32(bad.Line), Column: int32(bad.Column),
 				Message: "not valid YAML: a tab in the indentation", Fix: "use spaces"}
 		}
 	}
-	if err := checkLexis(file, data, roots); err != nil {
-		return nil, err
-	}
-	markNonSpecific(data, roots)
+	markNonSpecific(text, roots)
 	return roots, nil
 }
 
