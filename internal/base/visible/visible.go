@@ -2,6 +2,7 @@
 package visible
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 )
@@ -40,7 +41,7 @@ func Line(line string) string {
 			return -1
 		}
 		return r
-	}, withoutEscapes(line))
+	}, escapeSequence.ReplaceAllString(line, ""))
 }
 
 // isPlain reports whether r is a tab or printable ASCII.
@@ -67,51 +68,6 @@ func IsHidden(r, previous rune) bool {
 	return unicode.In(r, unicode.Cc, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
 }
 
-// withoutEscapes removes the escape sequences of ECMA-48: CSI, the string sequences (OSC, DCS, ...) and the short ones.
-func withoutEscapes(line string) string {
-	if !strings.Contains(line, "\x1b") {
-		return line
-	}
-	var b strings.Builder
-	for {
-		before, after, found := strings.Cut(line, "\x1b")
-		b.WriteString(before)
-		if !found || after == "" {
-			return b.String()
-		}
-		switch after[0] {
-		case '[':
-			line = afterControlSequence(after[1:])
-		case ']', 'P', 'X', '^', '_':
-			line = afterControlString(after[1:])
-		default: // a short sequence: any intermediate bytes, then one final byte
-			if line = strings.TrimLeft(after, " !\"#$%&'()*+,-./"); line != "" && line[0] >= 0x30 && line[0] <= 0x7e {
-				line = line[1:]
-			}
-		}
-	}
-}
-
-// afterControlSequence skips parameter and intermediate bytes and the final byte.
-func afterControlSequence(s string) string {
-	i := 0
-	for i < len(s) && s[i] >= 0x20 && s[i] <= 0x3f {
-		i++
-	}
-	if i < len(s) && s[i] >= 0x40 && s[i] <= 0x7e {
-		i++
-	}
-	return s[i:]
-}
-
-// afterControlString skips to the end of a string sequence: BEL, or ESC and a backslash. An open one ends with the line.
-func afterControlString(s string) string {
-	i := strings.IndexAny(s, "\a\x1b")
-	if i < 0 {
-		return ""
-	}
-	if s[i] == '\a' {
-		return s[i+1:]
-	}
-	return strings.TrimPrefix(s[i+1:], "\\")
-}
+// escapeSequence matches the escape sequences of ECMA-48: CSI, the string sequences (OSC, DCS, ...) and the short ones. An open one ends
+// with the line.
+var escapeSequence = regexp.MustCompile(`\x1b(?:\[[ -?]*[@-~]?|[\]PX^_][^\a\x1b]*(?:\a|\x1b\\?)?|[ -/]*[0-~]?)`)

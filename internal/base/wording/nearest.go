@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/agext/levenshtein"
 )
 
 // Nearest returns the candidate closest to a mistyped name, or "" if none is similar.
@@ -36,23 +38,5 @@ func Suggestion(meant string) string {
 // longestName is the length of the longest input that Nearest accepts. It bounds the cost of a comparison.
 const longestName = 200
 
-// Distance is the Levenshtein distance of two names, in bytes: names are ASCII.
-func Distance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			cost := diagonal
-			if a[i] != b[j] {
-				cost++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(cost, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
-}
+// Distance is the Levenshtein distance of two names.
+func Distance(a, b string) int { return levenshtein.Distance(a, b, nil) }
