@@ -63,7 +63,7 @@ func New(o Options) *Client {
 	if o.LookupTime == 0 {
 		o.LookupTime = defaultLookupTimeout
 	}
-	o.Transport = retryTransport{o.Transport}
+	o.Transport = retrying(o.Transport)
 	return &Client{options: o}
 }
 

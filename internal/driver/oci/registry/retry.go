@@ -1,69 +1,38 @@
 package registry
 
 import (
-	"context"
-	"errors"
 	"net/http"
 	"time"
+
+	oras "oras.land/oras-go/v2/registry/remote/retry"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
 )
 
-// maxWait is the longest Retry-After that is honoured.
-const maxWait = time.Minute
+const (
+	// maxWait is the longest Retry-After that is honoured.
+	maxWait    = time.Minute
+	maxRetries = 3
+)
 
-var errBusy = errors.New("the registry is busy")
-
-// retryTransport repeats a request when a busy registry sends Retry-After. If the wait is too long or the attempts run
+// retrying returns a transport that repeats a request when a busy registry sends Retry-After. If the wait is too long or the attempts run
 // out, the caller gets the registry's response.
-type retryTransport struct{ next http.RoundTripper }
-
-func (t retryTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	ctx := r.Context()
-	var resp *http.Response
-	policy := retry.Policy{Attempts: 4, Notify: func(int, error, time.Duration) { _ = resp.Body.Close() }}
-	err := policy.Do(ctx, func() (err error) {
-		if resp, err = t.next.RoundTrip(r); err != nil { //nolint:bodyclose // closed before a retry, or by the caller
-			return err
-		}
-		wait, ok := retryDelay(ctx, resp)
-		if !ok {
-			return nil
-		}
-		if r, ok = rewind(r); !ok {
-			return nil
-		}
-		return retry.After(errBusy, wait)
-	})
-	outOfAttempts := errors.Is(err, errBusy) && ctx.Err() == nil
-	if err != nil && !outOfAttempts {
-		return nil, err
-	}
-	return resp, nil
+func retrying(next http.RoundTripper) http.RoundTripper {
+	return &oras.Transport{Base: next, Policy: func() oras.Policy { return whenBusy{} }}
 }
 
-// retryDelay returns the wait that a busy registry asks for. ok is false for any other response, and for a wait that is too long.
-func retryDelay(ctx context.Context, resp *http.Response) (wait time.Duration, ok bool) {
-	if resp.StatusCode != http.StatusTooManyRequests && resp.StatusCode != http.StatusServiceUnavailable {
-		return 0, false
-	}
-	wait, ok = retry.ParseAfter(resp.Header, time.Now())
-	return wait, ok && wait <= maxWait && retry.CanWait(ctx, wait)
-}
+type whenBusy struct{}
 
-// rewind returns the request with a fresh body, or false if the body cannot be read again.
-func rewind(r *http.Request) (_ *http.Request, ok bool) {
-	if r.Body == nil || r.Body == http.NoBody {
-		return r, true
+// Retry implements oras.Policy.
+func (whenBusy) Retry(attempt int, resp *http.Response, _ error) (time.Duration, error) {
+	const never = -1
+	busy := resp != nil && (resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable)
+	if !busy || attempt >= maxRetries {
+		return never, nil
 	}
-	if r.GetBody == nil {
-		return r, false
+	wait, ok := retry.ParseAfter(resp.Header, time.Now())
+	if !ok || wait > maxWait || !retry.CanWait(resp.Request.Context(), wait) {
+		return never, nil
 	}
-	body, err := r.GetBody()
-	if err != nil {
-		return r, false
-	}
-	r = r.Clone(r.Context())
-	r.Body = body
-	return r, true
+	return wait, nil
 }
