@@ -55,11 +55,10 @@ func TestEitherSSHClientPublishes(t *testing.T) {
 	a := newSSHAccount(t)
 	direct := "ssh://git@" + a.address
 	for name, tc := range map[string]struct{ server, key, command string }{
-		"no key":                   {direct, os.DevNull, a.command},
-		"refused key":              {direct, sshKey(t), a.command},
-		"alias":                    {"git@work:", os.DevNull, a.command},
-		"built-in client is first": {direct, a.key, a.command + " -o PubkeyAuthentication=no"},
-		"ssh is not installed":     {direct, a.key, filepath.Join(t.TempDir(), "ssh")},
+		"no key":               {direct, os.DevNull, a.command},
+		"refused key":          {direct, sshKey(t), a.command},
+		"alias":                {"git@work:", os.DevNull, a.command},
+		"ssh is not installed": {direct, a.key, filepath.Join(t.TempDir(), "ssh")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -93,8 +92,8 @@ func TestFailuresOfTheUsersSSH(t *testing.T) {
 		"refused key":   {url, " -o PubkeyAuthentication=no", transport.Auth, "ssh runs without prompts"},
 		"no repository": {url + "x", "", transport.NotFound, "does not appear to be a git repository"},
 		"hook":          {url, "", transport.HookDeclined, "not on Fridays"},
-	} {
-		s := open(t, gitstate.Options{RemoteURL: tc.url, Credentials: a.credentials(os.DevNull, a.command+tc.options)})
+	} { // the built-in client has a valid key, but is not tried
+		s := open(t, gitstate.Options{RemoteURL: tc.url, Credentials: a.credentials(a.key, a.command+tc.options)})
 		_, err := s.Publisher.Update(t.Context(), "state", put("m", map[string]string{"a": "1"}))
 		if kindOf(err) != tc.kind || !strings.Contains(err.Error(), tc.says) {
 			t.Errorf("%s: want %s and %q, got %s: %v", name, tc.kind, tc.says, kindOf(err), err)

@@ -100,7 +100,7 @@ func (r *Remote) unusedSettings(ctx context.Context, fix string, kind Kind) stri
 	if refused && r.tokenWarning != "" {
 		fix += "; " + r.tokenWarning
 	}
-	if r.protocol == "ssh" && kind == Auth && r.fallback.program(ctx) == nil {
+	if r.protocol == "ssh" && kind == Auth && r.ssh.program(ctx) == nil {
 		if names := r.auth.sshCommands(ctx); len(names) > 0 {
 			fix += "; ignored Git settings: " + strings.Join(names, ", ") +
 				" (name the key that it uses in GITOPSCTR_SSH_KEY, and its known_hosts file in GITOPSCTR_SSH_KNOWN_HOSTS)"

@@ -123,7 +123,7 @@ func (r *Remote) fetchOnce(ctx context.Context, plan func(Advertisement) Request
 	) error {
 		session, err := within(ctx, func() (transport.UploadPackSession, error) { return t.NewUploadPackSession(ep, auth) }, closeLate)
 		if err != nil {
-			return connectError{err}
+			return err
 		}
 		defer func() { _ = session.Close() }()
 		refs, err := session.AdvertisedReferencesContext(ctx)
@@ -131,7 +131,7 @@ func (r *Remote) fetchOnce(ctx context.Context, plan func(Advertisement) Request
 			plan(Advertisement{capabilities: capability.NewList()})
 			return nil
 		} else if err != nil {
-			return connectError{err}
+			return err
 		}
 		r.recordDefaultBranch(refs.Capabilities)
 		r.recordRefs(refs)

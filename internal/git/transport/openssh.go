@@ -34,9 +34,9 @@ type openSSH struct {
 	environ []string
 	timeout time.Duration
 	target  sshTarget
-	// rerouted reports that the user's configuration gives the host another name, another port or a proxy.
-	rerouted bool
 }
+
+var hostnameSetting = regexp.MustCompile(`(?m)^hostname \S`)
 
 // findOpenSSH returns the user's ssh for a target, or nil if it is missing or does not understand OpenSSH's options.
 func findOpenSSH(ctx context.Context, target sshTarget, o Options) *openSSH {
@@ -45,18 +45,9 @@ func findOpenSSH(ctx context.Context, target sshTarget, o Options) *openSSH {
 		s.dir = string(os.PathSeparator) // a relative path must not select a program of the clone's owner
 	}
 	out, err := s.command(ctx, append([]string{"-G"}, target.arguments()...)).Output() // prints the settings without connecting
-	settings := map[string]string{}
-	for line := range strings.Lines(string(out)) {
-		name, value, _ := strings.Cut(strings.TrimSpace(line), " ")
-		settings[name] = value
-	}
-	if err != nil || settings["hostname"] == "" {
+	if err != nil || !hostnameSetting.Match(out) {
 		return nil
 	}
-	otherHost := !strings.EqualFold(settings["hostname"], target.host)
-	otherPort := settings["port"] != strconv.Itoa(cmp.Or(target.port, gitssh.DefaultPort))
-	proxied := settings["proxyjump"] != "" || settings["proxycommand"] != ""
-	s.rerouted = otherHost || otherPort || proxied
 	return s
 }
 

@@ -29,7 +29,7 @@ func TestAddressesStayArguments(t *testing.T) {
 			t.Fatalf("%s: %v", address, err)
 		}
 		got := ""
-		if f := r.fallback; f != nil {
+		if f := r.ssh; f != nil {
 			got = strings.Join(append(f.target.arguments(), f.target.remoteCommand("serve")), " ")
 		}
 		if got != want {

@@ -66,12 +66,12 @@ func (r *Remote) pushSession(ctx context.Context, use func(context.Context, tran
 	return r.session(ctx, func(ctx context.Context, t transport.Transport, ep *transport.Endpoint, auth transport.AuthMethod) error {
 		session, err := within(ctx, func() (transport.ReceivePackSession, error) { return t.NewReceivePackSession(ep, auth) }, closeLate)
 		if err != nil {
-			return connectError{err}
+			return err
 		}
 		defer func() { _ = session.Close() }()
 		server, err := session.AdvertisedReferencesContext(ctx)
 		if err != nil {
-			return connectError{err}
+			return err
 		}
 		r.mu.Lock()
 		r.atomic = server.Capabilities.Supports(capability.Atomic)

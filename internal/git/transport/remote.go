@@ -35,7 +35,7 @@ type Remote struct {
 	auth     *authenticator
 	redactor *redactor
 	web      *httpTransport // nil for remotes that are not http URLs
-	fallback *sshFallback   // nil unless the user's ssh may run
+	ssh      *sshChoice     // nil unless the user's ssh may run
 	maxWait  time.Duration  // the longest Retry-After that a read honours
 
 	tokenWarning string // added to refusals
@@ -95,7 +95,7 @@ func New(rawURL string, o Options) (*Remote, error) {
 	}
 	r.auth = newAuthenticator(r.url, endpoint, o.Credentials, o.Git, r.redactor, r.IdleTimeout)
 	r.tokenWarning = r.auth.tokenWarning()
-	r.fallback = newSSHFallback(r.url, endpoint, o)
+	r.ssh = newSSHChoice(r.url, endpoint, o)
 	return r, nil
 }
 
@@ -116,7 +116,7 @@ func (r *Remote) Close() {
 	}
 }
 
-// A sessionFunc opens a session and uses it. It wraps a failure to read the advertisement in a connectError.
+// A sessionFunc opens a session and uses it.
 type sessionFunc func(context.Context, transport.Transport, *transport.Endpoint, transport.AuthMethod) error
 
 // builtInSession runs use with go-git's client, credentials and an idle timeout. If the server demands authentication, it runs use once
@@ -144,7 +144,7 @@ func (r *Remote) builtInSession(ctx context.Context, use sessionFunc) error {
 	}
 	auth, err := within(ctx, func() (transport.AuthMethod, error) { return r.auth.method(ctx) }, func(transport.AuthMethod) {})
 	if err != nil {
-		return connectError{err}
+		return err
 	}
 	err = attempt(auth)
 	if errors.Is(err, transport.ErrAuthenticationRequired) {
