@@ -14,6 +14,9 @@ import (
 
 // underInit runs the program as a child if this process is PID 1, which must forward signals and reap orphans. It returns the
 // child's exit code, or false if the caller should run the program itself.
+//
+// An init program such as tini cannot do this. PID 1 has the Action's inputs in its environment, and unlike protectProcess, tini lets its
+// descendants read that in /proc/1/environ.
 func underInit() (code int, ok bool) {
 	if os.Getpid() != 1 {
 		return 0, false
