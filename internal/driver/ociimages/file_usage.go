@@ -38,7 +38,7 @@ func fileUsage(tree driver.Tree, files buildFiles) driver.FileUsage {
 
 // copies reports whether a source of COPY, which may have wildcards, selects a file or anything in a directory.
 func copies(pattern string, file driver.LocalFile) bool {
-	return patternSelects(splitPath(pattern), splitPath(file.Path), !file.Dir, mayMatch)
+	return patternSelects(splitPath(pattern), splitPath(file.Path), !file.Dir, dockerMayMatch)
 }
 
 // ignoreRules returns a function that reports whether .dockerignore keeps a path out of the build context. As in Docker, the

@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
 // patternSelects reports whether a glob pattern selects a file, or anything in a directory. Both are given as their path
@@ -30,13 +32,17 @@ func patternSelects(pattern, name []string, nameIsFile bool, matches componentMa
 // A componentMatcher reports whether one component of a pattern matches one of a path.
 type componentMatcher func(pattern, name string) bool
 
-// mayMatch is the componentMatcher for a path from a Dockerfile. That may have wildcards itself, and such a component is assumed to match.
-func mayMatch(pattern, name string) bool { return hasWildcard(name) || matchesName(pattern, name) }
+// mayMatch is the componentMatcher of source.inputs for a path from a Dockerfile. That may have wildcards itself, and such a component is
+// assumed to match.
+func mayMatch(pattern, name string) bool { return hasWildcard(name) || source.MatchName(pattern, name) }
 
-// matchesName is the componentMatcher for the path of a file, such as pages/[id].tsx. An invalid pattern matches nothing.
-func matchesName(pattern, name string) bool {
+// matchesName is the componentMatcher of source.inputs for the path of a file, such as pages/[id].tsx.
+func matchesName(pattern, name string) bool { return source.MatchName(pattern, name) }
+
+// dockerMayMatch is mayMatch for a source of COPY. An invalid pattern matches nothing.
+func dockerMayMatch(pattern, name string) bool {
 	matched, err := path.Match(pattern, name)
-	return err == nil && matched
+	return hasWildcard(name) || (err == nil && matched)
 }
 
 func hasWildcard(name string) bool { return strings.ContainsAny(name, "*?[") }

@@ -122,7 +122,7 @@ func (g *globber) match(at cursor, parts []string) error {
 			if g.steps < 0 {
 				return ErrTooBroad
 			}
-			if matchName(part, child.name) {
+			if MatchName(part, child.name) {
 				if err := g.match(inside.child(child, false), rest); err != nil {
 					return err
 				}
