@@ -73,14 +73,15 @@ func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir
 			return err
 		}
 		generated[dir] = true
-		// A unit that was deployed without its block can still be inspected and destroyed.
-		if block := reader.IgnoredAutoinclude(dir, own, env); block != "" && (p == previewing || p == deploying) {
-			return driver.Invalid("/terraform/terragrunt/version", "this Terragrunt ignores the autoinclude block in "+block,
-				"pin version 1.1.3 or later in terraform.terragrunt.version or .terragrunt-version")
-		}
 		if !terragrunt.IsUnit(tree, own) {
 			units, _ := reader.GeneratedUnits(dir, env)
 			return notGenerated(dir, own, units)
+		}
+		// A unit that was deployed without its block can still be inspected and destroyed.
+		block, ignored := reader.IgnoredBlock(dir, own, env, func() string { return unit.Version(ctx) })
+		if ignored && (p == previewing || p == deploying) {
+			return driver.Invalid("/terraform/terragrunt/version", "this Terragrunt ignores the "+block.Name+" block in "+block.Place,
+				"pin version "+block.Version+" or later in terraform.terragrunt.version or .terragrunt-version")
 		}
 	}
 	seen := map[string]bool{}

@@ -125,6 +125,14 @@ func (s *storedOutputs) owners() []string {
 	return slices.Sorted(maps.Keys(s.read))
 }
 
+// asked returns the dependencies that were read or could not be read, sorted.
+func (s *storedOutputs) asked() []string {
+	owners := s.owners()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(owners, maps.Keys(s.failures)))))
+}
+
 // failure returns the error of reading the unit in dir, or "".
 func (s *storedOutputs) failure(dir string) string {
 	s.mu.Lock()

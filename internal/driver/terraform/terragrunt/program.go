@@ -117,6 +117,13 @@ var (
 	renderCommand = regexp.MustCompile(`(?m)^\s+render\s`)
 )
 
+func versionIn(output string) string {
+	if m := versionLine.FindStringSubmatch(output); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
 // inspect asks a program for its commands and version. Some builds report no version, so the commands are read from its help.
 func (f *Finder) inspect(ctx context.Context, env []string, dir, path string, pin Pin) (Program, error) {
 	f.mu.Lock()
@@ -136,10 +143,7 @@ func (f *Finder) inspect(ctx context.Context, env []string, dir, path string, pi
 			return Program{}, err
 		}
 	}
-	p := Program{Path: path, legacy: !renderCommand.MatchString(output.String())}
-	if m := versionLine.FindStringSubmatch(output.String()); m != nil {
-		p.version = m[1]
-	}
+	p := Program{Path: path, version: versionIn(output.String()), legacy: !renderCommand.MatchString(output.String())}
 	if f.inspected == nil {
 		f.inspected = map[string]Program{}
 	}

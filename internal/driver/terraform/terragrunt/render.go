@@ -121,10 +121,26 @@ type dependency struct {
 	block *document.Node
 }
 
+// dependencies returns the enabled blocks. Terragrunt renders a block with an expansion as it was written, so its directories are not
+// known. It counts as a block for each dependency whose outputs Terragrunt has asked for, and that no other block names.
 func (c Config) dependencies() (enabled []dependency) {
+	var expanded []*document.Node
 	for _, f := range c.root.Get("dependency").Fields() {
-		if !isFalse(f.Value.Get("enabled")) {
-			enabled = append(enabled, dependency{c.unitAt(f.Value.Get("config_path").Str()), f.Value})
+		d := dependency{c.unitAt(f.Value.Get("config_path").Str()), f.Value}
+		switch {
+		case isFalse(f.Value.Get("enabled")):
+		case f.Value.Get("expansion").IsNull() || d.skipsOutputs():
+			enabled = append(enabled, d)
+		default:
+			expanded = append(expanded, f.Value)
+		}
+	}
+	unnamed := slices.DeleteFunc(c.unit.stored.asked(), func(owner string) bool {
+		return slices.ContainsFunc(enabled, func(d dependency) bool { return d.reads(owner) })
+	})
+	for _, block := range expanded {
+		for _, owner := range unnamed {
+			enabled = append(enabled, dependency{owner, block})
 		}
 	}
 	return enabled
@@ -181,7 +197,10 @@ func (d dependency) reads(owner string) bool {
 	return belongsTo(owner, d.dir) || (strings.HasPrefix(owner, d.dir+string(filepath.Separator)) && !IsUnit(os.DirFS(d.dir), "."))
 }
 
-func (d dependency) skipsOutputs() bool { return isTrue(d.block.Get("skip")) }
+// skipsOutputs reads the setting under its rendered name, and under the written one, which a block with an expansion keeps.
+func (d dependency) skipsOutputs() bool {
+	return isTrue(d.block.Get("skip")) || isTrue(d.block.Get("skip_outputs"))
+}
 
 func isTrue(n *document.Node) bool  { return n != nil && n.Kind == document.Bool && n.Bool }
 func isFalse(n *document.Node) bool { return n != nil && n.Kind == document.Bool && !n.Bool }

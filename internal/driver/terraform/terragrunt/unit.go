@@ -89,6 +89,15 @@ func (u *Unit) GenerateStack(ctx context.Context, dir string) error {
 	return u.invoke(ctx, command, func(call relay.Call) relay.Reply { return u.answerOther(ctx, call, nil) })
 }
 
+// Version returns the version that Terragrunt reports, or "".
+func (u *Unit) Version(ctx context.Context) string {
+	var output strings.Builder
+	command := driver.Command{Name: "terragrunt --version", Path: u.options.Program.Path, Args: []string{"--version"}, Dir: u.dir,
+		Env: u.options.Env, Log: &output, ReadOnly: true}
+	_ = command.Run(ctx) // a program that fails reports none
+	return versionIn(output.String())
+}
+
 // invoke runs terragrunt, and answers its calls to terraform.
 func (u *Unit) invoke(ctx context.Context, command driver.Command, answer func(relay.Call) relay.Reply) error {
 	return u.relay.Serve(ctx, answer, func(setting string) error {

@@ -45,8 +45,8 @@ type stack struct {
 	mayBeStale bool
 	// broken holds the error for each generated directory that cannot be evaluated.
 	broken map[string]error
-	// autoincludes names the block that has an autoinclude, by the file that Terragrunt writes for it.
-	autoincludes map[string]string
+	// newer are the nested blocks that an older Terragrunt ignores.
+	newer []NewerBlock
 }
 
 // A component is a unit block or a stack block in a stack file.
@@ -58,9 +58,6 @@ type component struct {
 	origin []*evaluation
 }
 
-// autoincludeFiles holds the file to which Terragrunt writes the autoinclude of each kind of block, if its version supports that.
-var autoincludeFiles = map[string]string{"unit": "terragrunt.autoinclude.hcl", "stack": "terragrunt.autoinclude.stack.hcl"}
-
 // maxNesting limits the depth of nested stacks, so that a stack which generates itself ends.
 const maxNesting = 8
 
@@ -71,7 +68,7 @@ func (r *Reader) stack(dir string, env map[string]string, ignoreDefaults bool) *
 		return s
 	}
 	s := &stack{Reader: r.withMounts(), dir: dir, env: env, ignoreDefaults: ignoreDefaults, units: map[string]*component{},
-		generated: map[string]bool{}, broken: map[string]error{}, autoincludes: map[string]string{}}
+		generated: map[string]bool{}, broken: map[string]error{}}
 	s.expand(&component{dir: dir})
 	r.stacks[key] = s
 	return s
@@ -135,7 +132,7 @@ func generatedDir(dir string, block cty.Value) string {
 // add records the unit or nested stack that a block generates. kind is "unit" or "stack", and place names the block in messages.
 func (s *stack) add(c *component, kind, place string) {
 	e := c.origin[len(c.origin)-1]
-	if text(field(c.block, "enabled")) == "false" {
+	if text(field(c.block, "enabled")) == "false" || expandsToNothing(c.block) {
 		return
 	}
 	if c.dir == "" {
@@ -143,10 +140,7 @@ func (s *stack) add(c *component, kind, place string) {
 		return
 	}
 	s.generated[c.dir] = true
-	autoincludes := len(config.Fields(field(c.block, "autoinclude"))) > 0
-	if autoincludes {
-		s.autoincludes[path.Join(c.dir, autoincludeFiles[kind])] = place
-	}
+	s.newer = append(s.newer, newerBlocksOf(c, kind, place)...)
 	if err := s.mount(c, e.unit); err != nil {
 		s.broken[c.dir] = fmt.Errorf("%s: %w", place, err)
 		return
@@ -159,7 +153,7 @@ func (s *stack) add(c *component, kind, place string) {
 	case len(c.origin) < maxNesting && s.exists(path.Join(c.dir, StackFile)):
 		s.mayBeStale = s.mayBeStale || c.template == ""
 		s.expand(c)
-		if autoincludes { // it may add units to the nested stack
+		if hasBlock(c.block, "autoinclude") { // it may add units to the nested stack
 			s.addUnpredictable(c.dir, c, place)
 		}
 	default:
@@ -272,18 +266,6 @@ func (s *stack) covers(dir string) bool {
 func (r *Reader) GeneratedUnits(dir string, env map[string]string) ([]string, bool) {
 	s := r.stack(dir, env, true)
 	return keys(s.units), len(s.opaque)+len(s.broken) == 0 && !s.mayBeStale
-}
-
-// IgnoredAutoinclude returns the place of a block whose autoinclude Terragrunt has ignored while generating the stack in stackDir, or "".
-// Only the blocks of the unit in dir and of the nested stacks around it count.
-func (r *Reader) IgnoredAutoinclude(stackDir, dir string, env map[string]string) string {
-	blocks := r.stack(stackDir, env, false).autoincludes
-	for _, file := range keys(blocks) {
-		if within(dir, path.Dir(file)) && !r.exists(file) {
-			return blocks[file]
-		}
-	}
-	return ""
 }
 
 // UnitsAt returns the units that a dependency on dir refers to: the units that a stack generates there, or else dir itself.

@@ -20,6 +20,8 @@ func TestGeneratedUnits(t *testing.T) {
 		"a remote unit":          {stack: block("unit", "git::x", "a"), want: "a", complete: true},
 		"a local stack":          {stack: block("stack", "../stacks/s", "s"), want: "s/.terragrunt-stack/inner", complete: true},
 		"a disabled unit":        {stack: strings.Replace(block("unit", "git::x", "a"), "}", "enabled = false\n}", 1), complete: true},
+		"a count of zero":        {stack: strings.Replace(block("unit", "git::x", "a"), "}", "expansion { count = 0 }\n}", 1), complete: true},
+		"nothing to iterate":     {stack: strings.Replace(block("unit", "git::x", "a"), "}", "expansion { for_each = {} }\n}", 1), complete: true},
 		"a variable of the Unit": {stack: block("unit", "git::x", `${get_env("NAME", "a")}`), env: map[string]string{"NAME": "b"}, want: "b", complete: true},
 		"a variable of the job":  {stack: block("unit", "git::x", `${get_env("NAME", "a")}`)},
 		"a remote stack":         {stack: block("stack", "git::x", "s")},
@@ -64,8 +66,8 @@ func TestIgnoredAutoinclude(t *testing.T) {
 		if c.written != "" {
 			tree[c.written] = ""
 		}
-		if got := readerOf(tree).IgnoredAutoinclude("dev", c.dir, nil); got != c.want {
-			t.Errorf("%s: want %q, got %q", name, c.want, got)
+		if got, _ := readerOf(tree).IgnoredBlock("dev", c.dir, nil, nil); got.Place != c.want {
+			t.Errorf("%s: want %q, got %q", name, c.want, got.Place)
 		}
 	}
 }
