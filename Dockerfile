@@ -9,8 +9,8 @@ ARG BUILD_IMAGE=go
 # Dependabot updates only an image that a FROM line names. Scripts and tests find these three by their stages.
 FROM golang:1.26.11-bookworm AS go
 FROM debian:trixie-20261123-slim AS base
-# OpenTofu 1.13 changes the result of base64gzip, which can replace the resources of Units that pin no version.
-FROM ghcr.io/opentofu/opentofu:1.12.7-minimal AS tofu
+# Another minor version can replace the resources of Units that pin none, so it needs an upgrade step in the changelog.
+FROM ghcr.io/opentofu/opentofu:1.13.10-minimal AS tofu
 
 FROM ${BUILD_IMAGE} AS modules
 ENV CGO_ENABLED=0

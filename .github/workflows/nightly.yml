@@ -38,6 +38,7 @@ jobs:
           - helm-releases
           - race-all
           - archive
+          - vulnerabilities
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:

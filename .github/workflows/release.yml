@@ -135,6 +135,8 @@ jobs:
       # Both for signing the attestation.
       id-token: write
       attestations: write
+      # For the storage record of an attestation that is pushed to the registry.
+      artifact-metadata: write
     outputs:
       digest: ${{ steps.join.outputs.digest }}
     steps:

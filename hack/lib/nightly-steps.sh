@@ -116,5 +116,11 @@ step_newest-schema-cache() {
     GITOPSCTR_TEST_NEWEST_TOOLS=true bash hack/suites/schema-cache.sh
 }
 
+# It asks Go's vulnerability database, so .ci/run --full leaves it out too.
+step_vulnerabilities() {
+    need_go govulncheck golang.org/x/vuln/cmd/govulncheck v1.10.0
+    govulncheck .
+}
+
 # A kubelet needs root. This one also needs cgroups v1, so neither .ci/run --full nor the nightly workflow runs it.
 step_pods() { as_root env "PATH=$PATH" CI=true bash hack/suites/pods.sh -test.v; }

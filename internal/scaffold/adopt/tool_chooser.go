@@ -17,7 +17,7 @@ const (
 	noteOldTerragrunt = "the repository uses this version, but gitopsctr needs 0.67 or later. " +
 		"Upgrade it, and set terraform.terragrunt.version in the Units or in .terragrunt-version"
 	noteTerraformVersion = "the Action needs a version to install Terraform. Write it to .terraform-version"
-	noteOpenTofuVersion  = "the Action runs OpenTofu 1.12 unless you pin a version. Write the one that you use to .opentofu-version"
+	noteOpenTofuVersion  = "the Action runs OpenTofu 1.13 unless you pin a version. Write the one that you use to .opentofu-version"
 )
 
 // oldTerragrunt matches the versions before 0.67.
