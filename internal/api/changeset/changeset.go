@@ -76,6 +76,9 @@ type Resource struct {
 	// Stranded is set for a loss that only happens because a recorded move cannot be undone or made again, or because a rollback crosses
 	// an import, or creates a forgotten resource again. It is a clause that says why.
 	Stranded string
+	// OtherVersion is set for a replacement that may only be due to another version of the tool, which nobody has chosen. It
+	// says so in whole sentences.
+	OtherVersion string
 	// Contents are the addresses of the things with data that are deleted with the resource, such as the claims in a Namespace.
 	// They are only shown: reviews and approval codes cover the resource.
 	Contents []string

@@ -18,18 +18,26 @@ func (r *Reviewer) checkDeletions(ctx context.Context, s Subject, p driver.Propo
 	isUnread := func(lost changeset.Resource) bool {
 		return !slices.Contains(s.Replace, lost.Address) && unreviewed.lacksAction(lost.Change(r.redact))
 	}
-	o := r.deletionsOf(p).only(isUnread).objection(r.redact, true)
-	if o == nil || r.wasRequested(ctx, s) {
+	unread := r.deletionsOf(p).only(isUnread)
+	if unread.isEmpty() || r.wasRequested(ctx, s) {
 		return nil
 	}
 	if !unreviewed.compared && (r.policy.Mode == Posted || !r.finder.deploysMerge(ctx, s)) {
+		unread = loss{resources: unread.resources}.only(mayBeDueToTool)
+	}
+	o := unread.objection(r.redact, true)
+	if o == nil {
 		return nil
 	}
 	o.summary = "the plan destroys or replaces resources that no reviewed plan did"
 	if r.policy.Mode == Deletions {
 		o.summary += " (reviewedPlan: deletions)"
 	}
-	o.notes = slices.Concat(unreviewed.notes, r.disposableAdvice(s, r.deletionsOf(p).only(isUnread)))
+	advice := r.disposableAdvice(s, unread)
+	if i := slices.IndexFunc(unread.resources, mayBeDueToTool); i >= 0 {
+		advice = []string{unread.resources[i].OtherVersion}
+	}
+	o.notes = slices.Concat(unreviewed.notes, advice)
 	if p.Incomparable != "" {
 		o.notes = append([]string{sentence(unreviewed.summary)}, o.notes...)
 	}
@@ -38,13 +46,15 @@ func (r *Reviewer) checkDeletions(ctx context.Context, s Subject, p driver.Propo
 }
 
 // deletionsOf returns the part of a plan's loss that needs a review in mode Deletions. The replacement of a routine type does not: with
-// a trigger such as timestamp(), every plan has it.
+// a trigger such as timestamp(), every plan has it. One that may be due to another version of the tool always does.
 func (r *Reviewer) deletionsOf(p driver.Proposal) loss {
-	return r.undisposable(lossOf(p)).only(func(lost changeset.Resource) bool {
-		isRoutine := lost.Action == changeset.Replace && slices.Contains(resource.RoutineTypes(), lost.Type)
-		return !isRoutine || lost.HoldsData
+	return lossOf(p).only(func(lost changeset.Resource) bool {
+		isRoutine := lost.Action == changeset.Replace && slices.Contains(resource.RoutineTypes(), lost.Type) && !lost.HoldsData
+		return mayBeDueToTool(lost) || (!isRoutine && !slices.Contains(r.policy.Disposable, lost.Type))
 	})
 }
+
+func mayBeDueToTool(lost changeset.Resource) bool { return lost.OtherVersion != "" }
 
 // lacksAction reports whether the reviewed plans lack the action of a change, and not only some of its values.
 func (o objection) lacksAction(c changeset.Change) bool {

@@ -46,6 +46,7 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dep
 		return outcome, failure
 	})
 	result.Delivery.Observed = t.Unit.DeliveredExternally()
+	resolved.Tool = result.Tool
 	w.warnOfOtherVersions(ctx, t, resolved, &result)
 	result.Outcome = cmp.Or(result.Outcome, report.Applied)
 	return result, deployment{evidence, resolved}, failure
@@ -128,7 +129,7 @@ func (e *Executor) publishReceipt(ctx context.Context, t Task, held *lock, evide
 	defer cancel()
 	controller := resource.Controller{Version: e.Controller.Version, Revision: e.controllerRevision(ctx),
 		ObservedAt: e.Now(), WorkflowURL: e.Controller.WorkflowURL, Lease: held.token()}.Node()
-	if !evidence.resolved.IsZero() {
+	if evidence.resolved.HasDependencies() || evidence.resolved.Tool != "" {
 		controller = controller.With(resolvedField, document.From(evidence.resolved))
 	}
 	return t.journal.Publish(ctx, evidence.Result, e.withApproval(controller, approval),

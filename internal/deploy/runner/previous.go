@@ -34,6 +34,7 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	}
 	u.Previous.Result = t.receipt.Result
 	u.Previous.State = t.receipt.Deployment.State
+	u.Previous.Tool = resolvedIn(t.receipt.Receipt).Tool
 	u.Previous.SameInputs = func(ctx context.Context) bool {
 		prior := w.previousUnit(ctx, t)
 		return prior != nil && prior.Source() != nil && t.Unit.Source() != nil && w.checkouts.SameInputs(ctx, prior, t.Unit.Unit)

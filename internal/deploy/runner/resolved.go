@@ -79,7 +79,7 @@ func pinOf(r driver.Resolved, module string) string {
 
 // warnOfOtherVersions adds a warning to result if a rollback or a promotion has resolved other versions than its release ran.
 func (w *Session) warnOfOtherVersions(ctx context.Context, t Task, now driver.Resolved, result *report.UnitResult) {
-	if now.IsZero() {
+	if !now.HasDependencies() {
 		return
 	}
 	earlier, err := w.earlierRun(ctx, t)

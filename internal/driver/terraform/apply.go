@@ -19,7 +19,7 @@ func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 	if err := s.checkStateExists(ctx, p); err != nil {
 		return err
 	}
-	if err := s.planner.review(ctx, p); err != nil {
+	if err := s.review(ctx, p); err != nil {
 		return err
 	}
 	if p.Settled {

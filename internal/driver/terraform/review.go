@@ -11,7 +11,9 @@ import (
 )
 
 // review passes a plan to the Unit's reviewer.
-func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
+func (s *session) review(ctx context.Context, p *plans.Plan) error {
+	pl, otherVersion := s.planner, s.otherVersion(p)
+	s.warned.add(otherVersion)
 	if pl.unit.Reviewer == nil {
 		return nil
 	}
@@ -28,6 +30,9 @@ func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
 		proposal.Resources = append(proposal.Resources, p.ListedResources()...)
 	}
 	for i, r := range proposal.Resources {
+		if r.Action == changeset.Replace {
+			proposal.Resources[i].OtherVersion = otherVersion
+		}
 		if r.Action.Loses() || r.Action == changeset.Create {
 			proposal.Resources[i].Stranded = pl.moves.Stranded[r.Address]
 		}

@@ -125,8 +125,9 @@ func (s *session) plan(ctx context.Context) (driver.Plan, error) {
 		s.warned.add("The apply will be refused: " + err.Error())
 	}
 	known := s.observer.plannedOutputs(ctx, p)
+	err = s.review(ctx, p)
 	return driver.Plan{Changes: p.Changes, Text: p.Text, Warnings: s.warned, Outputs: known, State: s.plannedState(p, inexact == ""),
-		Inexact: inexact, NoLookups: !gaps.lookups, LeftUnknown: s.planner.leftUnknown(p)}, s.planner.review(ctx, p)
+		Inexact: inexact, NoLookups: !gaps.lookups, LeftUnknown: s.planner.leftUnknown(p)}, err
 }
 
 // PlanTeardown previews Destroy without locking or writing the state.
@@ -145,7 +146,7 @@ func (s *session) planTeardown(ctx context.Context) (driver.Plan, error) {
 	if err := s.checkStateExists(ctx, p); err != nil {
 		s.warned.add("The teardown will be refused: " + err.Error())
 	}
-	return driver.Plan{Changes: p.Changes, Text: p.Actions(), Warnings: s.warned}, s.planner.review(ctx, p)
+	return driver.Plan{Changes: p.Changes, Text: p.Actions(), Warnings: s.warned}, s.review(ctx, p)
 }
 
 // checkPlan refuses a plan that contradicts the Unit or the operator's request.

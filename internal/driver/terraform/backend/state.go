@@ -194,6 +194,17 @@ func (st State) EphemeralReason() string {
 	return fmt.Sprintf("backend \"local\" has the relative %s %q, which is below the working directory", setting, value)
 }
 
+// LocalFile returns the path of a state of the backend "local", or "".
+func (st State) LocalFile() string {
+	switch {
+	case st.Type != "local":
+		return ""
+	case st.Workspace != "":
+		return filepath.Join(st.Settings["workspace_dir"], st.Workspace, "terraform.tfstate")
+	}
+	return st.Settings["path"]
+}
+
 // InCheckoutReason returns a description of the problem if a local state has an absolute path inside the checkout, or "". Terragrunt's
 // functions return such paths.
 func (st State) InCheckoutReason(checkout string) string {
