@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -18,6 +21,8 @@ type Table struct {
 	Steps map[string]Step
 	// Programs leaves PATH as it is, for rules that need Git or a shell. Otherwise gitopsctr reads the clone without Git.
 	Programs bool
+	// Worktree leaves only Git on PATH, for rules about uncommitted, new or ignored files. Users' worktrees are listed by Git.
+	Worktree bool
 	Rows     []Row
 }
 
@@ -49,7 +54,10 @@ type Row struct {
 // Run runs the rows as parallel subtests. The test itself must not be parallel, because Run clears PATH.
 func (table Table) Run(t *testing.T) {
 	t.Helper()
-	if !table.Programs {
+	switch {
+	case table.Worktree:
+		OnlyGit(t)
+	case !table.Programs:
 		t.Setenv("PATH", "")
 	}
 	start := New(t)
@@ -61,6 +69,20 @@ func (table Table) Run(t *testing.T) {
 			row.run(start.Fork(t))
 		})
 	}
+}
+
+// OnlyGit leaves Git as the only program on PATH.
+func OnlyGit(t *testing.T) {
+	t.Helper()
+	dir := t.TempDir()
+	git, err := exec.LookPath("git")
+	if err == nil {
+		err = os.Symlink(git, filepath.Join(dir, "git"))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir)
 }
 
 func (row Row) run(w *World) {

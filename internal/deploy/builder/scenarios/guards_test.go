@@ -9,7 +9,8 @@ import (
 
 func TestUnpushedSource(t *testing.T) {
 	enginetest.Table{
-		Given: "unit dev/db; deploy dev",
+		Worktree: true,
+		Given:    "unit dev/db; deploy dev",
 		Rows: []enginetest.Row{{
 			Name:    "a commit",
 			Given:   "release db v2; commit",

@@ -66,8 +66,9 @@ var claimSteps = map[string]enginetest.Step{
 func TestClaimAtRunTime(t *testing.T) {
 	const takeOver = "set dev/shop spec.overrides {api: {terraform: {backend: {path: /state/dev/db}}}}"
 	enginetest.Table{
-		Steps: claimSteps,
-		Given: "claim-at-run-time; unit dev/db; deploy dev",
+		Worktree: true,
+		Steps:    claimSteps,
+		Given:    "claim-at-run-time; unit dev/db; deploy dev",
 		Rows: []enginetest.Row{{
 			Name:    "a claim that the analysis finds is refused before that",
 			Given:   "share dev/app; push",

@@ -16,7 +16,8 @@ const (
 
 func TestDataNeedsApproval(t *testing.T) {
 	enginetest.Table{
-		Given: withData + "set dev spec.policy.destroy data; deploy dev",
+		Worktree: true,
+		Given:    withData + "set dev spec.policy.destroy data; deploy dev",
 		Rows: []enginetest.Row{{
 			Name:   "a plan that deletes data",
 			Given:  removeDisk + removeSize + "push; plan -e dev; prints this plan deletes data…destroy disk…To keep the data",
@@ -120,7 +121,8 @@ func TestTeardownOfData(t *testing.T) {
 
 func TestDisposableTypes(t *testing.T) {
 	enginetest.Table{
-		Given: withData + "set dev spec.policy {destroy: approve, disposable: [size]}; deploy dev",
+		Worktree: true,
+		Given:    withData + "set dev spec.policy {destroy: approve, disposable: [size]}; deploy dev",
 		Rows: []enginetest.Row{{
 			Name:     "a listed type",
 			Given:    removeSize + "push; plan -e dev; prints 1 to destroy; omits approval",

@@ -9,6 +9,7 @@ import (
 
 func TestPromotionRequest(t *testing.T) {
 	enginetest.Table{
+		Worktree: true,
 		// add makes the next commit include a file that a command has written.
 		Steps: map[string]enginetest.Step{"add": func(w *enginetest.World, file string) { w.Write(file, w.Read(file)) }},
 		Given: `unit dev/app; unit prod/app; tag v1; deploy dev; copy dev deployment/environments/qa/environment.yaml

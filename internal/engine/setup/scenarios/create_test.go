@@ -9,7 +9,8 @@ import (
 
 func TestCreateDocument(t *testing.T) {
 	enginetest.Table{
-		Steps: worktreeSteps,
+		Worktree: true,
+		Steps:    worktreeSteps,
 		Rows: []enginetest.Row{{
 			Name:    "a name that leads out of the repository",
 			Refuses: "create environment ../../../qa",
@@ -34,7 +35,8 @@ func TestCreateWorkflow(t *testing.T) {
 		workflow = ".github/workflows/gitopsctr.yml"
 	)
 	enginetest.Table{
-		Steps: worktreeSteps,
+		Worktree: true,
+		Steps:    worktreeSteps,
 		Rows: []enginetest.Row{{
 			Name:    "for an unknown forge",
 			Refuses: create,

@@ -10,8 +10,9 @@ import (
 func TestAdviceOnGitLab(t *testing.T) {
 	const advice = "GitLab…docs/guides/other-ci.md"
 	enginetest.Table{
-		Steps: worktreeSteps,
-		Given: "write .gitlab-ci.yml script: terraform apply; " + repositoryWithARoot,
+		Worktree: true,
+		Steps:    worktreeSteps,
+		Given:    "write .gitlab-ci.yml script: terraform apply; " + repositoryWithARoot,
 		Rows: []enginetest.Row{{
 			Name:     "init",
 			Succeeds: "init",

@@ -44,7 +44,7 @@ func advised(w *enginetest.World, flag string) string {
 }
 
 func TestAdvisedInitGivesTheResultOfAFirstOne(t *testing.T) {
-	t.Setenv("PATH", "")
+	enginetest.OnlyGit(t)
 	start := enginetest.New(t)
 	for name, test := range map[string]struct {
 		files string
@@ -96,8 +96,9 @@ func TestSecondInitKeepsTheWorkOfTheUser(t *testing.T) {
 		staging = "stdout environments/staging/units/"
 	)
 	enginetest.Table{
-		Steps: worktreeSteps,
-		Given: emptyRepo + overlays("staging", "production") + "push",
+		Worktree: true,
+		Steps:    worktreeSteps,
+		Given:    emptyRepo + overlays("staging", "production") + "push",
 		Rows: []enginetest.Row{{
 			Name:     "an edited workflow",
 			Given:    initShop + "; replace " + newWorkflow + " ubuntu-latest big",

@@ -14,8 +14,9 @@ func TestInitAddsToAProject(t *testing.T) {
 		lacks     = "does not copy references"
 	)
 	enginetest.Table{
-		Steps: worktreeSteps,
-		Given: "unit dev/db; unit dev/app; write app/main.tf" + root + "set dev/app spec.source.path app; set project spec.unmanaged [modules]; push",
+		Worktree: true,
+		Steps:    worktreeSteps,
+		Given:    "unit dev/db; unit dev/app; write app/main.tf" + root + "set dev/app spec.source.path app; set project spec.unmanaged [modules]; push",
 		Rows: []enginetest.Row{{
 			Name:     "a new source of a promotion target",
 			Succeeds: add + " --promote-from prod=staging",

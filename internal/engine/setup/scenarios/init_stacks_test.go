@@ -15,7 +15,8 @@ func TestInitLeavesARootToItsStack(t *testing.T) {
 		root      = `write shop/main.tf terraform {\n  backend "local" {}\n}\nresource "terraform_data" "server" {}; `
 	)
 	enginetest.Table{
-		Steps: worktreeSteps,
+		Worktree: true,
+		Steps:    worktreeSteps,
 		Given: "stack dev/shop; unset template spec.unitTemplates.web; set template spec.unitTemplates.api.spec.source.path shop; " +
 			"unset template spec.unitTemplates.api.spec.terraform.observeOutputs; " + root + "set project spec.unmanaged [modules]; push",
 		Rows: []enginetest.Row{{

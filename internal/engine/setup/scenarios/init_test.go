@@ -15,8 +15,9 @@ func TestInit(t *testing.T) {
 		linked  = staged + "prod=dev; cat deployment/environments/prod/environment.yaml; stdout allowedSources:…dev"
 	)
 	enginetest.Table{
-		Steps: worktreeSteps,
-		Given: "remove project dev prod; write README.md Shop; push",
+		Worktree: true,
+		Steps:    worktreeSteps,
+		Given:    "remove project dev prod; write README.md Shop; push",
 		Rows: []enginetest.Row{{
 			Name:    "a repository with nothing to adopt",
 			Refuses: "init",

@@ -18,8 +18,9 @@ func TestInitBesideAnOwnWorkflow(t *testing.T) {
 	)
 	withStep := func(step string) string { return "write " + own + " jobs: {deploy: {steps: [" + step + "]}}; push" }
 	enginetest.Table{
-		Steps: worktreeSteps,
-		Given: repositoryWithARoot,
+		Worktree: true,
+		Steps:    worktreeSteps,
+		Given:    repositoryWithARoot,
 		Rows: []enginetest.Row{{
 			Name:      "it writes no second one",
 			Given:     withStep("{uses: acme/gitopsctr@v1}"),
@@ -44,8 +45,9 @@ func TestInitBesideAnOwnWorkflow(t *testing.T) {
 func TestInitBesideAnOldWorkflow(t *testing.T) {
 	const old = ".github/workflows/terraform.yml"
 	enginetest.Table{
-		Steps: worktreeSteps,
-		Given: "write " + old + " run: terraform apply; " + repositoryWithARoot,
+		Worktree: true,
+		Steps:    worktreeSteps,
+		Given:    "write " + old + " run: terraform apply; " + repositoryWithARoot,
 		Rows: []enginetest.Row{{
 			Name:     "a trial keeps it",
 			Succeeds: "init --no-workflow",

@@ -15,7 +15,8 @@ func TestStagesOfAChainOfPromotions(t *testing.T) {
 		oneStage = chain + "write " + workflow + ` env: {GITOPSCTR_STAGES: "dev prod,prod-us"}; `
 	)
 	enginetest.Table{
-		Given: "unit dev/app; write .github/CODEOWNERS text; push",
+		Worktree: true,
+		Given:    "unit dev/app; write .github/CODEOWNERS text; push",
 		Rows: []enginetest.Row{{
 			Name:     "a new workflow",
 			Given:    chain,
@@ -62,7 +63,8 @@ func TestWorkflowOfARenamedBranch(t *testing.T) {
 			"jobs: {route: {steps: [{uses: gitopsctr/gitopsctr@v1, with: {operation: route, source-branch: " + source + "}}]}}"
 	}
 	enginetest.Table{
-		Given: "unit dev/app; write .github/CODEOWNERS text; push; branch develop main",
+		Worktree: true,
+		Given:    "unit dev/app; write .github/CODEOWNERS text; push; branch develop main",
 		Rows: []enginetest.Row{{
 			Name:     "the file has the old name",
 			Given:    workflow("master", "master"),

@@ -25,8 +25,9 @@ var cloneSteps = map[string]enginetest.Step{
 
 func TestStateBranchWithAnotherUse(t *testing.T) {
 	enginetest.Table{
-		Steps: cloneSteps,
-		Given: "unit dev/db; push",
+		Worktree: true,
+		Steps:    cloneSteps,
+		Given:    "unit dev/db; push",
 		Rows: []enginetest.Row{{
 			Name:    "the branch of another environment",
 			Refuses: "apply -e dev --authored --desired-ref gitopsctr/desired/prod",
