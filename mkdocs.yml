@@ -84,6 +84,7 @@ nav:
       - guides/change-gates.md
       - guides/promotion.md
       - guides/rollback.md
+      - guides/services.md
       - guides/regions-and-tenants.md
       - guides/drift.md
       - guides/deletion.md
@@ -95,11 +96,8 @@ nav:
       - reference/documents.md
       - reference/references.md
       - reference/unit-settings.md
-      - reference/source-revisions.md
-      - reference/promotion.md
-      - reference/rollback.md
-      - reference/review.md
-      - reference/workflow.md
+      - reference/policy.md
+      - reference/limits.md
       - Drivers:
           - reference/drivers/terraform.md
           - reference/drivers/terragrunt.md
@@ -132,46 +130,19 @@ nav:
       - Commands: reference/cli/gitopsctr.md
       - reference/inspection.md
       - reference/authentication.md
-      - reference/concurrency.md
       - reference/receipts.md
       - reference/branches.md
       - reference/compatibility.md
-      - reference/older-releases.md
   - Internals:
       - internals/architecture.md
       - internals/performance.md
       - Specification:
           - spec/README.md
           - spec/documents.md
-          - spec/apply-references.md
-          - spec/reconcile.md
+          - spec/digests.md
+          - spec/units.md
           - spec/stacks.md
-          - spec/promotion-git-action.md
-          - spec/drivers.md
-          - spec/inspection.md
-          - spec/helm-release.md
-          - spec/command.md
-          - spec/attempts.md
-          - spec/deployments.md
-          - spec/moves.md
-          - spec/moved-resources.md
-          - spec/unit-settings.md
-          - spec/policy.md
-          - spec/reviewed-plans.md
-          - spec/proven-promotions.md
-          - spec/releases.md
-          - spec/release-names.md
-          - spec/holds.md
-          - spec/stages.md
-          - spec/review-rules.md
-          - spec/authoring.md
-          - spec/execution.md
-          - spec/terraform-runs.md
-          - spec/schema-cache.md
-          - spec/kubernetes.md
-          - spec/adoption.md
-          - spec/events.md
-          - spec/retries.md
-          - spec/git-settings.md
-          - spec/differences.md
+          - spec/records.md
+          - spec/git.md
+          - spec/external.md
           - spec/invariants.md

@@ -46,7 +46,8 @@ func (r *repository) grantPlanRoles(namespaces ...string) {
 	r.t.Helper()
 	page, err := os.ReadFile("../../docs/guides/cloud-login.md")
 	check(r.t, err)
-	_, roles, _ := strings.Cut(string(page), "<!-- held by TestPlanJobsPassWithTheRolesOfTheManual -->\n```yaml\n")
+	_, section, _ := strings.Cut(string(page), "\n## Kubernetes\n")
+	_, roles, _ := strings.Cut(section, "```yaml\n")
 	roles, _, _ = strings.Cut(roles, "```")
 	for _, namespace := range namespaces {
 		r.kubectlApply(strings.NewReplacer("shop-production", "NS", "NAMESPACE", namespace).Replace(roles))
