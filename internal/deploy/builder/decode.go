@@ -1,6 +1,7 @@
 package builder
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -36,7 +37,7 @@ func decodeRequested(file string, n *document.Node, data []byte) (requested, err
 		line, column := n.Locate("/kind")
 		return requested{}, &document.Error{File: file, Line: line, Column: column, Pointer: "/kind",
 			Message: fmt.Sprintf("apply takes Units, Stacks and StackTemplates, not %s", strings.Trim(api+" "+kind, " ")),
-			Fix:     "apply the units directory, not the directory of the environment"}
+			Fix:     cmp.Or(validation.SuggestKind(kind), "apply the units directory, not the directory of the environment")}
 	case n.Get("metadata").Has("uid"):
 		u, err := resource.UnitFromNode(file, n)
 		return requested{unit: desired.Declaration{File: file, Node: n, Canonical: u}}, err

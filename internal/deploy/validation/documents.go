@@ -1,12 +1,14 @@
 package validation
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
@@ -47,8 +49,13 @@ func (v *validation) checkFile(file string) error {
 	default:
 		return &document.Error{File: file, Pointer: "/kind",
 			Message: fmt.Sprintf("documents of kind %q are not validated on their own", kind),
-			Fix:     "name Project, Environment, Unit, Stack or StackTemplate files"}
+			Fix:     cmp.Or(SuggestKind(kind), "name Project, Environment, Unit, Stack or StackTemplate files")}
 	}
+}
+
+// SuggestKind returns the remedy for a misspelling of the kind Stack or StackTemplate, and "" for any other kind.
+func SuggestKind(kind string) string {
+	return wording.Suggestion(wording.Nearest(kind, []string{"Stack", "StackTemplate"}))
 }
 
 // checkUnit checks the document of a direct Unit, without looking at other Units.

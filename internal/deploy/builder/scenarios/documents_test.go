@@ -25,6 +25,20 @@ func TestInvalidDocument(t *testing.T) {
 			Says:    "apply takes Units, Stacks and StackTemplates, not gitopsctr.io/v1 Environment",
 			Allows:  "apply -e dev -f deployment/environments/dev/units",
 		}, {
+			Name:    "a Stack whose kind is in lower case",
+			Given:   "stack dev/shop; set dev/shop kind stack; push",
+			Refuses: "apply -e dev --authored",
+			Says:    `/kind…did you mean "Stack"?`,
+			Allows: `! validate deployment/environments/dev/stacks/shop.yaml; prints did you mean "Stack"?
+				! validate; prints did you mean "Stack"?
+				set dev/shop kind Stack; push; apply -e dev --authored`,
+		}, {
+			Name:    "a misspelt StackTemplate",
+			Given:   "stack dev/shop; set template kind StackTempalte; push",
+			Refuses: "apply -e dev -f deployment/stack-templates",
+			Says:    `/kind…did you mean "StackTemplate"?`,
+			Allows:  "set template kind StackTemplate; push; apply -e dev --authored",
+		}, {
 			Name:    "a Unit with the apiVersion of an Environment",
 			Given:   "set dev/db apiVersion gitopsctr.io/v1; push",
 			Refuses: "apply -e dev --authored",
