@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // errNoOutput marks an output that does not exist yet. A plan treats it as unknown.
@@ -36,12 +37,17 @@ type outputReading struct {
 	// consumers lists the Units whose secrets are being resolved, outermost first. Reading the state of one of them would be a cycle.
 	consumers []string
 	log       io.Writer
+	// planned is the state of the session's environment that a plan is about. It is nil in other operations.
+	planned *observed.State
 }
 
 // outputsFor returns the reader for the Unit of a task. In a plan, changing and missing outputs are unknown.
 func (w *Session) outputsFor(t Task, log io.Writer, warn func(*report.Explanation)) secrets.OutputFunc {
 	r := outputReading{session: w, environment: w.scope.Environment, log: log,
 		consumers: []string{resource.ExternalName(w.scope.Environment, t.Unit.Name)}}
+	if t.action == report.Plan {
+		r.planned = t.view.State
+	}
 	return func(ctx context.Context, source resource.OutputSource) (secrets.Output, error) {
 		output, err := r.read(ctx, source)
 		output.Unknown = slices.Contains(t.preview().ChangingOutputs, source)
@@ -67,6 +73,9 @@ func (r outputReading) read(ctx context.Context, source resource.OutputSource) (
 		return secrets.Output{}, fmt.Errorf("find the deployment of %s: %w", source.Producer(), err)
 	}
 	if producer == nil {
+		producer = r.underFormerName(ctx, source.Unit)
+	}
+	if producer == nil {
 		return secrets.Output{}, missingOutputError(fmt.Sprintf("Unit %s is not deployed, so it has no output %q; converge it first",
 			source.Producer(), source.Name))
 	}
@@ -82,6 +91,24 @@ func (r outputReading) read(ctx context.Context, source resource.OutputSource) (
 	}
 	return secrets.Output{}, missingOutputError(fmt.Sprintf("Unit %s has no output %q, or it is null; its outputs are: %s",
 		source.Producer(), source.Name, wording.OrNone(outputs.Keys())))
+}
+
+// underFormerName returns the last deployment of a renamed producer that has not run under its new name yet, or nil. Only a plan needs
+// it, because a converge runs the producer before its reader.
+func (r outputReading) underFormerName(ctx context.Context, name string) *environment.Deployed {
+	if r.planned == nil || r.environment != r.session.scope.Environment {
+		return nil
+	}
+	for _, former := range r.planned.Predecessors(name) {
+		receipt, _ := r.planned.Receipt(former) // the producer's own status reports an invalid one
+		if receipt == nil {
+			continue
+		}
+		if unit := r.session.executor.Environments.UnitAt(ctx, receipt.DesiredRevision, former); unit != nil {
+			return &environment.Deployed{Unit: unit, Receipt: receipt.Receipt, Version: former}
+		}
+	}
+	return nil
 }
 
 // stateOutputs are the outputs of one deployment. They are kept for the session, so that many consumers cost one tool run.

@@ -117,6 +117,34 @@ func TestDriverCall(t *testing.T) {
 	}.Run(t)
 }
 
+// A producer that moves into a Stack keeps its state, so the plan of its reader gets its outputs.
+func TestPlanReadsTheOutputOfARenamedProducer(t *testing.T) {
+	const planned = "plan -e dev; prints PLANNED; omits unknown value"
+	enginetest.Table{
+		Given: `unit dev/db; unit dev/app; set dev/app spec.secretEnv.TF_VAR_size {fromOutput: {unit: db, name: release}}; deploy dev
+			stack dev/shop; remove dev/db; set dev/shop spec.overrides {api: {movedFrom: db, terraform: {backend: {path: /state/dev/db}}}}
+			set dev/app spec.secretEnv.TF_VAR_size.fromOutput.unit shop/api; push`,
+		Rows: []enginetest.Row{{
+			Name:     "the move is not published",
+			Given:    planned,
+			Succeeds: "converge -e dev --yes",
+			Then:     "live dev/db v1",
+		}, {
+			Name:     "the move is published, and not deployed",
+			Given:    "apply -e dev --authored; " + planned,
+			Succeeds: "converge -e dev --yes",
+			Then:     "live dev/db v1",
+		}, {
+			Name: "the producer lacks the output",
+			Given: `set dev/app spec.secretEnv.TF_VAR_size.fromOutput.name size; push; plan -e dev
+				prints its deployment will fail…has no output "size"; deploy dev --stack shop`,
+			Blocks: "converge -e dev --yes",
+			Says:   `Unit shop/api has no output "size"`,
+			Allows: "set dev/app spec.secretEnv.TF_VAR_size.fromOutput.name release; deploy dev",
+		}},
+	}.Run(t)
+}
+
 func TestPinnedImage(t *testing.T) {
 	enginetest.Table{
 		Given: "unit dev/app; image dev/build app; deploy dev; release app v2; push",
