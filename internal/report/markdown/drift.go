@@ -55,6 +55,7 @@ func (l layout) after(deployment report.Run, repair bool) (phrase.Headline, page
 	l.Limit /= 2
 	l.run = both.Check
 	first := newLayout(both.Deployment, l.Options, l.Limit)
+	first.beforeCheck = true
 	deployed, checked := arrange(first.run.Units), arrange(l.run.Units)
 	all := layout{Options: l.Options, run: report.Run{Units: slices.Concat(arrange(deployment.Units), checked),
 		Problems: report.MergeProblems(deployment.Problems, l.run.Problems)}}

@@ -28,3 +28,26 @@ func TestDriftIssue(t *testing.T) {
 		}
 	}
 }
+
+// The check leaves out a Command without a verify command, so nothing is known about what it has deployed.
+func TestDriftPageCallsNoUncheckedUnitUnchanged(t *testing.T) {
+	t.Parallel()
+	deployment := report.Run{Operation: report.OpConverge, Environment: "dev", Result: report.RunClean, Units: []report.UnitResult{
+		{Unit: "migrate", Kind: "Command", Outcome: report.Unchanged, State: report.Clean},
+		{Unit: "net", Kind: "Terraform", Outcome: report.Unchanged, State: report.Clean},
+	}}
+	check := report.Run{Operation: report.OpVerify, Environment: "dev", Result: report.RunClean, Units: []report.UnitResult{
+		{Unit: "net", Kind: "Terraform", Outcome: report.Verified, State: report.Clean},
+	}}
+	l := newLayout(check, Options{}, SummaryLimit)
+	got := l.render(l.after(deployment, false))
+	for _, want := range []string{"No drift in `dev`", "1 Unit is outside the drift check</summary>\n\n- `migrate`\n",
+		"1 Unit matches Git</summary>\n\n- `net`\n"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("want %q in:\n%s", want, got)
+		}
+	}
+	if strings.Contains(got, "unchanged") {
+		t.Errorf("want no unchanged Unit in:\n%s", got)
+	}
+}

@@ -19,6 +19,8 @@ type layout struct {
 	groups phrase.Grouping
 	// drift is set only for the drift issue.
 	drift DriftFacts
+	// beforeCheck is set for a deployment that shares its page with a drift check. It has only the unchanged Units that the check left out.
+	beforeCheck bool
 }
 
 // prose and cell escape phrases for a paragraph and for a table cell.

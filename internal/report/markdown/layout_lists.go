@@ -19,6 +19,9 @@ type unitList struct {
 
 var unchangedList = unitList{phrase.Unchanged, "Unit is unchanged", "Units are unchanged", "unchanged Unit"}
 
+// uncoveredList replaces unchangedList on the page of a drift check, where "unchanged" would claim that the Unit has not drifted.
+var uncoveredList = unitList{phrase.Unchanged, "Unit is outside the drift check", "Units are outside the drift check", "unchecked Unit"}
+
 var unitLists = map[phrase.Subject][]unitList{
 	phrase.Plan: {{phrase.Idle, "Unit runs without changes", "Units run without changes", "idle Unit"}, unchangedList},
 	phrase.Deployment: {
@@ -46,6 +49,9 @@ func (l layout) lists(units []report.UnitResult) (sections []section) {
 		return nil
 	}
 	for _, list := range unitLists[l.groups.Subject] {
+		if l.beforeCheck && list == unchangedList {
+			list = uncoveredList
+		}
 		var items []string
 		for _, u := range l.groups.In(units, list.group) {
 			items = append(items, l.listItem(u, list.group))
