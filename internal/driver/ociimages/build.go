@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
@@ -19,19 +18,11 @@ import (
 )
 
 // A builder builds a Unit's image with the docker command.
-type builder struct {
-	*session
-	// commitTime is the time of the Unit's pinned commit, from which the image's timestamps are derived.
-	commitTime time.Time
-	// workDir receives the files of the built image.
-	workDir string
-}
+type builder struct{ *session }
 
-func (s *session) newBuilder() *builder {
-	return &builder{session: s, commitTime: s.unit.Checkout.Time, workDir: s.unit.TempDir}
-}
+func (s *session) newBuilder() *builder { return &builder{s} }
 
-func (b *builder) workFile(name string) string { return filepath.Join(b.workDir, name) }
+func (b *builder) workFile(name string) string { return filepath.Join(b.unit.TempDir, name) }
 
 // build builds the image, with buildx if possible and otherwise with docker build. It publishes nothing.
 func (b *builder) build(ctx context.Context) (*image, error) {

@@ -102,7 +102,7 @@ func (p *publisher) buildImage(ctx context.Context) (*image, error) {
 	if err := errors.Join(p.checkSBOMTool(), p.checkPush(ctx)); err != nil {
 		return nil, err
 	}
-	img, err := p.newBuilder().buildRecorded(ctx, p.lookups)
+	img, err := p.newBuilder().build(ctx)
 	if err != nil || p.unit.Mode.Rebuild {
 		return img, err
 	}

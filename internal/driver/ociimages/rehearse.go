@@ -32,7 +32,7 @@ func (d *Driver) Rehearse(ctx context.Context, u driver.Unit) (string, error) {
 	if err != nil || !plan.build {
 		return plan.digest, err
 	}
-	img, err := p.newBuilder().buildRecorded(ctx, p.lookups)
+	img, err := p.newBuilder().build(ctx)
 	if err != nil {
 		return "", err
 	}

@@ -1,9 +1,6 @@
 package ociimages
 
 import (
-	"context"
-	"os"
-	"slices"
 	"strconv"
 	"time"
 
@@ -13,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// fixedTime (1980-01-02) is the date that older releases of gitopsctr gave to every image.
+// fixedTime (1980-01-02) is the earliest date of an image, and the SOURCE_DATE_EPOCH that BuildKit gets. Digests depend on it.
 var fixedTime = time.Unix(315619200, 0).UTC()
 
 // jobTime returns the job's SOURCE_DATE_EPOCH, or fallback if that is not set to a number.
@@ -29,42 +26,7 @@ func (b *builder) jobTime(fallback time.Time) time.Time {
 // sourceTime returns the latest timestamp that the image may contain: SOURCE_DATE_EPOCH, or else the time of the pinned commit,
 // but not before fixedTime. The commit's time is the same in every build of one commit, and grows with later commits.
 func (b *builder) sourceTime() time.Time {
-	return b.jobTime(time.Unix(max(b.commitTime.Unix(), fixedTime.Unix()), 0).UTC())
-}
-
-// buildRecorded builds the image. If a Receipt has recorded a digest for the same inputs, that image was lost and the build should
-// reproduce it. An older release of gitopsctr may have built it with fixedTime instead of the commit's time. So if the digest
-// differs, buildRecorded builds once more with fixedTime. If that does not match either, it returns the first build.
-func (b *builder) buildRecorded(ctx context.Context, lookups []lookup) (*image, error) {
-	built, err := b.build(ctx)
-	if err != nil {
-		return built, err
-	}
-	if b.unit.Mode.Rebuild || matchesRecorded(built, lookups) {
-		return built, nil
-	}
-	older := &builder{session: b.session, commitTime: fixedTime, workDir: b.workFile("older")}
-	if older.sourceTime().Equal(b.sourceTime()) {
-		return built, nil
-	}
-	if err := os.Mkdir(older.workDir, 0o700); err != nil {
-		return nil, &driver.Error{Op: "make a work directory", Detail: err.Error(), Err: err}
-	}
-	b.access.Logf("NOTE    the digest is not the recorded one; trying the date %s", fixedTime.Format(time.DateOnly))
-	rebuilt, err := older.build(ctx)
-	if err != nil || !matchesRecorded(rebuilt, lookups) {
-		return built, nil // the second build was only an attempt, and the caller checks the digest of the first
-	}
-	return rebuilt, nil
-}
-
-// matchesRecorded reports whether the image has the recorded digest of every target that has one.
-func matchesRecorded(img *image, lookups []lookup) bool {
-	digest, err := img.digest()
-	if err != nil {
-		return false
-	}
-	return !slices.ContainsFunc(lookups, func(l lookup) bool { return l.recorded != "" && l.recorded != digest })
+	return b.jobTime(time.Unix(max(b.unit.Checkout.Time.Unix(), fixedTime.Unix()), 0).UTC())
 }
 
 // withoutTimestamps removes the values that differ between builds from the image's configuration. It limits timestamps to at,

@@ -16,7 +16,6 @@ import (
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
 )
@@ -173,25 +172,5 @@ func TestTheCommitTimeGoesOnlyToTheExporter(t *testing.T) {
 	}
 	if given, err := os.ReadFile(filepath.Join(f.bin, "env")); err != nil || !strings.Contains(string(given), "SOURCE_DATE_EPOCH=315619200\n") {
 		t.Errorf("want a fixed SOURCE_DATE_EPOCH (%v)", err)
-	}
-}
-
-func TestALostImageOfAnOlderReleaseIsRebuiltWithItsDate(t *testing.T) {
-	t.Parallel()
-	image, _ := randomImage(t)
-	f, before, after := newFixture(t, image), newServer(t, nil), newServer(t, nil)
-	result, err := f.reconcile(f.with("{app: {type: registry, repository: " + before.Host + "/app}}")) // without a commit time
-	if err != nil {
-		t.Fatal(err)
-	}
-	uri := strings.Replace(result.Artifacts["containers"].Path("images", "app", "uri").Str(), before.Host, after.Host, 1)
-	recorded, err := document.Decode("containers.yaml", []byte("images: {app: {uri: '"+uri+"'}}"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	u := f.with("{app: {type: registry, repository: " + after.Host + "/app}}")
-	u.Checkout.Time, u.Previous.Recorded = time.Unix(1700000000, 0), map[string]*document.Node{"containers": recorded}
-	if got := f.uris(u); got[0] != "app="+uri || !strings.Contains(f.Log.String(), "trying the date 1980-01-02") {
-		t.Errorf("want %s from a second build, got %v:\n%s", uri, got, f.Log)
 	}
 }
