@@ -163,7 +163,7 @@ func (i *inspector) readable(ref, file, text string) error {
 	at := file
 	var err error
 	switch {
-	case ref == leaseRef && file == ".gitopsctr/effect-leases/.store", ref == observedRef && file == ".gitopsctr/teardowns/.keep":
+	case ref == leaseRef && file == ".gitopsctr/effect-leases/.store":
 	case ref == leaseRef:
 		var l *resource.EffectLease
 		if l, err = resource.DecodeEffectLease(file, data); err == nil {

@@ -38,8 +38,8 @@ func TestKeptRecordStaysInItsComment(t *testing.T) {
 				t.Errorf("want only the original comment, starting with %s; got %d, the first of %d bytes", letter, len(f.comments), len(c.Body))
 			}
 			got, _, err := (Trusted{c.Author}).Record(forge.Merge{Number: 7, Head: "head"}, f.comments, "dev")
-			if got != "data" || releasedRecord(c.Body) != "data" {
-				t.Errorf("below %s: want the record, got %q, %v, and %q in earlier releases", letter, got, err, releasedRecord(c.Body))
+			if got != "data" {
+				t.Errorf("below %s: want the record, got %q, %v", letter, got, err)
 			}
 		}
 		for i, letter := range []string{"X", "Y"} {

@@ -57,8 +57,8 @@ func TestFoldPlan(t *testing.T) {
 					t.Errorf("%s: want %q in:\n%s", name, want, body)
 				}
 				n.Body = body
-				if record, _ := n.record(7, "head"); record != c.record || releasedRecord(body) != c.record {
-					t.Errorf("%s: want the record %q, got %q, and %q for earlier releases:\n%s", name, c.record, record, releasedRecord(body), body)
+				if record, _ := n.record(7, "head"); record != c.record {
+					t.Errorf("%s: want the record %q, got %q:\n%s", name, c.record, record, body)
 				}
 			}
 		})
@@ -104,7 +104,9 @@ func TestFoldedPlanLosesNoOutcome(t *testing.T) {
 			})
 			jobs.Wait()
 			time.Sleep(time.Minute) // cancelled requests arrive too
-			if body := f.comments[0].Body; !strings.Contains(body, markSuffix+"DEPLOYED") || releasedRecord(body) != "DATA" {
+			n, _ := noteOf(f.comments[0])
+			record, _ := n.record(7, "head")
+			if body := n.Body; !strings.Contains(body, markSuffix+"DEPLOYED") || record != "DATA" {
 				t.Errorf("round %d: want the outcome and a valid record, got:\n%s", round, body)
 			}
 		})

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
-// outcomeMark ends the plan and its record in a comment that has an outcome. Earlier releases wrote the outcome below it, and read the
-// record only above it.
+// outcomeMark ends the plan and its record in a comment that has an outcome. In the comments of earlier releases, the outcome is
+// below it.
 const outcomeMark = "\n\n" + markPrefix + "outcome" + markSuffix
 
 // foldStart and foldEnd enclose the plan below an outcome. Both are part of the text that the record's checksum covers, because readers

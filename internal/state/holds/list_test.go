@@ -83,16 +83,3 @@ func TestLiftCommandWith(t *testing.T) {
 		}
 	}
 }
-
-// Earlier releases read one hold, which must keep all frozen Units and the commits of a rollback.
-func TestSummary(t *testing.T) {
-	t.Parallel()
-	got := summary(List{
-		{From: "2", Target: "1", Reason: "first", Units: []string{"web"}, Unchanged: []string{"api", "db"}},
-		{From: "3", Reason: "second", Units: []string{"api"}},
-	})
-	want := Hold{From: "2", Target: "1", Reason: "second", Units: []string{"api", "web"}, Unchanged: []string{"db"}}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
-}

@@ -20,15 +20,13 @@ func Ref(desired string) string {
 // fileName is the only file on a hold branch.
 const fileName = "hold.json"
 
-// liftedTree is the Hold.Tree of a file that has no holds. Release 3f76089 expects one hold in every file. It takes this one for a
-// proposed rollback that is never merged, and so freezes nothing.
+// liftedTree is the Hold.Tree with which an earlier release marked its single hold as lifted.
 const liftedTree = "lifted"
 
-// A file is the content of hold.json. Holds is the list. The embedded Hold summarizes it for releases up to 2b050b37, which read
-// and write only a single hold.
+// A file is the content of hold.json as it is read. The embedded Hold counts only in a file of a release up to 2b050b37, which has no list.
 type file struct {
 	Hold
-	Holds List `json:"holds,omitzero"`
+	Holds List `json:"holds"`
 }
 
 // InForce returns the holds that apply at a desired commit, given the head of the hold branch. The hold of a proposed rollback

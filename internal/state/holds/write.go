@@ -3,10 +3,8 @@ package holds
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
@@ -106,22 +104,10 @@ func (b Branch) current(ctx context.Context, head, desired *gitstate.Snapshot, i
 
 // encode returns hold.json for a list.
 func (b Branch) encode(list List) []byte {
-	stored := file{Hold: summary(list), Holds: list}
-	stored.Environment, stored.DesiredRef = b.Environment, b.DesiredRef
-	return document.EncodeJSON(document.From(stored).With("schema", document.NewInt(1)))
-}
-
-// summary merges the holds into one that lists all their Units. Older releases read only this one, and so keep the Units frozen.
-func summary(list List) Hold {
-	if len(list) == 0 {
-		return Hold{Tree: liftedTree}
-	}
-	newest := list[len(list)-1]
-	sum := Hold{Reason: newest.Reason, Units: list.Units(), Tree: newest.Tree, At: newest.At, By: newest.By}
-	for _, h := range list.Where(Hold.IsRollback) {
-		sum.From, sum.Target = h.From, h.Target
-		sum.Unchanged = lists.Union(sum.Unchanged, h.Unchanged)
-	}
-	sum.Unchanged = slices.DeleteFunc(sum.Unchanged, sum.Freezes)
-	return sum
+	return document.EncodeJSON(document.From(struct {
+		Schema      int    `json:"schema"`
+		Environment string `json:"environment"`
+		DesiredRef  string `json:"desiredRef"`
+		Holds       List   `json:"holds"`
+	}{1, b.Environment, b.DesiredRef, append(List{}, list...)}))
 }

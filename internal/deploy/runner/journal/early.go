@@ -52,7 +52,7 @@ func (j *Journal) StartEarly() *gitstate.Extra {
 			return nil, err
 		}
 		early.blob = document.BlobID(data)
-		return j.writeAttempt(current, attempt, "Start")
+		return j.writeAttempt(attempt, "Start")
 	}
 	early.push = &gitstate.Extra{Ref: refs.Observed, Others: []string{refs.Desired}, Build: build}
 	j.early = early

@@ -70,7 +70,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 			if j.needed != nil {
 				record.Blocked = j.blockedPlan(j.needed)
 			}
-			return j.writeAttempt(current, record, "Record unsuccessful")
+			return j.writeAttempt(record, "Record unsuccessful")
 		})
 	result.LastFailure = report.FailureOf(record)
 	if err != nil {
@@ -131,11 +131,7 @@ func (j *Journal) endAttempt(current *gitstate.Snapshot, receipt *resource.Recei
 	case j.begun && (attempt.UnitBlob != j.Unit.Blob || attempt.DesiredRevision != j.series):
 		return nil, ErrOverlapped // a run for another document has written the record since BeginChange
 	}
-	edits := []gitstate.Edit{{Path: resource.AttemptPath(j.Unit.Name), Delete: true}}
-	if current.BlobID(branchMarker) != "" {
-		edits = append(edits, gitstate.Edit{Path: branchMarker, Delete: true})
-	}
-	return edits, nil
+	return []gitstate.Edit{{Path: resource.AttemptPath(j.Unit.Name), Delete: true}}, nil
 }
 
 // overtaken reports whether another run has started an attempt, or deployed a different document, since the task was made.

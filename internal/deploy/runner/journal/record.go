@@ -20,9 +20,6 @@ const (
 	maxInventory       = 1 << 20 // bytes in all entries
 )
 
-// branchMarker lets older releases recognise an observed branch that has only attempt records. The first Receipt removes it.
-const branchMarker = ".gitopsctr/teardowns/.keep"
-
 // record returns the attempt record that replaces previous, which may be nil.
 func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOutcome) *resource.Attempt {
 	if previous == nil {
@@ -105,7 +102,7 @@ func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Att
 	if j.startedEarly(current) && addsNothing {
 		return nil, nil
 	}
-	return j.writeAttempt(current, a, "Start", more...)
+	return j.writeAttempt(a, "Start", more...)
 }
 
 // dropTeardownEvidence removes the evidence of a teardown that finished while its deletion was being cancelled. The next
@@ -122,14 +119,10 @@ func (j *Journal) dropTeardownEvidence(current *gitstate.Snapshot) []gitstate.Ed
 }
 
 // writeAttempt returns the commit that writes an attempt record and makes the edits in more. verb starts its message.
-func (j *Journal) writeAttempt(current *gitstate.Snapshot, a *resource.Attempt, verb string,
-	more ...gitstate.Edit) ([]gitstate.Change, error) {
+func (j *Journal) writeAttempt(a *resource.Attempt, verb string, more ...gitstate.Edit) ([]gitstate.Change, error) {
 	data, err := a.Encode()
 	if err != nil {
 		return nil, err
-	}
-	if current.Revision() == "" {
-		more = append(more, gitstate.Edit{Path: branchMarker, Content: []byte("observed\n")})
 	}
 	return []gitstate.Change{j.attemptChange(verb, append(more, gitstate.Edit{Path: resource.AttemptPath(j.Unit.Name), Content: data})...)}, nil
 }

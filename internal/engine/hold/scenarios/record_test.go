@@ -28,7 +28,7 @@ func TestLiftIsOnRecord(t *testing.T) {
 			lift, freeze := w.At("holds/dev"), w.At("holds/dev~")
 			for want, got := range map[string]string{
 				"\nRequested-By: " + test.want: lift.Message,
-				`"candidateTree": "lifted"`:    lift.Files["hold.json"],
+				`"holds": []`:                  lift.Files["hold.json"],
 				`"reason": "year-end"`:         freeze.Files["hold.json"],
 				`"by": "operator"`:             freeze.Files["hold.json"],
 			} {

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"encoding/json"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
@@ -11,8 +12,15 @@ const twoReleases = "unit dev/app; unit dev/cron; deploy dev; mark good desired/
 
 var rollbackSteps = map[string]enginetest.Step{
 	"restore": enginetest.Macro("rollback -e dev --to ${good} --unit app --reason bad"),
-	// as-old-release removes the list from the file of holds, which leaves the single hold that older releases wrote.
-	"as-old-release": enginetest.Macro("checkout holds/dev; unset hold.json holds; amend; checkout main"),
+	// as-old-release replaces the file of holds by its newest hold, which is the form that older releases wrote.
+	"as-old-release": enginetest.Macro("checkout holds/dev; unwrap-hold; amend; checkout main"),
+	"unwrap-hold": func(w *enginetest.World, _ string) {
+		var stored struct{ Holds []json.RawMessage }
+		if err := json.Unmarshal([]byte(w.At("holds/dev").Files["hold.json"]), &stored); err != nil {
+			w.T.Fatal(err)
+		}
+		w.Write("hold.json", string(stored.Holds[len(stored.Holds)-1]))
+	},
 	// overwrite MARK does the same, and puts that file on top of an earlier commit of the hold branch.
 	"overwrite":  enginetest.Macro("as-old-release; mark single holds/dev; checkout holds/dev $1; copy-holds single; push; checkout main"),
 	"copy-holds": func(w *enginetest.World, revision string) { w.Write("hold.json", w.At(revision).Files["hold.json"]) },
