@@ -153,7 +153,7 @@ type Part struct {
 	Name string
 	// Relevant, if set, extracts the content that matters to the Unit. An edit that leaves it equal is not a change.
 	Relevant func(Tree) string
-	// Untagged keeps the part out of tags and approval codes, which must stay as earlier releases made them.
+	// Untagged keeps the part out of tags, because registries store images under them, and out of approval codes.
 	Untagged bool
 }
 

@@ -170,7 +170,7 @@ func Unreviewed() Problem {
 // IsUnreviewed reports whether p is the warning that Unreviewed returns.
 //
 // It compares the message, because nothing else identifies the warning in a saved plan. The plan of an untrusted pull request is written as
-// JSON by one job, possibly with an older release, and rendered by another (see export.ReadPlan). A Problem has no type in that format.
+// JSON by one job, and rendered by another (see export.ReadPlan). A Problem has no type in that format.
 func (p Problem) IsUnreviewed() bool { return p.Message == unreviewedMessage }
 
 // RefreshNote returns the suffix ", not refreshed" if the plan did not read the live infrastructure, and "" otherwise.

@@ -161,8 +161,8 @@ func (p *Publisher) sameProposal(existing, base *gitstate.Snapshot, c *Change) b
 		strings.TrimRight(existing.Message(), "\n") == strings.TrimRight(c.Message, "\n")
 }
 
-// Comparable returns edits of base that can be compared with an existing candidate, whichever release proposed it. Earlier releases write
-// no reference records. So the result has no record that the candidate lacks, and changes none that the candidate leaves unchanged.
+// Comparable returns edits of base that can be compared with an existing candidate, which the Python implementation may have proposed.
+// It writes no reference records. So the result has no record that the candidate lacks, and changes none that the candidate leaves unchanged.
 func Comparable(edits []gitstate.Edit, base, candidate *gitstate.Snapshot) []gitstate.Edit {
 	edits = slices.DeleteFunc(slices.Clone(edits), func(e gitstate.Edit) bool {
 		return references.IsPath(e.Path) && (candidate.BlobID(e.Path) == "" || candidate.BlobID(e.Path) == base.BlobID(e.Path))

@@ -234,7 +234,7 @@ func (f *planFinder) reviewedHead(ctx context.Context, s Subject) (head string, 
 }
 
 // sourceOf returns the source commit that was last applied at a desired commit. It returns fallback if none is recorded, as
-// with older releases.
+// in the commits of older releases.
 func (f *planFinder) sourceOf(ctx context.Context, desired, fallback string) (string, error) {
 	revision := fallback
 	err := f.store.History.Messages(ctx, desired, maxCommits, func(message string) bool {

@@ -14,8 +14,8 @@ import (
 // keptMark separates a lease's owner from the reason for keeping it. Other implementations read both as the owner's name.
 const keptMark = "; kept after its run: "
 
-// stateMark matches the end of that reason if it identifies an unsaved state. Earlier releases reject an unknown field in a lease, and
-// read this as part of the reason.
+// stateMark matches the end of that reason if it identifies an unsaved state. It is no field, because the Python implementation
+// rejects an unknown field in a lease.
 var stateMark = regexp.MustCompile(`; state sha256:([0-9a-f]{64}) of workspace (\S+)$`)
 
 // Keep marks the caller's lease as kept for an operator after the run ends, and records the reason and the state, which may be the zero

@@ -20,7 +20,7 @@ import (
 //
 // Second, a "retaining" lock has the source commits as parents, which keeps them reachable without pins. It is also the fallback when the
 // remote rejects pins: GitHub can limit the number of refs in a push, and does not let a job's token create a branch with an outdated
-// workflow file. This is safe with older releases, which replace a lock only in a push that creates their own pins.
+// workflow file.
 //
 // A new lock does not descend from the old one, so that the remote can collect the commits that are no longer needed. If the remote
 // rejects that force push, the new lock becomes a child of the old one, and so also keeps everything that the old one kept.
