@@ -29,8 +29,6 @@ type Masker struct {
 	mu        sync.Mutex
 	secrets   map[string]bool
 	redaction atomic.Pointer[redaction]
-	// earlier has a Masker for each NameRule, with the same secrets and with the names that its releases redacted.
-	earlier []*Masker
 }
 
 // redaction is an immutable snapshot of a Masker's secrets.
@@ -42,9 +40,6 @@ type redaction struct {
 // NewMasker returns a Masker for the values; see Add.
 func NewMasker(values ...string) *Masker {
 	m := &Masker{secrets: map[string]bool{}}
-	for range nameRules {
-		m.earlier = append(m.earlier, &Masker{secrets: map[string]bool{}})
-	}
 	m.Add(values...)
 	return m
 }
@@ -54,9 +49,6 @@ func NewMasker(values ...string) *Masker {
 func (m *Masker) Add(values ...string) {
 	if m == nil {
 		return
-	}
-	for _, earlier := range m.earlier {
-		earlier.Add(values...)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -13,9 +13,6 @@ func (m *Masker) AddReplaced(before, after string) {
 	if m == nil {
 		return
 	}
-	for _, earlier := range m.earlier {
-		earlier.AddReplaced(before, after)
-	}
 	redacted := m.String(after)
 	if redacted == after || before == after {
 		return

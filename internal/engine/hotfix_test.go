@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -144,32 +143,4 @@ func TestPlansStayShardedBehindAGate(t *testing.T) {
 	if diff := cmp.Diff([][]string{{"app", "net", "web"}, {"shop/api", "shop/db"}}, shards); err != nil || diff != "" {
 		t.Fatalf("%v; shards (-want +got):\n%s", err, diff)
 	}
-}
-
-// Releases up to 3f76089 left the documents and blocks of waiting Units out of a rollback.
-func TestOpenRollbackOfAnEarlierReleaseIsAccepted(t *testing.T) {
-	t.Parallel()
-	s := newSite(t)
-	s.converge(report.RunClean)
-	s.unit("lone", "first") // with Units from two commits, no apply gives the same tree
-	good := s.converge(report.RunClean)
-	s.gate()
-	s.unit("lone", "bad")
-	s.unit("net", "bad")
-	s.merge(s.converge(report.RunWaiting))
-	s.converge(report.RunWaiting, func(r *converge.Request) { r.Authored = false })
-	s.wantLive("bad", "net")
-
-	out := s.mustRollback(good)
-	p := &out.Publication
-	gittest.Run(t, s.clone, "fetch", "--quiet", "origin", p.CandidateRef)
-	gittest.Run(t, s.clone, "checkout", "--quiet", p.Revision)
-	gittest.Run(t, s.clone, "checkout", "HEAD~", "--", resource.BlocksPath, "units/app.yaml", "units/web.yaml")
-	gittest.Run(t, s.clone, "commit", "--quiet", "--amend", "--no-edit")
-	p.Revision = gittest.Run(t, s.clone, "rev-parse", "HEAD")
-	gittest.Run(t, s.clone, "push", "--quiet", "--force", "origin", "HEAD:"+p.CandidateRef)
-	gittest.Run(t, s.clone, "checkout", "--quiet", "-")
-	s.merge(out)
-	s.converge(report.RunWaiting, func(r *converge.Request) { r.Authored = false })
-	s.wantLive("first", "net", "app", "web")
 }

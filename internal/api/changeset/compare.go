@@ -22,10 +22,8 @@ func (d Difference) String() string {
 
 // Compare returns the parts of a plan that go beyond the reviewed changes, which may come from several records. It runs before a plan is
 // applied. A plan may do less than was reviewed, but each of its actions, and each value that an action sets, must have been reviewed.
-//
-// earlier are other Redactors with which the records may have been written.
-func Compare(plan []Resource, reviewed []Change, redact Redactor, earlier ...Redactor) []Difference {
-	all := reviews{byAddress: map[string][]Change{}, redact: redact, stored: append([]Redactor{redact}, earlier...)}
+func Compare(plan []Resource, reviewed []Change, redact Redactor) []Difference {
+	all := reviews{byAddress: map[string][]Change{}, redact: redact}
 	for _, c := range reviewed {
 		all.byAddress[c.Address] = append(all.byAddress[c.Address], c)
 	}
@@ -42,19 +40,15 @@ func Compare(plan []Resource, reviewed []Change, redact Redactor, earlier ...Red
 type reviews struct {
 	byAddress map[string][]Change
 	redact    Redactor
-	// stored are the Redactors with which the changes may have been stored.
-	stored []Redactor
 }
 
-// of returns the review of an address. Records store addresses in redacted form, so it also tries those forms.
+// of returns the review of an address. Records store addresses in redacted form, so it also tries that form.
 func (all reviews) of(address string) review {
 	changes := all.byAddress[address]
-	for _, redact := range all.stored {
-		if changes == nil {
-			changes = all.byAddress[redact(address)]
-		}
+	if changes == nil {
+		changes = all.byAddress[all.redact(address)]
 	}
-	return review{changes, all.redact, all.stored}
+	return review{changes, all.redact}
 }
 
 // check reports whether a planned action is allowed. If the action is refused because of its values, unreviewed names those attributes.
@@ -90,12 +84,11 @@ func (all reviews) check(r Resource) (unreviewed []string, allowed bool) {
 type review struct {
 	changes []Change
 	redact  Redactor
-	stored  []Redactor
 }
 
-// has reports whether an action was reviewed with the given order. A reviewed change that records no order matches any order.
+// has reports whether an action was reviewed with the given order.
 func (v review) has(action Action, order Order) bool {
-	return slices.ContainsFunc(v.changes, func(c Change) bool { return c.Action == action && (c.Order == "" || c.Order == order) })
+	return slices.ContainsFunc(v.changes, func(c Change) bool { return c.Action == action && c.Order == order })
 }
 
 // allowsCleanup reports whether the review allows removing r, a tainted or deposed object that a failed apply left behind. No reviewer
@@ -160,10 +153,8 @@ func (v review) omitted(r Resource) []string {
 // allows reports whether the edit of the attribute at path was reviewed. resource is the whole planned object. For a list of named
 // objects, such as containers, it is enough that the edit of each item was reviewed.
 func (v review) allows(resource Value, path string, e edit) bool {
-	for _, redact := range v.stored {
-		if slices.ContainsFunc(v.changes, func(c Change) bool { return c.allows(resource, path, redact) }) {
-			return true
-		}
+	if slices.ContainsFunc(v.changes, func(c Change) bool { return c.allows(resource, path, v.redact) }) {
+		return true
 	}
 	items := e.items(path)
 	for path, item := range items {

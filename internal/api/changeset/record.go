@@ -27,9 +27,7 @@ type Record struct {
 	Format      string          `json:"format"`
 	Environment string          `json:"environment"`
 	Units       map[string]Unit `json:"units"`
-	// ListsFiles is false in the records of releases that did not compare files.
-	ListsFiles bool `json:"listsFiles"`
-	// Holds lists the IDs of the holds that were in force. It is nil in the records of releases up to be5e45c7.
+	// Holds lists the IDs of the holds that were in force.
 	Holds []string `json:"holds,omitzero"`
 	// Promotion is set in the plan of a promotion.
 	Promotion *Promotion `json:"promotion,omitempty"`
@@ -55,18 +53,14 @@ type Promotion struct {
 	LiftsHolds []string `json:"liftsHolds,omitempty"`
 	// LeftOut lists the Units of the services that the plan left out.
 	LeftOut []string `json:"leftOut,omitempty"`
-	// LeftOutReasons explain LeftOut in reports, and decide nothing. Earlier releases did not record them.
+	// LeftOutReasons explain LeftOut in reports, and decide nothing.
 	LeftOutReasons []LeftOutReason `json:"leftOutReasons,omitempty"`
 	// ServiceUnits are the declared services that the plan used.
 	ServiceUnits resource.ServiceUnits `json:"serviceUnits,omitempty"`
-	// Fork is the commit at which a hotfix branched off. It is "" in plans of earlier releases, whose Units took all their content from
-	// the hotfix.
-	Fork string `json:"fork,omitempty"`
-	// Proven is set under promote: proven. Content then has the released Units. It is nil in the plans of releases up to d40b0358, which
-	// recorded neither.
+	// Proven is set under promote: proven. Content then has the released Units, and is otherwise empty but not nil.
 	Proven  bool               `json:"proven,omitempty"`
 	Content map[string]Content `json:"content,omitzero"`
-	// Rules is the version of the rules that chose the Content. It is 0 in the plans of releases up to cd6c0e60.
+	// Rules is the version of the rules that chose the Content.
 	Rules int `json:"rules,omitempty"`
 	// Digest is that of the plan's ID. Only the plans of the generated workflow have it.
 	Digest string `json:"digest,omitempty"`
@@ -132,7 +126,7 @@ func (c Change) String() string {
 
 // NewRecord returns a record that allows nothing.
 func NewRecord(environment string) *Record {
-	return &Record{Format: format, Environment: environment, Units: map[string]Unit{}, ListsFiles: true}
+	return &Record{Format: format, Environment: environment, Units: map[string]Unit{}}
 }
 
 // Of returns the plan of a Unit, and false if the record has none. A Unit that was renamed since the plan was made is found under one of
@@ -217,24 +211,7 @@ func Decode(from io.Reader) (*Record, error) {
 	if r.Format != format {
 		return nil, fmt.Errorf("not a plan record: the field \"format\" must be %q", format)
 	}
-	r.allowUnrecorded()
 	return &r, nil
-}
-
-// allowUnrecorded upgrades a record of an earlier release. Those did not record the values of run actions and outputs, nor the changed
-// files of a Command, so it adds patterns that match any such value.
-func (r *Record) allowUnrecorded() {
-	for name, unit := range r.Units {
-		for i, c := range unit.Changes {
-			updatesOutput := c.Action == Update && strings.HasPrefix(c.Address, OutputPrefix)
-			switch {
-			case c.Attributes == nil && (c.Action == Run || updatesOutput):
-				unit.Changes[i].Attributes = map[string]Pattern{"": {Any: true}}
-			case c.Attributes != nil && !r.ListsFiles && c.Address == UnitAddress("Command", name):
-				c.Attributes["/"+FilesAttribute] = Pattern{Any: true}
-			}
-		}
-	}
 }
 
 // Pack compresses the record into at most limit bytes of base64, so that it fits into a pull request comment. If necessary it omits the

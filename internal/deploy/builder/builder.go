@@ -76,9 +76,6 @@ type Request struct {
 	Deploys bool
 	// Drifted are the Units to reapply although their Receipts are current. Package repair finds them.
 	Drifted []string
-	// MoveUnits makes every template of the request move the sources of its Units, as earlier releases did. It is set only to replay
-	// the candidate of such a release.
-	MoveUnits bool
 	// AfterPromotion is set for the converge that deploys a promotion of the same documents. Its templates stay as they were promoted.
 	AfterPromotion bool
 	// NextPromotion previews the documents as a later promotion will release them. It ignores the record of promoted Units.
@@ -152,8 +149,6 @@ type Promoting struct {
 	Replaces []string
 	// Pinned is set if the commit of the documents is that of a hotfix or a reviewed plan, and not just the one that is checked out.
 	Pinned bool
-	// FormerRules is set to repeat a candidate or plan of a release up to cd6c0e60.
-	FormerRules bool
 }
 
 // Predictions are the results that a plan expects from Units that have not run yet. A build uses them in place of Receipts.

@@ -43,9 +43,7 @@ func (e Expansion) buildFrozen(ctx context.Context, view *environment.View, in d
 		more := slices.Concat(e.frozenChanges(ctx, view, candidate, nil), wouldStall(view, candidate))
 		more = slices.DeleteFunc(more, func(name string) bool { return slices.Contains(in.Frozen, name) })
 		if len(more) == 0 {
-			if more, err = e.builder.delayedRollbacks(view, candidate, in.Frozen); err != nil {
-				return nil, err
-			}
+			more = delayedRollbacks(view, candidate, in.Frozen)
 			for _, name := range more {
 				in.Follows[name] = liveReferences(ctx, view, view.State.Unit(name))
 			}
@@ -84,7 +82,7 @@ func (e Expansion) followRestored(ctx context.Context, view *environment.View, i
 
 // delayedRollbacks returns the restored Units, apart from the frozen ones, that a candidate lets wait for a producer which their rollback
 // bypasses. They must keep their documents instead, or the failure of another service would stop the rollback.
-func (b *Builder) delayedRollbacks(view *environment.View, c *desired.Candidate, frozen []string) ([]string, error) {
+func delayedRollbacks(view *environment.View, c *desired.Candidate, frozen []string) []string {
 	origins := view.Origins()
 	var names []string
 	for _, d := range c.Waiting() {
@@ -97,15 +95,7 @@ func (b *Builder) delayedRollbacks(view *environment.View, c *desired.Candidate,
 			names = append(names, d.Unit)
 		}
 	}
-	if len(names) == 0 || view.Replayed == nil {
-		return names, nil
-	}
-	// Releases up to d40b0358 proposed such waits, so the candidate decides.
-	proposed, err := b.reader.Environments.LoadDesired(view.Scope, view.Replayed)
-	if err != nil {
-		return nil, err
-	}
-	return slices.DeleteFunc(names, func(name string) bool { return proposed.Blocks[name] != "" }), nil
+	return names
 }
 
 // leftInPlace reports whether u is a Unit of a Stack, does not wait, and was left as it was by the rollback of one of its producers. The

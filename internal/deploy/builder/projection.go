@@ -65,10 +65,9 @@ func (e Expansion) project(ctx context.Context, view *environment.View, leftOut 
 			moved, err := b.sourceMoved(ctx, view, d, from, to)
 			return moved && !b.keepsTemplate(ctx, view, d, to), err
 		},
-		SourceLost: func(unit, declared string) (bool, error) { return e.sourceLost(ctx, unit, declared) },
-		Within:     func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
-		MoveUnits:  b.Request.MoveUnits, PromotedSources: e.promotedUnits != nil,
-		MovesRemoteSources: b.Promoting != nil && b.Promoting.FormerRules,
+		SourceLost:      func(unit, declared string) (bool, error) { return e.sourceLost(ctx, unit, declared) },
+		Within:          func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
+		PromotedSources: e.promotedUnits != nil,
 	}
 	// A build without documents projects the frozen Units too. buildFrozen then keeps them from changing.
 	if !docs.FromDesiredState {

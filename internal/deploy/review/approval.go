@@ -64,11 +64,6 @@ func (r *Reviewer) approval(ctx context.Context, s Subject, p driver.Proposal, o
 			return "", err
 		}
 	}
-	if accepted == "" {
-		if accepted, err = r.acceptedEarlier(ctx, s, p); err != nil {
-			return "", err
-		}
-	}
 	if accepted != "" {
 		r.mu.Lock()
 		defer r.mu.Unlock()

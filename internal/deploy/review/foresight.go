@@ -28,8 +28,6 @@ type foresight struct {
 	identity []string
 	// approval has the changes. Its Code is "" if that is the planned code, which depends on the finished record.
 	approval report.ApprovalCode
-	// given are the codes that the deployment will get.
-	given []string
 }
 
 // Foresee runs the guards of a promotion's deployment for a plan that Add has got, with that plan as the review. PlannedCodes has the
@@ -37,9 +35,6 @@ type foresight struct {
 func (r *Reviewer) Foresee(ctx context.Context, s Subject, p driver.Proposal, promotion Promotion) error {
 	if p.Incomparable != "" {
 		return nil
-	}
-	if err := r.foreseeEarlier(ctx, s, p, promotion); err != nil {
-		return err
 	}
 	if s.tearsDown() {
 		p.Resources = effectsOf(p)
@@ -65,7 +60,6 @@ func (r *Reviewer) Foresee(ctx context.Context, s Subject, p driver.Proposal, pr
 
 // newForesight keeps a given code if the deployment will accept it, such as that of an earlier blocked run.
 func (r *Reviewer) newForesight(ctx context.Context, s Subject, p driver.Proposal, objections []objection, given []string) (f foresight, err error) {
-	f.given = given
 	f.approval = report.ApprovalCode{Unit: s.Unit.Name, Planned: true}.Listing(s.Unit.Kind, r.blockedChanges(p, objections))
 	if s.tearsDown() {
 		f.approval.Code, err = r.codeFor(s, p, objections)
@@ -84,20 +78,13 @@ func (r *Reviewer) PlannedCodes() (codes []report.ApprovalCode, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(r.foreseen)) {
-		approval := r.foreseen[name].approval
-		if approval.Code, err = r.authorOf(name).foreseenCode(name); err != nil {
-			return nil, err
+		f := r.foreseen[name]
+		if f.approval.Code == "" {
+			if f.approval.Code, err = (reviewedPlan{Unit: r.recordOf(name)}).plannedCode(name, f.identity); err != nil {
+				return nil, err
+			}
 		}
-		codes = append(codes, approval)
+		codes = append(codes, f.approval)
 	}
 	return codes, nil
-}
-
-// foreseenCode returns the code that the deployment of a Unit will need, or "". All calls of Foresee must have returned.
-func (r *Reviewer) foreseenCode(name string) (string, error) {
-	f, needed := r.foreseen[name]
-	if !needed || f.approval.Code != "" {
-		return f.approval.Code, nil
-	}
-	return reviewedPlan{Unit: r.recordOf(name)}.plannedCode(name, f.identity)
 }

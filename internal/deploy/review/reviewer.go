@@ -28,8 +28,6 @@ type Reviewer struct {
 	finder *planFinder
 	store  *gitstate.Store
 	redact changeset.Redactor
-	// earlier judge plans as the releases did that redacted names; see masked_names.go. Their own field earlier is nil.
-	earlier []*Reviewer
 
 	mu      sync.Mutex
 	planned map[string]plannedUnit
@@ -50,16 +48,8 @@ type plannedUnit struct {
 
 // New returns a Reviewer. mask may be nil.
 func New(policy Policy, scope *environment.Scope, rules environment.Rules, store *gitstate.Store, mask *driver.Masker) *Reviewer {
-	finder := newPlanFinder(policy, scope, rules, store)
-	newReviewer := func(redact changeset.Redactor, earlier []*Reviewer) *Reviewer {
-		return &Reviewer{policy: policy, scope: scope, finder: finder, store: store, redact: redact, earlier: earlier,
-			planned: map[string]plannedUnit{}, foreseen: map[string]foresight{}, approved: map[string]bool{}}
-	}
-	var earlier []*Reviewer
-	for _, m := range mask.Earlier() {
-		earlier = append(earlier, newReviewer(m.String, nil))
-	}
-	return newReviewer(mask.String, earlier)
+	return &Reviewer{policy: policy, scope: scope, finder: newPlanFinder(policy, scope, rules, store), store: store, redact: mask.String,
+		planned: map[string]plannedUnit{}, foreseen: map[string]foresight{}, approved: map[string]bool{}}
 }
 
 // A Subject is the Unit that a plan belongs to.
@@ -133,7 +123,7 @@ func (r *Reviewer) Record() *changeset.Record {
 	defer r.mu.Unlock()
 	record := changeset.NewRecord(r.scope.Environment)
 	for name := range r.planned {
-		record.Units[name] = r.authorOf(name).recordOf(name)
+		record.Units[name] = r.recordOf(name)
 	}
 	return record
 }
@@ -340,7 +330,7 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 			}
 			sources = append(sources, plan.source)
 			reviewed = append(reviewed, changes...)
-			if differences = r.differences(p.Resources, reviewed); len(differences) == 0 {
+			if differences = changeset.Compare(p.Resources, reviewed, r.redact); len(differences) == 0 {
 				return sources, nil
 			}
 		}

@@ -106,22 +106,11 @@ func (r *redactor) addForeign(stored tree, present values) {
 	})
 }
 
-// replacer returns a Replacer that redacts the strings of a plan for its review. Records have digests of the redacted strings, so it
-// must go on redacting names, or the records of earlier releases would no longer match.
+// replacer returns a Replacer that redacts the strings of a plan.
 func (r *redactor) replacer() *strings.Replacer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return replacerOf(slices.Concat(r.forms, formsOf(minGenerated, r.data)))
-}
-
-// printReplacer returns a Replacer that redacts the strings that a plan prints.
-func (r *redactor) printReplacer() *strings.Replacer {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return replacerOf(slices.Concat(r.forms, formsOf(minGenerated, r.secretData())))
-}
-
-func replacerOf(forms []string) *strings.Replacer {
+	forms := slices.Concat(r.forms, formsOf(minGenerated, r.secretData()))
 	// A Replacer uses the first match, so the longest secrets go first.
 	slices.SortFunc(forms, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) })
 	var pairs []string

@@ -17,11 +17,11 @@ func (in *intent) changes(s *liveRelease, r *redactor) (changes []diff.Change) {
 	if release := in.releaseChange(s); release.Action != diff.None {
 		changes = append(changes, release)
 	}
-	forReview, forPrint := r.replacer(), r.printReplacer()
+	secrets := r.replacer()
 	for _, e := range in.effects {
-		if change := e.conceal(e.markUnknown(e.Change), forReview); change.Action != diff.None {
-			change.Shown = new(e.printed(e.Change, forPrint))
-			changes = append(changes, e.showAgainstStoredHook(change, forPrint))
+		if change := e.conceal(e.markUnknown(e.Change), secrets); change.Action != diff.None {
+			change.Shown = new(e.printed(e.Change, secrets))
+			changes = append(changes, e.showAgainstStoredHook(change, secrets))
 		}
 	}
 	return changes

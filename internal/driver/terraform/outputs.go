@@ -196,7 +196,7 @@ func (ob *observer) outputs(ctx context.Context) (observed, error) {
 			return err
 		})
 	})
-	hidden.Register(ob.cli.options.Mask)
+	ob.cli.options.Mask.Add(hidden.Values...)
 	if err != nil {
 		return nil, ob.unreadableOutputs(err)
 	}

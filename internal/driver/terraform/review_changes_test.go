@@ -111,7 +111,9 @@ func TestEveryPartOfThePlanBinds(t *testing.T) {
 		"an observed output":          {output, edit(output, ":1", ":3"), "output.a"},
 		"an unobserved output":        {output, edit(output, ":2", ":3"), ""},
 		"a removed output":            {output, edit(output, `["create"],"after"`, `["delete"],"before"`), "output.b"},
-		"an old record":               {oldRecord, createFirst + "," + action + "," + output, ""},
+		"no recorded order":           {oldRecord, createFirst, "(order)"},
+		"no recorded arguments":       {oldRecord, action, "action.x.y"},
+		"no recorded output":          {oldRecord, output, "output.a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := &binding{}

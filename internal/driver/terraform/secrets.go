@@ -61,7 +61,7 @@ func (c *cli) maskVariables() {
 		hidden.Add(value)
 		addQuotedStrings(&hidden, value)
 	}
-	hidden.Register(c.options.Mask)
+	c.options.Mask.Add(hidden.Values...)
 }
 
 // addQuotedStrings adds each string inside a value such as ["a", "b"], because the tool prints the elements separately.

@@ -184,8 +184,5 @@ func TestFieldNamesOfASensitiveVariableAreNotRedacted(t *testing.T) {
 		if want, got := names+"*** *** *** *** ***", mask.String(names+"lowercase listed nested second key-4711"); got != want {
 			t.Errorf("%s: want %q, got %q", from, want, got)
 		}
-		if got := mask.Earlier()[driver.FieldAndRemovedNames].String(names); got != "*** *** *** " {
-			t.Errorf("%s: want the names redacted for earlier records, got %q", from, got)
-		}
 	}
 }

@@ -27,16 +27,13 @@ func (op *Operation) withPlannedHolds(r Request) Request {
 	return r
 }
 
-// plannedHolds returns the IDs of the holds that reviewed plans have seen, or nil if that is unknown.
+// plannedHolds returns the IDs of the holds that reviewed plans have seen, or nil if there are no plans.
 func plannedHolds(plans []*changeset.Record) []string {
 	if len(plans) == 0 {
 		return nil
 	}
 	ids := []string{}
 	for _, plan := range plans {
-		if plan.Holds == nil {
-			return nil
-		}
 		ids = append(ids, plan.Holds...)
 	}
 	return ids

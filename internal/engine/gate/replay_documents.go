@@ -93,20 +93,14 @@ func (r *replay) likelyRequests(all *builder.Documents, s *environment.Scope) []
 	return attempts
 }
 
-// applies reports whether applying some documents reproduces the candidate. It varies two options of the request, where they can change
-// the tree:
-//   - Deploys distinguishes converge from apply. It matters only if Units are being deleted.
-//   - MoveUnits builds like releases up to a7ca6196, which updated all Units of a template together.
+// applies reports whether applying some documents reproduces the candidate. It tries apply, and also converge if Units are being deleted,
+// because only then do their trees differ.
 func (r *replay) applies(ctx context.Context, s *environment.Scope, request apply.Request, in *builder.Documents, p apply.Purpose) (bool, error) {
-	for _, variant := range []struct{ deploys, moveUnits bool }{{false, false}, {true, false}, {false, true}, {true, true}} {
-		if variant.deploys && len(r.view.State.Deleting()) == 0 {
+	for _, deploys := range []bool{false, true} {
+		if deploys && len(r.view.State.Deleting()) == 0 {
 			continue
 		}
-		if variant.moveUnits && len(r.head.Files(resource.StackTemplatesPath)) == 0 {
-			continue
-		}
-		request.Deploys = variant.deploys
-		request.MoveUnits = variant.moveUnits
+		request.Deploys = deploys
 		candidate, err := r.op.Apply.New(s, request, in, p).Candidate(ctx, r.view)
 		if err != nil {
 			if err := r.recordFailure(ctx, "", err); err != nil {

@@ -152,17 +152,15 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 		}
 	}
 	for _, request := range requests {
-		variants, err := r.op.Rollbacks.Replay(ctx, r.view, request)
+		edits, err := r.op.Rollbacks.Replay(ctx, r.view, request)
 		if err != nil {
 			if err := r.recordFailure(ctx, "rollback to "+report.Abbreviate(request.ToDesiredRevision), err); err != nil {
 				return "", err
 			}
 			continue
 		}
-		for _, edits := range variants {
-			if ok, err := r.reproduces(ctx, edits); err != nil || ok {
-				return "the rollback to " + report.Abbreviate(request.ToDesiredRevision), err
-			}
+		if ok, err := r.reproduces(ctx, edits); err != nil || ok {
+			return "the rollback to " + report.Abbreviate(request.ToDesiredRevision), err
 		}
 	}
 	return "", nil

@@ -3,7 +3,6 @@ package promote
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -138,20 +137,8 @@ func (c chooser) chooseRelease(ctx context.Context, leftOut selection.Exclusions
 	request := o.applyRequest(c.envs)
 	request.LeaveOut = leftOut
 	trial := reader.New(c.envs.target, request, c.documents, promoting(o, c.envs, chosenContent{source: c.source.state}))
-	release, err := content.Choose(ctx, reader, content.Request{
+	return content.Choose(ctx, reader, content.Request{
 		Selection: o.selection, Given: o.Given, Source: c.source.state, From: c.envs.source, Target: c.view, Trial: trial,
 		KeepValues: c.source.keepValues, LeaveOut: slices.Concat(leftOut.Units(), c.view.ReplayedLeftOut),
-		Settings: o.variant.Settings, FormerRules: o.variant.FormerRules,
 		IgnoresVetoes: o.basis == replay})
-	if err != nil {
-		return nil, err
-	}
-	// Older releases planned a hotfix as its whole commit, and recorded no fork point. Such a plan does not show a release in
-	// which some Units keep other content.
-	plannedAsWhole := o.basis == reviewed && o.kind() == hotfix && o.plan.Promotion.Fork == ""
-	if plannedAsWhole && release.Keeps {
-		return nil, &OutdatedError{errors.New("the reviewed plan takes all documents, files and values from the hotfix, " +
-			"but a hotfix now brings only its own changes; plan and promote again")}
-	}
-	return release, nil
 }

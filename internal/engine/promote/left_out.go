@@ -45,7 +45,7 @@ func plannedExclusions(planned *changeset.Promotion, view *environment.View) (ex
 	}
 	rest := selection.Unreviewed(unexplained, "the reviewed plan does not include it")
 	for i := range rest {
-		rest[i].Unlisted = len(excluded) > 0 // a plan has reasons for all services that it lists, unless its release recorded none
+		rest[i].Unlisted = true // a plan has reasons for all services that it lists
 	}
 	return slices.Concat(excluded, rest)
 }

@@ -32,8 +32,7 @@ type order struct {
 	later []gitstate.LogEntry
 	// liftOnly, if not nil, limits LiftHold to the holds that the plan has shown.
 	liftOnly []string
-	// variant has the rules of the release of gitopsctr that made the plan or the record.
-	variant Variant
+	variant  Variant
 	// policy, if set, takes the place of the target's.
 	policy *environment.Policy
 	// allowsUnclean is set for a preview that lists the source's unclean Units instead of failing.
@@ -85,6 +84,9 @@ func (op *Operation) newOrder(ctx context.Context, r Request) (order, error) {
 		return order{}, &operation.UsageError{
 			Message: "a promotion takes one reviewed file, written by a successful promote --plan --out (the inputs plan and plan-out)"}
 	}
+	if err := checkRules(planned); err != nil {
+		return order{}, err
+	}
 	if option := op.contradiction(ctx, r, planned); option != "" {
 		return order{}, contradicts(option)
 	}
@@ -98,7 +100,7 @@ func (op *Operation) newOrder(ctx context.Context, r Request) (order, error) {
 		liftOnly = planned.LiftsHolds
 	}
 	return order{Request: r, selection: op.selection(r), basis: reviewed, plan: plan, givenRelease: givenRelease, liftOnly: liftOnly,
-		variant: plannedVariant(plan)}, nil
+		variant: Variant{KeepsNewerRecords: true}}, nil
 }
 
 // kind returns the kind of the promotion. A plan or a record has only the commits of a named release, so its kind is headRelease.

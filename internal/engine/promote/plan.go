@@ -142,7 +142,7 @@ func (pl planner) planned(lift holds.Lift, leftOut selection.Exclusions) *change
 		planned.SourceHead = source.Head
 	}
 	if p.content.release != nil {
-		planned.Fork, planned.Rules = p.content.release.Fork, contentRules
+		planned.Rules = contentRules
 	}
 	return planned
 }

@@ -20,7 +20,7 @@ func (pl planner) identify(ctx context.Context, c *desired.Candidate, plan *chan
 	if err != nil {
 		return dispatch.PlanID{}, err
 	}
-	work := slices.Concat(versions, pl.plannedActions(plan))
+	work := slices.Concat(versions, plannedActions(plan))
 	for _, note := range pl.description.reversals {
 		work = append(work, note.Text)
 	}
@@ -28,7 +28,7 @@ func (pl planner) identify(ctx context.Context, c *desired.Candidate, plan *chan
 	if len(versions) > 0 {
 		return id, nil
 	}
-	if stored := pl.publishedPlan(ctx, plan.Promotion); stored != nil && isSubset(pl.plannedActions(plan), pl.plannedActions(stored)) {
+	if stored := pl.publishedPlan(ctx, plan.Promotion); stored != nil && isSubset(plannedActions(plan), plannedActions(stored)) {
 		id.Digest = stored.Promotion.Digest
 	}
 	return id, nil
@@ -77,13 +77,11 @@ func (in *incoming) externalChanges(ctx context.Context, name string, has, gets 
 	return in.files.ExternalChanges(ctx, inputs.OfAuthored(in.view.Environment, in.units[name].Unit), has.Source.Revision, gets.Source.Revision)
 }
 
-// plannedActions lists the Unit, the address and the action of each change in a plan, sorted. It redacts names too, so that a plan has
-// the same ID in every release.
-func (pl planner) plannedActions(plan *changeset.Record) (actions []string) {
-	redact := pl.promotion.op.Apply.Runner.Masker.WithNames().String
+// plannedActions lists the Unit, the address and the action of each change in a plan, sorted.
+func plannedActions(plan *changeset.Record) (actions []string) {
 	for name, unit := range plan.Units {
 		for _, change := range unit.Changes {
-			actions = append(actions, name+" "+redact(change.Address)+" "+string(change.Action))
+			actions = append(actions, name+" "+change.Address+" "+string(change.Action))
 		}
 	}
 	slices.Sort(actions)

@@ -2,6 +2,7 @@ package promote
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -17,18 +17,16 @@ import (
 // A plan pins the commits of the source and of the specification. The content that a promotion chooses from them also depends on the
 // target's state, its policy and the release of gitopsctr. So the plan records that choice, and its publication compares it.
 
-// contentRules is the value of changeset.Promotion.Rules in new plans.
+// contentRules is the version of the rules that choose the content of a proven promotion. Raise it if they change in a way that
+// checkContent cannot see.
 const contentRules = 1
 
-// plannedVariant returns the rules by which the release that wrote a plan chose its content.
-func plannedVariant(plan *changeset.Record) Variant {
-	switch {
-	case plan.Holds == nil:
-		return Variant{Settings: content.SharedSettings, FormerRules: true}
-	case plan.Promotion.Content == nil:
-		return Variant{Settings: content.PairedSettings, FormerRules: true}
+// checkRules refuses a plan that does not record its content, or whose content was chosen by other rules.
+func checkRules(planned *changeset.Promotion) error {
+	if planned.Content == nil || (planned.Proven && planned.Rules != contentRules) {
+		return &OutdatedError{errors.New("the reviewed plan is outdated: another version of gitopsctr made it by other rules; plan and promote again")}
 	}
-	return Variant{KeepsNewerRecords: true, FormerRules: plan.Promotion.Rules == 0}
+	return nil
 }
 
 // chosenCommits returns the commits that a proven promotion has chosen for each released Unit. It is empty under another policy.
@@ -46,9 +44,6 @@ func (p *promotion) chosenCommits() map[string]changeset.Content {
 // checkContent refuses a reviewed plan if a Unit would get files or documents that it neither has nor got in that plan.
 func (k planCheck) checkContent(ctx context.Context, in *incoming) error {
 	planned := k.plan.Promotion
-	if planned.Content == nil {
-		return nil
-	}
 	if planned.Proven != in.policy.Proven() {
 		return fmt.Errorf("the reviewed plan is outdated: since it was made, spec.policy.promote of %s has changed; plan and promote again",
 			k.view.Environment)

@@ -94,7 +94,7 @@ func promoting(o order, envs environments, c chosenContent) *builder.Promoting {
 		From: &desired.Promotion{Environment: record.Environment,
 			Tree: source.Desired, DesiredRef: record.DesiredRef, DesiredRevision: record.DesiredRevision,
 			Observed: observed.Plane{Ref: record.ObservedRef, Revision: record.ObservedRevision, Tree: source.Observed}},
-		Pinned: o.kind() == hotfix || o.basis == reviewed, FormerRules: o.variant.FormerRules,
+		Pinned: o.kind() == hotfix || o.basis == reviewed,
 	}
 	if c.release != nil {
 		p.Proven = &promotionrecord.Record{Selection: o.selection, Units: c.release.Promoted(*record)}

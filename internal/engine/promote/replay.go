@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -73,23 +72,12 @@ type Variant struct {
 	LateHotfix bool
 	// KeepsNewerRecords is set for a promotion that was published from a reviewed plan; see keepingNewerRecords.
 	KeepsNewerRecords bool
-	// Settings is the rule of the release that made the promotion.
-	Settings content.SettingsRule
-	// FormerRules is set if a release up to cd6c0e60 made it.
-	FormerRules bool
 }
 
 // VariantsOf returns the variants that a promotion may have been made in, the usual one first.
 func VariantsOf(selection resource.PromotionSelection) []Variant {
 	var variants []Variant
-	for _, v := range []Variant{
-		{},
-		{KeepsNewerRecords: true},
-		{FormerRules: true},
-		{FormerRules: true, KeepsNewerRecords: true},
-		{FormerRules: true, Settings: content.PairedSettings},
-		{FormerRules: true, Settings: content.SharedSettings},
-	} {
+	for _, v := range []Variant{{}, {KeepsNewerRecords: true}} {
 		variants = append(variants, v)
 		if selection.Hotfix {
 			v.LateHotfix = true

@@ -78,9 +78,6 @@ type Builder struct {
 	// covers all Units, and not only the selected ones and their producers.
 	proof       string
 	provenWhole bool
-	// wholeStacks adds all Units of a Stack and of its changed template to the selection. It is set only to replay the candidates of
-	// releases up to a7ca6196.
-	wholeStacks bool
 }
 
 func (m Preparer) begin(view *environment.View, r Selection) *Builder {
@@ -121,36 +118,23 @@ func (b *Builder) choose(ctx context.Context, view *environment.View) error {
 type Recorded struct {
 	Selection
 	// Restored are all Units that it took from the target. A replay adds no other producers, so its result depends neither on the present
-	// leases and other environments, nor on the release that proposed the rollback.
+	// leases nor on other environments.
 	Restored []string
 }
 
-// Replay returns the edits of a rollback in each variant that this release or an earlier one would propose. Package
-// gate compares them with a candidate. Leases are not checked, because they do not affect the edits.
-func (m Preparer) Replay(ctx context.Context, view *environment.View, r Recorded) ([][]gitstate.Edit, error) {
-	variants, err := m.begin(view, r.Selection).replay(ctx, view, r)
-	if err != nil || len(r.Units) == 0 {
-		return variants, err
-	}
-	earlier := m.begin(view, r.Selection)
-	earlier.wholeStacks = true
-	more, _ := earlier.replay(ctx, view, r) // on an error, an older release would have proposed nothing
-	return append(variants, more...), ctx.Err()
-}
-
-func (b *Builder) replay(ctx context.Context, view *environment.View, r Recorded) (variants [][]gitstate.Edit, err error) {
+// Replay returns the edits of a recorded rollback. Package gate compares them with a candidate. Leases are not checked, because they do
+// not affect the edits.
+func (m Preparer) Replay(ctx context.Context, view *environment.View, r Recorded) ([]gitstate.Edit, error) {
+	b := m.begin(view, r.Selection)
 	b.replayed = &r
 	if err := b.choose(ctx, view); err != nil {
 		return nil, err
 	}
-	for _, keepWaiting := range []bool{false, true} {
-		c, err := b.change(keepWaiting)
-		if err != nil {
-			return nil, err
-		}
-		variants = append(variants, c.Edits)
+	c, err := b.Change()
+	if err != nil {
+		return nil, err
 	}
-	return variants, nil
+	return c.Edits, nil
 }
 
 // openTarget loads the target commit from the history of the desired branch.

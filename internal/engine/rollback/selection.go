@@ -97,11 +97,8 @@ func (b *Builder) expandRequest(view *environment.View) error {
 // it. It leaves out a consumer whose document at the target was never deployed, and the Units that are reached only
 // through that consumer.
 func (b *Builder) withConsumers(ctx context.Context, view *environment.View) (selection.Result, error) {
-	options := selection.RollbackOptions{Restorable: func(unit string) (bool, error) { return b.restorable(ctx, view, unit) }}
-	if b.wholeStacks {
-		options.Companions = b.companions
-	}
-	return selection.OfState(b.current).Rollback(b.requested(), options)
+	restorable := func(unit string) (bool, error) { return b.restorable(ctx, view, unit) }
+	return selection.OfState(b.current).Rollback(b.requested(), restorable)
 }
 
 // restorable reports whether the selection may include a consumer. It records one that is left out as undeployed.

@@ -114,15 +114,6 @@ func (b *Builder) changedTemplate(stackName string) string {
 	return name
 }
 
-// companions returns the Units that restoring a Stack's document affects: its own, and those of the other Stacks of a changed template.
-func (b *Builder) companions(stackName string) []string {
-	units := b.members(stackName)
-	for _, other := range b.sharingChangedTemplate(stackName) {
-		units = append(units, b.members(other)...)
-	}
-	return units
-}
-
 // sharingChangedTemplate returns the other Stacks that use the template which a Stack had at the target, if it has changed since.
 func (b *Builder) sharingChangedTemplate(stackName string) (others []string) {
 	template := b.changedTemplate(stackName)

@@ -60,10 +60,7 @@ func (t tree) keepForeign(s *gitstate.Snapshot) {
 // Change builds the rollback's commit (docs/spec/promotion-git-action.md, section 4.1 steps 9 to 12). A full rollback starts
 // from the target's files, and a partial one from the present files with the restored Units replaced. Both then put back the
 // things that must not go back in time, such as deletions, leases and UIDs.
-func (b *Builder) Change() (*publish.Change, error) { return b.change(false) }
-
-// change is Change. keepWaiting leaves waiting Units and their blocks unchanged, to replay the candidates of releases up to 3f76089.
-func (b *Builder) change(keepWaiting bool) (*publish.Change, error) {
+func (b *Builder) Change() (*publish.Change, error) {
 	t := tree{}
 	if len(b.request.Units) == 0 {
 		t.copyFrom(b.Head, references.Dir) // a target from an older release has no reference records, so start with the present ones
@@ -81,7 +78,7 @@ func (b *Builder) change(keepWaiting bool) (*publish.Change, error) {
 	}
 	delete(t, resource.ApprovalPath) // a rollback ends an approved chain
 	kept := b.keepCleanup(t)
-	if err := b.keepBlocks(t, kept, keepWaiting); err != nil {
+	if err := b.keepBlocks(t, kept); err != nil {
 		return nil, err
 	}
 	for _, name := range b.materialized {
@@ -143,20 +140,15 @@ func (b *Builder) keepCleanup(t tree) map[string]bool {
 const leasesDir = ".gitopsctr/effect-leases"
 
 // keepBlocks writes the transition blocks, which are the stored reasons why Units wait. It drops those of the restored Units
-// and Stacks, so that they run, and keeps the others. kept has the Units that keep their present documents; with
-// keepWaiting, the waiting Units are added to it.
-func (b *Builder) keepBlocks(t tree, kept map[string]bool, keepWaiting bool) error {
+// and Stacks, so that they run, and keeps the others. kept has the Units that keep their present documents.
+func (b *Builder) keepBlocks(t tree, kept map[string]bool) error {
 	blocks := resource.TransitionBlocks{}
 	restoresAllStacks := len(b.request.Units) == 0 && !b.regrouped
 	for name, reason := range b.current.Blocks {
 		if stack := resource.StackOf(name); stack != "" && (restoresAllStacks || slices.Contains(b.stacks, stack)) {
 			continue
 		}
-		if keepWaiting && b.current.Unit(name) != nil {
-			t.replaceUnit(b.Head, name)
-			kept[name] = true
-		}
-		if keepWaiting || kept[name] || !b.restores(name) {
+		if kept[name] || !b.restores(name) {
 			blocks[name] = reason
 		}
 	}

@@ -52,14 +52,9 @@ type ProjectionInput struct {
 	Frozen   []string
 	// LeftOut has the Stacks that are expanded as they are desired, whatever their documents say.
 	LeftOut LeftOut
-	// MoveUnits makes every template of the request, even an implied one, pin its Units to the request's commit. Releases up to
-	// a7ca6196 did that, so verifying their candidates needs it.
-	MoveUnits bool
 	// PromotedSources is set if proven promotions choose the Units' files. The commit of a template then changes no Unit, unless the
 	// template is in another repository.
 	PromotedSources bool
-	// MovesRemoteSources lets such a template move the Units outside a promotion too, as releases up to cd6c0e60 did.
-	MovesRemoteSources bool
 	// Promotion opens the promotion that a context records. Within a run it must return the same value for the same document.
 	Promotion func(document *document.Node) (*Promotion, error)
 	// SourceChanged reports whether a declaration's source differs between two commits.

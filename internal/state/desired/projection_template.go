@@ -106,7 +106,7 @@ func (p *projector) registerTemplate(in *TemplateInput) error {
 		return err
 	}
 	t := &projectedTemplate{content: content, digest: content.ContentDigest(), metadata: metadata,
-		sourceContext: document.NewNull(), applied: true, stored: in.stored, movesUnits: !in.Implied || p.MoveUnits}
+		sourceContext: document.NewNull(), applied: true, stored: in.stored, movesUnits: !in.Implied}
 	switch {
 	case in.Acquired != nil:
 		t.sourceContext = in.Acquired.Context

@@ -161,7 +161,7 @@ func changesSpec(before *document.Node, u stack.Unit) bool {
 // followsNewCommit reports whether the template has a new commit, from which an expanded Unit would take its files.
 func (p *projector) followsNewCommit(e *expansion, before *document.Node, u stack.Unit) bool {
 	_, _, moves := templateMove(before, u)
-	isRemote := e.template.sourceContext.Get("repository").Str() != "." && !p.MovesRemoteSources
+	isRemote := e.template.sourceContext.Get("repository").Str() != "."
 	return moves && (isRemote || !p.PromotedSources)
 }
 

@@ -38,8 +38,8 @@ func PairingOf(name, kind string, spec *document.Node) Pairing {
 // Pairing returns the Pairing of the Unit.
 func (u *Unit) Pairing() Pairing { return PairingOf(u.Name, u.Kind, u.Spec) }
 
-// A Pairer finds counterparts. builder.Reader.NewPairer returns the one for a specification revision. The zero value has the rules of
-// releases up to cd6c0e60, which did not pair Terragrunt Units by their paths.
+// A Pairer finds counterparts. builder.Reader.NewPairer returns the one for a specification revision. The zero value does not pair
+// Terragrunt Units by their paths.
 type Pairer struct {
 	// Unrelated reports whether the files of two Terragrunt Units show that they deploy different things. It is called only for Units
 	// whose paths have a common ending.

@@ -72,37 +72,21 @@ func (g *Graph) Promotion(named []string, o PromotionOptions) Result {
 	}
 }
 
-// RollbackOptions are the options of Graph.Rollback.
-type RollbackOptions struct {
-	// Restorable reports whether a Unit that was not named can be restored. The selection does not grow through one that cannot.
-	Restorable func(unit string) (bool, error)
-	// Companions returns the Units that share a Stack's documents. It is set only to replay the candidate of an older release.
-	Companions func(stack string) []string
-}
-
 // Rollback selects the Units to restore: the named ones and their Bound consumers. A named Unit need not be in the Graph, because a rollback
-// can bring it back.
-func (g *Graph) Rollback(named []string, o RollbackOptions) (Result, error) {
+// can bring it back. canRestore is asked once about each other Unit, and the selection does not grow through one that it refuses.
+func (g *Graph) Rollback(named []string, canRestore func(unit string) (bool, error)) (Result, error) {
 	var err error
 	restorable := setOf(named)
-	crossesServices := o.Companions != nil // as the rollbacks of those releases did
 	allowed := func(a Addition) bool {
-		if err != nil || (!crossesServices && !g.isBound(a)) {
+		if err != nil || !g.isBound(a) {
 			return false
 		}
 		if _, asked := restorable[a.Unit]; !asked {
-			restorable[a.Unit], err = o.Restorable(a.Unit)
+			restorable[a.Unit], err = canRestore(a.Unit)
 		}
 		return restorable[a.Unit]
 	}
-	steps := []step{only(g.toConsumers, allowed)}
-	if o.Companions != nil {
-		companions := func(unit string) []Addition {
-			return additions(o.Companions(resource.StackOf(unit)), SharesDocuments, unit)
-		}
-		steps = append(steps, only(companions, allowed))
-	}
-	r := g.grow(named, steps...)
+	r := g.grow(named, only(g.toConsumers, allowed))
 	return r, err
 }
 

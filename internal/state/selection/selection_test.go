@@ -29,9 +29,8 @@ func TestOperations(t *testing.T) {
 	g := shop()
 	converge := func(named string, p Producers) []string { return g.Converge(names(named), p).Units }
 	promote := func(named string, o PromotionOptions) []string { return g.Promotion(names(named), o).Units }
-	rollBack := func(named, undeployed string, o RollbackOptions) []string {
-		o.Restorable = func(unit string) (bool, error) { return unit != undeployed, nil }
-		r, err := g.Rollback(names(named), o)
+	rollBack := func(named, undeployed string) []string {
+		r, err := g.Rollback(names(named), func(unit string) (bool, error) { return unit != undeployed, nil })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -55,12 +54,10 @@ func TestOperations(t *testing.T) {
 		{"a regrouped Stack is whole", "api/app api/check api/image", promote("api/app", PromotionOptions{Kind: Hotfix, Regrouped: isAPI})},
 		{"a rename adds readers", "net vpc", promote("vpc", PromotionOptions{Kind: Hotfix, RenamedReaders: map[string][]string{"vpc": {"net"}}})},
 
-		{"a rollback stops at an undeployed consumer", "vpc", rollBack("vpc", "net", RollbackOptions{})},
-		{"a rollback keeps a Unit that returns", "api/old", rollBack("api/old", "", RollbackOptions{})},
-		{"a rollback stays in its Stack", "api/app api/check api/image", rollBack("api/image", "", RollbackOptions{})},
-		{"a rollback adds undeclared consumers", "net vpc", rollBack("vpc", "", RollbackOptions{})},
-		{"an old rollback adds companions", "jobs/app smoke web/app",
-			rollBack("jobs/app", "", RollbackOptions{Companions: func(string) []string { return names("web/app") }})},
+		{"a rollback stops at an undeployed consumer", "vpc", rollBack("vpc", "net")},
+		{"a rollback keeps a Unit that returns", "api/old", rollBack("api/old", "")},
+		{"a rollback stays in its Stack", "api/app api/check api/image", rollBack("api/image", "")},
+		{"a rollback adds undeclared consumers", "net vpc", rollBack("vpc", "")},
 
 		{"a deployment adds consumers and keeps waiting Units", "new smoke web/app", g.Deployment(names("web/app new"))},
 		{"a lift frees the named services", "api/app api/image", g.Lift(names("api/app"), names("api/app api/image net"))},
@@ -117,7 +114,7 @@ func TestServicesAreStacksOrApplications(t *testing.T) {
 
 func TestRollbackReturnsTheErrorOfAProof(t *testing.T) {
 	want := errors.New("unreadable")
-	_, err := shop().Rollback(names("vpc"), RollbackOptions{Restorable: func(string) (bool, error) { return false, want }})
+	_, err := shop().Rollback(names("vpc"), func(string) (bool, error) { return false, want })
 	if !errors.Is(err, want) {
 		t.Errorf("want %v, got %v", want, err)
 	}

@@ -22,27 +22,25 @@ type Reason int
 
 // The reasons.
 const (
-	Producer        Reason = iota // the other Unit reads or depends on it
-	Consumer                      // it reads or depends on the other Unit
-	Test                          // its rerunAfter names the other Unit
-	ReadsRenamed                  // it reads the other Unit, which is renamed
-	StackRegrouped                // the Stack of both gains or loses Units
-	SharesDocuments               // restoring the other Unit's Stack or template changes it
-	OwnArtifact                   // the other Unit reads its Artifacts, and no unselected Unit reads it
-	ReadsArtifact                 // it reads the Artifacts of the other Unit
+	Producer       Reason = iota // the other Unit reads or depends on it
+	Consumer                     // it reads or depends on the other Unit
+	Test                         // its rerunAfter names the other Unit
+	ReadsRenamed                 // it reads the other Unit, which is renamed
+	StackRegrouped               // the Stack of both gains or loses Units
+	OwnArtifact                  // the other Unit reads its Artifacts, and no unselected Unit reads it
+	ReadsArtifact                // it reads the Artifacts of the other Unit
 )
 
 // Why returns the reason as a clause that can follow "because".
 func (a Addition) Why() string {
 	return [...]string{
-		Producer:        a.Because + " depends on it",
-		Consumer:        "it reads from " + a.Because,
-		Test:            "it tests " + a.Because,
-		ReadsRenamed:    "it reads " + a.Because + ", which is renamed",
-		StackRegrouped:  "its Stack gains or loses Units",
-		SharesDocuments: "it shares a Stack or template with " + a.Because,
-		OwnArtifact:     a.Because + " uses its build",
-		ReadsArtifact:   "it uses the build of " + a.Because,
+		Producer:       a.Because + " depends on it",
+		Consumer:       "it reads from " + a.Because,
+		Test:           "it tests " + a.Because,
+		ReadsRenamed:   "it reads " + a.Because + ", which is renamed",
+		StackRegrouped: "its Stack gains or loses Units",
+		OwnArtifact:    a.Because + " uses its build",
+		ReadsArtifact:  "it uses the build of " + a.Because,
 	}[a.Reason]
 }
 

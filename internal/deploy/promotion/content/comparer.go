@@ -41,9 +41,7 @@ func newComparer(ctx context.Context, reader *builder.Reader, r Request) (_ *com
 	c := &comparer{Request: r, reader: reader, documents: r.Trial.Documents(), promotions: sourceenv.Reader{Store: reader.Store},
 		replaced: map[string]*replacement{}, texts: map[string]*observed.Root{}}
 	c.tracer = c.promotions.NewTracer()
-	if !r.FormerRules {
-		c.pairer = reader.NewPairer(ctx, c.documents.Revision)
-	}
+	c.pairer = reader.NewPairer(ctx, c.documents.Revision)
 	if c.source, err = r.Source.State(); err != nil {
 		return nil, err
 	}
@@ -56,9 +54,6 @@ func newComparer(ctx context.Context, reader *builder.Reader, r Request) (_ *com
 	}
 	c.files = reader.NewComparer().WithSettingsOf(c.documents.Source).
 		WithReadsOf(r.Target.Environment, r.Target.State).PromotingFrom(r.From.Environment, c.source)
-	if r.Settings != OwnSettings {
-		c.files = c.files.WithForeignSettings()
-	}
 	return c, nil
 }
 
@@ -144,8 +139,8 @@ func (c *comparer) sharedChanges(ctx context.Context, u *unit, from, to string) 
 	}
 	theirs := inputs.OfDesired(c.From.Environment, u.counterpart.Unit)
 	changed, err := c.files.NotRun(ctx, c.inputsOf(u), to, theirs.At(from))
-	if err != nil || c.Settings == SharedSettings {
-		return changed, err
+	if err != nil {
+		return nil, err
 	}
 	return c.files.WithoutOwnSettings(ctx, changed, c.inputsOf(u), theirs, to)
 }

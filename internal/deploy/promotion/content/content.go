@@ -51,27 +51,9 @@ type Request struct {
 	// LeaveOut are the Units of the services that the build leaves out. They need no proof and are not described. The content of the
 	// other Units does not depend on them.
 	LeaveOut []string
-	// Settings is the zero value, unless the promotion repeats a candidate or plan of an earlier release.
-	Settings SettingsRule
-	// FormerRules repeats a candidate or plan of a release up to cd6c0e60. Those paired no Terragrunt Units by their paths, did not try
-	// the last edit of a Unit's own files, and missed a restored setting.
-	FormerRules bool
 	// IgnoresVetoes is set to repeat a candidate, which must not depend on the present state of the source.
 	IgnoresVetoes bool
 }
-
-// A SettingsRule says how a promotion treats the var, backend and values files in a directory that several environments use.
-type SettingsRule int
-
-// The values of SettingsRule, newest first.
-const (
-	// OwnSettings ignores the files that only other Units use, in any environment.
-	OwnSettings SettingsRule = iota
-	// PairedSettings counts a file as shared unless exactly one of the Unit and its counterpart names it, as release d40b0358 did.
-	PairedSettings
-	// SharedSettings counts all of them as shared, as releases up to be5e45c7 did.
-	SharedSettings
-)
 
 // A Release is the content of a promotion.
 type Release struct {
@@ -94,14 +76,10 @@ type Release struct {
 	Values map[string][]string
 	// Vetoes are the objections of other Units of the source, by the released Unit. The caller must not publish such a Unit.
 	Vetoes map[string]Veto
-	// Fork is the fork point of a hotfix, if it has one.
-	Fork string
 	// Replaces are the commits of the blocked hotfixes that a hotfix replaces.
 	Replaces []string
 	// Patched are the Units to which a hotfix or a setting gives other documents or files. It releases the others as they are.
 	Patched []string
-	// Keeps is set if a Unit keeps documents, files or values that differ from those of the hotfix.
-	Keeps bool
 	// Notes describe the commits that the promotion brings and holds back. Warnings describe its risks.
 	Notes, Warnings []report.Note
 	// Unproven describes the new content that the source has not run.

@@ -63,9 +63,6 @@ func (d *draft) takeProvenFiles(ctx context.Context, u *unit) error {
 // provenOwnEdit returns the last first-parent commit after the counterpart's that changed a Unit's own files, such as prod.tfvars. It
 // returns "" unless that commit has the shared files that the counterpart runs. current is the Unit's commit, or "".
 func (d *draft) provenOwnEdit(ctx context.Context, u *unit, current string) (edit string, _ error) {
-	if d.FormerRules {
-		return "", nil
-	}
 	given, tested := d.requestedRevision(u), u.counterpart.Source().Revision
 	var own []string
 	for _, from := range []string{tested, cmp.Or(current, tested)} { // a restored file differs only from the current one

@@ -135,8 +135,6 @@ func (h *hotfix) dropUnaffected(ctx context.Context) error {
 			}
 		case h.inTarget(r) || !sameSettings(r.settings(fork), r.settings(h.requested)):
 			continue // the target has it, or the hotfix has changed it
-		default:
-			h.result.Keeps = true
 		}
 		h.dropped = append(h.dropped, r)
 		if r.stack {

@@ -60,7 +60,6 @@ func (h *hotfix) takeFixedFiles(ctx context.Context, u *unit) error {
 	nothingNew := len(fixed) == 0 || len(differing) == 0
 	if nothingNew && h.canKeep(ctx, u, has) {
 		h.keepFiles(u, has)
-		h.result.Keeps = h.result.Keeps || len(differing) > 0
 		return h.checkMoved(ctx, u, has)
 	}
 	known, err := h.history.startedFrom(ctx, has, differing, func(at *gitstate.Snapshot) (bool, error) {

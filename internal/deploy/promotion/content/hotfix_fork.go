@@ -28,7 +28,6 @@ func (h *hotfix) findFork(ctx context.Context, names []string) error {
 				return err
 			}
 			if base == hotfix && commit != hotfix {
-				h.result.Fork = hotfix
 				return nil
 			}
 			bases[base] = true
@@ -53,7 +52,6 @@ func (h *hotfix) findFork(ctx context.Context, names []string) error {
 		h.result.Warnings = append(h.result.Warnings, report.Explain("commit `%s` changes no file or document of the selected Units since `%s`",
 			report.Abbreviate(hotfix), report.Abbreviate(h.fork)).Note("NOTHING"))
 	}
-	h.result.Fork = h.fork
 	return nil
 }
 

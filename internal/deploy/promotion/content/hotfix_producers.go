@@ -11,8 +11,7 @@ import (
 // addOwnArtifacts adds the producers of Artifacts that only the named Units read, so that a fix of an application's code reaches its
 // image. It asks the target's state, because the selection decides which documents are used.
 func (h *hotfix) addOwnArtifacts(ctx context.Context) error {
-	isLegacy := h.Settings != OwnSettings // it repeats a candidate or plan of a release up to d40b0358, which added no producers
-	if !h.Selection.Limited() || isLegacy {
+	if !h.Selection.Limited() {
 		return nil
 	}
 	state := h.Target.State

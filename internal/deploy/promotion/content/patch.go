@@ -115,7 +115,6 @@ func (p *patch) chooseDocument(members []string) (err error) {
 	if kept == nil {
 		return nil
 	}
-	p.result.Keeps = true
 	p.adopted[r] = kept
 	if r.stack {
 		p.documents, err = p.documents.WithStackOf(kept, r.name, p.origin(leader).Promotion)
@@ -192,7 +191,6 @@ func (p *patch) complete(ctx context.Context, u *unit) error {
 				"promote them one after the other, with --stack or --unit", errOtherVersion, d.conflict)
 		}
 		u.omitted = true
-		p.result.Keeps = true
 		return nil
 	}
 	if d == nil || d.edited || u.newFiles {
@@ -204,7 +202,6 @@ func (p *patch) complete(ctx context.Context, u *unit) error {
 		otherState := previous.Promotion.DesiredRevision != p.Source.Desired.Revision()
 		if kept != nil || (otherState && readsPromotion(u)) {
 			u.choice.Promotion = previous.Promotion
-			p.result.Keeps = true
 		}
 	}
 	// Record the commit of the documents that the Unit keeps. For "", Release.Promoted fills in the commit of this promotion.

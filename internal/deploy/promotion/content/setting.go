@@ -162,10 +162,10 @@ func (s *setting) takeOwnFiles(ctx context.Context, u *unit, has string, pending
 func (s *setting) editedFiles(ctx context.Context, u *unit, own []string, base, has string) ([]string, error) {
 	given := s.requestedRevision(u)
 	changed, err := s.files.Changed(ctx, s.inputsOf(u), base, given)
-	edited := common(own, changed)
-	if err != nil || s.FormerRules {
-		return edited, err
+	if err != nil {
+		return nil, err
 	}
+	edited := common(own, changed)
 	for _, file := range without(own, changed) {
 		unmerged, err := s.promotions.Unmerged(ctx, s.promotions.Documents(has, []string{file}), given)
 		if err != nil {
@@ -180,7 +180,7 @@ func (s *setting) editedFiles(ctx context.Context, u *unit, own []string, base, 
 
 // goesBack reports whether the commit found, which may be "", would be refused for being older than has.
 func (s *setting) goesBack(ctx context.Context, found, has string) (bool, error) {
-	if found == "" || s.FormerRules || s.Trial.Request.AllowOlderSource {
+	if found == "" || s.Trial.Request.AllowOlderSource {
 		return false, nil
 	}
 	return s.reader.Store.History.IsAncestor(ctx, found, has)

@@ -12,19 +12,8 @@ import (
 // registerSecrets redacts the values of a payload's Secrets from now on, except those that equal the name or namespace of one of its
 // objects, or one of the former names. namespace is that of the objects without one.
 func registerSecrets(mask *driver.Masker, objects manifest.Objects, namespace string, former []string) {
-	names := append(objects.Names(), namespace)
-	var secrets []string
-	for _, value := range objects.SecretValues() {
-		switch {
-		case slices.Contains(names, value):
-			mask.AddNames(driver.DeclaredNames, value)
-		case slices.Contains(former, value):
-			mask.AddNames(driver.FieldAndRemovedNames, value)
-		default:
-			secrets = append(secrets, value)
-		}
-	}
-	mask.Add(secrets...)
+	names := slices.Concat(objects.Names(), former, []string{namespace})
+	mask.Add(slices.DeleteFunc(objects.SecretValues(), func(value string) bool { return slices.Contains(names, value) })...)
 }
 
 // formerNames returns the names and namespaces of the objects that a plan can remove: the published and the last deployed ones.

@@ -30,9 +30,6 @@ metadata: {name: orders, namespace: payments}
 	if want, got := "orders payments staging *** ***", mask.String(text); got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}
-	if want, got := "*** *** *** *** ***", mask.WithNames().String(text); got != want {
-		t.Errorf("with names: want %q, got %q", want, got)
-	}
 }
 
 func TestNamesOfRemovedObjectsAreNotRedacted(t *testing.T) {
@@ -50,13 +47,7 @@ func TestNamesOfRemovedObjectsAreNotRedacted(t *testing.T) {
 	if _, err := New(u, Options{Clusters: &cluster.Connector{Mask: mask}}); err != nil {
 		t.Fatal(err)
 	}
-	for want, m := range map[string]*driver.Masker{
-		"declared published deployed ***": mask,
-		"declared *** *** ***":            mask.Earlier()[driver.FieldAndRemovedNames],
-		"*** *** *** ***":                 mask.WithNames(),
-	} {
-		if got := m.String("declared published deployed password"); got != want {
-			t.Errorf("want %q, got %q", want, got)
-		}
+	if want, got := "declared published deployed ***", mask.String("declared published deployed password"); got != want {
+		t.Errorf("want %q, got %q", want, got)
 	}
 }

@@ -188,7 +188,7 @@ func (p *Plan) readModule(stream *jsonstream.Reader, label, prefix string, given
 			return stream.Object(key, func(name string) error {
 				hidden, err := sensitive(stream, "variables."+name)
 				if hidden {
-					p.secrets.include(given[name])
+					p.secrets.Values = append(p.secrets.Values, given[name].Values...)
 				}
 				return err
 			})
@@ -238,7 +238,7 @@ func readExpression(stream *jsonstream.Reader, from map[string]Secrets) (Secrets
 			name = name[:end]
 		}
 		if isVariable {
-			values.include(from[name])
+			values.Values = append(values.Values, from[name].Values...)
 		}
 	}
 	return values, nil

@@ -22,16 +22,7 @@ type Marked struct {
 
 // Register redacts the collected values from now on, except the public ones.
 func (m *Marked) Register(mask *driver.Masker) {
-	var secrets, names []string
-	for _, value := range m.attributes.Values {
-		if m.names[value] {
-			names = append(names, value)
-		} else {
-			secrets = append(secrets, value)
-		}
-	}
-	mask.Add(secrets...)
-	mask.AddNames(driver.DeclaredNames, slices.Concat(names, m.parameters.Values)...)
+	mask.Add(slices.DeleteFunc(slices.Clone(m.attributes.Values), func(value string) bool { return m.names[value] })...)
 }
 
 // An object is one state of a resource instance.

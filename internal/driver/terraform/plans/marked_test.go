@@ -72,8 +72,8 @@ func TestNameIsNotASecret(t *testing.T) {
 		"an instance key":       {beside(instance{module: `module.a["x.module.orders.y"]`, label: "l", key: `["orders"]`}), "***"},
 	} {
 		for format, mask := range maskersAfter(t, "other", c.instances...) {
-			if got, earlier := mask.String("orders"), mask.WithNames().String("orders"); got != c.want || earlier != "***" {
-				t.Errorf("%s, %s: want %q, got %q, and %q with names", name, format, c.want, got, earlier)
+			if got := mask.String("orders"); got != c.want {
+				t.Errorf("%s, %s: want %q, got %q", name, format, c.want, got)
 			}
 		}
 		for format, mask := range maskersAfter(t, "orders", c.instances...) {

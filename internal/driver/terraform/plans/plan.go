@@ -106,7 +106,7 @@ func New() *Plan {
 
 // RegisterSecrets redacts the plan's sensitive values from now on.
 func (p *Plan) RegisterSecrets(mask *driver.Masker) {
-	p.secrets.Register(mask)
+	mask.Add(p.secrets.Values...)
 	p.marked.Register(mask)
 }
 

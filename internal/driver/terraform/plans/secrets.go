@@ -4,20 +4,11 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // Secrets collects strings to mask. Numbers and booleans are too common to be masked.
 type Secrets struct {
 	Values []string
-	// fields are the keys that AddKey takes for the names of fields.
-	fields []string
-}
-
-// Register redacts the collected values from now on.
-func (s *Secrets) Register(mask *driver.Masker) {
-	mask.Add(s.Values...)
-	mask.AddNames(driver.FieldAndRemovedNames, s.fields...)
 }
 
 // AddKey adds the key of an object or map. One of only lower-case letters and underscores is the name of a field. Any other is a secret,
@@ -25,14 +16,7 @@ func (s *Secrets) Register(mask *driver.Masker) {
 func (s *Secrets) AddKey(key string) {
 	if strings.Trim(key, "abcdefghijklmnopqrstuvwxyz_") != "" {
 		s.Add(key)
-	} else if len(s.fields) < maxListed {
-		s.fields = append(s.fields, key)
 	}
-}
-
-func (s *Secrets) include(other Secrets) {
-	s.Values = append(s.Values, other.Values...)
-	s.fields = append(s.fields, other.fields...)
 }
 
 // Add adds a string, unless it is empty or the limit is reached.

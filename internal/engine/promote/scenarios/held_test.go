@@ -53,12 +53,6 @@ func TestPublicationKeepsTheReasonsOfItsPlan(t *testing.T) {
 			Succeeds: publish,
 			Says:     "shop is left out: it is on hold (placed by",
 			Then:     "omits gitopsctr lift-hold; converge -e prod --yes; live prod/shop/api v1; ship; live prod/shop/api v2",
-		}, {
-			Name:     "the plan of an earlier release has none",
-			Given:    "break dev/app; ! converge -e dev --yes; plan-promotion; replace plan.json leftOutReasons unknown",
-			Succeeds: publish,
-			Says:     "app is left out: the reviewed plan does not include it",
-			Then:     "converge -e prod --yes; live prod/app v1; live prod/blog/api v2",
 		}},
 	}.Run(t)
 }

@@ -131,12 +131,23 @@ func TestOutdatedPlan(t *testing.T) {
 			Says:    "compare the reviewed plan with the present state",
 			Allows:  "plan-promotion; publish-plan",
 		}, {
-			Name: "an older release planned a hotfix as a whole",
-			Given: `release cron v2; deploy dev; ship --unit cron; checkout fix v1; release app fixed; push; checkout main
-				plan-promotion --hotfix fix; unset plan.json promotion.fork`,
+			Name:    "the plan has other rules",
+			Given:   "plan-promotion; set plan.json promotion.rules 2",
 			Refuses: "promote -e prod --reviewed plan.json",
-			Says:    "a hotfix now brings only its own changes",
-			Allows:  "plan-promotion --hotfix fix; promote -e prod --reviewed plan.json",
+			Says:    "another version of gitopsctr made it by other rules; plan and promote again",
+			Allows:  "plan-promotion; publish-plan; live prod/app v2",
+		}, {
+			Name:    "the plan does not name its rules",
+			Given:   "plan-promotion; unset plan.json promotion.rules",
+			Refuses: "promote -e prod --reviewed plan.json",
+			Says:    "made it by other rules",
+			Allows:  "plan-promotion; publish-plan; live prod/app v2",
+		}, {
+			Name:    "the plan records no content",
+			Given:   "unset prod spec.policy; push; plan-promotion; unset plan.json promotion.content",
+			Refuses: "promote -e prod --reviewed plan.json",
+			Says:    "made it by other rules",
+			Allows:  "plan-promotion; publish-plan; live prod/app v2",
 		}, {
 			Name: "the image of a hotfix has gained a reader",
 			Given: `image dev/img app; image prod/img app; deploy dev; ship; checkout fix main; release img fixed; release app fixed

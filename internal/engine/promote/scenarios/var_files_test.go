@@ -149,12 +149,6 @@ func TestReleaseKeepsItsSettingAfterALaterMerge(t *testing.T) {
 			Given:    setting + "; " + release + "; checkout fix HEAD; zone prod/app c; push; checkout main; " + release + " --hotfix fix; " + later,
 			Succeeds: release + " --service app",
 			Then:     "runs v2 c",
-		}, {
-			Name: "a plan of release cd6c0e60 keeps its content",
-			Given: setting + "; " + later + "; promote -e prod --plan --out plan.json; " +
-				"unset plan.json promotion.rules; set plan.json promotion.content.app.files '${tested}'",
-			Succeeds: "promote -e prod --reviewed plan.json --yes",
-			Then:     "show desired/prod:units/app.yaml; prints ${tested}",
 		}},
 	}.Run(t)
 }

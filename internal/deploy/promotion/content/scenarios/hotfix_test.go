@@ -53,11 +53,9 @@ func TestHotfixBringsOnlyItsOwnChanges(t *testing.T) {
 			Name: "its plan is published after an image and a setting",
 			Given: `branch-from fix web; release web fixed; finish Fix the login
 				promote -e prod --unit web --hotfix fix --plan --out late.json
-				var dev/web image i2; var prod/web size large; deploy dev; ship --unit web
-				copy late.json earlier.json; unset earlier.json promotion.fork`,
-			Refuses: "promote -e prod --reviewed earlier.json", // a plan of an earlier release has no fork point
-			Says:    "plan and promote again",
-			Allows: `promote -e prod --reviewed late.json; ! converge -e prod --yes; approve
+				var dev/web image i2; var prod/web size large; deploy dev; ship --unit web`,
+			Succeeds: "promote -e prod --reviewed late.json",
+			Then: `! converge -e prod --yes; approve
 				live prod/web fixed image=i2 input=z1 size=large; limit low`,
 		}},
 	}.Run(t)
