@@ -1,10 +1,11 @@
-// Package releases checks that scripts, workflows and branches of earlier releases keep working.
+// Package releases checks that the data of all releases opens whole, and that scripts for the last release keep working.
 //
-// testdata/RELEASE holds the flags and Action interface of a release and, for each state, the branches that it wrote and the facts
-// that it produced for a list of calls. The current program must produce at least the same facts, except those in
-// testdata/differences.txtar. The scenarios in testdata/scenarios go further: a release runs their first half, and the current program
-// the second. TestReleasesWorkflow runs the current program under the workflow that a release generated. The tests in
-// identities_test.go run today's workflow in the same way, with the real tools and the identities that the manual prescribes.
+// testdata/RELEASE holds, for each state, the branches that a release wrote and the facts that it produced for a list of calls. The
+// current program must produce at least the same facts, except those in testdata/differences.txtar. The last release has all calls, its
+// flags and its Action interface. An older one keeps only the calls that read its stored data.
+//
+// The scenarios in testdata/scenarios go further: a release runs their first half, and the current program the second. A candidate, a plan
+// or an approval code of the last release must pass. An older one may instead be refused, while nothing moves.
 //
 // The level full replays all recordings. The level long replays those of the newest release, and those in testdata/replayed.txt.
 // TestReplayListIsComplete names the recordings that this list lacks.
@@ -12,13 +13,13 @@
 // To record a release from its binary and its Git revision, add it to releases and run:
 //
 //	bash hack/test.sh --all ./test/releases -run 'TestReleases(InScenarios)?$' -record REVISION -binary /path/to/gitopsctr
-//	bash hack/test.sh --all ./test/releases -run TestReleasesWorkflow -record REVISION -binary /path/to/gitopsctr
 //	bash hack/with-cluster.sh bash hack/test.sh --all ./test/releases -run TestCluster -record REVISION -binary /path/to/gitopsctr
 package releases
 
 import (
 	"flag"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -43,6 +44,9 @@ var (
 // releases lists the released commits, oldest first.
 var releases = []string{"fccebba", "3f76089", "c8cc895", "a7ca6196", "2b050b37", "be5e45c7", "d40b0358", "c46aba6c", "cce80a63", "d4b9fcee",
 	"ad3deca8", "2b01358e", "d190eb57", "81caffd3", "cd6c0e60", "e82369cc", "248b7ee2", "2bf3de95", "8b0c5701"}
+
+// lastRelease is the only release whose interface is a promise.
+var lastRelease = releases[len(releases)-1]
 
 // releasesSince returns a release and all later ones.
 func releasesSince(t *testing.T, first string) []string {
@@ -80,6 +84,7 @@ func TestReleases(t *testing.T) {
 	t.Parallel()
 	if *record != "" {
 		recordRelease(t, *record, *binary)
+		keepStoredData(t, releases[len(releases)-2])
 		return
 	}
 	differences := readArchive(t, "testdata/differences.txtar")
@@ -151,5 +156,21 @@ func recordRelease(t *testing.T, release, program string) {
 			facts = append(facts, entry(callPrefix+call, restored.copy(t).facts(program, call)))
 		}
 		r.writeFacts(t, facts)
+	}
+}
+
+// keepStoredData removes the facts of a release that is no longer the last, except those of the calls that read its stored data.
+func keepStoredData(t *testing.T, release string) {
+	t.Helper()
+	readsData := regexp.MustCompile(`^\$ (get |status .*--output json)`)
+	for _, r := range recordingsOf(t, release) {
+		if !r.hasFacts() {
+			continue
+		}
+		if kept := slices.DeleteFunc(r.facts(t), func(call txtar.File) bool { return !readsData.MatchString(call.Name) }); len(kept) > 0 {
+			r.writeFacts(t, kept)
+		} else {
+			check(t, os.Remove(r.factsFile()))
+		}
 	}
 }

@@ -26,7 +26,7 @@ func (r recording) isSelected(t *testing.T) bool {
 // isListed reports whether the level long replays a recording.
 func (r recording) isListed(t *testing.T) bool {
 	t.Helper()
-	return r.release == releases[len(releases)-1] || slices.Contains(lines(readFile(t, replayList)), r.String())
+	return r.release == lastRelease || slices.Contains(lines(readFile(t, replayList)), r.String())
 }
 
 // selectedNamed returns the recordings with a name that this run replays.
@@ -48,7 +48,7 @@ func TestReplayListIsComplete(t *testing.T) {
 	hosttest.Long(t)
 	hosttest.AnyBuild(t)
 	t.Parallel()
-	differences, scenarios := readArchive(t, "testdata/differences.txtar"), readScenarios(t)
+	scenarios := readScenarios(t)
 	features := map[recording][]string{}
 	var newestFirst, listed []recording
 	for _, release := range slices.Backward(releases) {
@@ -57,7 +57,7 @@ func TestReplayListIsComplete(t *testing.T) {
 			if r.hasSnapshot() {
 				snapshot = r.snapshot(t)
 			}
-			features[r] = slices.Concat(shapesOf(t, snapshot), r.reasonsToReplay(snapshot, differences, scenarios))
+			features[r] = slices.Concat(shapesOf(t, snapshot), r.reasonsToReplay(scenarios))
 			newestFirst = append(newestFirst, r)
 			if r.isListed(t) {
 				listed = append(listed, r)
@@ -97,28 +97,14 @@ func TestReplayListIsComplete(t *testing.T) {
 }
 
 // reasonsToReplay returns what a recording tests apart from the shapes of its data.
-func (r recording) reasonsToReplay(snapshot, differences *txtar.Archive, scenarios []scenario) (reasons []string) {
-	if r.name == interfaceRecording {
-		return []string{"the interface of " + r.release}
-	}
-	if path.Dir(r.name) != "cluster" { // those need an API server
+func (r recording) reasonsToReplay(scenarios []scenario) (reasons []string) {
+	if r.name == "converged" {
 		reasons = append(reasons, "a state of "+r.release)
 	}
-	if slices.ContainsFunc(differences.Files, func(entry txtar.File) bool { return strings.HasPrefix(entry.Name, r.String()+" ") }) {
-		reasons = append(reasons, "the differences of "+r.String())
-	}
-	var after string
-	if i := slices.IndexFunc(scenarios, func(s scenario) bool { return s.name == path.Base(r.name) }); i >= 0 {
-		after = scenarios[i].after
-	}
 	// A script names a release to expect something else of it, through only_from or RECORDED_BY.
-	if strings.Contains(after, r.release) {
+	namesRelease := func(s scenario) bool { return s.name == path.Base(r.name) && strings.Contains(s.after, r.release) }
+	if slices.ContainsFunc(scenarios, namesRelease) {
 		reasons = append(reasons, "the expectations for "+r.String())
-	}
-	// A code covers a plan, which no recording has, so equal shapes do not show that it is still valid.
-	isSpent := after != "" && !strings.Contains(after, "$saved/code")
-	if section(snapshot, "saved/code") != "" && !isSpent {
-		reasons = append(reasons, "the approval code in "+r.String())
 	}
 	return reasons
 }

@@ -48,12 +48,15 @@ func TestReleasesInScenarios(t *testing.T) {
 	}
 }
 
-// selectedScenarios returns the scenarios in a project that this run replays or records for a release.
+// selectedScenarios returns the scenarios in a project that this run replays or records for a release. An older release need not keep
+// the recording of a candidate, a plan or a code, unless TestReplayListIsComplete names it.
 func selectedScenarios(t *testing.T, release, project string) []scenario {
 	t.Helper()
 	return slices.DeleteFunc(readScenarios(t), func(s scenario) bool {
 		coversRelease := s.since == "" || slices.Contains(releasesSince(t, s.since), release)
-		return !coversRelease || !slices.Contains(s.projects, project) || !s.recording(release, project).isSelected(t)
+		r := s.recording(release, project)
+		isDropped := release != lastRelease && !r.hasSnapshot()
+		return !coversRelease || !slices.Contains(s.projects, project) || isDropped || !r.isSelected(t)
 	})
 }
 
@@ -144,7 +147,7 @@ func (l *lab) play(script string, env ...string) {
 	l.t.Helper()
 	writeFile(l.t, l.path("effects"), "")
 	writeFile(l.t, l.path("failures"), "")
-	_, log, code := l.run(env, "sh", "-euc", `. "$TESTDATA/steps.sh"`+"\n"+script)
+	_, log, code := l.run(append(env, "LAST_RELEASE="+lastRelease), "sh", "-euc", `. "$TESTDATA/steps.sh"`+"\n"+script)
 	if failures := readFile(l.t, l.path("failures")); code != 0 || failures != "" {
 		l.t.Fatalf("exit %d\n%s\nlog:\n%s", code, failures, log)
 	}

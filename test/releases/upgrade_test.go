@@ -53,6 +53,26 @@ func TestReleasesPromoteAndRollBack(t *testing.T) {
 	}
 }
 
+// The work that a release has left in one of these states can be finished.
+func TestReleasesLeaveWork(t *testing.T) {
+	hosttest.Long(t)
+	hosttest.AnyBuild(t)
+	t.Parallel()
+	for state, script := range map[string]string{
+		"pushed":  `converge dev; ran 'apply dev-a two' 'apply dev-b two'`,
+		"lifted":  `converge dev; ran 'apply dev-a two' 'apply dev-b two'`,
+		"planned": `if passes 'not reviewed' converge dev --reviewed ../plan.json; then ran 'apply dev-b two'; fi`,
+		"gated":   `if merges_saved_candidate prod; then converge prod; ran 'apply prod-a one'; fi`,
+	} {
+		for _, r := range selectedNamed(t, state) {
+			t.Run(r.String(), func(t *testing.T) {
+				t.Parallel()
+				restore(t, r.snapshot(t)).play(script, "RECORDED_BY="+r.release)
+			})
+		}
+	}
+}
+
 // wantSettled checks that the current program finds nothing to do.
 func (l *lab) wantSettled(environment string) {
 	l.t.Helper()

@@ -150,13 +150,21 @@ fail_repair() { # UNIT: changes the live value of a Terraform Unit in dev, and f
 	if converge dev --repair-drift; then fail "$1 did not fail"; fi
 	rm "$LAB/fail"
 }
-merge_candidate() { # ENVIRONMENT: runs the required check on the only open candidate, and merges it
+check_candidate() { # ENVIRONMENT: runs the required check on the only open candidate, and sets base and head
 	git fetch --quiet --prune
 	base=$(git rev-parse "origin/gitopsctr/desired/$1")
 	head=$(git for-each-ref --no-merged "$base" --format='%(objectname)' "refs/remotes/origin/gitopsctr/candidates/$1")
 	git checkout --quiet "$head"
-	gitopsctr check-candidate --head "$head" --base "$base"
+	verdict=0
+	gitopsctr check-candidate --head "$head" --base "$base" || verdict=$?
 	git checkout --quiet main
+	return $verdict
+}
+merge_candidate() { # ENVIRONMENT: checks and merges the only open candidate
+	check_candidate "$1"
+	merge_checked "$1"
+}
+merge_checked() { # ENVIRONMENT: merges the candidate of check_candidate
 	merge=$(git commit-tree -m 'Merge pull request' -p "$base" -p "$head" "$head^{tree}")
 	git push --quiet origin "$merge:refs/heads/gitopsctr/desired/$1"
 }
@@ -166,6 +174,39 @@ blocked() { # UNIT STEP...: runs a step that must fail, and saves the Unit's app
 	if "$@" 2>"$LAB/blocked"; then fail "$unit was not blocked"; fi
 	cat "$LAB/blocked" >&2
 	grep -o "$unit:[0-9a-f]\{8,\}" "$LAB/blocked" | tail -n 1 | grep . >"$saved/code"
+}
+
+# Conditions that use a candidate, a plan or a code of the recorded release. That of the last release must pass. An older one may be refused.
+
+passes() { # REFUSAL STEP...: a step that fails must print the pattern REFUSAL, and run no Unit
+	refusal=$1
+	shift
+	outcome=0
+	"$@" 2>"$LAB/refusal" || outcome=$?
+	cat "$LAB/refusal" >&2
+	[ $outcome -ne 0 ] || return 0
+	[ "$RECORDED_BY" != "$LAST_RELEASE" ] || fail "the work of the last release was refused"
+	grep -q "$refusal" "$LAB/refusal" || fail "the error lacks: $refusal"
+	ran
+	return 1
+}
+passes_or_moves_nothing() { # REFUSAL STEP...: a step that fails must also move no branch
+	unmoved=$(git -C "$LAB/remote" for-each-ref)
+	if passes "$@"; then return 0; fi
+	[ "$(git -C "$LAB/remote" for-each-ref)" = "$unmoved" ] || fail "a refused step moved a branch"
+	return 1
+}
+publishes_saved_plan() { # FILE: publishes the plan of a proven promotion to prod
+	passes_or_moves_nothing 'made it by other rules' gitopsctr promote --to-environment prod --reviewed "$saved/$1" || return 1
+	grep -q '"rules": 1' "$saved/$1" || fail "a plan of other rules was published"
+}
+merges_saved_candidate() { # ENVIRONMENT: merges the open candidate, or deletes its branch if it is refused
+	if passes_or_moves_nothing 'propose it again' check_candidate "$1"; then
+		merge_checked "$1" || fail "the merge failed"
+		return 0
+	fi
+	git push --quiet --delete origin "$(git for-each-ref --points-at "$head" --format='%(refname:lstrip=3)' refs/remotes/origin)"
+	return 1
 }
 
 # Checks
