@@ -104,7 +104,7 @@ func TestPlanHidesWhatDependsOnASecret(t *testing.T) {
 	}
 }
 
-func TestNameInASecretIsRedactedOnlyForReviews(t *testing.T) {
+func TestNameInASecretIsNotRedacted(t *testing.T) {
 	t.Parallel()
 	secret := hookOf("Secret", "login", "pre-upgrade", "") + "stringData: {user: order-service, password: canary-password}\n"
 	o := offline(unitOf(t, secret+configMap("order-service", "order-service/canary-password"), ""), revisionOf(1, status.StatusDeployed, ""))
@@ -117,7 +117,7 @@ func TestNameInASecretIsRedactedOnlyForReviews(t *testing.T) {
 	wantText(t, o.secrets.redactError("order-service/canary-password"), "order-service/***")
 	var reviewed strings.Builder
 	must(t, proposal.JSON(t.Context(), &reviewed))
-	wantText(t, reviewed.String(), `"***/***"`)
+	wantText(t, reviewed.String(), `"order-service/***"`)
 }
 
 // The next document has neither the secret nor the template that used it.
