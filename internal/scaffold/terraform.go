@@ -64,8 +64,7 @@ type TerragruntDependency struct {
 // A Variable is an input variable. One without a value becomes a comment with its Type.
 type Variable struct {
 	Name, Type string
-	// Value may hold references at any depth.
-	Value *document.Node
+	Value      *document.Node
 	// IsEnvironment makes the value the name of the environment.
 	IsEnvironment bool
 	// Secret keeps the value out of the document.

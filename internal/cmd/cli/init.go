@@ -32,8 +32,7 @@ Environments already, --environments chooses the ones to add.
 
 Units
 A root that reads another root's state with terraform_remote_state runs after
-that root. A Terragrunt unit keeps running through Terragrunt, unless it has a
-terragrunt.rendered.json; init converts such a unit to plain Terraform.
+that root. A Terragrunt unit keeps running through Terragrunt.
 
 To get Units for Dockerfiles, Helm charts, Kustomize overlays and manifests too,
 pass --registry, --kube-context and --namespace. Without these flags, init

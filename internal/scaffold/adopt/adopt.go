@@ -6,8 +6,7 @@
 // files, the instance is skipped, because a wrong guess duplicates or destroys resources. A note then names the flag that answers
 // the question.
 //
-// A Terragrunt unit is adopted in one of two ways. Normally it runs in place: its Unit keeps calling Terragrunt. If the user has run
-// terragrunt render for it, it is converted: its Unit runs the module with plain Terraform, and holds the rendered values.
+// A Terragrunt unit runs in place: its Unit keeps calling Terragrunt, and holds none of its values.
 package adopt
 
 import (

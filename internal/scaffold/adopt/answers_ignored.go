@@ -105,13 +105,7 @@ func (a *adoption) compareExisting(in *instance) {
 			a.notes.Add(noteKept(q.flag), place)
 		}
 	}
-	if in.rendersOtherState(*in.existing) {
-		a.notes.Add(noteOtherState, place)
-	}
 }
-
-const noteOtherState = "this Unit exists with other backend settings than the rendered ones. " +
-	"If they belong to another environment, pass --environments ROOT:NAME"
 
 // includes reports whether an existing value equals the wanted one. A mapping may have further fields.
 func includes(existing, wanted *document.Node) bool {

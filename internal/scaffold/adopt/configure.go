@@ -1,7 +1,6 @@
 package adopt
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -28,13 +27,10 @@ func (a *adoption) configure(in *instance) error {
 	return nil
 }
 
-// configureBackend collects the backend settings and backend files of an instance from Terragrunt's rendered file, Atlantis and the
-// answers. Secret settings are kept out of Git: one from an answer is an error, and one from Atlantis gets a note.
+// configureBackend collects the backend settings and backend files of an instance from Atlantis and the answers.
+// Secret settings are kept out of Git: one from an answer is an error, and one from Atlantis gets a note.
 func (a *adoption) configureBackend(in *instance) error {
 	in.settings = document.NewMap()
-	if in.rendered != nil {
-		in.settings = in.rendered.settings
-	}
 	var files []string
 	answers := a.Answers.backendConfigFor(in)
 	entries := in.project.backendConfig()
@@ -69,10 +65,6 @@ func (a *adoption) configureVariables(in *instance) {
 		in.varFiles = in.resolve(files)
 	} else if in.varFiles == nil {
 		in.varFiles = a.selectFiles(in, false)
-	}
-	if in.rendered != nil {
-		in.reportCopiedFiles()
-		in.varFiles = slices.Concat(in.copiedVarFiles(), in.varFiles)
 	}
 	for _, file := range in.varFiles {
 		if _, ok := config.ReadVarFile(in.tree, file); !ok {

@@ -128,7 +128,7 @@ func (c coverage) rootsWithoutUnit(finder *rootFinder) (roots []uncovered) {
 		return nil // validation of the Units reports an unreadable repository
 	}
 	for _, r := range finder.roots {
-		// The Unit of a converted Terragrunt unit deploys the directory of its module.
+		// A Unit may deploy the module of a Terragrunt unit with plain Terraform.
 		hasUnit := deployed[r.home] || withoutTerragrunt[r.moduleDir()]
 		excluded := r.terragrunt != nil && (r.terragrunt.Excluded || finder.terragruntReader.FilteredBy(r.home) != "")
 		if !hasUnit && !excluded && !c.inOtherProject(finder.repository, r.home) {

@@ -28,8 +28,6 @@ type dependency struct {
 	producer *instance
 	// readsState is true if the consumer reads the producer's state.
 	readsState bool
-	// referenced is true if a variable already refers to the producer's Receipt.
-	referenced bool
 	// byTerragrunt is true if the consumer runs in place, and its configuration names the producer.
 	byTerragrunt bool
 }
@@ -53,15 +51,9 @@ func (s stateAddress) mayMatchLater(in *instance) bool {
 // linkInstances completes the variables of all instances and finds the dependencies between them.
 func (l linker) linkInstances() {
 	for _, in := range l.instances {
-		switch {
-		case in.inPlace():
+		if in.inPlace() {
 			l.linkInPlace(in)
-		case in.rendered != nil:
-			l.readRenderedInputs(in)
-			l.linkRendered(in)
-			in.reportLosses()
-			in.completeVariables()
-		default:
+		} else {
 			in.completeVariables()
 		}
 		l.linkAtlantis(in)
@@ -76,7 +68,7 @@ func (l linker) linkInstances() {
 // dependsOn, which cannot name a Unit of another environment.
 func (in *instance) dropExternalOrder() {
 	in.dependencies = filter(in.dependencies, func(d *dependency) bool {
-		carriesValue := d.readsState || d.referenced || d.byTerragrunt
+		carriesValue := d.readsState || d.byTerragrunt
 		keep := carriesValue || in.environmentOf(d.producer) == ""
 		if !keep {
 			in.remarks.Add(noteOtherEnvironment, in.place(d.producer.environment+"/"+d.producer.name))

@@ -57,7 +57,7 @@ func (u ExistingUnit) appliedPath() string {
 }
 
 // mayBe reports whether an existing Unit has the instance's source. A Terragrunt unit matches whether its Unit runs it in place or
-// was converted to plain Terraform. Otherwise init would write a second Unit for the same state.
+// runs its module with plain Terraform. Otherwise init would write a second Unit for the same state.
 func (in *instance) mayBe(u ExistingUnit) bool {
 	source := u.appliedPath()
 	if source == in.appliedPath() || source == in.home {
@@ -66,7 +66,7 @@ func (in *instance) mayBe(u ExistingUnit) bool {
 	if source != in.moduleDir() {
 		return false
 	}
-	// The Unit runs the module of this Terragrunt unit, so it may be its conversion. Several units can share a module, so compare their
+	// The Unit runs the module of this Terragrunt unit, so it may have replaced it. Several units can share a module, so compare their
 	// states. If the state is unknown or may depend on environment variables, the environment must decide.
 	backend := in.terragrunt.Backend
 	if backend == nil || len(in.terragrunt.Variables) > 0 {
@@ -88,6 +88,5 @@ func (m unitMatcher) addsEnvironment(in *instance, u ExistingUnit) bool {
 	if in.hasVariants() || in.hasPartialBackend() || m.answers.statePerEnvironment(in.root) {
 		return true
 	}
-	selectedByVariable := in.inPlace() && in.selector != "" && in.dirEnvironment == ""
-	return selectedByVariable || in.rendersOtherState(u)
+	return in.selector != "" && in.dirEnvironment == ""
 }

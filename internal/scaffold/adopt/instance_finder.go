@@ -54,7 +54,7 @@ func (finder instanceFinder) discoverInstances(r *root) []*instance {
 		return finder.atlantisInstances(r)
 	case r.dirEnvironment != "":
 		return finder.inEnvironments(r, r.dirEnvironment)
-	case r.inPlace() && r.selector != "":
+	case r.selector != "":
 		return finder.selectorInstances(r)
 	case len(r.environmentBackendFiles()) > 0:
 		return finder.backendFileInstances(r)

@@ -26,9 +26,8 @@ type root struct {
 	// nested are the directories of other roots below dir.
 	nested   []string
 	atlantis []*atlantisProject
-	// terragrunt is set for a Terragrunt unit. rendered is also set if the unit is converted to plain Terraform.
+	// terragrunt is set for a Terragrunt unit.
 	terragrunt *terragrunt.Unit
-	rendered   *renderedUnit
 	// selector is the environment variable that selects the unit's state, if any.
 	selector string
 	// workspaceJob is a script or CI configuration that may select a workspace for the root, or "".

@@ -54,9 +54,7 @@ func (a *adoption) findSelector(r *root) {
 			r.selector = name
 		}
 	}
-	// A rendered file does not record the value with which it was rendered, so the user must name the environment.
-	valueIsKnown := r.inPlace() || a.Answers.Environment != ""
-	if r.selector != "" && !a.isEnvironment(r.dirEnvironment) && valueIsKnown {
+	if r.selector != "" && !a.isEnvironment(r.dirEnvironment) {
 		r.dirEnvironment = ""
 	}
 }

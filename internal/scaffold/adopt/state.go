@@ -115,11 +115,7 @@ func (r *root) hasPartialBackend() bool {
 // locateState sets the state address of an instance. If the state is local or its address is incomplete, it skips the instance.
 func (in *instance) locateState() {
 	backend := in.module.Backend
-	switch {
-	case backend == nil && in.rendered != nil && in.rendered.backend != "":
-		in.skip(askGeneratedBackend(in.rendered.backend), in.dir)
-		return
-	case backend == nil || backend.Type == "inmem":
+	if backend == nil || backend.Type == "inmem" {
 		in.skip(askLocalState, in.home)
 		return
 	}

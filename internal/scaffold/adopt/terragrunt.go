@@ -27,8 +27,8 @@ const (
 	noteNotAdopted = "this dependency has no Unit that matches, so it is not deployed first"
 )
 
-// inPlace reports whether the root is a Terragrunt unit whose Unit runs Terragrunt, instead of being converted to plain Terraform.
-func (r *root) inPlace() bool { return r.terragrunt != nil && r.rendered == nil }
+// inPlace reports whether the root is a Terragrunt unit. Its Unit runs Terragrunt.
+func (r *root) inPlace() bool { return r.terragrunt != nil }
 
 // generated reports whether the root runs in place in a directory that a stack generates.
 func (r *root) generated() bool { return r.inPlace() && r.terragrunt.Stack != "" }
@@ -49,8 +49,8 @@ func (r *root) reread(env map[string]string) (*terragrunt.Unit, error) {
 	return r.terragruntReader.Read(r.home, env)
 }
 
-// findTerragruntRoots adds one root per Terragrunt unit: a converted one if the unit is rendered, and otherwise one that runs in
-// place. It returns the directories of the Terraform files that the units use, which must not become roots of their own.
+// findTerragruntRoots adds one root per Terragrunt unit. It returns the directories of the Terraform files that the units use,
+// which must not become roots of their own.
 func (f *rootFinder) findTerragruntRoots() (used map[string]bool) {
 	found := f.terragruntReader.Discover(f.terragruntDirs, f.stackDirs)
 	units := map[string]*terragrunt.Unit{}
@@ -70,8 +70,6 @@ func (f *rootFinder) findTerragruntRoots() (used map[string]bool) {
 	for _, dir := range filter(f.terragruntDirs, f.included) {
 		used[dir] = true
 		switch u := units[dir]; {
-		case f.exists(path.Join(dir, renderedFile)):
-			f.addRenderedRoot(dir, cmp.Or(u, &terragrunt.Unit{Dir: dir}))
 		case found.Unreadable[dir] != nil:
 			f.notes.Add(askUnreadableUnit, found.Unreadable[dir].Error())
 		case u != nil:

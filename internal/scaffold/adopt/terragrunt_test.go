@@ -75,6 +75,9 @@ func TestTerragruntInPlace(t *testing.T) {
 			files: inPlace(files{"dev/app/terragrunt.hcl": usesModule("m"), ".terragrunt-version": "1.0.7", "a.sh": "TG_VERSION=v1.0.6"}),
 			units: list("dev/app" + unit), notes: list(noteConflictingPins),
 		},
+		"a rendered file is ignored": {
+			files: inPlace(files{"dev/app/terragrunt.hcl": usesModule("m"), "dev/app/terragrunt.rendered.json": "{}"}), units: list("dev/app" + unit),
+		},
 		"answers": {
 			files: one, answers: Answers{Workspaces: list("blue"), Variables: list("size=2")}, units: list("dev/app" + unit + ` workspace=blue size="2"`),
 		},

@@ -38,7 +38,7 @@ func (in *instance) unit() scaffold.TerraformUnit {
 		case d.readsState:
 			u.RemoteStates = append(u.RemoteStates, scaffold.RemoteState{Environment: in.environmentOf(d.producer),
 				Unit: d.producer.name, Outputs: d.producer.recorded()})
-		case !d.referenced:
+		default:
 			u.DependsOn = append(u.DependsOn, d.producer.name)
 		}
 	}

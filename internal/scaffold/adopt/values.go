@@ -68,38 +68,23 @@ func (in *instance) assign(assignment string) {
 	name, text, _ := strings.Cut(assignment, "=")
 	v, _ := in.module.Variable(name) // one of a remote module has no type, and so is a string
 	if value := v.Parse(text); value != nil {
-		in.setVariable(name, value, false)
+		in.setVariable(name, value)
 	} else {
 		in.skip("skipped, because the value does not match the variable's type. Write it as for terraform -var", in.place(name))
 	}
 }
 
-// setVariable puts a value into the document. For a secret it records only the name, and returns false.
-func (in *instance) setVariable(name string, value *document.Node, secret bool) bool {
+// setVariable puts a value into the document. For a secret it records only the name.
+func (in *instance) setVariable(name string, value *document.Node) {
 	v := scaffold.Variable{Name: name, Value: value}
-	if declared, _ := in.module.Variable(name); secret || declared.Secret || looksSecret(name, withoutReferences(value)) {
+	if declared, _ := in.module.Variable(name); declared.Secret || looksSecret(name, value) {
 		v = scaffold.Variable{Name: name, Secret: true}
 	}
 	in.variables = append(filter(in.variables, func(other scaffold.Variable) bool { return other.Name != name }), v)
-	return !v.Secret
 }
 
 // looksSecret reports whether a name suggests a secret, or the value contains one.
 func looksSecret(name string, value *document.Node) bool {
 	text := document.CanonicalJSON(document.NewMap(document.NewField(name, value)))
 	return len(driver.SecretsFromEnv([]string{"VALUE=" + string(text)})) > 0
-}
-
-// withoutReferences returns a copy of the value with null in place of each fromReceipt reference.
-func withoutReferences(value *document.Node) *document.Node {
-	if value.Has("fromReceipt") {
-		return document.NewNull()
-	}
-	return value.Mapped(withoutReferences)
-}
-
-// rewritten returns a copy of a list or mapping in which change has replaced each child.
-func rewritten(value *document.Node, change func(i int, child *document.Node) *document.Node) *document.Node {
-	out, _ := value.Rewritten(func(i int, child *document.Node) (*document.Node, error) { return change(i, child), nil }) // cannot fail
-	return out
 }

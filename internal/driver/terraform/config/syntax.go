@@ -6,6 +6,8 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
+	"github.com/zclconf/go-cty/cty"
+	"github.com/zclconf/go-cty/cty/convert"
 )
 
 // moduleSyntax holds the expressions of a module that determine which states it reads.
@@ -128,4 +130,23 @@ func isGuard(node hclsyntax.Node) bool {
 		return arguments["count"] != nil || arguments["for_each"] != nil || arguments[enabledKey] != nil
 	}
 	return false
+}
+
+// stepsOf returns the names and indexes of a traversal.
+func stepsOf(t hcl.Traversal) (steps []string) {
+	for _, step := range t {
+		switch s := step.(type) {
+		case hcl.TraverseRoot:
+			steps = append(steps, s.Name)
+		case hcl.TraverseAttr:
+			steps = append(steps, s.Name)
+		case hcl.TraverseIndex:
+			key, err := convert.Convert(s.Key, cty.String)
+			if err != nil || key.IsNull() || !key.IsKnown() {
+				return nil
+			}
+			steps = append(steps, key.AsString())
+		}
+	}
+	return steps
 }
