@@ -11,7 +11,7 @@ import (
 )
 
 // changingCommand matches a command or a flag that needs the credentials of an environment, or the right to push its branches.
-var changingCommand = regexp.MustCompile(`gitopsctr (converge|reconcile|promote|rollback|hold|lift-hold|delete|exec|recover|confirm-recovery)\b|` +
+var changingCommand = regexp.MustCompile(`gitopsctr (converge|reconcile|promote|rollback|hold|lift-hold|delete|exec|recover)\b|` +
 	`--(reapply|rebuild|replace|cancel|keep-resources|torn-down-by-hand|confirm-)`)
 
 // TestAdviceIsARemedy refuses such a command as a literal, because the reader of a page may have nothing but the workflow's form, and only

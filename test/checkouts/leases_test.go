@@ -24,7 +24,7 @@ func TestOldCheckoutUsesTheLeasesInForce(t *testing.T) {
 			Name:   "get",
 			Skips:  "get units -e prod",
 			Prints: "leased by",
-			Allows: "! confirm-recovery -e prod --unit app --confirm-dealt-with; prints is leased by; unlock prod/app; get units -e prod; omits leased by",
+			Allows: "! recover state -e prod --unit app --confirm-dealt-with; prints is leased by; unlock prod/app; get units -e prod; omits leased by",
 		}, {
 			Name:    "a hotfix of the tag, from a current checkout",
 			Given:   "checkout main",

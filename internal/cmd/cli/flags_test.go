@@ -96,7 +96,7 @@ func TestHelpListsCommonFlagsFirst(t *testing.T) {
 func TestRecoveryCommandsKeepTheirNames(t *testing.T) {
 	t.Parallel()
 	for name, former := range map[string]string{"ended-runs": "recover", "effect-lease": "recover-effect-lease",
-		"state": "confirm-recovery", "opaque-unit": "recover-opaque-unit", "finalize-unit": "resolve-opaque-unit"} {
+		"opaque-unit": "recover-opaque-unit", "finalize-unit": "resolve-opaque-unit"} {
 		old, current := findCommand(t, former), findCommand(t, "recover "+name)
 		if old.LocalFlags().FlagUsages() != current.LocalFlags().FlagUsages() {
 			t.Errorf("%s and recover %s have different flags", former, name)

@@ -13,27 +13,27 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 )
 
-// formerName is the annotation key for the top-level command that a recover subcommand used to be: "recover effect-lease" was
-// recover-effect-lease. JSON reports keep that name as their operation, for compatibility.
-const formerName = "former-name"
+// reportedName is the annotation key for the operation in the JSON reports of a recover subcommand.
+const reportedName = "reported-name"
 
-// addRecovery adds the recover command and its subcommands. For compatibility, each subcommand is also available under its former
-// top-level name.
+// addRecovery adds the recover command and its subcommands. Those that the Python implementation has are also available under its
+// top-level names.
 func addRecovery(root *cobra.Command, o *globalOptions) {
 	parent := newRecoverEnded(o)
 	parent.Use = "recover"
 	parent.Short = "Release or restore Units after a failure"
 	parent.Long = `Without a subcommand, recover is the same as "recover ended-runs".`
 	parent.Example = ""
+	parent.AddCommand(newConfirmRecovery(o))
 	root.AddCommand(parent)
 	for name, build := range map[string]func(*globalOptions) *cobra.Command{
-		"recover": newRecoverEnded, "recover-effect-lease": newRecoverEffectLease, "confirm-recovery": newConfirmRecovery,
+		"recover": newRecoverEnded, "recover-effect-lease": newRecoverEffectLease,
 		"recover-opaque-unit": newRecoverOpaqueUnit, "resolve-opaque-unit": newResolveOpaqueUnit,
 	} {
 		c := build(o)
 		c.Args = noArgs
 		c.Long += fmt.Sprintf("\n\nAlso available as \"gitopsctr %s\".", name)
-		annotate(c, formerName, name)
+		annotate(c, reportedName, name)
 		parent.AddCommand(c)
 		if name != parent.Name() {
 			alias := build(o)
@@ -71,8 +71,8 @@ For a Unit that needs state recovery, push the state and pass
 			})
 		},
 	}
-	c.Flags().StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)") // for compatibility, an empty value selects all
 	o.bind(c, params.Recover, params.RecoverFields(&r))
+	c.Flag("unit").Usage = "only this Unit (repeatable)"
 	return c
 }
 
@@ -123,7 +123,9 @@ failed run's report, then run this command.
 
 With effect leases, the Unit is blocked on every machine. Without them, it is
 blocked only on the machine that ran it, so run this command there.`,
-		Example: `  gitopsctr recover state -e dev --unit app --confirm-dealt-with`,
+		Example:     `  gitopsctr recover state -e dev --unit app --confirm-dealt-with`,
+		Args:        noArgs,
+		Annotations: map[string]string{reportedName: "confirm-recovery"},
 		RunE: func(c *cobra.Command, _ []string) error {
 			requireEnvironment(c)
 			if err := require(c, "unit"); err != nil {

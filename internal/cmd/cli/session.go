@@ -160,7 +160,7 @@ func (o *globalOptions) structured() bool { return o.output == "json" || o.outpu
 
 // withCommandNames returns run with its operation and environment filled in from the command. A run that ended early lacks them.
 func withCommandNames(c *cobra.Command, run report.Run) report.Run {
-	run.Operation = cmp.Or(run.Operation, report.Operation(cmp.Or(c.Annotations[formerName], c.Name())))
+	run.Operation = cmp.Or(run.Operation, report.Operation(cmp.Or(c.Annotations[reportedName], c.Name())))
 	run.Environment = cmp.Or(run.Environment, flagValue(c, "environment"), flagValue(c, "to-environment"))
 	return run
 }

@@ -67,8 +67,8 @@ Unit states affect the exit code only with --exit-code.`,
 		},
 	}
 	f := c.Flags()
-	f.StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)") // for compatibility, an empty value selects all
 	o.bind(c, params.Status, params.StatusFields(&r))
+	c.Flag("unit").Usage = "only this Unit (repeatable)"
 	c.Flag("environment").Usage = "name of the environment (default: a table of all)"
 	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d if a Unit is ready or waiting", ExitDifferent))
 	f.BoolVar(&r.Strict, "strict", false, "also validate both branches against the JSON Schemas")
@@ -80,7 +80,7 @@ Unit states affect the exit code only with --exit-code.`,
 var singleEnvironmentFlags = []string{"service", "unit", "stack", "desired-ref", "desired-revision", "observed-ref", "exit-code", "strict"}
 
 // soleEnvironment returns the project's only environment. If there are none or several, the error says that flag needs --environment.
-// It is not a usage error, which would exit with 2, because scripts expect exit code 1 here.
+// It is not a usage error, because the same command is valid in another project.
 func (o *globalOptions) soleEnvironment(c *cobra.Command, flag string) (name string, err error) {
 	err = o.withEngine(c, func(_ context.Context, e *engine.Engine) error {
 		names, err := e.Checkout.EnvironmentNames()

@@ -37,22 +37,11 @@ func unusable(option string, err error) *Error {
 // Values returns the text that the user gave for an option, or "".
 type Values func(option string) string
 
-// CheckFlags validates the flags of a CLI command. Some rules apply only here, because released versions of the Action accept
-// those combinations.
+// CheckFlags validates the flags of a CLI command. Only here is an option without effect an error, because a step of the Action has the same
+// inputs in all its runs.
 func CheckFlags(op Operation, value Values) *Error {
 	c := &checker{value: value, spell: func(name string) string { return "--" + Named(name).FlagName() }}
-	c.exclusive("terraform", "terraform-version", "opentofu-version")
-	if op != Promote {
-		c.exclusive("authored", "files")
-	}
-	switch op {
-	case Plan:
-		c.excludes("partition", "unit", "stacks", "service")
-		c.excludes("replace", "stacks", "service")
-	case Promote:
-		c.exclusive("settings", "source-desired-revision")
-		c.exclusive("settings", "specification-revision")
-	case Reconcile:
+	if op == Reconcile {
 		c.needs("build-images", "plan")
 		c.needs("refresh", "plan")
 		c.needs("accept-new-result", "reapply")
@@ -66,16 +55,13 @@ func CheckFlags(op Operation, value Values) *Error {
 	return c.err
 }
 
-// CheckInputs validates the inputs of an Action step. Some rules apply only here, because released versions of the CLI accept
-// those combinations.
+// CheckInputs validates the inputs of an Action step, which has other defaults than a command, and no arguments.
 func CheckInputs(op Operation, value Values) *Error {
 	c := &checker{value: value, spell: func(name string) string { return name }}
 	if op.NeedsEnvironment() { // the CLI can infer it
 		c.require("environment")
 	}
 	c.common(op)
-	c.exclusive("authored", "files")
-	c.exclusive("source-revision", "source-desired-revision")
 	partitionWithoutFiles := c.has("partition") && !c.has("files")
 	switch {
 	case op == Comment:
@@ -107,7 +93,12 @@ type checker struct {
 
 // common applies the rules of both entry points.
 func (c *checker) common(op Operation) {
+	c.exclusive("terraform", "terraform-version", "opentofu-version")
+	c.exclusive("authored", "files")
 	switch op {
+	case Plan:
+		c.excludes("partition", "unit", "stacks", "service")
+		c.excludes("replace", "stacks", "service")
 	case Converge:
 		c.excludes("partition", "unit", "stacks", "service")
 		if c.value("authored") == "false" || c.has("partition") {
@@ -125,6 +116,9 @@ func (c *checker) common(op Operation) {
 	case Promote:
 		c.require("to-environment")
 		c.excludes("partition", "unit", "stacks", "service", "services")
+		c.exclusive("source-revision", "source-desired-revision")
+		c.exclusive("settings", "source-desired-revision")
+		c.exclusive("settings", "specification-revision")
 		c.exclusive("plan", "reviewed")
 		c.needs("plan-out", "plan")
 		if c.has("partition") || c.value("authored") == "false" { // no default here: a partition deletes the Units that its documents lack

@@ -1,6 +1,6 @@
 // Package params defines the options of every operation once: names, defaults and descriptions (Options), the request fields
-// that they set (Fields), and validation (check.go). The CLI binds them to flags and the Action to inputs. Where the two were
-// released with different behaviour, the difference is stated here.
+// that they set (Fields), and validation (check.go). The CLI binds them to flags and the Action to inputs.
+// Where the two differ, the difference is stated here.
 package params
 
 import (
@@ -100,7 +100,7 @@ type Option struct {
 	Guards bool
 	// NotDelegated marks an input that Route and Deliver do not use, because the form decides it or their converge lacks it.
 	NotDelegated bool
-	// IgnoredBy lists operations that only warn about a Strict input, because released workflows pass it to them.
+	// IgnoredBy lists operations that only warn about a Strict input, because workflows for the Python implementation pass it to them.
 	IgnoredBy []Operation
 	// Text describes the input, and Help the flag.
 	Text, Help string

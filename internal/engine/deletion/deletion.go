@@ -82,8 +82,6 @@ func (op *Operation) Delete(ctx context.Context, r Request) (operation.Outcome, 
 	switch {
 	case r.Removed:
 		done, change, err = op.deleteRemoved(ctx, view, r.Dry)
-	case retainedAlready(view, r):
-		op.Report.Emit(report.Notef("SKIP", "%s is deleted already, and its artifacts stay in their registries", r.Name))
 	case r.Cancel:
 		done, change, err = op.cancelDeletion(ctx, view, r)
 	case r.TornDownByHand:

@@ -34,13 +34,10 @@ func (op *Operation) preview(ctx context.Context, view *environment.View, r Requ
 	return op.effectsOf(view, r, c.Units), draft, err
 }
 
-// effectsOf describes the change of some Units. Only a converge tears down those that it marks. It returns nil if the resource is
-// deleted already.
+// effectsOf describes the change of some Units. Only a converge tears down those that it marks.
 func (op *Operation) effectsOf(view *environment.View, r Request, units []string) *report.Effects {
 	e := &report.Effects{}
 	switch {
-	case retainedAlready(view, r):
-		return nil
 	case r.Cancel:
 		e.Add(report.EffectKeep, reason.DeletionCanceled.List(), units...)
 		if view.Gated() && len(units) > 0 {
