@@ -38,10 +38,6 @@ inputs:
       Comma-separated services, in addition to unit and units. Like --service, it takes Stacks and services of direct
       Units. reconcile takes one that has a single Unit.
     default: ""
-  stacks:
-    description: >-
-      The earlier name of services. It takes the same values.
-    default: ""
   kind:
     description: >-
       Resource kind. For delete: unit (the default), stack, stacktemplate, or removed for all Units and Stacks whose

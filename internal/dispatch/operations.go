@@ -100,7 +100,7 @@ func (op Operation) Has(t Trait) bool {
 // Uses reports whether a field has an effect on the operation.
 func (op Operation) Uses(f Field) bool {
 	row, _ := op.Row()
-	return slices.Contains(row.Fields, f) || (f == EarlierService && op.Uses(Service))
+	return slices.Contains(row.Fields, f)
 }
 
 // Names returns the operations that meet a condition, in the order of the form.

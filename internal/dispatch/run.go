@@ -1,7 +1,6 @@
 package dispatch
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 )
@@ -9,22 +8,22 @@ import (
 // A Field is a text field of the form. The operation and the environment are none.
 type Field string
 
-// The fields. EarlierService is the name that Service has in the workflows of earlier releases. An update keeps it.
+// The fields.
 const (
-	Unit           Field = "unit"
-	EarlierService Field = "stack"
-	Service        Field = "service"
-	From           Field = "from"
-	Revision       Field = "revision"
-	Reason         Field = "reason"
-	Approve        Field = "approve"
-	ID             Field = "id"
+	Unit     Field = "unit"
+	Service  Field = "service"
+	From     Field = "from"
+	Revision Field = "revision"
+	Reason   Field = "reason"
+	Approve  Field = "approve"
+	ID       Field = "id"
 )
 
-// Fields returns all fields, in the order of the form.
-func Fields() []Field {
-	return []Field{Unit, EarlierService, Service, From, Revision, Reason, Approve, ID}
-}
+// Stack is no field of the generated form. A job refuses it: whoever fills it in means one service, and ignoring it would select all.
+const Stack Field = "stack"
+
+// Fields returns the fields that a job reads from its event: those of the form in their order, and Stack.
+func Fields() []Field { return []Field{Unit, Service, From, Revision, Reason, Approve, ID, Stack} }
 
 // An Entry is a field and its value.
 type Entry struct {
@@ -73,13 +72,13 @@ func (r Run) Get(f Field) string {
 // Words returns the values in a field that takes a list. Commas and spaces separate them.
 func (r Run) Words(f Field) []string { return words(r.Get(f)) }
 
-// Service returns the value of the field that selects services, under either of its names.
-func (r Run) Service() string { return cmp.Or(r.Get(EarlierService), r.Get(Service)) }
+// Service returns the value of the field that selects services.
+func (r Run) Service() string { return r.Get(Service) }
 
 // Services returns the names in that field.
 func (r Run) Services() []string { return words(r.Service()) }
 
-// KeepsResources reports whether a deletion only stops managing its Units. It says so in Approve, which the forms of all releases have.
+// KeepsResources reports whether a deletion only stops managing its Units. It says so in Approve.
 func (r Run) KeepsResources() bool {
 	return r.operation == Delete && r.Get(Approve) == "keep-resources"
 }

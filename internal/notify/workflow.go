@@ -3,7 +3,6 @@ package notify
 import (
 	"bytes"
 	"io/fs"
-	"maps"
 	"net/url"
 	"os"
 	"path"
@@ -18,11 +17,6 @@ import (
 )
 
 var workflowName = regexp.MustCompile(`(?m)^name:[ \t]*["']?([^"'\n#]+)`)
-
-// serviceDescription is a part of the description of the generated field service.
-const serviceDescription = "rollback, hold, lift-hold: only this service"
-
-var readsService = regexp.MustCompile(`\binputs\.service([^\w-]|$)`)
 
 // FindWorkflow returns the manual workflow that reports link to, or the zero value. inStages reports that the generated workflow runs this
 // job and deploys the environment; its file is then preferred. Otherwise the result is the first of the manualWorkflows.
@@ -97,13 +91,9 @@ func workflowsIn(worktree string) (found []workflowFile) {
 // formIn returns the form of a generated workflow. A file that cannot be parsed gives the zero Definition.
 func formIn(workflow []byte) dispatch.Definition {
 	var file struct {
-		RunName string `yaml:"run-name"`
-		On      struct {
+		On struct {
 			Dispatch struct {
-				Inputs map[dispatch.Field]struct {
-					Description string
-					Options     []string
-				}
+				Inputs map[dispatch.Field]struct{ Options []string }
 			} `yaml:"workflow_dispatch"`
 		}
 	}
@@ -111,17 +101,14 @@ func formIn(workflow []byte) dispatch.Definition {
 		return dispatch.Definition{}
 	}
 	fields := file.On.Dispatch.Inputs
-	service, hasService := fields[dispatch.Service]
-	_, hasStack := fields[dispatch.EarlierService]
-	// An update by an earlier release adds the field stack beside a generated service.
-	isGenerated := strings.Contains(service.Description, serviceDescription) || readsService.MatchString(file.RunName)
+	_, hasStack := fields[dispatch.Stack]
+	delivers := bytes.Contains(workflow, []byte("operation: deliver"))
 	var operations []dispatch.Operation
 	for _, name := range fields["operation"].Options {
 		operations = append(operations, dispatch.Operation(name))
 	}
 	return dispatch.Definition{Operations: operations, Environments: fields["environment"].Options,
-		Fields: slices.Sorted(maps.Keys(fields)), OwnServiceField: hasService && hasStack && !isGenerated,
-		Unbound: !bytes.Contains(workflow, []byte("needs.route.outputs.previewed-effects"))}
+		HasStackField: hasStack, Unbound: delivers && !bytes.Contains(workflow, []byte(dispatch.BindsPreview))}
 }
 
 // workflowURL returns the page on which users start the workflow in a file, or "".

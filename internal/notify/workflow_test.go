@@ -1,9 +1,9 @@
 package notify_test
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/notify"
@@ -41,26 +41,25 @@ func TestFindWorkflow(t *testing.T) {
 	}
 }
 
-func TestServiceFieldBesideStack(t *testing.T) {
+func TestFindWorkflowThatJobsRefuse(t *testing.T) {
 	t.Parallel()
-	const ours = "promote, rollback, hold, lift-hold: only this service; delete, cancel-delete: the Stack"
+	data, err := os.ReadFile("../../examples/workflows/gitopsctr.yml")
+	mustSucceed(t, err)
 	for name, test := range map[string]struct {
-		runName, description string
-		own                  bool
+		edit              *strings.Replacer
+		hasStack, unbound bool
 	}{
-		"our description":       {"${{ inputs.stack }}", ours, false},
-		"run-name reads it":     {"${{ inputs.service || inputs.unit }}", "Service", false},
-		"the team's own":        {"${{ inputs.stack }}", "Service to announce", true},
-		"a field of other name": {"${{ inputs.service-owner }}", "Service to announce", true},
+		"a new workflow":  {strings.NewReplacer(), false, false},
+		"the field stack": {strings.NewReplacer(" service:\n", " stack:\n"), true, false},
+		"no binding":      {strings.NewReplacer("previewed-effects: ${{ needs.route.outputs.previewed-effects }}", ""), false, true},
 	} {
 		workspace := t.TempDir()
 		dir := filepath.Join(workspace, ".github", "workflows")
 		mustSucceed(t, os.MkdirAll(dir, 0o755))
-		text := fmt.Sprintf("# reapply, delete-removed\nrun-name: %q\non: {workflow_dispatch: {inputs: {stack: {}, service: {description: %q}}}}",
-			test.runName, test.description)
+		text := test.edit.Replace(string(data))
 		mustSucceed(t, os.WriteFile(filepath.Join(dir, "gitopsctr.yml"), []byte(text), 0o644))
-		if got := (notify.Notifier{}).FindWorkflow(workspace, true).Form.OwnServiceField; got != test.own {
-			t.Errorf("%s: want %t, got %t", name, test.own, got)
+		if got := (notify.Notifier{}).FindWorkflow(workspace, true).Form; got.HasStackField != test.hasStack || got.Unbound != test.unbound {
+			t.Errorf("%s: want the field stack %t and unbound %t, got %+v", name, test.hasStack, test.unbound, got)
 		}
 	}
 }

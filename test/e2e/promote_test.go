@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
 // pulls is the part of the forge's interface that opens pull requests.
@@ -77,6 +79,8 @@ spec:
   changeGate: pullRequest
   promotion:
     allowedSources: [dev]
+  policy:
+    changesBy: promotion
 `
 	productionUnit = `apiVersion: unit.gitopsctr.io/v1
 kind: Terraform
@@ -96,26 +100,28 @@ spec:
 )
 
 // TestDispatchPromotes delivers dev, promotes it by hand to a gated environment, merges the pull request as a forge does,
-// and converges: nothing runs before the merge. It uses the workflow that the release a7ca6196 generated.
+// and converges: nothing runs before the merge.
 func TestDispatchPromotes(t *testing.T) {
 	_, image := images(t)
 	r := newRemote(t)
 	requests := &pulls{}
 	requests.serve(r.forge)
 	repo := newRepository(t, r, image, mainWorkflow)
-	repo.write(t, ".github/workflows/"+mainWorkflow,
-		useLocalAction(t, mainWorkflow, readFile(t, projectRoot+"/internal/scaffold/workflowfile/testdata/workflow-a7ca6196.yml")))
+	workflow, err := workflowfile.Workflow{Branch: "main", Stages: [][]string{{"dev"}, {"production"}}, Promoted: []string{"production"}, Leases: true}.YAML()
+	if err != nil {
+		t.Fatal(err)
+	}
+	repo.write(t, ".github/workflows/"+mainWorkflow, useLocalAction(t, mainWorkflow, string(workflow)))
 	repo.write(t, "deployment/environments/production/environment.yaml", productionEnvironment)
 	repo.write(t, "deployment/environments/production/units/infrastructure.yaml", strings.ReplaceAll(productionUnit, "STATE_URL", r.url+"/state"))
 	repo.commit(t, r, "Describe production")
-	if run := runWorkflow(t, repo, r, "push", mainWorkflow, "--job", "deploy-dev"); !run.succeeded {
+	if run := runWorkflow(t, repo, r, "push", mainWorkflow); !run.succeeded {
 		t.Fatal("dev was not delivered")
 	}
 
 	dispatch := func(operation string) job {
 		t.Helper()
-		run := runWorkflow(t, repo, r, "workflow_dispatch", mainWorkflow,
-			"--input", "from=dev", "--input", "environment=production", "--input", "operation="+operation)
+		run := runWorkflow(t, repo, r, "workflow_dispatch", mainWorkflow, "--input", "environment=production", "--input", "operation="+operation)
 		if !run.succeeded {
 			t.Fatalf("%s failed", operation)
 		}

@@ -41,7 +41,7 @@ func TestPreviewShowsTheEffect(t *testing.T) {
 		{"delete", "unit=cache", func() { w.remove("units/cache", "units/db", "units/queue") }, []string{"destroy cache"}},
 		{"delete", "unit=queue approve=keep-resources", nil, []string{"stop managing queue"}},
 		{"delete-removed", "", nil, []string{"destroy db"}},
-		{"delete", "stack=web", func() {
+		{"delete", "service=web", func() {
 			w.remove("stacks/web")
 			w.commit("billing", "v1")
 			w.publish()

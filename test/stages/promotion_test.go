@@ -48,7 +48,7 @@ func (s *sequence) promote(p promotion) {
 func (s *sequence) promotionJob(p promotion, name string) (next int) {
 	s.env = []string{"STAGES=shared dev partner"}
 	defer func() { s.env = nil }()
-	next, _ = s.job(p.commit, name, "operation=promote", "environment=partner", "stack=orders")
+	next, _ = s.job(p.commit, name, "operation=promote", "environment=partner", "service=orders")
 	return next
 }
 

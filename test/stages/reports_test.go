@@ -79,7 +79,7 @@ func deal(seed uint64) (hand []episode, fails bool) {
 // selecting returns the field of the form that selects a Unit.
 func selecting(unit string) string {
 	if stack := serviceOf(unit); stack != unit {
-		return "stack=" + stack
+		return "service=" + stack
 	}
 	return "unit=" + unit
 }
@@ -151,7 +151,7 @@ func (m *team) hold(fails bool) {
 	held := m.pick("web/app", "db", "cache")
 	if fails {
 		held = "web/app"
-		m.operate("hold", "test", "stack=wbe", "reason=audit")
+		m.operate("hold", "test", "service=wbe", "reason=audit")
 		m.want("^### ❌")
 	}
 	m.operate("hold", "test", selecting(held), "reason=audit")

@@ -172,7 +172,7 @@ func (s *sequence) rollBack(service string) {
 	if s.live(environment, service) == "v0" {
 		return
 	}
-	s.operate("rollback", environment, "stack="+service, "reason=errors", "revision="+s.first[environment])
+	s.operate("rollback", environment, "service="+service, "reason=errors", "revision="+s.first[environment])
 	if got := s.live(environment, service); got != "v0" {
 		s.t.Fatalf("want %s rolled back to v0, got %s:\n%s", service, got, s.log)
 	}
@@ -182,7 +182,7 @@ func (s *sequence) rollBack(service string) {
 }
 
 func (s *sequence) hold(service string) {
-	s.operate("hold", pick(s, "dev", "staging", "prod"), "stack="+pick(s, service, ""), "reason=freeze")
+	s.operate("hold", pick(s, "dev", "staging", "prod"), "service="+pick(s, service, ""), "reason=freeze")
 }
 
 func (s *sequence) liftHolds() {
@@ -289,7 +289,7 @@ func (s *sequence) wantRevertDespiteRollback(service, environment string) {
 	if s.live("prod", service) == good {
 		s.t.Fatalf("prod still runs %s %s:\n%s", service, good, s.log)
 	}
-	s.operate("rollback", environment, "stack="+service, "reason=errors", "revision="+revision)
+	s.operate("rollback", environment, "service="+service, "reason=errors", "revision="+revision)
 	s.advance(s.pushRevert(service), "")
 	if got := s.live("prod", service); got != good {
 		s.t.Fatalf("want %s reverted to %s in prod, got %s:\n%s", service, good, got, s.log)

@@ -16,8 +16,8 @@ type Call interface {
 	makeDry() bool
 	// selection returns the Units and Stacks that a change names, or nil. A page without Units is about these.
 	selection() []string
-	// expandServices treats the inputs services and stacks, and so the form's field, like --service: Stacks stay in the request, and services
-	// of direct Units become Units. Workflows of earlier releases can thus select any service.
+	// expandServices treats the input services, and so the form's field, like --service: Stacks stay in the request, and services
+	// of direct Units become Units.
 	expandServices(ctx context.Context, e *engine.Engine) error
 }
 

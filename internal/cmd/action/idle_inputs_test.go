@@ -48,6 +48,7 @@ func TestStepSaysWhichInputItIgnores(t *testing.T) {
 		converge = dev + "operation=converge "
 		promote  = "operation=promote to-environment=prod "
 		deliver  = dev + "operation=deliver "
+		rollback = dev + "operation=rollback rollback-revision=v1 reason=errors "
 		refusal  = `^::error.*cannot be used with the operation deliver`
 	)
 	for name, test := range map[string]struct {
@@ -73,10 +74,15 @@ func TestStepSaysWhichInputItIgnores(t *testing.T) {
 		"a misspelt plan-check":       {"push", "", dev + "plan-checks=conftest", `^::error.*did you mean "plan-check"`},
 		"a misspelt reviewed-plan":    {"push", "", dev + "reviewed_plan=require", `^::error.*did you mean "reviewed-plan"`},
 
+		"stacks":                  {"push", "", rollback + "stacks=orders", `^::error.*input "stacks" does not exist.*did you mean "services"`},
+		"stack":                   {"push", "", rollback + "stack=orders", `^::error.*did you mean "services"`},
+		"stacks beside services":  {"push", "", rollback + "stacks=orders services=billing", `^::error.*input "stacks" does not exist`},
+		"deliver with stacks":     {"push", "", deliver + "stacks=a", `^::error.*input "stacks" does not exist`},
+		"two choices of the tool": {"push", "", dev + "terraform-version=1.9.8 opentofu-version=1.9.0", `^::error.*cannot be used together with opentofu-version`},
+
 		"deliver with dry":              {"push", "", deliver + "dry=true", refusal},
 		"deliver with documents-only":   {"push", "", deliver + "documents-only=true", refusal},
 		"deliver with units":            {"push", "", deliver + "units=a", refusal},
-		"deliver with stacks":           {"push", "", deliver + "stacks=a", refusal},
 		"deliver with desired-revision": {"push", "", deliver + "desired-revision=d", refusal},
 		"route with dry":                {"push", "", "operation=route dry=true", `^::error.*cannot be used with the operation route`},
 		"deliver with drift-issue":      {"push", "", deliver + "drift-issue=true", `^::warning.*"drift-issue" is ignored`},

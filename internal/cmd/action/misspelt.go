@@ -13,8 +13,9 @@ import (
 const inputPrefix = "INPUT_"
 
 // foreignSpellings has the inputs that other actions spell differently, by that spelling. Without them a step would deploy another
-// directory, or rewrite a state with another tool.
+// directory, rewrite a state with another tool, or select all services.
 var foreignSpellings = map[string]string{
+	"stack": "services", "stacks": "services",
 	"working_directory": "working-directory", "terraform_version": "terraform-version",
 	"opentofu_version": "opentofu-version", "tofu_version": "opentofu-version",
 }
@@ -43,7 +44,8 @@ func misspelt(environ []string, operations []params.Operation, input params.Valu
 		if nearest := wording.Nearest(hyphenated, all); meant == "" && slices.Contains(strict, nearest) {
 			meant = nearest
 		}
-		if meant != "" && !isPassedOn(value, params.Named(meant), input) {
+		addsToSelection := name == "stacks" // beside services, ignoring it would leave some out
+		if meant != "" && (addsToSelection || !isPassedOn(value, params.Named(meant), input)) {
 			return &params.InputError{Input: name, Problem: "does not exist", Fix: wording.Suggestion(meant) + " " + ifVariable}
 		}
 		if advice := params.AdviceForFlag(hyphenated, operations, input); advice != "" && !strings.EqualFold(value, "false") {

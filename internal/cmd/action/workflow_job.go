@@ -74,12 +74,12 @@ func (s *step) workflowJob() workflow.Job {
 		job.Trigger.Before = e.Before
 	}
 	if s.usesForm() {
-		job.Form = job.Definition.Generated(e.Form)
+		job.Form = e.Form
 	}
 	return job
 }
 
-// requiresCodes is an input of the job plan-promotion. The workflows of earlier releases lack it.
+// requiresCodes is an input of the job plan-promotion.
 const requiresCodes = "require-approval-codes"
 
 // adopt makes a Decision the result of the batch. It writes the outputs, and returns the exit code.

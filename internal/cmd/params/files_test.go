@@ -153,7 +153,7 @@ func page(old string) string {
 			if in.Default != "" {
 				in.Text += " Default: `" + in.Default + "`."
 			}
-			if in.Flag != "" && in.Name != "stacks" { // it takes any service, unlike --stack
+			if in.Flag != "" {
 				in.Text += " CLI: `--" + in.Flag + "`."
 			}
 			fmt.Fprintf(b, "| `%s` | %s | %s |\n", in.Name, operationsOf(in), in.Text)

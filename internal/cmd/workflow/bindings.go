@@ -35,7 +35,7 @@ func explainLargePreview() *report.Explanation {
 }
 
 // pinRollback returns the form of a rollback with previewed, the commit that the job route showed, as its revision. While the job waits
-// for an approver, a name can come to mean another state. Workflows of earlier releases pass no commit, and so cannot use "previous".
+// for an approver, a name can come to mean another state. So "previous" is refused if the commit has not arrived.
 func pinRollback(f dispatch.Run, previewed string) (dispatch.Run, error) {
 	switch {
 	case f.Operation() != dispatch.Rollback:

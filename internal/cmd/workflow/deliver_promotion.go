@@ -12,8 +12,7 @@ import (
 // planPromotion implements the job plan-promotion for one environment. It starts the environment's job if the verdict releases the plan.
 func (p part) planPromotion(ctx context.Context) (Decision, error) {
 	name := p.form.Environment()
-	// Gitea starts all jobs of a matrix. A workflow of an earlier release has no matrix here, and its input environment is ignored.
-	if isForAnother := p.job.Environment != "" && p.job.Environment != name; isForAnother && p.job.Definition.OffersStage() {
+	if isForAnother := p.job.Environment != "" && p.job.Environment != name; isForAnother { // Gitea starts all jobs of a matrix
 		return p.idle("the run is for " + name), nil
 	}
 	done, err := p.run(ctx, Task{Presets: promotionPlanPresets(p.form)})
@@ -57,11 +56,8 @@ func (p part) reportedBeforeRelease(plan Outcome) Decision {
 // offerRelease reports a plan, and then the run that releases it.
 func (p part) offerRelease(plan Outcome, v verdict) Decision {
 	options := p.page(p.form.Environment())
-	switch {
-	case !options.Workflow.Generated, v.id.Digest == "":
+	if !options.Workflow.Generated || v.id.Digest == "" {
 		return p.reported(plan)
-	case !options.Workflow.Form.HasID():
-		return p.reported(plan).then(showing(markdown.Release(explainUpdateForIDs(), options)))
 	}
 	return p.reportedBeforeRelease(plan).then(showing(markdown.Release(withReleases(explainRelease(), p.form, v.plans, v.id), options)))
 }
@@ -71,12 +67,8 @@ func (p part) refusePlan(plan Outcome, v verdict, cause *report.Explanation, top
 	d := p.reportedBeforeRelease(plan).then(p.raise(cause.Problem(report.Error)), failure())
 	name := p.form.Environment()
 	options := p.page(name)
-	switch {
-	case !options.Workflow.Generated:
-	case options.Workflow.Form.HasID():
+	if options.Workflow.Generated {
 		cause = withReleases(&report.Explanation{Fact: cause.Fact}, p.form, v.plans, v.id)
-	default:
-		cause = cause.Advising("%s", explainUpdateForIDs().Fact)
 	}
 	return d.then(showing(topic(name, cause.Problem(report.Error), options)))
 }

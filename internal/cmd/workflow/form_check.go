@@ -9,14 +9,28 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
+// checkDefinition refuses a workflow whose manual runs could do more than was entered or previewed. It also stops a push, so that the team
+// updates the file before an incident needs the form.
+func checkDefinition(d dispatch.Definition, f dispatch.Run) error {
+	const update = "run `gitopsctr create workflow --force`, and merge the result"
+	switch {
+	case d.Unbound:
+		return report.Explain("nothing was changed, because this workflow does not pass `previewed-effects` on to its jobs").Advising(update).Err()
+	case d.HasStackField, f.Get(dispatch.Stack) != "":
+		return report.Explain("nothing was changed, because the form's field `stack` must be named `service`").Advising(update).Err()
+	}
+	return nil
+}
+
 // checkForm refuses a form that lacks a field, has one that its operation would ignore, or has a malformed value.
-func checkForm(f dispatch.Run, definition dispatch.Definition) error {
+func checkForm(f dispatch.Run) error {
 	if f.IsZero() {
 		return nil
 	}
-	return cmp.Or(checkStageEntries(f), checkChoices(f), checkNeededFields(f, definition), checkUnusedFields(f), checkValues(f))
+	return cmp.Or(checkStageEntries(f), checkChoices(f), checkNeededFields(f), checkUnusedFields(f), checkValues(f))
 }
 
 // checkStageEntries refuses the entries that a stage does not take. It accepts the form of any other run.
@@ -46,13 +60,10 @@ func checkChoices(f dispatch.Run) error {
 	return nil
 }
 
-func checkNeededFields(f dispatch.Run, definition dispatch.Definition) error {
+func checkNeededFields(f dispatch.Run) error {
 	row, _ := f.Operation().Row()
-	if service := f.Get(dispatch.Service); service != "" && service != f.Service() {
-		return fieldError(dispatch.EarlierService, fmt.Sprintf("is %q, but the field service is %q", f.Service(), service), "enter the service in only one of them")
-	}
 	if namesOne := (f.Get(dispatch.Unit) == "") != (f.Service() == ""); row.Subject != "" && !namesOne {
-		return fieldError(dispatch.Unit, fmt.Sprintf("or %s must name %s", definition.Field(dispatch.Service), row.Subject), "set exactly one of them")
+		return fieldError(dispatch.Unit, "or service must name "+row.Subject, "set exactly one of them")
 	}
 	for _, field := range row.Required {
 		if f.Get(field) == "" {

@@ -25,14 +25,11 @@ func (p part) problemsOf(err error) []report.Problem {
 	if p.form.IsZero() {
 		return Problems(err)
 	}
-	return problemsInForm(err, p.request(), p.job.Definition)
+	return problemsInForm(err, p.request())
 }
 
 // problemsInForm describes an error with the fields of the form in place of the inputs and flags that they set.
-func problemsInForm(err error, f dispatch.Run, definition dispatch.Definition) []report.Problem {
-	if f.Get(dispatch.EarlierService) != "" { // the workflow's file may be missing from the workspace
-		definition = dispatch.Definition{Fields: []dispatch.Field{dispatch.EarlierService}}
-	}
+func problemsInForm(err error, f dispatch.Run) []report.Problem {
 	if refusal, ok := errors.AsType[*operation.UnpreviewedError](err); ok {
 		return []report.Problem{advisingRun(refusal.Explain(), "to preview it again", f).Problem(report.Error)}
 	}
@@ -41,7 +38,7 @@ func problemsInForm(err error, f dispatch.Run, definition dispatch.Definition) [
 	}
 	fieldFor := func(option string) report.Text {
 		if field, inForm := fieldsByOption[option]; inForm {
-			return report.Textf("the field %q", string(definition.Field(field)))
+			return report.Textf("the field %q", string(field))
 		}
 		return nil
 	}

@@ -1,6 +1,8 @@
 package workflow
 
 import (
+	"context"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -13,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 func TestFormPassesTheSelectionOfAHold(t *testing.T) {
@@ -21,15 +24,15 @@ func TestFormPassesTheSelectionOfAHold(t *testing.T) {
 		"hold":      {"reason", "reason", "revision"},
 		"lift-hold": {"revision", "hold", "approve"},
 	} {
-		f := submit("operation=" + operation + " environment=prod unit=dns stack=orders " + c.field + "=value")
-		if err := checkForm(f, dispatch.Definition{}); err != nil {
+		f := submit("operation=" + operation + " environment=prod unit=dns service=orders " + c.field + "=value")
+		if err := checkForm(f); err != nil {
 			t.Errorf("%s: %v", operation, err)
 		}
-		want := []Preset{{"operation": operation, "environment": "prod", "units": "dns", "stacks": "orders", c.input: "value", "approve": ""}}
+		want := []Preset{{"operation": operation, "environment": "prod", "units": "dns", "services": "orders", c.input: "value", "approve": ""}}
 		if diff := cmp.Diff(want, deploymentPresets(f, "prod")); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", operation, diff)
 		}
-		if checkForm(f.With(dispatch.Field(c.unused), "abc"), dispatch.Definition{}) == nil {
+		if checkForm(f.With(dispatch.Field(c.unused), "abc")) == nil {
 			t.Errorf("%s accepts a %s", operation, c.unused)
 		}
 	}
@@ -37,23 +40,20 @@ func TestFormPassesTheSelectionOfAHold(t *testing.T) {
 
 func TestFormRenamesOnlyItsOwnOptions(t *testing.T) {
 	t.Parallel()
-	earlier := dispatch.Definition{Fields: []dispatch.Field{"stack"}}
 	advising := func(option string) error {
 		return report.Explain("`%s` fails", "--unit").Advising("use %s", report.Option(option)).Err()
 	}
 	for _, c := range []struct {
 		err  error
-		form dispatch.Definition
 		want string
 	}{
-		{&params.InputError{Input: "stacks", Problem: `is "--unit"`, Fix: "correct it"}, dispatch.Definition{}, `the field "service" is "--unit"; correct it`},
-		{&params.InputError{Input: "stacks", Problem: "is empty"}, earlier, `the field "stack" is empty`},
-		{&params.InputError{Input: "max-parallel", Problem: `is "x"`}, dispatch.Definition{}, `input "max-parallel" is "x"`},
-		{advising("from-environment"), dispatch.Definition{}, `--unit fails; use the field "from"`},
-		{advising("service"), earlier, `--unit fails; use the field "stack"`},
-		{advising("lift-hold"), dispatch.Definition{}, `--unit fails; use --lift-hold`},
+		{&params.InputError{Input: "services", Problem: `is "--unit"`, Fix: "correct it"}, `the field "service" is "--unit"; correct it`},
+		{&params.InputError{Input: "max-parallel", Problem: `is "x"`}, `input "max-parallel" is "x"`},
+		{advising("from-environment"), `--unit fails; use the field "from"`},
+		{advising("service"), `--unit fails; use the field "service"`},
+		{advising("lift-hold"), `--unit fails; use --lift-hold`},
 	} {
-		if got := problemsInForm(c.err, dispatch.Run{}, c.form)[0].String(); got != c.want {
+		if got := problemsInForm(c.err, dispatch.Run{})[0].String(); got != c.want {
 			t.Errorf("want %s, got %s", c.want, got)
 		}
 	}
@@ -70,7 +70,7 @@ var commandsOnly = map[remedy.Operation]string{
 // is no remedy.Remedy.
 func TestEveryRemedyIsAnEntryOfTheForm(t *testing.T) {
 	t.Parallel()
-	generated := generatedForm(t)
+	generated, fields := generatedForm(t)
 	for op := remedy.Opaque; (remedy.Remedy{Operation: op}).Purpose() != ""; op++ {
 		r := remedy.Remedy{Operation: op, Holds: []string{"1a"}, Units: []string{"a"}, Services: []string{"b"}, Covered: []string{"a"},
 			Revision: "v1", Reason: "errors", Kind: "stack", Name: "a", Token: "lease-1", ID: "7"}
@@ -82,16 +82,16 @@ func TestEveryRemedyIsAnEntryOfTheForm(t *testing.T) {
 			continue
 		}
 		for _, entry := range run.Entries() {
-			if !slices.Contains(generated.Fields, entry.Field) {
+			if !slices.Contains(fields, entry.Field) {
 				t.Errorf("%s: the form has no field %s", r.Command(), entry.Field)
 			}
 		}
-		if err := checkForm(run.In("dev"), generated); err != nil || generated.Lacks(run.Operation()) {
+		if err := checkForm(run.In("dev")); err != nil || generated.Lacks(run.Operation()) {
 			t.Errorf("%s: the form does not take %v: %v", r.Command(), run, err)
 		}
 	}
-	if len(generated.Fields) > 10 || len(generated.Operations) != len(dispatch.All()) {
-		t.Errorf("want at most ten fields, and all operations; got %+v", generated)
+	if len(fields) > 10 || len(generated.Operations) != len(dispatch.All()) {
+		t.Errorf("want at most ten fields, and all operations; got %v and %v", fields, generated.Operations)
 	}
 }
 
@@ -109,7 +109,7 @@ func submit(entries string) dispatch.Run {
 	return run
 }
 
-func generatedForm(t *testing.T) (generated dispatch.Definition) {
+func generatedForm(t *testing.T) (generated dispatch.Definition, fields []dispatch.Field) {
 	t.Helper()
 	text, err := os.ReadFile("../../../examples/workflows/gitopsctr.yml")
 	if err != nil {
@@ -126,57 +126,72 @@ func generatedForm(t *testing.T) (generated dispatch.Definition) {
 		t.Fatal(err)
 	}
 	for name := range workflow.On.Dispatch.Inputs {
-		generated.Fields = append(generated.Fields, name)
+		fields = append(fields, name)
 	}
 	generated.Operations = workflow.On.Dispatch.Inputs["operation"].Options
-	return generated
+	return generated, fields
 }
 
 func TestFormChecksItsFields(t *testing.T) {
 	t.Parallel()
-	earlier := dispatch.Definition{Operations: []dispatch.Operation{"converge"}, Fields: []dispatch.Field{"stack"}}
-	extended := dispatch.Definition{Operations: []dispatch.Operation{"converge"}, Fields: []dispatch.Field{"stack", "service", "id"}, OwnServiceField: true}
-	both := dispatch.Definition{Fields: []dispatch.Field{"stack", "service"}}
-	for _, c := range []struct {
-		definition   dispatch.Definition
-		fields, want string
-	}{
-		{dispatch.Definition{}, "operation=hold service=a", ""},
-		{earlier, "operation=hold stack=a", ""},
-		{dispatch.Definition{}, "operation=converge service=a reason=routine", ""},
-		{dispatch.Definition{}, "operation=recover service=a", `"service" is not used`},
-		{dispatch.Definition{}, "operation=lift-hold id=1a", ""},
-		{dispatch.Definition{}, "operation=reapply", `"unit" or service must name`},
-		{dispatch.Definition{}, "operation=reapply unit=a service=b", "set exactly one"},
-		{dispatch.Definition{}, "operation=status environment=all_stages reason=routine", ""},
-		{dispatch.Definition{}, "operation=converge environment=all_stages service=a", "choose an environment"},
-		{dispatch.Definition{}, "operation=converge environment=all_stages approve=a:1", "choose an environment"},
-		{dispatch.Definition{}, "operation=rollback environment=all_stages", "choose an environment"},
-		{dispatch.Definition{}, "operation=cancel-delete", `"unit" or service must name`},
-		{earlier, "operation=delete", `"unit" or stack must name`},
-		{dispatch.Definition{}, "operation=delete unit=a id=aws_instance.a", `"id" is not used`},
-		{dispatch.Definition{}, "operation=replace-resource unit=a", `"id" is required`},
-		{dispatch.Definition{}, "operation=release-lease unit=a", `"id" is required`},
-		{dispatch.Definition{}, "operation=confirm-state-stored", `"unit" is required`},
-		{dispatch.Definition{}, "operation=promote from=dev@", `"from" is "dev@", which names no release`},
-		{dispatch.Definition{}, "operation=plan-promotion environment=stage_of_eu from=@", "names no release"},
-		{dispatch.Definition{}, "operation=promote from=dev", ""},
-		{dispatch.Definition{}, "operation=promote from=@v2", ""},
-		{dispatch.Definition{}, "operation=promote from=dev@shop@1.2", ""},
-		{dispatch.Definition{}, "operation=promote approve=yes", `"yes" is not an approval code`},
-		{dispatch.Definition{}, "operation=promote environment=stage_of_eu approve=db:0123456789abcdef,db", `"db" is not an approval code`},
-		{dispatch.Definition{}, "operation=promote approve=keep-resources", "is not an approval code"},
-		{dispatch.Definition{}, "operation=promote approve=db:0123456789abcdef,_shop/db:0123456789abcdef", ""},
-		{dispatch.Definition{}, "operation=delete unit=a approve=keep-resources", ""},
-		{extended, "operation=converge service=own id=own", ""},
-		{extended, "operation=hold service=own stack=a", ""},
-		{both, "operation=recover service=a", `"service" is not used`},
-		{both, "operation=hold service=a stack=a", ""},
-		{both, "operation=hold service=a stack=b", `"stack" is "b", but the field service is "a"`},
+	for _, c := range []struct{ fields, want string }{
+		{"operation=hold service=a", ""},
+		{"operation=converge service=a reason=routine", ""},
+		{"operation=recover service=a", `"service" is not used`},
+		{"operation=lift-hold id=1a", ""},
+		{"operation=reapply", `"unit" or service must name`},
+		{"operation=reapply unit=a service=b", "set exactly one"},
+		{"operation=status environment=all_stages reason=routine", ""},
+		{"operation=converge environment=all_stages service=a", "choose an environment"},
+		{"operation=converge environment=all_stages approve=a:1", "choose an environment"},
+		{"operation=rollback environment=all_stages", "choose an environment"},
+		{"operation=cancel-delete", `"unit" or service must name`},
+		{"operation=delete unit=a id=aws_instance.a", `"id" is not used`},
+		{"operation=replace-resource unit=a", `"id" is required`},
+		{"operation=release-lease unit=a", `"id" is required`},
+		{"operation=confirm-state-stored", `"unit" is required`},
+		{"operation=promote from=dev@", `"from" is "dev@", which names no release`},
+		{"operation=plan-promotion environment=stage_of_eu from=@", "names no release"},
+		{"operation=promote from=dev", ""},
+		{"operation=promote from=@v2", ""},
+		{"operation=promote from=dev@shop@1.2", ""},
+		{"operation=promote approve=yes", `"yes" is not an approval code`},
+		{"operation=promote environment=stage_of_eu approve=db:0123456789abcdef,db", `"db" is not an approval code`},
+		{"operation=promote approve=keep-resources", "is not an approval code"},
+		{"operation=promote approve=db:0123456789abcdef,_shop/db:0123456789abcdef", ""},
+		{"operation=delete unit=a approve=keep-resources", ""},
 	} {
-		err := checkForm(c.definition.Generated(submit(c.fields)), c.definition)
+		err := checkForm(submit(c.fields))
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: want %q, got %v", c.fields, c.want, err)
 		}
 	}
 }
+
+func TestEachJobRefusesAWorkflowThatItWouldMisread(t *testing.T) {
+	t.Parallel()
+	const renamed, unbound = "stack must be named service", "does not pass previewed-effects"
+	for name, c := range map[string]struct {
+		job  Job
+		want string
+	}{
+		"a value of stack, without the file": {Job{Form: submit("operation=rollback stack=orders revision=v1 reason=errors")}, renamed},
+		"a value for a stage":                {Job{Form: submit("operation=hold environment=stage_of_eu stack=orders")}, renamed},
+		"a field service of the team":        {Job{Form: submit("operation=converge service=own"), Definition: dispatch.Definition{HasStackField: true}}, renamed},
+		"a push with that form":              {Job{Definition: dispatch.Definition{HasStackField: true}}, renamed},
+		"no preview binds the job":           {Job{Form: submit("operation=lift-hold"), Definition: dispatch.Definition{Unbound: true}}, unbound},
+	} {
+		c.job.WorkflowOf = func(string) markdown.Workflow { return markdown.Workflow{} }
+		for _, run := range []func(context.Context, Job, Runner) Decision{Route, Deliver} {
+			d := run(t.Context(), c.job, onlyLogs{})
+			if got := fmt.Sprint(d.Problems); d.Exit == params.ExitOK || d.Next.Stage != 0 || !strings.Contains(got, c.want) {
+				t.Errorf("%s: want a failure with %q, got exit %d and %s", name, c.want, d.Exit, got)
+			}
+		}
+	}
+}
+
+// onlyLogs panics if a job starts any operation.
+type onlyLogs struct{ Runner }
+
+func (onlyLogs) Log(report.Note) {}

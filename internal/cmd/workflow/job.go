@@ -66,6 +66,9 @@ type part struct {
 // decide applies a function to the whole of a Job.
 func decide(ctx context.Context, job Job, runner Runner, do func(part, context.Context) (Decision, error)) Decision {
 	p := part{job: job, runner: runner, form: job.Form}
+	if err := checkDefinition(job.Definition, job.Form); err != nil {
+		return p.conclude(Decision{}, err)
+	}
 	selected, err := p.selectStage()
 	if !job.Form.NamesStage() || err != nil { // do reports an unknown stage
 		return p.conclude(do(p, ctx))

@@ -19,10 +19,6 @@ func explainOtherPlan() *report.Explanation {
 	return report.Explain("nothing was promoted, because the plan is no longer the one that was read; this page has the new plan")
 }
 
-func explainUpdateForIDs() *report.Explanation {
-	return report.Explain("to release exactly the plan that you have read, merge the result of `gitopsctr create workflow --force`, which adds the field `id`")
-}
-
 // withReleases offers the run that releases the plans of a form under an ID, with their approval codes. Without an ID, it offers one run
 // for each plan, or a new plan if that would get one ID. If the plans are of a hotfix that the source has run,
 // the promotion of that release comes first.

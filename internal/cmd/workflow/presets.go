@@ -14,7 +14,7 @@ import (
 // promotionRecord is the file that the plan of a promotion passes to its deployment.
 const promotionRecord = "gitopsctr-promotion.json"
 
-// holdsToLift returns the IDs that a lift names. The forms of all releases have the field revision, and newer ones also id.
+// holdsToLift returns the IDs that a lift names. They may be in the field revision or id.
 func holdsToLift(f dispatch.Run) []string {
 	return slices.Concat(f.Words(dispatch.Revision), f.Words(dispatch.ID))
 }
@@ -39,14 +39,14 @@ func deploymentPresets(f dispatch.Run, environment string) []Preset {
 		p["reviewed-plan"] = "require"
 		return []Preset{{"operation": string(params.Promote), "to-environment": environment, "reviewed": promotionRecord, "approve": p["approve"]}, p}
 	case dispatch.Rollback:
-		p["stacks"] = f.Service()
+		p["services"] = f.Service()
 		p["rollback-revision"] = f.Get(dispatch.Revision)
 		p["reason"] = f.Get(dispatch.Reason)
 	case dispatch.LiftHold:
-		p["stacks"] = f.Service()
+		p["services"] = f.Service()
 		p["hold"] = strings.Join(holdsToLift(f), ",")
 	case dispatch.Hold:
-		p["stacks"] = f.Service()
+		p["services"] = f.Service()
 		p["reason"] = f.Get(dispatch.Reason)
 	case dispatch.Reapply:
 		p = reapplyPreset(f, environment)
@@ -147,7 +147,7 @@ func promotionPlanPresets(f dispatch.Run) []Preset {
 	from := f.Source()
 	return []Preset{{"operation": string(params.Promote), "plan": "true", "plan-out": promotionRecord, "to-environment": f.Environment(),
 		"from-environment": from.Environment, "source-desired-revision": from.Release, "specification-revision": f.Get(dispatch.Revision),
-		"units": f.Get(dispatch.Unit), "stacks": f.Service()}}
+		"units": f.Get(dispatch.Unit), "services": f.Service()}}
 }
 
 // Over returns an input lookup that prefers the Preset's values. It falls back to get for the other inputs that its operation uses.

@@ -43,7 +43,7 @@ func checkRoute(job Job) error {
 	if len(job.Stages) == 0 {
 		return errors.New(dispatch.StagesVariable + " is not set; run gitopsctr create workflow --force")
 	}
-	return checkForm(job.Form, job.Definition)
+	return checkForm(job.Form)
 }
 
 // startFirstStage starts the first stage with work, and warns about each environment that the workflow neither deploys nor omits.

@@ -87,8 +87,5 @@ func (p part) showEffects(ctx context.Context) (Decision, preview, error) {
 		problems = slices.Concat(problems, unknown)
 	}
 	options := markdown.Options{Workflow: p.page(name).Workflow}
-	if liftsAll := p.form.Operation() == dispatch.LiftHold && len(holdsToLift(p.form)) == 0; liftsAll && options.Workflow.Form.Unbound {
-		effects.Notes = append(effects.Notes, "The run names no hold, so it also lifts any that is placed on the selected Units before its job starts.")
-	}
 	return d.then(showing(markdown.Effects(string(p.operation()), name, effects, problems, options))), shown, nil
 }

@@ -34,18 +34,18 @@ func TestVerdict(t *testing.T) {
 		unapproved string
 		warnings   int
 	}{
-		"a plan is released":                {form: inEU, plans: []memberPlan{eu}, want: released},
-		"a plan alone starts nothing":       {form: "operation=plan-promotion", plans: []memberPlan{lossy}, want: onlyPlanned, unapproved: "eu"},
-		"no work, whatever the ID":          {form: inEU + "id=" + us.ID.String(), plans: []memberPlan{finished}, want: nothingToPromote},
-		"the plan that was read":            {form: inEU + "id=" + eu.ID.String(), plans: []memberPlan{eu}, want: released},
-		"another plan precedes its code":    {form: inEU + "id=" + us.ID.String(), plans: []memberPlan{lossy}, want: otherPlan, unapproved: "eu"},
-		"a loss with its code":              {form: inEU + "approve=db:1", plans: []memberPlan{lossy}, want: released},
-		"a loss with another code":          {form: inEU + "approve=db:2", plans: []memberPlan{lossy}, want: lacksApproval, unapproved: "eu", warnings: 1},
-		"an earlier workflow needs no code": {form: inEU, plans: []memberPlan{lenient}, want: released, unapproved: "eu"},
-		"one loss stops the stage":          {form: inStage, plans: []memberPlan{us, lossy}, want: lacksApproval, unapproved: "eu"},
-		"a held member stops no other":      {form: inStage, plans: []memberPlan{held, us}, want: released},
-		"a finished member keeps the ID":    {form: inStage + "id=" + stageID.String(), plans: []memberPlan{finished, us}, want: released},
-		"a member's ID is not the stage's":  {form: inStage + "id=" + eu.ID.String(), plans: []memberPlan{eu}, want: otherPlan},
+		"a plan is released":               {form: inEU, plans: []memberPlan{eu}, want: released},
+		"a plan alone starts nothing":      {form: "operation=plan-promotion", plans: []memberPlan{lossy}, want: onlyPlanned, unapproved: "eu"},
+		"no work, whatever the ID":         {form: inEU + "id=" + us.ID.String(), plans: []memberPlan{finished}, want: nothingToPromote},
+		"the plan that was read":           {form: inEU + "id=" + eu.ID.String(), plans: []memberPlan{eu}, want: released},
+		"another plan precedes its code":   {form: inEU + "id=" + us.ID.String(), plans: []memberPlan{lossy}, want: otherPlan, unapproved: "eu"},
+		"a loss with its code":             {form: inEU + "approve=db:1", plans: []memberPlan{lossy}, want: released},
+		"a loss with another code":         {form: inEU + "approve=db:2", plans: []memberPlan{lossy}, want: lacksApproval, unapproved: "eu", warnings: 1},
+		"a job that requires no code":      {form: inEU, plans: []memberPlan{lenient}, want: released, unapproved: "eu"},
+		"one loss stops the stage":         {form: inStage, plans: []memberPlan{us, lossy}, want: lacksApproval, unapproved: "eu"},
+		"a held member stops no other":     {form: inStage, plans: []memberPlan{held, us}, want: released},
+		"a finished member keeps the ID":   {form: inStage + "id=" + stageID.String(), plans: []memberPlan{finished, us}, want: released},
+		"a member's ID is not the stage's": {form: inStage + "id=" + eu.ID.String(), plans: []memberPlan{eu}, want: otherPlan},
 	} {
 		v := judge(submit(c.form), c.plans)
 		if v.ruling != c.want || strings.Join(v.unapproved, ",") != c.unapproved || len(v.unmatched) != c.warnings {

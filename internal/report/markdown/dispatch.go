@@ -25,7 +25,7 @@ func (w Workflow) command(run dispatch.Run) string {
 	words := []string{"gh", "workflow", "run", d.File, "--repo", d.Repository, "--ref", d.Branch,
 		"--raw-field", "operation=" + string(run.Operation()), "--raw-field", "environment=" + run.Environment()}
 	for _, e := range run.Entries() {
-		words = append(words, "--raw-field", string(w.Form.Field(e.Field))+"="+e.Value)
+		words = append(words, "--raw-field", string(e.Field)+"="+e.Value)
 	}
 	for i, word := range words {
 		words[i] = wording.ShellWord(word)

@@ -6,13 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 func pageOffering(r remedy.Remedy) string {
-	o := Options{Workflow: Workflow{Generated: true, Form: dispatch.Definition{Fields: []dispatch.Field{dispatch.EarlierService}},
+	o := Options{Workflow: Workflow{Generated: true,
 		Dispatch: Dispatch{File: "deploy it.yml", Repository: "acme/shop", Branch: "release/main"}}}
 	return JobSummary(o, Declined("prod", o, report.Explain("it has failed").Offering(r).Problem(report.Error)))
 }
@@ -24,7 +23,7 @@ func TestPastedCommandKeepsText(t *testing.T) {
 		command, _, _ = strings.Cut(command, "\n")
 		got, err := exec.CommandContext(t.Context(), "sh", "-c", "printf '%s|' "+command).Output()
 		want := "workflow|run|deploy it.yml|--repo|acme/shop|--ref|release/main|--raw-field|operation=rollback|--raw-field|environment=stage of eu|" +
-			"--raw-field|stack=shop|--raw-field|revision=v1|--raw-field|reason=" + reason + "|"
+			"--raw-field|service=shop|--raw-field|revision=v1|--raw-field|reason=" + reason + "|"
 		if err != nil || string(got) != want {
 			t.Errorf("got %q and %v, want %q:\n%s", got, err, want, page)
 		}
@@ -47,7 +46,7 @@ func TestLongListIsNotShortened(t *testing.T) {
 		t.Errorf("want no part of the list:\n%s", page)
 	}
 	long.Services = []string{"shop"}
-	if page := pageOffering(long); !strings.Contains(page, "`stack` set to `shop`") || strings.Contains(page, "shop/unit") {
+	if page := pageOffering(long); !strings.Contains(page, "`service` set to `shop`") || strings.Contains(page, "shop/unit") {
 		t.Errorf("want the service:\n%s", page)
 	}
 }

@@ -109,11 +109,11 @@ func limitFor(r remedy.Remedy) int {
 	return longestArgument
 }
 
-// formEntries words the operation and the entries of a run, with the names that the workflow's form has. limit is the size of a value in bytes.
+// formEntries words the operation and the entries of a run. limit is the size of a value in bytes.
 func (o Options) formEntries(s phrase.Style, run dispatch.Run, limit int) []string {
 	entries := []string{operationEntry(s.Code(shorten(string(run.Operation()), limit)))}
 	for _, e := range run.Entries() {
-		entries = append(entries, formEntry(o.Workflow.Form.Field(e.Field), whole(s, e.Value, limit, "a value that does not fit on this page (the log has it)")))
+		entries = append(entries, formEntry(e.Field, whole(s, e.Value, limit, "a value that does not fit on this page (the log has it)")))
 	}
 	return entries
 }

@@ -13,14 +13,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
-// stepsMark is the hidden line above the next steps, and earlierStepsMark their heading in the comments of earlier releases. After
-// either come a blank line and the steps, which contain no blank line.
-const (
-	stepsMark        = "<!-- next steps -->"
-	earlierStepsMark = "#### Next steps"
-)
+// stepsMark is the hidden line above the next steps. After it come a blank line and the steps, which contain no blank line.
+const stepsMark = "<!-- next steps -->"
 
-// WithoutNextSteps removes the advice from the comment of a plan, also from that of an earlier release. It leaves code blocks as they are.
+// WithoutNextSteps removes the advice from the comment of a plan. It leaves code blocks as they are.
 func WithoutNextSteps(plan string) string {
 	var kept []string
 	fence := "" // the line that closes the current code block
@@ -33,7 +29,7 @@ func WithoutNextSteps(plan string) string {
 		case fence != "":
 		case opensFence(line):
 			fence = line[:len(line)-len(strings.TrimLeft(line, "`"))]
-		case line == stepsMark, line == earlierStepsMark:
+		case line == stepsMark:
 			i += 2 // skips the blank line
 			for i < len(lines) && lines[i] != "" {
 				i++

@@ -110,12 +110,11 @@ func TestErrorBelowTheLossOfAnotherUnitNamesItsOwn(t *testing.T) {
 
 func TestWithoutNextSteps(t *testing.T) {
 	t.Parallel()
-	const quoted = "````diff\n```\n#### Next steps\n\n- in a plan\n````\n"
+	const quoted = "````diff\n```\n<!-- next steps -->\n\n- in a plan\n````\n"
 	for name, c := range map[string]struct{ plan, want string }{
-		"one step":           {"a\n\n<!-- next steps -->\n\nMerge to deploy.\n\nb\n", "a\n\nb\n"},
-		"an earlier release": {"a\n\n#### Next steps\n\n- Review it.\n- Merge to deploy 1 unit.\n\nb\n", "a\n\nb\n"},
-		"at the end":         {"a\n\n#### Next steps\n\n- Merge to deploy 1 unit.", "a\n"},
-		"in a code block":    {quoted + "\n#### Next steps\n\n- Merge.\n\nb", quoted + "\nb"},
+		"one step":        {"a\n\n<!-- next steps -->\n\nMerge to deploy.\n\nb\n", "a\n\nb\n"},
+		"at the end":      {"a\n\n<!-- next steps -->\n\n- Merge to deploy 1 unit.", "a\n"},
+		"in a code block": {quoted + "\n<!-- next steps -->\n\n- Merge.\n\nb", quoted + "\nb"},
 	} {
 		if diff := cmp.Diff(c.want, WithoutNextSteps(c.plan)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)

@@ -81,8 +81,8 @@ func actionIn(jobs *yaml.Node) Action {
 	return Action{}
 }
 
-// generatedStep returns the generated step that runs gitopsctr in a job, or nil. The step may come from any release. It is
-// recognised by its inputs, because a fork of the Action can have any name.
+// generatedStep returns the generated step that runs gitopsctr in a job, or nil. It is recognised by its inputs,
+// because a fork of the Action can have any name.
 func generatedStep(job *yaml.Node) *yaml.Node {
 	for _, step := range stepsOf(job) {
 		operation := textOf(field(step, "with", "operation"))
@@ -93,10 +93,9 @@ func generatedStep(job *yaml.Node) *yaml.Node {
 	return nil
 }
 
-// deliversStage reports whether a step is the generated step that deploys a stage. It has the operation deliver or, in the file of an
-// earlier release, stale in its input fail-on.
+// deliversStage reports whether a step is the generated step that deploys a stage.
 func deliversStage(step *yaml.Node) bool {
-	return textOf(field(step, "with", "operation")) == "deliver" || strings.Contains(textOf(field(step, "with", "fail-on")), "stale")
+	return textOf(field(step, "with", "operation")) == "deliver"
 }
 
 // stepIn returns the generated step of a job, or else its first step that runs gitopsctr, or nil.

@@ -117,22 +117,22 @@ func TestTerraformUsesTheAzureLoginUnlessTheTeamHasItsOwn(t *testing.T) {
 
 func TestUpdateAddsTheAzureSettingsOnce(t *testing.T) {
 	t.Parallel()
-	earlier := releasedWorkflow(t, "2b050b37")
+	plain, _ := updated(t, exampleWorkflow(), "")
 	fresh, _ := updated(t, azureWorkflow(), "")
-	const inputs = "with: {operation: deliver, environment: production}"
+	const inputs = "        with:\n          operation: deliver\n          environment: production\n"
 	for name, test := range map[string]struct {
 		existing  string
 		driverEnv any
 		usesOIDC  bool
 	}{
-		"an earlier release": {earlier, tokenVariables, true},
-		"the team's driver-env": {edit(t, earlier, inputs, "with: {operation: deliver, driver-env: GITHUB_TOKEN}"),
+		"the first Azure Unit": {plain, tokenVariables, true},
+		"the team's driver-env": {edit(t, plain, inputs, inputs+"          driver-env: GITHUB_TOKEN\n"),
 			"GITHUB_TOKEN, " + tokenVariables, true},
-		"the team passes the token": {edit(t, earlier, inputs, "with: {operation: deliver, driver-env: '"+tokenVariables+"'}"),
+		"the team passes the token": {edit(t, plain, inputs, inputs+"          driver-env: "+tokenVariables+"\n"),
 			tokenVariables, true},
-		"credentials in the step":     {edit(t, earlier, inputs, inputs+", env: {ARM_USE_MSI: 'true'}"), nil, false},
-		"credentials in the job":      {edit(t, earlier, "  deploy-production:\n", "  deploy-production:\n    env: {ARM_CLIENT_ID: own}\n"), nil, false},
-		"credentials in the workflow": {edit(t, earlier, "\nenv:\n", "\nenv:\n  ARM_CLIENT_ID: own\n"), nil, false},
+		"credentials in the step":     {edit(t, plain, inputs, "        env: {ARM_USE_MSI: 'true'}\n"+inputs), nil, false},
+		"credentials in the job":      {edit(t, plain, "  deploy-production:\n", "  deploy-production:\n    env: {ARM_CLIENT_ID: own}\n"), nil, false},
+		"credentials in the workflow": {edit(t, plain, "\nenv:\n", "\nenv:\n  ARM_CLIENT_ID: own\n"), nil, false},
 		"the team withheld the token": {strings.ReplaceAll(fresh, "          driver-env: "+tokenVariables+"\n", ""), nil, true},
 	} {
 		text, _ := updated(t, azureWorkflow(), test.existing)

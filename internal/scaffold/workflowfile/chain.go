@@ -13,8 +13,7 @@ import (
 // deploy-prod looks for this output in the jobs that it needs.
 //
 // The value is the fixed word "start", because the runner drops a job output that contains a secret or a line of one. That could
-// happen to an environment's name or to JSON. The workflow does the translation, and not the Action, because an updated file may
-// keep a version of the Action that is older than this binary.
+// happen to an environment's name or to JSON. The workflow does the translation, because only it knows the IDs of its jobs.
 
 // A stage is a job that deploys environments.
 type stage struct {
@@ -51,9 +50,6 @@ type output struct {
 // outputs returns the outputs with which a job starts one of the given stages. The outputs for the other stages evaluate to "". All jobs
 // of a matrix share their outputs, and an empty value does not overwrite the value of another job.
 func (w Workflow) outputs(stages []stage) (outputs []output) {
-	if w.passesNext {
-		outputs = append(outputs, output{"next", expression{"steps.gitopsctr.outputs.next"}})
-	}
 	for _, s := range stages {
 		isNext := fmt.Sprintf("steps.gitopsctr.outputs.next == '%d'", s.position)
 		outputs = append(outputs, output{s.id, expression{isNext, "&& 'start' || ''"}})

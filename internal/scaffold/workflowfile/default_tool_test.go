@@ -46,13 +46,11 @@ func TestUpdateKeepsTheDefaultTool(t *testing.T) {
 		existing string
 		want     DefaultTool
 	}{
-		"the container's":     {created(openTofu), openTofu},
-		"a pinned OpenTofu":   {created(pinnedOpenTofu), pinnedOpenTofu},
-		"the latest":          {created(latestTerraform), latestTerraform},
-		"a pinned Terraform":  {created(pinnedTerraform), pinnedTerraform},
-		"an input":            {strings.ReplaceAll(created(openTofu), inputs, inputs+"          terraform-version: 1.9.8\n"), pinnedTerraform},
-		"of release 2b050b37": {releasedWorkflow(t, "2b050b37"), openTofu},
-		"of release a7ca6196": {releasedWorkflow(t, "a7ca6196"), openTofu},
+		"the container's":    {created(openTofu), openTofu},
+		"a pinned OpenTofu":  {created(pinnedOpenTofu), pinnedOpenTofu},
+		"the latest":         {created(latestTerraform), latestTerraform},
+		"a pinned Terraform": {created(pinnedTerraform), pinnedTerraform},
+		"an input":           {strings.ReplaceAll(created(openTofu), inputs, inputs+"          terraform-version: 1.9.8\n"), pinnedTerraform},
 	} {
 		// The evidence has changed, and there are new jobs.
 		w := withDefaultTool(DefaultTool{terraformName, "1.13.0"}, []string{"dev"}, []string{"staging", "qa"}, []string{"production"}, []string{"dr"})

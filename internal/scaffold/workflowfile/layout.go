@@ -1,9 +1,13 @@
 package workflowfile
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
+
+	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 )
 
 // fileLayout is the number that a comment in the workflow gives. A release refuses to update a file with a higher one, so raise it only if
@@ -20,8 +24,13 @@ func (e *NewerLayoutError) Error() string {
 	return fmt.Sprintf("it has layout %d, which is newer than layout %d of this release; upgrade gitopsctr", e.layout, fileLayout)
 }
 
-// checkLayout returns a *NewerLayoutError if a file, which may be empty, has a newer layout.
+// checkLayout returns a *NewerLayoutError if a file, which may be empty, has a newer layout. It also refuses a generated file that binds no
+// job to its preview, because an update would take some of that file's generated jobs and steps for the team's.
 func checkLayout(file []byte) error {
+	isGenerated := bytes.Contains(file, []byte(dispatch.DeleteRemoved))
+	if isGenerated && !bytes.Contains(file, []byte(dispatch.BindsPreview)) {
+		return errors.New("its jobs lack the input previewed-effects, which the update of release 8b0c5701 adds")
+	}
 	match := layoutComment.FindStringSubmatch(string(file))
 	if match == nil {
 		return nil

@@ -154,20 +154,6 @@ func TestAWSLoginTakesItsDurationFromAVariable(t *testing.T) {
 	w := workflowFor(t, terraformUnit, "live/app/main.tf", `provider "aws" {}`)
 	fresh, _ := updated(t, w, "")
 	wantInJob(t, fresh, "deploy-dev", role, duration)
-	released := strings.ReplaceAll(fresh, duration, "")
-	for name, test := range map[string]struct {
-		existing string
-		want     []string
-	}{
-		"of an earlier release": {released, []string{duration}},
-		"with a further input":  {strings.ReplaceAll(released, role, role+"\n          audience: own"), []string{"audience: own", duration}},
-		"with its own duration": {strings.ReplaceAll(released, role, role+"\n          role-duration-seconds: 900"), []string{"900", "-_DURATION"}},
-		"with its own role":     {strings.ReplaceAll(released, role, "role-to-assume: own"), []string{"-_DURATION"}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			text, _ := updated(t, w, test.existing)
-			wantInJob(t, text, "deploy-dev", test.want...)
-		})
-	}
+	text, _ := updated(t, w, strings.ReplaceAll(fresh, duration, "          role-duration-seconds: 900\n"))
+	wantInJob(t, text, "deploy-dev", "900", "-_DURATION")
 }

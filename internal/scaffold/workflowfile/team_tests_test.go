@@ -14,7 +14,7 @@ func withSmokeTest(t *testing.T, workflow, more string) string {
 
 func TestUpdateRunsATestWheneverALaterStageHasWork(t *testing.T) {
 	t.Parallel()
-	text, _ := updated(t, exampleWorkflow(), withSmokeTest(t, releasedWorkflow(t, "2b050b37"), ""))
+	text, _ := updated(t, exampleWorkflow(), withSmokeTest(t, exampleFile(t), ""))
 	wantInJob(t, text, "smoke", "needs: [deploy-dev, route, plan-promotion]", "!failure() && !cancelled()", "needs.deploy-dev.result == 'success'",
 		"outputs.deploy-staging, 'start'", "outputs.deploy-production, 'start'")
 	for _, id := range []string{"deploy-staging", "deploy-production"} {
@@ -36,7 +36,7 @@ func TestUpdateKeepsTheConditionOfATest(t *testing.T) {
 		"${{ vars.A || vars.B }}": {"(vars.A || vars.B)\n", "&& !failure()"},
 		"always()":                {"-route", "if: always()\n"},
 	} {
-		text, warnings := updated(t, exampleWorkflow(), withSmokeTest(t, releasedWorkflow(t, "2b050b37"), "    if: "+own+"\n"))
+		text, warnings := updated(t, exampleWorkflow(), withSmokeTest(t, exampleFile(t), "    if: "+own+"\n"))
 		wantInJob(t, text, "smoke", want...)
 		if !strings.Contains(warnings, "the job smoke has its own condition") {
 			t.Errorf("%s: want a warning, got %q", own, warnings)
@@ -46,7 +46,7 @@ func TestUpdateKeepsTheConditionOfATest(t *testing.T) {
 
 func TestUpdateRunsAChainOfTests(t *testing.T) {
 	t.Parallel()
-	existing := edit(t, withSmokeTest(t, releasedWorkflow(t, "2b050b37"), ""), "needs: deploy-dev\n", "needs: [seed]\n") +
+	existing := edit(t, withSmokeTest(t, exampleFile(t), ""), "needs: deploy-dev\n", "needs: [seed]\n") +
 		"\n  seed:\n    needs: [deploy-dev]\n    uses: ./.github/workflows/seed.yml\n" +
 		"\n  notify:\n    needs: [deploy-dev]\n    uses: ./.github/workflows/notify.yml\n"
 	text, _ := updated(t, exampleWorkflow(), existing)
@@ -57,7 +57,7 @@ func TestUpdateRunsAChainOfTests(t *testing.T) {
 
 func TestUpdateRefusesATestThatWaitsForItself(t *testing.T) {
 	t.Parallel()
-	existing := edit(t, withSmokeTest(t, releasedWorkflow(t, "2b050b37"), ""), "dev staging production", "staging dev production")
+	existing := edit(t, withSmokeTest(t, exampleFile(t), ""), "dev staging production", "staging dev production")
 	if _, _, err := exampleWorkflow().Update([]byte(existing)); err == nil || !strings.Contains(err.Error(), "smoke needs a stage that waits for it") {
 		t.Errorf("want an error about smoke, got %v", err)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 )
 
-// Update renders the workflow and keeps the team's edits to the existing file, which may be empty or come from an earlier release.
+// Update renders the workflow and keeps the team's edits to the existing file, which may be empty.
 // "The team" are the users who own the file: they may have added jobs, steps and settings, and changed generated values.
 //
 // Update renders a fresh workflow and copies those edits into it. Only the keys that connect the jobs, such as needs and if, are
@@ -27,7 +27,11 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 	if err := yaml.Unmarshal(existing, &before); err != nil {
 		return nil, nil, err
 	}
-	u := newUpdate(w, strings.ReplaceAll(string(existing), "\r\n", "\n"))
+	renamed, warnings, err := withServiceField(strings.ReplaceAll(string(existing), "\r\n", "\n"), w.Gitea)
+	if err != nil {
+		return nil, nil, err
+	}
+	u := newUpdate(w, renamed)
 	if len(u.Stages) == 0 && len(w.Stages) > 0 {
 		return nil, nil, fmt.Errorf("%s names no environment of the Project", dispatch.StagesVariable)
 	}
@@ -60,7 +64,7 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 	if bytes.Contains(existing, []byte("\r\n")) {
 		text = bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n"))
 	}
-	return text, slices.Concat(u.warnings, u.stepWarnings(), u.actionWarnings()), nil
+	return text, slices.Concat(warnings, u.warnings, u.stepWarnings(), u.actionWarnings()), nil
 }
 
 // An update is one run of Workflow.Update. Its Workflow is adjusted to the existing file, and so has that file's Action, order of stages
@@ -80,12 +84,9 @@ type update struct {
 	warnings []string
 }
 
-// earlierComments matches the comments of earlier releases' files that the template now words differently.
-var earlierComments = regexp.MustCompile(`(?m)^ *# Add logins and set-up steps here .*\n| # on every runner, later steps can read .*$`)
-
 func newUpdate(w Workflow, existing string) *update {
 	u := &update{Workflow: w.WithStagesOf([]byte(existing)).WithVariantOf([]byte(existing)),
-		existing: earlierComments.ReplaceAllString(existing, ""), replacesAction: w.Action != Action{}}
+		existing: existing, replacesAction: w.Action != Action{}}
 	old := parseNode(u.existing)
 	jobs := field(old, "jobs")
 	u.existingAction = actionIn(jobs)
@@ -94,15 +95,12 @@ func newUpdate(w Workflow, existing string) *update {
 		u.DefaultTool = keptDefaultTool(old)
 	}
 	u.warnOfStages(textOf(field(old, "env", dispatch.StagesVariable)), w.Stages)
-	u.adoptForm(formIn(old))
+	u.choices = scalars(field(formIn(old), "environment", "options"))
 	u.classify(old)
 	u.warnOfJobs()
 	u.tests = u.findTests(jobs)
-	u.passesNext = slices.ContainsFunc(u.team, func(id string) bool { return mentions(field(jobs, id), readsNext) })
 	return u
 }
-
-var readsNext = regexp.MustCompile(`needs\.[\w*-]+\.outputs\.next\b`)
 
 // actionWarnings returns the warnings about an Action that the user did not choose.
 func (u *update) actionWarnings() []string {
@@ -146,12 +144,12 @@ func (u *update) classify(workflow *yaml.Node) {
 		step := u.existingAction.stepIn(field(workflow, "jobs", id))
 		namedAsStage := strings.HasPrefix(id, "deploy-") || strings.HasPrefix(id, "stage-")
 		switch {
-		case step == nil, id == startJob && textOf(field(step, "with", "operation")) != "route": // earlier releases left that name free
+		case step == nil, id == startJob && textOf(field(step, "with", "operation")) != "route": // the team may use that name while it is free
 			u.team = append(u.team, id)
 		case namedAsStage && deliversStage(step), slices.Contains(idsOf(u.stages()), id):
 			u.oldStages = append(u.oldStages, stage{id: id, position: len(u.oldStages) + 1, environments: deployedBy(workflow, id, step)})
 		case slices.Contains(current, id):
-		case id == "manual", id == promotionJob, id == startJob: // earlier releases generated the job manual
+		case id == promotionJob, id == startJob:
 			u.warnOfRemoval(id)
 		default:
 			u.team = append(u.team, id)
@@ -171,7 +169,7 @@ func (u *update) carrySettings(fresh *yaml.Node) {
 	// The inputs of a manual run are generated, so their old definitions must not override the new ones.
 	inputs := formIn(old)
 	remove(inputs, "operation", "environment", "from", "revision", "unit", "uid")
-	remove(field(inputs, string(u.data().ServiceField())), "description") // these descriptions list operations, which may have changed
+	remove(field(inputs, string(dispatch.Service)), "description") // these descriptions list operations, which may have changed
 	remove(field(inputs, "reason"), "description")
 	remove(field(inputs, "id"), "description")
 	remove(field(old, "env"), dispatch.StagesVariable, dispatch.OmittedVariable)
@@ -189,9 +187,7 @@ func (u *update) carryJobs(jobs *yaml.Node) error {
 		switch {
 		case slices.Contains(idsOf(u.stages()), id): // see below
 		case u.existingAction.stepIn(field(old, id)) != nil:
-			workflow := parseNode(u.existing)
-			u.skipDependabotLogins(field(workflow, "jobs", checkJob))
-			u.carryJob(job, id, workflow, id)
+			u.carryJob(job, id, parseNode(u.existing), id)
 		case id == routeJob, id == startJob:
 			if runner := cmp.Or(field(old, routeJob, "runs-on"), field(old, checkJob, "runs-on")); runner != nil {
 				*field(job, "runs-on") = *runner
@@ -276,8 +272,8 @@ func (u *update) carryJob(job *yaml.Node, id string, workflow *yaml.Node, source
 // setsQueue reports whether the team has given a job's concurrency group a queue, which no generated group has.
 func setsQueue(job *yaml.Node) bool { return field(job, "concurrency", "queue") != nil }
 
-// generatedOutput matches the job outputs with which any release starts a stage, as "NAME: VALUE".
-var generatedOutput = regexp.MustCompile(`^(next|matrix|deploy-\S+|stage-\S+): \$\{\{ steps\.gitopsctr\.outputs\.(next|matrix)\s`)
+// generatedOutput matches the job outputs that start a stage, as "NAME: VALUE".
+var generatedOutput = regexp.MustCompile(`^(deploy|stage)-\S+: \$\{\{ steps\.gitopsctr\.outputs\.next\s`)
 
 // removeGeneratedOutputs leaves only the team's own entries in a job's outputs.
 func removeGeneratedOutputs(outputs *yaml.Node) {

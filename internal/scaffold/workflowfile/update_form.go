@@ -2,7 +2,9 @@ package workflowfile
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -17,14 +19,26 @@ func formIn(workflow *yaml.Node) *yaml.Node {
 	return field(workflow, "on", "workflow_dispatch", "inputs")
 }
 
-// adoptForm keeps the existing form's names for the field service and for the stages, and warns if the team has its own field id.
-func (u *update) adoptForm(inputs *yaml.Node) {
-	u.keepsStackField = field(inputs, string(dispatch.EarlierService)) != nil
-	u.choices = scalars(field(inputs, "environment", "options"))
-	isGenerated := slices.Contains(scalars(field(inputs, "operation", "options")), string(dispatch.ReleaseLease))
-	if field(inputs, "id") != nil && !isGenerated {
-		u.warnings = append(u.warnings, "the form now uses its field id, and other operations fail if it is set; give your own field another name")
+// readsStack matches an expression that reads the field dispatch.Stack. It captures the text on both sides of the name.
+var readsStack = regexp.MustCompile(`(\binputs(?:\.|\['))stack([^\w-]|$)`)
+
+// withServiceField returns a workflow in which the field dispatch.Stack, which jobs refuse, is named service. The field keeps the team's
+// settings, and all expressions follow it.
+func withServiceField(text string, gitea bool) (renamed string, warnings []string, err error) {
+	workflow := parseNode(text)
+	inputs := formIn(workflow)
+	if field(inputs, string(dispatch.Stack)) == nil {
+		return text, nil, nil
 	}
+	service := field(inputs, string(dispatch.Service))
+	if isOwn := service != nil && !strings.Contains(textOf(field(service, "description")), "only this service"); isOwn {
+		return "", nil, &AmbiguousEditError{"the form's field stack must be named service, and you have a field of that name", "give yours another name"}
+	}
+	remove(inputs, string(dispatch.Service))
+	inputs.Content[2*slices.Index(keys(inputs), string(dispatch.Stack))].Value = string(dispatch.Service)
+	rewrite(workflow, func(text string) string { return readsStack.ReplaceAllString(text, "${1}service$2") })
+	data, err := encodeWorkflow(withAliases(workflow, gitea))
+	return string(data), []string{"the form's field stack is now named service; correct any script that starts the workflow with it"}, err
 }
 
 // warnOfLongForm warns if the update takes a form with fields of the team beyond the limit.

@@ -1,32 +1,41 @@
 package workflowfile
 
 import (
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
-func TestUpdateKeepsTheNameOfTheServiceField(t *testing.T) {
+func TestUpdateRenamesTheFieldStack(t *testing.T) {
 	t.Parallel()
 	fresh, _ := updated(t, exampleWorkflow(), "")
-	earlier := edit(t, fresh, "      service:\n", "      stack:\n", "inputs.service", "inputs.stack", "          - release-lease\n", "",
-		"      id:\n", "      ticket:\n")
-	for name, c := range map[string]struct{ existing, want, unwanted, warning string }{
-		"a new workflow":         {"", "service", "stack", ""},
-		"an earlier release":     {earlier, "stack", "service", ""},
-		"a field id of the team": {edit(t, earlier, "      ticket:\n", "      id:\n"), "stack", "service", "give your own field another name"},
-		"too many fields":        {edit(t, earlier, "      ticket:\n", "      note: {type: string}\n      ticket:\n"), "stack", "service", "now has 11 fields"},
+	const job = "\n  announce:\n    runs-on: big\n    steps:\n      - run: echo ${{ github.event.inputs.service }} ${{ inputs['service'] }} ${{ inputs.stack-owner }}\n"
+	want := edit(t, fresh, "the Stack\n        type: string\n", "the Stack\n        type: string\n        default: orders\n") + job
+	named := strings.NewReplacer("      service:\n", "      stack:\n", "inputs.service", "inputs.stack", "['service']", "['stack']").Replace(want)
+	for name, existing := range map[string]string{
+		"alone":                      named,
+		"beside a generated service": edit(t, named, "      stack:\n", "      service: {description: only this service}\n      stack:\n"),
 	} {
-		text, warnings := updated(t, exampleWorkflow(), c.existing)
-		form := formIn(parseNode(text))
-		if field(form, c.want) == nil || field(form, c.unwanted) != nil || !strings.Contains(text, "inputs."+c.want+" ||") {
-			t.Errorf("%s: want only the field %s, got %v", name, c.want, keys(form))
+		got, warnings := updated(t, exampleWorkflow(), existing)
+		if diff := cmp.Diff(want, got); diff != "" || !strings.Contains(warnings, "stack is now named service") {
+			t.Errorf("%s: got the warnings %q (-want +got):\n%s", name, warnings, diff)
 		}
-		if field(form, "id") == nil || !slices.Contains(scalars(field(form, "operation", "options")), "release-lease") {
-			t.Errorf("%s: the form lacks the recovery entries:\n%s", name, text)
-		}
-		if strings.Contains(warnings, "the form") != (c.warning != "") || !strings.Contains(warnings, c.warning) {
-			t.Errorf("%s: want the warning %q, got %q", name, c.warning, warnings)
-		}
+	}
+
+	own := edit(t, named, "      stack:\n", "      service: {description: The service to announce}\n      stack:\n")
+	if _, _, err := exampleWorkflow().Update([]byte(own)); err == nil || !strings.Contains(err.Error(), "give yours another name") {
+		t.Errorf("want a refusal to select by the team's own field, got %v", err)
+	}
+}
+
+func TestUpdateWarnsOfALongForm(t *testing.T) {
+	t.Parallel()
+	before := exampleWorkflow()
+	before.Promoted = nil
+	existing, _ := updated(t, before, "")
+	_, warnings := updated(t, exampleWorkflow(), edit(t, existing, "      id:\n", "      note: {type: string}\n      ticket: {type: string}\n      id:\n"))
+	if !strings.Contains(warnings, "now has 11 fields") {
+		t.Errorf("want a warning about the form, got %q", warnings)
 	}
 }

@@ -37,16 +37,7 @@ func deployedBy(workflow *yaml.Node, id string, step *yaml.Node) (names []string
 	for _, match := range quotedName.FindAllStringSubmatch(textOf(matrix), -1) {
 		names = append(names, match[1])
 	}
-	if names != nil {
-		return names
-	}
-	// Release 2b050b37 computed the whole matrix.
-	for i, stage := range stagesIn(workflow) {
-		if id == fmt.Sprintf("stage-%d", i+1) {
-			return stage
-		}
-	}
-	return nil
+	return names
 }
 
 // deploying returns the stages that have an environment. There are several if it is repeated.

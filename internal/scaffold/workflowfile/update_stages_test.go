@@ -77,18 +77,9 @@ func TestDependabotAttemptsNoLogin(t *testing.T) {
 	t.Parallel()
 	w := exampleWorkflow()
 	w.Needs["dev"] = Needs{Clouds: clouds[:1]}
-	const action = "      - uses: gitopsctr/gitopsctr@v1\n"
-	released := edit(t, releasedWorkflow(t, "2b050b37"), action,
-		"      - if: env.TRUSTED == 'true' && vars.AWS_ROLE\n        uses: "+clouds[0].action+"\n"+action)
-	for _, existing := range []string{"", released} {
-		text, _ := updated(t, w, existing)
-		wantInJob(t, text, "check", "DOCUMENTS_ONLY: ", "dependabot[bot]", "env.DOCUMENTS_ONLY != 'true' && vars.AWS_ROLE",
-			"documents-only: ${{ env.DOCUMENTS_ONLY }}")
-	}
-
-	// This team gives Dependabot full plans.
-	text, _ := updated(t, w, edit(t, released, "${{ github.event_name != 'schedule' && github.actor == 'dependabot[bot]' }}", `"false"`))
-	wantInJob(t, text, "check", "if: env.TRUSTED == 'true' && vars.AWS_ROLE", `documents-only: "false"`)
+	text, _ := updated(t, w, "")
+	wantInJob(t, text, "check", "DOCUMENTS_ONLY: ", "dependabot[bot]", "env.DOCUMENTS_ONLY != 'true' && vars.AWS_ROLE",
+		"documents-only: ${{ env.DOCUMENTS_ONLY }}")
 }
 
 func TestWorkflowWarnsWithoutLeases(t *testing.T) {

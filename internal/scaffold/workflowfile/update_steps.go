@@ -3,7 +3,6 @@ package workflowfile
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -138,40 +137,11 @@ func mergeSetup(step, old *yaml.Node) *yaml.Node {
 	if field(old, "name") == nil {
 		old.Content = slices.Concat(step.Content[:2], old.Content) // the name is the first entry of a generated step
 	}
-	addLoginDuration(field(step, "with"), field(old, "with"))
 	if sameValue(step, old) {
 		return withEdits(step, old)
 	}
 	old.Style = 0 // block style
 	return old
-}
-
-// addLoginDuration copies the duration of the AWS login from the inputs of a fresh step to those of an old one that has none, as in the files
-// of earlier releases. It leaves a login to the team's own role alone.
-func addLoginDuration(fresh, old *yaml.Node) {
-	const role, duration = "role-to-assume", "role-duration-seconds"
-	sameRole := textOf(field(fresh, role)) == textOf(field(old, role))
-	if value := field(fresh, duration); value != nil && sameRole && field(old, duration) == nil {
-		old.Content = append(old.Content, textNode(duration), value)
-	}
-}
-
-// earlierLogin matches the condition of a cloud login in earlier releases' files.
-var earlierLogin = regexp.MustCompile(`^` + regexp.QuoteMeta(isTrusted) + `( && vars\.\w+)$`)
-
-// skipDependabotLogins makes the logins in an earlier release's job check depend on DOCUMENTS_ONLY. It does nothing if the team has changed
-// the input documents-only, as it does to give Dependabot full plans.
-func (u *update) skipDependabotLogins(check *yaml.Node) {
-	with := field(u.existingAction.stepIn(check), "with")
-	if textOf(field(with, "documents-only")) != "${{ github.event_name != 'schedule' && github.actor == 'dependabot[bot]' }}" {
-		return
-	}
-	remove(with, "documents-only")
-	for _, step := range stepsOf(check) {
-		if condition := field(step, "if"); condition != nil {
-			condition.Value = earlierLogin.ReplaceAllString(condition.Value, isTrusted+" && "+runsDrivers+"$1")
-		}
-	}
 }
 
 // keepVersions gives the generated steps of a job the versions of their actions that the team pinned or raised in the existing file.

@@ -1,7 +1,6 @@
 package workflowfile
 
 import (
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -69,21 +68,28 @@ const teamJobs = `
     steps: [{uses: gitopsctr/gitopsctr@v1, with: {operation: status}}]
 `
 
-func TestUpdateKeepsTheEditsOfAnEarlierRelease(t *testing.T) {
+// deliverStep starts the step of a stage's job that runs gitopsctr.
+const deliverStep = "      - name: Deploy, or run the manual operation\n"
+
+func TestUpdateKeepsTheEditsOfTheTeam(t *testing.T) {
 	t.Parallel()
-	existing := strings.ReplaceAll(releasedWorkflow(t, "a7ca6196"), "# Log in to your cloud here.", "- {uses: acme/login@v1, with: {role: deploy}}")
-	existing = edit(t, existing,
-		"17 5", "0 3",
-		"actions: read}", "actions: read, id-token: write}",
-		"skip the login for them.\n", "skip the login for them.\n      - run: login ${{ matrix.environment }}\n",
-		"  deploy-dev:\n", "  deploy-dev:\n    needs: test\n    timeout-minutes: 9\n    env:\n      KEY: ${{ secrets.KEY }}\n      OWN: ${{ secrets.OWN }}\n",
-		"runs-on: ubuntu-latest\n    concurrency: gitopsctr-production", "runs-on: big\n    environment: live\n    env:\n      KEY: ${{ secrets.LIVE_KEY }}",
-		"with: {environment: staging,", "with: {environment: staging, max-parallel: 2,",
-	) + teamJobs
+	before := exampleWorkflow()
+	before.Promoted = nil
+	before.Needs["dev"] = Needs{Secrets: []string{"KEY"}}
+	existing, _ := updated(t, before, "")
+	existing = strings.ReplaceAll(existing, deliverStep, "      - {uses: acme/login@v1, with: {role: deploy}}\n"+deliverStep)
+	existing = edit(t, existing, "17 5", "0 3",
+		"      - name: Plan, or check", "      - run: login ${{ matrix.environment }}\n      - name: Plan, or check",
+		"          environment: staging\n", "          environment: staging\n          max-parallel: 2\n")
+	existing = editJob(t, existing, "deploy-dev", "    needs: [route]\n", "    needs: [route, test]\n    timeout-minutes: 9\n")
+	existing = editJob(t, existing, "deploy-dev", "    permissions:\n", "    permissions:\n      id-token: write\n")
+	existing = editJob(t, existing, "deploy-dev", "    env:\n", "    env:\n      OWN: ${{ secrets.OWN }}\n")
+	existing = editJob(t, existing, "deploy-production", "ubuntu-latest\n    environment: production\n",
+		"big\n    environment: live\n    env:\n      KEY: ${{ secrets.LIVE_KEY }}\n")
 	w := exampleWorkflow()
 	w.Needs["production"] = Needs{Secrets: []string{"KEY"}}
 
-	text, warnings := updated(t, w, existing)
+	text, _ := updated(t, w, existing+teamJobs)
 
 	wantInJob(t, text, "check", "-plan-promotion", "deployment: false", "actions/checkout", "run: login ${{ matrix.environment }}", "comment-mode")
 	wantInJob(t, text, "route", "-login", "-id-token")
@@ -93,11 +99,8 @@ func TestUpdateKeepsTheEditsOfAnEarlierRelease(t *testing.T) {
 	wantInJob(t, text, "deploy-staging", "needs: [route, deploy-dev, test]", "!failure()", "needs.test.result != 'success'", "acme/login", "max-parallel: 2")
 	wantInJob(t, text, "deploy-production", "-secrets.KEY", "runs-on: big", "environment: live", "secrets.LIVE_KEY", "name: gitopsctr-promotion",
 		"operation: deliver")
-	if !strings.HasSuffix(text, teamJobs) || !strings.Contains(text, "0 3 * * *") || strings.Contains(text, "uid") || strings.Contains(text, "manual:") {
-		t.Errorf("want the team's jobs and schedule, and the new form:\n%s", text)
-	}
-	if !strings.Contains(warnings, "the job manual is removed") {
-		t.Errorf("want a warning about the removed job, got %q", warnings)
+	if !strings.HasSuffix(text, teamJobs) || !strings.Contains(text, "0 3 * * *") {
+		t.Errorf("want the team's jobs and schedule:\n%s", text)
 	}
 }
 
@@ -107,8 +110,8 @@ func TestUpdateOnGiteaKeepsBothUploadsOfAState(t *testing.T) {
 	w := exampleWorkflow()
 	w.SelfHosted, w.Gitea = true, true
 	fresh, _ := updated(t, w, "")
-	earlier := regexp.MustCompile(`(?s)      # Later runs can read.*?gitea.localhost'\n`).ReplaceAllString(fresh, "")
-	if got, _ := updated(t, w, earlier); earlier == fresh || got != fresh {
+	single := regexp.MustCompile(`(?s)      # Later runs can read.*?gitea.localhost'\n`).ReplaceAllString(fresh, "")
+	if got, _ := updated(t, w, single); single == fresh || got != fresh {
 		t.Errorf("want the update to add the second upload (-new +updated):\n%s", cmp.Diff(fresh, got))
 	}
 	pinned := strings.NewReplacer("upload-artifact@v3.2.2", "upload-artifact@0123abc # v3.2.2", "upload-artifact@v4", "upload-artifact@4567def # v4.6.2").Replace(fresh)
@@ -117,36 +120,17 @@ func TestUpdateOnGiteaKeepsBothUploadsOfAState(t *testing.T) {
 	}
 }
 
-func releasedWorkflow(t *testing.T, commit string) string {
-	t.Helper()
-	data, err := os.ReadFile("testdata/workflow-" + commit + ".yml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(data)
-}
-
-func TestUpdateOfAnUneditedFileEqualsANewOne(t *testing.T) {
-	t.Parallel()
-	want, _ := updated(t, exampleWorkflow(), "")
-	want = edit(t, want, "inputs.service", "inputs.stack", "      service:\n", "      stack:\n") // an update keeps this name
-	want = regexp.MustCompile(` *# edited .*\n *types: .*\n`).ReplaceAllString(want, "")         // it only prints this line
-	got, _ := updated(t, exampleWorkflow(), releasedWorkflow(t, "2b050b37"))
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("(-new +updated):\n%s", diff)
-	}
-}
-
 func TestUpdateKeepsStepsAndOutputsThatTheTeamUses(t *testing.T) {
 	t.Parallel()
-	existing := edit(t, releasedWorkflow(t, "2b050b37"),
-		"      - uses: gitopsctr/gitopsctr@v1\n", "      # Our plan.\n      - id: plan\n        uses: gitopsctr/gitopsctr@v1\n",
-		"      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: staging}}\n",
-		"      - {if: vars.FREEZE, run: exit 1}\n      - {uses: gitopsctr/gitopsctr@v1, with: {operation: validate}}\n"+
-			"      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: staging}}\n",
-	) + "\n  announce:\n    needs: route\n    if: needs.route.outputs.next == '1'\n    runs-on: ubuntu-latest\n    steps: [{run: echo}]\n"
+	existing, _ := updated(t, exampleWorkflow(), "")
+	existing = editJob(t, existing, "route", "    outputs:\n", "    outputs:\n      next: ${{ steps.gitopsctr.outputs.next }}\n")
+	existing = editJob(t, existing, "deploy-staging", deliverStep,
+		"      - {if: vars.FREEZE, run: exit 1}\n      - {uses: gitopsctr/gitopsctr@v1, with: {operation: validate}}\n"+deliverStep)
+	existing = edit(t, existing, "      - name: Plan, or check", "      # Our plan.\n      - id: plan\n        name: Plan, or check") + "\n  announce:\n    needs: route\n    if: needs.route.outputs.next == '1'\n    runs-on: ubuntu-latest\n    steps: [{run: echo}]\n"
+	w := exampleWorkflow()
+	w.Stages = append(w.Stages, []string{"dr"})
 
-	text, _ := updated(t, exampleWorkflow(), existing)
+	text, _ := updated(t, w, existing)
 
 	wantInJob(t, text, "check", "# Our plan.", "id: plan")
 	wantInJob(t, text, "route", "next: ${{ steps.gitopsctr.outputs.next }}")
@@ -156,14 +140,12 @@ func TestUpdateKeepsStepsAndOutputsThatTheTeamUses(t *testing.T) {
 func TestUpdateFollowsTheDocuments(t *testing.T) {
 	t.Parallel()
 	w := exampleWorkflow()
-	existing := edit(t, releasedWorkflow(t, "2b050b37"),
-		"- {uses: actions/checkout@v7, with: {persist-credentials: false}}", "- uses: actions/checkout@0123abc # v7.0.1\n        with: {lfs: true}",
-		"      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: staging}}\n",
-		"      - run: before\n      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: staging}}\n"+
-			"      - {uses: gitopsctr/gitopsctr@v1, with: {operation: promote}}\n      - {uses: actions/upload-artifact@v7, with: {name: logs}}\n")
+	existing, _ := updated(t, w, "")
+	existing = edit(t, existing, "actions/checkout@v7\n        with:\n", "actions/checkout@0123abc # v7.0.1\n        with:\n          lfs: true\n")
 	existing = strings.ReplaceAll(existing, "actions/checkout@v7", "actions/checkout@0123abc")
-	existing = edit(t, existing, "- {uses: actions/checkout@0123abc, with: {persist-credentials: false}}",
-		"- uses: actions/checkout@0123abc\n        with: {persist-credentials: false}")
+	existing = editJob(t, existing, "deploy-staging", deliverStep, "      - run: before\n"+deliverStep)
+	existing = editJob(t, existing, "deploy-staging", "      # The state contains",
+		"      - {uses: gitopsctr/gitopsctr@v1, with: {operation: promote}}\n      - {uses: actions/upload-artifact@v7, with: {name: logs}}\n      # The state contains")
 	w.Stages = [][]string{{"dev"}, {"staging", "qa"}, {"production"}}
 	w.Needs["qa"] = Needs{Host: true, Toolchains: []Toolchain{{tool: bunTool}}}
 
@@ -195,30 +177,27 @@ func TestUpdateKeepsTheHostVariant(t *testing.T) {
 func TestUpdateKeepsTheAction(t *testing.T) {
 	t.Parallel()
 	fresh, _ := updated(t, exampleWorkflow(), "")
-	files := map[string]string{"new": fresh, "2b050b37": releasedWorkflow(t, "2b050b37"), "a7ca6196": releasedWorkflow(t, "a7ca6196")}
-	for name, file := range files {
-		for kept, asHost := range map[string]string{
-			"acme/gitopsctr@0123abc":                   "acme/gitopsctr/host@0123abc",
-			"acme/delivery@release/v0":                 "acme/delivery/host@release/v0",
-			"https://git.example.test/acme/deliver@v0": "https://git.example.test/acme/deliver/host@v0",
-			"./.github/actions/deliver":                "./.github/actions/deliver/host",
-		} {
-			w := exampleWorkflow()
-			w.Stages = append(w.Stages, []string{"dr"})
-			existing := strings.ReplaceAll(file, "gitopsctr/gitopsctr@v1", kept)
-			wantAction := func(want string) {
-				t.Helper()
-				text, _ := updated(t, w, existing)
-				if uses := regexp.MustCompile(`uses: ["']?`+regexp.QuoteMeta(want)+`["']?\n`).FindAllString(text, -1); len(uses) != 7 {
-					t.Fatalf("%s with %s: want %s in all 7 jobs:\n%s", name, kept, want, text)
-				}
+	for kept, asHost := range map[string]string{
+		"acme/gitopsctr@0123abc":                   "acme/gitopsctr/host@0123abc",
+		"acme/delivery@release/v0":                 "acme/delivery/host@release/v0",
+		"https://git.example.test/acme/deliver@v0": "https://git.example.test/acme/deliver/host@v0",
+		"./.github/actions/deliver":                "./.github/actions/deliver/host",
+	} {
+		w := exampleWorkflow()
+		w.Stages = append(w.Stages, []string{"dr"})
+		existing := strings.ReplaceAll(fresh, "gitopsctr/gitopsctr@v1", kept)
+		wantAction := func(want string) {
+			t.Helper()
+			text, _ := updated(t, w, existing)
+			if uses := regexp.MustCompile(`uses: ["']?`+regexp.QuoteMeta(want)+`["']?\n`).FindAllString(text, -1); len(uses) != 7 {
+				t.Fatalf("%s: want %s in all 7 jobs:\n%s", kept, want, text)
 			}
-			wantAction(kept)
-			w.Needs["dr"] = Needs{Host: true}
-			wantAction(asHost)
-			w.Action = Action{repository: "other/tool", ref: "v2"}
-			wantAction("other/tool/host@v2")
 		}
+		wantAction(kept)
+		w.Needs["dr"] = Needs{Host: true}
+		wantAction(asHost)
+		w.Action = Action{repository: "other/tool", ref: "v2"}
+		wantAction("other/tool/host@v2")
 	}
 }
 
@@ -273,10 +252,18 @@ func TestUpdateRefusesWhatItWouldDamage(t *testing.T) {
 	for existing, want := range map[string]string{
 		"jobs:\n  a: [": "line 2",
 		"- a":           "line 1",
-		"jobs:\n  route:\n    steps: [{run: mine}]": `"route" already defined`,
+		"on: {workflow_dispatch: {inputs: {operation: {options: [delete-removed]}}}}": "lack the input previewed-effects",
+		"jobs:\n  route:\n    steps: [{run: mine}]":                                   `"route" already defined`,
 	} {
 		if _, _, err := exampleWorkflow().Update([]byte(existing)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: want an error with %q, got %v", existing, want, err)
 		}
 	}
+}
+
+// exampleFile returns a new file for exampleWorkflow.
+func exampleFile(t *testing.T) string {
+	t.Helper()
+	text, _ := updated(t, exampleWorkflow(), "")
+	return text
 }

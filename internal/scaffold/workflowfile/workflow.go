@@ -66,10 +66,6 @@ type Workflow struct {
 	omitted, onlyChecked []string
 	// tests maps the ID of each generated job to the team's own jobs that it waits for.
 	tests map[string][]string
-	// passesNext keeps the job output next. Earlier releases wrote it, and one of the team's own jobs still reads it.
-	passesNext bool
-	// keepsStackField reports that the existing form has the earlier name of the field service, which scripts may set.
-	keepsStackField bool
 	// choices are those of the existing form's field environment.
 	choices []string
 }
@@ -116,14 +112,6 @@ func (w Workflow) data() workflowData { return workflowData{w, w.environments(),
 
 // Uses returns the value of "uses" for the Action.
 func (w workflowData) Uses() string { return cmp.Or(w.Action, defaultAction()).uses(w.Host()) }
-
-// ServiceField returns the name of the form's field that selects a service.
-func (w workflowData) ServiceField() dispatch.Field {
-	if w.keepsStackField {
-		return dispatch.EarlierService
-	}
-	return dispatch.Service
-}
 
 // In returns the path of a file in the Project's directory.
 func (w workflowData) In(name string) string { return path.Join(w.Directory, name) }

@@ -61,11 +61,9 @@ var formSteps = map[string]enginetest.Step{
 			"rollback-revision="+w.JobOutput("rollback-revision"))
 		w.Stdout = preview + w.Stdout
 	},
-	"preview-of": func(w *enginetest.World, operation string) { w.Do("preview " + advisedFields(w, operation)) },
-	"earlier-workflow": func(w *enginetest.World, _ string) {
-		writeWorkflow(w, strings.NewReplacer(" service:\n", " stack:\n", "- cancel-delete", ""))
-	},
-	"update-workflow": func(w *enginetest.World, _ string) { writeWorkflow(w, strings.NewReplacer(" service:\n", " stack:\n")) },
+	"preview-of":      func(w *enginetest.World, operation string) { w.Do("preview " + advisedFields(w, operation)) },
+	"shorten-form":    func(w *enginetest.World, _ string) { writeWorkflow(w, strings.NewReplacer("- cancel-delete", "")) },
+	"update-workflow": func(w *enginetest.World, _ string) { writeWorkflow(w, strings.NewReplacer()) },
 	// new-machine forgets the local block of an unsaved state.
 	"new-machine": func(w *enginetest.World, _ string) { w.Configure = nil },
 	"lose-backend": func(w *enginetest.World, _ string) {
@@ -215,9 +213,9 @@ func TestPagesLeadThroughTheForm(t *testing.T) {
 			Succeeds: "follow cancel-delete",
 			Then:     deploys,
 		}, {
-			Name: "a workflow of an earlier release",
-			Given: "earlier-workflow; " + guarded +
-				"failing operation=delete stack=shop; prints `gitopsctr create workflow --force`…`cancel-delete` and `stack` set to `shop`; " +
+			Name: "a form that lacks the operation",
+			Given: "shorten-form; " + guarded +
+				"failing operation=delete service=shop; prints `gitopsctr create workflow --force`…`cancel-delete` and `service` set to `shop`; " +
 				"update-workflow",
 			Succeeds: "follow cancel-delete",
 			Then:     "job operation=converge; live dev/shop/api v1",

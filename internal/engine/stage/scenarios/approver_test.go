@@ -99,7 +99,7 @@ func TestPageHasTheRowsOfTheApprovedJob(t *testing.T) {
 				"hold cache", "ran none; live dev/cache v1"),
 			{Name: "a rollback names the service and its releases",
 				Given: "stack dev/shop; commit first; deploy dev; release shop v2; commit second; deploy dev",
-				Skips: "page operation=rollback reason=errors revision=previous stack=shop",
+				Skips: "page operation=rollback reason=errors revision=previous service=shop",
 				Prints: "Preview of the rollback of `shop` in `dev`…| Unit | Action | Because | Release |…" +
 					"| `shop/api` `modules/shop` | deploy | `modules/shop/release` changed | `… \"second\"` → `… \"first\"` |",
 				Then:   "omits inputHash; omits /terraform; prints terraform.variables.input v2…v1",

@@ -41,8 +41,8 @@ var waitingSteps = map[string]enginetest.Step{
 		w.Do("! reconcile -e dev --unit billing --reapply --yes")
 		w.Configure = nil
 	},
-	// older-workflow forgets the output that a workflow of an earlier release does not pass on.
-	"older-workflow": func(w *enginetest.World, _ string) { keep(w, kept(w)[:2]...) },
+	// withhold-effects forgets the output, as the runner does if it contains a secret.
+	"withhold-effects": func(w *enginetest.World, _ string) { keep(w, kept(w)[:2]...) },
 	// follow starts the run that the last page advises, and releases its job.
 	"follow": func(w *enginetest.World, _ string) {
 		fields := "operation=" + advisedOperation.FindStringSubmatch(w.Stdout)[1]
@@ -113,7 +113,7 @@ func TestPreviewBindsItsJob(t *testing.T) {
 			allowedJob("a re-run finishes the rollback", rollbackOrders+"break dev/orders; release-job; mend dev/orders", "live dev/orders v1 input=v1"),
 			allowedJob("another run has done the rollback", rollbackOrders+"rollback -e dev --service orders --to previous --reason first --converge --yes",
 				"ran none"),
-			allowedJob("a workflow that was not updated", rollback+"; older-workflow; release billing v2; deploy dev", "live dev/billing v1 input=v1"),
+			allowedJob("the runner has withheld the effects", rollback+"; withhold-effects; release billing v2; deploy dev", "live dev/billing v1 input=v1"),
 			refusedJob("behind a change gate", rollback+"; release billing v2; deploy dev; set dev spec.changeGate pullRequest; push", "`billing`",
 				"follow; prints needs a review"),
 
