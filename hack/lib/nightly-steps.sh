@@ -17,11 +17,13 @@ step_faults() {
         -soak "$(sized 30 800)" -chaos "$(sized 6 350)" -seed "$(first_seed)"
 }
 
-# Replays every recording of every release. The required steps replay one for each shape of stored data, and so can miss a changed digest.
+# Replays every recording of every release, and the workflows of the last one. The required steps replay one recording for each shape of
+# stored data, and so can miss a changed digest.
 step_releases() {
     export GITOPSCTR_TESTS=full
     use_memory_for_temporary_files
     bash hack/test.sh --package test/releases
+    bash hack/test.sh --package test/workflows
     bash hack/with-cluster.sh bash hack/test.sh --all ./test/releases -run TestCluster
 }
 

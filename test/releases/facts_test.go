@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
@@ -124,7 +126,7 @@ func (l *lab) flags(program string, command ...string) []string {
 		}
 	}
 	if len(command) == 0 { // the help lists these as subcommands of recover
-		for _, alias := range []string{"confirm-recovery", "recover-effect-lease", "recover-opaque-unit", "resolve-opaque-unit"} {
+		for _, alias := range []string{"recover-effect-lease", "recover-opaque-unit", "resolve-opaque-unit"} {
 			facts = append(facts, l.flags(program, alias)...)
 		}
 	}
@@ -135,7 +137,11 @@ func (l *lab) flags(program string, command ...string) []string {
 // actionInterface returns the inputs, defaults and outputs that an action.yml declares.
 func actionInterface(t *testing.T, text string) []string {
 	t.Helper()
-	declared := parseAction(t, text)
+	var declared struct {
+		Inputs  map[string]struct{ Default string }
+		Outputs map[string]struct{}
+	}
+	check(t, yaml.Unmarshal([]byte(text), &declared))
 	var facts []string
 	for name, input := range declared.Inputs {
 		facts = append(facts, fmt.Sprintf("input %s default %q", name, input.Default))

@@ -21,10 +21,6 @@ type lab struct {
 	t   *testing.T
 	dir string
 	env []string
-	// credentials holds the variables that the jobs of a GitHub environment get.
-	credentials map[string][]string
-	// inProcess runs the Action's steps in the test's process, to save the start of the program for each.
-	inProcess bool
 }
 
 // gitConfig turns off automatic maintenance, which starts a process after each commit and fetch, and compression and fsync.
@@ -129,15 +125,9 @@ func (l *lab) path(name string) string { return filepath.Join(l.dir, name) }
 // run runs a command in the clone, without a terminal.
 func (l *lab) run(env []string, program string, args ...string) (stdout, stderr string, code int) {
 	l.t.Helper()
-	return l.runIn("clone", env, program, args...)
-}
-
-// runIn is like run in another directory of the lab.
-func (l *lab) runIn(dir string, env []string, program string, args ...string) (stdout, stderr string, code int) {
-	l.t.Helper()
 	var out, log strings.Builder
 	c := exec.CommandContext(l.t.Context(), program, args...)
-	c.Dir, c.Env, c.Stdout, c.Stderr = l.path(dir), slices.Concat(l.env, env), &out, &log
+	c.Dir, c.Env, c.Stdout, c.Stderr = l.path("clone"), slices.Concat(l.env, env), &out, &log
 	var exit *exec.ExitError
 	if err := c.Run(); !errors.As(err, &exit) {
 		check(l.t, err)

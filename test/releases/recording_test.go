@@ -42,9 +42,6 @@ func recordingsOf(t *testing.T, release string) (all []recording) {
 // start returns the recording with the history that the snapshot of r leaves out, if there is one.
 func (r recording) start() (recording, bool) {
 	project := path.Dir(r.name)
-	if r.name == workflowRecording {
-		project = workflowProject
-	}
 	return startOf(r.release, project), projects[project] != ""
 }
 

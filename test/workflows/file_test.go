@@ -1,4 +1,4 @@
-package releases
+package workflows
 
 import (
 	"path/filepath"
@@ -11,7 +11,7 @@ import (
 
 const (
 	workflowFile = ".github/workflows/gitopsctr.yml"
-	// actionRepository is the name under which testdata/workflow.sh refers to this repository.
+	// actionRepository is the name under which the workflows refer to this repository.
 	actionRepository = "example/gitopsctr"
 )
 
@@ -98,13 +98,8 @@ func (s workflowStep) usesGitopsctr() bool { return strings.HasPrefix(s.Uses, ac
 func (s workflowStep) currentAction(t *testing.T) action {
 	t.Helper()
 	dir, _, _ := strings.Cut(strings.TrimPrefix(s.Uses, actionRepository), "@")
-	return parseAction(t, readFile(t, filepath.Join("../..", dir, "action.yml")))
-}
-
-func parseAction(t *testing.T, text string) action {
-	t.Helper()
 	var a action
-	check(t, yaml.Unmarshal([]byte(text), &a))
+	check(t, yaml.Unmarshal([]byte(readFile(t, filepath.Join("../..", dir, "action.yml"))), &a))
 	return a
 }
 

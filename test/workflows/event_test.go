@@ -1,4 +1,4 @@
-package releases
+package workflows
 
 import (
 	"slices"
@@ -97,9 +97,6 @@ func (r *workflowRun) fillForm(fields []string) map[string]string {
 	}
 	for _, field := range fields {
 		name, value, _ := strings.Cut(field, "=")
-		if _, offered := form[name]; !offered && name == "service" {
-			name = "stack" // its name up to ad3deca8
-		}
 		if _, offered := form[name]; !offered {
 			r.t.Fatalf("the form has no field %s", name)
 		}

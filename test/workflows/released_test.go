@@ -1,7 +1,6 @@
-package releases
+package workflows
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -12,17 +11,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
-const (
-	// firstWorkflow is the first release whose generated workflow is recorded.
-	firstWorkflow = "be5e45c7"
-	// workflowRecording has the commits of testdata/workflow.sh, one of which adds the workflow's file. It starts in workflowProject.
-	workflowRecording = "workflow/generated"
-	workflowProject   = "proven"
-)
-
 // An expectedRun is one run of a workflow, with the jobs and the Units that must run in it.
 type expectedRun struct {
-	script  string // runs first, with the functions of testdata/steps.sh
+	script  string // runs first, with the functions of ../releases/testdata/steps.sh
 	trigger string // see newEvent
 	// rerun, if set in place of trigger, is an earlier run whose jobs all run again.
 	rerun *workflowRun
@@ -87,79 +78,69 @@ var workflowRuns = map[string][]expectedRun{
 		},
 		{trigger: manual + "delete-removed environment=dev", jobs: "route deploy-dev", ran: []string{"dev worker destroyed"}},
 	},
-}
-
-// recoveryRuns is a further sequence, for the forms that have its operations.
-var recoveryRuns = []expectedRun{
-	{
-		script:  "gitopsctr delete unit site --environment dev --yes",
-		trigger: manual + "cancel-delete environment=dev unit=site", jobs: "route deploy-dev",
-	},
-	{
-		script:  "rm $environments/dev/units/site.yaml; push; gitopsctr delete unit site --environment dev --yes",
-		trigger: manual + "confirm-destroyed environment=dev unit=site", jobs: "route deploy-dev",
-	},
-	{
-		script: `edit gitopsctr.yaml 'effectLease: null' 'effectLease: {store: {branch: {ref: gitopsctr/leases}}}'
+	"recovery": {
+		{
+			script:  "gitopsctr delete unit site --environment dev --yes",
+			trigger: manual + "cancel-delete environment=dev unit=site", jobs: "route deploy-dev",
+		},
+		{
+			script:  "rm $environments/dev/units/site.yaml; push; gitopsctr delete unit site --environment dev --yes",
+			trigger: manual + "confirm-destroyed environment=dev unit=site", jobs: "route deploy-dev",
+		},
+		{
+			script: `edit gitopsctr.yaml 'effectLease: null' 'effectLease: {store: {branch: {ref: gitopsctr/leases}}}'
 			terraform_unit vpc x; push; converge dev`,
-		trigger: manual + "replace-resource environment=dev unit=vpc id=x.y", jobs: "route deploy-dev", ran: []string{"apply dev-vpc.x one"},
+			trigger: manual + "replace-resource environment=dev unit=vpc id=x.y", jobs: "route deploy-dev", ran: []string{"apply dev-vpc.x one"},
+		},
+		{
+			script:  `rm "$LAB/live/dev-vpc.x"`,
+			trigger: manual + "rebuild-without-state environment=dev unit=vpc", jobs: "route deploy-dev", ran: []string{"apply dev-vpc.x one"},
+		},
+		{trigger: manual + "unlock-state environment=dev unit=vpc id=lock-1", jobs: "route deploy-dev"},
+		{script: "fail_with killed vpc two", trigger: manual + "release-lease environment=dev unit=vpc id=TOKEN", jobs: "route deploy-dev"},
+		{script: "fail_with unsaved vpc three", trigger: manual + "push-unsaved-state environment=dev unit=vpc", jobs: "route deploy-dev"},
+		{script: "fail_with unsaved vpc four", trigger: manual + "confirm-state-stored environment=dev unit=vpc id=TOKEN", jobs: "route deploy-dev"},
+		{trigger: manual + "converge environment=dev", jobs: "route deploy-dev", ran: []string{"apply dev-vpc.x four"}},
 	},
-	{
-		script:  `rm "$LAB/live/dev-vpc.x"`,
-		trigger: manual + "rebuild-without-state environment=dev unit=vpc", jobs: "route deploy-dev", ran: []string{"apply dev-vpc.x one"},
-	},
-	{trigger: manual + "unlock-state environment=dev unit=vpc id=lock-1", jobs: "route deploy-dev"},
-	{script: "fail_with killed vpc two", trigger: manual + "release-lease environment=dev unit=vpc id=TOKEN", jobs: "route deploy-dev"},
-	{script: "fail_with unsaved vpc three", trigger: manual + "push-unsaved-state environment=dev unit=vpc", jobs: "route deploy-dev"},
-	{script: "fail_with unsaved vpc four", trigger: manual + "confirm-state-stored environment=dev unit=vpc id=TOKEN", jobs: "route deploy-dev"},
-	{trigger: manual + "converge environment=dev", jobs: "route deploy-dev", ran: []string{"apply dev-vpc.x four"}},
 }
 
-// TestReleasesWorkflow upgrades the Action under a workflow that a release generated.
-func TestReleasesWorkflow(t *testing.T) {
+// TestWorkflowsOfTheLastRelease upgrades the Action under the files that release 8b0c5701 has written. It has generated
+// testdata/generated.yml. testdata/updated.yml is its update of a file whose form has the field stack.
+func TestWorkflowsOfTheLastRelease(t *testing.T) {
 	hosttest.Long(t)
 	hosttest.AnyBuild(t)
 	t.Parallel()
-	for _, release := range releasesSince(t, firstWorkflow) {
-		if !(recording{release, workflowRecording}).isSelected(t) {
-			continue
-		}
-		t.Run(release, func(t *testing.T) {
-			t.Parallel()
-			testWorkflow(t, release)
-		})
-	}
-}
-
-// testWorkflow tests the recorded workflow of a release, or with -record writes it.
-func testWorkflow(t *testing.T, release string) {
-	start, generated := startOf(release, workflowProject).snapshot(t), recording{release, workflowRecording}
-	if *record != "" {
-		generated.writeSnapshot(t, recordScenario(t, scenario{before: `. "$TESTDATA/workflow.sh"`}, workflowProject, start))
-		return
-	}
-	restored := restore(t, start, generated.snapshot(t))
-	released := restored.workflow()
-	sequences := maps.Clone(workflowRuns)
-	if slices.Contains(releasesSince(t, "2b01358e"), release) {
-		sequences["recovery"] = recoveryRuns
-	}
+	start := newLab(t)
+	writeFile(t, start.path("clone/"+workflowFile), readFile(t, "testdata/generated.yml"))
+	start.play(`. "$TESTDATA/project.sh"`+"\n"+readFile(t, "testdata/workflow.sh"), "PROJECT=proven")
 	t.Run("interface", func(t *testing.T) {
+		released := start.workflow()
 		released.wantDeclared(t)
 		for _, operation := range released.On.Form.Inputs["operation"].Options {
-			if !hasRun(sequences, operation) {
+			if !hasRun(operation) {
 				t.Errorf("no run has the form's operation %s", operation)
 			}
 		}
 	})
 	t.Run("update", func(t *testing.T) {
 		t.Parallel()
-		restored.copy(t).wantWorkflowUpdate()
+		start.copy(t).wantWorkflowUpdate()
 	})
-	for name, runs := range sequences {
+	t.Run("the field stack", func(t *testing.T) {
+		t.Parallel()
+		l := start.copy(t)
+		writeFile(t, l.path("clone/"+workflowFile), readFile(t, "testdata/updated.yml"))
+		const rollback, remedy = manual + "rollback environment=prod revision=prod-one reason=errors ", "gitopsctr create workflow --force"
+		l.wantRun(expectedRun{script: "version v3 worker; push", trigger: "push", jobs: "route:failed", logs: remedy})
+		l.wantRun(expectedRun{trigger: rollback + "stack=orders", jobs: "route:failed", logs: remedy})
+		l.wantRun(expectedRun{script: remedy + "; push", trigger: "push", jobs: "route deploy-dev", ran: []string{"dev worker v3 image=i2 zone=v1"}})
+		l.wantRun(expectedRun{trigger: rollback + "service=orders", jobs: "route deploy-prod",
+			ran: []string{"prod orders/db v1 server=3", "prod orders/app v1 server=3 zone=v1 size=1 text=t1"}})
+	})
+	for name, runs := range workflowRuns {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			l := restored.copy(t)
+			l := start.copy(t)
 			l.inProcess = true
 			for _, run := range runs {
 				l.wantRun(run)
@@ -168,8 +149,8 @@ func testWorkflow(t *testing.T, release string) {
 	}
 }
 
-func hasRun(sequences map[string][]expectedRun, operation string) bool {
-	for _, runs := range sequences {
+func hasRun(operation string) bool {
+	for _, runs := range workflowRuns {
 		for _, run := range runs {
 			if slices.Contains(strings.Fields(run.trigger), "operation="+operation) {
 				return true
@@ -191,7 +172,7 @@ func (l *lab) wantRun(want expectedRun) (run *workflowRun) {
 	if got := strings.Join(run.jobs, " "); got != want.jobs {
 		l.t.Fatalf("%s: want the jobs %q, got %q\n%s", want.trigger, want.jobs, got, run.log.String())
 	}
-	ran := lines(readFile(l.t, l.path("effects")))
+	ran := strings.FieldsFunc(readFile(l.t, l.path("effects")), func(r rune) bool { return r == '\n' })
 	if diff := cmp.Diff(want.ran, ran, cmpopts.EquateEmpty(), cmpopts.SortSlices(strings.Compare)); diff != "" {
 		l.t.Fatalf("%s: Units that ran (-want +got):\n%s\n%s", want.trigger, diff, run.log.String())
 	}

@@ -1,4 +1,4 @@
-# Extends the project proven by a stage of two environments, and generates the workflow. It runs only while recording.
+# Extends the project proven by a stage of two environments.
 # The Unit site runs v1 in dev, staging-eu and staging-us.
 for stage in staging-eu staging-us; do
 	mkdir -p $environments/$stage/units
@@ -8,8 +8,6 @@ for stage in dev staging-eu staging-us; do
 	sed 's/net/site/g' $environments/dev/units/net.yaml >$environments/$stage/units/site.yaml
 done
 version v1 site
-mkdir .github
-gitopsctr create workflow --action example/gitopsctr@released
 push
 for stage in dev staging-eu staging-us; do
 	converge $stage

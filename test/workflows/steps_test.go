@@ -1,10 +1,11 @@
-package releases
+package workflows
 
 import (
 	"cmp"
 	"encoding/json"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 )
+
+var stepOutput = regexp.MustCompile(`(?m)^([a-z_-]+)(?:=|<<.*\n)(.*)$`)
 
 // runSteps runs the steps of a job, and returns its outputs and whether it passed. Like the runner, it omits empty outputs.
 func (r *workflowRun) runSteps(id string, values contexts) (outputs map[string]string, passed bool) {

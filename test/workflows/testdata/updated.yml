@@ -1,0 +1,328 @@
+# Plans pull requests, deploys merges, checks for drift and runs manual operations.
+# The rules for a deployment are in each Environment's spec.policy.
+#
+# "gitopsctr create workflow" lists the GitHub environments to set up. With --force it updates this file, and keeps
+# your steps, jobs and settings. To make a stage wait for a test job, add the job to its needs and update the file.
+name: gitopsctr
+
+# A manual run is named like "rollback prod orders". Other runs keep their default name.
+run-name: |-
+  ${{ inputs.operation
+  && format('{0} {1} {2}', inputs.operation, inputs.environment, inputs.stack || inputs.unit)
+  || '' }}
+
+on:
+  pull_request:
+    branches: [main]
+  merge_group:
+  push:
+    branches: [main]
+  schedule:
+    - cron: "17 5 * * *"
+  workflow_dispatch:
+    inputs:
+      operation:
+        description: The operation to run
+        type: choice
+        default: converge
+        options:
+          - converge
+          - plan-promotion
+          - promote
+          - rollback
+          - hold
+          - lift-hold
+          - reapply
+          - delete
+          - delete-removed
+          - cancel-delete
+          - confirm-destroyed
+          - replace-resource
+          - rebuild-without-state
+          - recover
+          - release-lease
+          - unlock-state
+          - push-unsaved-state
+          - confirm-state-stored
+          - status
+      environment:
+        description: The environment; converge and status also take all stages
+        type: choice
+        default: all stages
+        options:
+          - all stages
+          - dev
+          - staging-eu
+          - staging-us
+          - prod
+          - "stage of staging-eu"
+      unit:
+        description: Only this Unit
+        type: string
+      stack:
+        description: |-
+          converge, status, reapply, plan-promotion, promote,
+          rollback, hold, lift-hold: only this service; delete, cancel-delete: the Stack
+        type: string
+      from:
+        description: |-
+          promote: the source, if there are several; NAME@TAG or NAME@COMMIT for a release;
+          NAME@last for only the settings
+        type: string
+      revision:
+        description: |-
+          rollback: previous, a tag or a commit, or empty to list the states;
+          lift-hold: the IDs of holds; promote: a hotfix branch
+        type: string
+      reason:
+        description: "rollback, hold: the reason"
+        type: string
+      approve:
+        description: Approval codes of blocked changes, separated by commas
+        type: string
+      id:
+        description: |-
+          promote: the ID of a plan; replace-resource: the resource's address;
+          the recovery operations: the value that the Unit's report gives
+        type: string
+
+permissions:
+  contents: read
+
+env:
+  # The order of deployment. Commas join the environments of one stage. After a change, update the file.
+  GITOPSCTR_STAGES: "dev staging-eu,staging-us prod"
+
+# Layout 1. Keep this line, so that no older gitopsctr damages the file in an update.
+jobs:
+  # Plans pull requests, and checks for drift on the schedule. It does not wait for deployments or their approvers.
+  check:
+    if: github.event_name != 'push' && github.event_name != 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        environment: [dev, staging-eu, staging-us, prod]
+    environment:
+      name: ${{ matrix.environment }}-plan
+      deployment: false
+    permissions:
+      contents: read
+      pull-requests: write # the plan comment
+      issues: write # the drift issue
+    concurrency: gitopsctr-check-${{ matrix.environment }}-${{ github.ref }}
+    env:
+      # Forks and merge queues are untrusted, and get no secrets.
+      TRUSTED: |-
+        ${{ github.event_name == 'schedule'
+        || github.event.pull_request.head.repo.full_name == github.repository }}
+      # Dependabot's runs have no credentials for a full plan.
+      DOCUMENTS_ONLY: ${{ github.event_name != 'schedule' && github.actor == 'dependabot[bot]' }}
+    steps:
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      # Add logins and set-up steps here and in the jobs below. Skip a login for forks and Dependabot.
+      - name: Plan, or check for drift
+        uses: example/gitopsctr/host@released
+        with:
+          operation: ${{ github.event_name == 'schedule' && 'verify' || 'plan' }}
+          environment: ${{ matrix.environment }}
+          comment-mode: ${{ github.event_name == 'schedule' && 'update' || 'changes' }}
+          drift-issue: ${{ github.event_name == 'schedule' }}
+          documents-only: ${{ env.DOCUMENTS_ONLY }}
+
+  # This job, and then each stage, starts the next stage that has work, so nobody is asked to approve an empty one.
+  route:
+    if: contains(fromJSON('["push", "schedule", "workflow_dispatch"]'), github.event_name)
+    runs-on: ubuntu-latest
+    permissions:
+      contents: read
+      pull-requests: read
+      actions: read
+    # The step reports the next stage by its position in GITOPSCTR_STAGES. These outputs turn that into a job's name.
+    outputs:
+      deploy-dev: ${{ steps.gitopsctr.outputs.next == '1' && 'start' || '' }}
+      stage-2: ${{ steps.gitopsctr.outputs.next == '2' && 'start' || '' }}
+      stage-2-environments: |-
+        ${{ steps.gitopsctr.outputs.next == '2'
+        && steps.gitopsctr.outputs.next-environments || '' }}
+      deploy-prod: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
+      rollback-revision: ${{ steps.gitopsctr.outputs.rollback-revision }}
+      previewed-effects: ${{ steps.gitopsctr.outputs.previewed-effects }}
+    steps:
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Choose the first stage, or check the manual run
+        id: gitopsctr
+        uses: example/gitopsctr/host@released
+        with:
+          operation: route
+          source-branch: main
+
+  # Shows the approvers what a promotion would change. The environment's job then deploys only that plan.
+  plan-promotion:
+    needs: [route]
+    if: inputs.operation == 'plan-promotion' || inputs.operation == 'promote'
+    runs-on: ubuntu-latest
+    environment:
+      name: ${{ inputs.environment }}-plan
+      deployment: false
+    permissions:
+      contents: read
+      pull-requests: read
+    outputs:
+      deploy-prod: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
+    steps:
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Plan the promotion
+        id: gitopsctr
+        uses: example/gitopsctr/host@released
+        with:
+          operation: deliver
+          plan: "true"
+          require-approval-codes: "true"
+      - name: Upload the plan of the promotion
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-promotion
+          path: gitopsctr-promotion.json
+          overwrite: true
+
+  deploy-dev:
+    needs: [route]
+    if: needs.route.outputs.deploy-dev == 'start'
+    runs-on: ubuntu-latest
+    environment: dev
+    permissions:
+      contents: write # the desired and observed branches
+      pull-requests: write # change gates and deployment outcomes
+      actions: read # the leases of killed runs, and unsaved state
+    # A hold runs no driver, so it need not wait in the queue.
+    concurrency: gitopsctr-dev${{ inputs.operation == 'hold' && github.run_id || '' }}
+    outputs:
+      stage-2: ${{ steps.gitopsctr.outputs.next == '2' && 'start' || '' }}
+      stage-2-environments: |-
+        ${{ steps.gitopsctr.outputs.next == '2'
+        && steps.gitopsctr.outputs.next-environments || '' }}
+      deploy-prod: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
+    steps:
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Deploy, or run the manual operation
+        id: gitopsctr
+        uses: example/gitopsctr/host@released
+        with:
+          operation: deliver
+          environment: dev
+          rollback-revision: ${{ needs.route.outputs.rollback-revision }}
+          previewed-effects: ${{ needs.route.outputs.previewed-effects }}
+      # The state contains secrets, so a public repository does not upload it.
+      - name: Save state that Terraform could not store
+        if: ${{ !success() && github.event.repository.private }}
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-recovery-dev
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore
+
+  stage-2:
+    needs: [route, deploy-dev]
+    # Runs even if an earlier stage was skipped.
+    if: ${{ !failure() && !cancelled() && contains(needs.*.outputs.stage-2, 'start') }}
+    runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        # The environments with work, or all of them if the runner withheld the list because it contains a secret.
+        environment: |-
+          ${{ fromJSON(format('[{0}]',
+          needs.deploy-dev.outputs.stage-2-environments
+          || needs.route.outputs.stage-2-environments
+          || '"staging-eu","staging-us"')) }}
+    environment: ${{ matrix.environment }}
+    permissions:
+      contents: write # the desired and observed branches
+      pull-requests: write # change gates and deployment outcomes
+      actions: read # the leases of killed runs, and unsaved state
+    # A hold runs no driver, so it need not wait in the queue.
+    concurrency: gitopsctr-${{ matrix.environment }}${{ inputs.operation == 'hold' && github.run_id || '' }}
+    outputs:
+      deploy-prod: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
+    steps:
+      - name: Stop, because an earlier job did not pass
+        if: contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')
+        run: exit 1
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Deploy, or run the manual operation
+        id: gitopsctr
+        uses: example/gitopsctr/host@released
+        with:
+          operation: deliver
+          environment: ${{ matrix.environment }}
+          rollback-revision: ${{ needs.route.outputs.rollback-revision }}
+          previewed-effects: ${{ needs.route.outputs.previewed-effects }}
+      # The state contains secrets, so a public repository does not upload it.
+      - name: Save state that Terraform could not store
+        if: ${{ !success() && github.event.repository.private }}
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-recovery-${{ matrix.environment }}
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore
+
+  deploy-prod:
+    needs: [route, deploy-dev, stage-2, plan-promotion]
+    # Runs even if an earlier stage was skipped.
+    if: ${{ !failure() && !cancelled() && contains(needs.*.outputs.deploy-prod, 'start') }}
+    runs-on: ubuntu-latest
+    environment: prod
+    permissions:
+      contents: write # the desired and observed branches
+      pull-requests: write # change gates and deployment outcomes
+      actions: read # the leases of killed runs, and unsaved state
+    # A hold runs no driver, so it need not wait in the queue.
+    concurrency: gitopsctr-prod${{ inputs.operation == 'hold' && github.run_id || '' }}
+    steps:
+      - name: Stop, because an earlier job did not pass
+        if: contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')
+        run: exit 1
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Download the plan of the promotion
+        if: inputs.operation == 'promote'
+        uses: actions/download-artifact@v8
+        with:
+          name: gitopsctr-promotion
+      - name: Deploy, or run the manual operation
+        id: gitopsctr
+        uses: example/gitopsctr/host@released
+        with:
+          operation: deliver
+          environment: prod
+          rollback-revision: ${{ needs.route.outputs.rollback-revision }}
+          previewed-effects: ${{ needs.route.outputs.previewed-effects }}
+      # The state contains secrets, so a public repository does not upload it.
+      - name: Save state that Terraform could not store
+        if: ${{ !success() && github.event.repository.private }}
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-recovery-prod
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore
