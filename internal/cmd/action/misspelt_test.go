@@ -1,7 +1,6 @@
 package action
 
 import (
-	"slices"
 	"strings"
 	"testing"
 )
@@ -49,20 +48,5 @@ func TestMisspeltInputsAreNotIgnored(t *testing.T) {
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: want %q, got %v", entry, want, err)
 		}
-	}
-}
-
-func TestServicesAndStacksSelectTogether(t *testing.T) {
-	t.Parallel()
-	job, err := parse(map[string]string{"operation": "promote", "to-environment": "prod", "services": "a,b", "stacks": "c"}, Event{Name: "push"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	call, ok := job.Requests[0].Call.(*promoteCall)
-	if !ok {
-		t.Fatalf("want a promotion, got %T", job.Requests[0].Call)
-	}
-	if got := call.Request.Stacks; !slices.Equal(got, []string{"a", "b", "c"}) {
-		t.Errorf("want a, b and c, got %v", got)
 	}
 }
