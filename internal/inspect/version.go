@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/difference"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -64,13 +64,6 @@ func (r *Reader) versionReader(u *resource.Unit) func(fs.FS) string {
 	return r.Runner.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Version
 }
 
-var (
-	// taggedImage requires a registry host, to exclude other strings with a colon.
-	taggedImage = regexp.MustCompile(`^[a-z0-9-]+(\.[a-z0-9-]+)+(:\d+)?(/[a-z0-9._-]+)+:\w[\w.-]*$`)
-	// versionNumber matches v2, r17, 1.4 and 1.4.0-rc.1.
-	versionNumber = regexp.MustCompile(`^([vr]\d{1,6}|v?\d+(\.\d+){1,2}(-[a-z]+\.?\d*)?)$`)
-)
-
 // imagesOfSpec returns the images that a desired spec names, redacted.
 func (r *Reader) imagesOfSpec(spec *document.Node) []string {
 	return r.imagesIn(resource.SpecValues(resource.WithWholeImages(spec)))
@@ -79,7 +72,7 @@ func (r *Reader) imagesOfSpec(spec *document.Node) []string {
 // imagesIn returns the distinct image references in a value, redacted.
 func (r *Reader) imagesIn(value *document.Node) (images []string) {
 	for _, text := range value.Texts() {
-		if (observed.IsImagePin(text) || taggedImage.MatchString(text)) && !slices.Contains(images, text) {
+		if difference.IsImage(text) && !slices.Contains(images, text) {
 			images = append(images, text)
 		}
 	}
@@ -94,10 +87,7 @@ func imagesLabel(images []string) string {
 	if len(images) == 0 {
 		return ""
 	}
-	label, digest, pinned := strings.Cut(path.Base(images[0]), "@sha256:")
-	if pinned {
-		label += "@" + report.Abbreviate(digest)
-	}
+	label := reason.ShortImage(images[0])
 	if len(images) > 1 {
 		label += fmt.Sprintf(" +%d", len(images)-1)
 	}
@@ -106,7 +96,7 @@ func imagesLabel(images []string) string {
 
 // versionLabel abbreviates a version number or the images in a value. It returns "" for other values, which may be secret.
 func (r *Reader) versionLabel(value *document.Node) string {
-	if versionNumber.MatchString(value.Str()) {
+	if difference.IsVersionNumber(value.Str()) {
 		return r.redact(value.Str())
 	}
 	return imagesLabel(r.imagesIn(value))

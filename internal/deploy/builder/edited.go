@@ -44,6 +44,11 @@ func (e Expansion) Edited(ctx context.Context, base Expansion) map[string]inputs
 	return edited
 }
 
+// Settings returns the authored spec of a declaration as Edited compares it.
+func (e Expansion) Settings(d *desired.Declaration) *document.Node {
+	return settings(e.builder.Scope.Configuration, d)
+}
+
 // settings returns an authored spec with the values that it takes from the Environment, and without its source's commit.
 func settings(environment *resource.Environment, d *desired.Declaration) *document.Node {
 	spec := d.Unit.Spec

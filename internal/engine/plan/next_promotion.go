@@ -45,6 +45,7 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 	}
 	if err == nil && !p.request.Trial {
 		p.adviseSettings(ctx, a.Documents().Revision, run)
+		p.addSourceEdits(ctx, a, run)
 		err = p.markHeld(ctx, a, run)
 	}
 	if a != nil {
@@ -93,7 +94,7 @@ func (p *planning) markHeld(ctx context.Context, a *apply.Applier, run *report.R
 	stoppage, err := p.op.Drafts.DryCopy(a, p.view).Stoppage(ctx, p.view)
 	upstream := p.heldUpstream(ctx, a, run)
 	for _, u := range changes {
-		u.Forecast.Held = stoppage.Stops(u.Unit) || slices.Contains(upstream, u.Unit)
+		u.Forecast.Held = u.Forecast.Held || stoppage.Stops(u.Unit) || slices.Contains(upstream, u.Unit)
 	}
 	if held := report.Matching(report.Run{Units: changes}, report.UnitResult.Held); len(held) > 0 {
 		p.op.Report.Emit(report.Notef("HELD", "a hold keeps %s out of the next promotion", wording.Some(held, 10)))

@@ -140,6 +140,8 @@ func (op *Operation) Plan(ctx context.Context, r Request) (operation.Outcome, er
 		if documents, err = p.addNextPromotion(ctx, &run); err != nil {
 			return operation.Outcome{Run: op.Report.Fail(run, start)}, err
 		}
+	} else if r.Authored && r.Candidate == "" { // the merge deploys the documents, but only a promotion brings promoted values
+		p.addSourceEdits(ctx, a, &run)
 	}
 	if whole && documents != nil {
 		p.isAuthored = op.Inspect.NotRemovedIn(ctx, documents, view, p.known.next)

@@ -14,8 +14,8 @@ import (
 )
 
 // leadWithOwnChange rewrites the reason why a Unit changes, so that it starts with the edit that the user made. For example,
-// "unit specification changed" becomes "terraform.variables.size changed". Producers with new values follow it. spec
-// is the new spec of the Unit.
+// "unit specification changed" becomes "terraform.variables.size changed". Promoted values and producers with new
+// values follow it. spec is the new spec of the Unit.
 func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d *desired.Decision, spec *document.Node) {
 	old := s.known.current(r.Unit)
 	if old == nil || r.Teardown() {
@@ -29,7 +29,7 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 	}
 	change := difference.Between(difference.Stored(s.known.view.State, old), next)
 	change.Files = s.changedSource(ctx, r.Unit).Files
-	edited := change.Edits(phrase.Field)
+	edited := change.Edits(phrase.Field).And(change.Promoted)
 	if len(edited) == 0 {
 		return
 	}
@@ -40,7 +40,9 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 	others := slices.DeleteFunc(slices.Clone(reason.List(d.Causes)), func(cause reason.Reason) bool {
 		isModule := cause.Kind == reason.ExternalInputChanged && slices.Contains(change.Files.Modules, cause.Detail)
 		isIdleProducer := change.SameValues && reason.List{cause}.Has(reason.NewResults, reason.NewArtifacts)
-		return isModule || isIdleProducer || reason.List{cause}.Has(reason.SpecChanged, reason.FilesChanged, reason.ContentChanged)
+		isReworded := reason.List{cause}.Has(reason.SpecChanged, reason.FilesChanged, reason.ContentChanged, reason.Edited,
+			reason.VersionChanged, reason.SamePromotedValues)
+		return isModule || isIdleProducer || isReworded
 	})
 	r.Reason = slices.Concat(edited, others, r.Reason[1:])
 }

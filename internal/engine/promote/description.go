@@ -26,8 +26,8 @@ type description struct {
 
 // describe finds the risks of a promotion, and returns its description.
 func (p *promotion) describe(ctx context.Context, view *environment.View) (description, error) {
-	unmerged, returning, err := p.findRisks(ctx, view)
-	release, risks := p.content.release, slices.Concat(unmerged, returning)
+	others, returning, err := p.findRisks(ctx, view)
+	release, risks := p.content.release, slices.Concat(others, returning)
 	if err != nil || release == nil {
 		return description{promotion: p, warnings: risks, reversals: returning}, err
 	}

@@ -72,9 +72,14 @@ func (in *incoming) documentsOf(name string) []string {
 	return in.envs.documentsOf(in.documents, name)
 }
 
+// keepsPromotion reports whether a released Unit keeps the values of an earlier promotion, as in a hotfix.
+func (in *incoming) keepsPromotion(name string) bool {
+	return in.release != nil && in.release.Units[name].Promotion.Environment != ""
+}
+
 // promotedReads returns the values that a Unit takes from the pinned source.
 func (in *incoming) promotedReads(name string) []desired.PromotedRead {
-	if in.release != nil && in.release.Units[name].Promotion.Environment != "" { // it keeps those of an earlier promotion
+	if in.keepsPromotion(name) {
 		return nil
 	}
 	return in.units[name].PromotedReads(func(name string) bool { return in.units[name] != nil || in.view.State.Unit(name) != nil })

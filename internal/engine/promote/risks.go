@@ -12,17 +12,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// findRisks returns the warnings about unmerged commits and about releases that the target has rolled back.
-func (p *promotion) findRisks(ctx context.Context, view *environment.View) (unmerged, returning []report.Note, _ error) {
+// findRisks returns the warnings about unmerged commits and lacking settings, and those about releases that the target has rolled back.
+func (p *promotion) findRisks(ctx context.Context, view *environment.View) (risks, returning []report.Note, _ error) {
 	in, err := p.newIncoming(ctx, view)
 	if err != nil {
 		return nil, nil, gitstate.UnlessLost(ctx, err) // the build reports or replaces an invalid record
 	}
-	if unmerged, err = in.warnOfUnmerged(ctx); err != nil {
+	if risks, err = in.warnOfUnmerged(ctx); err != nil {
 		return nil, nil, err
 	}
 	returning, err = in.warnOfReturning(ctx)
-	return unmerged, returning, err
+	return append(risks, in.warnOfLackingSettings(ctx)...), returning, err
 }
 
 func (in *incoming) warnOfUnmerged(ctx context.Context) (notes []report.Note, err error) {

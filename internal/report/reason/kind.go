@@ -36,7 +36,9 @@ const (
 	DriverChanged
 	NewResults
 	NewArtifacts
-	NewPromotionInputs
+	VersionChanged
+	SamePromotedValues
+	PromotedUnknown
 	ContentChanged
 	Edited
 	EditedInTrial

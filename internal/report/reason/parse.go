@@ -28,7 +28,7 @@ func Parse(text string) (l List) {
 // changeKinds and clauseKinds are the kinds that Parse knows: those of branches and plans that code branches on, or that readers get in
 // other words. Each has at most one fact.
 var (
-	changeKinds = []Kind{NewUnit, SpecChanged, FilesChanged, NewResults, NewArtifacts, NewPromotionInputs, ContentChanged}
+	changeKinds = []Kind{NewUnit, SpecChanged, FilesChanged, NewResults, NewArtifacts, ContentChanged}
 	clauseKinds = slices.Concat(changeKinds, []Kind{
 		UnreadableDocument, NeverDeployed, ChangedSinceDeployment, Edited, RepairsDrift, MissingDependency, ProducerFailed, ProducerBlocked,
 		KnownAfterApply, AwaitsValues, WithLastValues, WithUnknownValues, PlannedWithLastValues, PlannedWithUnknownValues,

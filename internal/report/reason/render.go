@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -111,6 +112,8 @@ func (r Reason) fact(name string, v voice) string {
 		return r.From
 	case "to":
 		return r.To
+	case "versions":
+		return r.versions(v)
 	case "uid":
 		return r.UID
 	case "generation":
@@ -127,6 +130,25 @@ func (r Reason) fact(name string, v voice) string {
 		return r.Wait.words(v)
 	}
 	return r.Lease.fact(name)
+}
+
+// versions words the move from one version or image to another. The stored text has whole images, because Masked would not recognize a
+// part of a secret.
+func (r Reason) versions(v voice) string {
+	from, to := ShortImage(r.From), ShortImage(r.To)
+	if v == stored || from == to {
+		from, to = r.From, r.To
+	}
+	return from + " -> " + to
+}
+
+// ShortImage returns the last element of an image's path, with its tag and an abbreviated digest: "web@1f7829d19124".
+func ShortImage(image string) string {
+	label, digest, pinned := strings.Cut(path.Base(image), "@sha256:")
+	if !pinned {
+		return label
+	}
+	return fmt.Sprintf("%s@%.12s", label, digest)
 }
 
 // Unlisted returns the words that follow the Names for those that are only counted, or "".

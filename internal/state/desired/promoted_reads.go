@@ -14,6 +14,8 @@ import (
 type PromotedRead struct {
 	// Unit is a Unit of the source. Pointer starts at its Artifact, or at its spec if Artifact is "".
 	Unit, Artifact, Pointer string
+	// At is the field that takes the value. Only PromotedReads sets it.
+	At string
 	// entry is the artifactImports entry that serves the value, and ref the fromArtifact that reads it. Only PromotedReads sets
 	// them, and only for an import.
 	entry *document.Node
@@ -26,14 +28,14 @@ func (d *Declaration) PromotedReads(known func(unit string) bool) (reads []Promo
 	for _, ref := range d.References() {
 		switch {
 		case ref.Kind == expression.FromPromotion:
-			read := PromotedRead{Unit: cmp.Or(ref.Unit, d.Name()), Artifact: ref.Name, Pointer: ref.Pointer}
+			read := PromotedRead{Unit: cmp.Or(ref.Unit, d.Name()), Artifact: ref.Name, Pointer: ref.Pointer, At: ref.At}
 			if !ref.HasPointer {
 				read.Pointer = ref.At
 			}
 			reads = append(reads, read)
 		case ref.Kind == expression.FromArtifact && !known(ref.Unit):
 			if entry, _ := d.Imports.find(ref); entry != nil { // the build reports an ambiguous import
-				reads = append(reads, PromotedRead{Unit: importedUnit(entry), Artifact: ref.Name, Pointer: ref.Pointer, entry: entry, ref: ref})
+				reads = append(reads, PromotedRead{Unit: importedUnit(entry), Artifact: ref.Name, Pointer: ref.Pointer, At: ref.At, entry: entry, ref: ref})
 			}
 		}
 	}

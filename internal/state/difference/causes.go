@@ -20,8 +20,8 @@ func (c Causes) Reason() reason.List {
 	return reason.Changes.Quoting(reason.List(c))
 }
 
-// Causes words the difference without naming a field or a file. It returns nil if no part of the difference is known. Beside an edit
-// of the Unit, it names producers only if their values are new.
+// Causes words the difference, and names no file and no edited field. It returns nil if no part of the difference is known. Beside an
+// edit of the Unit, it names producers only if their values are new.
 func (d Unit) Causes() (causes reason.List) {
 	add := func(applies bool, cause reason.List) {
 		if applies {
@@ -38,9 +38,10 @@ func (d Unit) Causes() (causes reason.List) {
 		add(len(d.Results) > 0, reason.NewResults.Naming(d.Results...))
 		add(len(d.Artifacts) > 0, reason.NewArtifacts.Naming(d.Artifacts...))
 	}
-	add(len(d.Promoted) > 0, reason.NewPromotionInputs.Naming(d.Promoted...))
+	causes = causes.And(d.Promoted)
 	add(editsDocument, reason.SpecChanged.List())
 	add(d.Rehashed && len(causes) == 0, reason.FingerprintChanged.List())
+	add(d.Repromoted && len(causes) == 0, reason.SamePromotedValues.List())
 	return causes
 }
 

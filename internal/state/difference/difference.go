@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
@@ -25,9 +26,12 @@ type Unit struct {
 	Fields, Edited []string
 	// Rewired is set if a reference reads another producer or another value than before, even if its field stays the same.
 	Rewired bool
-	// Results, Artifacts and Promoted name the Receipts, the Artifacts and the promoted values that the Unit has read anew. If some
-	// producers supply new values, the others are left out.
-	Results, Artifacts, Promoted []string
+	// Results and Artifacts name the Receipts and the Artifacts that the Unit has read anew. If some producers supply new values, the
+	// others are left out.
+	Results, Artifacts []string
+	// Repromoted is set if the Unit has read its promoted values anew. Promoted words the Fields that are not Edited.
+	Repromoted bool
+	Promoted   reason.List
 	// SameValues is set if the references are known, and no producer supplies another value than before.
 	SameValues bool
 	Files      Files
@@ -73,10 +77,10 @@ func Between(before, after Version) Unit {
 	results, dropsReceipt := stillRead(was.Receipts(), is.Receipts(), after.References)
 	artifacts, dropsArtifact := stillRead(was.Artifacts(), is.Artifacts(), after.References)
 	d := Unit{
-		Driver:   before.Kind != after.Kind || sourcesDiffer(before, after, "driverVersion"),
-		Rehashed: sourcesDiffer(before, after, "inputHash"),
-		Rewired:  dropsReceipt || dropsArtifact,
-		Promoted: was.Promotions().ChangedIn(is.Promotions()),
+		Driver:     before.Kind != after.Kind || sourcesDiffer(before, after, "driverVersion"),
+		Rehashed:   sourcesDiffer(before, after, "inputHash"),
+		Rewired:    dropsReceipt || dropsArtifact,
+		Repromoted: len(was.Promotions().ChangedIn(is.Promotions())) > 0,
 	}
 	var followed, referenced []string
 	var renewed references.Record // the references whose values are new
@@ -102,13 +106,20 @@ func Between(before, after Version) Unit {
 	d.SameValues = after.References != nil && len(renewed)+len(imported) == 0
 	old, next := resource.SpecSettings(before.Spec), resource.SpecSettings(after.Spec)
 	d.Fields = Fields(old, next, followed...)
-	switch {
-	case len(imported)+len(d.Promoted) == 0:
+	if len(imported) == 0 && !d.Repromoted {
 		d.Edited = d.Fields
-	case after.Declared:
+		return d
+	}
+	if after.Declared {
 		d.Edited = Fields(old, next, referenced...)
 	}
+	d.Promoted = Values(displayed(before.Spec), displayed(after.Spec), slices.Concat(followed, d.Edited)...)
 	return d
+}
+
+// displayed returns the settings of a desired spec, with the whole image in each field that took its digest or tag.
+func displayed(spec *document.Node) *document.Node {
+	return resource.SpecSettings(resource.WithWholeImages(spec))
 }
 
 // stillRead returns the documents that the later version has read anew, and whether the earlier one has read another. record has the

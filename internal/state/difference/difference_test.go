@@ -21,7 +21,9 @@ func TestCauses(t *testing.T) {
 		rehashed = "source: {inputHash: b}"
 		newHost  = "host: two, resolvedInputs: {receipts: {db: r2}}"
 		sameHost = "resolvedInputs: {receipts: {db: r2}}"
-		promoted = "size: 2, resolvedInputs: {receipts: {db: r1}, promotions: {size: p}}"
+
+		samePromoted = "resolvedInputs: {receipts: {db: r1}, promotions: {size: p}}"
+		promoted     = "size: 2, " + samePromoted
 
 		files, settings, results = "source inputs changed", "unit specification changed", "upstream observations changed: db"
 	)
@@ -57,10 +59,13 @@ func TestCauses(t *testing.T) {
 		{name: "a wait for a renamed producer", edit: rehashed, before: host, after: reads("/host", "pg", "/outputs/host"), want: settings},
 		{name: "the same value as a literal", edit: rehashed + ", resolvedInputs: null", before: host, want: settings},
 		{name: "a file of a consumer", edit: rehashed, before: host, after: host, want: files},
-		{name: "a promoted value", edit: promoted, want: "reviewed promotion inputs changed: size"},
+		{name: "a promoted value", edit: promoted, want: "size changed"},
 		{name: "a declared promoted value", edit: promoted, after: references.Record{{Kind: expression.FromPromotion, At: "/size"}}, declared: true,
-			want: "reviewed promotion inputs changed: size"},
-		{name: "a setting beside a promoted value", edit: promoted, declared: true, want: "reviewed promotion inputs changed: size; " + settings},
+			want: "size changed"},
+		{name: "a setting beside a promoted value", edit: promoted + ", port: 1", after: references.Record{{Kind: expression.FromPromotion, At: "/size"}},
+			declared: true, want: "size changed; " + settings},
+		{name: "the same promoted value", edit: samePromoted, want: "it is promoted again with the same values"},
+		{name: "the same promoted value and a file", edit: samePromoted + ", " + rehashed, want: files},
 	} {
 		before := decode(t, deployed)
 		after := before

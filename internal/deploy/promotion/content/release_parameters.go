@@ -27,10 +27,10 @@ func (r *release) describeParameters(ctx context.Context, s desired.StackInput, 
 	if last == nil {
 		return err
 	}
-	earlier := parametersAt(last.Desired, s.Name)
-	theirs := parametersAt(r.Source.Desired, s.Name)
-	has := parametersAt(r.Target.Desired, s.Name)
-	gets := parametersOf(r.Target.Configuration.Parameters(), s.Spec)
+	earlier := ParametersAt(last.Desired, s.Name)
+	theirs := ParametersAt(r.Source.Desired, s.Name)
+	has := ParametersAt(r.Target.Desired, s.Name)
+	gets := ParametersOf(r.Target.Configuration.Parameters(), s.Spec)
 	for _, name := range slices.Sorted(maps.Keys(theirs)) {
 		sourceChanged := !sameSettings(earlier[name], theirs[name])
 		targetKeeps := sameSettings(has[name], gets[name])
@@ -70,8 +70,8 @@ func (r *release) hasEffect(s desired.StackInput, t *desired.TemplateInput, name
 	return !slices.EqualFunc(own, other, func(a, b stack.Unit) bool { return document.Equal(a.Spec, b.Spec) })
 }
 
-// parametersAt returns the parameters of a Stack in a desired commit, or nil if they cannot be read.
-func parametersAt(at *gitstate.Snapshot, name string) map[string]*document.Node {
+// ParametersAt returns the parameters of a Stack in a desired commit, or nil if they cannot be read.
+func ParametersAt(at *gitstate.Snapshot, name string) map[string]*document.Node {
 	root := rootIn(at, "Stack", fileIn(at, resource.StacksPath, name))
 	if root == nil {
 		return nil
@@ -81,11 +81,11 @@ func parametersAt(at *gitstate.Snapshot, name string) map[string]*document.Node 
 	if err != nil {
 		return nil
 	}
-	return parametersOf(record.Path("environmentDocument", "spec", "parameters"), root.Spec)
+	return ParametersOf(record.Path("environmentDocument", "spec", "parameters"), root.Spec)
 }
 
-// parametersOf returns the parameters of an Environment, overridden by those in a Stack's spec.
-func parametersOf(shared, spec *document.Node) map[string]*document.Node {
+// ParametersOf returns the parameters of an Environment, overridden by those in a Stack's spec.
+func ParametersOf(shared, spec *document.Node) map[string]*document.Node {
 	values := map[string]*document.Node{}
 	for _, f := range slices.Concat(shared.Fields(), spec.Get("parameters").Fields()) {
 		values[f.Key] = f.Value

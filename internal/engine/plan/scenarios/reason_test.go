@@ -53,7 +53,7 @@ func TestReasonBlamesOnlyEditedSettings(t *testing.T) {
 		{"rendered files", "release site v2; push; apply -e dev --authored --dry-run", "site (source inputs changed)"},
 		{"a promoted module", "release shared v2" + plan, "`modules/shared/release` changed"},
 		{"a setting beside that value", "var dev/app image i2; var prod/app size 2" + plan, "`terraform.variables.size` changed"},
-		{"a promoted value", "var dev/app image i2" + plan, "promoted values changed"},
+		{"a promoted value", "var dev/app image i2" + plan, "`terraform.variables.image` changed"},
 	} {
 		rows = append(rows, enginetest.Row{Name: c.name, Succeeds: "validate", Then: c.steps + "; prints " + c.because + "; omits its settings changed"})
 	}
