@@ -8,6 +8,7 @@ import (
 
 const (
 	promoteAll = "promote -e prod --converge --yes"
+	containers = "name: containers, apiVersion: artifact.gitopsctr.io/v1, kind: ContainerImages"
 	// mergeTopic merges the branch of the step comment, and deploys it to dev.
 	mergeTopic = "branch main topic; checkout main topic; deploy dev"
 )
@@ -105,6 +106,16 @@ func TestPromotedValuesAreShown(t *testing.T) {
 			Succeeds: `comment set dev/shop spec.parameters.engine "16.4"`,
 			Prints:   "Next promotion to `prod`…`shop/api`…" + onPage,
 			Then:     mergeTopic + "; promotion; prints `shop/api`…" + onPage,
+		}, {
+			Name: "an imported image",
+			Given: `stack dev/shop; stack prod/shop; set dev/shop spec.units [img]; set prod/shop spec.units [api]; write modules/shop/Dockerfile FROM scratch
+				set template spec.unitTemplates.img {apiVersion: unit.gitopsctr.io/v1, kind: OciImages, spec: {source: {path: modules/shop}, ` +
+				`build: {dockerfile: Dockerfile, platform: linux/amd64}, publish: {targets: {main: {type: registry, repository: registry.invalid/a}}}}}
+				set template spec.unitTemplates.api.spec.terraform.variables.image {fromArtifact: {unit: img, pointer: /images/main/uri, ` + containers + `}}
+				set prod/shop spec.artifactImports [{unit: img, ` + containers + `, fromPromotion: {stack: shop}}]; deploy dev; ` + promoteAll,
+			Succeeds: "comment release shop v2",
+			Prints:   "`shop/api`…`terraform.variables.image` may get a new value from `dev:shop/img`",
+			Then:     mergeTopic + "; promotion; prints `terraform.variables.image`: v1@… v2@",
 		}, {
 			Name: "through another environment",
 			Given: `copy prod deployment/environments/staging/environment.yaml; set staging metadata.name staging; unit staging/app
