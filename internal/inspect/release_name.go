@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
@@ -41,13 +42,19 @@ func (n *Namer) Name(ctx context.Context, v history.Version) (name report.Releas
 		}
 	}
 	kind, _ := resource.UnitKindOf(v.Kind)
-	if builds := len(kind.Artifacts) > 0 && v.Source != nil; !builds {
+	if builds := len(kind.Artifacts) > 0 && v.Source != nil; !builds || copiesTaggedImage(v.Spec) {
 		name.Version = imagesLabel(n.reader.imagesOfSpec(v.Spec))
 	}
 	if chart := n.reader.Runner.Drivers.Analyze(v.Kind, driver.Subject{Spec: v.Spec}).Version; chart != nil {
 		name.Version = strings.TrimSpace(chart(files) + " " + name.Version)
 	}
 	return name.Masked(n.reader.redact)
+}
+
+// copiesTaggedImage reports whether spec.copy has a tag before its digest. The Unit's Artifact lacks that tag.
+func copiesTaggedImage(spec *document.Node) bool {
+	image := spec.Get("copy").Str()
+	return resource.WithoutImageTag(image) != image
 }
 
 // lastEdit returns the name of the newest commit that changed any of some files, from that of a release back to the commit since. A later

@@ -55,6 +55,12 @@ func splitImage(uri string) *document.Node {
 	return document.From(image{URI: uri, Repository: repository, Registry: registry, Path: below, Digest: digest, Tag: tag})
 }
 
+// taggedPin matches REPOSITORY:TAG@DIGEST. Its groups are the text before and after the tag.
+var taggedPin = regexp.MustCompile(`^([^@]+):\w[\w.-]{0,127}(@.+)$`)
+
+// WithoutImageTag returns REPOSITORY@DIGEST for REPOSITORY:TAG@DIGEST, and any other text unchanged.
+func WithoutImageTag(image string) string { return taggedPin.ReplaceAllString(image, "$1$2") }
+
 // WholeImagePointer returns the pointer to the uri of an image, given a pointer to its digest or tag. These two parts pin the image.
 // It returns any other pointer unchanged.
 func WholeImagePointer(pointer string) string {
@@ -64,7 +70,8 @@ func WholeImagePointer(pointer string) string {
 	return pointer
 }
 
-// WithWholeImages returns a desired spec for display, in which each field that took the digest or tag of an image has its uri.
+// WithWholeImages returns a desired spec for display, in which each field that took the digest or tag of an image, or formatted it,
+// has its uri.
 func WithWholeImages(spec *document.Node) *document.Node {
 	for _, f := range spec.Path("resolvedInputs", "images").Fields() {
 		spec = spec.WithAt(f.Key, f.Value)

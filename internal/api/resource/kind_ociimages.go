@@ -115,5 +115,6 @@ func imagePrepareField() shape.Field {
 // imageCopyField returns the field spec.copy. uri is the shape of its value.
 func imageCopyField(uri *shape.Shape) shape.Field {
 	return shape.Added("copy", uri,
-		"An image to publish instead of building one: REPOSITORY@sha256:DIGEST, usually a fromPromotion reference. Excludes build.")
+		"An image to publish instead of building one: REPOSITORY[:TAG]@sha256:DIGEST, usually a fromPromotion reference. "+
+			"The digest decides, and reports show the tag. Excludes build.")
 }

@@ -7,11 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// A Unit with spec.copy publishes an existing image. The document names its digest, so no tag or label has to be trusted.
+// A Unit with spec.copy publishes an existing image. The document names its digest, so no tag or label has to be trusted. A tag
+// before the digest is only shown.
 
 // checkCopy validates spec.copy, if there is one, and sets s.original unless the value is still pending.
 func (s *spec) checkCopy() error {
@@ -30,10 +32,11 @@ func (s *spec) checkCopy() error {
 	case s.pending("/copy"):
 		return nil
 	}
-	text, digest, _ := strings.Cut(s.Copy, "@")
+	text, digest, _ := strings.Cut(resource.WithoutImageTag(s.Copy), "@")
 	repository, err := registry.ParseRepository(text)
 	if err != nil || !registry.IsDigest(digest) {
-		return driver.Invalid("/copy", fmt.Sprintf("%q does not name an image by its digest", s.Copy), "write REGISTRY/PATH@sha256:DIGEST, without a tag")
+		return driver.Invalid("/copy", fmt.Sprintf("%q does not name an image by its digest", s.Copy),
+			"write REGISTRY/PATH@sha256:DIGEST or REGISTRY/PATH:TAG@sha256:DIGEST")
 	}
 	s.original = &imageRef{repository, digest}
 	return nil

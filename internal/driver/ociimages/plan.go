@@ -87,6 +87,9 @@ func (p *publisher) plan(source *imageRef) publishPlan {
 	if plan.build {
 		heading = fmt.Sprintf("Would build %s for %s:", p.spec.Build.Dockerfile, p.spec.Build.Platform)
 	}
+	if original := p.spec.original; original != nil && original.String() != p.spec.Copy { // the lines lack its tag
+		heading = "The image " + p.spec.Copy + " is published already: nothing to build."
+	}
 	plan.text = heading + "\n" + strings.Join(lines, "\n") + "\n"
 	return plan
 }
