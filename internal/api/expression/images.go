@@ -7,17 +7,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A digest or a tag does not say in which repository its image is. The checks of signatures and missing images need to know that, so
-// Inputs.Images records the whole image for each field that takes one.
+// A digest or a tag does not say in which repository its image is, and a format hides a uri in other text. The checks of signatures and
+// missing images need that uri, so Inputs.Images records it for each such field.
 
 // readArtifactValue is readEvidence for an artifact, whose images can be read in parts. at is the field that takes the value.
-func (r *resolver) readArtifactValue(at string, evidence Evidence, pointer string, read *Fingerprints, key string) (*document.Node, error) {
-	evidence.Document = resource.ArtifactFor(evidence.Document, pointer)
-	value, err := readEvidence(evidence, pointer, read, key)
+func (r *resolver) readArtifactValue(at string, evidence Evidence, ref *Reference, read *Fingerprints, key string) (*document.Node, error) {
+	value, err := readEvidence(evidence, ref, read, key)
 	if err != nil {
 		return nil, err
 	}
-	if whole := resource.WholeImagePointer(pointer); whole != pointer {
+	formatsURI := ref.Format != "" && strings.HasSuffix(ref.Pointer, "/uri")
+	if whole := resource.WholeImagePointer(ref.Pointer); whole != ref.Pointer || formatsURI {
 		uri, _ := evidence.Document.At(whole) // the value was derived from it
 		r.inputs.Images.set(at, uri)
 	}

@@ -40,8 +40,10 @@ func (f *Fingerprints) node() *document.Node {
 // Inputs are the fingerprints of all evidence that a Unit read (docs/spec/apply-references.md, section 5.3).
 type Inputs struct {
 	Promotions, Receipts, Artifacts, ImportedArtifacts, ImportedEvidence Fingerprints
-	// Images has the uri of each image whose digest or tag was read, by the JSON Pointer of the field that took it.
+	// Images has the uri of each image whose digest or tag was read or whose uri was formatted, by the JSON Pointer of the field that took it.
 	Images Fingerprints
+	// Formats has the digest of each format, by the JSON Pointer of its field. It tells an edit of a format from a new value of a producer.
+	Formats Fingerprints
 }
 
 // Merge adds the entries of other; an equal key keeps its place and takes the later value.
@@ -52,12 +54,13 @@ func (i *Inputs) Merge(other Inputs) {
 	i.ImportedArtifacts.merge(other.ImportedArtifacts)
 	i.ImportedEvidence.merge(other.ImportedEvidence)
 	i.Images.merge(other.Images)
+	i.Formats.merge(other.Formats)
 }
 
-// Node returns spec.resolvedInputs: null without fingerprints, else an object with all five keys, null where empty. The added key
-// images is omitted if it is empty.
+// Node returns spec.resolvedInputs: null without fingerprints, else an object with all five keys, null where empty. The added keys
+// images and formats are omitted if they are empty.
 func (i *Inputs) Node() *document.Node {
-	if i.Promotions.Len()+i.Receipts.Len()+i.Artifacts.Len()+i.ImportedArtifacts.Len()+i.ImportedEvidence.Len() == 0 {
+	if i.Promotions.Len()+i.Receipts.Len()+i.Artifacts.Len()+i.ImportedArtifacts.Len()+i.ImportedEvidence.Len()+i.Formats.Len() == 0 {
 		return document.NewNull()
 	}
 	n := document.NewMap(
@@ -69,6 +72,9 @@ func (i *Inputs) Node() *document.Node {
 	)
 	if i.Images.Len() > 0 {
 		n.Add(document.NewField("images", i.Images.node()))
+	}
+	if i.Formats.Len() > 0 {
+		n.Add(document.NewField("formats", i.Formats.node()))
 	}
 	return n
 }

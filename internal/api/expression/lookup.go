@@ -1,9 +1,6 @@
 package expression
 
-import (
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-)
+import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
 // A Lookup finds the evidence for references: the documents that they read. If a method returns an *Unavailable, the Unit waits. Any
 // other error fails the command.
@@ -23,7 +20,8 @@ type Lookup interface {
 type Evidence struct {
 	Document    *document.Node
 	Fingerprint string
-	// Kept has the values to use for pointers that the producer no longer has. They count even if the lookup returns an error.
+	// Kept has the values that the producer no longer has, by the JSON Pointer of the field that keeps each. They count even if the lookup
+	// returns an error.
 	Kept map[string]Kept
 	// Imported records where an artifact that a Stack imports came from. It is nil for an artifact of this environment.
 	Imported *document.Node
@@ -39,17 +37,14 @@ type Evidence struct {
 // Lacks reports whether the evidence shows that a reference has no value. A planned result shows that only within the outputs that it has.
 func (e Evidence) Lacks(ref *Reference) bool {
 	if e.Planned {
-		return LacksPlanned(e.Document, ref.Pointer)
+		value := PlannedAt(e.Document, ref.Pointer)
+		return LacksPlanned(e.Document, ref.Pointer) || (value != nil && ref.Refuses(value))
 	}
-	in := e.Document
-	if ref.Kind == FromArtifact {
-		in = resource.ArtifactFor(in, ref.Pointer)
-	}
-	_, err := in.At(ref.Pointer)
+	_, err := ref.ValueIn(e.Document)
 	return err != nil
 }
 
-// Kept is the value that a reference took from an earlier version of its evidence.
+// Kept is the value that a reference took from an earlier version of its evidence. It is formatted already.
 type Kept struct {
 	Value *document.Node
 	// Image is the uri of the image whose digest or tag the value is, or nil.

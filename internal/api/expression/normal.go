@@ -22,7 +22,8 @@ func Normal(n *document.Node, typed bool) (*document.Node, error) {
 // normal returns the normal form of one reference. It keeps the authored positions, so that later errors point into the user's file.
 func (r *Reference) normal(typed bool) (*document.Node, error) {
 	target := document.NewMap()
-	text := map[string]string{"name": r.Name, "artifact": r.Name, "apiVersion": r.APIVersion, "kind": r.ArtifactKind, "pointer": r.Pointer}
+	text := map[string]string{"name": r.Name, "artifact": r.Name, "apiVersion": r.APIVersion, "kind": r.ArtifactKind, "pointer": r.Pointer,
+		"format": r.Format}
 	text["environment"], text["unit"] = resource.SplitExternal(r.Unit)
 	for _, name := range fieldsOf[r.Kind] {
 		if name == "dryFallback" {
@@ -52,7 +53,7 @@ func (r *Reference) normal(typed bool) (*document.Node, error) {
 // omits reports whether the normal form leaves out a field, because the field has its default value.
 func (r *Reference) omits(field, value string, typed bool) bool {
 	switch field {
-	case "unit", "environment", "artifact":
+	case "unit", "environment", "artifact", "format":
 		return value == ""
 	case "pointer":
 		if r.Kind == FromPromotion {

@@ -13,7 +13,7 @@ const Placeholder = "gitopsctr-known-after-apply"
 // An Assumer supplies a substitute for a value that is not available yet, such as the producer's last output, so that the consumer can
 // still be planned. A Lookup may implement it.
 type Assumer interface {
-	// Assume returns evidence whose Document is the value of the reference itself. It returns false if the reference has to wait.
+	// Assume returns evidence whose Document is the plain value of the reference. It returns false if the reference has to wait.
 	Assume(ref *Reference) (Evidence, bool)
 }
 
@@ -46,20 +46,20 @@ func LacksPlanned(result *document.Node, pointer string) bool {
 
 // AbsentError returns the error of a reference whose value a planned result lacks. It is the one that the producer's Receipt will cause.
 func AbsentError(ref *Reference, result *document.Node) error {
-	_, err := valueAt(result, ref.Pointer)
+	_, err := ref.ValueIn(result)
 	return resolveError(ref.At, ref, err)
 }
 
-// awaitPlanned returns the reason to wait if a producer's plan does not fully know the value at a pointer. Otherwise it returns nil. A
+// awaitPlanned returns the reason to wait if a producer's plan does not fully know the value of a reference. Otherwise it returns nil. A
 // plan counts as evidence only for single outputs, so a pointer to /outputs or to the whole result always waits.
-func awaitPlanned(e Evidence, pointer, producer string) *Unavailable {
-	value := PlannedAt(e.Document, pointer)
-	withinOutput := strings.Count(pointer, "/") >= 2 // as in /outputs/id
-	if value != nil && withinOutput && len(Placeholders(value)) == 0 {
+func awaitPlanned(e Evidence, ref *Reference) *Unavailable {
+	value := PlannedAt(e.Document, ref.Pointer)
+	withinOutput := strings.Count(ref.Pointer, "/") >= 2 // as in /outputs/id
+	if value != nil && withinOutput && len(Placeholders(value)) == 0 && !ref.Refuses(value) {
 		return nil
 	}
 	hasChildren := len(value.Items())+len(value.Fields()) > 0
-	return &Unavailable{Cause: NotPlanned, Producer: producer, partial: e.KeepPartial && hasChildren}
+	return &Unavailable{Cause: NotPlanned, Producer: ref.Unit, partial: e.KeepPartial && hasChildren}
 }
 
 // assume returns the value that the lookup assumes for a waiting reference, or nil.
@@ -73,7 +73,8 @@ func (r *resolver) assume(wait *Unavailable) *document.Node {
 	if !ok {
 		return nil
 	}
-	if r.draft && len(Placeholders(e.Document)) > 0 {
+	value, err := ref.formatted(e.Document)
+	if err != nil || (r.draft && len(Placeholders(value)) > 0) {
 		return nil
 	}
 	if ref.Kind == FromReceipt {
@@ -82,5 +83,5 @@ func (r *resolver) assume(wait *Unavailable) *document.Node {
 		r.inputs.Artifacts.set(ref.Unit+"/"+ref.Name, document.NewString(e.Fingerprint))
 	}
 	r.assumed = append(r.assumed, wait)
-	return e.Document
+	return value
 }

@@ -52,3 +52,32 @@ func TestPlannedEvidence(t *testing.T) {
 		})
 	}
 }
+
+// assuming is a lookup that assumes one value for every output that its plan lacks.
+type assuming struct {
+	predicted
+	value *document.Node
+}
+
+func (a assuming) Assume(*expression.Reference) (expression.Evidence, bool) {
+	return expression.Evidence{Document: a.value, Fingerprint: "f"}, true
+}
+
+func TestFormatInAPlan(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct{ output, assumed, want string }{
+		"a planned value":                {"known", `"last"`, "<value>"},
+		"a last value":                   {"other", `"last"`, "<last>"},
+		"an unknown value stays unknown": {"other", `"` + expression.Placeholder + `"`, expression.Placeholder},
+		"a last value of another type":   {"other", `["last"]`, "<mock>"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			template := parse(t, `{"fromReceipt":{"unit":"p","pointer":"/outputs/`+tc.output+`","format":"<{}>","dryFallback":"mock"}}`)
+			got, err := expression.Resolve("/v", "own", template, assuming{value: parse(t, tc.assumed)}, true)
+			if err != nil || got.Value.Str() != tc.want {
+				t.Errorf("want %q, got %q and the error %v", tc.want, got.Value.Str(), err)
+			}
+		})
+	}
+}

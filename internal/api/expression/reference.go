@@ -30,8 +30,8 @@ const (
 
 // fieldsOf lists the fields of each kind of reference, in the order in which they are written.
 var fieldsOf = map[Kind][]string{
-	FromReceipt:     {"environment", "unit", "pointer", "dryFallback"},
-	FromArtifact:    {"environment", "unit", "name", "apiVersion", "kind", "pointer", "dryFallback"},
+	FromReceipt:     {"environment", "unit", "pointer", "format", "dryFallback"},
+	FromArtifact:    {"environment", "unit", "name", "apiVersion", "kind", "pointer", "format", "dryFallback"},
 	FromPromotion:   {"unit", "artifact", "pointer", "dryFallback"},
 	FromEnvironment: {"pointer"},
 	FromParameter:   {"name"},
@@ -57,6 +57,8 @@ type Reference struct {
 	// the reference's position.
 	Pointer    string
 	HasPointer bool
+	// Format is the text in which each {} stands for the value, or "" if the field takes the value as it is.
+	Format string
 	// Fallback is dryFallback as authored, nil when there is none; an authored null is a Null node.
 	Fallback *document.Node
 	// At is the JSON Pointer of the expression below spec, for example /terraform/variables/api_url.
@@ -168,6 +170,10 @@ func Parse(at string, n *document.Node) (*Reference, error) {
 	if target.Has("artifact") && !ref.HasPointer {
 		return nil, errorAt(targetAt, target, `fromPromotion with an artifact needs the field "pointer"`, "add it, for example /images/main/uri")
 	}
+	if target.Has("dryFallback") && referenceKind(ref.Fallback) == "" && ref.Refuses(ref.Fallback) {
+		return nil, errorAt(targetAt+"/dryFallback", orElse(ref.Fallback, target),
+			"with format, dryFallback must be a string, a number or a boolean, not "+kindOf(ref.Fallback), "write the value that takes the place of {}")
+	}
 	ref.Unit = resource.ExternalName(target.Get("environment").Str(), ref.Unit)
 	return ref, nil
 }
@@ -222,6 +228,11 @@ func (r *Reference) set(at string, f document.Field) error {
 		r.ArtifactKind = text
 		if !upperCamel.MatchString(text) {
 			return errorAt(at, f.Value, fmt.Sprintf("%q is not a kind", text), "start with a capital letter, then letters and digits")
+		}
+	case "format":
+		r.Format = text
+		if !strings.Contains(text, resource.FormatSlot) {
+			return errorAt(at, f.Value, "format has no {}", "write {} where the value belongs")
 		}
 	case "pointer":
 		r.Pointer = text

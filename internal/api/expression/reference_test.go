@@ -106,12 +106,13 @@ func TestVectors(t *testing.T) {
 func TestParseErrorsSayWhereAndHow(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ in, want string }{
-		"sibling key":    {`{"fromReceipt":{"unit":"a"},"x":1}`, `:1:6: /spec/v: fromReceipt has the sibling key "x", but a reference must be the only key of its mapping; move the other keys out of this mapping`},
-		"unknown field":  {`{"fromReceipt":{"unit":"a","point":"/x"}}`, `:1:33: /spec/v/fromReceipt/point: fromReceipt has no field "point"; its fields are environment, unit, pointer, dryFallback`},
-		"missing unit":   {`{"fromReceipt":{}}`, `:1:21: /spec/v/fromReceipt: fromReceipt needs the field "unit"`},
-		"null target":    {`{"fromPromotion":null}`, `:1:23: /spec/v/fromPromotion: fromPromotion must be a mapping, not null; write its fields: unit, artifact, pointer, dryFallback`},
-		"nested invalid": {`{"fromReceipt":{"unit":"a","dryFallback":{"k":{"fromReceipt":{}}}}}`, `:1:67: /spec/v/k/fromReceipt: fromReceipt needs the field "unit"`},
-		"number":         {`{"fromReceipt":{"unit":7}}`, `:1:29: /spec/v/fromReceipt/unit: unit must be a string, not integer; quote the value`},
+		"sibling key":       {`{"fromReceipt":{"unit":"a"},"x":1}`, `:1:6: /spec/v: fromReceipt has the sibling key "x", but a reference must be the only key of its mapping; move the other keys out of this mapping`},
+		"unknown field":     {`{"fromReceipt":{"unit":"a","point":"/x"}}`, `:1:33: /spec/v/fromReceipt/point: fromReceipt has no field "point"; its fields are environment, unit, pointer, format, dryFallback`},
+		"format without {}": {`{"fromReceipt":{"unit":"a","format":"x"}}`, `:1:42: /spec/v/fromReceipt/format: format has no {}; write {} where the value belongs`},
+		"missing unit":      {`{"fromReceipt":{}}`, `:1:21: /spec/v/fromReceipt: fromReceipt needs the field "unit"`},
+		"null target":       {`{"fromPromotion":null}`, `:1:23: /spec/v/fromPromotion: fromPromotion must be a mapping, not null; write its fields: unit, artifact, pointer, dryFallback`},
+		"nested invalid":    {`{"fromReceipt":{"unit":"a","dryFallback":{"k":{"fromReceipt":{}}}}}`, `:1:67: /spec/v/k/fromReceipt: fromReceipt needs the field "unit"`},
+		"number":            {`{"fromReceipt":{"unit":7}}`, `:1:29: /spec/v/fromReceipt/unit: unit must be a string, not integer; quote the value`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

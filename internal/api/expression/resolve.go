@@ -84,6 +84,9 @@ func (r *resolver) template(at []string, n *document.Node) (*document.Node, erro
 
 // reference returns the value of a reference. If the reference has to wait or its value is missing, it records that and returns nil.
 func (r *resolver) reference(at string, ref *Reference) (*document.Node, error) {
+	if ref.Format != "" {
+		r.inputs.Formats.set(at, document.NewString(document.Digest(document.NewString(ref.Format))))
+	}
 	value, err := r.read(at, ref)
 	var wait *Unavailable
 	var missing *missingValueError
@@ -119,13 +122,25 @@ func (r *resolver) substituteOrWait(at string, ref *Reference, wait *Unavailable
 	fallbackAllowed := !wait.partial && wait.Cause != LapsedPromotion
 	if hasFallback && fallbackAllowed {
 		r.fallbacks = append(r.fallbacks, ref)
-		return r.template([]string{at}, ref.Fallback)
+		return r.fallback(at, ref)
 	}
 	if r.draft {
 		return document.NewString(unknownText(wait, ref)), nil
 	}
 	r.waits = append(r.waits, &waiting)
 	return nil, nil
+}
+
+// fallback returns the value of a reference that takes its dryFallback, or nil if a reference in that waits.
+func (r *resolver) fallback(at string, ref *Reference) (*document.Node, error) {
+	value, err := r.template([]string{at}, ref.Fallback)
+	if value == nil || err != nil {
+		return nil, err
+	}
+	if value, err = ref.formatted(value); err != nil {
+		return nil, resolveError(at, ref, err)
+	}
+	return value, nil
 }
 
 // resolveError returns the error for a reference that could not be read. The error is located at the reference, where the author can
@@ -138,7 +153,7 @@ func resolveError(at string, ref *Reference, err error) error {
 	message := strings.ReplaceAll(err.Error(), "\n", "; ")
 	fix := ""
 	if missing, ok := errors.AsType[*missingValueError](err); ok {
-		fix = missing.fix()
+		fix = missing.fix
 	}
 	return errorAt(at, ref.Node, fmt.Sprintf("%s cannot be resolved: %s", ref, message), fix)
 }
@@ -155,7 +170,7 @@ func unknownText(wait *Unavailable, ref *Reference) string {
 func (r *resolver) read(at string, ref *Reference) (*document.Node, error) {
 	switch ref.Kind {
 	case FromReceipt:
-		return r.readReceipt(ref)
+		return r.readReceipt(at, ref)
 	case FromArtifact:
 		return r.readArtifact(at, ref)
 	case FromPromotion:
@@ -168,22 +183,27 @@ func (r *resolver) read(at string, ref *Reference) (*document.Node, error) {
 
 var errParameter = errors.New("direct Units have no parameters")
 
-func (r *resolver) readReceipt(ref *Reference) (*document.Node, error) {
+func (r *resolver) readReceipt(at string, ref *Reference) (*document.Node, error) {
 	evidence, err := r.lookup.Receipt(ref.Unit)
-	if kept, ok := evidence.Kept[ref.Pointer]; ok {
+	if kept, ok := evidence.Kept[at]; ok {
 		r.inputs.Receipts.set(ref.Unit, document.NewString(evidence.Fingerprint))
 		return kept.Value, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	return readEvidence(evidence, ref.Pointer, &r.inputs.Receipts, ref.Unit)
+	if evidence.Planned {
+		if wait := awaitPlanned(evidence, ref); wait != nil {
+			return nil, wait
+		}
+	}
+	return readEvidence(evidence, ref, &r.inputs.Receipts, ref.Unit)
 }
 
 func (r *resolver) readArtifact(at string, ref *Reference) (*document.Node, error) {
 	key := ref.Unit + "/" + ref.Name
 	evidence, err := r.lookup.Artifact(ref)
-	if kept, ok := evidence.Kept[ref.Pointer]; ok {
+	if kept, ok := evidence.Kept[at]; ok {
 		r.inputs.Artifacts.set(key, document.NewString(evidence.Fingerprint))
 		if kept.Image != nil {
 			r.inputs.Images.set(at, kept.Image)
@@ -194,9 +214,9 @@ func (r *resolver) readArtifact(at string, ref *Reference) (*document.Node, erro
 		return nil, err
 	}
 	if evidence.Imported == nil {
-		return r.readArtifactValue(at, evidence, ref.Pointer, &r.inputs.Artifacts, key)
+		return r.readArtifactValue(at, evidence, ref, &r.inputs.Artifacts, key)
 	}
-	value, err := r.readArtifactValue(at, evidence, ref.Pointer, &r.inputs.ImportedArtifacts, key)
+	value, err := r.readArtifactValue(at, evidence, ref, &r.inputs.ImportedArtifacts, key)
 	if missing, ok := errors.AsType[*missingValueError](err); ok {
 		missing.imported = true
 	}
@@ -221,23 +241,18 @@ func (r *resolver) readPromotion(at string, ref *Reference) (*document.Node, err
 	key := unit + "#" + ref.Name + pointer
 	if ref.Name == "" {
 		r.inheritImages(at, evidence.Document, pointer)
-		return readEvidence(evidence, pointer, &r.inputs.Promotions, key)
+		return readEvidence(evidence, &Reference{Pointer: pointer}, &r.inputs.Promotions, key)
 	}
 	evidence, err = evidence.Artifact(ref.Name)
 	if err != nil {
 		return nil, err
 	}
-	return r.readArtifactValue(at, evidence, pointer, &r.inputs.Promotions, key)
+	return r.readArtifactValue(at, evidence, ref, &r.inputs.Promotions, key)
 }
 
-// readEvidence returns the value at a pointer, and records the evidence's fingerprint under key.
-func readEvidence(evidence Evidence, pointer string, fingerprints *Fingerprints, key string) (*document.Node, error) {
-	if evidence.Planned {
-		if wait := awaitPlanned(evidence, pointer, key); wait != nil {
-			return nil, wait
-		}
-	}
-	value, err := valueAt(evidence.Document, pointer)
+// readEvidence returns the value of a reference, and records the evidence's fingerprint under key.
+func readEvidence(evidence Evidence, ref *Reference, fingerprints *Fingerprints, key string) (*document.Node, error) {
+	value, err := ref.ValueIn(evidence.Document)
 	if err != nil {
 		return nil, err
 	}

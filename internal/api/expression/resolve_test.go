@@ -87,7 +87,21 @@ func TestResolve(t *testing.T) {
 		"promotion infers its pointer":      {in: `{"fromPromotion":{}}`, promoted: true, value: `"1.2"`, inputs: `{"promotions":{"me#/v":"src-me-true"}}`},
 		"promotion with an explicit whole":  {in: `{"fromPromotion":{"unit":"other","pointer":""}}`, promoted: true, value: `{"x":1}`, inputs: `{"promotions":{"other#":"src-other-false"}}`},
 		"promotion from a missing Unit":     {in: `{"fromPromotion":{"unit":"none","dryFallback":1}}`, promoted: true, dry: true, err: `/spec/v: fromPromotion none cannot be resolved: the promotion's source has no Unit none`},
-		"parameter outside a template":      {in: `{"fromParameter":{"name":"p"}}`, err: `/spec/v: fromParameter is used outside a StackTemplate`},
+		"format with two places":            {in: `{"fromReceipt":{"unit":"net","pointer":"/outputs/host","format":"{}:{}/{x}"}}`, value: `"h:h/{x}"`, inputs: `{"receipts":{"net":"blob-net"}}`},
+		"format of a number is a string":    {in: `{"fromReceipt":{"unit":"net","pointer":"/outputs/list/0","format":"{}"}}`, value: `"10"`, inputs: `{"receipts":{"net":"blob-net"}}`},
+		"format of a list":                  {in: `{"fromReceipt":{"unit":"net","pointer":"/outputs/list","format":"{}"}}`, missing: `format needs a string, a number or a boolean, not list`},
+		"format of null":                    {in: `{"fromReceipt":{"unit":"net","pointer":"/outputs/nul","format":"{}"}}`, missing: `a boolean, not null`},
+		"format waits":                      {in: `{"fromReceipt":{"unit":"app","format":"<{}>"}}`, waits: `receipt does not exist: app @/v`},
+		"format of a fallback":              {in: `{"fromReceipt":{"unit":"app","format":"<{}>","dryFallback":true}}`, dry: true, value: `"<true>"`, inputs: `null`},
+		"format does not scan its value":    {in: `{"fromReceipt":{"unit":"app","format":"<{}>","dryFallback":"{}"}}`, dry: true, value: `"<{}>"`, inputs: `null`},
+		"format of a null fallback":         {in: `{"fromReceipt":{"unit":"app","format":"<{}>","dryFallback":null}}`, err: `/spec/v/fromReceipt/dryFallback: with format, dryFallback must be`},
+		"format of a nested fallback":       {in: `{"fromReceipt":{"unit":"app","format":"<{}>","dryFallback":{"fromEnvironment":{"pointer":"/name"}}}}`, dry: true, value: `"<dev>"`, inputs: `null`},
+		"format of a nested mapping":        {in: `{"fromReceipt":{"unit":"app","format":"<{}>","dryFallback":{"fromEnvironment":{}}}}`, dry: true, err: `a boolean, not mapping`},
+		"format of a nested wait":           {in: `{"fromReceipt":{"unit":"app","format":"<{}>","dryFallback":{"fromReceipt":{"unit":"db"}}}}`, dry: true, waits: `receipt does not exist: db @/v`},
+		"format of a promoted value":        {in: `{"fromPromotion":{"format":"<{}>"}}`, err: `fromPromotion has no field "format"`},
+		"format records the image": {in: `{"fromArtifact":{` + artifactRef + `,"pointer":"/images/app/uri","format":"run {} now"}}`, value: `"run r/app@sha256:1 now"`,
+			inputs: `{"artifacts":{"img/containers":"sha256:containers"},"images":{"/v":"r/app@sha256:1"}}`},
+		"parameter outside a template": {in: `{"fromParameter":{"name":"p"}}`, err: `/spec/v: fromParameter is used outside a StackTemplate`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -131,7 +145,11 @@ func TestResolve(t *testing.T) {
 			if diff := cmp.Diff(written(parse(t, test.value)), written(r.Value)); diff != "" {
 				t.Errorf("value (-want +got):\n%s", diff)
 			}
-			want := parse(t, test.inputs)
+			if recorded := r.Inputs.Node().Get("formats").Has("/v"); recorded != strings.Contains(test.in, `"format"`) {
+				t.Errorf("the format is recorded: %t", recorded)
+			}
+			r.Inputs.Formats = expression.Fingerprints{}
+			want, got := parse(t, test.inputs), r.Inputs.Node()
 			if !want.IsNull() {
 				for _, key := range []string{"promotions", "receipts", "artifacts", "importedArtifacts", "importedArtifactEvidence"} {
 					if !want.Has(key) {
@@ -139,7 +157,7 @@ func TestResolve(t *testing.T) {
 					}
 				}
 			}
-			if diff := cmp.Diff(written(want), written(r.Inputs.Node())); diff != "" {
+			if diff := cmp.Diff(written(want), written(got)); diff != "" {
 				t.Errorf("resolvedInputs (-want +got):\n%s", diff)
 			}
 		})

@@ -34,6 +34,9 @@ func newReference(parameters bool) *shape.Shape {
 	template := &shape.Shape{Kind: shape.TemplateKind, Name: "template", Doc: "Any value; a mapping in it may be a reference."}
 	fallback := shape.Omitted("dryFallback", template,
 		"The value to use in dry runs while the referenced value is not available. It may hold references itself.")
+	format := shape.Added("format", text(formatText),
+		"A string in which each {} stands for the value or its dryFallback, for example postgres://{}:5432/orders. "+
+			"The value must be a string, a number or a boolean.")
 	environment := shape.Added("environment", text(localName), "The environment of that Unit. Default: this environment.")
 	at := func(what, example string) shape.Field {
 		return shape.Default("pointer", text(jsonPointer), document.NewString(""),
@@ -47,14 +50,14 @@ func newReference(parameters bool) *shape.Shape {
 		shape.Case("fromReceipt", shape.Object("Reads a Unit's recorded result, such as a Terraform output.",
 			shape.Required("fromReceipt", shape.Object("", environment,
 				shape.Required("unit", text(qualifiedName), "The Unit that is read: NAME, or STACK/NAME."),
-				inReceipt, fallback), "A value from the Receipt of another Unit."))),
+				inReceipt, format, fallback), "A value from the Receipt of another Unit."))),
 		shape.Case("fromArtifact", shape.Object("A value from an artifact that a Unit published.",
 			shape.Required("fromArtifact", shape.Object("", environment,
 				shape.Required("unit", text(qualifiedName), "The Unit that publishes the artifact: NAME, or STACK/NAME."),
-				shape.Required("name", text(qualifiedName), "The name of the artifact, for example containers."),
-				shape.Required("apiVersion", text(apiVersion), "The API version of the artifact, artifact.gitopsctr.io/v1."),
-				shape.Required("kind", text(kindName), "The kind of the artifact: ContainerImages or FrontendBundle."),
-				inArtifact, fallback), "A value from an artifact of another Unit."))),
+				artifactSelector("name", text(qualifiedName), "The name of the artifact, for example containers."),
+				artifactSelector("apiVersion", text(apiVersion), "The API version of the artifact, artifact.gitopsctr.io/v1."),
+				artifactSelector("kind", text(kindName), "The kind of the artifact: ContainerImages or FrontendBundle."),
+				inArtifact, format, fallback), "A value from an artifact of another Unit."))),
 		shape.Case("fromPromotion", shape.Object("A value from the source environment of a promotion.",
 			shape.Required("fromPromotion", shape.Object("",
 				shape.Omitted("unit", text(qualifiedName), "The Unit of the source environment; this Unit when absent."),
@@ -82,6 +85,39 @@ func newReference(parameters bool) *shape.Shape {
 func interpolated(rule *shape.Rule) *shape.Shape {
 	return shape.Text(&shape.Rule{Pattern: rule.Pattern + `|\$\{\{`, Description: rule.Description, Fix: rule.Fix,
 		OK: func(s string) bool { return rule.OK(s) || strings.Contains(s, "${{") }})
+}
+
+// FormatSlot stands for the value in the field format of a reference.
+const FormatSlot = "{}"
+
+// formatText accepts the field format of a reference.
+var formatText = shape.Compiled(shape.Rule{Pattern: `\{\}`, Description: "a string with {}",
+	Fix: func(string) string { return "write {} where the value belongs" }})
+
+// artifactSelectors has the fields of a fromArtifact for each kind of producer, and the start of its pointers.
+var artifactSelectors = []map[string]string{
+	{"producer": "OciImages", "name": "containers", "apiVersion": ArtifactAPI, "kind": "ContainerImages", "pointer": "/images"},
+	{"producer": "ViteOciBundle", "name": "frontend", "apiVersion": ArtifactAPI, "kind": "FrontendBundle", "pointer": "/bundle"},
+}
+
+// artifactSelector returns a required field of fromArtifact, whose remedy has the value to write. A document is decoded without its
+// producers, so the other fields of the reference identify the producer's kind. If they do not, the remedy has the value for each kind.
+func artifactSelector(name string, s *shape.Shape, doc string) shape.Field {
+	f := shape.Required(name, s, doc)
+	f.Remedy = func(ref *document.Node) string {
+		var choices []string
+		for _, selector := range artifactSelectors {
+			line := shape.Quote(name + ": " + selector[name])
+			identified := ref.Get("name").Str() == selector["name"] || ref.Get("kind").Str() == selector["kind"] ||
+				strings.HasPrefix(ref.Get("pointer").Str(), selector["pointer"])
+			if identified || name == "apiVersion" {
+				return "add " + line
+			}
+			choices = append(choices, line+" for "+selector["producer"])
+		}
+		return "add " + strings.Join(choices, ", or ")
+	}
+	return f
 }
 
 // receiptPointer is jsonPointer with a remedy for the name of an output.

@@ -39,6 +39,9 @@ func (r ResolvedInputs) ImportedArtifacts() Fingerprints {
 	return Fingerprints{r.node.Get("importedArtifacts")}
 }
 
+// Formats returns the digests of the formats of references, by the JSON Pointer of the field.
+func (r ResolvedInputs) Formats() Fingerprints { return Fingerprints{r.node.Get("formats")} }
+
 // ImportEvidence returns the evidence of each imported Artifact, by PRODUCER/NAME.
 func (r ResolvedInputs) ImportEvidence() *document.Node {
 	return r.node.Get("importedArtifactEvidence")

@@ -27,7 +27,8 @@ var (
 		shape.Optional("artifacts", shape.Table("", nil, shape.AnyText), "Digests of artifacts, by UNIT/NAME."),
 		shape.Optional("importedArtifacts", shape.Table("", nil, shape.AnyText), "Digests of artifacts that a Stack imported, by UNIT/NAME."),
 		shape.Optional("importedArtifactEvidence", shape.Table("", nil, shape.AnyObject), "Evidence of imported artifacts, by UNIT/NAME."),
-		shape.Added("images", shape.Table("", nil, shape.AnyText), "Images whose digest or tag a field took, by the JSON Pointer of the field."),
+		shape.Added("images", shape.Table("", nil, shape.AnyText), "Images that a field took in part or formatted, by the JSON Pointer of the field."),
+		shape.Added("formats", shape.Table("", nil, shape.AnyText), "Digests of the formats of references, by the JSON Pointer of the field."),
 	))
 	// materializedObject is a mapping of a desired document, where references have become values.
 	materializedObject = shape.Named("resolved", &shape.Shape{Kind: shape.ResolvedKind, Doc: "A mapping in which all references have become values."})

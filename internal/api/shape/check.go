@@ -98,7 +98,11 @@ func (c *Checker) object(s *Shape, n *document.Node) {
 		f := &s.Fields[i]
 		required := f.Presence == IsRequired || (f.Unless != "" && !n.Has(f.Unless))
 		if required && !n.Has(f.Name) {
-			c.AddError(n, fmt.Sprintf("missing field %q", f.Name), "add it: "+f.Shape.expects())
+			fix := "add it: " + f.Shape.expects()
+			if f.Remedy != nil {
+				fix = f.Remedy(n)
+			}
+			c.AddError(n, fmt.Sprintf("missing field %q", f.Name), fix)
 		}
 	}
 	for i := range n.Fields() {

@@ -107,6 +107,8 @@ type Field struct {
 	Added bool
 	// Unless makes an omitted field required in a mapping that lacks the field of this name.
 	Unless string
+	// Remedy optionally returns the remedy for a mapping that lacks the required field.
+	Remedy func(mapping *document.Node) string
 }
 
 // AllowsNull reports whether the field may be null.

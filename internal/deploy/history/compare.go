@@ -146,7 +146,7 @@ func (c Comparer) editedFields(a, b Version) []string {
 		return nil
 	}
 	var ignored []string
-	for _, ref := range c.References {
+	for _, ref := range c.References.FormattedAlike(a.Spec, b.Spec) {
 		ignored = append(ignored, ref.At)
 	}
 	return difference.Leaves(resource.SpecSettings(a.Spec), resource.SpecSettings(b.Spec), ignored...)

@@ -39,15 +39,15 @@ func (v Version) Exists() bool { return v.Kind != "" }
 // Waits reports whether the Unit has no spec yet, because it waits for a value.
 func (v Version) Waits() bool { return v.Exists() && v.Spec == nil }
 
-// Digest identifies the kind, the commit of the files and the settings of a version, apart from the fields that some references fill. It
-// is "" for a version without a spec.
+// Digest identifies the kind, the commit of the files and the settings of a version, apart from the values that some references read. Their
+// formats count. It is "" for a version without a spec.
 func (v Version) Digest(ignored references.Record) string {
 	if v.Spec == nil {
 		return ""
 	}
 	settings := resource.SpecSettings(v.Spec)
 	for _, ref := range ignored {
-		settings = settings.WithAt(ref.At, document.NewString(""))
+		settings = settings.WithAt(ref.At, document.NewString(resource.ResolvedInputsOf(v.Spec).Formats().Get(ref.At)))
 	}
 	return document.Digest(document.NewList(document.NewString(v.Kind), settings.With("source", document.TextOrNull(v.files()))))
 }

@@ -21,7 +21,7 @@ func (w *Session) subjectWithContent(t Task) review.Subject {
 func (w *Session) contentOf(ctx context.Context, t Task) (string, error) {
 	settings := resource.SpecSettings(t.Unit.Spec)
 	for _, ref := range t.view.Origins().Recorded(t.Unit) {
-		settings = settings.WithAt(ref.At, document.NewString(ref.String()))
+		settings = settings.WithAt(ref.At, document.NewString(ref.String()+ref.Format))
 	}
 	content := document.NewMap().With("kind", document.NewString(t.Unit.Kind)).With("settings", settings)
 	if src := t.Unit.Source(); src != nil {

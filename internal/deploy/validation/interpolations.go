@@ -3,6 +3,7 @@ package validation
 import (
 	"fmt"
 	"regexp"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -33,11 +34,24 @@ func (v *validation) checkInterpolations(name string, units map[string]*resource
 			}
 			warning := &document.Error{File: u.File, Line: value.Line, Column: value.Column, Pointer: "/spec" + pointer,
 				Message: text + " is deployed as text, because gitopsctr does not interpolate outputs",
-				Fix:     fmt.Sprintf("replace the whole value with {fromReceipt: {unit: %s, pointer: /outputs/%s}}", unit, output)}
+				Fix:     interpolationFix(value.Str(), text, unit, output)}
 			for _, p := range report.Problems(u.LocateErrors(warning)) {
 				p.Severity = report.Warning
 				v.problems.add(p)
 			}
 		}
 	}
+}
+
+// interpolationFix returns the remedy for a string in which the text of an interpolation stands for an output of a Unit.
+func interpolationFix(value, text, unit, output string) string {
+	fields := fmt.Sprintf("unit: %s, pointer: /outputs/%s", unit, output)
+	format := strings.ReplaceAll(value, text, resource.FormatSlot)
+	switch {
+	case interpolation.MatchString(format), strings.Contains(value, resource.FormatSlot):
+		return "a format holds only one value: pass this one separately as {fromReceipt: {" + fields + "}}, or let " + unit + " output the whole string"
+	case value != text:
+		fields += fmt.Sprintf(", format: %q", format)
+	}
+	return "replace the whole value with {fromReceipt: {" + fields + "}}"
 }

@@ -65,10 +65,14 @@ func (k *forecast) absentValue(name string) error {
 }
 
 // rulesOut reports whether a producer has an exact plan that lacks the key of a fromReceipt, or is in another environment and does not
-// observe the output. The builder finds the latter for the producers of this environment.
+// observe the output. The builder finds the latter for the producers of this environment. A planned value that the reference cannot format
+// is ruled out too.
 func (k *forecast) rulesOut(ref *expression.Reference) bool {
 	plan, result := k.plans[ref.Unit], k.predictions[ref.Unit].firm()
-	if !plan.isExact() || plan.unit == nil || expression.PlannedAt(result, ref.Pointer) != nil {
+	if value := expression.PlannedAt(result, ref.Pointer); value != nil {
+		return ref.Refuses(value)
+	}
+	if !plan.isExact() || plan.unit == nil {
 		return false
 	}
 	if resource.IsExternal(ref.Unit) && resource.CheckResultPointer(plan.unit.Kind, plan.unit.Spec, ref.Pointer) != nil {

@@ -88,7 +88,7 @@ func (in *incoming) isDesired(ctx context.Context, name string, spec *document.N
 	if current == nil {
 		return false
 	}
-	references := in.units[name].References()
+	references := in.units[name].References().FormattedAlike(current.Spec, spec)
 	if !references.EqualExcept(resource.SpecValues(current.Spec), resource.SpecValues(spec), (*expression.Reference).ReadsProducer) {
 		return false
 	}

@@ -28,7 +28,7 @@ func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *ob
 			return err
 		}
 		for _, ref := range outdated.References {
-			value, err := receipt.Result.At(ref.Pointer)
+			value, err := ref.ValueIn(receipt.Result)
 			if err != nil {
 				return fmt.Errorf("Unit %s: its restored %s cannot be resolved: %w", in.name, ref, err)
 			}

@@ -49,7 +49,7 @@ func (l vanishedLookup) withKept(producer, artifact string, evidence expression.
 		kept, fingerprint := l.lastValue(ref)
 		switch {
 		case kept.Value != nil:
-			evidence.Kept[ref.Pointer] = kept
+			evidence.Kept[ref.At] = kept
 			evidence.Fingerprint = fingerprint // with the current one, status would no longer report the kept value
 		case restored:
 			return expression.Evidence{}, &expression.Unavailable{Cause: expression.OutputRolledBack, Producer: producer, Detail: ref.Pointer}
@@ -140,7 +140,7 @@ func (r *resolver) willLack(ref *expression.Reference) bool {
 	}
 	if r.Predictions.Planned != nil {
 		if planned, ok := r.Predictions.Planned(ref.Unit); ok {
-			return expression.LacksPlanned(planned.Document, ref.Pointer)
+			return expression.Evidence{Document: planned.Document, Planned: true}.Lacks(ref)
 		}
 	}
 	receipt, err := r.evidence.Receipt(ref.Unit)

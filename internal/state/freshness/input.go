@@ -74,17 +74,9 @@ func (in input) kind() expression.Kind {
 	return expression.FromArtifact
 }
 
-// valueAt returns the value that a reference with the given pointer would take now.
-func (in input) valueAt(pointer string) (*document.Node, error) {
-	if in.artifact == "" {
-		return in.current.At(pointer)
-	}
-	return resource.ArtifactFor(in.current, pointer).At(pointer)
-}
-
 // lacks reports whether the input no longer has the value of a reference.
 func (in input) lacks(ref *expression.Reference) bool {
-	_, err := in.valueAt(ref.Pointer)
+	_, err := ref.ValueIn(in.current)
 	return err != nil
 }
 
@@ -154,7 +146,7 @@ func (in input) describeChange(u *observed.Unit, record references.Record) strin
 	verb := " no longer has "
 	for _, ref := range record.To(in.producer, in.artifact) {
 		taken, _ := u.Spec.At(ref.At) // Read has checked the pointer
-		now, gone := in.valueAt(ref.Pointer)
+		now, gone := ref.ValueIn(in.current)
 		part := cmp.Or(ref.Pointer, "its result")
 		if observed.IsImagePin(taken.Str()) && observed.IsImagePin(now.Str()) {
 			part += " from " + taken.Str() + " to " + now.Str()

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // An ImagePin is an image or a bundle of another Unit that a desired document names by digest.
@@ -26,7 +28,7 @@ var pinnedImage = regexp.MustCompile(`^[^\s@]+/[^\s@]+@sha256:[0-9a-f]{64}$`)
 func IsImagePin(s string) bool { return pinnedImage.MatchString(s) }
 
 // ImagePins returns the distinct images in a desired Unit, in document order. A Unit that reads no artifact or promotion has none.
-// An image that the Unit took in parts is found in spec.resolvedInputs.images.
+// An image that the Unit took in parts or formatted is found in spec.resolvedInputs.images.
 func (as Artifacts) ImagePins(name string) []ImagePin {
 	u := as.state.Unit(name)
 	if u == nil {
@@ -38,7 +40,8 @@ func (as Artifacts) ImagePins(name string) []ImagePin {
 	}
 	var pins []ImagePin
 	// Images in spec.copy are left out: the driver checks them itself, and they are not needed once they have been copied.
-	for _, text := range u.Spec.Without("copy").Texts() {
+	spec := resource.WithWholeImages(u.Spec).Without("copy").With("resolvedInputs", resolved.Node().Without("images"))
+	for _, text := range spec.Texts() {
 		if pinnedImage.MatchString(text) && !slices.ContainsFunc(pins, func(p ImagePin) bool { return p.URI == text }) {
 			pins = append(pins, ImagePin{URI: text})
 		}

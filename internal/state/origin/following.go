@@ -38,7 +38,7 @@ func (s Set) vanished(consumer string, ref *expression.Reference) bool {
 	if receipt == nil {
 		return false
 	}
-	_, err := receipt.Result.At(ref.Pointer)
+	_, err := ref.ValueIn(receipt.Result)
 	return err != nil
 }
 

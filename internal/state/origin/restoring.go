@@ -86,7 +86,7 @@ func (s Set) hasCurrentValue(u *observed.Unit, ref *expression.Reference) bool {
 	if receipt == nil {
 		return false
 	}
-	current, err := receipt.Result.At(ref.Pointer)
+	current, err := ref.ValueIn(receipt.Result)
 	if err != nil {
 		return false
 	}

@@ -42,7 +42,7 @@ func (s Set) hasCurrentArtifact(then *resource.Unit, in observed.OutdatedInput) 
 	}
 	return !slices.ContainsFunc(in.References, func(ref *expression.Reference) bool {
 		taken, _ := then.Spec.At(ref.At) // a missing field is nil
-		current, err := resource.ArtifactFor(artifact, ref.Pointer).At(ref.Pointer)
+		current, err := ref.ValueIn(artifact)
 		return err != nil || !document.Equal(taken, current)
 	})
 }

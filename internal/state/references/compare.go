@@ -9,9 +9,9 @@ import (
 )
 
 // EqualExcept reports whether two desired specs are equal apart from their input fingerprints and rendered payload. It also
-// ignores the field of each recorded reference for which mayDiffer returns true.
+// ignores the field of each recorded reference for which mayDiffer returns true, unless its format was edited.
 func (r Record) EqualExcept(a, b *document.Node, mayDiffer func(*expression.Reference) bool) bool {
-	for _, ref := range r {
+	for _, ref := range r.FormattedAlike(a, b) {
 		old, errA := a.At(ref.At)
 		value, errB := b.At(ref.At)
 		if errA != nil || errB != nil {
@@ -22,6 +22,13 @@ func (r Record) EqualExcept(a, b *document.Node, mayDiffer func(*expression.Refe
 		}
 	}
 	return document.Equal(resource.SpecDefinition(a), resource.SpecDefinition(b))
+}
+
+// FormattedAlike returns the references whose fields have the same format, or none, in two desired specs. The other fields were edited, so
+// their producers do not explain a difference.
+func (r Record) FormattedAlike(a, b *document.Node) Record {
+	inA, inB := resource.ResolvedInputsOf(a).Formats(), resource.ResolvedInputsOf(b).Formats()
+	return slices.DeleteFunc(slices.Clone(r), func(ref *expression.Reference) bool { return inA.Get(ref.At) != inB.Get(ref.At) })
 }
 
 // SameValues reports whether every field that the record lists exists in both specs and has the same value.

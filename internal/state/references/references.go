@@ -68,11 +68,12 @@ func (r Record) Encode(spec *document.Node) ([]byte, error) {
 // digest identifies the values of a spec. It leaves out the source, which a waiting Unit may change on its own.
 func digest(spec *document.Node) string { return document.Digest(spec.Without("source")) }
 
-// Has reports whether the record has a reference that fills the same field as ref from the same value of the same producer.
+// Has reports whether the record has a reference that fills the same field as ref from the same value of the same producer, in the
+// same format.
 func (r Record) Has(ref *expression.Reference) bool {
 	return slices.ContainsFunc(r, func(own *expression.Reference) bool {
 		sameDocument := own.Kind == ref.Kind && own.Unit == ref.Unit && own.Name == ref.Name
-		return own.At == ref.At && sameDocument && own.Pointer == ref.Pointer
+		return own.At == ref.At && sameDocument && own.Pointer == ref.Pointer && own.Format == ref.Format
 	})
 }
 

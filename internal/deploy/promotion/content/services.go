@@ -122,7 +122,7 @@ func (d *draft) missingOutput(u *unit) string {
 		if receipt == nil {
 			continue
 		}
-		if _, err := receipt.Result.At(ref.Pointer); err == nil || d.keepsValue(u, ref) {
+		if _, err := ref.ValueIn(receipt.Result); err == nil || d.keepsValue(u, ref) {
 			continue
 		}
 		remedy := "promote " + ref.Unit + " first"

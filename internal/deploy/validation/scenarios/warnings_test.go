@@ -282,7 +282,13 @@ func TestReferenceInTheSyntaxOfTerraform(t *testing.T) {
 			Name:     "to a recorded output, without the word outputs",
 			Given:    `var dev/app input "id-\x24{net.release}"`,
 			Succeeds: "validate",
-			Then:     "count 1 pointer: /outputs/release",
+			Then: `count 1 {fromReceipt: {unit: net, pointer: /outputs/release, format: "id-{}"}}
+				var dev/app input {fromReceipt: {unit: net, pointer: /outputs/release, format: "id-{}"}}; deploy dev; live dev/app v1 input=id-v1`,
+		}, {
+			Name:     "to two outputs in one string",
+			Given:    `var dev/app input "\x24{net.outputs.release}:\x24{net.outputs.size}"`,
+			Succeeds: "validate",
+			Then:     "count 2 a format holds only one value; omits format:",
 		}, {
 			Name:     "to a Unit of the same template",
 			Given:    `set template spec.unitTemplates.web.spec.terraform.variables.size "\x24{api.outputs.release}"; stack dev/blog`,
