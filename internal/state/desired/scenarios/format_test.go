@@ -156,6 +156,7 @@ func TestFormatAfterTheRollbackOfAnOutput(t *testing.T) {
 func TestFormatOfAnImage(t *testing.T) {
 	enginetest.Table{
 		Given: `unit dev/app; image dev/build app; set dev/app spec.terraform.variables.image.fromArtifact.format "run {} now"
+			unit dev/cron; image dev/build cron
 			deploy dev; mark good desired/dev; release build v2; deploy dev`,
 		Rows: []enginetest.Row{{
 			Name:     "status names the image",
@@ -168,8 +169,8 @@ func TestFormatOfAnImage(t *testing.T) {
 			Then:     "deploy dev; live dev/app v1 image=run registry.invalid/v1",
 		}, {
 			Name: "a lift warns that the producer has published the rolled-back image again",
-			Given: `set dev spec.policy {serviceUnits: {images: [build], orders: [app]}}; push
-				rollback -e dev --unit app --to ${good} --reason errors --converge --yes; write modules/build/notes x; deploy dev; ran dev/build`,
+			Given: `rollback -e dev --unit app --to ${good} --reason errors --converge --yes
+				write modules/build/notes x; deploy dev; ran dev/build dev/cron`,
 			Succeeds: "apply -e dev --authored --lift-hold --dry-run",
 			Says:     "build still has the build that was rolled back",
 		}},
