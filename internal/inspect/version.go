@@ -49,6 +49,9 @@ func (b *board) deployment(ctx context.Context, u *observed.Unit, condition obse
 	}
 	d.SourceRevision = deployed.SourceRevision()
 	label := imagesLabel(d.Images)
+	if copiesTaggedImage(deployed.Spec) {
+		label = imagesLabel(r.imagesOfSpec(deployed.Spec))
+	}
 	if version := r.versionReader(deployed); version != nil {
 		if source := r.commit(ctx, d.SourceRevision); source != nil {
 			label = strings.TrimSpace(version(source) + " " + label)
