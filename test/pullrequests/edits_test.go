@@ -78,6 +78,15 @@ var (
 		{"misspelt key of the chart", "site", false, func(p *project, _ *root) { p.site.reads["zone"] += "x" }},
 		{"unknown function in the chart", "site", false, func(p *project, _ *root) { p.site.text = "  zone: {{ .Values.zone | qoute }}\n" }},
 	}
+	// The edits of formats change nothing in a root that reads a state or a dependency block.
+	formatEdits = []edit{
+		{"other format", "format", true, func(_ *project, r *root) { r.formats[r.subject] = "g-{}" }},
+		{"other format of the Command", "format", false, func(p *project, _ *root) { p.job.formats["label"] = "{} and {}" }},
+	}
+	formatMistakes = []edit{
+		{"format without {}", "format", false, func(_ *project, r *root) { r.formats["id"] = "g" }},
+		{"format of a mapping", "format", false, func(_ *project, r *root) { r.formats["zones"] = "g-{}" }},
+	}
 )
 
 func addText(line string) func(*project, *root) {
@@ -139,8 +148,8 @@ type request struct {
 	countsInDB bool
 }
 
-// edit makes a pull request: one or two edits of a producer, up to two of the root that reads it, and at most one of another reader.
-// About half of the pull requests have a mistake.
+// edit makes a pull request: one or two edits of a producer, up to two of the root that reads it, at most one of another reader, and
+// at most one of a format. About half of the pull requests have a mistake.
 func (p *project) edit(random *rand.Rand) (made request) {
 	draw := func(r *root, count int, valid, mistakes []edit) {
 		topics := map[string]bool{}
@@ -165,5 +174,6 @@ func (p *project) edit(random *rand.Rand) (made request) {
 	before := len(made.edits)
 	draw(p.db, random.IntN(2), otherEdits, otherMistakes)
 	made.twoLevels = producer == p.net && len(made.edits) > before
+	draw(p.after(producer), random.IntN(2), formatEdits, formatMistakes)
 	return made
 }

@@ -18,6 +18,8 @@ type setup struct {
 	policy bool
 	// mocks is set if the dependency blocks of Terragrunt have mock outputs for plans, which are merged with the state.
 	mocks bool
+	// format is that of all references to single values, or "".
+	format string
 }
 
 // A layout says where the Units are declared.
@@ -43,7 +45,8 @@ const (
 func setupOf(seed uint64, tools []string) setup {
 	random := rand.New(rand.NewPCG(seed, 0))
 	return setup{tool: tools[(seed+seed/4+seed/8)%uint64(len(tools))], policy: random.IntN(2) == 0, mocks: seed/4%2 == 0,
-		layout: []layout{direct, stacked, shared}[seed%3], way: []way{byReference, byFallback, byState, byTerragrunt}[seed%4]}
+		layout: []layout{direct, stacked, shared}[seed%3], way: []way{byReference, byFallback, byState, byTerragrunt}[seed%4],
+		format: []string{"", "f-{}", "f-{}"}[random.IntN(3)]}
 }
 
 // environments returns the environments in the order of their deployment.
@@ -68,6 +71,8 @@ type reader struct {
 	name, producer string
 	// reads has the path of an output, such as zones/a, for each of the reader's own names.
 	reads map[string]string
+	// formats replaces the format of the setup for some of those names.
+	formats map[string]string
 	// text is appended to the reader's main file.
 	text string
 }
@@ -107,7 +112,7 @@ func (p *project) placementSource() string {
 }
 
 func newReader(name, producer string) *reader {
-	r := &reader{name: name, producer: producer, reads: map[string]string{}}
+	r := &reader{name: name, producer: producer, reads: map[string]string{}, formats: map[string]string{}}
 	if producer != "" {
 		r.reads = map[string]string{"id": "id", "label": "label", "zone": "zones/a"}
 	}
@@ -141,7 +146,7 @@ type object = map[string]any
 func (p *project) files(states string) map[string]string {
 	files := map[string]string{
 		"gitopsctr.yaml":  document("gitopsctr.io/v1", "Project", "shop", object{"effectLease": nil}),
-		"job/run.sh":      `test -n "$id"` + "\n" + p.job.text,
+		"job/run.sh":      p.script() + p.job.text,
 		"site/Chart.yaml": "{apiVersion: v2, name: site, version: 1.0.0}\n",
 		"site/templates/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: site}\ndata:\n" +
 			"  id: {{ .Values.id | upper | quote }}\n  label: {{ .Values.label | default \"\" | upper | quote }}\n" + p.site.text,
@@ -182,6 +187,14 @@ func (p *project) files(states string) map[string]string {
 		files["deployment/environments/dev/stacks/shop.yaml"] = document("gitopsctr.io/v1", "Stack", "shop", object{"template": "service"})
 	}
 	return files
+}
+
+// script returns the code of the Command. It fails unless its value is formatted exactly once.
+func (p *project) script() string {
+	if p.format == "" {
+		return `test -n "$id"` + "\n"
+	}
+	return "case $id in f-f-*) exit 1;; f-?*) ;; *) exit 1;; esac\n"
 }
 
 func (p *project) environmentOf(unit string) string {
@@ -225,7 +238,15 @@ func (p *project) specs() map[string]object {
 func (p *project) references(r *reader) object {
 	references := object{}
 	for name, output := range r.reads {
-		references[name] = p.reference(r.producer, "/outputs/"+output)
+		reference := p.reference(r.producer, "/outputs/"+output)
+		format := r.formats[name]
+		if format == "" && name != "zones" {
+			format = p.format
+		}
+		if format != "" {
+			reference["fromReceipt"].(object)["format"] = format
+		}
+		references[name] = reference
 	}
 	return references
 }
