@@ -96,11 +96,6 @@ func (p *Plan) OutputChange(name string, observed bool) changeset.Resource {
 // for the whole value, or a structure like that of the value with true at the marked parts, as in {"password": true}.
 type marks struct{ unknown, sensitive, wasSensitive *document.Node }
 
-// below returns the marks of a field or item, which part selects from each mask.
-func (m marks) below(part func(*document.Node) *document.Node) marks {
-	return marks{part(m.unknown), part(m.sensitive), part(m.wasSensitive)}
-}
-
 // value converts n and marks its unknown and sensitive parts. Empty values become null, because providers switch between
 // empty and null from one plan to the next.
 func (m marks) value(n *document.Node) changeset.Value {
@@ -125,13 +120,23 @@ func (m marks) object(n *document.Node) changeset.Value {
 	if len(all) == 0 {
 		return changeset.Value{}
 	}
+	values, unknown, sensitive, wasSensitive := byKey(n), byKey(m.unknown), byKey(m.sensitive), byKey(m.wasSensitive)
 	fields := map[string]changeset.Value{}
 	for _, f := range all {
 		if _, done := fields[f.Key]; !done {
-			fields[f.Key] = m.below(func(mask *document.Node) *document.Node { return mask.Get(f.Key) }).value(n.Get(f.Key))
+			fields[f.Key] = marks{unknown[f.Key], sensitive[f.Key], wasSensitive[f.Key]}.value(values[f.Key])
 		}
 	}
 	return changeset.Object(fields)
+}
+
+// byKey indexes the fields of a map. Node.Get searches them, which is too slow for each key of a large one.
+func byKey(n *document.Node) map[string]*document.Node {
+	index := make(map[string]*document.Node, len(n.Fields()))
+	for _, f := range n.Fields() {
+		index[f.Key] = f.Value
+	}
+	return index
 }
 
 func (m marks) list(n *document.Node) changeset.Value {
@@ -140,12 +145,15 @@ func (m marks) list(n *document.Node) changeset.Value {
 	}
 	items := make([]changeset.Value, len(n.Items()))
 	for i, item := range n.Items() {
-		items[i] = m.below(func(mask *document.Node) *document.Node {
-			if i >= len(mask.Items()) {
-				return nil
-			}
-			return mask.Items()[i]
-		}).value(item)
+		items[i] = marks{itemAt(m.unknown, i), itemAt(m.sensitive, i), itemAt(m.wasSensitive, i)}.value(item)
 	}
 	return changeset.List(items...)
+}
+
+// itemAt returns an item of a mask, or nil if the mask is shorter or no list.
+func itemAt(mask *document.Node, i int) *document.Node {
+	if i >= len(mask.Items()) {
+		return nil
+	}
+	return mask.Items()[i]
 }
