@@ -74,5 +74,8 @@ func (r *Reader) alignNames(ctx context.Context, overview report.Overview, views
 
 // comparer returns a Comparer for the input files of Units.
 func (r *Reader) comparer() *inputs.Comparer {
+	if r.files != nil {
+		return r.files.Fork()
+	}
 	return inputs.NewComparer(r.Environments, r.Analyzer, r.Runner.Drivers)
 }

@@ -17,6 +17,8 @@ import (
 // its target. To save round trips, it fetches the branches of all environments together, and then all older commits that it needs. An
 // environment that cannot be read gets an Error, and the others are still shown.
 func (r *Reader) overview(ctx context.Context, names []string, stages [][]string) report.Overview {
+	r = new(*r)
+	r.files = r.comparer()
 	views, failures := r.Environments.ReadAll(ctx, names)
 	var order graph.Graph
 	var commits []string

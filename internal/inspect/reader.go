@@ -3,6 +3,7 @@ package inspect
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
@@ -27,6 +28,9 @@ type Reader struct {
 	Stages func() [][]string
 	// OmitNames leaves the names of releases empty. Set it for a report that shows none, because a name may cost a fetch.
 	OmitNames bool
+
+	// files is set during an overview. Its columns fork this Comparer, so that they do not each read the documents of all environments.
+	files *inputs.Comparer
 }
 
 // desiredView returns the view of an environment, or an error if it has no desired branch.

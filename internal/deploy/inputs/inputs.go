@@ -106,6 +106,13 @@ func NewComparer(r *environment.Repository, analyzer *ownership.Analyzer, driver
 	return c
 }
 
+// Fork returns a Comparer that has searched no history yet, and shares what c reads of the documents and the commits.
+func (c *Comparer) Fork() *Comparer {
+	fork := *c
+	fork.searched = map[string]bool{}
+	return &fork
+}
+
 // WithDocuments returns a Comparer that counts documents too. They make no version, but a Unit that selects one runs again after its edit.
 func (c *Comparer) WithDocuments() *Comparer {
 	with := *c
