@@ -126,11 +126,16 @@ func (e *Executor) publishReceipt(ctx context.Context, t Task, held *lock, evide
 	approval string) (journal.Published, error) {
 	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
+	return t.journal.Publish(ctx, evidence.Result, e.withApproval(e.controllerOf(ctx, held.token(), evidence), approval),
+		journal.Replacement{Outputs: t.resumes(), Anything: t.Accept}, held.release)
+}
+
+// controllerOf returns the field of a Receipt that describes this run. token is that of its lease, or "".
+func (e *Executor) controllerOf(ctx context.Context, token string, evidence deployment) *document.Node {
 	controller := resource.Controller{Version: e.Controller.Version, Revision: e.controllerRevision(ctx),
-		ObservedAt: e.Now(), WorkflowURL: e.Controller.WorkflowURL, Lease: held.token()}.Node()
+		ObservedAt: e.Now(), WorkflowURL: e.Controller.WorkflowURL, Lease: token}.Node()
 	if !evidence.resolved.IsZero() {
 		controller = controller.With(resolvedField, document.From(evidence.resolved))
 	}
-	return t.journal.Publish(ctx, evidence.Result, e.withApproval(controller, approval),
-		journal.Replacement{Outputs: t.resumes(), Anything: t.Accept}, held.release)
+	return controller
 }

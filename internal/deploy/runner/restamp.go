@@ -37,9 +37,7 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 		return result, false
 	}
 	t.journal = w.newJournal(t, "")
-	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, Producers: t.Unit.Producers(),
-		Outcome: report.Restamped,
-		Reason:  reason.ResultStands.List()}
+	result = t.restamped()
 	if t.Equal == PlanEqual {
 		check := t.AsPlan()
 		check.Shown = nil // no question follows this plan
@@ -51,8 +49,7 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 	}
 	t.driverEnded()
 	e := w.executor
-	carried := deployment{driver.Result{Result: t.receipt.Result, State: t.receipt.Deployment.State}, resolvedIn(t.receipt.Receipt)}
-	published, err := e.publishReceipt(ctx, t, held, carried, "")
+	published, err := e.publishReceipt(ctx, t, held, t.lastDeployment(), "")
 	if stopped := (*journal.StoppedError)(nil); errors.As(err, &stopped) || errors.Is(err, journal.ErrOverlapped) {
 		return result, false // another run has changed the Unit or its document, so the last result may no longer hold
 	}
@@ -67,6 +64,17 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 		result.State = report.Ready
 	}
 	return result, true
+}
+
+// restamped returns the result of a task whose last result stands, still without its state and its Receipt.
+func (t Task) restamped() report.UnitResult {
+	return report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, Producers: t.Unit.Producers(), Outcome: report.Restamped,
+		Reason: reason.ResultStands.List()}
+}
+
+// lastDeployment returns the facts that the Unit's last Receipt records.
+func (t Task) lastDeployment() deployment {
+	return deployment{driver.Result{Result: t.receipt.Result, State: t.receipt.Deployment.State}, resolvedIn(t.receipt.Receipt)}
 }
 
 // Confirms reports whether a plan has succeeded, and would change neither a resource nor an output of a Receipt.

@@ -51,70 +51,15 @@ type Replacement struct {
 // is the release of the lease, or nil. It is sent in the same push if possible.
 func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controller *document.Node, may Replacement,
 	release *gitstate.Extra) (Published, error) {
-	s := j.Scope
-	artifacts, files, err := j.describeArtifacts(evidence, s.Project.WriteFormat)
-	if err != nil {
-		return Published{}, err
-	}
-	var out Published
-	var message string
-	var replacedFields []string
-	result, err := j.Environments.Store.Publisher.UpdateWith(ctx, s.Refs.Observed, []string{s.Refs.Desired}, release,
-		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-			var revision string
-			out = Published{Path: resource.UnitPath(j.Unit.Name, s.Project.WriteFormat)}
-			revision, out.Moved = j.revisionHolding(heads[s.Refs.Desired])
-			receipt, err := resource.NewReceipt(j.Unit.Unit, j.Unit.Name, j.Unit.Blob, revision, controller, evidence.Result, artifacts)
-			if err != nil {
-				return nil, fmt.Errorf("Unit %s: the driver's result is not valid: %w", j.Unit.Name, err)
-			}
-			existing, err := environment.ReceiptIn(current, j.Unit.Name)
-			if err != nil {
+	refs := j.Scope.Refs
+	var out receiptCommit
+	result, err := j.Environments.Store.Publisher.UpdateWith(ctx, refs.Observed, []string{refs.Desired}, release,
+		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) (_ []gitstate.Change, err error) {
+			out, err = j.receiptCommit(current, heads[refs.Desired], evidence, controller, may, release != nil)
+			if err != nil || len(out.change.Edits) == 0 {
 				return nil, err
 			}
-			message = fmt.Sprintf("Observe %s at %s", j.Unit.Name, revision)
-			change := gitstate.Change{Message: message, SharedSubject: "Observe %d Units"}
-			if change.Edits, err = j.endAttempt(current, existing, out.Moved); err != nil {
-				return nil, err
-			}
-			intact, err := j.isIntact(current, existing)
-			if err != nil {
-				return nil, err
-			}
-			// An equal Receipt keeps its bytes, so that its consumers do not run again. A carried one may name an earlier source commit.
-			keepsReceipt := intact && document.Equal(effectOf(existing), effectOf(receipt))
-			records, err := j.recordEdits(current, heads[s.Refs.Desired], evidence, existing, receipt, resource.RunStamp{})
-			if err != nil {
-				return nil, err
-			}
-			// Its time is then outdated. That of this run is recorded if it needs no push of its own.
-			pushesAnyway := len(change.Edits)+len(records) > 0 || (j.Reapply && release != nil)
-			if driverRan := j.Operation != ""; keepsReceipt && driverRan && pushesAnyway {
-				rerun := resource.RunStamp{Time: j.Now().UTC().Format(time.RFC3339), URL: j.RunURL}
-				if records, err = j.recordEdits(current, heads[s.Refs.Desired], evidence, existing, receipt, rerun); err != nil {
-					return nil, err
-				}
-			}
-			change.Edits = slices.Concat(change.Edits, records)
-			if keepsReceipt {
-				out.Path = existing.File
-				if len(change.Edits) == 0 {
-					return nil, nil
-				}
-				return []gitstate.Change{change}, nil
-			}
-			if intact {
-				if err := j.checkReplacement(current, existing, may, len(artifacts) > 0); err != nil {
-					return nil, err
-				}
-				replacedFields = changedFields(existing.Result, evidence.Result)
-			}
-			data, err := receipt.Encode(s.Project.WriteFormat)
-			if err != nil {
-				return nil, err
-			}
-			change.Edits = append(change.Edits, receiptEdits(current, j.Unit.Name, out.Path, data, files)...)
-			return []gitstate.Change{change}, nil
+			return []gitstate.Change{out.change}, nil
 		})
 	if err != nil {
 		return Published{}, err
@@ -122,13 +67,88 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 	j.early = nil
 	out.Revision = result.After.Revision()
 	if n := len(result.Commits); n > 0 {
-		j.Emit(report.RefUpdated{Plane: "observed", Ref: s.Refs.Observed, Old: result.Before.Revision(), New: result.Commits[n-1],
-			Message: message})
-		if len(replacedFields) > 0 {
+		j.Emit(report.RefUpdated{Plane: "observed", Ref: refs.Observed, Old: result.Before.Revision(), New: result.Commits[n-1],
+			Message: out.change.Message})
+		if len(out.replacedFields) > 0 {
 			j.Emit(report.Notef("RECORDED", "%s has a new result, which replaces the recorded one: %s; Units that read it get it with the next converge",
-				j.Unit.Name, wording.List(replacedFields)))
+				j.Unit.Name, wording.List(out.replacedFields)))
 		}
 	}
+	return out.Published, nil
+}
+
+// Carry returns the path of a Receipt for which no driver ran, and the change that Publish would commit on the given heads of the observed
+// and the desired branch. It publishes nothing.
+func (j *Journal) Carry(current, desired *gitstate.Snapshot, last driver.Result, controller *document.Node) (string, gitstate.Change, error) {
+	out, err := j.receiptCommit(current, desired, last, controller, Replacement{}, false)
+	return out.Path, out.change, err
+}
+
+// A receiptCommit is the change that records a result. It has no edits if the branch records that result already.
+type receiptCommit struct {
+	Published
+	change gitstate.Change
+	// replacedFields are those in which the result differs from the recorded one of the same document.
+	replacedFields []string
+}
+
+// receiptCommit builds the commit of a result on the heads of the observed and the desired branch. releases is set if its push ends a lease.
+func (j *Journal) receiptCommit(current, desired *gitstate.Snapshot, evidence driver.Result, controller *document.Node, may Replacement,
+	releases bool) (out receiptCommit, err error) {
+	format := j.Scope.Project.WriteFormat
+	artifacts, files, err := j.describeArtifacts(evidence, format)
+	if err != nil {
+		return out, err
+	}
+	revision, superseded := j.revisionHolding(desired)
+	out.Published = Published{Path: resource.UnitPath(j.Unit.Name, format), Moved: superseded}
+	receipt, err := resource.NewReceipt(j.Unit.Unit, j.Unit.Name, j.Unit.Blob, revision, controller, evidence.Result, artifacts)
+	if err != nil {
+		return out, fmt.Errorf("Unit %s: the driver's result is not valid: %w", j.Unit.Name, err)
+	}
+	existing, err := environment.ReceiptIn(current, j.Unit.Name)
+	if err != nil {
+		return out, err
+	}
+	out.change = gitstate.Change{Message: fmt.Sprintf("Observe %s at %s", j.Unit.Name, revision), SharedSubject: "Observe %d Units"}
+	ended, err := j.endAttempt(current, existing, superseded)
+	if err != nil {
+		return out, err
+	}
+	intact, err := j.isIntact(current, existing)
+	if err != nil {
+		return out, err
+	}
+	// An equal Receipt keeps its bytes, so that its consumers do not run again. A carried one may name an earlier source commit.
+	keepsReceipt := intact && document.Equal(effectOf(existing), effectOf(receipt))
+	records, err := j.recordEdits(current, desired, evidence, existing, receipt, resource.RunStamp{})
+	if err != nil {
+		return out, err
+	}
+	// Its time is then outdated. That of this run is recorded if it needs no push of its own.
+	pushesAnyway := len(ended)+len(records) > 0 || (j.Reapply && releases)
+	if driverRan := j.Operation != ""; keepsReceipt && driverRan && pushesAnyway {
+		rerun := resource.RunStamp{Time: j.Now().UTC().Format(time.RFC3339), URL: j.RunURL}
+		if records, err = j.recordEdits(current, desired, evidence, existing, receipt, rerun); err != nil {
+			return out, err
+		}
+	}
+	out.change.Edits = slices.Concat(ended, records)
+	if keepsReceipt {
+		out.Path = existing.File
+		return out, nil
+	}
+	if intact {
+		if err := j.checkReplacement(current, existing, may, len(artifacts) > 0); err != nil {
+			return out, err
+		}
+		out.replacedFields = changedFields(existing.Result, evidence.Result)
+	}
+	data, err := receipt.Encode(format)
+	if err != nil {
+		return out, err
+	}
+	out.change.Edits = append(out.change.Edits, receiptEdits(current, j.Unit.Name, out.Path, data, files)...)
 	return out, nil
 }
 
