@@ -79,14 +79,25 @@ func (c *confirmation) guard(a *apply.Applier) apply.Guard {
 			c.postponed = true
 			return errPostponed
 		}
-		acts := a.PublicationActs(view, candidate)
-		if !a.Proposes(view) {
-			acts = append(acts, a.MarkActs(report.WillDestroy, view, candidate)...)
-		}
-		if confirmed, err := c.try(ctx, acts...); confirmed || err != nil {
+		if confirmed, err := c.try(ctx, publicationActs(a, view, candidate)...); confirmed || err != nil {
 			return err
 		}
 		c.postponed = true
 		return errPostponed
 	}
+}
+
+// coversPublication reports whether the guard would pass a direct publication without a question.
+func (c *confirmation) coversPublication(a *apply.Applier, view *environment.View, candidate *desired.Candidate) bool {
+	overtaken := c.AsksAboutPlans() && len(c.unknown(view.State, candidate.ChangedUnits())) > 0
+	return !overtaken && len(c.Missing(publicationActs(a, view, candidate)...)) == 0
+}
+
+// publicationActs returns the actions that publishing or proposing a candidate needs a confirmation for.
+func publicationActs(a *apply.Applier, view *environment.View, candidate *desired.Candidate) []report.PlannedAction {
+	acts := a.PublicationActs(view, candidate)
+	if a.Proposes(view) {
+		return acts
+	}
+	return append(acts, a.MarkActs(report.WillDestroy, view, candidate)...)
 }

@@ -25,6 +25,7 @@ type loop struct {
 
 	session   *runner.Session
 	deletions deletionQueue
+	carrier   carrier
 	throttle  workset.Throttle
 	// shown has the plans that the user has seen. It is nil unless the user can answer; see question.go.
 	shown *review.Shown
@@ -77,6 +78,7 @@ func (l *loop) converge(ctx context.Context) (err error) {
 	}
 	l.workers = l.session.NewPool()
 	l.confirm.workers = l.workers
+	l.carrier.declined = map[string]string{}
 	if err := l.source.chooseMode(ctx); err != nil {
 		return err
 	}

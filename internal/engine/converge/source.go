@@ -268,21 +268,26 @@ func (s *source) publish(ctx context.Context) error {
 		}
 		return s.advance(ctx)
 	}
-	s.confirm.know(s.view.State, done.Units)
 	s.candidate = done.Candidate
-	publication := done.Publication
-	if publication.Revision != "" {
-		publication.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.publication.Units, publication.Units))))
-		s.publication = publication
-	}
-	if publication.CandidateRef != "" {
+	s.recordPublication(done.Outcome)
+	if done.CandidateRef != "" {
 		s.proposed = done.Candidate.ChangedUnits()
-	} else if publication.Revision != "" && (s.mode == stacksOnly || s.leavesOut()) && len(s.view.Holds) > 0 {
+	} else if done.Revision != "" && (s.mode == stacksOnly || s.leavesOut()) && len(s.view.Holds) > 0 {
 		// A rollback is published level by level, and normally a finished driver triggers the next level. A restored Unit
 		// whose document is deployed already runs no driver, so publish again until nothing changes.
 		return s.publish(ctx)
 	}
 	return nil
+}
+
+// recordPublication adds a publication, which may be empty, to those of the run.
+func (s *source) recordPublication(done publish.Outcome) {
+	s.confirm.know(done.View.State, done.Units)
+	if done.Revision == "" {
+		return
+	}
+	done.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.publication.Units, done.Units))))
+	s.publication = done.Publication
 }
 
 // refused changes the mode if a guard refused a publication and the run can continue without it. Other errors are returned.

@@ -17,7 +17,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// startReady starts due deletions or else ready Units, in dependency order, while the pool has room.
+// startReady starts due deletions or else ready Units, in dependency order, while the pool has room. It then carries the Units that
+// need no driver.
 func (l *loop) startReady(ctx context.Context) error {
 	if ctx.Err() != nil || l.workers.Full() {
 		return nil
@@ -26,12 +27,13 @@ func (l *loop) startReady(ctx context.Context) error {
 	if deleting, err := l.startDeletions(ctx, l.deletions.due(set, l.ledger)); deleting || err != nil {
 		return err
 	}
+	chain := l.beginChain(ctx)
 	order, err := l.ledger.schedule(set)
 	if err != nil {
 		return err
 	}
 	l.workers.Scale(len(order.Order()))
-	acts, err := l.confirmStarts(ctx, order)
+	acts, err := l.confirmStarts(ctx, order, chain.units)
 	if err != nil {
 		return err
 	}
@@ -53,7 +55,13 @@ func (l *loop) startReady(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	if len(chain.receipts) == 0 {
+		return nil
+	}
+	if err := l.carry(ctx, chain); err != nil {
+		return err
+	}
+	return l.startReady(ctx) // on the refreshed view
 }
 
 // startable returns the Units that may start. Teardowns precede applies, because a successor may need a name, a state or a release of
@@ -71,11 +79,14 @@ func (l *loop) startable(order *schedule.Schedule) iter.Seq[string] {
 
 // confirmStarts returns the applies that can start and are confirmed. Normally the preview has confirmed them all, and it
 // stops as soon as it has one for each free worker. Otherwise it collects all startable Units, so that the user gets one
-// prompt for them, and so that a contended run can choose its own order.
-func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]report.PlannedAction, error) {
+// prompt for them, and so that a contended run can choose its own order. It leaves out the carried Units.
+func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule, carried map[string]bool) ([]report.PlannedAction, error) {
 	var acts []report.PlannedAction
 	room := l.workers.Room()
 	for name := range l.startable(order) {
+		if carried[name] {
+			continue
+		}
 		status, err := l.view().State.Status(name)
 		if err != nil {
 			return nil, err
