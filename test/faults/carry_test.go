@@ -90,6 +90,22 @@ func TestPushesForACarriedChain(t *testing.T) {
 	}
 }
 
+// A rollback publishes the documents of all Units at once, so only their Receipts form a chain.
+func TestPushesForACarriedRollback(t *testing.T) {
+	hosttest.Long(t)
+	hosttest.AnyBuild(t)
+	t.Parallel()
+	s := newChain(t, true)
+	s.succeed(t, s.converge(t))
+	s.remote.disturb()
+	s.succeed(t, s.run(t, "rollback", "--environment", "dev", "--to", "previous", "--reason", "test", "--converge", "--yes"))
+	want := []string{holdRef, desiredRef, leaseRef + " " + observedRef, observedRef + " " + leaseRef, observedRef}
+	if diff := cmp.Diff(want, withoutLock(s.remote.pushed())); diff != "" {
+		t.Errorf("pushes (-want +got):\n%s", diff)
+	}
+	s.checkChain(t, map[string]int{"a": 3, "b": 1, "c": 1, "d": 1})
+}
+
 // withoutLock leaves the lock of the desired branch out of some pushes.
 func withoutLock(pushes []string) (out []string) {
 	isLock := func(ref string) bool { return strings.HasPrefix(ref, "gitopsctr/locks/") }

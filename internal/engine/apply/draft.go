@@ -20,38 +20,38 @@ func (a *Applier) NewDrafter() Drafter {
 	return Drafter{&fork}
 }
 
-// Draft builds the candidate for a view, runs the guards and commits it. leases has the head of the lease branch, and confirmed reports
-// whether the candidate needs no question.
+// Draft builds the candidate for a view, runs the guards and commits it. leases has the head of the lease branch, and allowed is the
+// caller's own guard. The draft is nil if there is nothing to publish.
 //
-// It returns nil unless the publication is plain: it passes no gate, changes no hold, and leaves out no Unit. It also returns nil after an
+// ok is false unless the publication is plain: it passes no gate, changes no hold, and leaves out no Unit. It is also false after an
 // error. Apply then deals with those cases, and reports them.
 func (d Drafter) Draft(ctx context.Context, view *environment.View, leases map[string]*gitstate.Snapshot,
-	confirmed func(*environment.View, *desired.Candidate) bool) *publish.Draft {
+	allowed func(*environment.View, *desired.Candidate) bool) (_ *publish.Draft, ok bool) {
 	a := d.applier
 	storesHolds := len(view.Holds) > 0 && view.HoldRevision == ""
 	if view.Gated() || a.chain != nil || storesHolds {
-		return nil
+		return nil, false
 	}
 	candidate, err := a.Check(ctx, view, view)
-	if err != nil || len(candidate.ChangedUnits()) == 0 {
-		return nil
+	if err != nil || len(candidate.Edits()) == 0 {
+		return nil, err == nil
 	}
 	view = view.WithExternal(candidate.External)
-	if liftsHolds := len(view.Holds.ChangedBy(a.HoldLift(view))) > 0; liftsHolds || !confirmed(view, candidate) {
-		return nil
+	if liftsHolds := len(view.Holds.ChangedBy(a.HoldLift(view))) > 0; liftsHolds || !allowed(view, candidate) {
+		return nil, false
 	}
 	p := &publication{applier: a, op: a.op, locked: map[string]Lock{}}
 	change, err := p.change(ctx, view, candidate)
 	if err != nil {
-		return nil
+		return nil, false
 	}
 	if _, err := p.admittedEdits(ctx, view, leases, candidate); err != nil || len(p.locked) > 0 || len(p.prunings) > 0 {
-		return nil
+		return nil, false
 	}
 	draft, err := a.op.Publisher.Draft(ctx, view, change)
 	if err != nil {
-		return nil
+		return nil, false
 	}
 	a.Observe(draft.View)
-	return draft
+	return draft, true
 }

@@ -45,18 +45,18 @@ func (c *carriedChain) add(level []runner.Carried) {
 	}
 }
 
-// continuesWith reports whether a level has all Units whose documents a draft changes, and none that the chain has already.
-func (c *carriedChain) continuesWith(draft *publish.Draft, level []runner.Carried) bool {
-	changed := 0
+// continuesWith reports whether a level has Units: all of the sorted ones whose documents change for it, and none that the chain has.
+func (c *carriedChain) continuesWith(level []runner.Carried, changed []string) bool {
+	carried := 0
 	for _, r := range level {
 		if c.units[r.Unit] {
 			return false
 		}
-		if _, found := slices.BinarySearch(draft.Units, r.Unit); found {
-			changed++
+		if _, found := slices.BinarySearch(changed, r.Unit); found {
+			carried++
 		}
 	}
-	return changed == len(draft.Units)
+	return len(level) > 0 && carried == len(changed)
 }
 
 // beginChain returns the chain of the Units that may start and need no driver. It is empty if the loop has searched this state before.
@@ -102,15 +102,9 @@ func (l *loop) carry(ctx context.Context, chain *carriedChain) error {
 func (l *loop) extendChain(ctx context.Context, chain *carriedChain) (head *gitstate.Snapshot) {
 	base := l.view()
 	head = base.Desired
-	if l.source.ended() || !l.op.Environments.Store.Publisher.Atomic() {
-		return head
-	}
-	// The ledger schedules the source's view, so each draft takes its place for a moment.
+	// The ledger schedules the source's view, so each unpublished one takes its place for a moment.
 	defer func() { l.source.view, l.ledger.tracker = base, workset.Tracker{} }()
-	drafter := l.source.applier.NewDrafter()
-	confirmed := func(view *environment.View, c *desired.Candidate) bool {
-		return l.confirm.coversPublication(l.source.applier, view, c)
-	}
+	nextDraft := l.drafter(ctx, chain.leases)
 	for level := chain.receipts; ctx.Err() == nil; {
 		var edits []gitstate.Edit
 		for _, c := range level {
@@ -120,19 +114,38 @@ func (l *loop) extendChain(ctx context.Context, chain *carriedChain) (head *gits
 		if err != nil {
 			break // the refresh reports it
 		}
-		draft := drafter.Draft(ctx, view, chain.leases, confirmed)
-		if draft == nil {
+		draft, ok := nextDraft(view)
+		if !ok {
 			break
 		}
-		l.source.view = draft.View
-		if level = l.carryEach(ctx, l.equalTasks(ctx), chain.leases); !chain.continuesWith(draft, level) {
+		var changed []string
+		if draft != nil {
+			view, changed = draft.View, draft.Units
+		}
+		l.source.view = view
+		if level = l.carryEach(ctx, l.equalTasks(ctx), chain.leases); !chain.continuesWith(level, changed) {
 			break
 		}
 		chain.add(level)
-		chain.drafts = append(chain.drafts, draft)
-		head = draft.View.Desired
+		if draft != nil {
+			chain.drafts = append(chain.drafts, draft)
+		}
+		head = view.Desired
 	}
 	return head
+}
+
+// drafter returns the function that stands in for source.advance within a chain. Its results are those of apply.Drafter.Draft.
+func (l *loop) drafter(ctx context.Context, leases map[string]*gitstate.Snapshot) func(*environment.View) (*publish.Draft, bool) {
+	if l.source.ended() || l.source.proposesLast() {
+		return func(*environment.View) (*publish.Draft, bool) { return nil, true }
+	}
+	applier := l.source.applier
+	drafter := applier.NewDrafter()
+	allowed := func(view *environment.View, c *desired.Candidate) bool {
+		return l.op.Environments.Store.Publisher.Atomic() && l.confirm.coversPublication(applier, view, c)
+	}
+	return func(view *environment.View) (*publish.Draft, bool) { return drafter.Draft(ctx, view, leases, allowed) }
 }
 
 // equalTasks returns the tasks of the confirmed Units that may start and whose values are unchanged. It leaves errors to startReady.
