@@ -26,6 +26,8 @@ func TestFaultsOfAuthoredUnits(t *testing.T) {
 			[]string{"u.yaml:7:11: /spec/source/path: must be a string, not a list"}},
 		{"number for a text", head + "spec:\n  source:\n    path: 5\n",
 			[]string{"u.yaml:7:11: /spec/source/path: must be a string, not an integer; put it in quotes"}},
+		{"number that quotes would not make valid", head + "spec:\n  source:\n    path: a\n  timeout: 300\n",
+			[]string{"u.yaml:8:12: /spec/timeout: must be a string, not an integer; write a duration such as 90s, 20m or 1h30m"}},
 		{"null for a text", head + "spec:\n  source:\n    path:\n",
 			[]string{"u.yaml:7:10: /spec/source/path: must be a string, not null"}},
 		{"duplicate key", head + "spec:\n  source:\n    path: a\n    path: b\n",

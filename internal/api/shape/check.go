@@ -276,6 +276,9 @@ func (c *Checker) want(s *Shape, n *document.Node, ok bool) bool {
 		validIfQuoted := s.Allowed == nil || slices.Contains(s.Allowed, n.Text)
 		if s.Kind == TextKind && unquoted && validIfQuoted {
 			fix = "put it in quotes"
+			if s.Rule != nil && !s.Rule.OK(n.Text) {
+				fix = "write " + s.Rule.Description
+			}
 		}
 		if field := s.onlyRequiredText(); field != "" && n.Kind == document.String {
 			fix = fmt.Sprintf("write {%s: %s}", field, Quote(n.Str()))
