@@ -17,6 +17,7 @@ const inputPrefix = "INPUT_"
 var foreignSpellings = map[string]string{
 	"working_directory": "working-directory", "terraform_version": "terraform-version",
 	"opentofu_version": "opentofu-version", "tofu_version": "opentofu-version",
+	"env": "environment",
 }
 
 // misspelt returns an error for an unknown input whose name resembles a strict input, such as unit, or is that of a strict flag of the

@@ -30,6 +30,9 @@ func TestMisspeltInputsAreNotIgnored(t *testing.T) {
 		"INPUT_TOFU_VERSION=1.9.0":        `did you mean "opentofu-version"`,
 		"INPUT_TERRAGRUNT_VERSION=0.99.0": "",
 		"INPUT_TERRAFORM_DIR=infra":       "",
+
+		"INPUT_ENV=prod":                       `did you mean "environment"`,
+		"INPUT_ENV=prod INPUT_ENVIRONMENT=dev": "",
 		// The runner sets every input that has a default.
 		"INPUT_WORKING_DIRECTORY=infra INPUT_WORKING-DIRECTORY=.": `did you mean "working-directory"`,
 		"INPUT_WORKING_DIRECTORY=. INPUT_WORKING-DIRECTORY=.":     "",
