@@ -1,5 +1,4 @@
-// Package schemas embeds the JSON Schemas of all documents (docs/spec/documents.md, section 9) and validates values against
-// them.
+// Package schemas embeds the JSON Schemas of all documents and validates values against them.
 //
 // The schemas are generated from the shapes in package resource. They are self-contained, so nothing is downloaded.
 package schemas

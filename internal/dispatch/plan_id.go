@@ -9,8 +9,7 @@ import (
 	"strings"
 )
 
-// A PlanID names the plan of a promotion, so that a later run can release exactly what was read (docs/spec/stages.md, "Plan IDs"). The zero
-// value names none.
+// A PlanID names the plan of a promotion, so that a later run can release exactly what was read. The zero value names none.
 type PlanID struct {
 	// Source is the source's desired commit, and Documents the commit of the target's documents. Both are abbreviated.
 	Source, Documents string

@@ -21,8 +21,8 @@ type Checkout struct {
 	Time time.Time
 	// AttachGit makes Dir a Git repository until detach is called. Drivers use it through WithGit.
 	AttachGit func(ctx context.Context, link GitLink) (detach func(), err error)
-	// Version is the version of the rules by which Dir was made (docs/spec/deployments.md). A driver must not add newer behavior
-	// to a checkout of an older version, because a drift check would report the difference.
+	// Version is the version of the rules by which Dir was made. A driver must not add newer behavior to a checkout of an older version,
+	// because a drift check would report the difference.
 	Version resource.CheckoutVersion
 	// Differences lists how Dir differs from a checkout that Git would make, such as missing submodules.
 	Differences func() []string

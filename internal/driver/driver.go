@@ -1,6 +1,6 @@
 // Package driver defines the contract between the controller and the implementation of a Unit kind, and runs a driver's tools.
 //
-// A driver handles one Unit at a time and knows nothing of Git or of how Receipts are stored (docs/spec/drivers.md).
+// A driver handles one Unit at a time and knows nothing of Git or of how Receipts are stored.
 package driver
 
 import (

@@ -27,7 +27,7 @@ type Rendering struct {
 	Untrusted *Distrust
 }
 
-// A Payload holds the files of one Unit below materialized/<qualified name>/ (docs/spec/apply-references.md, section 8).
+// A Payload holds the files of one Unit below materialized/<qualified name>/.
 type Payload struct {
 	// Files are the contents by slash-separated path; at least one.
 	Files map[string][]byte

@@ -80,8 +80,7 @@ type Losses struct {
 	Keeping string
 }
 
-// Existing describes a deployment that is compared with the parts of a running application that it takes for the first time
-// (docs/spec/adoption.md).
+// Existing describes a deployment that is compared with the parts of a running application that it takes for the first time.
 type Existing struct {
 	// Marked is set for the first deployment of a Unit that is marked as existing. Any other deployment is compared only if it finds
 	// something that another tool wrote.

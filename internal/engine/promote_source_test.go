@@ -30,7 +30,7 @@ func manifests(t *testing.T) map[string]string {
 	return files
 }
 
-// TestSourceMustBeClean shows what evidence a promotion asks of its source (docs/spec/promotion-git-action.md, section 3.2).
+// TestSourceMustBeClean shows what evidence a promotion asks of its source.
 func TestSourceMustBeClean(t *testing.T) {
 	t.Parallel()
 	lone := terraform("lone", "d1-l", "one", "")

@@ -19,7 +19,7 @@ import (
 )
 
 // A ServiceSelector adds the services that --service names to a request, as Units and Stacks. The entry points call it before the
-// operation, so no operation or record knows these names (docs/spec/holds.md, "Selecting a service").
+// operation, so no operation or record knows these names.
 //
 // Each method looks for the services among the Units that its operation accepts. Without names, it reads nothing.
 type ServiceSelector struct {

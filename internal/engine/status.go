@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A StatusRequest asks for every Unit's state (docs/spec/inspection.md, section 6).
+// A StatusRequest asks for every Unit's state.
 type StatusRequest struct {
 	environment.Target
 	// Units and Stacks limit the report; both nil is all.

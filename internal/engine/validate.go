@@ -20,8 +20,7 @@ func (e *Engine) validator() validation.Validator {
 	return validation.Validator{Repository: e.environments, Root: e.root, Drivers: e.Drivers, Sources: e.sources, Scaffolding: setup.Checks()}
 }
 
-// Validate checks the documents in the worktree (docs/spec/documents.md, section 9). It reads branches from the clone and never
-// contacts the remote.
+// Validate checks the documents in the worktree. It reads branches from the clone and never contacts the remote.
 func (e *Engine) Validate(ctx context.Context, r validation.Request) (operation.Outcome, error) {
 	r.Files = slices.Clone(r.Files)
 	for i, file := range r.Files {

@@ -97,7 +97,7 @@ func (r *Repository) findPullRequest(ctx context.Context, filter url.Values, wan
 }
 
 // EnsurePullRequest returns the URL of the open pull request from p.Head into p.Base, and creates it if necessary. After a failed
-// creation it searches again, in case of a race or a lost response (docs/spec/promotion-git-action.md, section 5.3).
+// creation it searches again, in case of a race or a lost response.
 func (r *Repository) EnsurePullRequest(ctx context.Context, p PullRequest) (address string, created bool, err error) {
 	open, err := r.FindPullRequest(ctx, p.Head, p.Base)
 	if err != nil {

@@ -140,7 +140,7 @@ func (c *collector) partition(m resource.Metadata) string {
 
 func orDash(s string) string { return cmp.Or(s, "-") }
 
-// shortRevision and shortDigest abbreviate IDs (docs/spec/inspection.md, section 3.2).
+// shortRevision and shortDigest abbreviate IDs.
 func shortRevision(s string) string { return orDash(s[:min(12, len(s))]) }
 
 func shortDigest(s string) string {

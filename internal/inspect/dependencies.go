@@ -11,7 +11,7 @@ import (
 )
 
 // Dependencies is the result of gitopsctr dependencies: some target Units and their direct and indirect producers, which are the Units
-// that they read from or wait for (docs/spec/inspection.md, section 7).
+// that they read from or wait for.
 type Dependencies struct {
 	Environment string
 	// SourceRevision or DesiredRevision is the commit that was read; both are "" for the working tree.

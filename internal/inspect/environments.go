@@ -38,8 +38,8 @@ func (q *Query) Authored(env *resource.Environment, scan *observed.Scan) List {
 	return list
 }
 
-// environmentCells returns the table row of an Environment (docs/spec/inspection.md, section 3.2). If the states of its Units cannot be
-// computed, it returns both the error and a row that says INVALID.
+// environmentCells returns the table row of an Environment. If the states of its Units cannot be computed, it returns both the error and a
+// row that says INVALID.
 func environmentCells(name string, v *observed.Scan) ([]string, error) {
 	at := func(p observed.Plane) string {
 		if p.Revision == "" {

@@ -12,7 +12,7 @@ import (
 
 // The evidence of a deployment is its Receipt and the artifacts that the Receipt lists, on the observed branch. If one of those
 // artifacts is missing or was altered, the Unit is INVALID. It then fails the run, and its consumers wait, until the file is restored
-// or reconcile --reapply writes it again (docs/spec/reconcile.md, section 3.1).
+// or reconcile --reapply writes it again.
 
 // invalidEvidence describes the problem and its remedy.
 func invalidEvidence(state *observed.State, status observed.Status) string {

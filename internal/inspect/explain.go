@@ -18,8 +18,8 @@ import (
 const maxLinesPerKind = 5
 
 // An explainer finds the reasons that status prints for a READY Unit, which is one that needs to run. It compares the Unit's desired
-// document with the one that was last deployed, and lists the fields, commits and files that changed (docs/spec/inspection.md, section
-// 6). It omits data that it cannot read, such as a missing commit.
+// document with the one that was last deployed, and lists the fields, commits and files that changed. It omits data that it cannot read,
+// such as a missing commit.
 type explainer struct {
 	reader  *Reader
 	view    *environment.View

@@ -82,8 +82,8 @@ func columns(f Family, wide bool) []string {
 	return nil
 }
 
-// readsDesired and readsObserved report whether listing a family needs the desired or the observed branch (docs/spec/inspection.md,
-// sections 2.1 and 2.3). rows is true for a table, whose columns show states that the documents alone do not have.
+// readsDesired and readsObserved report whether listing a family needs the desired or the observed branch. rows is true for a table, whose
+// columns show states that the documents alone do not have.
 func readsDesired(f Family, rows bool) bool { return f != EnvironmentFamily || rows }
 
 func readsObserved(f Family, rows bool) bool {

@@ -11,9 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Get answers gitopsctr get (docs/spec/inspection.md, section 2). It loads the selected environments, fetches only the branches that
-// the query needs, and collects the matching documents. An unreadable document is listed in List.Errors beside the other results. A
-// returned error means that the whole query failed.
+// Get answers gitopsctr get. It loads the selected environments, fetches only the branches that the query needs, and collects the matching
+// documents. An unreadable document is listed in List.Errors beside the other results. A returned error means that the whole query failed.
 func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 	if err := q.Check(); err != nil {
 		return List{}, err

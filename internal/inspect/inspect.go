@@ -1,6 +1,5 @@
-// Package inspect turns the branches of environments into tables and documents (docs/spec/inspection.md, sections 2 to 5). An unreadable
-// document or a broken relation is reported next to the other rows and hides none of them. Package observed defines the states; this
-// package only queries and prints them.
+// Package inspect turns the branches of environments into tables and documents. An unreadable document or a broken relation is reported
+// next to the other rows and hides none of them. Package observed defines the states; this package only queries and prints them.
 package inspect
 
 import (
@@ -32,7 +31,7 @@ type Item struct {
 	Authentication observed.Observation
 }
 
-// A List is the answer to a Query. Its items are in the order of docs/spec/inspection.md, section 3.1.
+// A List is the answer to a Query.
 type List struct {
 	Items []Item
 	// Errors lists unreadable documents and broken relations.

@@ -14,7 +14,7 @@ import (
 )
 
 // PendingMoves are the renames that the documents ask for with movedFrom, but that an environment has not received yet, for example
-// because they wait for a promotion or a review (docs/spec/moves.md).
+// because they wait for a promotion or a review.
 //
 // Suppose that units/db.yaml became units/database.yaml with "movedFrom: db", while the desired state still has db. The Unit db then
 // has no document, and looks as if the user had removed it. PendingMoves lets callers see that it must not be deleted.

@@ -50,8 +50,8 @@ func (q *Query) encode(n *document.Node) ([]byte, error) {
 	return document.InspectionYAML(n), nil
 }
 
-// node returns the document to print. For a query of one name with one match, that is the stored document (docs/spec/inspection.md,
-// section 5.1). Otherwise it is a ResourceList of all items (section 5.2).
+// node returns the document to print. For a query of one name with one match, that is the stored document. Otherwise it is a ResourceList
+// of all items.
 func (q *Query) node(list List) *document.Node {
 	wantsOne := q.Name != "" && !q.AsList && !q.Artifacts
 	if wantsOne && len(list.Items) == 1 {
@@ -106,7 +106,7 @@ func names(list List) []byte {
 	return []byte(b.String())
 }
 
-// tables renders one table for each family in the list (docs/spec/inspection.md, section 3.1).
+// tables renders one table for each family in the list.
 func (q *Query) tables(list List) []byte {
 	if len(list.Items) == 0 && q.NoHeaders {
 		return nil // a script could mistake a message for a name

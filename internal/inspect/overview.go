@@ -12,10 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// overview builds the table that status prints without --environment: what is deployed where, with one column per environment
-// (docs/spec/inspection.md, section 6). The columns follow the given stages, but the source of a promotion always comes before
-// its target. To save round trips, it fetches the branches of all environments together, and then all older commits that it needs. An
-// environment that cannot be read gets an Error, and the others are still shown.
+// overview builds the table that status prints without --environment: what is deployed where, with one column per environment. The columns
+// follow the given stages, but the source of a promotion always comes before its target. To save round trips, it fetches the branches of
+// all environments together, and then all older commits that it needs. An environment that cannot be read gets an Error, and the others are
+// still shown.
 func (r *Reader) overview(ctx context.Context, names []string, stages [][]string) report.Overview {
 	r = new(*r)
 	r.files = r.comparer()

@@ -30,7 +30,7 @@ func Outputs() []string {
 		string(CustomColumns) + "=NAME:PATH,..."}
 }
 
-// A Query holds the arguments of get (docs/spec/inspection.md, section 2).
+// A Query holds the arguments of get.
 type Query struct {
 	// Selector is a family in the singular or plural, or "all".
 	Selector string
@@ -90,7 +90,7 @@ func (q *Query) documents() bool {
 // ofReceipt reports whether the artifacts of a Receipt are asked for.
 func (q *Query) ofReceipt() bool { return q.Artifact != "" || q.Artifacts }
 
-// Check validates the combination of options (docs/spec/inspection.md, section 2.2). Only an unknown selector is a usage error.
+// Check validates the combination of options. Only an unknown selector is a usage error.
 func (q *Query) Check() error {
 	chosen, err := selected(q.Selector)
 	if err != nil {

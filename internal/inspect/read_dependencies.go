@@ -25,7 +25,7 @@ func DependencySources() []string {
 	return []string{string(FromSource), string(FromWorktree), string(FromDesired)}
 }
 
-// A DependenciesRequest asks which producers some Units need (docs/spec/inspection.md, section 7).
+// A DependenciesRequest asks which producers some Units need.
 type DependenciesRequest struct {
 	environment.Target
 	// Units are the targets; none selects all.

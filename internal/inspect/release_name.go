@@ -15,8 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Namer names the releases of one environment's Units (docs/spec/releases.md, "Names in reports"). It redacts its results, and is
-// not safe for concurrent use.
+// A Namer names the releases of one environment's Units. It redacts its results, and is not safe for concurrent use.
 type Namer struct {
 	reader      *Reader
 	environment string

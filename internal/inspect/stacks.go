@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// stack adds a desired Stack to the result of gitopsctr get (docs/spec/inspection.md, section 3.2).
+// stack adds a desired Stack to the result of gitopsctr get.
 //
 // A Stack creates Units from a StackTemplate, and its desired document lists them twice. The structural projection has every Unit that
 // the template declares. The active projection has those that have a desired document so far. The UNITS cell "2/3" therefore means that

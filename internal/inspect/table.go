@@ -7,8 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// writeTable writes left-aligned columns, two spaces apart (docs/spec/inspection.md, section 3.1). head may be nil. Control and
-// bidirectional characters become spaces, so that documents cannot break rows or control the terminal.
+// writeTable writes left-aligned columns, two spaces apart. head may be nil. Control and bidirectional characters become spaces, so that
+// documents cannot break rows or control the terminal.
 func writeTable(b *strings.Builder, head []string, rows [][]string) {
 	columns := len(head)
 	if head == nil && len(rows) > 0 {

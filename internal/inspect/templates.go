@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// template adds a desired StackTemplate to the result of gitopsctr get (docs/spec/inspection.md, section 3.2).
+// template adds a desired StackTemplate to the result of gitopsctr get.
 func (c *collector) template(t *observed.Root) {
 	item := Item{Family: observed.StackTemplateFamily, Plane: "desired", Path: t.Path, Name: t.Name,
 		Type: resource.CoreAPI + "/StackTemplate"}

@@ -86,7 +86,7 @@ func artifactItem(f *observed.ArtifactFile) Item {
 	return Item{Family: observed.ArtifactFamily, Plane: "observed", Path: f.Path, Name: f.Name, Type: f.GVK().String()}
 }
 
-// receiptArtifacts answers a query for the artifacts that one Receipt describes (docs/spec/inspection.md, section 5.3).
+// receiptArtifacts answers a query for the artifacts that one Receipt describes.
 func (c *collector) receiptArtifacts() (List, error) {
 	if len(c.list.Items) == 0 {
 		return c.list, nil

@@ -15,7 +15,7 @@ type outcome struct {
 	scope comments.Scope
 }
 
-// A judge decides which outcome a converge gives a pull request (docs/spec/events.md, "Outcomes").
+// A judge decides which outcome a converge gives a pull request.
 type judge struct {
 	run report.Run
 	by  comments.Run

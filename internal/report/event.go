@@ -17,7 +17,7 @@ type Sink interface {
 // An Event reports the progress of a run.
 type Event interface{ event() }
 
-// State is a Unit's reconciliation state (docs/spec/reconcile.md, section 2.1).
+// State is a Unit's reconciliation state.
 type State string
 
 // The states.

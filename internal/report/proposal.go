@@ -97,7 +97,7 @@ func (p RollbackPreview) Masked(hide func(string) string) RollbackPreview {
 	return p
 }
 
-// A PromotionRecord describes a promotion for the job summary (docs/spec/promotion-git-action.md, section 8.4).
+// A PromotionRecord describes a promotion for the job summary.
 type PromotionRecord struct {
 	From, To                                     string
 	SourceDesired, SourceObserved, Specification string

@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// A ReleaseName identifies the release of one Unit in all reports (docs/spec/releases.md, "Names in reports"). It is the zero value for
-// a Unit that has neither files nor a version, such as a smoke test.
+// A ReleaseName identifies the release of one Unit in all reports. It is the zero value for a Unit that has neither files nor a version,
+// such as a smoke test.
 type ReleaseName struct {
 	// Version is the Unit's chart and first image, or "".
 	Version string

@@ -2,8 +2,7 @@ package report
 
 import "slices"
 
-// In a trial, gitopsctr only plans, beside another program that deploys. Reports therefore say nothing about the consequences of a merge
-// (docs/spec/adoption.md, "Trials").
+// In a trial, gitopsctr only plans, beside another program that deploys. Reports therefore say nothing about the consequences of a merge.
 
 // Shown returns a run as pages and headlines show it. A trial has no next promotion, so those changes are its plan.
 func Shown(run Run) Run {

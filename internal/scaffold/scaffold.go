@@ -1,5 +1,5 @@
-// Package scaffold renders new documents: valid, commented, and annotated with their schema for editors
-// (docs/spec/documents.md, section 9). The commands init and create write the results; this package writes no files and runs nothing.
+// Package scaffold renders new documents: valid, commented, and annotated with their schema for editors. The commands init and create write
+// the results; this package writes no files and runs nothing.
 //
 // Optional fields appear as comments, so that every field that is written has a value worth keeping.
 package scaffold

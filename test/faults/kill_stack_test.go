@@ -55,7 +55,7 @@ func (s *shop) stackOutcome(t *testing.T) outcome {
 }
 
 // withRepeatedRuns adjusts the outcome of a run without changes to the attempts that a killed run has left. A run that follows such an
-// attempt counts as a change (docs/spec/deployments.md, "Reruns").
+// attempt counts as a change.
 func withRepeatedRuns(undisturbed, killed outcome) outcome {
 	for name, content := range undisturbed {
 		file, isDeployment := strings.CutPrefix(name, observedRef+":.gitopsctr/deployments/")

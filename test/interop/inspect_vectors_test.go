@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
-// deviations are the recorded outputs of chapter H that are meant to differ, and why; docs/reference/compatibility.md says the same
+// deviations are the recorded outputs that are meant to differ, and why; docs/reference/compatibility.md says the same
 // to users. A want of "" compares nothing but the exit code.
 var deviations = map[string]struct {
 	why            string
@@ -50,7 +50,7 @@ var deviations = map[string]struct {
 		why: "as above", stdout: "deviation-dependencies-depth0.stdout"},
 }
 
-// TestInspectionVectors runs every recorded command of chapter H on its bundle and compares exit code and bytes. Where a
+// TestInspectionVectors runs every recorded command on its bundle and compares exit code and bytes. Where a
 // command fails the wording is ours; it says FAILED, and nothing is on standard output. Status has its own layout, so only its facts are compared.
 func TestInspectionVectors(t *testing.T) {
 	t.Parallel()

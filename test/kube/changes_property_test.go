@@ -250,7 +250,7 @@ func (s *storefront) repairReplicas(e edition, before snapshot) {
 }
 
 // leavesHelm3 reports whether an edition moves an object out of a release of Helm 3. A read-only plan cannot tell the fields of that
-// release from defaults, so their removal needs an approval (docs/spec/kubernetes.md, "Plans with read-only credentials").
+// release from defaults, so their removal needs an approval.
 func (s *storefront) leavesHelm3(before snapshot, e edition) bool {
 	for _, o := range before {
 		release, home := o.GetAnnotations()["meta.helm.sh/release-name"], e[o.GetLabels()[partLabel]+".home"]

@@ -1,4 +1,4 @@
-// Package changeset compares a plan with the plans that were reviewed (docs/spec/reviewed-plans.md).
+// Package changeset compares a plan with the plans that were reviewed.
 //
 // A driver describes its plan as Resources, which hold real values and stay in memory. A Record keeps only addresses, actions,
 // changed attributes and digests of values that are not sensitive. Compare returns the parts of a plan that no record allows.

@@ -4,7 +4,7 @@ import "fmt"
 
 // Share returns a copy of n in which each list and mapping has an identity. If a value with an identity occurs several times in a YAML
 // document, it is written once with an anchor (&id001) and then as aliases (*id001). The Python implementation does that for values that
-// a Unit reads twice from its Environment, and our bytes have to match (docs/spec/documents.md, section 4).
+// a Unit reads twice from its Environment, and our bytes have to match (docs/spec/documents.md).
 //
 // The copies that With and Without return have no identity.
 func (n *Node) Share() *Node {

@@ -2,8 +2,8 @@ package document
 
 import "strings"
 
-// Decode reads one mapping in the format of the file's suffix (docs/spec/documents.md, section 2). It refuses duplicate keys,
-// unknown tags, several documents and values that JSON cannot represent. The error is an *Error.
+// Decode reads one mapping in the format of the file's suffix (docs/spec/documents.md). It refuses duplicate keys, unknown tags, several
+// documents and values that JSON cannot represent. The error is an *Error.
 func Decode(file string, data []byte) (*Node, error) {
 	return decode(file, data, false)
 }

@@ -8,8 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// decodeYAML reads exactly one YAML document. Scalars, keys and tags follow docs/spec/documents.md, section 2, not the
-// library.
+// decodeYAML reads exactly one YAML document. Scalars, keys and tags follow docs/spec/documents.md, not the library.
 func decodeYAML(file string, data []byte, lenient bool) (*Node, error) {
 	var limit parseLimit
 	if !lenient {

@@ -13,7 +13,7 @@ func SHA256Hex(data []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Digest returns "sha256:" and the hexadecimal SHA-256 of n's canonical JSON (docs/spec/documents.md, section 8).
+// Digest returns "sha256:" and the hexadecimal SHA-256 of n's canonical JSON (docs/spec/digests.md).
 func Digest(n *Node) string { return "sha256:" + SHA256Hex(CanonicalJSON(n)) }
 
 // BlobID returns the Git object ID (40 hexadecimal digits) that a file with these bytes has.
@@ -24,7 +24,7 @@ func BlobID(data []byte) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// UID derives a resource's UID from its provenance (docs/spec/documents.md, section 8).
+// UID derives a resource's UID from its provenance (docs/spec/digests.md).
 func UID(provenance string) string {
 	return "d1-" + SHA256Hex([]byte("gitopsctr/desired-uid/v1\x00" + provenance))[:32]
 }

@@ -8,7 +8,7 @@ import (
 	"unicode/utf16"
 )
 
-// EncodeJSON writes n in the JSON form of docs/spec/documents.md, section 3: indented by two, keys sorted by code point,
+// EncodeJSON writes n in the JSON form of docs/spec/documents.md: indented by two, keys sorted by code point,
 // ASCII, one trailing line feed. $schema is an ordinary key. Use Encode for documents that are to be stored.
 func EncodeJSON(n *Node) []byte {
 	e := jsonEncoder{indent: true, sort: true}
@@ -16,15 +16,15 @@ func EncodeJSON(n *Node) []byte {
 	return append(e.out, '\n')
 }
 
-// InspectionJSON is like EncodeJSON, but keeps the order of keys (docs/spec/inspection.md, section 5.1).
+// InspectionJSON is like EncodeJSON, but keeps the order of keys.
 func InspectionJSON(n *Node) []byte {
 	e := jsonEncoder{indent: true}
 	e.value(n, 0)
 	return append(e.out, '\n')
 }
 
-// CanonicalJSON writes n in the form that digests are taken of (docs/spec/documents.md, section 3): no white space, keys
-// sorted by code point, ASCII, no trailing line feed. An integer and a float of the same value stay different ("2" and "2.0").
+// CanonicalJSON writes n in the form that digests are taken of (docs/spec/documents.md): no white space, keys sorted by code point, ASCII,
+// no trailing line feed. An integer and a float of the same value stay different ("2" and "2.0").
 func CanonicalJSON(n *Node) []byte {
 	e := jsonEncoder{sort: true}
 	e.value(n, 0)

@@ -11,8 +11,8 @@ const schemaKey = "$schema"
 // schemaDirective starts the first line of a written YAML document that has a $schema.
 const schemaDirective = "# yaml-language-server: $schema="
 
-// EncodeYAML writes n as YAML (docs/spec/documents.md, section 4). $schema becomes a comment without being checked, so use
-// Encode for stored documents.
+// EncodeYAML writes n as YAML (docs/spec/documents.md). $schema becomes a comment without being checked, so use Encode for stored
+// documents.
 func EncodeYAML(n *Node) []byte {
 	schema := n.Get(schemaKey)
 	if schema == nil || schema.Kind != String {
@@ -26,14 +26,14 @@ func EncodeYAML(n *Node) []byte {
 	return e.out
 }
 
-// InspectionYAML is like EncodeYAML, but $schema is an ordinary key (docs/spec/inspection.md, section 5.1).
+// InspectionYAML is like EncodeYAML, but $schema is an ordinary key.
 func InspectionYAML(n *Node) []byte {
 	var e yamlEncoder
 	e.root(n)
 	return e.out
 }
 
-// yamlEncoder writes the exact bytes of docs/spec/documents.md, section 4. Its output is ASCII, so columns are byte counts.
+// yamlEncoder writes the exact bytes of docs/spec/documents.md. Its output is ASCII, so columns are byte counts.
 type yamlEncoder struct {
 	out []byte
 	// lineStart is the index in out of the current line's first byte.

@@ -17,7 +17,7 @@ const (
 	doubleStyle
 )
 
-// text writes a string in the style that docs/spec/documents.md, section 4 prescribes. If fold is set, a long string continues on
+// text writes a string in the style that docs/spec/documents.md prescribes. If fold is set, a long string continues on
 // further lines, which start at the column indent. Simple keys are written without fold.
 func (e *yamlEncoder) text(s string, indent int, fold bool) {
 	switch styleOf(s) {
@@ -108,8 +108,8 @@ func (e *yamlEncoder) folded(s string, indent int, fold bool) {
 	}
 }
 
-// escaped writes a double-quoted scalar, and folds it exactly where the Python implementation does (docs/spec/documents.md, section 4,
-// "Folding"). A line that is too wide is folded before a space or after an escape, but never at the first or last character.
+// escaped writes a double-quoted scalar, and folds it exactly where the Python implementation does (docs/spec/documents.md). A line that is
+// too wide is folded before a space or after an escape, but never at the first or last character.
 //
 // Characters that need no escape are not written one by one. They are pending as s[start:i], and count towards the width of the line. i
 // counts bytes, and index counts characters.

@@ -15,8 +15,7 @@ const (
 	JSON Format = "json"
 )
 
-// FormatOf returns the format of a file by its suffix: ".json" in any case is JSON, anything else YAML
-// (docs/spec/documents.md, section 2).
+// FormatOf returns the format of a file by its suffix: ".json" in any case is JSON, anything else YAML (docs/spec/documents.md).
 func FormatOf(file string) Format {
 	if strings.EqualFold(path.Ext(file), ".json") {
 		return JSON

@@ -1,4 +1,4 @@
-// Package document reads and writes YAML and JSON as ordered trees (docs/spec/documents.md, sections 2 to 4 and 8).
+// Package document reads and writes YAML and JSON as ordered trees (docs/spec/documents.md).
 //
 // Key order determines the written bytes, and therefore blob IDs. Source positions locate errors. The package knows nothing
 // about resource kinds.

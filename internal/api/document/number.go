@@ -9,7 +9,7 @@ import (
 func isFinite(f float64) bool { return !math.IsNaN(f) && !math.IsInf(f, 0) }
 
 // appendFloat appends the shortest digits that read back as f, which must be finite. It uses an exponent if the decimal exponent is
-// below -4 or at least 16, and otherwise always writes a decimal point (docs/spec/documents.md, section 3).
+// below -4 or at least 16, and otherwise always writes a decimal point (docs/spec/documents.md).
 func appendFloat(b []byte, f float64) []byte {
 	if abs := math.Abs(f); f != 0 && (abs < 1e-4 || abs >= 1e16) {
 		return strconv.AppendFloat(b, f, 'e', -1, 64)

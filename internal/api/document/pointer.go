@@ -54,9 +54,8 @@ func unescapeToken(t string) (string, bool) {
 	return strings.ReplaceAll(strings.ReplaceAll(t, "~1", "/"), "~0", "~"), true
 }
 
-// At returns the node below n that a JSON Pointer selects, or a *PointerError (docs/spec/apply-references.md, section 5.3). Keys must
-// match exactly, and may be empty. List indexes must be digits without a sign or leading zero, so "-" is refused. A null that is
-// present is a valid result.
+// At returns the node below n that a JSON Pointer selects, or a *PointerError (docs/spec/units.md). Keys must match exactly, and may be
+// empty. List indexes must be digits without a sign or leading zero, so "-" is refused. A null that is present is a valid result.
 func (n *Node) At(pointer string) (*Node, error) {
 	tokens, err := ParsePointer(pointer)
 	if err != nil {

@@ -9,7 +9,7 @@ const streamName = "-"
 type Part struct {
 	Node *Node
 	// Offset and End are the range of the part's bytes in the stream. The parts cover the whole stream without gaps: the first starts
-	// at 0, and each later one at its root value (docs/spec/apply-references.md, section 2.1).
+	// at 0, and each later one at its root value.
 	Offset, End int
 }
 

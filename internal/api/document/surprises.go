@@ -6,7 +6,7 @@ import (
 )
 
 // Surprises returns warnings, in document order, about text that YAML 1.1 reads differently than most authors expect: on, 017, 1:30,
-// 1e5 (docs/spec/documents.md, section 2). n must come from a strict decoder.
+// 1e5 (docs/spec/documents.md). n must come from a strict decoder.
 func Surprises(file string, n *Node) []*Error {
 	var warnings []*Error
 	seen := map[*parts]bool{} // an alias shares the parts of its anchor

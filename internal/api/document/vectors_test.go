@@ -384,7 +384,7 @@ func TestSampleRunBlobs(t *testing.T) {
 }
 
 // lenientIndexes are the rows of pointers.txt in which the reference reads an array index as its language reads numbers.
-// docs/spec/apply-references.md, section 5.3, requires an error.
+// docs/spec/units.md requires an error.
 var lenientIndexes = map[string]bool{"/a/00": true, "/a/01": true, "/a/-1": true, "/a/+1": true, "/a/ 1": true, "/a/٠": true, "/a/١": true}
 
 func TestPointerVectors(t *testing.T) {

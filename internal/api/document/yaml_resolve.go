@@ -24,7 +24,7 @@ func (t scalarTag) String() string {
 	return [...]string{"a string", "null", "a boolean", "an integer", "a number", "a date or time", "a merge key", "the value key"}[t]
 }
 
-// The patterns of docs/spec/documents.md, section 2.
+// The patterns of docs/spec/documents.md.
 var (
 	floatPattern = anyOf(`[-+]?\d[\d_]*\.[\d_]*([eE][-+]\d+)?`, `\.\d[\d_]*([eE][-+]\d+)?`,
 		`[-+]?\d[\d_]*(:[0-5]?\d)+\.[\d_]*`, `[-+]?\.(inf|Inf|INF)`, `\.(nan|NaN|NAN)`)

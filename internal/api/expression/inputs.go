@@ -37,7 +37,7 @@ func (f *Fingerprints) node() *document.Node {
 	return document.NewMap(f.fields...)
 }
 
-// Inputs are the fingerprints of all evidence that a Unit read (docs/spec/apply-references.md, section 5.3).
+// Inputs are the fingerprints of all evidence that a Unit read (docs/spec/units.md).
 type Inputs struct {
 	Promotions, Receipts, Artifacts, ImportedArtifacts, ImportedEvidence Fingerprints
 	// Images has the uri of each image whose digest or tag was read or whose uri was formatted, by the JSON Pointer of the field that took it.

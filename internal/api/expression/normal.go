@@ -6,8 +6,7 @@ import (
 )
 
 // Normal returns the form of n that is hashed and stored: the fields of each reference are ordered, and defaults are omitted. typed is
-// set if the reference replaces a field with a declared type. An empty pointer is then written too (docs/spec/apply-references.md,
-// section 5.1).
+// set if the reference replaces a field with a declared type. An empty pointer is then written too (docs/spec/units.md).
 func Normal(n *document.Node, typed bool) (*document.Node, error) {
 	ref, err := Parse("", n)
 	if err != nil {

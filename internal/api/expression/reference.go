@@ -1,5 +1,5 @@
 // Package expression is the reference language of Unit specs: fromReceipt, fromArtifact, fromPromotion, fromEnvironment and
-// fromParameter (docs/spec/apply-references.md, section 5).
+// fromParameter (docs/spec/units.md).
 //
 // Resolving has three outcomes: a value with the fingerprints of its evidence, a wait with reasons, or an error. The package does not
 // access Git, files or drivers: evidence comes through a Lookup.

@@ -31,7 +31,7 @@ func written(n *document.Node) string {
 
 // Deviations from the recorded vectors that the specification allows.
 var stricter = map[string]string{
-	`{"fromReceipt": {"unit": 1}}`: "a non-string unit is refused (chapter B, 5.1)",
+	`{"fromReceipt": {"unit": 1}}`: "a non-string unit is refused",
 }
 
 func TestVectors(t *testing.T) {

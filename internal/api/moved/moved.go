@@ -1,4 +1,4 @@
-// Package moved records the changes of a Unit's resource addresses, and composes them (docs/spec/moved-resources.md).
+// Package moved records the changes of a Unit's resource addresses, and composes them (docs/spec/records.md).
 //
 // A release can give a resource a new address. The code of earlier releases does not know that address, so their rollback would delete the
 // resource and create another. A Log has the moves of all runs. From it follow the Routes on which a rollback takes the resources back, and

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// An Artifact is a document that a Unit publishes beside its Receipt (docs/spec/documents.md, section 7).
+// An Artifact is a document that a Unit publishes beside its Receipt (docs/spec/documents.md).
 type Artifact struct {
 	// Kind is ContainerImages or FrontendBundle.
 	Kind string

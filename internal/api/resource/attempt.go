@@ -13,8 +13,8 @@ const AttemptsPath = ".gitopsctr/attempts/units"
 // AttemptPath returns the path of a Unit's attempt record.
 func AttemptPath(qualified string) string { return AttemptsPath + "/" + qualified + ".json" }
 
-// An Attempt records the driver runs of a Unit since its last success (docs/spec/attempts.md). Dirty, Changed and Inventory
-// cover all of those runs; the other fields describe the latest, apart from LastChange.
+// An Attempt records the driver runs of a Unit since its last success (docs/spec/records.md). Dirty, Changed and Inventory cover all of
+// those runs; the other fields describe the latest, apart from LastChange.
 type Attempt struct {
 	// UnitBlob is the blob ID of the desired document that the run used, and DesiredRevision a commit that contains it.
 	UnitBlob        string           `json:"unitBlob"`

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// TransitionBlocks maps each waiting Unit to its reason (docs/spec/reconcile.md, section 2.3). The reason is free text, but part of the
-// desired tree, so the same cause must give the same text.
+// TransitionBlocks maps each waiting Unit to its reason. The reason is free text, but part of the desired tree, so the same cause must give
+// the same text.
 type TransitionBlocks map[string]string
 
 // DecodeTransitionBlocks reads .gitopsctr/transition-blocks.json, ignoring fields other than blocks.

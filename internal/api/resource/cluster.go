@@ -2,8 +2,8 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/shape"
 
-// clusterShape returns the shape of the settings with which a Unit connects to a Kubernetes cluster (docs/spec/helm-release.md). str
-// is the shape of its strings, which may be references in an authored Unit.
+// clusterShape returns the shape of the settings with which a Unit connects to a Kubernetes cluster (docs/spec/units.md). str is the shape
+// of its strings, which may be references in an authored Unit.
 func clusterShape(str *shape.Shape) *shape.Shape {
 	return shape.Union("A Kubernetes cluster: a context of the job's kubeconfig, or a server with its credentials.", "",
 		shape.Case("kubeContext", shape.Object("A cluster of the job's kubeconfig.",

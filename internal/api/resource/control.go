@@ -6,7 +6,7 @@ import (
 )
 
 // Control files are the hidden records of the controller: {schema: 1, kind, …}. They are written as JSON whatever the Project's format,
-// opaque cleanup roots excepted (docs/spec/documents.md, section 6).
+// opaque cleanup roots excepted (docs/spec/documents.md).
 
 // decodeControl reads, checks and completes a control file.
 func decodeControl(file string, data []byte, s *shape.Shape) (*document.Node, error) {

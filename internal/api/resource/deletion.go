@@ -23,8 +23,8 @@ func TeardownSpec(u *Unit, authored, next *document.Node) *document.Node {
 	return u.Spec
 }
 
-// Marked returns a copy of the Unit that is marked for deletion (docs/spec/reconcile.md, section 7.1). The mark holds a digest of the
-// Unit's content, which must not change afterwards.
+// Marked returns a copy of the Unit that is marked for deletion. The mark holds a digest of the Unit's content, which must not change
+// afterwards.
 func (u *Unit) Marked() *Unit {
 	m := u.Metadata
 	m.Deletion = &Deletion{Generation: firstGeneration, ResourceDigest: ContentDigest(u.Node())}

@@ -13,8 +13,8 @@ const DeploymentsPath = ".gitopsctr/deployments/units"
 // DeploymentPath returns the path of a Unit's deployment record.
 func DeploymentPath(qualified string) string { return DeploymentsPath + "/" + qualified + ".json" }
 
-// A Deployment holds the facts about a Unit's last successful run for which a Receipt has no field
-// (docs/spec/deployments.md). The zero value stands for a missing record.
+// A Deployment holds the facts about a Unit's last successful run for which a Receipt has no field (docs/spec/records.md). The zero value
+// stands for a missing record.
 type Deployment struct {
 	// UID is the UID of the Unit. It distinguishes the record from one that an older release left behind when it deleted an earlier Unit
 	// of the same name.
@@ -31,8 +31,7 @@ type Deployment struct {
 	// Deferred is the reason why part of the work was postponed, or "".
 	Deferred string `json:"deferred"`
 	// Repaired lists the earlier versions of the Unit's results that were replaced only by drift repairs, as Receipt blob IDs and
-	// generation numbers. Any other run empties the list. It shows whether a consumer is out of date only because of a repair
-	// (docs/spec/policy.md).
+	// generation numbers. Any other run empties the list. It shows whether a consumer is out of date only because of a repair.
 	Repaired []string `json:"repaired,omitzero"`
 	// CheckoutVersion identifies how the source files were checked out for the run.
 	CheckoutVersion CheckoutVersion `json:"checkoutVersion,omitzero"`

@@ -7,9 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// BuildDesiredSpec builds a desired spec from an authored one whose references are resolved (docs/spec/drivers.md, section 1.3). source,
-// resolvedInputs and materialization may be nil. Errors have pointers below /spec but no positions, because the values come from other
-// documents.
+// BuildDesiredSpec builds a desired spec from an authored one whose references are resolved (docs/spec/units.md). source, resolvedInputs
+// and materialization may be nil. Errors have pointers below /spec but no positions, because the values come from other documents.
 func BuildDesiredSpec(kind string, authored *document.Node, source *Source, resolvedInputs,
 	materialization *document.Node) (*document.Node, error) {
 	desired := shapesOf(kind).desired

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// The digests of docs/spec/documents.md, section 8. All are "sha256:" and 64 hexadecimal digits.
+// The digests of docs/spec/digests.md. All are "sha256:" and 64 hexadecimal digits.
 
 // ContentHash returns the digest of a file's bytes.
 func ContentHash(data []byte) string { return "sha256:" + document.SHA256Hex(data) }
@@ -109,20 +109,20 @@ func byPath(a, b InputFile) int { return strings.Compare(a.Path, b.Path) }
 func bySegments(a, b InputFile) int { return ComparePaths(a.Path, b.Path) }
 
 // ComparePaths orders paths segment by segment, so that "a/b" comes before "a-b". It is the order of a materialized payload's digest
-// (docs/spec/apply-references.md, section 8); input hashes use the plain order of strings instead.
+// (docs/spec/digests.md); input hashes use the plain order of strings instead.
 func ComparePaths(a, b string) int {
 	return slices.Compare(strings.Split(a, "/"), strings.Split(b, "/"))
 }
 
-// MaterializationDigest returns the digest of the files that a Unit has rendered (docs/spec/apply-references.md, section 8).
+// MaterializationDigest returns the digest of the files that a Unit has rendered (docs/spec/digests.md).
 func MaterializationDigest(files []InputFile) string {
 	return document.Digest(document.NewMap(
 		document.NewField("materializationHashVersion", document.NewInt(1)),
 		document.NewField("files", filesNode(files, bySegments))))
 }
 
-// InputHash returns the identity of a Unit's authored spec and input files, "sha256:" and 64 hexadecimal digits
-// (docs/spec/apply-references.md, section 3.3). The spec is that of AuthoredUnit.Normal.
+// InputHash returns the identity of a Unit's authored spec and input files, "sha256:" and 64 hexadecimal digits (docs/spec/digests.md). The
+// spec is that of AuthoredUnit.Normal.
 func InputHash(kind UnitKind, normal *document.Node, files []InputFile) string {
 	return document.Digest(InputIdentity(kind, normal, files))
 }
@@ -138,7 +138,7 @@ func InputIdentity(kind UnitKind, normal *document.Node, files []InputFile) *doc
 		document.NewField("files", filesNode(files, byPath)))
 }
 
-// A CandidateIdentity identifies a change under review (docs/spec/promotion-git-action.md, section 2.3).
+// A CandidateIdentity identifies a change under review.
 type CandidateIdentity struct {
 	Operation, Environment string
 	// TargetRef is the short desired ref, TargetRevision its head, "" when it does not exist.

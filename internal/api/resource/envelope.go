@@ -23,8 +23,7 @@ const (
 	Observed  Profile = "receipt"
 )
 
-// SchemaPath returns the path of a schema in the catalog (docs/spec/documents.md, section 9), for example
-// "apis/unit.gitopsctr.io/v1/Terraform/desired.schema.json".
+// SchemaPath returns the path of a schema in the catalog, for example "apis/unit.gitopsctr.io/v1/Terraform/desired.schema.json".
 func SchemaPath(gvk GVK, p Profile) string {
 	path := "apis/" + gvk.String()
 	if p != NoProfile {

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// An Environment is one target of delivery (docs/spec/documents.md, section 5).
+// An Environment is one target of delivery (docs/spec/documents.md).
 type Environment struct {
 	// File is where it was read from.
 	File string
@@ -105,7 +105,7 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 func (e *Environment) Parameters() *document.Node { return e.Document.Path("spec", "parameters") }
 
 // ReferenceValue returns the value that fromEnvironment reads: the name and the authored fields of spec, except policy. All callers
-// get the same nodes, so a list or mapping that a Unit reads twice is written with a YAML anchor (docs/spec/documents.md, section 4).
+// get the same nodes, so a list or mapping that a Unit reads twice is written with a YAML anchor (docs/spec/documents.md).
 func (e *Environment) ReferenceValue() *document.Node {
 	if e.value != nil {
 		return e.value
@@ -121,8 +121,7 @@ func (e *Environment) referenceValue() *document.Node {
 	return n.Share()
 }
 
-// UnpromotedEnvironment returns the placeholder document in the first commit of a gated desired branch (docs/spec/apply-references.md,
-// section 4.1). No program reads it.
+// UnpromotedEnvironment returns the placeholder document in the first commit of a gated desired branch. No program reads it.
 func UnpromotedEnvironment(name string, f document.Format) ([]byte, error) {
 	metadata := document.NewMap(document.NewField("name", document.NewString(name)))
 	spec := document.NewMap(document.NewField("state", document.NewString("unpromoted")))

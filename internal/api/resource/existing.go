@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// ExistingLabel is "true" in a desired Unit whose first deployment is expected to change nothing (docs/spec/adoption.md).
+// ExistingLabel is "true" in a desired Unit whose first deployment is expected to change nothing.
 const ExistingLabel = "gitopsctr.io/existing"
 
 // existingField is the authored form of ExistingLabel.

@@ -10,7 +10,7 @@ import (
 )
 
 // Most charts take an image in parts, such as image.repository and image.tag. A ContainerImages artifact stores only its uri, so the
-// parts are derived when a pointer names one (docs/spec/apply-references.md, section 5.3).
+// parts are derived when a pointer names one (docs/spec/units.md).
 
 // imageField matches a pointer to a field of an image. Its groups are the pointer to the image and the name of the field.
 var imageField = regexp.MustCompile(`^(/images/[^/]+)/([^/]+)$`)

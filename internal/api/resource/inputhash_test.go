@@ -66,7 +66,7 @@ func TestInputHash(t *testing.T) {
 	}
 }
 
-// normalReference is the normal form of reference expressions (chapter B, section 5.1), as package expression has it.
+// normalReference is the normal form of reference expressions, as package expression has it.
 func normalReference(n *document.Node, typed bool) (*document.Node, error) {
 	switch n.Kind {
 	case document.List:

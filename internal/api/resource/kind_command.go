@@ -5,7 +5,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// command describes the Unit kind Command (docs/spec/command.md).
+// command describes the Unit kind Command (docs/spec/units.md).
 var command = UnitKind{
 	Kind: "Command", Driver: "command", DriverVersion: 1, added: true, TextValues: "/inputs", CanBeTest: true, OutputsField: "spec.observeOutputs",
 	shapes: unitShapes{

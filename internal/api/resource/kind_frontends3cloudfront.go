@@ -2,7 +2,7 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/shape"
 
-// frontendS3Cloudfront describes the Unit kind FrontendS3Cloudfront (docs/spec/drivers.md, section 4).
+// frontendS3Cloudfront describes the Unit kind FrontendS3Cloudfront (docs/spec/units.md).
 var frontendS3Cloudfront = UnitKind{
 	Kind: "FrontendS3Cloudfront", Driver: "frontend-s3-cloudfront", DriverVersion: 1,
 	shapes: unitShapes{

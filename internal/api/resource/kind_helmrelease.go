@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// helmRelease describes the Unit kind HelmRelease (docs/spec/helm-release.md).
+// helmRelease describes the Unit kind HelmRelease (docs/spec/units.md).
 var helmRelease = UnitKind{
 	Kind: "HelmRelease", Driver: "helm-release", DriverVersion: 1, added: true,
 	shapes: unitShapes{

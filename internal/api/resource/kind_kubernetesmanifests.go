@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// kubernetesManifests describes the Unit kind KubernetesManifests (docs/spec/drivers.md, section 5).
+// kubernetesManifests describes the Unit kind KubernetesManifests (docs/spec/units.md).
 var kubernetesManifests = UnitKind{
 	Kind: "KubernetesManifests", Driver: "kubernetes-manifests", DriverVersion: 1,
 	shapes: unitShapes{

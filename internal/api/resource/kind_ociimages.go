@@ -6,9 +6,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
-// ociImages describes the Unit kind OciImages (docs/spec/drivers.md, section 3.1). Such a Unit builds an image from a Dockerfile
-// (spec.build) or takes an existing one (spec.copy), and publishes it to each of its targets. Other Units read the published images from
-// its artifact "containers", so its Receipt has an empty result.
+// ociImages describes the Unit kind OciImages (docs/spec/units.md). Such a Unit builds an image from a Dockerfile (spec.build) or takes an
+// existing one (spec.copy), and publishes it to each of its targets. Other Units read the published images from its artifact "containers",
+// so its Receipt has an empty result.
 //
 // The authored and the desired spec have mostly the same fields, but only the authored one accepts references. The functions below
 // therefore take the shapes that differ as arguments.

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// terraform describes the Unit kind Terraform (docs/spec/drivers.md, section 2).
+// terraform describes the Unit kind Terraform (docs/spec/units.md).
 var terraform = UnitKind{
 	Kind: "Terraform", Driver: "terraform", DriverVersion: 2, OutputsField: "spec.terraform.observeOutputs", OutputsInState: true,
 	shapes: unitShapes{

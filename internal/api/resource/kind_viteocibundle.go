@@ -2,7 +2,7 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/shape"
 
-// viteOciBundle describes the Unit kind ViteOciBundle (docs/spec/drivers.md, section 3.2).
+// viteOciBundle describes the Unit kind ViteOciBundle (docs/spec/units.md).
 var viteOciBundle = UnitKind{
 	Kind: "ViteOciBundle", Driver: "vite-oci-bundle", DriverVersion: 1,
 	Artifacts: map[string]GVK{"frontend": {ArtifactAPI, "FrontendBundle"}},

@@ -2,7 +2,7 @@
 // encoding, digests and UIDs (docs/spec/documents.md). It knows no git, no drivers and no file access.
 package resource
 
-// API versions of the documents (docs/spec/documents.md, section 7).
+// API versions of the documents (docs/spec/documents.md).
 const (
 	CoreAPI     = "gitopsctr.io/v1"
 	UnitAPI     = "unit.gitopsctr.io/v1"

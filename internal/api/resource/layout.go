@@ -9,7 +9,7 @@ import (
 // A Role is the purpose of an environment's branch.
 type Role string
 
-// The roles (docs/spec/promotion-git-action.md, section 2).
+// The roles.
 const (
 	DesiredRole   Role = "desired"
 	ObservedRole  Role = "observed"

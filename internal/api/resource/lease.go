@@ -2,7 +2,7 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/shape"
 
-// An EffectLease gives one run the exclusive right to change a Unit's infrastructure (docs/spec/reconcile.md, section 6.2).
+// An EffectLease gives one run the exclusive right to change a Unit's infrastructure (docs/spec/records.md).
 type EffectLease struct {
 	Name          string `json:"unitName"`
 	QualifiedName string `json:"qualifiedName"`

@@ -7,10 +7,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// PartitionLabel is the label that puts a root resource into a partition (docs/spec/apply-references.md, section 7).
+// PartitionLabel is the label that puts a root resource into a partition.
 const PartitionLabel = "gitopsctr.io/partition"
 
-// Metadata holds the identity and owner of a desired document (docs/spec/documents.md, section 7).
+// Metadata holds the identity and owner of a desired document (docs/spec/documents.md).
 type Metadata struct {
 	// Name is the local name: the last segment of the qualified name.
 	Name string

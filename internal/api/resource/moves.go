@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// MovedFromLabel lists the earlier qualified names of a desired Unit, newest first and separated by commas (docs/spec/moves.md).
+// MovedFromLabel lists the earlier qualified names of a desired Unit, newest first and separated by commas (docs/spec/records.md).
 const MovedFromLabel = "gitopsctr.io/moved-from"
 
 // FormerNames returns the earlier qualified names of a renamed Unit, newest first.

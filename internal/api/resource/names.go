@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// The rules of docs/spec/documents.md, section 5, and of the digests and revisions that documents hold.
+// The rules of docs/spec/documents.md, and of the digests and revisions that documents hold.
 var (
 	localName = &shape.Rule{Pattern: `^[a-z0-9][a-z0-9-]*$`, OK: isName,
 		Description: "a name: lower-case letters, digits and dashes, starting with a letter or digit"}
@@ -47,7 +47,7 @@ var (
 		"a lease ref template: {environment} is the only placeholder, and no other braces")
 )
 
-// CheckName checks a local name: of a Unit, an environment, or one part of a qualified name (docs/spec/documents.md, section 5).
+// CheckName checks a local name: of a Unit, an environment, or one part of a qualified name (docs/spec/documents.md).
 func CheckName(s string) error { return localName.Check(s) }
 
 // CheckUID checks a UID, a partition, or the name of a Stack, a StackTemplate, a parameter or a Unit template.

@@ -5,7 +5,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// An OpaqueRoot preserves an unreadable desired Unit, so that its resources are not forgotten (docs/spec/reconcile.md, section 7.6).
+// An OpaqueRoot preserves an unreadable desired Unit, so that its resources are not forgotten (docs/spec/records.md).
 type OpaqueRoot struct {
 	Metadata Metadata
 	// Payload is the document as it was.

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// The collections of the desired and observed refs (docs/spec/documents.md, section 6).
+// The collections of the desired and observed refs (docs/spec/documents.md).
 const (
 	UnitsPath            = "units"           // desired Units; on the observed ref, Receipts
 	StacksPath           = "stacks"          // desired Stacks

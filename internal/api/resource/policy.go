@@ -10,9 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// A Policy holds the deployment rules of an Environment (docs/spec/policy.md). A decoded Policy has the defaults of the fields
-// that its document omits. Four stay empty: GateCovers and EqualInputs, so that an option can decide them, and ReviewedPlan and Promote,
-// whose defaults no value names.
+// A Policy holds the deployment rules of an Environment. A decoded Policy has the defaults of the fields that its document omits. Four stay
+// empty: GateCovers and EqualInputs, so that an option can decide them, and ReviewedPlan and Promote, whose defaults no value names.
 type Policy struct {
 	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, GateCovers, EqualInputs, Adoption string
 	// ServiceUnits are the declared services.

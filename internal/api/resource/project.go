@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// A Project is the configuration of a repository (docs/spec/documents.md, section 5).
+// A Project is the configuration of a repository (docs/spec/documents.md).
 type Project struct {
 	// File is where it was read from.
 	File string
@@ -34,8 +34,7 @@ type Project struct {
 	Document *document.Node
 }
 
-// A SourceRevisionPolicy defines when a retained source revision is unavailable, and how to react (docs/spec/apply-references.md, section
-// 3.4).
+// A SourceRevisionPolicy defines when a retained source revision is unavailable, and how to react.
 type SourceRevisionPolicy struct {
 	UnavailableWhen UnavailableWhen
 	DuringApply     WhenUnavailable

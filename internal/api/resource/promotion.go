@@ -5,8 +5,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// A Promotion records which state of another environment the desired state was taken from (docs/spec/promotion-git-action.md, section
-// 3.5).
+// A Promotion records which state of another environment the desired state was taken from.
 type Promotion struct {
 	// Environment is the source environment, and metadata.name. The tagged fields are spec.source.
 	Environment string `json:"environment"`
@@ -31,7 +30,7 @@ type PromotionSelection struct {
 	// Hotfix is set if the user named the specification revision.
 	Hotfix bool `json:"hotfix,omitzero"`
 	// Setting is set for a promotion with --settings that is not a hotfix. It changes the target's settings, and
-	// keeps the state of the source environment that was promoted last (docs/spec/proven-promotions.md).
+	// keeps the state of the source environment that was promoted last.
 	Setting bool `json:"setting,omitzero"`
 }
 
@@ -84,7 +83,7 @@ func (p *Promotion) Node() *document.Node {
 func (p *Promotion) Encode(f document.Format) ([]byte, error) { return document.Encode(f, p.Node()) }
 
 // CandidateContext returns the value that represents the promotion in a candidate ID. It keeps an older "$schema", so that IDs stay
-// stable (docs/spec/promotion-git-action.md, section 2.3).
+// stable.
 func (p *Promotion) CandidateContext() *document.Node {
 	return document.NewMap(append([]document.Field{
 		document.NewField(shape.SchemaKey, document.NewString(SchemaRoot+"/core/v1/promotion.schema.json"))}, p.spec()...)...)

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// A Receipt records that one version of a desired Unit was deployed (docs/spec/reconcile.md, section 4).
+// A Receipt records that one version of a desired Unit was deployed.
 type Receipt struct {
 	// File is where it was read from, "" for a new one.
 	File string
@@ -163,8 +163,7 @@ func (r *Receipt) Node() *document.Node {
 // Encode writes the document. Receipts that exist are never written again: their blob ids are recorded elsewhere.
 func (r *Receipt) Encode(f document.Format) ([]byte, error) { return document.Encode(f, r.Node()) }
 
-// SemanticResult returns the part by which Receipts are compared: the result, and the artifacts without paths and media types
-// (docs/spec/reconcile.md, section 4.3).
+// SemanticResult returns the part by which Receipts are compared: the result, and the artifacts without paths and media types.
 func (r *Receipt) SemanticResult() *document.Node {
 	n := r.Result
 	if len(r.Artifacts) == 0 {

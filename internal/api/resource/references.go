@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// This file holds the grammar of references (docs/spec/apply-references.md, section 5.1). Package expression evaluates them.
+// This file holds the grammar of references (docs/spec/units.md). Package expression evaluates them.
 
 // The shapes of values that may contain references.
 var (

@@ -40,9 +40,9 @@ func TestCanonicalRefVectors(t *testing.T) {
 
 // refusedRefs are the names that the reference takes and we do not, and why.
 var refusedRefs = map[string]string{
-	"-x":                      "git commands take it for an option (chapter F, 2.1)",
-	"HEAD":                    "it is no branch for most readers (chapter A, 5)",
-	"refs/heads/refs/heads/x": "the short name would be a full one (chapter A, section 5)",
+	"-x":                      "git commands take it for an option",
+	"HEAD":                    "it is no branch for most readers",
+	"refs/heads/refs/heads/x": "the short name would be a full one",
 }
 
 func TestCanonicalRefAcceptsWhatGitDoes(t *testing.T) {

@@ -17,7 +17,7 @@ type Refs struct{ Desired, Observed string }
 type RefOverrides struct{ Desired, Observed, Candidate string }
 
 // Refs returns the branches of an environment. An override takes precedence over the Environment's setting, and that over the
-// Project's template (docs/spec/documents.md, section 5).
+// Project's template (docs/spec/documents.md).
 func (p *Project) Refs(e *Environment, o RefOverrides) (Refs, error) {
 	desired, err := CanonicalRef(cmp.Or(o.Desired, e.DesiredRef, expand(p.DesiredTemplate, e.Name)))
 	if err != nil {
@@ -69,7 +69,7 @@ func expand(template, environment string) string {
 }
 
 // CanonicalRef returns a branch name without refs/heads/. It returns an error if the name is not a valid Git branch, or is reserved
-// for gitopsctr (docs/spec/documents.md, section 5).
+// for gitopsctr (docs/spec/documents.md).
 func CanonicalRef(name string) (string, error) {
 	short := strings.TrimPrefix(name, "refs/heads/")
 	switch {

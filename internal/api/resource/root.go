@@ -5,7 +5,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// A Root is a desired Stack or StackTemplate (docs/spec/stacks.md, section 3).
+// A Root is a desired Stack or StackTemplate (docs/spec/stacks.md).
 type Root struct {
 	// Kind is "Stack" or "StackTemplate", here and in the functions of this file.
 	Kind     string

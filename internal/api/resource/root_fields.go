@@ -2,8 +2,8 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// The fields of desired Stacks and StackTemplates (docs/spec/stacks.md, section 3). For a Root of the other kind, each accessor returns
-// its zero value.
+// The fields of desired Stacks and StackTemplates (docs/spec/stacks.md). For a Root of the other kind, each accessor returns its zero
+// value.
 
 // TemplateName returns the name of a Stack's template.
 func (r Root) TemplateName() string { return r.Spec.Path("templateRef", "name").Str() }

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// A SecretSource names the place from which a secret is read when a driver runs (docs/spec/unit-settings.md). At most one field
-// is set, and the zero value stands for an absent source. It is comparable.
+// A SecretSource names the place from which a secret is read when a driver runs (docs/spec/units.md). At most one field is set, and the
+// zero value stands for an absent source. It is comparable.
 type SecretSource struct {
 	// Variable is a variable of the job. Documents write it as a plain string.
 	Variable string

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// A TeardownEvidence records on the observed ref that a Unit was torn down (docs/spec/reconcile.md, section 7.4).
+// A TeardownEvidence records on the observed ref that a Unit was torn down (docs/spec/records.md).
 type TeardownEvidence struct {
 	Name               string `json:"unitName"`
 	QualifiedName      string `json:"qualifiedName"`

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// A Tombstone permanently records a finalized resource, so that its UID is never reused (docs/spec/reconcile.md, section 7.5).
+// A Tombstone permanently records a finalized resource, so that its UID is never reused (docs/spec/records.md).
 type Tombstone struct {
 	GVK                GVK    `json:",inline"`
 	Name               string `json:"name"`

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
-// A UnitProvenance holds the inputs of a new root Unit's UID (docs/spec/documents.md, section 8).
+// A UnitProvenance holds the inputs of a new root Unit's UID (docs/spec/digests.md).
 type UnitProvenance struct {
 	Kind, Name string
 	// Source is the desired source, nil for a Unit without a source.

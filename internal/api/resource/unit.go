@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// A Unit is a desired Unit, which a driver deploys (docs/spec/documents.md, section 7).
+// A Unit is a desired Unit, which a driver deploys.
 type Unit struct {
 	// File is where it was read from, "" for a new one.
 	File     string
@@ -138,7 +138,7 @@ func (s *Source) Node() *document.Node {
 }
 
 // unitDocuments holds, by kind, the shapes of whole documents: the authored Unit, the desired Unit and, in the field result, the Receipt.
-// Unknown top-level fields of a Unit are ignored (docs/spec/documents.md, section 7).
+// Unknown top-level fields of a Unit are ignored.
 var unitDocuments = func() map[string]unitShapes {
 	all := map[string]unitShapes{}
 	for _, kind := range UnitKinds() {

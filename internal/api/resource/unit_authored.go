@@ -44,8 +44,7 @@ func AuthoredUnitFromNode(file string, n *document.Node) (*AuthoredUnit, error) 
 	return &AuthoredUnit{File: file, Kind: kind, Name: n.Path("metadata", "name").Str(), Spec: n.Get("spec")}, nil
 }
 
-// CheckDirect checks the rules for Units outside Stacks: a name of at most 63 characters, and no source revision
-// (docs/spec/apply-references.md, section 2.3).
+// CheckDirect checks the rules for Units outside Stacks: a name of at most 63 characters, and no source revision.
 func (u *AuthoredUnit) CheckDirect() error {
 	if !isIdentifier(u.Name) {
 		return errorAt(u.File, nil, shape.Quote(u.Name)+" is not "+identifier.Description, "shorten it", "metadata", "name")
@@ -67,8 +66,7 @@ type Template struct {
 	Node    *document.Node
 }
 
-// Templates returns the parts that may hold references, in the order in which they are resolved (docs/spec/apply-references.md, section
-// 5.2).
+// Templates returns the parts that may hold references, in the order in which they are resolved (docs/spec/units.md).
 func (u *AuthoredUnit) Templates() []Template {
 	var all []Template
 	for _, place := range u.templatePlaces() {
@@ -95,7 +93,7 @@ func (u *AuthoredUnit) Substitute(resolved map[string]*document.Node) *document.
 	return spec
 }
 
-// Normal returns the form of the authored spec that enters the input hash (S in docs/spec/apply-references.md, section 3.3). It has
+// Normal returns the form of the authored spec that enters the input hash (docs/spec/digests.md). It has
 // defaults filled in, and no source.revision. normalize rewrites each value that may contain references; see shape.Normalize. If it is
 // nil, references stay as authored.
 func (u *AuthoredUnit) Normal(normalize func(n *document.Node, typed bool) (*document.Node, error)) (*document.Node, error) {

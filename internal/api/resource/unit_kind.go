@@ -9,8 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// A UnitKind describes a kind independently of its driver (docs/spec/drivers.md, section 1). Each has a file kind_*.go and an entry in
-// unitKinds.
+// A UnitKind describes a kind independently of its driver (docs/spec/units.md). Each has a file kind_*.go and an entry in unitKinds.
 //
 // A Unit takes three forms, and a kind declares a shape for each. Users write the authored spec, which may contain references to other
 // Units. The builder resolves them and publishes the desired spec. The driver deploys that, and its result is stored in a Receipt.
@@ -50,9 +49,9 @@ type UnitKind struct {
 	checkArtifact func(spec *document.Node, pointer string, tokens []string) error
 }
 
-// A Scaffold is the text of a new Unit of a kind (docs/spec/documents.md, section 9). NAME stands for the Unit's name, REGISTRY for the
-// registry and the path that the repository publishes below, and BUNDLE for the Unit that makes its bundle. MANIFESTS is the prefix of
-// Kubernetes manifests below the source. IMAGE and VALUES stand for whole fields: the origin of an image, and the values of a chart.
+// A Scaffold is the text of a new Unit of a kind. NAME stands for the Unit's name, REGISTRY for the registry and the path that the
+// repository publishes below, and BUNDLE for the Unit that makes its bundle. MANIFESTS is the prefix of Kubernetes manifests below the
+// source. IMAGE and VALUES stand for whole fields: the origin of an image, and the values of a chart.
 type Scaffold struct {
 	// Inputs is the glob for source.inputs, which selects the files whose changes redeploy the Unit. It is "" for a kind without a
 	// source.
@@ -111,7 +110,7 @@ func UnitKinds() []string {
 }
 
 // Reconciles reports whether a driver runs for a Unit of this kind and spec. Otherwise the Unit is only published: its state is
-// MATERIALIZED and it never has a Receipt (docs/spec/reconcile.md, section 2.1).
+// MATERIALIZED and it never has a Receipt.
 func (k UnitKind) Reconciles(spec *document.Node) bool {
 	return k.publishedOnly == nil || !k.publishedOnly(spec)
 }

@@ -2,7 +2,7 @@ package resource
 
 import "github.com/gitopsctr/gitopsctr/internal/api/shape"
 
-// The parts that all Unit kinds share (docs/spec/documents.md, section 7; docs/spec/drivers.md, section 1.3).
+// The parts that all Unit kinds share.
 var (
 	authoredSource = shape.Named("source", shape.Object("Where the files of the Unit are, and which of them are its inputs.",
 		shape.Required("path", shape.Text(rootedPath),

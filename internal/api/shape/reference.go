@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// This file checks values that may hold references (docs/spec/apply-references.md, section 5.1).
+// This file checks values that may hold references (docs/spec/units.md).
 
 // ReferenceKeys are the keys that make a mapping a reference expression.
 var ReferenceKeys = []string{"fromReceipt", "fromArtifact", "fromPromotion", "fromEnvironment", "fromParameter"}
@@ -106,7 +106,7 @@ func (c *Checker) reference(s *Shape, n *document.Node) {
 }
 
 // resolved checks that a value of a desired document has no unresolved fromReceipt, fromArtifact or fromPromotion. The key
-// fromEnvironment is allowed there (docs/spec/apply-references.md, section 5.2).
+// fromEnvironment is allowed there (docs/spec/units.md).
 func (c *Checker) resolved(n *document.Node) {
 	switch n.Kind {
 	case document.Map:

@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// Order lists producers before consumers, in depth-first post-order over sorted names. Back edges are ignored
-// (docs/spec/apply-references.md, section 9).
+// Order lists producers before consumers, in depth-first post-order over sorted names. Back edges are ignored.
 func (g *Graph) Order() []string { return g.OrderFrom(nil) }
 
 // OrderFrom is like Order, but visits the given nodes first, in their order. It ignores names that are no nodes.

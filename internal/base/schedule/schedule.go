@@ -1,6 +1,5 @@
 // Package schedule tracks which nodes of a dependency graph can start. A node can start when it is ready and all its transitive
-// producers are settled (docs/spec/reconcile.md, section 8.2). Each node counts the producers that block it, so an update visits
-// only the affected consumers.
+// producers are settled. Each node counts the producers that block it, so an update visits only the affected consumers.
 package schedule
 
 import (

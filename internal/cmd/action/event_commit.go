@@ -12,7 +12,7 @@ import (
 )
 
 // An EventCommit describes the commit that a request deploys because of its event, and not because an input names it. Nobody has chosen
-// such a commit, so it is compared with the remote's branches first (docs/spec/events.md, "The deployed commit"). The zero value is not.
+// such a commit, so it is compared with the remote's branches first. The zero value is not.
 type EventCommit struct {
 	// Branches has the branch that each commit of the event comes from.
 	Branches map[string]string

@@ -18,7 +18,7 @@ func changesJSON(c driver.Changes) string {
 		c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import)
 }
 
-// outputsOf returns the applicable outputs, starting with those of docs/spec/promotion-git-action.md, section 8.4.
+// outputsOf returns the outputs that apply to a result.
 func outputsOf(result Result, t tally) []stepfile.Output {
 	run := result.Run
 	var out []stepfile.Output

@@ -10,7 +10,7 @@ import (
 )
 
 // Parse turns a step's inputs and event into a Job. get returns an input's trimmed value, and working-directory is relative to
-// dir. It returns the first *params.InputError in the order of docs/spec/promotion-git-action.md, section 8.2.
+// dir. It returns the first *params.InputError.
 func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 	p := &parser{get: get, event: event}
 	// Check the boolean inputs first. Only the first error is kept, so these three take precedence.

@@ -118,7 +118,7 @@ func toolPath(dir, tool string) string {
 	return tool
 }
 
-// identity returns the author of commits (docs/spec/promotion-git-action.md, section 6.1).
+// identity returns the author of commits.
 func identity(s *cli.IO, settings cli.Settings) gitstate.Identity {
 	return gitstate.Identity{
 		Name:  cmp.Or(settings.Author.Name, s.Getenv("GITOPSCTR_GIT_AUTHOR_NAME")),
@@ -126,7 +126,7 @@ func identity(s *cli.IO, settings cli.Settings) gitstate.Identity {
 	}
 }
 
-// leaseOwner identifies this process in effect leases (docs/spec/reconcile.md, section 6.2).
+// leaseOwner identifies this process in effect leases.
 func leaseOwner(s *cli.IO) lease.Owner {
 	host, err := os.Hostname()
 	if err != nil {
@@ -158,7 +158,7 @@ func userDir(s *cli.IO, variable, fallback string) string {
 	return ""
 }
 
-// controller identifies this program in Receipts (docs/spec/documents.md, section 7).
+// controller identifies this program in Receipts.
 func controller(s *cli.IO) runner.Controller {
 	job := currentJob(s)
 	c := runner.Controller{Version: cli.Version, Revision: s.Getenv("GITHUB_SHA"), WorkflowURL: job.url}

@@ -25,7 +25,7 @@ var Version = unreleased
 
 const unreleased = "0.1.0-dev"
 
-// Exit codes (docs/spec/documents.md, section 9).
+// Exit codes.
 const (
 	ExitOK      = 0
 	ExitFailure = 1

@@ -35,7 +35,7 @@ func (o *globalOptions) runForRevision(c *cobra.Command, work func(ctx context.C
 	})
 }
 
-// writeOutputs appends step outputs to the file in GITHUB_OUTPUT, if any (docs/spec/reconcile.md, section 3.3).
+// writeOutputs appends step outputs to the file in GITHUB_OUTPUT, if any.
 func (o *globalOptions) writeOutputs(out operation.Outcome) error {
 	outputs := out.Published()
 	add := func(name, value string) { outputs = append(outputs, stepfile.Output{Name: name, Value: value}) }

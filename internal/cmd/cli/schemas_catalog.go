@@ -16,7 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/schemas"
 )
 
-// A schemaCatalog is a directory of document or output schemas (docs/spec/documents.md, section 9).
+// A schemaCatalog is a directory of document or output schemas.
 type schemaCatalog struct {
 	dir     string
 	outputs bool

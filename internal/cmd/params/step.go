@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// The exit codes of the Action (docs/spec/promotion-git-action.md, section 1).
+// The exit codes of the Action.
 const (
 	ExitOK = iota
 	ExitFailed

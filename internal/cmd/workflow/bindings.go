@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// Bindings limit the job of a manual run to what its approver has seen, because other runs change the environment while it waits
-// (docs/spec/stages.md, "A preview binds its job"). An empty value binds nothing. For a stage, each value is a list of memberValues.
+// Bindings limit the job of a manual run to what its approver has seen, because other runs change the environment while it waits. An empty
+// value binds nothing. For a stage, each value is a list of memberValues.
 type Bindings struct {
 	// Effects are those of the preview, and Revision is the target of a rollback.
 	Effects, Revision string

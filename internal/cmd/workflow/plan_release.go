@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// The page of a planned promotion ends with the run that releases exactly that plan (docs/spec/stages.md, "Plan IDs").
+// The page of a planned promotion ends with the run that releases exactly that plan.
 
 func explainRelease() *report.Explanation {
 	return report.Explain("this run has changed nothing, and a promotion without the plan's ID would also release later changes")

@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-// The form's environment can name a stage, whose environments are its members (docs/spec/stages.md, "A run for a stage"). Each job
-// carries out the part of one member, as in a run for that environment alone.
+// The form's environment can name a stage, whose environments are its members. Each job carries out the part of one member, as in a run for
+// that environment alone.
 
 // A selectedStage is the stage that a form names.
 type selectedStage struct {

@@ -10,7 +10,7 @@ import (
 )
 
 // Each member of a stage has its own previous release. If one of them never got the bad release, or has been rolled back already, "previous"
-// would take a good release out of it. So route compares the members before it starts a job (docs/spec/stages.md, "The rollback of a stage").
+// would take a good release out of it. So route compares the members before it starts a job.
 
 // A stageRollback has the members whose rollbacks could be previewed.
 type stageRollback []memberRollback

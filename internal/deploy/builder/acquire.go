@@ -15,7 +15,7 @@ import (
 )
 
 // acquire returns documents with the content of the StackTemplates that name an external source: a Git repository, or the promotion in
-// progress (docs/spec/stacks.md, section 4.3). It does not fetch a template that has its content. Beside an error, it returns docs.
+// progress. It does not fetch a template that has its content. Beside an error, it returns docs.
 func (b *Builder) acquire(ctx context.Context, view *environment.View, docs *Documents) (*Documents, error) {
 	roots, err := view.State.Roots.All()
 	if err != nil {
@@ -63,7 +63,7 @@ func reuseTemplate(t *desired.TemplateInput, current *observed.Root) {
 		Resolved: from.Get("resolvedSource"), Context: current.SourceContext()}
 }
 
-// readDocument reads a regular file of a commit; links are not followed (docs/spec/stacks.md, section 4.3).
+// readDocument reads a regular file of a commit; links are not followed.
 func readDocument(commit *gitstate.Snapshot, path string) ([]byte, error) {
 	info, err := commit.Lstat(path)
 	switch {

@@ -17,7 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A gitTemplate is a template that is being read from a Git repository (docs/spec/stacks.md, section 4).
+// A gitTemplate is a template that is being read from a Git repository.
 type gitTemplate struct {
 	reader  *Reader
 	view    *environment.View

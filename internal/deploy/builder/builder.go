@@ -11,7 +11,7 @@
 //     the other Units come from Stacks (see projection.go).
 //   - A producer is a Unit whose outputs or Artifacts another Unit, its consumer, reads. The consumer waits while those values are not
 //     available, and State.Blocks then has the reason.
-//   - A Unit is frozen while a hold keeps documents from changing it, for example after a rollback (docs/spec/holds.md).
+//   - A Unit is frozen while a hold keeps documents from changing it, for example after a rollback.
 //   - A build without documents only continues the work that is already on the desired branch (see Reader.ForStacks).
 package builder
 
@@ -227,7 +227,7 @@ func (b *Builder) promoted(ctx context.Context, view *environment.View) (*desire
 }
 
 // revisionUsable reports whether a Unit whose files have not changed may stay pinned to revision instead of moving to other. Depending on
-// the Project's policy, revision must still exist, or must be an ancestor of other (docs/spec/apply-references.md, section 3.4 step 6).
+// the Project's policy, revision must still exist, or must be an ancestor of other.
 func (b *Builder) revisionUsable(ctx context.Context, revision, other string) (bool, error) {
 	key := [2]string{revision, other}
 	if usable, known := b.cache.usable[key]; known {

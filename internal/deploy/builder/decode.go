@@ -20,8 +20,7 @@ type requested struct {
 }
 
 // decodeRequested decodes a Unit, Stack or StackTemplate. A document is in authored form, as users write it, or in desired form, as the
-// desired branch stores it. Only the desired form has a UID. Of a Stack or template in desired form, only the authored fields are used
-// (docs/spec/stacks.md, section 2.3).
+// desired branch stores it. Only the desired form has a UID. Of a Stack or template in desired form, only the authored fields are used.
 func decodeRequested(file string, n *document.Node, data []byte) (requested, error) {
 	kind := n.Get("kind").Str()
 	api := n.Get("apiVersion").Str()

@@ -80,8 +80,8 @@ func (docs *Documents) Empty() bool { return len(docs.Units)+len(docs.Templates)
 // ErrNoDocuments is returned if the given paths contain no documents, which is usually a typo.
 var ErrNoDocuments = errors.New("no documents: the given paths hold none; an empty set is accepted only with --partition, whose members it then removes")
 
-// Read selects and reads the documents of a request (docs/spec/apply-references.md, section 2). It returns ErrNoDocuments, or an
-// *authored.SelectionError, for paths that select nothing.
+// Read selects and reads the documents of a request. It returns ErrNoDocuments, or an *authored.SelectionError, for paths that select
+// nothing.
 func (r *Reader) Read(ctx context.Context, s *environment.Scope, request Request) (*Documents, error) {
 	docs := &Documents{}
 	var tree source.Tree

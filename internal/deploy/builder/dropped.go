@@ -16,7 +16,7 @@ import (
 )
 
 // A feature branch is neither older nor newer than the deployed commit, but it lacks the changes that were merged since it forked. This
-// file finds such changes in the documents and files that Units have now (docs/spec/policy.md, "Documents that the checkout lacks").
+// file finds such changes in the documents and files that Units have now.
 
 // findDropped returns an OlderError if a promotion would revert merged changes. It only returns warnings if the changes are not merged,
 // or if the user has chosen the commit, as for a hotfix or for the deployment of a branch.

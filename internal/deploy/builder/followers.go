@@ -14,8 +14,7 @@ import (
 
 // In a promoted environment, a Unit that was rolled back or left out of a promotion has no authored document until it is promoted again.
 // It may still need new values from its producers, such as a changed database address. Its reference record on the desired branch says
-// which field came from which producer, so the build can update just those fields. Such a Unit is a follower (docs/spec/deployments.md,
-// "Units without a document").
+// which field came from which producer, so the build can update just those fields. Such a Unit is a follower.
 
 // followsHolds reports whether an environment has followers even without promotion. Services exchange values while one of
 // them is held, and the run that deploys a rollback reads no documents.
@@ -62,7 +61,7 @@ func (e Expansion) abandonedWaits(view *environment.View) map[string]bool {
 }
 
 // liveReferences returns the recorded references of a Unit that may take their producers' current values. It leaves out those for which a
-// hold or a rollback decides the value (docs/spec/holds.md, "Values").
+// hold or a rollback decides the value.
 func liveReferences(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
 	producers := slices.Concat(u.ExternalProducers(), u.Producers())
 	if len(producers) == 0 {

@@ -15,7 +15,7 @@ import (
 )
 
 // buildFrozen builds a candidate without documents while a hold is in force. A frozen Unit keeps its desired document even if its Stack
-// would change it, and takes new values from a producer only where the hold allows that (docs/spec/holds.md, "Values").
+// would change it, and takes new values from a producer only where the hold allows that.
 //
 // desired.Build freezes only the Units that are listed in in.Frozen. So buildFrozen builds, adds the Units that the candidate must not
 // change to that list, and builds again until it finds no more.

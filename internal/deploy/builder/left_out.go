@@ -16,8 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// Documents that would change a frozen Unit do not stop a run. It leaves out that Unit's service, and builds the others
-// (docs/spec/holds.md, "Services that are left out").
+// Documents that would change a frozen Unit do not stop a run. It leaves out that Unit's service, and builds the others.
 
 // A Lifter returns the effect of --lift-hold on the view of a build, given its Result.
 type Lifter func(Result) holds.Lift

@@ -19,9 +19,9 @@ type overlay struct {
 	added map[string]*document.Node // by path; encoded only when read, since few sources include these documents
 }
 
-// OverlaySource returns the tree from which an apply computes input hashes (docs/spec/apply-references.md, section 2.2). It is the
-// source without the StackTemplates and the environment's units and stacks directories, plus the given documents. linked is the same
-// source with symbolic links followed, and is used to find the real location of those directories.
+// OverlaySource returns the tree from which an apply computes input hashes. It is the source without the StackTemplates and the
+// environment's units and stacks directories, plus the given documents. linked is the same source with symbolic links followed, and is used
+// to find the real location of those directories.
 func OverlaySource(tree source.Tree, linked *authored.Tree, s *environment.Scope, documents []desired.Declaration) source.Tree {
 	o := &overlay{Tree: tree, added: map[string]*document.Node{}}
 	environment := resolved(linked, path.Join(s.Project.EnvironmentsPath, s.Environment))

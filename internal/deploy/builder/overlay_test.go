@@ -39,8 +39,7 @@ func (t tree) ReadFile(name string) ([]byte, error) {
 	return []byte(text), nil
 }
 
-// The hashed tree has the applied documents in place of the authored ones, also behind links
-// (docs/spec/apply-references.md, section 2.2).
+// The hashed tree has the applied documents in place of the authored ones, also behind links.
 func TestOverlaySource(t *testing.T) {
 	t.Parallel()
 	files := tree{

@@ -46,8 +46,8 @@ type unitCode struct {
 	dir string
 }
 
-// unrelated reports whether two Units are known to deploy different things (docs/spec/proven-promotions.md, "Counterparts"). In doubt they
-// are related, because a Unit without a counterpart is promoted without proof.
+// unrelated reports whether two Units are known to deploy different things. In doubt they are related, because a Unit without a counterpart
+// is promoted without proof.
 func unrelated(a, b unitCode) bool {
 	if a.Name == "" || b.Name == "" || a.Name == b.Name {
 		return false

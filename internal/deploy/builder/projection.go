@@ -18,7 +18,7 @@ import (
 //
 // The result also depends on the Project, the Environment and the promotion, which together are the projection context. The desired
 // branch stores a record of each context, and each desired Stack names its record by digest. A later run can therefore project the Stack
-// again without reading any documents (docs/spec/stacks.md, section 7).
+// again without reading any documents.
 
 // projected expands the Stacks and adds their Units to the declarations of the documents. A build without documents expands the Stacks on the
 // desired branch; any other has no projection if it has no Stacks or templates. The projection is reused while its cacheKey stays the same.
@@ -107,8 +107,7 @@ func projectionKey(view *environment.View) (string, error) {
 }
 
 // contextRecord returns the record of the context in which the request's Stacks are projected, or nil if the request has no Stacks or
-// templates. The context includes the promotion in progress, or else the environment's last one (docs/spec/promotion-git-action.md,
-// section 3.4 and 3.6).
+// templates. The context includes the promotion in progress, or else the environment's last one.
 func (e Expansion) contextRecord(view *environment.View) (*document.Node, error) {
 	if e.Documents.context == nil {
 		return nil, nil

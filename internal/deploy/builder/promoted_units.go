@@ -15,9 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 )
 
-// Under promote: proven, a Unit takes its files and its promoted values from its own commits (docs/spec/proven-promotions.md).
-// A promotion in progress supplies these commits for the Units that it releases. The record on the desired branch has them for the
-// other Units.
+// Under promote: proven, a Unit takes its files and its promoted values from its own commits. A promotion in progress supplies these
+// commits for the Units that it releases. The record on the desired branch has them for the other Units.
 
 // withPromotedUnits reads the record of promoted Units, unless it is unchanged.
 func (e Expansion) withPromotedUnits(view *environment.View, leftOut desired.LeftOut) (_ Expansion, err error) {

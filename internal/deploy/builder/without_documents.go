@@ -7,8 +7,8 @@ import (
 )
 
 // ForStacks returns the Builder for a run without documents. Such a run continues the work that is already on the desired branch: when a
-// producer has been deployed, its consumers get its new values. The Builder projects the desired Stacks again for that
-// (docs/spec/stacks.md, section 7.6), and also completes rollbacks and promotions.
+// producer has been deployed, its consumers get its new values. The Builder projects the desired Stacks again for that, and also completes
+// rollbacks and promotions.
 //
 // It returns nil if there is no Stack, rollback or promotion to continue.
 func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *environment.View, request Request) (*Builder, error) {

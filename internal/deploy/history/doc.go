@@ -1,5 +1,5 @@
-// Package history answers what an environment has run, and how it went (docs/spec/releases.md). It only reads the desired and
-// the observed branch, and knows neither authored documents nor the operation that asks.
+// Package history answers what an environment has run, and how it went. It only reads the desired and the observed branch, and knows
+// neither authored documents nor the operation that asks.
 //
 // Two separate facts describe a [Version] of a Unit. It has passed if an observed commit has the [Evidence] for it. It is withdrawn if
 // a rollback or a revert has since returned the Unit to an earlier version. A [Comparer] decides whether two versions are the same.

@@ -14,7 +14,7 @@ import (
 type Failures int
 
 const (
-	// FailedReleases are those of a new version, or of new values of producers (docs/spec/attempts.md, "Failed releases").
+	// FailedReleases are those of a new version, or of new values of producers.
 	FailedReleases Failures = iota
 	// FailedChanges add those of repairs and builds, and count also for a later document that was tried and changed nothing.
 	FailedChanges

@@ -16,7 +16,7 @@ import (
 )
 
 // An Unfinished Unit does not run the files, the settings or the image that a promotion has given it, although a run has set out to deploy
-// them (docs/spec/stages.md, "Unfinished promotions").
+// them.
 type Unfinished struct {
 	// Promoted is the Unit itself, or the producer of that image.
 	Unit, Promoted string

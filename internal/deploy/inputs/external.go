@@ -50,7 +50,7 @@ func declaredParts(analysis driver.Analysis, u Unit, tree *source.Index) []drive
 }
 
 // ChangedExternal names the external inputs of a Unit that differ between a commit and a tree, including those that only the commit has.
-// The Unit then leaves that commit, although its input hash is the same (docs/spec/apply-references.md, section 3.4).
+// The Unit then leaves that commit, although its input hash is the same.
 func (c *Comparer) ChangedExternal(ctx context.Context, u Unit, from string, tree *source.Index) (names []string, _ error) {
 	before, parts, err := c.externalSince(ctx, u, from, tree)
 	var files []string

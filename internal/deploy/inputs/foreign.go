@@ -13,8 +13,7 @@ import (
 )
 
 // A Unit's foreign settings are the var, backend and values files that only other Units of its kind and source directory use, in any
-// environment. For example, dev.tfvars is in the input hash of production's Unit, which never reads it (docs/spec/review-rules.md,
-// "Foreign settings").
+// environment. For example, dev.tfvars is in the input hash of production's Unit, which never reads it.
 
 // WithSettingsOf returns a Comparer that finds the Project and the other Units only in some trees. It is for a result that must not depend on
 // the checkout, such as a promotion that a change gate replays. A nil tree has no Units.

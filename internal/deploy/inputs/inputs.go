@@ -1,7 +1,7 @@
 // Package inputs compares the input files of a Unit between commits. The inputs are the files that its source selects, the
 // external inputs that its driver finds, such as local modules, the targets of its links, and the files that its runs have read. Its foreign
 // settings, such as the var file of another environment, are none. Nor are the Project's documents, which a Unit at the root of the
-// repository would otherwise select. These files identify a version of the Unit for all operations (docs/spec/releases.md).
+// repository would otherwise select. These files identify a version of the Unit for all operations.
 //
 // Callers name the commits. Of the state of an environment, the package uses only the recorded reads.
 package inputs

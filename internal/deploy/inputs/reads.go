@@ -8,9 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// The files that a Unit's runs have read are inputs too, although no document lists them. Its deployment record has them
-// (docs/spec/deployments.md, "Reads"). A Comparer takes that record from the state that the run has last read for the Unit's environment,
-// unless the caller gives it another.
+// The files that a Unit's runs have read are inputs too, although no document lists them. Its deployment record has them. A Comparer takes
+// that record from the state that the run has last read for the Unit's environment, unless the caller gives it another.
 
 // WithReadsOf returns a Comparer that takes the reads of an environment's Units from a state. It is for a result that must depend only
 // on its view, such as a candidate that a change gate replays.

@@ -14,7 +14,7 @@ import (
 
 // CheckMerged returns an error if the head of a gated desired branch is a merge whose content differs from that of the merged candidate.
 // That happens if the branch had moved on, or if files were edited during the merge; nobody has reviewed the result. Squashes, rebases,
-// fast-forwards and manual commits identify no candidate and always pass (docs/spec/promotion-git-action.md, section 5.4).
+// fast-forwards and manual commits identify no candidate and always pass.
 func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) error {
 	head := view.Desired
 	parents := head.Parents()

@@ -82,7 +82,7 @@ func Parse(text string) Message {
 	return m
 }
 
-// A Rollback is the commit message of a rollback, whose bytes are specified (docs/spec/promotion-git-action.md, section 4.5).
+// A Rollback is the commit message of a rollback, whose bytes are specified.
 type Rollback struct {
 	Environment string
 	// From is the desired commit that was rolled back, and Target the restored one.

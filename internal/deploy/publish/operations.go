@@ -46,8 +46,7 @@ func Operations() []Operation {
 	return out
 }
 
-// Token is the operation's name in candidate IDs and refs (docs/spec/promotion-git-action.md, section 2.3).
-// It is "" for an operation that is not in the table.
+// Token is the operation's name in candidate IDs and refs. It is "" for an operation that is not in the table.
 func (o Operation) Token() string { return o.row().token }
 
 // Command is the operation's name in a confirmation prompt.

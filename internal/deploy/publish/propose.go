@@ -56,7 +56,7 @@ func (p *Publisher) propose(ctx context.Context, a *attempt) (Publication, error
 // errBaseMoved reports that a candidate was built on a head that is no longer the head.
 var errBaseMoved = errors.New("the desired ref moved")
 
-// initialize creates a gated desired branch, unless another run is faster (docs/spec/promotion-git-action.md, section 5.1).
+// initialize creates a gated desired branch, unless another run is faster.
 func (p *Publisher) initialize(ctx context.Context, a *attempt) error {
 	view := a.view
 	data, err := resource.UnpromotedEnvironment(view.Environment, view.Project.WriteFormat)
@@ -81,8 +81,7 @@ func (p *Publisher) initialize(ctx context.Context, a *attempt) error {
 	return a.refresh(ctx, result.After)
 }
 
-// publishCandidate pushes one commit on top of the desired head to a candidate branch, unless it exists
-// (docs/spec/promotion-git-action.md, section 5.2).
+// publishCandidate pushes one commit on top of the desired head to a candidate branch, unless it exists.
 func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View, c *Change) (Publication, error) {
 	tree, err := p.Environments.Store.Committer.BuildTree(view.Desired, c.Edits)
 	if err != nil {

@@ -14,8 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Change is one commit for the desired branch, or for a candidate branch behind a change gate
-// (docs/spec/promotion-git-action.md, section 5).
+// A Change is one commit for the desired branch, or for a candidate branch behind a change gate.
 type Change struct {
 	// Operation and Context are part of the candidate's ID, together with its content and its base (see CandidateID).
 	Operation Operation

@@ -25,15 +25,14 @@ type Forge interface {
 	Reviews(ctx context.Context, base string, heads []string) (map[string]forge.Review, error)
 }
 
-// The statuses of a change (docs/spec/promotion-git-action.md, section 8.4).
+// The statuses of a change.
 const (
 	statusCreated  = "created"
 	statusExisting = "existing"
 	statusManual   = "manual"
 )
 
-// review opens a candidate's pull request, or logs instructions for it. A forge error is a warning and gives the status manual
-// (docs/spec/promotion-git-action.md, section 5.3).
+// review opens a candidate's pull request, or logs instructions for it. A forge error is a warning and gives the status manual.
 func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change, ref string) (status, address string) {
 	pr := forge.PullRequest{Head: ref, Base: s.Refs.Desired, Title: wording.FirstLine(c.Message)}
 	if c.Review != nil {

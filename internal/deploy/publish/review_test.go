@@ -10,7 +10,7 @@ import (
 )
 
 // TestForgeOfReadsRemotes takes the remotes of the vectors and asks which are repositories on github.com. Where the vector
-// keeps ".git" before a trailing slash, we do not (docs/spec/promotion-git-action.md, section 5.3, quirk).
+// keeps ".git" before a trailing slash, we do not.
 func TestForgeOfReadsRemotes(t *testing.T) {
 	t.Parallel()
 	data, err := os.ReadFile("../../../testdata/vectors/f-promotion/function-vectors.txt")

@@ -1,5 +1,5 @@
-// Package release finds the desired commit that a tag, a source commit or the word "previous" names (docs/spec/release-names.md). It
-// publishes nothing: a promotion or rollback continues with that commit as if the user had given it.
+// Package release finds the desired commit that a tag, a source commit or the word "previous" names. It publishes nothing: a promotion or
+// rollback continues with that commit as if the user had given it.
 //
 // A desired commit does not say which release it is. Unchanged Units keep older source commits, and a commit that changes no Unit
 // leaves no trace. A search therefore walks back through the environment's states, and compares their Units with the release by content.

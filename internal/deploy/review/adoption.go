@@ -13,7 +13,7 @@ import (
 )
 
 // Unadopted reports whether the Unit is marked as existing and has never been deployed, so that its resources are still those of another
-// program (docs/spec/adoption.md). Its plans are checked under any policy.
+// program. Its plans are checked under any policy.
 func (s Subject) Unadopted() bool { return s.Unit.Metadata.Existing() && s.Receipt == nil }
 
 // Adopts reports whether a plan takes resources that exist already: the Unit is unadopted, or its driver has found resources of another

@@ -9,7 +9,7 @@ import (
 )
 
 // The job that deploys a planned promotion requires reviewed plans, whatever the Environment's policy says. If it blocks a Unit, the
-// attempt record names the promotion, so that later runs require a review of that Unit too (docs/spec/attempts.md).
+// attempt record names the promotion, so that later runs require a review of that Unit too.
 
 // PromotionOf returns the digest of a Unit's last promotion. It is "" if no promotion was published with a plan.
 func PromotionOf(view *environment.View, unit string) string {

@@ -11,7 +11,7 @@ import (
 )
 
 // In mode Deletions, a merge may destroy or replace only the resources for which a reviewed plan showed that. All other differences are
-// warnings, as in mode Warn (docs/spec/review-rules.md, "Deletions"). Mode Posted requires that only of a Unit that has a reviewed plan.
+// warnings, as in mode Warn. Mode Posted requires that only of a Unit that has a reviewed plan.
 
 // checkDeletions returns the part of the objection of compare that blocks a plan in mode Deletions, or nil.
 func (r *Reviewer) checkDeletions(ctx context.Context, s Subject, p driver.Proposal, unreviewed *objection) *objection {

@@ -14,7 +14,7 @@ import (
 )
 
 // A loss is the part of a plan that destroys or replaces resources, or forgets stranded ones. The policy judges it by the plan alone,
-// whatever its cause (docs/spec/policy.md, "Losses").
+// whatever its cause.
 type loss struct {
 	// resources begin with those that hold data.
 	resources []changeset.Resource

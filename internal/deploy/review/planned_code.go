@@ -13,7 +13,6 @@ import (
 // The code of a blocked run covers the Unit's desired document, which is unknown while a producer has yet to run. The plan of a promotion
 // therefore prints a planned code, which covers the Unit's files and settings, and the recorded changes that need the approval. The
 // deployment computes that code from the record, and then compares its real plan with those changes. An edited record has another code.
-// See docs/spec/reviewed-plans.md, "Planned codes".
 
 // plannedIdentity returns the facts besides the changes that a planned code covers. The desired commit of the Receipt keeps the code from
 // approving the same release again after a rollback.

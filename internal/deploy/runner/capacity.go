@@ -9,7 +9,7 @@ import (
 // reserve is the memory, and the disk space, that must be available to start a driver beyond the number of CPUs.
 const reserve = 2 << 30
 
-// A capacity limits the drivers of a Pool (docs/spec/policy.md, "Running Units").
+// A capacity limits the drivers of a Pool.
 type capacity struct {
 	// computing limits the drivers that do not wait, and running all of them.
 	computing, running int

@@ -9,7 +9,7 @@ import (
 )
 
 // checkoutVersion returns the version of a task's checkout. The version determines properties such as the dates of its files, which newer
-// releases set differently (docs/spec/deployments.md, "Checkout versions").
+// releases set differently.
 //
 // A tool's result can depend on these properties, and an upgrade alone must deploy nothing. So a deployed Unit keeps its recorded version
 // until the Unit changes. Drift checks, repairs and teardowns thus see the same checkout as the deployment did.

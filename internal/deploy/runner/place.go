@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// An activity is the use that a task's driver makes of the machine (docs/spec/policy.md, "Running Units").
+// An activity is the use that a task's driver makes of the machine.
 type activity int
 
 const (

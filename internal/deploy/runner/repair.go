@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// repairs reports whether the task only repairs the Unit, and deploys no edit by a user (docs/spec/policy.md). The run then needs no
-// review, unless it destroys or replaces a resource.
+// repairs reports whether the task only repairs the Unit, and deploys no edit by a user. The run then needs no review, unless it destroys
+// or replaces a resource.
 //
 // That is so if the task reapplies the deployed document, or if it follows the repair of a producer. For example, a drift repair creates
 // a deleted server again, and the Unit that reads the server's address gets the new one.

@@ -20,7 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// resolvedField is the field of a Receipt's status.controller that holds a driver.Resolved (docs/spec/terraform-runs.md).
+// resolvedField is the field of a Receipt's status.controller that holds a driver.Resolved.
 const resolvedField = "resolved"
 
 // resolvedIn returns the versions that a Receipt records.

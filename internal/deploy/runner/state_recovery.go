@@ -16,8 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
-// A StateRecovery repairs the state of one Unit with its tool (docs/spec/terraform-runs.md, "Recovery"). Its results have the outcome
-// Unchanged after a success.
+// A StateRecovery repairs the state of one Unit with its tool. Its results have the outcome Unchanged after a success.
 type StateRecovery struct {
 	session *Session
 	task    Task

@@ -100,7 +100,7 @@ type Preview struct {
 // inputs are the facts about a task that depend on other Units. They are read before the task starts, because the state
 // changes while it runs: the producers of other environments are added to it later.
 type inputs struct {
-	// generations count the changes of those outputs of the producers that their Receipts do not record (docs/spec/deployments.md).
+	// generations count the changes of those outputs of the producers that their Receipts do not record.
 	generations resource.Generations
 	// producers are the versions of the producers' deployments.
 	producers resource.Generations

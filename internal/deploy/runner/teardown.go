@@ -23,8 +23,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// tearDown deletes a marked Unit that has no dependents (docs/spec/reconcile.md, section 7.3). It runs the driver, publishes the
-// teardown evidence and replaces the Unit with a tombstone. An interrupted deletion resumes after its last step.
+// tearDown deletes a marked Unit that has no dependents. It runs the driver, publishes the teardown evidence and replaces the Unit with a
+// tombstone. An interrupted deletion resumes after its last step.
 func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 	e := w.executor
 	s := w.scope

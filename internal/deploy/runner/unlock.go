@@ -15,7 +15,7 @@ import (
 )
 
 // unlockAfter releases a Unit after a success or failure. After a killed tool or an unsaved state, the Unit stays blocked and the
-// result explains the recovery (docs/spec/reconcile.md, section 6.6).
+// result explains the recovery.
 func (e *Executor) unlockAfter(ctx context.Context, unitLock *lock, t Task, driverErr error, result *report.UnitResult) {
 	s := t.view.Scope
 	if left := driver.LeftoverOf(driverErr); left != nil && left.Blocks {

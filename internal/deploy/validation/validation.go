@@ -1,5 +1,5 @@
 // Package validation checks authored documents: each against its format and its driver, and all against each other for references,
-// cycles, shared state and branches (docs/spec/documents.md, section 9).
+// cycles, shared state and branches.
 //
 // The validate command and deployments use the same checks, through Validator.Validate and Findings. The package contacts no
 // remote, runs no tool and prints nothing.

@@ -1,4 +1,4 @@
-// Package command drives Units that run the user's own shell commands, such as migrations and smoke tests (docs/spec/command.md).
+// Package command drives Units that run the user's own shell commands, such as migrations and smoke tests.
 //
 // The driver knows nothing about what a command does. Values go in as environment variables and come out through a JSON file, so
 // no value is ever part of a script's text.

@@ -1,5 +1,5 @@
-// Package helm is the driver of HelmRelease Units (docs/spec/helm-release.md). Helm's own actions install, upgrade, roll back and
-// uninstall; the driver chooses the action, previews it and decides who may run it.
+// Package helm is the driver of HelmRelease Units. Helm's own actions install, upgrade, roll back and uninstall; the driver chooses the
+// action, previews it and decides who may run it.
 //
 // The state is Helm's release history in the cluster. A revision's description names the chart that it deployed, and its labels
 // name the Unit. Nothing rendered reaches Git.

@@ -11,7 +11,7 @@ import (
 
 // This file handles objects that move between deployers, for example a ConfigMap that one commit removes from this chart and adds
 // to another release. The two Units may run in either order, and this release must neither delete nor overwrite the object once the
-// other has it (docs/spec/kubernetes.md, "Moved objects").
+// other has it.
 
 // checkOwner decides what happens to an existing object that the step would apply, if the release does not own it. It sets
 // e.foreign and e.left.

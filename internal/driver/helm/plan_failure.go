@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 )
 
-// A verdict says what a failed rendering means for a plan (docs/spec/helm-release.md, "Errors in a plan").
+// A verdict says what a failed rendering means for a plan.
 type verdict int
 
 const (

@@ -1,5 +1,5 @@
-// Package manifests is the driver of KubernetesManifests Units (docs/spec/drivers.md, section 5). It renders a Helm chart,
-// a kustomization or plain manifests onto the desired branch. Package delivery, or Argo CD, deploys that payload.
+// Package manifests is the driver of KubernetesManifests Units. It renders a Helm chart, a kustomization or plain manifests onto the
+// desired branch. Package delivery, or Argo CD, deploys that payload.
 //
 // Only published manifests are applied: nothing is rendered when a Unit is reconciled, verified or rolled back.
 package manifests

@@ -1,5 +1,5 @@
 // Package ociimages is the driver of OciImages Units. It builds one container image and publishes it to registries and local
-// clusters (docs/spec/drivers.md, section 3.1).
+// clusters.
 //
 // The Unit's tag is derived from its input hash, the hash of its spec and its source files. The tag acts as a cache key: an image
 // that any target has is copied, not rebuilt. The digest that was published is recorded with the Unit's Receipt, the record of its

@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// A spec is the spec of an OciImages Unit (docs/spec/drivers.md, section 3.1).
+// A spec is the spec of an OciImages Unit.
 type spec struct {
 	Source  resource.Source `json:"source"`
 	Build   *buildSpec      `json:"build"`

@@ -1,5 +1,5 @@
 // Package s3frontend is the driver of FrontendS3Cloudfront Units. It publishes a frontend bundle to an S3 bucket, optionally with a
-// runtime configuration and behind CloudFront (docs/spec/drivers.md, section 4).
+// runtime configuration and behind CloudFront.
 //
 // The index never refers to a missing file: assets are uploaded first, and old ones outlive the release that replaced them.
 // Only changed files are uploaded, and every step can be repeated after a crash.

@@ -16,7 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// A spec is the spec of a FrontendS3Cloudfront Unit (docs/spec/drivers.md, section 4).
+// A spec is the spec of a FrontendS3Cloudfront Unit.
 type spec struct {
 	Source *resource.Source `json:"source"`
 	Inputs struct {

@@ -14,7 +14,7 @@ import (
 )
 
 // An apply can create a secret that the plan did not know, and its warnings can quote that secret. They therefore reach reports without the
-// values of expressions, and with the error_message of a condition as its file has it (docs/spec/terraform-runs.md, "Warnings").
+// values of expressions, and with the error_message of a condition as its file has it.
 
 var (
 	// failedCondition matches the summary of a warning whose text is an error_message.

@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Limits of an HTTP check (docs/spec/drivers.md, section 2.4).
+// Limits of an HTTP check.
 const (
 	checkTries   = 13
 	checkPause   = 5 * time.Second

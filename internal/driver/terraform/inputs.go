@@ -16,7 +16,7 @@ import (
 
 // externalInputs returns the files and directories that affect the Unit's result although source.inputs may not cover them. These are
 // its var files, backend files and version file, and the local modules and files outside its directory that its code names. A change to
-// one of them makes the Unit run again (docs/spec/terraform-runs.md, "Inputs"). missing are the paths that its code names and the tree lacks.
+// one of them makes the Unit run again. missing are the paths that its code names and the tree lacks.
 func (a *analyzer) externalInputs() (parts []driver.Part, missing []string) {
 	tree := a.subject.Tree
 	dir := a.dir

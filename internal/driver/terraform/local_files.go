@@ -14,8 +14,7 @@ import (
 // needs implements driver.FileUsage.Needs.
 //
 // A Unit runs in a checkout of committed files. The user's working tree may have more, such as an untracked terraform.tfvars that
-// Terraform would load if it ran there. Before a run, the runner passes each such file to needs, and the result decides what happens
-// (docs/spec/execution.md, "Content that only the working tree has"):
+// Terraform would load if it ran there. Before a run, the runner passes each such file to needs, and the result decides what happens:
 //
 //   - Required: the result would be wrong without the file, so the Unit fails.
 //   - Optional: the file may matter, so the Unit runs with a warning.

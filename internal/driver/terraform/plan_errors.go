@@ -17,8 +17,7 @@ import (
 )
 
 // A finalError is an error of a plan that the deployment will have too, whatever the Unit's producers bring. It sets
-// driver.Plan.FailsAnyway. This file recognizes the errors that are final although the plan has gaps (docs/spec/review-rules.md, "Errors of
-// a consumer's plan").
+// driver.Plan.FailsAnyway. This file recognizes the errors that are final although the plan has gaps.
 type finalError struct{ error }
 
 func (e finalError) Unwrap() error { return e.error }

@@ -16,8 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// reportResolved passes the versions that init has chosen to the controller (docs/spec/terraform-runs.md), which may refuse them. Only a
-// session's first init counts, because hooks and plans may write into the directories of modules afterwards.
+// reportResolved passes the versions that init has chosen to the controller, which may refuse them. Only a session's first init counts,
+// because hooks and plans may write into the directories of modules afterwards.
 func (s *session) reportResolved() error {
 	if s.unit.OnResolved == nil {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// spec is the spec of a Terraform Unit (docs/spec/drivers.md, section 2.1).
+// spec is the spec of a Terraform Unit.
 type spec struct {
 	resource.Settings
 	Source    resource.Source `json:"source"`

@@ -17,7 +17,7 @@ import (
 )
 
 // The backends gcs and azurerm create a missing state on first access, and s3 does so for a workspace. An identity that may only read
-// cannot, so the plan of a new Unit replaces the backend with an empty local one (docs/spec/terraform-runs.md, "Read-only identities").
+// cannot, so the plan of a new Unit replaces the backend with an empty local one.
 
 // openState initializes the working directory for the Unit's state, or for an empty one in its place. extra holds Terragrunt's arguments.
 func (s *session) openState(ctx context.Context, extra ...string) error {

@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
-// The values of driver.Result.State (docs/spec/drivers.md, section 2.5).
+// The values of driver.Result.State.
 const (
 	stateEmpty        = "empty"
 	stateHasResources = "resources"

@@ -1,4 +1,4 @@
-// Package terraform drives Terraform and OpenTofu (docs/spec/drivers.md, section 2).
+// Package terraform drives Terraform and OpenTofu.
 //
 // Each operation is a session in a private checkout: init, plan, inspect the plan, and then report or execute it. Starting
 // providers dominates the run time, so commands that cannot add information are skipped. Values that the tool marks as

@@ -16,7 +16,7 @@ import (
 
 var nodeVersionPattern = regexp.MustCompile(`^[0-9]+(\.[0-9]+){0,2}$`)
 
-// A spec is the spec of a ViteOciBundle Unit (docs/spec/drivers.md, section 3.2).
+// A spec is the spec of a ViteOciBundle Unit.
 type spec struct {
 	Source resource.Source `json:"source"`
 	Build  struct {

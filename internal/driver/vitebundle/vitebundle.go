@@ -1,5 +1,4 @@
-// Package vitebundle is the driver of ViteOciBundle Units. It builds a static site with its own tools and pushes it to a registry
-// (docs/spec/drivers.md, section 3.2).
+// Package vitebundle is the driver of ViteOciBundle Units. It builds a static site with its own tools and pushes it to a registry.
 //
 // The tag is derived from the input hash and acts as a cache key. Environments normally share a bundle, so the build does not
 // inherit the job's VITE_* variables.

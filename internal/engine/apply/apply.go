@@ -45,7 +45,7 @@ type Operation struct {
 // A Request selects the documents to apply.
 type Request = builder.Request
 
-// Apply builds the desired state from the given documents and publishes it (docs/spec/apply-references.md).
+// Apply builds the desired state from the given documents and publishes it.
 func (op *Operation) Apply(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := op.Report.Now()
 	s, err := op.Environments.Open(ctx, r.Target)

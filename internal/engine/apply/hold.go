@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
-// A hold freezes Units: documents may not change them until an operator lifts it (docs/spec/holds.md). A rollback places a
-// hold, so that the next push does not undo it, and so does the hold command. Holds are stored on a branch of their own.
+// A hold freezes Units: documents may not change them until an operator lifts it. A rollback places a hold, so that the next push does not
+// undo it, and so does the hold command. Holds are stored on a branch of their own.
 
 // LiftHolds ends holds, entirely or for some of their Units. It updates the hold branch and logs each affected hold. It returns the view
 // with the holds that remain, and the affected ones as they were.

@@ -15,8 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// With external delivery, publishing is the deployment. So the guard against losses runs before each direct push of new manifests
-// (docs/spec/kubernetes.md, "External delivery"). A proposal needs no approval code, because its merge is the approval.
+// With external delivery, publishing is the deployment. So the guard against losses runs before each direct push of new manifests. A
+// proposal needs no approval code, because its merge is the approval.
 
 // Prunings are the guarded losses of a publication, sorted by Unit.
 type Prunings []*review.Pruning

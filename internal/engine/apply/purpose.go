@@ -23,8 +23,7 @@ import (
 type Purpose struct {
 	Operation publish.Operation
 	Message   string
-	// Context has the parameters of the operation that go into the candidate ID (docs/spec/promotion-git-action.md, section
-	// 2.3).
+	// Context has the parameters of the operation that go into the candidate ID.
 	Context *document.Node
 	// Promoting is the promotion in progress and Promotion its document. Both are nil except in promote.
 	Promoting *builder.Promoting

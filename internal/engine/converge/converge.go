@@ -1,4 +1,4 @@
-// Package converge runs drivers until the live infrastructure matches the desired state (docs/spec/reconcile.md, section 8).
+// Package converge runs drivers until the live infrastructure matches the desired state.
 //
 // The loop is level-triggered: it starts every ready Unit whose producers are settled, waits for one to finish, reads the
 // branches again and lets the source publish the documents that the new Receipts resolve. A failed Unit blocks only its consumers.

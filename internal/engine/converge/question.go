@@ -14,7 +14,7 @@ import (
 
 // If the user can answer, a converge plans before its first question, and every task compares its real plan with the shown ones. A Unit
 // that would do more, or that could not be planned, stops before its first change and releases its lease. When nothing else can run, the
-// loop shows those real plans, asks once for all of them, and starts the Units again (docs/spec/reconcile.md, section 8.4).
+// loop shows those real plans, asks once for all of them, and starts the Units again.
 
 // askFirst shows the actions of the run, with their plans if the user can answer, and asks for confirmation.
 func (l *loop) askFirst(ctx context.Context, p preview, acts []report.PlannedAction) error {

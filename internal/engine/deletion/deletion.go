@@ -38,7 +38,7 @@ type Operation struct {
 	Report       operation.Reporter
 }
 
-// A Request asks to delete one root resource (docs/spec/reconcile.md, section 7.1).
+// A Request asks to delete one root resource.
 type Request struct {
 	environment.Target
 	// Kind is "Unit", "Stack" or "StackTemplate"; "" is a Unit.

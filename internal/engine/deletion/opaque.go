@@ -21,10 +21,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// An opaque cleanup root is a file on the desired branch that wraps the document of a Unit which could not be read any more
-// (docs/spec/reconcile.md, section 7.6). That Unit's dependencies are unknown, so it blocks every teardown. There are two
-// remedies: recover-opaque-unit restores the Unit once its document is readable, and resolve-opaque-unit replaces it with a
-// tombstone after an operator has removed its resources.
+// An opaque cleanup root is a file on the desired branch that wraps the document of a Unit which could not be read any more. That Unit's
+// dependencies are unknown, so it blocks every teardown. There are two remedies: recover-opaque-unit restores the Unit once its document is
+// readable, and resolve-opaque-unit replaces it with a tombstone after an operator has removed its resources.
 
 // A RecoverOpaqueRequest asks to turn an opaque cleanup root back into the Unit that it was.
 type RecoverOpaqueRequest struct {

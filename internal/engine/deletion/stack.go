@@ -11,8 +11,7 @@ import (
 )
 
 // A Stack is deleted together with its Units, and is finalized after them. A StackTemplate is finalized after the
-// Stacks that use it (docs/spec/reconcile.md, section 7.3 steps 2 and 9). Neither has a driver, so finalizing one
-// only replaces its document with a tombstone.
+// Stacks that use it. Neither has a driver, so finalizing one only replaces its document with a tombstone.
 
 // requestedRoot returns the Stack or StackTemplate of a request.
 func requestedRoot(view *environment.View, r Request) (*observed.Root, error) {

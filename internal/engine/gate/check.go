@@ -36,8 +36,7 @@ type Operation struct {
 	Report       operation.Reporter
 }
 
-// A CandidateCheck identifies the commit that a pull request or merge queue is about to merge (docs/spec/promotion-git-action.md,
-// section 5.6).
+// A CandidateCheck identifies the commit that a pull request or merge queue is about to merge.
 type CandidateCheck struct {
 	// Head and Base are the revisions of the event.
 	Head, Base string

@@ -12,7 +12,7 @@ import (
 )
 
 // buildsFromFiles reports whether a run with --file reproduces the candidate. It looks for the documents by name, in the whole source
-// commit (docs/spec/review-rules.md, "Candidates"). The candidate thus chooses only among committed documents, as --file does.
+// commit. The candidate thus chooses only among committed documents, as --file does.
 func (r *replay) buildsFromFiles(ctx context.Context, s *environment.Scope, revision string, p apply.Purpose) (bool, error) {
 	commit, err := r.op.Environments.Store.SourceSnapshot(ctx, revision)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 )
 
 // A question may wait for hours, and locks nothing meanwhile. So an answer counts only while its Units are as they were when it was asked.
-// A Unit is overtaken if another run has since published or deployed it (docs/spec/reconcile.md, section 8.4).
+// A Unit is overtaken if another run has since published or deployed it.
 
 // Settle calls ask, reads the branches again after each answer, and repeats ask if they have moved. ask must write nothing, and uses
 // Stands to decide whether to prompt again. Settle returns the last view that it has read, also after an error.

@@ -29,7 +29,7 @@ func (rep Reporter) PinnedInputs(view *environment.View, results []report.UnitRe
 }
 
 // stepsToPresentValues returns the operations that give a rolled-back Unit the present values of its producers, and not the release that
-// was rolled back (docs/spec/holds.md, "Present values"). It returns nil if they would fail or do more.
+// was rolled back. It returns nil if they would fail or do more.
 func stepsToPresentValues(view *environment.View, unit string) []remedy.Remedy {
 	policy, err := view.Rules.Policy()
 	if err != nil || !view.Origins().Hold(unit).RolledBack { // the operation reports an invalid policy

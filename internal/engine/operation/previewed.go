@@ -13,7 +13,7 @@ import (
 )
 
 // An EffectID identifies an effect of a dry run. A job that has waited for its approver compares the IDs that it would have now with those
-// of its preview (docs/spec/stages.md, "A preview binds its job").
+// of its preview.
 type EffectID struct {
 	Unit string
 	// Routine is set for an effect that needs no preview, because it changes no files, settings or holds.

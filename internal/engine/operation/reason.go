@@ -12,8 +12,8 @@ import (
 const maxReason = 1000
 
 // Reason checks the reason that a user gives for a rollback or a hold, and folds it into one line so that it cannot forge a commit
-// trailer (docs/spec/promotion-git-action.md, section 4.1). redact removes the secrets of the run from a text. It knows those
-// of secretEnv only once the environment has been read, so callers check again then.
+// trailer. redact removes the secrets of the run from a text. It knows those of secretEnv only once the environment has been read, so
+// callers check again then.
 func Reason(reason string, redact func(string) string) (string, error) {
 	if !utf8.ValidString(reason) {
 		return "", errors.New("the reason is not valid UTF-8 text; write it again")

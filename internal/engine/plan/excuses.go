@@ -7,8 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
-// excuses reports whether the plan of a Unit has failed, perhaps only because its producers are not deployed yet (docs/spec/review-rules.md,
-// "Errors of a consumer's plan"). Such a failure does not fail the check.
+// excuses reports whether the plan of a Unit has failed, perhaps only because its producers are not deployed yet. Such a failure does not
+// fail the check.
 func (k *forecast) excuses(name string) bool {
 	plan := k.plans[name]
 	if plan == nil || plan.result.Outcome != report.Failed || plan.failsAnyway {

@@ -2,7 +2,7 @@ package plan
 
 import "github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 
-// A reach decides which Units a pull request reviews (docs/spec/review-rules.md).
+// A reach decides which Units a pull request reviews.
 //
 // A plan compares a commit with the deployed state, so that of a pull request also shows the work that is pending on its base. The pull
 // request reaches the Units that it edits and their consumers. But it reaches a Unit with pending work only through that Unit's own edits,

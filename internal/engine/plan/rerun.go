@@ -7,8 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
-// A test runs again after each run of a Unit in its rerunAfter that has changed resources or recorded another result
-// (docs/spec/deployments.md, "Reruns"). A plan calls a test unchanged only if it can rule out both.
+// A test runs again after each run of a Unit in its rerunAfter that has changed resources or recorded another result. A plan calls a test
+// unchanged only if it can rule out both.
 
 // rerunReason explains why a clean test will or may run, or returns nil.
 func (k *forecast) rerunReason(test string) (why reason.List) {

@@ -16,8 +16,7 @@ import (
 )
 
 // The default branch and a named source branch decide which environments may be promoted from. A hotfix or setting that keeps the last
-// promoted state takes nothing new from its source, so it keeps that source even if it is no longer allowed (docs/spec/policy.md,
-// "The source of a promotion").
+// promoted state takes nothing new from its source, so it keeps that source even if it is no longer allowed.
 
 // defaultSource returns the source environment of an order that names none.
 func defaultSource(o order, tree *authored.Tree, view *environment.View) (string, error) {

@@ -19,8 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// environments are the target and the source of a promotion, both as configured at the specification revision
-// (docs/spec/promotion-git-action.md, section 2.2).
+// environments are the target and the source of a promotion, both as configured at the specification revision.
 type environments struct {
 	// revision is the commit of the specification, and tree has its files.
 	revision string

@@ -11,7 +11,7 @@ import (
 )
 
 // While a plan waits, the release of another service may record later commits for a Unit that both include, such as their database. If
-// that Unit has the content of the plan, those commits are no reason to refuse it (docs/spec/proven-promotions.md, "Planned promotions").
+// that Unit has the content of the plan, those commits are no reason to refuse it.
 
 // keepingNewerRecords returns the promotion in which each Unit that it does not change keeps its record, if that has a newer commit.
 func (p *promotion) keepingNewerRecords(ctx context.Context, view *environment.View) (*promotion, error) {

@@ -16,7 +16,7 @@ import (
 )
 
 // A plan shows each Unit's changes relative to the version that it ran then. If another deployment overtakes the plan, it no longer
-// reviews that Unit (docs/spec/proven-promotions.md, "Planned promotions").
+// reviews that Unit.
 
 // checkShown refuses a reviewed plan whose publication would deploy anything that the plan did not show.
 func (k planCheck) checkShown(ctx context.Context) error {

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
-// identify returns the ID of a plan (docs/spec/stages.md, "Plan IDs"). c is the candidate that it would publish.
+// identify returns the ID of a plan. c is the candidate that it would publish.
 func (pl planner) identify(ctx context.Context, c *desired.Candidate, plan *changeset.Record) (dispatch.PlanID, error) {
 	versions, err := pl.changedVersions(ctx, c)
 	if err != nil {

@@ -4,8 +4,8 @@
 //
 // The specification revision is the commit that the target's documents are read from. By default the Units' source files
 // come from that commit too. Under the policy `promote: proven`, each Unit instead gets the files that the source
-// environment has run, and single Units or Stacks can be promoted (docs/spec/proven-promotions.md). A hotfix is a promotion
-// whose specification revision the user chose, to deploy a fix that the source has not run.
+// environment has run, and single Units or Stacks can be promoted. A hotfix is a promotion whose specification revision the user chose, to
+// deploy a fix that the source has not run.
 //
 // Each step returns a finished value. A Request becomes an order, which has a kind and a basis. Opening it gives the two
 // environments. Choosing the content gives a promotion, which is then described, and planned or published. A preview and the
@@ -41,8 +41,8 @@ type Operation struct {
 		shown *review.Shown, promotion review.Promotion) (operation.Outcome, error)
 }
 
-// A Request asks to promote from one environment to another (docs/spec/promotion-git-action.md, section 3). The
-// fromPromotion references in the target's documents read the values that the source has deployed.
+// A Request asks to promote from one environment to another. The fromPromotion references in the target's documents read the values that
+// the source has deployed.
 type Request struct {
 	// From may be "" if the target has a default source; see defaultSource.
 	From, To string
@@ -100,7 +100,7 @@ type Request struct {
 }
 
 // Promote builds and publishes the target's desired state, behind its change gate where there is one. The order of the steps decides
-// which error wins when several things are wrong (docs/spec/promotion-git-action.md, section 3.1).
+// which error wins when several things are wrong.
 func (op *Operation) Promote(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := op.Report.Now()
 	o, err := op.newOrder(ctx, r)

@@ -15,7 +15,7 @@ import (
 )
 
 // A promotion with the ID of a plan reads the commits of that plan. The ID is user input, so it must allow nothing that the heads of the
-// branches forbid (docs/spec/stages.md, "Plan IDs").
+// branches forbid.
 
 // atReadDocuments returns a request with the documents of its plan's ID, and the commits of the branch since then, newest first.
 func (op *Operation) atReadDocuments(ctx context.Context, r Request) (_ Request, later []gitstate.LogEntry, _ error) {

@@ -17,9 +17,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// A proven promotion leaves out the services that cannot be released, and releases the others
-// (docs/spec/proven-promotions.md, "Services that are ready"). Leaving one out may stop those that need it, so the release is chosen again
-// until no further service drops out.
+// A proven promotion leaves out the services that cannot be released, and releases the others. Leaving one out may stop those that need it,
+// so the release is chosen again until no further service drops out.
 
 // chooseReady returns the promotion of the services that can be released.
 func (c chooser) chooseReady(ctx context.Context) (*promotion, error) {

@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// selectTeardown is selectWork for a Unit that is marked for deletion (docs/spec/reconcile.md, section 3.1 step 6). It does not wait for
-// former consumers, so it is the way to destroy a Unit before its successor is deployed.
+// selectTeardown is selectWork for a Unit that is marked for deletion. It does not wait for former consumers, so it is the way to destroy a
+// Unit before its successor is deployed.
 func (op *Operation) selectTeardown(ctx context.Context, view *environment.View, r Request, head string) (work, error) {
 	u := view.State.Unit(r.Unit)
 	blockers := teardown.Dependents(view.State, r.Unit)

@@ -27,7 +27,7 @@ type Operation struct {
 	Report       operation.Reporter
 }
 
-// A Request asks to run one Unit's driver (docs/spec/reconcile.md, section 3).
+// A Request asks to run one Unit's driver.
 type Request struct {
 	environment.Target
 	Unit            string
@@ -45,7 +45,7 @@ type Request struct {
 	Dry bool
 }
 
-// Reconcile runs one Unit's driver unless its Receipt is current (docs/spec/reconcile.md, section 3).
+// Reconcile runs one Unit's driver unless its Receipt is current.
 func (op *Operation) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
 	return op.reconcile(ctx, r, op.Confirm.Begin(report.OpReconcile, r.Environment))
 }
@@ -129,9 +129,9 @@ func (op *Operation) withFinalState(result report.UnitResult, state *observed.St
 	return result, nil
 }
 
-// advanceStacks re-expands the Stacks after a Receipt, so that waiting Units get their documents (docs/spec/reconcile.md, section
-// 3.4). If the branches cannot be read, it goes on from the run's own pushes, and so fails only if there is something to publish.
-// It returns the last view that it has read, also after an error.
+// advanceStacks re-expands the Stacks after a Receipt, so that waiting Units get their documents. If the branches cannot be read, it goes
+// on from the run's own pushes, and so fails only if there is something to publish. It returns the last view that it has read, also after
+// an error.
 func (op *Operation) advanceStacks(ctx context.Context, view *environment.View, run *report.Run) (*environment.View, error) {
 	view, err := view.Refresh(ctx, nil)
 	if err != nil {

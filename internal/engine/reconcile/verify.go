@@ -21,7 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// A VerifyRequest asks to compare the live infrastructure with the desired Units (docs/spec/reconcile.md, section 9.1).
+// A VerifyRequest asks to compare the live infrastructure with the desired Units.
 type VerifyRequest struct {
 	environment.Target
 	Units []string
@@ -40,8 +40,8 @@ type DriftError struct{ Units []string }
 
 func (e *DriftError) Error() string { return "drift: " + wording.List(e.Units) }
 
-// Verify compares the live infrastructure with the desired Units (docs/spec/reconcile.md, section 9.1). It changes
-// nothing, so it checks the Units in parallel and ignores their dependencies.
+// Verify compares the live infrastructure with the desired Units. It changes nothing, so it checks the Units in parallel and ignores their
+// dependencies.
 func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Outcome, error) {
 	start := op.Report.Now()
 	view, err := op.Report.Start(ctx, op.Environments, r.Target, report.OpVerify, "")

@@ -25,7 +25,7 @@ type work struct {
 	status observed.Status
 	// idle is the Unit's result if no driver runs.
 	idle report.UnitResult
-	// finalized is set if the Unit's deletion is already finished (docs/spec/reconcile.md, section 3.1 step 7).
+	// finalized is set if the Unit's deletion is already finished.
 	finalized bool
 }
 

@@ -28,8 +28,7 @@ type Operation struct {
 	Report       operation.Reporter
 }
 
-// A RecoverRequest asks to remove the lease of a dead run (docs/spec/reconcile.md, section 6.8). The caller must know that the run
-// has stopped.
+// A RecoverRequest asks to remove the lease of a dead run. The caller must know that the run has stopped.
 type RecoverRequest struct {
 	environment.Target
 	Unit, UID, Token string

@@ -11,15 +11,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A desired Stack has two parts (docs/spec/stacks.md, section 7). Its structural projection has the Unit declarations that its
-// template expands to. Its active projection has a binding for each Unit, which holds the digest of the Unit's desired
-// document and the digest of the structural projection that this document was built from.
+// A desired Stack has two parts. Its structural projection has the Unit declarations that its template expands to. Its active projection
+// has a binding for each Unit, which holds the digest of the Unit's desired document and the digest of the structural projection that this
+// document was built from.
 //
 // A run without documents rebuilds the Units whose bindings name the Stack's current structural projection. So a rollback must
 // restore either the whole Stack or the bindings of the restored Units, or the next such run would undo it.
 
 // rebind returns the spec of the present Stack (is), with the bindings that its restored Units had in the earlier Stack (was).
-// It also restores the records of the Artifacts that those Units imported (docs/spec/stacks.md, section 7.7).
+// It also restores the records of the Artifacts that those Units imported.
 func (b *Builder) rebind(is, was *observed.Root) *document.Node {
 	bindings := is.ActiveUnits()
 	imports := is.Spec.Get("resolvedArtifactImports")
@@ -109,7 +109,7 @@ func (b *Builder) withPresentUIDs(was *observed.Root) *document.Node {
 }
 
 // withJoinedUnits adds the present bindings of the Units that have joined a Stack since the target to its earlier spec. They keep
-// running although that spec does not declare them (docs/spec/stacks.md, section 7.7).
+// running although that spec does not declare them.
 func (b *Builder) withJoinedUnits(spec *document.Node, is *observed.Root) *document.Node {
 	for _, name := range b.joined(is.Name) {
 		local := b.current.Unit(name).Metadata.Name

@@ -84,7 +84,7 @@ func (m Preparer) begin(view *environment.View, r Selection) *Builder {
 	return &Builder{Preparer: m, scope: view.Scope, request: r, Head: view.Desired, current: view.State, leftOut: map[string]omission{}}
 }
 
-// Prepare chooses the Units to restore, and runs the checks of docs/spec/promotion-git-action.md, section 4.1.
+// Prepare chooses the Units to restore, and checks that the target is a clean earlier state (docs/spec/git.md).
 func (m Preparer) Prepare(ctx context.Context, view *environment.View, r Selection) (_ *Builder, err error) {
 	b := m.begin(view, r)
 	if b.leases, err = b.Runner.Leases.List(ctx, b.scope); err != nil {

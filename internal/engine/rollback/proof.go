@@ -14,8 +14,7 @@ import (
 )
 
 // A rollback restores only documents that were deployed. The proof is a commit of the observed branch that has valid
-// Receipts for all of them (docs/spec/promotion-git-action.md, section 4.1). The functions in this file use the names
-// that the Units had at the target.
+// Receipts for all of them. The functions in this file use the names that the Units had at the target.
 
 // An undeployedError reports that no observed commit proves some Units of the target.
 type undeployedError struct{ target, observedRef, unit string }

@@ -18,7 +18,7 @@ import (
 )
 
 // A rollback restores the content of Units but keeps their present names. So the target is first translated to the
-// present names, and then restored like any other state (docs/spec/moves.md).
+// present names, and then restored like any other state.
 
 // findRenames maps the names that Units had at the target to their present names. A renamed Unit lists its former names in
 // its metadata. A former name counts only if the target has a Unit of that name, and that Unit does not still exist with the

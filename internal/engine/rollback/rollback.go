@@ -47,8 +47,7 @@ type Previewer interface {
 	PlanActions(ctx context.Context, view, after *environment.View, acts []report.PlannedAction) ([]report.UnitResult, *review.Shown, error)
 }
 
-// A Request asks to publish an earlier desired state again, whole or for some Units (docs/spec/promotion-git-action.md,
-// section 4).
+// A Request asks to publish an earlier desired state again, whole or for some Units.
 type Request struct {
 	environment.Target
 	Selection

@@ -18,8 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Provenance describes the rollback. It is part of the candidate ID, and is stored only in the commit message
-// (docs/spec/promotion-git-action.md, section 4.4 and 4.5).
+// Provenance describes the rollback. It is part of the candidate ID, and is stored only in the commit message.
 func (b *Builder) Provenance() *document.Node {
 	return b.provenanceOf(b.Head.Revision(), b.Target.Revision())
 }

@@ -57,9 +57,8 @@ func (t tree) keepForeign(s *gitstate.Snapshot) {
 	}
 }
 
-// Change builds the rollback's commit (docs/spec/promotion-git-action.md, section 4.1 steps 9 to 12). A full rollback starts
-// from the target's files, and a partial one from the present files with the restored Units replaced. Both then put back the
-// things that must not go back in time, such as deletions, leases and UIDs.
+// Change builds the rollback's commit. A full rollback starts from the target's files, and a partial one from the present files with the
+// restored Units replaced. Both then put back the things that must not go back in time, such as deletions, leases and UIDs.
 func (b *Builder) Change() (*publish.Change, error) {
 	t := tree{}
 	if len(b.request.Units) == 0 {
@@ -195,7 +194,7 @@ func (b *Builder) adopt(t tree, name string) error {
 	return nil
 }
 
-// recreatedUID returns the UID of a Unit that is restored after it was finalized (docs/spec/promotion-git-action.md, section 4.2).
+// recreatedUID returns the UID of a Unit that is restored after it was finalized.
 func recreatedUID(u *observed.Unit, finalized []string) string {
 	p := resource.UnitProvenance{Kind: u.Kind, Name: u.Metadata.Name, Source: u.Source(), FinalizedUIDs: finalized}
 	if p.Source != nil {

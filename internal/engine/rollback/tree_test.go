@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// TestRecreatedUnitHasTheRecordedUID is the UID of a Unit that comes back after it was finalized (docs/spec/promotion-git-action.md, section 4.2).
+// TestRecreatedUnitHasTheRecordedUID is the UID of a Unit that comes back after it was finalized.
 func TestRecreatedUnitHasTheRecordedUID(t *testing.T) {
 	t.Parallel()
 	u, err := resource.DecodeUnit("units/extra.yaml", []byte(`apiVersion: unit.gitopsctr.io/v1

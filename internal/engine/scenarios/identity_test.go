@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-// The tests in this file put every consumer of a version against every kind of edit (docs/spec/releases.md).
+// The tests in this file put every consumer of a version against every kind of edit.
 
 const (
 	ownSetting     = "own setting"

@@ -23,7 +23,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A CreateRequest asks to write a new document into the working tree (docs/spec/documents.md, section 9).
+// A CreateRequest asks to write a new document into the working tree.
 type CreateRequest struct {
 	Document scaffold.Document
 	// Environment is the environment that the document belongs to, "" for documents of the project.

@@ -1,5 +1,5 @@
-// Package stage decides which stage of the generated workflow starts next, and what its job may deploy (docs/spec/stages.md). It
-// publishes nothing and starts no tool.
+// Package stage decides which stage of the generated workflow starts next, and what its job may deploy. It publishes nothing and starts no
+// tool.
 //
 // The success of an earlier job says what was true when it ended. A job may start hours later, after an approval, a timer or a re-run.
 // Meanwhile its release may have been reverted or rolled back, and a newer commit may have replaced a shared build. So the job compares

@@ -17,7 +17,7 @@ import (
 )
 
 // An UnfinishedPromotion has failed, was blocked or was cancelled. Whether it goes on is its owner's decision, so a push and the schedule
-// leave it alone (docs/spec/stages.md, "Unfinished promotions").
+// leave it alone.
 type UnfinishedPromotion struct {
 	Environment string
 	// Units lack their promoted files or settings, and Services are the names of their services. Both are sorted.

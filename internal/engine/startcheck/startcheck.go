@@ -1,5 +1,4 @@
-// Package startcheck keeps a run from undoing a person's decision: a revert, a hold, or a rollback with the native tool
-// (docs/spec/attempts.md, "Retries").
+// Package startcheck keeps a run from undoing a person's decision: a revert, a hold, or a rollback with the native tool.
 //
 // A converge asks Rules.Decide about each Unit that it could start, and so do its predictions. The answer is about the Unit's present
 // document. The Unit stays in the run's selection, so its fix is deployed, and its consumers and the later stages wait for it.

@@ -10,8 +10,7 @@ import (
 )
 
 // A Mandate says which unfinished promotions a run may finish. Whether a failed or cancelled promotion goes on is its owner's decision, so
-// a run skips the others (docs/spec/stages.md, "Unfinished promotions"). The zero value finishes all that the run selects, as a converge
-// does that a user has asked for.
+// a run skips the others. The zero value finishes all that the run selects, as a converge does that a user has asked for.
 type Mandate struct {
 	// Limited is set if it finishes only the Units, and the whole promotions of the Approved ones.
 	Limited         bool

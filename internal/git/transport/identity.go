@@ -16,8 +16,8 @@ var identitySchemes = []string{"file", "git", "http", "https", "ssh"}
 
 var scpAddress = regexp.MustCompile(`^(?:[^/@:]+@)?([^/@:]+):(.*)$`)
 
-// RepositoryIdentity returns the canonical, credential-free form of an address (docs/spec/stacks.md, section 4.5). Paths
-// are relative to root, "~" is home, and symbolic links are resolved. Errors do not quote the address.
+// RepositoryIdentity returns the canonical, credential-free form of an address. Paths are relative to root, "~" is home, and symbolic links
+// are resolved. Errors do not quote the address.
 func RepositoryIdentity(address, root, home string) (string, error) {
 	switch {
 	case address == ".":

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// The identities of recorded addresses (vectors of chapter E), and of some more; none holds a password.
+// The identities of recorded addresses, and of some more; none holds a password.
 func TestRepositoryIdentity(t *testing.T) {
 	t.Parallel()
 	dir, err := filepath.EvalSymlinks(t.TempDir())

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Collections returns the directories with the documents of an environment (docs/spec/apply-references.md, section 2.1).
+// Collections returns the directories with the documents of an environment.
 func Collections(environmentsPath, environment string) []string {
 	return []string{UnitsOf(environmentsPath, environment), StacksOf(environmentsPath, environment)}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// IsDocument reports whether a name ends in .yaml, .yml or .json, ignoring case (docs/spec/apply-references.md, section 2.1).
+// IsDocument reports whether a name ends in .yaml, .yml or .json, ignoring case.
 func IsDocument(name string) bool {
 	_, ok := Stem(name)
 	return ok

@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// A Selection names the documents of a request (docs/spec/apply-references.md, section 2.1).
+// A Selection names the documents of a request.
 type Selection struct {
 	// Root is the absolute path of the repository. Directory is the absolute path at which relative Files start.
 	Root, Directory string

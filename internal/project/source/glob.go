@@ -21,9 +21,9 @@ type Match struct {
 	entry *entry
 }
 
-// Glob returns the sorted matches of a pattern below dir, or none (docs/spec/apply-references.md, section 3.2).
-// Wildcards match leading dots, "**" matches any number of directories without following links, and a trailing slash matches
-// only directories. An unsafe pattern, and one that enters a submodule, is an *InputError.
+// Glob returns the sorted matches of a pattern below dir, or none. Wildcards match leading dots, "**" matches any number of directories
+// without following links, and a trailing slash matches only directories. An unsafe pattern, and one that enters a submodule, is an
+// *InputError.
 func (x *Index) Glob(dir, pattern string) ([]Match, error) {
 	if err := CheckPath(pattern); err != nil {
 		return nil, err

@@ -10,8 +10,7 @@ import (
 )
 
 // LinksOut returns the sorted paths of content that a Unit's inputs reach only through symbolic links. The input hash
-// covers a link's text, not its target (docs/spec/apply-references.md, section 3.3), so callers compare these paths
-// separately. An invalid selection has no links.
+// covers a link's text, not its target, so callers compare these paths separately. An invalid selection has no links.
 func (x *Index) LinksOut(src *resource.Source) []string {
 	if !x.hasLinks {
 		return nil

@@ -24,7 +24,7 @@ func splitPattern(pattern string) []string {
 
 // MatchName reports whether one file name matches one component of a pattern: "*" any characters, "?" one, "[abc]", "[a-z]",
 // "[!x]" one of a set. There is no escape character, an unclosed "[" is an ordinary character, and a leading dot is nothing
-// special (docs/spec/apply-references.md, section 3.2). "**" inside a longer component is as "*".
+// special. "**" inside a longer component is as "*".
 func MatchName(pattern, name string) bool {
 	// The usual two-pointer walk: on a mismatch, let the last star take one character more.
 	star := -1    // the position of the last star in pattern

@@ -102,7 +102,7 @@ func (e *InputError) Pointer() string {
 }
 
 // CheckPath checks that source.path or an entry of source.inputs is safe: not empty, not absolute, and without a ".."
-// component (docs/spec/apply-references.md, section 3.1). The error is an *InputError without index.
+// component. The error is an *InputError without index.
 func CheckPath(path string) error {
 	if path == "" || strings.HasPrefix(path, "/") || slices.Contains(strings.Split(path, "/"), "..") {
 		return &InputError{Index: NoIndex, Pattern: path, Err: ErrUnsafePath}
@@ -122,9 +122,9 @@ type Input struct {
 	Pattern string
 }
 
-// Select returns the files that a Unit's input hash covers, sorted by path (docs/spec/apply-references.md, section 3.2). They are
-// the matches of source.inputs, or everything below source.path, plus the matches of source.extraInputs. The paths of extra inputs
-// get a leading slash, so they cannot collide with the others. Errors about a path are an *InputError.
+// Select returns the files that a Unit's input hash covers, sorted by path. They are the matches of source.inputs, or everything below
+// source.path, plus the matches of source.extraInputs. The paths of extra inputs get a leading slash, so they cannot collide with the
+// others. Errors about a path are an *InputError.
 //
 // The tree does not hold the files of a submodule. Selecting one is therefore an error, unless source.extraInputs selects it too:
 // that is how the user states that the Unit fetches the submodule itself.

@@ -1,4 +1,4 @@
-// Package source selects, hashes and checks out the files of a Unit (docs/spec/apply-references.md, section 3).
+// Package source selects, hashes and checks out the files of a Unit.
 //
 // A Unit's inputs are selected from one immutable Tree. Symbolic links are never followed out of it.
 package source

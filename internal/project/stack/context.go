@@ -11,9 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Context is a projection context: the exact Project and Environment files that a Stack was expanded with (docs/spec/stacks.md,
-// section 7.1). It is stored on the desired branch, so that a later run can expand the Stack again without the authored documents.
-// The files must therefore not contain secrets.
+// A Context is a projection context: the exact Project and Environment files that a Stack was expanded with. It is stored on the desired
+// branch, so that a later run can expand the Stack again without the authored documents. The files must therefore not contain secrets.
 type Context struct {
 	Environment string
 	// ProjectFile and EnvironmentFile are base names; the bytes are those of the files.

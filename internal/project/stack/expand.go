@@ -33,7 +33,7 @@ func (t *Template) For(environment *resource.Environment, file, name string, spe
 		Parameters: spec.Get("parameters"), Units: spec.Get("units"), Overrides: spec.Get("overrides")}
 }
 
-// Expand returns a Stack's Units in template order (docs/spec/stacks.md, section 6), or all errors.
+// Expand returns a Stack's Units in template order, or all errors.
 func (e Expansion) Expand() ([]Unit, error) {
 	units, _, err := e.Check()
 	return units, err
@@ -124,7 +124,7 @@ func (e Expansion) selection(errs *errorList) map[string]bool {
 }
 
 // normalizeSource sets a Unit's source.revision to the template's commit. If the Unit names its own revision, it checks instead
-// that the revision is in the history of that commit (docs/spec/stacks.md, section 6.1).
+// that the revision is in the history of that commit.
 func (e Expansion) normalizeSource(u *Unit, at string, errs *errorList) {
 	source := u.Spec.Get("source")
 	if e.Revision == "" || source == nil || source.Kind != document.Map {

@@ -16,7 +16,7 @@ const (
 // A segment is a part of an interpolated string: literal text, or the name in an expression.
 type segment struct{ text, name string }
 
-// parseInterpolation splits a string at its ${{ NAME }} expressions (docs/spec/stacks.md, section 6.3). $${{ is a literal ${{.
+// parseInterpolation splits a string at its ${{ NAME }} expressions. $${{ is a literal ${{.
 func parseInterpolation(text string) ([]segment, error) {
 	var segments []segment
 	for text != "" {

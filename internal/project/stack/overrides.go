@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// An override applies a Stack's JSON merge patch to one of its Units (RFC 7386; docs/spec/stacks.md, section 6.4).
+// An override applies a Stack's JSON merge patch to one of its Units (RFC 7386; docs/spec/stacks.md).
 type override struct {
 	unit     *Unit
 	file     string

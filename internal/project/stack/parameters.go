@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// values holds the variables of one Stack (docs/spec/stacks.md, section 6).
+// values holds the variables of one Stack.
 type values struct {
 	template           *Template
 	stack, environment string

@@ -21,7 +21,7 @@ type Identity struct {
 	StackUID, TemplateUID, TemplateContentDigest, ContextDigest string
 }
 
-// Structural returns the structuralProjection field for a Stack's expanded Units (docs/spec/stacks.md, section 7.2).
+// Structural returns the structuralProjection field for a Stack's expanded Units.
 func Structural(id Identity, units []Unit) *document.Node {
 	declared := document.NewMap()
 	for _, u := range units {
@@ -51,8 +51,7 @@ func Declared(structural *document.Node) []Unit {
 	return out
 }
 
-// Binding returns the entry of the active projection which records that u is the document of a declared Unit (docs/spec/stacks.md,
-// section 7.3).
+// Binding returns the entry of the active projection which records that u is the document of a declared Unit.
 func Binding(structural *document.Node, declared Unit, u *resource.Unit) *document.Node {
 	id := structural.Get("identity")
 	return document.NewMap(
@@ -77,7 +76,7 @@ func Active(structural *document.Node, bindings []document.Field) *document.Node
 }
 
 // DropUnbound removes the binding of each Unit that depends, directly or indirectly, on a Unit without a binding. It returns the
-// remaining bindings and the names of the removed ones (docs/spec/stacks.md, section 7.5).
+// remaining bindings and the names of the removed ones.
 func DropUnbound(bindings []document.Field) (rest []document.Field, dropped []string) {
 	rest = slices.Clone(bindings)
 	for {

@@ -9,7 +9,7 @@ import (
 )
 
 // Concrete returns the authored document of a Stack's Unit. References to the Stack's other Units get their qualified names: in the
-// Stack "shop", "db" becomes "shop/db" (docs/spec/stacks.md, section 6.2). References inside a dryFallback are left unchanged.
+// Stack "shop", "db" becomes "shop/db". References inside a dryFallback are left unchanged.
 func Concrete(stack string, unit Unit, all []Unit) *document.Node {
 	spec := qualifyDependencies(unit, stack, all)
 	spec = qualifyOutputs(unit, spec, stack, all)

@@ -9,7 +9,7 @@ import (
 )
 
 // A desired document stores 1.10 as 1.1, but a Command must get 1.10 also when its Stack is expanded from the desired branch. Desired
-// Stacks and templates therefore record the text of such numbers in spec.spellings (docs/spec/stacks.md, section 6.5).
+// Stacks and templates therefore record the text of such numbers in spec.spellings.
 
 const spellingsKey = "spellings"
 

@@ -60,7 +60,7 @@ func (u Unit) Equal(other Unit) bool {
 // UnitTemplate returns the JSON Pointer of a Unit in a StackTemplate.
 func UnitTemplate(unit string) string { return "/spec/unitTemplates/" + document.PointerToken(unit) }
 
-// NewTemplate reads a StackTemplate's spec and checks its parameters and dependencies (docs/spec/stacks.md, section 2.1).
+// NewTemplate reads a StackTemplate's spec and checks its parameters and dependencies.
 func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 	spec = RestoreSpellings(spec)
 	errs := errorList{file: file}
@@ -133,13 +133,13 @@ func (t *Template) Content() *document.Node {
 	return content
 }
 
-// ContentDigest identifies the template's content, regardless of order (docs/spec/stacks.md, section 4.1).
+// ContentDigest identifies the template's content, regardless of order.
 func (t *Template) ContentDigest() string {
 	return resource.TemplateContentDigest(t.Content())
 }
 
 // HasRepositorySource reports whether a Unit of the template may take files from a repository. The template then needs a source
-// context, which names the repository and the commit (docs/spec/stacks.md, section 4.4).
+// context, which names the repository and the commit.
 func (t *Template) HasRepositorySource() bool {
 	return slices.ContainsFunc(t.UnitTemplates.Fields(), func(f document.Field) bool {
 		spec := f.Value.Get("spec")

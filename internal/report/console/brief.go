@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
-// Brief describes a command to a Terminal in brief mode (docs/spec/inspection.md, section 8.1).
+// Brief describes a command to a Terminal in brief mode.
 //
 // A command may consist of several runs: promote --converge plans, publishes and converges. A log reports each run separately. Brief
 // output reports the command, with one heading, each fact once and one result.

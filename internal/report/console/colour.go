@@ -6,8 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// Colour reports whether a stream should be coloured (docs/spec/inspection.md, section 8). Empty variables count as unset,
-// and FORCE_COLOR=0 turns colour off.
+// Colour reports whether a stream should be coloured. Empty variables count as unset, and FORCE_COLOR=0 turns colour off.
 func Colour(getenv func(string) string, isTerminal, isRegularFile bool) bool {
 	switch force := getenv("FORCE_COLOR"); {
 	case getenv("NO_COLOR") != "":
@@ -26,7 +25,7 @@ func Colour(getenv func(string) string, isTerminal, isRegularFile bool) bool {
 	return true
 }
 
-// A role is the meaning of a piece of text, such as a name or a warning. It determines the colour (docs/spec/inspection.md, section 8).
+// A role is the meaning of a piece of text, such as a name or a warning. It determines the colour.
 type role int
 
 const (

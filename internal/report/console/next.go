@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// next returns the text of NEXT in status (docs/spec/inspection.md, section 6).
+// next returns the text of NEXT in status.
 func next(run report.Run) string {
 	if run.Status != nil {
 		if lines := run.Status.Next().Lines(); len(lines) > 0 {

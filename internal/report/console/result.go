@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// runFinished renders the result of a run (docs/spec/reconcile.md, section 8.3).
+// runFinished renders the result of a run.
 func (t *Transcript) runFinished(run report.Run) []Line {
 	if run.Operation == report.OpStatus {
 		if run.Result == report.RunFailed {

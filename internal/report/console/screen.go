@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// A Screen lays out the reports of status and history (docs/spec/inspection.md, section 6).
+// A Screen lays out the reports of status and history.
 type Screen struct {
 	// Width is the number of columns at which prose wraps. 0 keeps each text on one line, for files and pipes.
 	Width  int

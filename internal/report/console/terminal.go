@@ -14,7 +14,7 @@ import (
 )
 
 // Terminal is the report.Sink of the command line. A Transcript turns each event into lines, and the Terminal decides whether, when and
-// to which stream they are written (docs/spec/inspection.md, section 8).
+// to which stream they are written.
 //
 // A Unit's tool output is handled in one of two ways. By default it is written as it arrives, prefixed with "|", and with the Unit's name
 // where that is ambiguous. After BeBrief or ReportTo it is buffered until the Unit ends, and written only if the Unit failed or

@@ -11,8 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// A Transcript converts events to log lines (docs/spec/inspection.md, section 8), for both the terminal and the Actions log.
-// The zero value is ready to use.
+// A Transcript converts events to log lines, for both the terminal and the Actions log. The zero value is ready to use.
 type Transcript struct {
 	operation   report.Operation
 	environment string
@@ -44,8 +43,8 @@ func (l Line) Text() string {
 	return b.String()
 }
 
-// String lays the line out (docs/spec/inspection.md, section 8): an empty line and "==> text", or the word in a column of 8.
-// Further lines of the text are aligned below the first. It does not end in a line break.
+// String lays the line out: an empty line and "==> text", or the word in a column of 8. Further lines of the text are aligned below the
+// first. It does not end in a line break.
 func (l Line) String() string { return l.layout(func(_ role, s string) string { return s }) }
 
 // layout is String with colours: it passes each piece of text through paint.

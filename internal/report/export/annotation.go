@@ -29,8 +29,8 @@ const (
 	maxTitle            = 255
 )
 
-// Annotations returns the annotations for a run's problems and Units, errors first and then losses (docs/spec/events.md, "Annotations").
-// If a level exceeds AnnotationsPerLevel, its first annotation summarizes all of them.
+// Annotations returns the annotations for a run's problems and Units, errors first and then losses. If a level exceeds AnnotationsPerLevel,
+// its first annotation summarizes all of them.
 func Annotations(run report.Run) []Annotation {
 	outcomes := outcomeRemarks(run)
 	losses := slices.DeleteFunc(slices.Clone(outcomes), func(r remark) bool { return !r.isLoss })

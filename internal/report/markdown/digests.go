@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/plantext"
 )
 
-// Digests identify a plan among those of other environments (docs/spec/events.md, "Equal plans"). They only group and fold pages: no
-// review depends on them. A plan with zero Digests equals no other.
+// Digests identify a plan among those of other environments. They only group and fold pages: no review depends on them. A plan with zero
+// Digests equals no other.
 type Digests struct {
 	// Changes covers the changed resources and attributes. Values also covers their values.
 	Changes, Values string

@@ -14,7 +14,7 @@ type Member struct {
 }
 
 // runOf returns the entries of a remedy. An operation knows only its own environment, and not what the user has asked of the workflow.
-// So this function completes a remedy from the page's run (docs/spec/stages.md, "Advice").
+// So this function completes a remedy from the page's run.
 func (w Workflow) runOf(r remedy.Remedy) dispatch.Run {
 	r = w.Member.inStage(r)
 	if hasSelection := len(r.Services)+len(r.Units)+len(r.Covered) > 0; (r.Selectable || r.Settings) && !hasSelection {

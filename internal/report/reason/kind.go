@@ -8,7 +8,7 @@ const (
 	// Opaque is text that is not ours, or that Parse does not know.
 	Opaque Kind = iota
 
-	// The status of a Unit (docs/spec/inspection.md, section 4.3).
+	// The status of a Unit.
 	NotApplied
 	UnreadableDocument
 	NotMaterialized

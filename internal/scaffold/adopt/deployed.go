@@ -8,7 +8,7 @@ import (
 
 // A repository with CI configuration has probably deployed its roots already, and its jobs can select a state or set a variable in
 // ways that init cannot read. A new Unit might then differ from the live deployment. Such Units get spec.existing, which blocks their
-// first deployment if its plan has changes that nobody reviewed (docs/spec/adoption.md).
+// first deployment if its plan has changes that nobody reviewed.
 
 var (
 	// jobPatterns match the configuration files of CI systems, from the top of the repository.

@@ -7,7 +7,7 @@ import (
 )
 
 // markDeployed marks the drafts whose objects a job, Argo CD or Flux may have deployed. Those can set values in ways that init
-// cannot read, so the first deployment must compare the Unit with the cluster (docs/spec/adoption.md).
+// cannot read, so the first deployment must compare the Unit with the cluster.
 func (p *proposer) markDeployed() error {
 	drafts := filter(p.drafts, func(d *draft) bool { return d.source != nil })
 	if len(drafts) == 0 {

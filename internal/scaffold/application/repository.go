@@ -1,5 +1,5 @@
 // Package application proposes Units for the Dockerfiles, Helm charts, Kustomize overlays and plain manifests of a repository, as
-// they are (docs/spec/adoption.md). It reads files, and builds and renders nothing.
+// they are. It reads files, and builds and renders nothing.
 //
 // A Fitter completes one Unit from its files, for create unit. A Survey finds all sources and connects them, and passes each to a
 // Fitter, for init. A repository does not say to which registry and cluster it deploys, so those are Answers.

@@ -8,7 +8,7 @@ import (
 )
 
 // TestAnchorVectors builds the recorded Units that read one mapping of the Environment several times: the reference writes it once
-// and aliases (chapter A 4). Commits differ, so only what is below terraform counts.
+// and aliases. Commits differ, so only what is below terraform counts.
 func TestAnchorVectors(t *testing.T) {
 	t.Parallel()
 	for _, number := range []string{"1", "2"} {

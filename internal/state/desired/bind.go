@@ -13,8 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A binder is the step of Build that writes the projected Stacks, after their Units have been resolved (docs/spec/stacks.md,
-// section 7.5).
+// A binder is the step of Build that writes the projected Stacks, after their Units have been resolved.
 //
 // It fills in each Stack's active projection, which has a binding for every published Unit. A binding names the Unit's document by
 // its digest, and the structural projection (the expanded template) that the document was built from. A bound Unit may depend only

@@ -10,7 +10,7 @@ import (
 )
 
 // When a Unit joins a Stack, an existing Unit often starts to depend on it. The existing Unit then keeps its document and its
-// binding until both can be bound (docs/spec/stacks.md, section 7.5).
+// binding until both can be bound.
 
 // keepsOrder reports whether all dependencies of a Unit's binding still precede it in the new projection. Keeping that binding then
 // cannot create a cycle.

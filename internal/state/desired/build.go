@@ -107,7 +107,7 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 	}
 	c.collect(units)
 	c.addMoves(moves, moved)
-	blocks, err := c.Blocks.Encode() // docs/spec/apply-references.md, section 6
+	blocks, err := c.Blocks.Encode()
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +176,7 @@ func (c *Candidate) collect(units outcomes) {
 	}
 }
 
-// admit validates the documents and indexes them by name (docs/spec/apply-references.md, section 2.3).
+// admit validates the documents and indexes them by name.
 func admit(declarations []Declaration) (map[string]*unitInput, error) {
 	inputs := make(map[string]*unitInput, len(declarations))
 	var errs []error

@@ -1,5 +1,5 @@
-// Package desired builds a candidate: the complete next tree of the desired branch (docs/spec/apply-references.md). Unchanged files
-// keep their bytes. The package publishes nothing and runs no driver.
+// Package desired builds a candidate: the complete next tree of the desired branch. Unchanged files keep their bytes. The package publishes
+// nothing and runs no driver.
 //
 // A run first calls Project, which expands Stacks into Declarations, one for each Unit. It then calls Build, which pins each Unit's
 // source to a commit and replaces its references by values from evidence: the Receipts and artifacts of its producers. A Unit whose

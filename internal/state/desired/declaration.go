@@ -25,8 +25,7 @@ type Declaration struct {
 	Owner *resource.OwnerReference
 	// Node is the whole document as read.
 	Node *document.Node
-	// Environment, if set, serves fromEnvironment. A Stack keeps the Environment that it was applied with (docs/spec/stacks.md, section
-	// 7.1).
+	// Environment, if set, serves fromEnvironment. A Stack keeps the Environment that it was applied with.
 	Environment *document.Node
 	// Promotion serves fromPromotion. A direct Unit without one uses Input.Promotion.
 	Promotion *Promotion

@@ -66,7 +66,7 @@ func TestOwnedUnitHasItsOwnSourceRevision(t *testing.T) {
 }
 
 // TestOwnedUnitsMoveWithTheirTemplate: a root Unit keeps its revision while its inputs are the same; an owned one goes where its
-// template goes, and nowhere else (chapter E, 7.4 step 3).
+// template goes, and nowhere else.
 func TestOwnedUnitsMoveWithTheirTemplate(t *testing.T) {
 	t.Parallel()
 	in := ownedInput(t, nil, revision, templateRevision)

@@ -43,7 +43,7 @@ func (in *unitInput) typeError(err error) error {
 }
 
 // refuse records resolved values that look like references, and reports whether there are any. A desired document with such a value
-// would be unreadable or wait forever (docs/spec/apply-references.md, section 5.2).
+// would be unreadable or wait forever.
 func (in *unitInput) refuse(spec *document.Node) bool {
 	if !shape.HasReferences(spec) {
 		return false

@@ -97,7 +97,7 @@ func promoted(change func(*Promotion)) func(testing.TB, *setting) {
 	}
 }
 
-// TestEvidence covers the table in docs/spec/apply-references.md, section 5.3. Each row makes one change to a clean environment.
+// TestEvidence covers the conditions under which a reference resolves. Each row makes one change to a clean environment.
 func TestEvidence(t *testing.T) {
 	t.Parallel()
 	const (

@@ -11,8 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Imports are the artifacts that a Stack takes from the source of a promotion instead of building them (docs/spec/stacks.md, section
-// 8).
+// Imports are the artifacts that a Stack takes from the source of a promotion instead of building them.
 type Imports struct {
 	// Entries are the Stack's spec.artifactImports, StackUID is its UID.
 	Entries  *document.Node

@@ -12,7 +12,7 @@ import (
 )
 
 // Keep reverts the candidate's changes to one Unit. It is for a Unit that has a lease or lacks an approval, so that the changes
-// to the other Units can still be published (docs/spec/reconcile.md, section 6.7).
+// to the other Units can still be published.
 func (c *Candidate) Keep(name string) {
 	belongs := func(path string) bool {
 		for _, collection := range []string{resource.UnitsPath, resource.CleanupPath} {
@@ -57,7 +57,7 @@ func (c *Candidate) KeepWaiting(name, reason string) error {
 }
 
 // keepBinding makes the Stack of a kept Unit name the Unit's current document again, because a binding must match the published
-// document (docs/spec/stacks.md, section 7.3).
+// document.
 func (c *Candidate) keepBinding(name string) {
 	owner, local, owned := strings.Cut(name, "/")
 	if !owned {

@@ -10,8 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// LeftOut holds the services whose documents a request does not apply (docs/spec/holds.md, "Services that are left out"). They are neither
-// changed nor deleted. The zero value is empty.
+// LeftOut holds the services whose documents a request does not apply. They are neither changed nor deleted. The zero value is empty.
 type LeftOut struct{ stacks, direct map[string]bool }
 
 // LeaveOut returns the set of the given direct Units, and of the Stacks of the other Units.

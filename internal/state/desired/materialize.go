@@ -12,8 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Materializer renders the files that are published with a Unit (docs/spec/apply-references.md, section 8). It has no side
-// effects.
+// A Materializer renders the files that are published with a Unit. It has no side effects.
 type Materializer interface {
 	// Materializes reports whether Units of a kind can be rendered.
 	Materializes(kind string) bool

@@ -9,7 +9,7 @@ import (
 )
 
 // excuseMissing returns the error of the first missing value that is not excused, after all references of a Unit were read. A value is
-// excused if a run of its producer may bring it (docs/spec/apply-references.md, section 5.3). A Unit with an excused value always waits.
+// excused if a run of its producer may bring it. A Unit with an excused value always waits.
 //
 // A run that nothing has requested yet counts only while another reference waits. Otherwise a misspelt key would wait forever.
 func (r *resolver) excuseMissing(ctx context.Context, in *unitInput, missing []expression.MissingValue) error {

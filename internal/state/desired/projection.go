@@ -29,7 +29,7 @@ func (s StackInput) TemplateName() string { return s.Spec.Get("template").Str() 
 // MovedFrom returns the Stack's former name, or "".
 func (s StackInput) MovedFrom() string { return s.Spec.Get("movedFrom").Str() }
 
-// A ProjectionInput holds the inputs of Project (docs/spec/stacks.md, section 7.4).
+// A ProjectionInput holds the inputs of Project.
 type ProjectionInput struct {
 	Project     *resource.Project
 	Environment string
@@ -43,8 +43,7 @@ type ProjectionInput struct {
 	// Context is the request's projection context: the record of the configuration that its Stacks are expanded with. It is nil with
 	// StacksOnly.
 	Context *document.Node
-	// StacksOnly re-expands the desired Stacks without documents (docs/spec/stacks.md, section 7.6). OnlyPartition, if set, limits them to a
-	// partition.
+	// StacksOnly re-expands the desired Stacks without documents. OnlyPartition, if set, limits them to a partition.
 	StacksOnly    bool
 	OnlyPartition string
 	// Selected, if not nil, is the set of Units that the request may change. Frozen are the Units that a hold protects from it.
@@ -261,7 +260,7 @@ func (e *expansion) desiredSpec(spec *document.Node) *document.Node {
 	return stored
 }
 
-// checkIdentity refuses a Unit whose kind or owner would change (docs/spec/stacks.md, section 5).
+// checkIdentity refuses a Unit whose kind or owner would change.
 func (p *projector) checkIdentity(file, stackName string, u stack.Unit) error {
 	name := stackName + "/" + u.Name
 	errorAt := func(message, fix string) error {

@@ -104,8 +104,8 @@ func (p *projector) expansionOfDesired(root *observed.Root) *expansion {
 		contextDigest: root.ContextDigest()}
 }
 
-// metadata returns the metadata of a Stack or StackTemplate: the current one, or a new one with a new UID (docs/spec/stacks.md,
-// section 5). It refuses one that is being deleted or belongs to another partition.
+// metadata returns the metadata of a Stack or StackTemplate: the current one, or a new one with a new UID. It refuses one that is being
+// deleted or belongs to another partition.
 func (p *projector) metadata(file, kind, name, partition string) (resource.Metadata, error) {
 	errorAt := func(message, fix string) error {
 		return &document.Error{File: file, Pointer: "/metadata/name", Message: message, Fix: fix}

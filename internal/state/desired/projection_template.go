@@ -51,7 +51,7 @@ func (t TemplateInput) AsWritten(current *observed.Root) TemplateInput {
 	return t
 }
 
-// An Acquisition records the origin of a StackTemplate's content (docs/spec/stacks.md, section 4.3).
+// An Acquisition records the origin of a StackTemplate's content.
 type Acquisition struct {
 	// File names the origin in messages.
 	File string
@@ -77,7 +77,7 @@ type projectedTemplate struct {
 }
 
 // registerTemplate decodes a StackTemplate of the request, chooses its partition and its source context, and adds it to
-// p.templates. It skips an implied template that belongs to another partition (docs/spec/stacks.md, section 4.3).
+// p.templates. It skips an implied template that belongs to another partition.
 func (p *projector) registerTemplate(in *TemplateInput) error {
 	if p.templates[in.Name] != nil {
 		return fmt.Errorf("%s: the StackTemplate %q is given twice", in.File, in.Name)

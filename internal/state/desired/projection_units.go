@@ -9,7 +9,7 @@ import (
 )
 
 // All Stacks of a template are expanded from the same text and source commit. This file decides which of their Units a request
-// changes, so that they can still be released independently (docs/spec/stacks.md, section 7.7).
+// changes, so that they can still be released independently.
 //
 // For example, the Stacks shop and blog share a template, and a request names only shop. The template moves to the request's commit,
 // so both Stacks are expanded again. If that commit changes files of blog's Units, those Units are "retained": they keep their

@@ -40,8 +40,7 @@ func (p *Promotion) stack(name string) (*observed.State, observed.RootIndex, *ob
 	return state, roots, root, nil
 }
 
-// Template returns the StackTemplate of a promoted Stack, with its lineage. It must have the given name (docs/spec/stacks.md,
-// section 4.3).
+// Template returns the StackTemplate of a promoted Stack, with its lineage. It must have the given name.
 func (p *Promotion) Template(stackName, name string) (*TemplateInput, error) {
 	state, roots, root, err := p.stack(stackName)
 	if err != nil {

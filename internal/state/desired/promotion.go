@@ -11,7 +11,7 @@ import (
 )
 
 // A Promotion serves fromPromotion from the promoted commit of the source environment. An apply uses the promotion that the desired
-// branch records (docs/spec/promotion-git-action.md, section 3.4).
+// branch records.
 type Promotion struct {
 	// Environment is the name of the source environment.
 	Environment string

@@ -9,9 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// reason returns the reason to store for a waiting Unit (docs/spec/apply-references.md, section 6). If the stored reason already
-// describes the same wait, it is kept. The Python implementation words reasons differently, and the two would otherwise keep
-// committing rewordings.
+// reason returns the reason to store for a waiting Unit. If the stored reason already describes the same wait, it is kept. The Python
+// implementation words reasons differently, and the two would otherwise keep committing rewordings.
 func (r *resolver) reason(in *unitInput) string {
 	if in.refused != nil {
 		return in.refusedReason

@@ -9,7 +9,7 @@ import (
 )
 
 // TestReasonsStay: a stored reason in other words stays, byte for byte, while the Unit waits for the same producer for the
-// same kind of cause; else our own words replace it (chapter B, section 6).
+// same kind of cause; else our own words replace it.
 func TestReasonsStay(t *testing.T) {
 	t.Parallel()
 	const net, foreign = "{fromReceipt: {unit: net, pointer: /outputs/host}}", "{fromReceipt: {unit: net-2}}"

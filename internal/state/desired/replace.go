@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A declared Unit is "blocked" while another resource has its name (docs/spec/apply-references.md, section 4): a Unit of another kind,
-// a Unit that is marked for deletion, or an opaque cleanup root (the stored remains of a Unit whose document could not be read).
+// A declared Unit is "blocked" while another resource has its name: a Unit of another kind, a Unit that is marked for deletion, or an
+// opaque cleanup root (the stored remains of a Unit whose document could not be read).
 //
 // For example, if db changes from Terraform to Command, one build marks the old db for deletion, and a build after the teardown
 // writes the new one. The new Unit is validated in full before the old one is marked, so that nothing is destroyed for a replacement

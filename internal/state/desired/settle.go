@@ -11,7 +11,7 @@ import (
 )
 
 // settle completes the outcome of one Unit, after all due Units have been resolved. It chooses the Disposition and the reason to
-// store. A waiting Unit keeps its current document (docs/spec/apply-references.md, section 6).
+// store. A waiting Unit keeps its current document.
 func (r *resolver) settle(in *unitInput) error {
 	current := r.State.Unit(in.name)
 	for _, w := range slices.Concat(in.waits, in.laterWaits, in.assumed) {
@@ -105,7 +105,7 @@ func carriesForward(current *observed.Unit, in *unitInput) bool {
 	return sameFiles && old.DriverVersion == in.source.DriverVersion && !current.HasReferences()
 }
 
-// markDeleted adds a deletion mark to a Unit's current document (docs/spec/reconcile.md, section 7.1).
+// markDeleted adds a deletion mark to a Unit's current document.
 func (o *outcome) markDeleted(u *observed.Unit) error {
 	data, err := u.Marked().Encode(document.FormatOf(u.Path))
 	if err != nil {

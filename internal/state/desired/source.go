@@ -27,8 +27,7 @@ type Source struct {
 	At func(ctx context.Context, revision string) (*source.Index, error)
 	// Hasher caches file hashes over several builds of one run.
 	Hasher *source.Hasher
-	// Usable reports whether a Unit may keep its source revision when it would otherwise move to another
-	// (docs/spec/apply-references.md, section 3.4).
+	// Usable reports whether a Unit may keep its source revision when it would otherwise move to another.
 	Usable func(ctx context.Context, revision, other string) (bool, error)
 	// ExternalInputs returns a Unit's external inputs that differ between a revision and the one it would move to. The state has
 	// the files that its runs have read.
@@ -45,7 +44,7 @@ func pinRemedy(unborn bool) string {
 	return "give --source-revision, for example HEAD"
 }
 
-// pin sets in.source: it computes the input hash and chooses the source revision (docs/spec/apply-references.md, section 3.4).
+// pin sets in.source: it computes the input hash and chooses the source revision.
 //
 // A new revision changes the document and so redeploys the Unit. A Unit with an unchanged input hash therefore keeps its current
 // revision, unless its Pinning moves it, that revision is no longer usable, or its external inputs have changed.
@@ -113,8 +112,7 @@ func (s *Source) keepRevision(ctx context.Context, in *unitInput, state *observe
 	return nil
 }
 
-// inputHash hashes the normalized spec and the input files (docs/spec/apply-references.md, section 3.3). It is empty without a
-// source.
+// inputHash hashes the normalized spec and the input files. It is empty without a source.
 func (s *Source) inputHash(ctx context.Context, in *unitInput) (string, error) {
 	authored := in.doc.Unit.Source()
 	if authored == nil || in.hash != "" {

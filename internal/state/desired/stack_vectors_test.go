@@ -94,8 +94,8 @@ func TestStackAloneMovesNoSource(t *testing.T) {
 	}
 }
 
-// The reference leaves a Stack for ever as it was when one change takes a Unit out and alters the producer that another one waits for
-// (chapter E, 7.5). Ours goes on from there without documents: the producer gets its new document, and the Unit is marked.
+// The reference leaves a Stack for ever as it was when one change takes a Unit out and alters the producer that another one waits for. Ours
+// goes on from there without documents: the producer gets its new document, and the Unit is marked.
 func TestRetainedStackGetsOn(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "7-template")

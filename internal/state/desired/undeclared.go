@@ -12,7 +12,7 @@ import (
 )
 
 // carryUndeclared keeps the files and resources that have no document, or marks the resources for deletion if they belong to the
-// partition (docs/spec/apply-references.md, section 7).
+// partition.
 func carryUndeclared(in *Input, c *Candidate, units outcomes) error {
 	for _, f := range in.State.Desired.Tree.Files("") {
 		if isControl(f.Path) || strings.HasPrefix(f.Path, resource.StacksPath+"/") || strings.HasPrefix(f.Path, resource.StackTemplatesPath+"/") {
@@ -86,8 +86,7 @@ func deletionReason(in *Input, u *observed.Unit, pruned map[observed.RootKey]boo
 	return ""
 }
 
-// pruneRoots marks the partition's Stacks and StackTemplates that have no document, and returns them by kind and name
-// (docs/spec/stacks.md, section 10).
+// pruneRoots marks the partition's Stacks and StackTemplates that have no document, and returns them by kind and name.
 func pruneRoots(in *Input, c *Candidate) (map[observed.RootKey]bool, error) {
 	roots, err := in.State.Roots.All()
 	if err != nil || in.Partition == "" || in.Partial {

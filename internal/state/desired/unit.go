@@ -65,7 +65,7 @@ const (
 )
 
 // prepare does the steps before a Unit's references are resolved. It checks that a new or replacing Unit can be created, pins the
-// source, and applies the Project's policy if the old source revision is lost (docs/spec/apply-references.md, section 4).
+// source, and applies the Project's policy if the old source revision is lost.
 func (r *resolver) prepare(ctx context.Context, in *unitInput, current *observed.Unit) error {
 	if in.blocked != "" || current == nil {
 		if err := r.checkCreatable(in, current); err != nil {
@@ -264,8 +264,7 @@ func (r *resolver) causes(in *unitInput, current *observed.Unit, spec *document.
 	return in.refreshed.And(d.Causes())
 }
 
-// metadata returns the current identity of a Unit, or a new one (docs/spec/apply-references.md, section 7). A Stack's Units have no
-// partition label.
+// metadata returns the current identity of a Unit, or a new one. A Stack's Units have no partition label.
 func (r *resolver) metadata(in *unitInput, current *observed.Unit) (resource.Metadata, error) {
 	m := resource.Metadata{Name: in.doc.LocalName(), Owner: in.doc.Owner}
 	switch {

@@ -10,8 +10,8 @@ import (
 )
 
 // A vanishedLookup tolerates the outputs and images that a producer has removed, if the consumer was not deployed together with that
-// change (docs/spec/deployments.md, "Removed outputs"). A reference to a missing value is otherwise an error, which would stop the whole
-// environment. The consumer keeps its last value instead, or waits if it never had one.
+// change. A reference to a missing value is otherwise an error, which would stop the whole environment. The consumer keeps its last value
+// instead, or waits if it never had one.
 type vanishedLookup struct {
 	expression.Lookup
 	resolver *resolver

@@ -137,7 +137,7 @@ func (r recordedTree) Files() []source.File {
 }
 
 // TestPromotionVector builds the recorded target Unit of a promotion: an inferred and an explicit promotion reference and a
-// Receipt, with their fingerprints in the order of first resolution (chapter F, 3.3). The promoted Units are our own, so
+// Receipt, with their fingerprints in the order of first resolution. The promoted Units are our own, so
 // their recorded blob IDs stand in for those of the source.
 func TestPromotionVector(t *testing.T) {
 	t.Parallel()

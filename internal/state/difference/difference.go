@@ -1,5 +1,5 @@
-// Package difference says how two versions of a Unit differ. The answer is one value, a Unit, which builds, plans and status put into words
-// (docs/spec/inspection.md, section 6).
+// Package difference says how two versions of a Unit differ. The answer is one value, a Unit, which builds, plans and status put into
+// words.
 //
 // The package only explains, and never decides whether a Unit runs. It reads no commit, so a caller that has compared the files adds them.
 package difference

@@ -15,7 +15,7 @@ import (
 )
 
 // KeepPins makes every later push to a desired or candidate branch also push pins: refs that keep its source commits
-// reachable. See package pins, and docs/spec/stacks.md, section 9.
+// reachable. See package pins, and docs/spec/git.md.
 func (r *Repository) KeepPins(rules Rules, branch string) {
 	r.Store.Publisher.SetAdditionalRefs(branch, func(ctx context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
 		refs, err := r.pinsOf(ctx, rules, branch, head)

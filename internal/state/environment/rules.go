@@ -10,9 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Rules are the policy, change gate, allowed sources, minimum evidence, refs and leases that apply to a run (docs/spec/policy.md). The default
-// branch and the source branch have a say in them, so that no checkout can loosen them. Scope.Configuration keeps the run's own values,
-// because documents read and store those.
+// Rules are the policy, change gate, allowed sources, minimum evidence, refs and leases that apply to a run. The default branch and the
+// source branch have a say in them, so that no checkout can loosen them. Scope.Configuration keeps the run's own values, because documents
+// read and store those.
 //
 // Rules never change. Each View has them, and the code that writes a branch or locks a Unit takes a View and enforces them itself.
 type Rules struct {

@@ -1,4 +1,4 @@
-// Package freshness finds the consumers whose inputs differ from their producers' current values (docs/spec/deployments.md).
+// Package freshness finds the consumers whose inputs differ from their producers' current values.
 //
 // A desired document holds fingerprints of the Receipts and Artifacts that it was resolved from. If one has changed, the Unit's
 // reference record names the fields to compare. The package therefore needs neither authored documents nor knowledge of kinds.

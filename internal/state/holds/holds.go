@@ -1,5 +1,5 @@
-// Package holds stores the holds of an environment (docs/spec/holds.md). A hold stops documents from changing some Units until an
-// operator lifts it. A rollback places one, and so does the hold command.
+// Package holds stores the holds of an environment. A hold stops documents from changing some Units until an operator lifts it. A rollback
+// places one, and so does the hold command.
 //
 // Holds are on a branch of their own, so that placing one changes no desired state and needs no review. This package knows which
 // Units a hold lists. Package origin decides how the holds affect each Unit.

@@ -1,6 +1,6 @@
-// Package lease stores effect leases, which give one run the exclusive right to change a Unit's infrastructure (docs/spec/reconcile.md,
-// section 6). A lease is a document on its own branch, created by compare-and-swap. It never expires, so the lease of a killed run stays
-// until it is recovered. Callers decide when to take and release leases.
+// Package lease stores effect leases, which give one run the exclusive right to change a Unit's infrastructure. A lease is a document on
+// its own branch, created by compare-and-swap. It never expires, so the lease of a killed run stays until it is recovered. Callers decide
+// when to take and release leases.
 package lease
 
 import (
@@ -45,7 +45,7 @@ type Claim struct {
 	DesiredRevision string
 	Snapshot        *resource.LeaseSnapshot
 	// Resume takes over an existing lease with the same UID and snapshot. Set it only for a teardown whose evidence shows that the
-	// driver has finished (docs/spec/reconcile.md, section 6.3).
+	// driver has finished.
 	Resume bool
 	// Ended, if set, reports whether the run behind an existing lease has ended. Such a lease is replaced.
 	Ended func(*resource.EffectLease) (bool, error)
@@ -124,7 +124,7 @@ func (c Claim) ended(existing *resource.EffectLease) (bool, error) {
 	return c.Ended(existing)
 }
 
-// newToken returns "lease-" followed by the SHA-256 of 32 random bytes (docs/spec/reconcile.md, section 6.2).
+// newToken returns "lease-" followed by the SHA-256 of 32 random bytes.
 func newToken() string {
 	var seed [32]byte
 	_, _ = rand.Read(seed[:]) // never fails

@@ -13,7 +13,7 @@ import (
 // localRun stands for the run id outside of a workflow.
 const localRun = "local"
 
-// An Owner identifies the holder of a lease (docs/spec/reconcile.md, section 6.2).
+// An Owner identifies the holder of a lease.
 type Owner struct {
 	// Run is the ID of the workflow run, or "" outside a workflow. Attempt is its attempt number; "" means the first.
 	Run, Attempt string

@@ -55,8 +55,7 @@ func read(tree *gitstate.Snapshot, path, unit string) (*resource.EffectLease, er
 	return l, nil
 }
 
-// SnapshotOf describes a Unit of the desired branch as leases record it; every field is "" for a Unit that is not there
-// (docs/spec/reconcile.md, section 6.2).
+// SnapshotOf describes a Unit of the desired branch as leases record it; every field is "" for a Unit that is not there.
 func SnapshotOf(tree *gitstate.Snapshot, unit string) (*resource.LeaseSnapshot, error) {
 	snapshot := &resource.LeaseSnapshot{}
 	path, err := representation(tree, resource.UnitsPath+"/"+unit)

@@ -20,7 +20,7 @@ func (e *MismatchError) Error() string {
 		e.Ref, e.What, e.Lease.Owner)
 }
 
-// Release removes the caller's lease. A missing lease is not an error (docs/spec/reconcile.md, section 6.4).
+// Release removes the caller's lease. A missing lease is not an error.
 func (s *Store) Release(ctx context.Context, l *resource.EffectLease) error {
 	_, err := s.git.Publisher.UpdateReading(ctx, s.ref, nil, s.Releasing(l).Build)
 	return err
@@ -33,8 +33,7 @@ func (s *Store) Releasing(l *resource.EffectLease) *gitstate.Extra {
 	}}
 }
 
-// Recover removes an abandoned lease if the UID and token match. It returns the new commit, or "" if there was no lease
-// (docs/spec/reconcile.md, section 6.8).
+// Recover removes an abandoned lease if the UID and token match. It returns the new commit, or "" if there was no lease.
 func (s *Store) Recover(ctx context.Context, unit, uid, token string) (revision string, err error) {
 	result, err := s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		return s.remove(current, "Recover abandoned effect lease for "+unit, unit, uid, token)

@@ -28,7 +28,7 @@ func mismatch(format string, args ...any) error {
 	return artifactMismatch(fmt.Sprintf(format, args...))
 }
 
-// Check validates the artifacts of a current Receipt (docs/spec/reconcile.md, section 4.4).
+// Check validates the artifacts of a current Receipt.
 func (as Artifacts) Check(u *Unit, r *Receipt) error {
 	if err := as.checkSet(u, r); err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 )
 
 // Attempt returns the record of a Unit's driver runs since its last success, or nil if there were none. A run that failed or was
-// killed may have changed the infrastructure, so the record can overrule the Receipt (docs/spec/attempts.md).
+// killed may have changed the infrastructure, so the record can overrule the Receipt.
 func (s *State) Attempt(name string) (*resource.Attempt, error) {
 	attempt, err := ReadAttempt(s.Observed.Tree, name)
 	if err != nil {

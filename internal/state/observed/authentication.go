@@ -18,7 +18,7 @@ type ArtifactFile struct {
 	Authentication Observation
 }
 
-// Artifacts reads all artifacts. Each has the observation of the Receipt that describes it (docs/spec/inspection.md, section 4.2).
+// Artifacts reads all artifacts. Each has the observation of the Receipt that describes it.
 func (v *Scan) Artifacts() ([]ArtifactFile, []ScanError) {
 	var errs []ScanError
 	observations := map[string]Observation{} // by path

@@ -8,8 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// StackObservation returns the distinct observations of a Stack's Units, sorted, or N/A without Units (docs/spec/inspection.md,
-// section 4.5).
+// StackObservation returns the distinct observations of a Stack's Units, sorted, or N/A without Units.
 func (v *Scan) StackObservation(stack *Root) (string, error) {
 	var out []string
 	for _, b := range stack.Bindings() {

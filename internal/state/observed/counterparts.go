@@ -10,8 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Pairing has the properties by which a Unit finds its counterparts, the Units that deploy the same thing in another environment
-// (docs/spec/proven-promotions.md, "Counterparts").
+// A Pairing has the properties by which a Unit finds its counterparts, the Units that deploy the same thing in another environment.
 type Pairing struct {
 	Kind string
 	Spec *document.Node

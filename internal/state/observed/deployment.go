@@ -35,8 +35,7 @@ func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 }
 
 // InputGenerations returns the current version numbers of those inputs of a Unit that can change without changing its document. A
-// run stores the numbers in its deployment record, and the Unit must run again once they differ (docs/spec/deployments.md). The
-// keys are:
+// run stores the numbers in its deployment record, and the Unit must run again once they differ. The keys are:
 //   - "db", if the Unit reads the Receipt of db. The number counts the changes of outputs that the Receipt does not record.
 //   - "db#password", if it reads that output as a secret.
 //   - "db@changes", if db is in its rerunAfter.
@@ -131,8 +130,8 @@ func changeVersion(u *Unit, d resource.Deployment) int64 {
 	return versionNumber(u, "change "+strconv.FormatInt(d.ChangeGeneration, 10))
 }
 
-// outputVersion returns a positive number that changes when an output may have changed (docs/spec/deployments.md). It is derived
-// only from data that the branches already show, so it reveals nothing about a secret output.
+// outputVersion returns a positive number that changes when an output may have changed. It is derived only from data that the branches
+// already show, so it reveals nothing about a secret output.
 func outputVersion(producer *Unit, receipt *Receipt, name string) int64 {
 	version := "generation " + strconv.FormatInt(receipt.Deployment.OutputGeneration, 10)
 	if recorded := receipt.Result.Path("outputs", name); !recorded.IsNull() {

@@ -32,7 +32,7 @@ type checkedReceipt struct {
 // Environment implements expression.Lookup.
 func (e *Evidence) Environment() *document.Node { return e.Env }
 
-// Receipt implements expression.Lookup (docs/spec/apply-references.md, section 5.3).
+// Receipt implements expression.Lookup.
 func (e *Evidence) Receipt(name string) (expression.Evidence, error) {
 	r, _, err := e.current(name)
 	if err != nil {

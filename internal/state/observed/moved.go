@@ -15,8 +15,7 @@ func (s *State) FormerNames(name string) []string {
 	return slices.DeleteFunc(u.Metadata.FormerNames(), func(former string) bool { return s.units[former] != nil })
 }
 
-// Predecessors returns the FormerNames of a Unit until it has a Receipt of its own. Its last runs are recorded under these names
-// (docs/spec/moves.md).
+// Predecessors returns the FormerNames of a Unit until it has a Receipt of its own. Its last runs are recorded under these names.
 func (s *State) Predecessors(name string) []string {
 	if s.receipts[name] != nil {
 		return nil

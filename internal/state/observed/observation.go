@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// An Observation relates evidence to its desired Unit (docs/spec/inspection.md, section 4.1).
+// An Observation relates evidence to its desired Unit.
 type Observation string
 
 // The observations.
@@ -61,7 +61,7 @@ type UnitState struct {
 	Status
 }
 
-// UnitState classifies a desired Unit (docs/spec/inspection.md, section 4.3). The observation is valid even with an error.
+// UnitState classifies a desired Unit. The observation is valid even with an error.
 func (v *Scan) UnitState(name string) (UnitState, error) {
 	observation, err := v.State.Observation(name)
 	if err != nil {

@@ -55,7 +55,7 @@ func (s *State) OutdatedInputs(name string, remedies ...Remedy) []OutdatedInput 
 }
 
 // outdatedRules say how outdated inputs change a status: a Unit whose condition is in from, and that has an input with one of the
-// remedies, gets the condition to. The first match decides. They are the rows of the status table in docs/spec/deployments.md.
+// remedies, gets the condition to. The first match decides.
 var outdatedRules = []struct {
 	remedies []Remedy
 	from     []Condition

@@ -7,7 +7,7 @@ import (
 )
 
 // OwnedUID returns the UID for a new Unit of a Stack. It skips the UIDs that have a tombstone under any kind, so a Unit that
-// returns to its Stack gets a new one (docs/spec/stacks.md, section 5).
+// returns to its Stack gets a new one.
 func (p Plane) OwnedUID(owner *resource.OwnerReference, localName string) string {
 	var finalized []string
 	for _, kind := range resource.UnitKinds() {

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Lifecycle returns the value of the STATE column (docs/spec/inspection.md, section 4.6).
+// Lifecycle returns the value of the STATE column.
 func Lifecycle(m resource.Metadata) string {
 	if m.Deletion == nil {
 		return "ACTIVE"
@@ -50,7 +50,7 @@ func (v *Scan) owner(m resource.Metadata) (*Root, error) {
 }
 
 // CheckAddress checks that the Stack which owns a Unit lists it in its active projection exactly once, under the name in the Unit's
-// path. A Unit that is marked for deletion need not be listed (docs/spec/inspection.md, section 4.1).
+// path. A Unit that is marked for deletion need not be listed.
 func (v *Scan) CheckAddress(u *Unit) error {
 	if u.Metadata.Owner == nil {
 		return nil
@@ -81,7 +81,7 @@ func (v *Scan) CheckAddress(u *Unit) error {
 	return nil
 }
 
-// TemplateOf returns the StackTemplate of a Stack, and checks their UIDs and digests (docs/spec/inspection.md, section 4.5).
+// TemplateOf returns the StackTemplate of a Stack, and checks their UIDs and digests.
 func (v *Scan) TemplateOf(stack *Root) (*Root, error) {
 	identity := stack.ProjectionIdentity()
 	template := v.Templates[stack.TemplateName()]

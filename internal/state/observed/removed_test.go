@@ -12,7 +12,7 @@ import (
 )
 
 // The tree that the reference leaves when a Unit is taken out of a Stack, and that it cannot read again itself, is read, whole, and its
-// Unit has an address (chapter E, 7.4).
+// Unit has an address.
 func TestRemovedUnitHasAnAddress(t *testing.T) {
 	t.Parallel()
 	desired := Plane{Ref: "gitopsctr/desired/lab", Tree: directory("../../../testdata/vectors/e-stacks/13-removed/desired")}

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 )
 
-// A Family is a type of document that get can list (docs/spec/inspection.md, section 2.1).
+// A Family is a type of document that get can list.
 type Family string
 
 // The families of an environment's planes.

@@ -1,5 +1,5 @@
 // Package observed joins an environment's desired and observed branches into the status of each Unit, and serves Receipts and
-// artifacts to references (docs/spec/reconcile.md, section 2).
+// artifacts to references.
 //
 // A Unit is deployed if its Receipt names the blob ID of its document and no attempt record overrules that. The package writes nothing
 // and knows no driver.
@@ -197,7 +197,7 @@ func (s *State) CheckResolved() error {
 }
 
 // FinalizedUIDs returns the UIDs that deleted Units of this kind and name have had, sorted. Each finished deletion leaves a
-// tombstone on the desired branch, so that its UID is not used again (docs/spec/reconcile.md, section 7.5).
+// tombstone on the desired branch, so that its UID is not used again.
 func (p Plane) FinalizedUIDs(kind, name string) []string {
 	return p.finalized(resource.UnitAPI, kind, name)
 }

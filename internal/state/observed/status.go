@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
-// A Condition is a Unit's reconciliation state (docs/spec/reconcile.md, section 2.1).
+// A Condition is a Unit's reconciliation state.
 type Condition string
 
 // The conditions.
@@ -30,7 +30,7 @@ type Status struct {
 	Outdated bool
 }
 
-// Status classifies a Unit (docs/spec/reconcile.md, section 2.1). An error means that a document cannot be read.
+// Status classifies a Unit. An error means that a document cannot be read.
 func (s *State) Status(name string) (Status, error) {
 	s.statusMu.Lock()
 	known, ok := s.statuses[name]

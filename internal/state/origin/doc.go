@@ -6,7 +6,7 @@
 // leave it as it is. These facts are spread over several files of the desired and the hold branch, and older releases wrote fewer
 // of them. This package reads them in one place, so that all operations apply the same rules.
 //
-// Three terms describe a Unit under a hold (docs/spec/holds.md):
+// Three terms describe a Unit under a hold:
 //   - It is restored if a rollback covered it, even if it already had the earlier document.
 //   - It is rolled back if that rollback changed its document.
 //   - It is frozen if it is rolled back or under a manual hold. Documents may then not change it.

@@ -14,7 +14,7 @@ import (
 )
 
 // A rollback restores one service. The consumers in other services follow it: they keep their
-// releases, and take the outputs that the service has afterwards (docs/spec/holds.md, "Values").
+// releases, and take the outputs that the service has afterwards.
 
 // crossesServices reports whether a consumer and its producer are in different services of the environment.
 func (s Set) crossesServices(consumer, producer string) bool {

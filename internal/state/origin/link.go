@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// A Link says whether a consumer takes the new values of a producer (docs/spec/holds.md, "Values").
+// A Link says whether a consumer takes the new values of a producer.
 type Link int
 
 // The links.

@@ -1,5 +1,5 @@
-// Package pins keeps the source commits of desired Stacks reachable on the remote after their branches are deleted or rewritten
-// (docs/spec/stacks.md, section 9). It uses three kinds of branches:
+// Package pins keeps the source commits of desired Stacks reachable on the remote after their branches are deleted or rewritten. It uses
+// three kinds of branches:
 //   - A pin points at a source commit, so that Git does not collect it.
 //   - An owner ref records that one commit of a desired or candidate branch needs a pin. A pin that nothing needs can be deleted.
 //   - A lock moves with every publication, and can retain the commits by itself; see lock.go.

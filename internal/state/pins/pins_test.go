@@ -12,7 +12,7 @@ import (
 
 func commit(n int) string { return fmt.Sprintf("%040x", n) }
 
-// A branch's name in a ref is what chapter E 9 has, and is read back.
+// A branch's name in a ref is escaped as docs/spec/git.md says, and is read back.
 func TestEscape(t *testing.T) {
 	t.Parallel()
 	for branch, want := range map[string]string{

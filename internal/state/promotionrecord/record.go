@@ -1,4 +1,4 @@
-// Package promotionrecord encodes and decodes the record of promoted Units on a desired branch (docs/spec/proven-promotions.md).
+// Package promotionrecord encodes and decodes the record of promoted Units on a desired branch.
 //
 // A Promotion document has one set of commits. Under promote: proven, services are released one at a time and each Unit has its
 // own source revision, so this record keeps the commits of every Unit. Package origin reads it from a branch.

@@ -1,4 +1,4 @@
-// Package references stores which fields of a desired Unit were read from which producer (docs/spec/deployments.md).
+// Package references stores which fields of a desired Unit were read from which producer.
 //
 // A desired document holds only values. It does not show whether "10.0.0.5" was written by the author or read from another Unit's
 // output. The builder therefore writes a record beside each consumer. The record names the digest of the spec that it describes, so

@@ -8,7 +8,7 @@ import (
 )
 
 // An application is an undeclared direct Unit with the producers of Artifacts that only it reads, and with its own tests. It is
-// the service of those Units (docs/spec/policy.md, "Applications").
+// the service of those Units.
 
 // applicationOf returns the application of an undeclared direct Unit.
 func (g *Graph) applicationOf(unit string) Service {

@@ -7,9 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// Waiting returns the services whose pending changes wait with some left-out ones (docs/spec/holds.md, "Changes that wait together"). A
-// left-out Unit holds back its pending undeclared producers, unless it is a test. If it is pending itself, it also holds back its pending
-// undeclared consumers. Those are left out in turn.
+// Waiting returns the services whose pending changes wait with some left-out ones. A left-out Unit holds back its pending undeclared
+// producers, unless it is a test. If it is pending itself, it also holds back its pending undeclared consumers. Those are left out in turn.
 //
 // pending are the Units that the request gives a new release. deploy, if not nil, is the operation that takes a selection. It is offered
 // for each service that can be released without the left-out ones.

@@ -1,8 +1,7 @@
 package teardown
 
 // A root is a Stack or a StackTemplate. A Stack is deleted after the Units that it owns, and a StackTemplate after the Stacks that
-// use it (docs/spec/reconcile.md, section 7.3 steps 2 and 9). Roots have no driver, so finalizing one only replaces its document
-// with a tombstone.
+// use it. Roots have no driver, so finalizing one only replaces its document with a tombstone.
 
 import (
 	"fmt"

@@ -1,5 +1,5 @@
-// Package teardown holds the rules for resources that are marked for deletion (docs/spec/reconcile.md, section 7): which
-// dependents block a teardown, which evidence proves it, and which tombstones replace the documents.
+// Package teardown holds the rules for resources that are marked for deletion: which dependents block a teardown, which evidence proves it,
+// and which tombstones replace the documents.
 //
 // It runs no driver and publishes nothing. A teardown cannot be undone, so anything uncertain blocks it.
 package teardown
@@ -17,8 +17,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Blockers returns the sorted Units that block a Unit's teardown (docs/spec/reconcile.md, section 7.3 step 3): its Dependents, and the
-// former consumers that have not been deployed without it.
+// Blockers returns the sorted Units that block a Unit's teardown: its Dependents, and the former consumers that have not been deployed
+// without it.
 func Blockers(state *observed.State, name string) []string {
 	out := slices.Concat(Dependents(state, name), state.FormerConsumers(name))
 	slices.Sort(out)

@@ -1,5 +1,5 @@
-// Package ledger records what people have asked of each environment, and judges the jobs of a test by that (docs/spec/invariants.md,
-// rule 26). It imports nothing of the product, and never learns what the product would do: only what a job has done.
+// Package ledger records what people have asked of each environment, and judges the jobs of a test by that. It imports nothing of the
+// product, and never learns what the product would do: only what a job has done.
 //
 // The ledger has one version for each service of each environment. The rules are few:
 //

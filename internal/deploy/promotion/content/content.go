@@ -1,5 +1,4 @@
-// Package content chooses the content of a promotion under promote: proven (docs/spec/proven-promotions.md). It builds and publishes
-// nothing.
+// Package content chooses the content of a promotion under promote: proven. It builds and publishes nothing.
 //
 // A promotion goes from a source environment to a target. The target keeps its own documents. Each of its Units has a counterpart in
 // the source, and the input files that both use are its shared files. The Unit takes its files from a commit at which the shared files

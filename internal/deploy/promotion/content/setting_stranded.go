@@ -16,7 +16,7 @@ import (
 )
 
 // An edit of prod.tfvars is stranded if it follows a change of shared files that production does not run. All files of a Unit come from one
-// commit, and none has the edit without that change. A hotfix makes such a commit (docs/spec/proven-promotions.md, "Stranded settings").
+// commit, and none has the edit without that change. A hotfix makes such a commit.
 
 // A StrandedError refuses a setting with stranded edits.
 type StrandedError struct {

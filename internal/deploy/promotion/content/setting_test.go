@@ -6,7 +6,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// The rows follow docs/spec/proven-promotions.md, "Hotfixes and settings".
 func TestSetting(t *testing.T) {
 	t.Parallel()
 	runTable(t, resource.PromotionSelection{Setting: true}, []row{

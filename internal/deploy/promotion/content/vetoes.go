@@ -17,7 +17,7 @@ import (
 )
 
 // With one Stack per customer, the source has no Unit of the same name, but several that are equally close. The first is the
-// counterpart and supplies the content. The others are voters: each can veto that content (docs/spec/proven-promotions.md, "Vetoes").
+// counterpart and supplies the content. The others are voters: each can veto that content.
 
 // A Veto says that a Unit of the source has failed with some content, or was rolled back from it.
 type Veto struct {

@@ -12,7 +12,7 @@ import (
 )
 
 // A RolledBack is an environment after a rollback. It finds the withdrawn release in the environments that were promoted from it, directly
-// or through others (docs/spec/releases.md, "Promoted environments").
+// or through others.
 type RolledBack struct {
 	Tracer *Tracer
 	Files  *inputs.Comparer

@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Open returns the source state of a recorded promotion (docs/spec/promotion-git-action.md, section 3.4). If its commits have left the
-// source's branches, the promotion lapses: Units that read it wait with their values, and the others continue.
+// Open returns the source state of a recorded promotion. If its commits have left the source's branches, the promotion lapses: Units that
+// read it wait with their values, and the others continue.
 func (r Reader) Open(ctx context.Context, recorded *resource.Promotion) (*desired.Promotion, error) {
 	promotion := &desired.Promotion{Environment: recorded.Environment}
 	heads, err := r.Store.Remote.Branches(ctx, "") // they were listed with the record or later

@@ -1,5 +1,5 @@
 // Package sourceenv reads the inputs of a promotion: the pinned, clean state of another environment, and the promotion recorded on a
-// desired branch (docs/spec/promotion-git-action.md, section 3). It publishes nothing and checks no permissions.
+// desired branch. It publishes nothing and checks no permissions.
 package sourceenv
 
 import (
@@ -54,7 +54,7 @@ func (s *Source) WithEvidenceOf(branch string) *Source {
 	return &next
 }
 
-// An UncleanError refuses to promote from a state that is not proven to work (docs/spec/promotion-git-action.md, section 3.2).
+// An UncleanError refuses to promote from a state that is not proven to work.
 type UncleanError struct {
 	Environment, Revision string
 	// Units are the statuses of the Units that are not clean.
@@ -99,8 +99,7 @@ func (e *UncleanError) explain(describe func(observed.Status) string) *report.Ex
 		e.Environment, report.Option("release")).Hinting("without that policy, the flag still ships the files of HEAD")
 }
 
-// Pin reads the source at a desired commit, "" for the head, and at its observed head (docs/spec/promotion-git-action.md, section
-// 3.1 steps 5 and 6).
+// Pin reads the source at a desired commit, "" for the head, and at its observed head.
 func (r Reader) Pin(ctx context.Context, from *environment.Scope, revision string) (*Source, error) {
 	refs := from.Refs
 	s := &Source{Environment: from.Configuration, Refs: refs}
@@ -131,8 +130,7 @@ func (r Reader) Pin(ctx context.Context, from *environment.Scope, revision strin
 // Prove returns an *UncleanError unless the needed Units are clean in the source, which means that they are deployed as desired.
 //
 // The present Receipts may be too new for an older desired commit. If s is pinned to one, Prove therefore also searches the observed
-// history, and sets s.Observed to the newest commit at which the Units were clean (docs/spec/promotion-git-action.md, section 3.1 step
-// 7).
+// history, and sets s.Observed to the newest commit at which the Units were clean.
 func (r Reader) Prove(ctx context.Context, repository *environment.Repository, from *environment.Scope, s *Source) error {
 	cache := observed.NewCache()
 	state, err := s.load(cache)
@@ -246,7 +244,7 @@ func (s *Source) evidence() history.Evidence {
 
 var immutableImage = regexp.MustCompile(`@sha256:[0-9a-f]{64}$`)
 
-// Images returns the immutable image references in the source's direct Units, sorted (docs/spec/promotion-git-action.md, section 8.4).
+// Images returns the immutable image references in the source's direct Units, sorted.
 func (s *Source) Images() ([]string, error) {
 	var out []string
 	for _, f := range s.Desired.Files(resource.UnitsPath) {

@@ -7,8 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 )
 
-// A PlannedPromotion is a promotion that is about to be published. Both environments may have changed since its plan was read
-// (docs/spec/proven-promotions.md, "Planned promotions").
+// A PlannedPromotion is a promotion that is about to be published. Both environments may have changed since its plan was read.
 type PlannedPromotion struct {
 	Tracer *Tracer
 	Files  *inputs.Comparer

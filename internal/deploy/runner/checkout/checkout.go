@@ -50,8 +50,7 @@ type Call struct {
 	Kind   string
 	Spec   *document.Node
 	Source *resource.Source
-	// Version selects properties of the checkout that differ between releases, such as the dates of its files
-	// (docs/spec/deployments.md, "Checkout versions").
+	// Version selects properties of the checkout that differ between releases, such as the dates of its files.
 	Version resource.CheckoutVersion
 	// TempDir is the call's private directory, which must exist until Close.
 	TempDir string

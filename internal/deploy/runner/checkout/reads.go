@@ -39,8 +39,8 @@ func (c *Checkout) observe() observation {
 	return observation{available: available, read: read, unlisted: unlisted, scan: scanned(unlisted, read, c.index)}
 }
 
-// RecordReads returns the reads for the deployment record after a successful call, or nil if they cannot be observed
-// (docs/spec/deployments.md, "Reads"). Their files become inputs, so Close no longer warns about them.
+// RecordReads returns the reads for the deployment record after a successful call, or nil if they cannot be observed. Their files become
+// inputs, so Close no longer warns about them.
 //
 // A script may skip a file because its work is done, so an earlier entry stays while its file is unchanged. In a rollback all of them
 // stay, because the Unit will return to newer files.

@@ -17,7 +17,7 @@ import (
 const maxRepaired = 60
 
 // deploymentEdits returns the edits that update the Unit's deployment record in the commit of the Receipt next. The record holds the
-// facts about a run for which a Receipt has no field (docs/spec/deployments.md).
+// facts about a run for which a Receipt has no field.
 //
 // Among them are two counters, from which other Units learn that they must run again. OutputGeneration counts the runs that changed
 // outputs which the Receipt does not record, and ChangeGeneration the runs that changed anything. last is the Receipt that next replaces.

@@ -110,7 +110,7 @@ var ErrOverlapped = errors.New("another run worked on the Unit at the same time;
 // moved reports that the task's document is no longer the desired one.
 //
 // It returns an error if another run has interfered, so that the task's result may not describe the infrastructure: a *StoppedError if
-// the driver has changed nothing, or ErrOverlapped if either run may have made the last change (docs/spec/attempts.md, "Writing").
+// the driver has changed nothing, or ErrOverlapped if either run may have made the last change.
 func (j *Journal) endAttempt(current *gitstate.Snapshot, receipt *resource.Receipt, moved bool) ([]gitstate.Edit, error) {
 	attempt, err := observed.ReadAttempt(current, j.Unit.Name)
 	if err != nil {

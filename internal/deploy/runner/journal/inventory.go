@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// inventoriesPath holds one file per Unit on the observed branch (docs/spec/drivers.md, section 5.9).
+// inventoriesPath holds one file per Unit on the observed branch.
 const inventoriesPath = ".gitopsctr/inventories"
 
 // InventoryPath returns the path of a Unit's inventory.

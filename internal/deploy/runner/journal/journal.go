@@ -24,8 +24,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Journal is the write-ahead log of one task (docs/spec/attempts.md). It publishes the Unit's attempt record before the
-// driver's first change and updates it after a failure. The commit that records a success removes it.
+// A Journal is the write-ahead log of one task. It publishes the Unit's attempt record before the driver's first change and updates it
+// after a failure. The commit that records a success removes it.
 type Journal struct {
 	Environments *environment.Repository
 	Masker       *driver.Masker

@@ -19,7 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A ConflictError refuses a second, different result for the same desired Unit (docs/spec/reconcile.md, section 4.3).
+// A ConflictError refuses a second, different result for the same desired Unit.
 type ConflictError struct{ Environment, Unit string }
 
 func (e *ConflictError) Error() string {
@@ -47,8 +47,8 @@ type Replacement struct {
 	Anything bool
 }
 
-// Publish commits the Unit's Receipt and Artifacts and ends its attempt (docs/spec/reconcile.md, sections 4 and 5). release
-// is the release of the lease, or nil. It is sent in the same push if possible.
+// Publish commits the Unit's Receipt and Artifacts and ends its attempt. release is the release of the lease, or nil. It is sent in the
+// same push if possible.
 func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controller *document.Node, may Replacement,
 	release *gitstate.Extra) (Published, error) {
 	refs := j.Scope.Refs

@@ -38,8 +38,7 @@ type Inspector struct {
 // Blocking returns, by Unit, the leases that forbid changing the desired documents of the Units in changed. current and observed are the
 // heads of the desired and the observed branch, and heads must include the lease branch.
 //
-// Environments may share the lease branch and even UIDs, so a lease counts only if it was taken at a commit in the history of current
-// (docs/spec/reconcile.md, section 6.7).
+// Environments may share the lease branch and even UIDs, so a lease counts only if it was taken at a commit in the history of current.
 func (in *Inspector) Blocking(ctx context.Context, s *environment.Scope, heads map[string]*gitstate.Snapshot, current,
 	observed *gitstate.Snapshot, changed []string) (map[string]*resource.EffectLease, error) {
 	if s.Leases == nil || len(changed) == 0 || current.Revision() == "" {
@@ -114,7 +113,7 @@ func (in *Inspector) IsOurs(ctx context.Context, desired *gitstate.Snapshot, l *
 }
 
 // EffectEnded reports whether the lease's work is recorded as finished: the Receipt, which may be nil, has its token, or the Unit has
-// a tombstone. Such a lease is safe to release (docs/spec/reconcile.md, sections 6.3 and 7.6).
+// a tombstone. Such a lease is safe to release.
 func (in *Inspector) EffectEnded(ctx context.Context, desired *gitstate.Snapshot, receipt *resource.Receipt,
 	l *resource.EffectLease) (bool, error) {
 	if receipt != nil && receipt.Controller.Get("lease").Str() == l.Token {

@@ -18,7 +18,7 @@ import (
 // pollInterval is the time between attempts to take a lock that another process holds.
 const pollInterval = 200 * time.Millisecond
 
-// Name returns the name of a Unit's lock file. The Python implementation uses the same (docs/spec/reconcile.md, section 3.1).
+// Name returns the name of a Unit's lock file. The Python implementation uses the same.
 func Name(root, environment, unit string) string {
 	return "gitopsctr-effect-" + document.SHA256Hex([]byte(root+"\x00"+environment+"\x00"+unit)) + ".lock"
 }

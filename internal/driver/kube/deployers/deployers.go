@@ -1,5 +1,5 @@
-// Package deployers finds out who else deploys an object: another Unit of the environment, or a Helm release
-// (docs/spec/kubernetes.md). The Helm and Kubernetes drivers ask it before they delete an object or take one over. It only reads.
+// Package deployers finds out who else deploys an object: another Unit of the environment, or a Helm release. The Helm and Kubernetes
+// drivers ask it before they delete an object or take one over. It only reads.
 package deployers
 
 import (

@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// This file finds the differences between a Unit and the application that it adopts
-// (docs/spec/adoption.md). It needs the changes with their real values: two secrets look equal once they are redacted.
+// This file finds the differences between a Unit and the application that it adopts. It needs the changes with their real values: two
+// secrets look equal once they are redacted.
 
 // Unexpected returns each change without the parts that a correct Unit's first deployment has too. If nothing remains of a change, its
 // action is None.

@@ -1,5 +1,4 @@
-// Package judge decides whether the cluster will take the writes of a deployment, for the Helm and Kubernetes drivers
-// (docs/spec/kubernetes.md, "Refusals in a plan"). It changes nothing.
+// Package judge decides whether the cluster will take the writes of a deployment, for the Helm and Kubernetes drivers. It changes nothing.
 //
 // A write is judged in two steps. The first finds the objection to it: by a dry run where the credentials allow one, and otherwise with
 // package precheck. A dry run sees the cluster as it is, so the second step asks whether the deployment removes the cause of that

@@ -1,6 +1,6 @@
 // Package loss finds the data that a deployment deletes although no manifest is removed: an object that the delete policy of a hook
 // removes, the claims of a StatefulSet that is scaled down, and the claims in a deleted Namespace. The Helm and Kubernetes drivers add
-// these to their plans, so that the policy sees them (docs/spec/kubernetes.md, "Indirect deletions"). It only reads.
+// these to their plans, so that the policy sees them. It only reads.
 //
 // A nil Cluster stands for a plan without access to it.
 package loss

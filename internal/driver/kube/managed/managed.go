@@ -1,7 +1,6 @@
-// Package managed interprets the metadata.managedFields of live objects, for the drivers that apply manifests
-// (docs/spec/kubernetes.md). Kubernetes records there which field manager owns each field, and reports a conflict if an apply
-// changes a field of another manager. The package resolves the conflicts that need no decision by the user. It does not know which
-// Unit declares an object.
+// Package managed interprets the metadata.managedFields of live objects, for the drivers that apply manifests. Kubernetes records there
+// which field manager owns each field, and reports a conflict if an apply changes a field of another manager. The package resolves the
+// conflicts that need no decision by the user. It does not know which Unit declares an object.
 //
 // It distinguishes three kinds of field managers:
 //

@@ -5,7 +5,7 @@ import "github.com/gitopsctr/gitopsctr/internal/api/document"
 // maxManager is the server's limit on the length of a field manager's name.
 const maxManager = 128
 
-// UnitManager returns the name under which a Unit owns fields (docs/spec/drivers.md, section 5.7). It must never change.
+// UnitManager returns the name under which a Unit owns fields. It must never change.
 func UnitManager(environment, unit string) string {
 	name := UnitPrefix + environment + "-" + unit
 	characters := []rune(name)

@@ -7,8 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// An Exclusion is a marker by which Argo CD or Flux leaves an object alone (docs/spec/kubernetes.md). Such an object is often
-// destructive, like a Job that drops the database. The zero value excludes nothing.
+// An Exclusion is a marker by which Argo CD or Flux leaves an object alone. Such an object is often destructive, like a Job that drops the
+// database. The zero value excludes nothing.
 type Exclusion struct {
 	// Marker is the annotation or label, as "KEY: VALUE".
 	Marker string

@@ -1,4 +1,4 @@
-// Package rollout decides whether the workloads of a deployment run, and explains why they do not (docs/spec/kubernetes.md, "Rollouts").
+// Package rollout decides whether the workloads of a deployment run, and explains why they do not.
 //
 // Each driver brings its own wait for readiness, which knows only the status of objects. A Watcher runs that wait and meanwhile reads the
 // pods. From each reading it may end the wait early, extend it or repeat it, so both drivers reach the same verdict.

@@ -32,7 +32,7 @@ const supersededAnnotation = "gitopsctr.io/superseded-definitions"
 var versionsPath = fieldpath.MakePathOrDie("spec", "versions")
 
 // leaveDefinition cancels the write of a CustomResourceDefinition if it may downgrade the live one, and reports whether it did so.
-// The first matching case decides, as in the table "Custom resource definitions" of docs/spec/kubernetes.md.
+// The first matching case decides.
 //
 // Several Units may deliver the CRDs of one chart. So if a chart's CRD counts as an upgrade, leaveDefinition sets w.force to
 // override their conflicts. result is the outcome of the write's dry run. Its Object is nil if the server refused that.

@@ -1,5 +1,5 @@
-// Package delivery deploys a payload, the rendered manifests of a KubernetesManifests Unit, to a cluster and removes it again
-// (docs/spec/kubernetes.md). One deployment is called a release, whether or not the manifests come from a Helm chart.
+// Package delivery deploys a payload, the rendered manifests of a KubernetesManifests Unit, to a cluster and removes it again. One
+// deployment is called a release, whether or not the manifests come from a Helm chart.
 //
 // Every operation has two stages. The first only reads and sends dry runs, and produces a changeSet with the action for each
 // object. Plan and Verify report it; Reconcile and Teardown pass it to begin and then execute it. Execution may do less than the

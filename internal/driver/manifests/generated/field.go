@@ -66,7 +66,7 @@ func textOf(id manifest.ID, pointer string, value any) string {
 	return strings.ToValidUTF8(string(plain), "?")
 }
 
-// headerLine is specified in docs/spec/drivers.md, section 5.3.
+// headerLine is specified in docs/spec/units.md.
 const headerLine = "# Generated: object %d field %q digest %s\n"
 
 // Header returns the comment lines that list the generated fields at the start of a payload. A chart cannot forge such lines,

@@ -1,5 +1,5 @@
-// Package bundle implements frontend bundles: an archive of built files in an OCI manifest (docs/spec/drivers.md, sections 3.2 and
-// 4.2). Archives are reproducible, and are checked against their digest before any file is extracted.
+// Package bundle implements frontend bundles: an archive of built files in an OCI manifest. Archives are reproducible, and are checked
+// against their digest before any file is extracted.
 package bundle
 
 import (

@@ -1,5 +1,5 @@
-// Package registry gives drivers access to container registries: names, tags, credentials, requests and errors
-// (docs/spec/drivers.md, section 3). Credentials stay in memory, and never appear in arguments, logs or errors.
+// Package registry gives drivers access to container registries: names, tags, credentials, requests and errors. Credentials stay in memory,
+// and never appear in arguments, logs or errors.
 package registry
 
 import (

@@ -1,5 +1,5 @@
-// Package moves finds the moved blocks with which a plan keeps the resources that a rollback has to take back, or has taken back
-// (docs/spec/moved-resources.md). It runs no tool.
+// Package moves finds the moved blocks with which a plan keeps the resources that a rollback has to take back, or has taken back. It runs
+// no tool.
 //
 // The recorded routes say where a resource may belong, but only the tool knows which addresses the state and the code have, and which blocks
 // it accepts. So a Search starts with the plan of the committed files. It adds a block for each deleted or forgotten resource that has a route,

@@ -11,7 +11,7 @@ import (
 )
 
 // Marked collects the attributes that one plan or state marks as sensitive. Providers mark an attribute whatever its value, so some of
-// them are public, and redacting those would hide the addresses in a plan (docs/spec/terraform-runs.md, "What is masked").
+// them are public, and redacting those would hide the addresses in a plan.
 type Marked struct {
 	attributes Secrets
 	// parameters are the values of unencrypted SSM parameters.
