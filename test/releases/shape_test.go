@@ -75,6 +75,9 @@ func shapesOfBranches(t *testing.T, stream string) (shapes []string) {
 	return shapes
 }
 
+// workflowFile is the generated workflow of a recording.
+const workflowFile = ".github/workflows/gitopsctr.yml"
+
 func shapeOfCommit(message string) string {
 	subject, body, _ := strings.Cut(message, "\n")
 	verb, _, _ := strings.Cut(subject, " ")
