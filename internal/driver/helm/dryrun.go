@@ -1,7 +1,6 @@
 package helm
 
 import (
-	"cmp"
 	"context"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -64,17 +63,15 @@ func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 	}
 	e.Change = diff.Between(e.ID, e.live, result.Object)
 	unchanged := diff.None
-	switch adoption := w.takeover.Adoption; {
-	case len(adoption.Tools()) > 0:
+	switch tools := w.takeover.Adoption.Tools(); {
+	case len(tools) > 0:
 		unchanged = diff.Import
-		e.Incidental = !w.takeover.Displaces(e.ID)
-		e.Notes = append([]string{"adopted from " + wording.List(adoption.Tools())}, adoption.Notes()...)
+		e.MarkAdopted(w.takeover, tools)
 	case e.foreign && !e.shared:
 		e.Notes = []string{"adopted"}
 	case e.stored != nil:
 		e.Notes = []string{"differs from the deployed revision"}
 	}
-	e.Action = cmp.Or(e.Action, unchanged)
 	e.SetPrediction(c.predict(e, w), unchanged)
 }
 

@@ -252,22 +252,19 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 		return err
 	}
 	w := c.prepare(ctx, e, e.next)
-	adopts := len(w.takeover.Adoption.Tools()) > 0
-	if !adopts && !e.shared {
-		e.unadopted = managed.Adoptable(managed.GitOpsManagers, w.body, e.live)
+	if !e.shared {
+		e.unadopted = w.takeover.UnadoptedTools(w.body, e.live)
 	}
-	takeover := w.takeover
 	if e.clash = c.findClash(ctx, e, w); e.clash != nil {
-		w.undone = append(w.undone, e.clash.Undone...)
-		takeover.Fields = slices.Concat(takeover.Fields, e.clash.Fields)
+		w.takeover = w.takeover.With(e.clash)
 	}
-	e.edits = takeover.EditWarnings(e.next.Body(), w.original, e.live, c.spec.Cluster.KubeContext)
+	e.edits = w.takeover.EditWarnings(e.next.Body(), w.original, e.live, c.spec.Cluster.KubeContext)
 	keepsSize := w.keptSize != ""
 	if keepsSize {
 		c.out.Warn("%s", w.keptSize)
 	}
 	isNewToRelease := e.stored == nil
-	takesFields := adopts || e.clash != nil
+	takesFields := len(w.takeover.Adoption.Tools()) > 0 || e.clash != nil
 	dependsOnLiveObject := isNewToRelease || takesFields || keepsSize
 	if dependsOnLiveObject || c.drifted(ctx, e) {
 		c.compareLive(ctx, e, w)
@@ -275,14 +272,8 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 		e.compareManifests()
 		c.findConflicts(ctx, e, w)
 	}
-	if e.Action == diff.None {
-		return ctx.Err()
-	}
-	for _, ceded := range w.Ceded {
-		e.Notes = append(e.Notes, "left to a controller: "+ceded.String())
-	}
-	if len(w.undone) > 0 {
-		e.Notes = append(e.Notes, "takes back: "+cluster.DescribeConflicts(w.undone))
+	if e.Action != diff.None {
+		e.NoteResolved(w.Ceded, w.takeover.Undone)
 	}
 	return ctx.Err()
 }

@@ -57,14 +57,7 @@ func (c *comparer) validatePlan(ctx context.Context) error {
 		if e.next != nil && e.next.hook != "" {
 			e.tried = c.tryHook(ctx, e)
 		}
-		verdict := c.decide(ctx, e, e.tried)
-		if verdict.Unchecked != "" {
-			e.Notes = append(e.Notes, verdict.Unchecked)
-		}
-		if verdict.Warning != nil {
-			c.out.Warn("%v", verdict.Warning)
-		}
-		refusals = append(refusals, verdict.Refusal)
+		refusals = append(refusals, c.judge.Report(c.decide(ctx, e, e.tried), &e.Change))
 	}
 	return cluster.Join(refusals)
 }
@@ -135,7 +128,7 @@ func (c *comparer) tryWrite(ctx context.Context, e *effect) judge.Write {
 
 // failedWith returns the write of an effect for the judge. err is the result of its dry run.
 func (w write) failedWith(e *effect, err error) judge.Write {
-	return judge.Write{ID: e.ID, Body: w.body, Live: e.live, Edits: slices.Concat(w.Conflicts, w.undone), Err: err}
+	return judge.Write{ID: e.ID, Body: w.body, Live: e.live, Edits: slices.Concat(w.Conflicts, w.takeover.Undone), Err: err}
 }
 
 // tryHook is tryWrite for a hook. Helm reads a hook only when it runs, and the release may have added its type or changed a policy by then.

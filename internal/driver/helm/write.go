@@ -11,7 +11,6 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -89,8 +88,6 @@ type write struct {
 	original *unstructured.Unstructured
 	// inherits is set if the object may have fields of a failed revision or of an earlier field manager.
 	inherits bool
-	// undone lists the manual edits that the write reverts.
-	undone []cluster.Conflict
 	// keptSize is the note about a claim that keeps its live size, or "".
 	keptSize string
 }
@@ -98,7 +95,7 @@ type write struct {
 // revived returns the fields that kubectl rollout undo brought back, and that the write removes again.
 func (w write) revived(live *unstructured.Unstructured) *fieldpath.Set {
 	fields := fieldpath.NewSet()
-	for _, edit := range w.undone {
+	for _, edit := range w.takeover.Undone {
 		fields.Insert(managed.OwnedPath(live, edit.Field))
 	}
 	return fields.Difference(managed.Declared(w.body, fields))
@@ -106,16 +103,16 @@ func (w write) revived(live *unstructured.Unstructured) *fieldpath.Set {
 
 // prepare returns the write of one of the release's own objects. It modifies body.
 func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstructured) write {
-	earlierManagers := wr.earlierManagers(live)
 	key := manifest.IDOf(live).Key()
-	w := write{body: body, takeover: managed.NewTakeover(fieldManager, earlierManagers, body, live)}
-	failedWithOtherContent := slices.ContainsFunc(wr.failed[key], func(obj object) bool { return obj.Content != wr.deployed[key].Content })
-	w.inherits = !wr.restores && (len(earlierManagers) > 0 || failedWithOtherContent)
-	wr.adopt(ctx, body, live, &w.takeover)
-	wr.arbiter.KeepReplicas(ctx, body, live, w.takeover)
-	w.keptSize = wr.arbiter.KeepClaimSize(body, live, w.takeover, wr.restores)
-	wr.arbiter.ClearAccount(ctx, body, live, &w.takeover)
-	w.undone = wr.arbiter.ReclaimEdits(ctx, body, live, &w.takeover)
+	stored, isDeployed := wr.deployed[key]
+	options := managed.PrepareOptions{Manager: fieldManager, From: wr.earlierManagers(live), First: wr.first || !isDeployed,
+		AdoptsAgain: wr.adoptsAll, Unchanged: wr.restores}
+	if isDeployed {
+		options.Replaced = stored.Body()
+	}
+	failedWithOtherContent := slices.ContainsFunc(wr.failed[key], func(obj object) bool { return obj.Content != stored.Content })
+	w := write{body: body, inherits: !wr.restores && (len(options.From) > 0 || failedWithOtherContent)}
+	w.takeover, w.keptSize = wr.arbiter.Prepare(ctx, body, live, options)
 	w.takeover.Fields = append(w.takeover.Fields, wr.clashing[key]...)
 	w.Outcome = wr.arbiter.Settle(ctx, body, live, &w.takeover)
 	if !wr.serverSide { // a client-side apply ignores field ownership, so original takes the place of the takeover
@@ -123,22 +120,6 @@ func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstruct
 		w.takeover = w.takeover.ClientSide()
 	}
 	return w
-}
-
-// adopt adds the fields of an object that pass to the release from Argo CD and Flux to a takeover. At its first delivery, the object
-// is also adopted from kubectl, whose later writes are manual edits.
-func (wr *writer) adopt(ctx context.Context, body, live *unstructured.Unstructured, t *managed.Takeover) {
-	var replaced *unstructured.Unstructured
-	if stored, deployed := wr.deployed[manifest.IDOf(live).Key()]; deployed {
-		replaced = stored.Body()
-	}
-	switch {
-	case replaced == nil, wr.first:
-		t.Adoption = wr.arbiter.Adopt(ctx, fieldManager, slices.Concat(managed.GitOpsManagers, managed.KubectlManagers(live)), body, replaced, live)
-		t.Fields = append(t.Fields, wr.arbiter.ScaledByKubectl(ctx, body, live)...)
-	case wr.adoptsAll:
-		t.Adoption = wr.arbiter.Adopt(ctx, fieldManager, managed.GitOpsManagers, body, replaced, live)
-	}
 }
 
 // earlierManagers returns the field managers whose fields pass to the release: the KubernetesManifests Units that deployed the

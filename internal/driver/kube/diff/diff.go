@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -87,6 +89,23 @@ func (c *Change) SetPrediction(result *unstructured.Unstructured, unchanged Acti
 		predicted := Between(c.ID, c.Before, result)
 		predicted.Action = cmp.Or(predicted.Action, unchanged)
 		c.Predicted = &predicted
+	}
+}
+
+// MarkAdopted notes that a takeover adopts the object from the named field managers. An object that does not change becomes an Import.
+func (c *Change) MarkAdopted(t managed.Takeover, from []string) {
+	c.Action = cmp.Or(c.Action, Import)
+	c.Incidental = !t.Displaces(c.ID)
+	c.Notes = slices.Concat(c.Notes, []string{"adopted from " + wording.List(from)}, t.Adoption.Notes())
+}
+
+// NoteResolved notes the conflicts that the update resolves by itself: the fields that it cedes, and the manual edits that it reverts.
+func (c *Change) NoteResolved(ceded, undone []cluster.Conflict) {
+	if len(ceded) > 0 {
+		c.Notes = append(c.Notes, "left to a controller: "+cluster.DescribeConflicts(ceded))
+	}
+	if len(undone) > 0 {
+		c.Notes = append(c.Notes, "takes back: "+cluster.DescribeConflicts(undone))
 	}
 }
 

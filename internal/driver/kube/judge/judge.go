@@ -120,6 +120,17 @@ func (j Judge) Decide(ctx context.Context, w Write, changes []diff.Change, prosp
 	return Verdict{Refusal: j.Failure(ctx, w)}
 }
 
+// Report prints the warning of a verdict, adds its note to the object's change, and returns its refusal.
+func (j Judge) Report(verdict Verdict, change *diff.Change) error {
+	if verdict.Unchecked != "" {
+		change.Notes = append(change.Notes, verdict.Unchecked)
+	}
+	if verdict.Warning != nil {
+		j.Warn("%v", verdict.Warning)
+	}
+	return verdict.Refusal
+}
+
 // Redefines reports whether one of the changes writes the CustomResourceDefinition of an object's kind.
 func Redefines(changes []diff.Change, id manifest.ID) bool {
 	return slices.ContainsFunc(changes, func(c diff.Change) bool {

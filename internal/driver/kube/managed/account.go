@@ -14,13 +14,13 @@ import (
 // accountFields are the two fields of a pod's spec that name its ServiceAccount. The first one has precedence.
 var accountFields = []string{"serviceAccountName", "serviceAccount"}
 
-// ClearAccount makes the apply of body remove the ServiceAccount of a workload's pods, if that account has left the manifest. The
-// server copies serviceAccountName to the deprecated serviceAccount, and restores it from there. So ClearAccount sets both to "".
+// clearAccount makes the apply of body remove the ServiceAccount of a workload's pods, if that account has left the manifest. The
+// server copies serviceAccountName to the deprecated serviceAccount, and restores it from there. So clearAccount sets both to "".
 //
 // It does so only if the deployed release, a failed one since, or the deployer from which the workload moves has named the live account.
 // An account that an older release has left stays, because the pods may have relied on it since. So does one that a manager other than
 // kubectl sets too.
-func (a *Arbiter) ClearAccount(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) {
+func (a *Arbiter) clearAccount(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) {
 	id := manifest.IDOf(live)
 	podSpec := podSpecOf(id)
 	if podSpec == nil {

@@ -12,12 +12,12 @@ import (
 
 var storagePath = fieldpath.MakePathOrDie("spec", "resources", "requests", "storage")
 
-// KeepClaimSize copies the request of a grown PersistentVolumeClaim into the body of a rollback. A volume cannot shrink, so the server would
+// keepClaimSize copies the request of a grown PersistentVolumeClaim into the body of a rollback. A volume cannot shrink, so the server would
 // otherwise refuse every rollback to before the expansion. It returns a note for the user, or "" if it leaves body as it is.
 //
 // isDeployed says that the Unit's manifests are those of its last deployment. The size that a rollback has kept then stays, so it is no drift
 // after the hold is lifted. A manual expansion is drift, because it takes the field from the Unit.
-func (a *Arbiter) KeepClaimSize(body, live *unstructured.Unstructured, t Takeover, isDeployed bool) (note string) {
+func (a *Arbiter) keepClaimSize(body, live *unstructured.Unstructured, t Takeover, isDeployed bool) (note string) {
 	if !ShrinksClaim(body, live) {
 		return ""
 	}

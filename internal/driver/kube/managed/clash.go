@@ -66,6 +66,13 @@ func (a *Arbiter) FindClash(ctx context.Context, body, live *unstructured.Unstru
 	return clash
 }
 
+// With returns the takeover that also removes the fields of a clash.
+func (t Takeover) With(clash *Clash) Takeover {
+	t.Fields = slices.Concat(t.Fields, clash.Fields)
+	t.Undone = slices.Concat(t.Undone, clash.Undone)
+	return t
+}
+
 // blame adds a field to the conflicts of a clash, once for each manager that owns it or a part of it.
 func (a *Arbiter) blame(clash *Clash, live *unstructured.Unstructured, t Takeover, field fieldpath.Path) {
 	editors, _ := t.otherManagers(live)

@@ -14,17 +14,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// ReclaimEdits adds manually edited fields to a takeover, so that they do not block the apply. It returns the edits that the apply
-// will revert.
+// reclaimEdits adds manually edited fields to a takeover, so that they do not block the apply. It lists those that the apply
+// will revert in t.Undone.
 //
 // For example, an operator raises a memory limit with kubectl edit, and then commits the same value. The manifest has now adopted
 // the edit, but kubectl still owns the field. The server would report a conflict at the next change of the limit, and would never
 // remove it. Reclaiming such a field loses nothing. An edit that the manifest has not adopted remains a conflict, except in a
 // rollback and in the release that follows a kubectl rollout undo. These reclaim the field and so revert the edit.
-func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) (undone []cluster.Conflict) {
+func (a *Arbiter) reclaimEdits(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) {
 	editors, deployers := t.otherManagers(live)
 	if len(editors) == 0 {
-		return nil
+		return
 	}
 	own := t.Owned(live)
 	reclaimable := FieldsOfOthers(live, nil).Leaves().Difference(deployers)
@@ -52,7 +52,7 @@ func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Uns
 		for _, path := range a.reverted(ctx, entry.Manager, undo{body: body, live: live, edited: exclusive, conflicts: conflicts}) {
 			t.Fields = append(t.Fields, path)
 			t.Fields = append(t.Fields, pathsBelow(exclusive, path)...)
-			undone = append(undone, cluster.Conflict{Field: path.String(), Manager: entry.Manager})
+			t.Undone = append(t.Undone, cluster.Conflict{Field: path.String(), Manager: entry.Manager})
 		}
 		// Also reclaim the edits that have left the manifest, so that the apply removes them. That is safe only for kubectl: any
 		// other editor may really be a controller that depends on the field.
@@ -60,7 +60,6 @@ func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Uns
 			dropped(body, edited, own).Difference(deployers).Iterate(func(path fieldpath.Path) { t.Fields = append(t.Fields, path.Copy()) })
 		}
 	}
-	return undone
 }
 
 // reverted returns the fields of one editor that the apply reverts. It adds the Unit's history to u only if that is needed.

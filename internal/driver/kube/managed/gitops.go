@@ -28,8 +28,8 @@ var GitOpsManagers = []string{"argocd-application-controller", "argocd-controlle
 // metadataMaps are the maps of labels and annotations themselves. A client-side apply owns them apart from their keys.
 var metadataMaps = fieldpath.NewSet(fieldpath.MakePathOrDie("metadata", "labels"), fieldpath.MakePathOrDie("metadata", "annotations"))
 
-// Adoptable returns those of the tools from which an object can be adopted: the ones that track it, or own a field of body.
-func Adoptable(tools []string, body, live *unstructured.Unstructured) []string {
+// adoptable returns those of the tools from which an object can be adopted: the ones that track it, or own a field of body.
+func adoptable(tools []string, body, live *unstructured.Unstructured) []string {
 	return slices.DeleteFunc(Writers(live, tools), func(tool string) bool {
 		values := Declared(live, toolFields(live, tool).Leaves())
 		claimed := Declared(body, values).Union(values.Intersection(removedTracking(tool, live)))
@@ -66,13 +66,13 @@ type Adoption struct {
 	sharedWith string
 }
 
-// Adopt plans the adoption of an object by manager. From each of the tools it takes the fields that body declares or manager owns
+// adopt plans the adoption of an object by manager. From each of the tools it takes the fields that body declares or manager owns
 // too, and the server's defaults. It also takes the tool's tracking fields, so that the apply removes them.
 //
 // replaced is the object's manifest in the Helm revision that the apply replaces, or nil. Its fields are taken too, because an
 // upgrade removes those that the chart no longer sets.
-func (a *Arbiter) Adopt(ctx context.Context, manager string, tools []string, body, replaced, live *unstructured.Unstructured) Adoption {
-	tools = Adoptable(tools, body, live)
+func (a *Arbiter) adopt(ctx context.Context, manager string, tools []string, body, replaced, live *unstructured.Unstructured) Adoption {
+	tools = adoptable(tools, body, live)
 	if len(tools) == 0 {
 		return Adoption{}
 	}
@@ -194,6 +194,14 @@ func AdoptsAgain(ctx context.Context, u driver.Unit) bool {
 // Unadopted collects the delivered objects that a GitOps tool still tracks or owns fields of, by the tool's field manager. An
 // earlier version of gitopsctr left them so, or the tool has written them again.
 type Unadopted map[string][]string
+
+// UnadoptedTools returns the GitOps tools that keep fields of body, because the takeover does not adopt the object.
+func (t Takeover) UnadoptedTools(body, live *unstructured.Unstructured) []string {
+	if len(t.Adoption.taken) > 0 {
+		return nil
+	}
+	return adoptable(GitOpsManagers, body, live)
+}
 
 // Add records that tools have fields of an object.
 func (u Unadopted) Add(id manifest.ID, tools []string) {

@@ -8,7 +8,11 @@
 //   - A deployer applies manifests for a user: a Unit, kubectl apply or Helm. A [Takeover] passes the fields of earlier deployers
 //     to the present one. From Argo CD and Flux it takes only some fields, in an [Adoption].
 //   - A controller, such as an autoscaler, maintains a field by itself. An [Arbiter] leaves that field to it.
-//   - An editor changes an object by hand, for example with kubectl edit. See [Arbiter.ReclaimEdits] and [Takeover.EditWarnings].
+//   - An editor changes an object by hand, for example with kubectl edit. See [Takeover.Undone] and [Takeover.EditWarnings].
+//
+// Both drivers preview the update of an object in the same steps: [Arbiter.Prepare] plans the takeover, [Arbiter.DryRun]
+// asks the server, [Arbiter.FindClash] explains a refusal, and [Predict] stands in for a dry run that is denied. Package judge
+// then decides about a remaining error, and package loss finds the data that the update deletes.
 //
 // Throughout the package, body is the manifest that is about to be applied, and live is the object in the cluster.
 package managed
@@ -27,8 +31,8 @@ const UnitPrefix = "gitopsctr-"
 // ToolManagers are the field managers of kubectl apply and Helm.
 var ToolManagers = []string{"kubectl-client-side-apply", "kubectl", "helm"}
 
-// KubectlManagers returns the field managers of the kubectl commands that have written an object, such as create, set and apply.
-func KubectlManagers(o metav1.Object) (names []string) {
+// kubectlManagers returns the field managers of the kubectl commands that have written an object, such as create, set and apply.
+func kubectlManagers(o metav1.Object) (names []string) {
 	for _, entry := range Entries(o) {
 		if isKubectl(entry.Manager) && !slices.Contains(names, entry.Manager) {
 			names = append(names, entry.Manager)

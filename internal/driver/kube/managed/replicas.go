@@ -37,12 +37,12 @@ func (a *Arbiter) ruleOnReplicas(ctx context.Context, body, live *unstructured.U
 	return disputed
 }
 
-// KeepReplicas copies the live replica count of an autoscaled workload into body, so that the apply does not change the count.
+// keepReplicas copies the live replica count of an autoscaled workload into body, so that the apply does not change the count.
 //
 // This covers the time until the autoscaler first scales the workload. The deployer is then still the only owner of
 // spec.replicas, so the server reports no conflict on which the field could be ceded. For example, a commit that adds an
 // autoscaler and removes "replicas: 5" from the manifest would otherwise reset the workload to one replica.
-func (a *Arbiter) KeepReplicas(ctx context.Context, body, live *unstructured.Unstructured, t Takeover) {
+func (a *Arbiter) keepReplicas(ctx context.Context, body, live *unstructured.Unstructured, t Takeover) {
 	running, _ := replicas(live)
 	if running == 0 || scaledBefore(live) {
 		return
@@ -56,9 +56,9 @@ func (a *Arbiter) KeepReplicas(ctx context.Context, body, live *unstructured.Uns
 	}
 }
 
-// ScaledByKubectl returns the field spec.replicas if a first delivery takes it from kubectl scale: body declares it, and it is not
+// scaledByKubectl returns the field spec.replicas if a first delivery takes it from kubectl scale: body declares it, and it is not
 // left to an autoscaler.
-func (a *Arbiter) ScaledByKubectl(ctx context.Context, body, live *unstructured.Unstructured) []fieldpath.Path {
+func (a *Arbiter) scaledByKubectl(ctx context.Context, body, live *unstructured.Unstructured) []fieldpath.Path {
 	_, declared := replicas(body)
 	for _, e := range live.GetManagedFields() {
 		byKubectl := e.Subresource == "scale" && isKubectl(e.Manager)

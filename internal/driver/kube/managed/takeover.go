@@ -27,6 +27,8 @@ type Takeover struct {
 	Fields []fieldpath.Path
 	// Adoption holds the fields that pass to Manager from Argo CD and Flux.
 	Adoption Adoption
+	// Undone names the manual edits that the apply reverts.
+	Undone []cluster.Conflict
 	// clientSide is set if Manager uses client-side apply.
 	clientSide bool
 	// strategy is "strategy" or "updateStrategy" if that field of a workload's spec changes away from RollingUpdate, and otherwise
@@ -36,8 +38,8 @@ type Takeover struct {
 
 const rollingUpdate = "RollingUpdate"
 
-// NewTakeover returns the takeover that an apply of body needs.
-func NewTakeover(manager string, from []string, body, live *unstructured.Unstructured) Takeover {
+// newTakeover returns the takeover that an apply of body needs.
+func newTakeover(manager string, from []string, body, live *unstructured.Unstructured) Takeover {
 	t := Takeover{Manager: manager, From: slices.Compact(slices.Sorted(slices.Values(from)))}
 	id := manifest.IDOf(live)
 	if id.IsSecret() { // take the keys that have left the manifest, so that the apply removes them
@@ -78,7 +80,7 @@ func (t Takeover) Needed() bool { return len(t.From)+len(t.Fields)+len(t.Adoptio
 // ClientSide returns the takeover for a client-side apply. That ignores field ownership, so it takes no single fields. The rest shows
 // later runs that the previous deployers and the GitOps tools have lost the object.
 func (t Takeover) ClientSide() Takeover {
-	return Takeover{Manager: t.Manager, From: t.From, Adoption: t.Adoption, clientSide: true}
+	return Takeover{Manager: t.Manager, From: t.From, Adoption: t.Adoption, Undone: t.Undone, clientSide: true}
 }
 
 // Owned returns the fields of the manager and of the previous deployers, and the adopted ones.
@@ -124,7 +126,7 @@ func (t Takeover) dryRunBody(body *unstructured.Unstructured) *unstructured.Unst
 // setStrategy sets the type of a workload's strategy. It does nothing unless the apply switches away from RollingUpdate.
 func (t Takeover) setStrategy(o *unstructured.Unstructured, name string) {
 	if t.strategy != "" {
-		_ = unstructured.SetNestedField(o.Object, name, "spec", t.strategy, "type") // NewTakeover has read this path
+		_ = unstructured.SetNestedField(o.Object, name, "spec", t.strategy, "type") // newTakeover has read this path
 	}
 }
 

@@ -1,10 +1,8 @@
 package delivery
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -111,14 +109,7 @@ func (v *previewer) preview(ctx context.Context, w *write, mode purpose) error {
 
 // previewUpdate fills in the write of an existing object, and returns the error of its dry run.
 func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) error {
-	w.takeover = v.planTakeover(ctx, w.object, w.live)
-	w.object.Content = w.object.Content.DeepCopy()
-	v.arbiter.KeepReplicas(ctx, w.object.Content, w.live, w.takeover)
-	if note := v.arbiter.KeepClaimSize(w.object.Content, w.live, w.takeover, v.history.digest == v.spec.Materialization.Digest); note != "" {
-		v.out.Warn("%s", note)
-	}
-	v.arbiter.ClearAccount(ctx, w.object.Content, w.live, &w.takeover)
-	undone := v.arbiter.ReclaimEdits(ctx, w.object.Body(), w.live, &w.takeover)
+	v.prepare(ctx, w)
 	result, err := v.dryRunUpdate(ctx, w, mode)
 	if w.IsCRD() && v.shareDefinition(w, result) {
 		result, err = v.dryRunUpdate(ctx, w, mode)
@@ -132,48 +123,39 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 		w.predicted = true
 		err = v.precheckUpdate(ctx, w, result.Object, err)
 	} else if clash := v.arbiter.FindClash(ctx, w.object.Body(), w.live, w.takeover, err); clash != nil {
-		w.takeover.Fields = append(w.takeover.Fields, clash.Fields...)
+		w.takeover = w.takeover.With(clash)
 		result.Object, err = clash.Object, nil
 		result.Conflicts = append(result.Conflicts, clash.Conflicts...)
-		undone = slices.Concat(undone, clash.Undone)
 	}
 	if err != nil {
 		w.Action = diff.Update
 		w.Before = w.live
 		if cluster.IsInvalid(err) {
-			w.irreversible = slices.Concat(result.Conflicts, undone)
+			w.irreversible = slices.Concat(result.Conflicts, w.takeover.Undone)
 		}
 		if cluster.IsImmutable(err) && v.spec.Delivery.Recreate {
 			return v.previewReplace(ctx, w, err, readOnly)
 		}
 		return err
 	}
-	v.recordUpdate(w, result, undone)
+	v.recordUpdate(w, result)
 	if mode == forApply && w.Action != diff.None {
 		w.SetPrediction(v.predict(ctx, w).Object, diff.Import)
 	}
 	return nil
 }
 
-// recordUpdate sets a write's change, notes and conflict from a successful dry run. undone are the manual edits that it reverts.
-func (v *previewer) recordUpdate(w *write, result managed.Outcome, undone []cluster.Conflict) {
+// recordUpdate sets a write's change, notes and conflict from a successful dry run.
+func (v *previewer) recordUpdate(w *write, result managed.Outcome) {
 	after := result.Object
 	conflicts := result.Conflicts
 	w.Change = diff.Between(w.ID, w.live, after)
 	changesOwners := w.takeover.Needed() || !managed.Fields(w.live, v.manager).Equals(managed.Fields(after, v.manager))
 	w.needed = w.Action != diff.None || changesOwners
 	if from := slices.Concat(w.takeover.From, w.takeover.Adoption.Tools()); len(from) > 0 {
-		w.Action = cmp.Or(w.Action, diff.Import)
-		w.Incidental = !w.takeover.Displaces(w.ID)
-		w.Notes = append(w.Notes, "adopted from "+strings.Join(from, ", "))
-		w.Notes = append(w.Notes, w.takeover.Adoption.Notes()...)
+		w.MarkAdopted(w.takeover, from)
 	}
-	if len(result.Ceded) > 0 {
-		w.Notes = append(w.Notes, "left to a controller: "+cluster.DescribeConflicts(result.Ceded))
-	}
-	if len(undone) > 0 {
-		w.Notes = append(w.Notes, "takes back: "+cluster.DescribeConflicts(undone))
-	}
+	w.NoteResolved(result.Ceded, w.takeover.Undone)
 	switch {
 	case len(conflicts) == 0:
 	case w.force || v.spec.Delivery.ForceConflicts:

@@ -90,18 +90,11 @@ func (d *Delivery) answersForConflicts() bool {
 // the object was not checked.
 func (v *previewer) judgeDryRun(ctx context.Context, set *changeSet, w *write, mode purpose) error {
 	verdict := v.judge.Decide(ctx, w.failedWith(w.dryRunErr), set.changes(), v.prospect(ctx, set, w, mode))
-	if verdict.Refusal != nil {
-		return verdict.Refusal
-	}
 	// An apply repeats the dry run of a new object once the Namespaces and CRDs exist (applier.checkLate).
 	if checkedLate := mode == forApply && w.live == nil; checkedLate && verdict.Warning != nil {
 		return nil
 	}
-	w.Notes = append(w.Notes, verdict.Unchecked)
-	if verdict.Warning != nil {
-		v.out.Warn("%v", verdict.Warning)
-	}
-	return nil
+	return v.judge.Report(verdict, &w.Change)
 }
 
 // judgeRepair is judgeDryRun for a drift check, which fails unless the dry run has failed because of drift.

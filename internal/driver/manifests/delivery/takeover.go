@@ -12,27 +12,28 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// planTakeover returns the fields that pass to the Unit before it applies an existing object. Without a takeover, a field that an
-// earlier deployer has set could be neither changed nor removed.
+// prepare adapts the manifest of an existing object, and sets the fields that pass to the Unit before its apply. Without a takeover, a
+// field that an earlier deployer has set could be neither changed nor removed.
 //
 // The Unit always takes the fields of its predecessors: the Units that have given the object up, as after a rename. At its first
 // delivery of the object, it also takes the fields of kubectl apply and Helm, and adopts the object from Argo CD, Flux and kubectl's
 // other commands.
-func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *unstructured.Unstructured) managed.Takeover {
+func (v *previewer) prepare(ctx context.Context, w *write) {
+	key, live := w.object.Key(), w.live
 	var tools, from []string
 	delivered := fieldpath.NewSet() // by this Unit or its predecessors
 	for _, entry := range managed.Entries(live) {
 		switch name := entry.Manager; {
 		case slices.Contains(managed.ToolManagers, name):
 			tools = append(tools, name)
-		case name != v.manager && v.peers.gaveUp(ctx, name, o.Key()):
+		case name != v.manager && v.peers.gaveUp(ctx, name, key):
 			from = append(from, name)
 			delivered = delivered.Union(managed.FieldsOf(entry))
 		case name == v.manager:
 			delivered = delivered.Union(managed.FieldsOf(entry))
 		}
 	}
-	own := v.history.owned[o.Key()]
+	own := v.history.owned[key]
 	updated := own.delivered && !own.excluded
 	first := !updated && delivered.Empty() // afterwards, a change by kubectl or Helm is a manual edit
 	if first {
@@ -40,13 +41,11 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 	} else if delivered.Empty() && v.returnsFromRelease(ctx, live) {
 		from = append(from, "helm")
 	}
-	t := managed.NewTakeover(v.manager, from, o.Body(), live)
-	if first {
-		commands := slices.DeleteFunc(managed.KubectlManagers(live), func(name string) bool { return slices.Contains(from, name) })
-		t.Adoption = v.arbiter.Adopt(ctx, v.manager, slices.Concat(managed.GitOpsManagers, commands), o.Body(), nil, live)
-		t.Fields = append(t.Fields, v.arbiter.ScaledByKubectl(ctx, o.Body(), live)...)
-	} else if v.adoptsAgain {
-		t.Adoption = v.arbiter.Adopt(ctx, v.manager, managed.GitOpsManagers, o.Body(), nil, live)
+	body := w.object.Body()
+	t, keptSize := v.arbiter.Prepare(ctx, body, live, managed.PrepareOptions{Manager: v.manager, From: from, First: first,
+		AdoptsAgain: v.adoptsAgain, Unchanged: v.history.digest == v.spec.Materialization.Digest})
+	if keptSize != "" {
+		v.out.Warn("%s", keptSize)
 	}
 	// A record without a UID may come from an older gitopsctr, which did no takeover at the first delivery. Make up for that now, as
 	// far as it does not change the object.
@@ -54,7 +53,7 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 		delivered = delivered.Union(managed.SecretKeys(delivered))
 		v.redundantFields(ctx, live, delivered, t.From).Iterate(func(p fieldpath.Path) { t.Fields = append(t.Fields, p.Copy()) })
 	}
-	return t
+	w.object.Content, w.takeover = body, t
 }
 
 // returnsFromRelease reports whether a live object has moved to the release of another Unit, which has given it up again or is about to.
@@ -83,8 +82,8 @@ func (v *previewer) redundantFields(ctx context.Context, live *unstructured.Unst
 func (d *Delivery) warnAboutUnadopted(set *changeSet) {
 	unadopted := managed.Unadopted{}
 	for _, w := range set.writes {
-		if w.keepsObject() && len(w.takeover.Adoption.Tools()) == 0 {
-			unadopted.Add(w.ID, managed.Adoptable(managed.GitOpsManagers, w.object.Body(), w.live))
+		if w.keepsObject() {
+			unadopted.Add(w.ID, w.takeover.UnadoptedTools(w.object.Body(), w.live))
 		}
 	}
 	d.out.WarnAll(unadopted.Warnings(d.unit)...)
