@@ -44,7 +44,7 @@ func (c *comparer) findClash(ctx context.Context, e *effect, w write) *managed.C
 		return nil
 	}
 	_, err := c.dryRun(ctx, e, w)
-	return c.intent.writer.arbiter.FindClash(ctx, w.body, e.live, w.takeover, err)
+	return c.intent.writer.resolver.FindClash(ctx, w.body, e.live, w.takeover, err)
 }
 
 // compareLive sets e.Change to the difference between the live object and the result of a dry run. If the dry run fails, it uses a
@@ -137,11 +137,11 @@ func (c *comparer) conflictError(e *effect, conflicts []cluster.Conflict) error 
 }
 
 // dryRun sends a write as a dry run. It returns the resulting object, and the conflicts that the takeover does not resolve.
-func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result managed.Outcome, err error) {
+func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result managed.ApplyResult, err error) {
 	if w.original != nil { // a client-side apply, which has no conflicts
 		result.Object, err = c.helm.dryRunPatch(w.original, w.body)
 	} else {
-		result, err = c.intent.writer.arbiter.DryRun(ctx, fieldManager, w.body, e.live, w.takeover)
+		result, err = c.intent.writer.resolver.DryRun(ctx, fieldManager, w.body, e.live, w.takeover)
 	}
 	if e.clash == nil {
 		return result, err

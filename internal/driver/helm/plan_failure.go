@@ -10,12 +10,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 )
 
-// A verdict says what a failed rendering means for a plan (docs/spec/helm-release.md, "Errors in a plan").
-type verdict int
+// A severity says what a failed rendering means for a plan (docs/spec/helm-release.md, "Errors in a plan").
+type severity int
 
 const (
 	// broken fails the plan.
-	broken verdict = iota
+	broken severity = iota
 	// doubtful is an error too, but the controller defers the plan if the Unit waits for values.
 	doubtful
 	// excused is a warning, because the deployment will know more than the plan.
@@ -26,7 +26,7 @@ const (
 var errLastDeployment = errors.New("its last deployment is not available for a comparison")
 
 // judgeRendering decides about the error of a chart in a plan. Helm's errors have no types, so it reads their text.
-func (o *operation) judgeRendering(ctx context.Context, in *intent, failure error) verdict {
+func (o *operation) judgeRendering(ctx context.Context, in *intent, failure error) severity {
 	says := func(text string) bool { return strings.Contains(failure.Error(), text) }
 	cause := chart.Failure(failure.Error())
 	var mayRenderLater bool

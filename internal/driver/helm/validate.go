@@ -71,12 +71,12 @@ func (c *comparer) validateDeployment(ctx context.Context) error {
 	var mu sync.Mutex
 	return cluster.Each(ctx, c.intent.writes(), func(e *effect) error {
 		w := c.tryWrite(ctx, e)
-		verdict := c.decide(ctx, e, w)
-		if verdict.Warning != nil && (c.rolledBack || cluster.IsPolicyDenial(w.Err)) {
-			c.out.Warn("%v", verdict.Warning)
+		decision := c.decide(ctx, e, w)
+		if decision.Warning != nil && (c.rolledBack || cluster.IsPolicyDenial(w.Err)) {
+			c.out.Warn("%v", decision.Warning)
 		}
-		if verdict.Refusal == nil || !c.hookMayCure(ctx, e, w.Err) {
-			return verdict.Refusal
+		if decision.Refusal == nil || !c.hookMayCure(ctx, e, w.Err) {
+			return decision.Refusal
 		}
 		mu.Lock()
 		defer mu.Unlock()
@@ -149,10 +149,10 @@ func (c *comparer) tryHook(ctx context.Context, e *effect) judge.Write {
 	return w
 }
 
-// decide returns the verdict on the write of an effect.
-func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.Verdict {
+// decide returns the decision on the write of an effect.
+func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.Decision {
 	if w.Err == nil {
-		return judge.Verdict{}
+		return judge.Decision{}
 	}
 	var changes []diff.Change
 	for _, other := range c.intent.effects {
@@ -164,11 +164,11 @@ func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.V
 	if c.mayEnd(e, w.Err) {
 		prospect = judge.MayEnd
 	}
-	verdict := c.judge.Decide(ctx, w, changes, prospect)
-	if refusal, ok := errors.AsType[*driver.Error](verdict.Refusal); ok && cluster.IsMalformed(w.Err) {
+	decision := c.judge.Decide(ctx, w, changes, prospect)
+	if refusal, ok := errors.AsType[*driver.Error](decision.Refusal); ok && cluster.IsMalformed(w.Err) {
 		refusal.Fix = cmp.Or(c.crdRemedy(ctx, c.intent, e.ID), refusal.Fix)
 	}
-	return verdict
+	return decision
 }
 
 // mayEnd reports whether an objection may be gone when Helm writes the object, for a reason that the judge does not know.

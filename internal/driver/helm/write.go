@@ -23,8 +23,8 @@ import (
 // replicas or reset them. And Helm compares with only one stored revision, so it would never remove a field that a failed revision
 // or an earlier deployer of the object has set.
 type writer struct {
-	arbiter *managed.Arbiter
-	spec    spec
+	resolver *managed.ConflictResolver
+	spec     spec
 	applyMethod
 	// restores is set if the step only repeats the deployed revision. Such a step does not clean up the fields that an earlier
 	// version of gitopsctr left behind. They do not count as drift, and the next change removes them.
@@ -58,7 +58,7 @@ func newWriter(ctx context.Context, s *liveRelease, in *intent, u driver.Unit, h
 	prunes := func(_ context.Context, live *unstructured.Unstructured) bool {
 		return s.spec.owns(live) && !kept(live, in.step)
 	}
-	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes, u.Mode, history), next: in.rendering.objects, spec: s.spec,
+	return &writer{resolver: managed.NewConflictResolver(s.cluster, declared, prunes, u.Mode, history), next: in.rendering.objects, spec: s.spec,
 		first:     !s.history.deployedByGitopsctr() && s.takesRelease(u),
 		adoptsAll: !s.history.deployedByGitopsctr() || managed.AdoptsAgain(ctx, u),
 		restores:  in.step == restore, left: map[manifest.Key]bool{}, clashing: map[manifest.Key][]fieldpath.Path{},
@@ -79,7 +79,7 @@ func (wr *writer) remember(objects []object, deployed bool) {
 
 // A write is the request that brings a live object to its manifest.
 type write struct {
-	managed.Outcome
+	managed.ApplyResult
 	// body is the manifest without the fields that controllers maintain.
 	body *unstructured.Unstructured
 	// takeover transfers fields of other managers to Helm before a server-side apply.
@@ -112,9 +112,9 @@ func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstruct
 	}
 	failedWithOtherContent := slices.ContainsFunc(wr.failed[key], func(obj object) bool { return obj.Content != stored.Content })
 	w := write{body: body, inherits: !wr.restores && (len(options.From) > 0 || failedWithOtherContent)}
-	w.takeover, w.keptSize = wr.arbiter.Prepare(ctx, body, live, options)
+	w.takeover, w.keptSize = wr.resolver.Prepare(ctx, body, live, options)
 	w.takeover.Fields = append(w.takeover.Fields, wr.clashing[key]...)
-	w.Outcome = wr.arbiter.Settle(ctx, body, live, &w.takeover)
+	w.ApplyResult = wr.resolver.Settle(ctx, body, live, &w.takeover)
 	if !wr.serverSide { // a client-side apply ignores field ownership, so original takes the place of the takeover
 		w.original = wr.original(ctx, w, live)
 		w.takeover = w.takeover.ClientSide()
@@ -144,7 +144,7 @@ func (wr *writer) earlierManagers(live *unstructured.Unstructured) (names []stri
 
 // prepareShared returns the write of an object that the release does not own. It modifies body.
 func (wr *writer) prepareShared(ctx context.Context, body, live *unstructured.Unstructured) write {
-	return write{body: body, Outcome: wr.arbiter.Settle(ctx, body, live, &managed.Takeover{Manager: fieldManager})}
+	return write{body: body, ApplyResult: wr.resolver.Settle(ctx, body, live, &managed.Takeover{Manager: fieldManager})}
 }
 
 // original returns the object from which a client-side apply computes its removals: it removes the fields that are in original and
@@ -158,7 +158,7 @@ func (wr *writer) original(ctx context.Context, w write, live *unstructured.Unst
 	original := w.body.DeepCopy()
 	if obj, found := wr.deployed[key]; found {
 		original = obj.Body()
-		wr.arbiter.Settle(ctx, original, live, &w.takeover) // removes the fields of controllers from original
+		wr.resolver.Settle(ctx, original, live, &w.takeover) // removes the fields of controllers from original
 	}
 	for _, ceded := range w.Ceded {
 		managed.RemoveField(original, managed.OwnedPath(live, ceded.Field))

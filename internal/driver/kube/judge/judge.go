@@ -3,7 +3,7 @@
 //
 // A write is judged in two steps. The first finds the objection to it: by a dry run where the credentials allow one, and otherwise with
 // package precheck. A dry run sees the cluster as it is, so the second step asks whether the deployment removes the cause of that
-// objection, and gives the [Verdict].
+// objection, and gives the [Decision].
 //
 // The package does not know the order in which a tool writes, nor when its hooks run. A driver passes what follows from those as a [Prospect].
 package judge
@@ -83,8 +83,8 @@ const (
 	Ends
 )
 
-// A Verdict is the decision about a write. The zero value accepts it.
-type Verdict struct {
+// A Decision says whether the cluster will take a write. The zero value accepts it.
+type Decision struct {
 	// Refusal is set if the write will fail. It has the remedy.
 	Refusal error
 	// Unchecked is the note for an object about which the objection proves nothing, or "". Warning is set with it if the write may fail.
@@ -92,20 +92,20 @@ type Verdict struct {
 	Warning   error
 }
 
-// Decide returns the verdict on a write. changes are those that the deployment makes before it or together with it.
-func (j Judge) Decide(ctx context.Context, w Write, changes []diff.Change, prospect Prospect) Verdict {
-	doubt := func(warning error) Verdict { return Verdict{Unchecked: "not checked", Warning: warning} }
+// Decide returns the decision on a write. changes are those that the deployment makes before it or together with it.
+func (j Judge) Decide(ctx context.Context, w Write, changes []diff.Change, prospect Prospect) Decision {
+	doubt := func(warning error) Decision { return Decision{Unchecked: "not checked", Warning: warning} }
 	createsNamespace := func(c diff.Change) bool { return c.IsNamespace() && c.Name == w.Namespace }
 	isForbidden, isInvalid := forbidden.Is(w.ID, w.Err), cluster.IsInvalid(w.Err)
 	isAboutObject := isForbidden || isInvalid || cluster.IsMissingPrerequisite(w.Err)
 	switch {
 	case w.Err == nil:
-		return Verdict{}
+		return Decision{}
 	case cluster.IsDenied(w.Err): // no change gives the credentials a permission in time
 	case prospect == Ends, Redefines(changes, w.ID), cluster.IsNamespaceMissing(w.Err) && slices.ContainsFunc(changes, createsNamespace):
-		return Verdict{Unchecked: "not checked: its Namespace or CustomResourceDefinition must be applied first"}
+		return Decision{Unchecked: "not checked: its Namespace or CustomResourceDefinition must be applied first"}
 	case isForbidden && !forbidden.Stays(manifest.Object{ID: w.ID, Content: w.Body}, w.Err, changes):
-		return Verdict{Unchecked: "not checked: an object that it depends on must be applied first"}
+		return Decision{Unchecked: "not checked: an object that it depends on must be applied first"}
 	case j.Planning && len(j.Pending) > 0 && dependsOnDefinition(w):
 		return doubt(fmt.Errorf("%s was not checked, because the deployment of %s may change the cluster's types: %w",
 			w.ID, wording.Some(j.Pending, 3), w.Err))
@@ -115,20 +115,20 @@ func (j Judge) Decide(ctx context.Context, w Write, changes []diff.Change, prosp
 		return doubt(j.Warning(ctx, w))
 	}
 	if j.FailsAnyway(w.Err) {
-		return Verdict{Refusal: finalError{j.Failure(ctx, w)}}
+		return Decision{Refusal: finalError{j.Failure(ctx, w)}}
 	}
-	return Verdict{Refusal: j.Failure(ctx, w)}
+	return Decision{Refusal: j.Failure(ctx, w)}
 }
 
-// Report prints the warning of a verdict, adds its note to the object's change, and returns its refusal.
-func (j Judge) Report(verdict Verdict, change *diff.Change) error {
-	if verdict.Unchecked != "" {
-		change.Notes = append(change.Notes, verdict.Unchecked)
+// Report prints the warning of a decision, adds its note to the object's change, and returns its refusal.
+func (j Judge) Report(decision Decision, change *diff.Change) error {
+	if decision.Unchecked != "" {
+		change.Notes = append(change.Notes, decision.Unchecked)
 	}
-	if verdict.Warning != nil {
-		j.Warn("%v", verdict.Warning)
+	if decision.Warning != nil {
+		j.Warn("%v", decision.Warning)
 	}
-	return verdict.Refusal
+	return decision.Refusal
 }
 
 // Redefines reports whether one of the changes writes the CustomResourceDefinition of an object's kind.

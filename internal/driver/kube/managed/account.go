@@ -20,7 +20,7 @@ var accountFields = []string{"serviceAccountName", "serviceAccount"}
 // It does so only if the deployed release, a failed one since, or the deployer from which the workload moves has named the live account.
 // An account that an older release has left stays, because the pods may have relied on it since. So does one that a manager other than
 // kubectl sets too.
-func (a *Arbiter) clearAccount(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) {
+func (r *ConflictResolver) clearAccount(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) {
 	id := manifest.IDOf(live)
 	podSpec := podSpecOf(id)
 	if podSpec == nil {
@@ -48,7 +48,7 @@ func (a *Arbiter) clearAccount(ctx context.Context, body, live *unstructured.Uns
 	spec, hasSpec := FieldAt(body.Object, podSpec).(map[string]any)
 	_, isBlank := spec[accountFields[0]] // the former deployer may have applied the same blank name, which its fields do not show
 	leavesWithMove := !isBlank && t.formerDeployerApplies(live, fields)
-	if !hasSpec || (!leavesWithMove && !slices.ContainsFunc(a.history(ctx, id.Key()), namesAccount)) {
+	if !hasSpec || (!leavesWithMove && !slices.ContainsFunc(r.history(ctx, id.Key()), namesAccount)) {
 		return
 	}
 	for _, name := range accountFields {

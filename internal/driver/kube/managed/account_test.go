@@ -80,7 +80,7 @@ func TestClearAccount(t *testing.T) {
 		if c.isFormer {
 			takeover.From = []string{c.manager}
 		}
-		NewArbiter(nil, nil, nil, driver.Mode{}, history).clearAccount(t.Context(), body, live, &takeover)
+		NewConflictResolver(nil, nil, nil, driver.Mode{}, history).clearAccount(t.Context(), body, live, &takeover)
 		if want := with(c.want); !sameAt(want, body, fieldpath.MakePathOrDie("spec")) || len(takeover.Fields) != c.taken {
 			t.Errorf("%s: want %v and %d taken fields, got %v and %v", name, want, c.taken, body, takeover.Fields)
 		}

@@ -20,7 +20,7 @@ var autoscalerTypes = []manifest.ID{
 	{APIVersion: "keda.sh/v1alpha1", Kind: "ScaledObject"},
 }
 
-// autoscalers finds out which workloads will have an autoscaler once the deployment is complete. The Arbiter leaves the replica
+// autoscalers finds out which workloads will have an autoscaler once the deployment is complete. The ConflictResolver leaves the replica
 // counts of those workloads alone (replicas.go). It is safe for concurrent use.
 type autoscalers struct {
 	cluster *cluster.Cluster

@@ -17,11 +17,11 @@ var storagePath = fieldpath.MakePathOrDie("spec", "resources", "requests", "stor
 //
 // isDeployed says that the Unit's manifests are those of its last deployment. The size that a rollback has kept then stays, so it is no drift
 // after the hold is lifted. A manual expansion is drift, because it takes the field from the Unit.
-func (a *Arbiter) keepClaimSize(body, live *unstructured.Unstructured, t Takeover, isDeployed bool) (note string) {
+func (r *ConflictResolver) keepClaimSize(body, live *unstructured.Unstructured, t Takeover, isDeployed bool) (note string) {
 	if !ShrinksClaim(body, live) {
 		return ""
 	}
-	if keptBefore := isDeployed && t.Owned(live).Has(storagePath); !a.mode.RolledBack && !keptBefore {
+	if keptBefore := isDeployed && t.Owned(live).Has(storagePath); !r.mode.RolledBack && !keptBefore {
 		return ""
 	}
 	size := requestOf(live)

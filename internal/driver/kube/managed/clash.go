@@ -29,18 +29,18 @@ type Clash struct {
 // unless the object is valid without some of them.
 //
 // The dry run has preceded the takeover, so the cause may also be a field that t removes anyway. The Clash then has only an Object.
-func (a *Arbiter) FindClash(ctx context.Context, body, live *unstructured.Unstructured, t Takeover, failure error) *Clash {
+func (r *ConflictResolver) FindClash(ctx context.Context, body, live *unstructured.Unstructured, t Takeover, failure error) *Clash {
 	if cluster.Violations(failure) == 0 {
 		return nil
 	}
 	body = body.DeepCopy()
 	t.Fields = slices.Clone(t.Fields)
-	a.Settle(ctx, body, live, &t)
+	r.Settle(ctx, body, live, &t)
 	// An apply cannot be previewed against another state than the live one. So predict its result, and have the server validate that.
 	without := func(fields []fieldpath.Path) (*unstructured.Unstructured, error) {
 		wider := t
 		wider.Fields = slices.Concat(t.Fields, fields)
-		return a.cluster.DryRunReplace(ctx, live, Predict(body, wider.prune(body, live), fieldpath.NewSet()))
+		return r.cluster.DryRunReplace(ctx, live, Predict(body, wider.prune(body, live), fieldpath.NewSet()))
 	}
 	clash := &Clash{}
 	clash.Object, failure = without(nil)
@@ -57,7 +57,7 @@ func (a *Arbiter) FindClash(ctx context.Context, body, live *unstructured.Unstru
 		helps := err == nil || (remaining > 0 && remaining < cluster.Violations(failure))
 		if helps {
 			clash.Object, clash.Fields, failure = object, fields, err
-			a.blame(clash, live, t, added)
+			r.blame(clash, live, t, added)
 		}
 	}
 	if failure != nil {
@@ -74,7 +74,7 @@ func (t Takeover) With(clash *Clash) Takeover {
 }
 
 // blame adds a field to the conflicts of a clash, once for each manager that owns it or a part of it.
-func (a *Arbiter) blame(clash *Clash, live *unstructured.Unstructured, t Takeover, field fieldpath.Path) {
+func (r *ConflictResolver) blame(clash *Clash, live *unstructured.Unstructured, t Takeover, field fieldpath.Path) {
 	editors, _ := t.otherManagers(live)
 	for _, entry := range live.GetManagedFields() {
 		owned := t.unadopted(entry)
@@ -83,7 +83,7 @@ func (a *Arbiter) blame(clash *Clash, live *unstructured.Unstructured, t Takeove
 		}
 		c := cluster.Conflict{Field: field.String(), Manager: entry.Manager}
 		isEditor := slices.ContainsFunc(editors, func(e metav1.ManagedFieldsEntry) bool { return e.Manager == entry.Manager })
-		if a.mode.RolledBack && isEditor {
+		if r.mode.RolledBack && isEditor {
 			clash.Undone = append(clash.Undone, c)
 		} else {
 			clash.Conflicts = append(clash.Conflicts, c)

@@ -21,7 +21,7 @@ import (
 // the edit, but kubectl still owns the field. The server would report a conflict at the next change of the limit, and would never
 // remove it. Reclaiming such a field loses nothing. An edit that the manifest has not adopted remains a conflict, except in a
 // rollback and in the release that follows a kubectl rollout undo. These reclaim the field and so revert the edit.
-func (a *Arbiter) reclaimEdits(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) {
+func (r *ConflictResolver) reclaimEdits(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) {
 	editors, deployers := t.otherManagers(live)
 	if len(editors) == 0 {
 		return
@@ -34,7 +34,7 @@ func (a *Arbiter) reclaimEdits(ctx context.Context, body, live *unstructured.Uns
 		var conflicts []fieldpath.Path
 		Declared(body, edited.Intersection(reclaimable)).Iterate(func(path fieldpath.Path) {
 			c := cluster.Conflict{Field: path.String(), Manager: entry.Manager}
-			if sameAt(body, live, path) || a.rule(ctx, body, live, c, path) != disputed {
+			if sameAt(body, live, path) || r.resolve(ctx, body, live, c, path) != disputed {
 				return // there is no conflict, or it is one with a controller
 			}
 			// The manifest may have the edited value in another form, such as 0.5 for 500m. A null is never such a form, because it
@@ -49,7 +49,7 @@ func (a *Arbiter) reclaimEdits(ctx context.Context, body, live *unstructured.Uns
 			}
 		})
 		exclusive := edited.Difference(own).Difference(deployers)
-		for _, path := range a.reverted(ctx, entry.Manager, undo{body: body, live: live, edited: exclusive, conflicts: conflicts}) {
+		for _, path := range r.reverted(ctx, entry.Manager, undo{body: body, live: live, edited: exclusive, conflicts: conflicts}) {
 			t.Fields = append(t.Fields, path)
 			t.Fields = append(t.Fields, pathsBelow(exclusive, path)...)
 			t.Undone = append(t.Undone, cluster.Conflict{Field: path.String(), Manager: entry.Manager})
@@ -63,15 +63,15 @@ func (a *Arbiter) reclaimEdits(ctx context.Context, body, live *unstructured.Uns
 }
 
 // reverted returns the fields of one editor that the apply reverts. It adds the Unit's history to u only if that is needed.
-func (a *Arbiter) reverted(ctx context.Context, editor string, u undo) []fieldpath.Path {
+func (r *ConflictResolver) reverted(ctx context.Context, editor string, u undo) []fieldpath.Path {
 	switch {
-	case a.mode.RolledBack:
+	case r.mode.RolledBack:
 		return u.conflicts
 	case len(u.conflicts) == 0, !isKubectl(editor):
 		return nil
 	}
-	u.versions = a.history(ctx, manifest.IDOf(u.live).Key())
-	u.approximate = a.mode.Approximate
+	u.versions = r.history(ctx, manifest.IDOf(u.live).Key())
+	u.approximate = r.mode.Approximate
 	return u.takenBack()
 }
 

@@ -71,7 +71,7 @@ type Adoption struct {
 //
 // replaced is the object's manifest in the Helm revision that the apply replaces, or nil. Its fields are taken too, because an
 // upgrade removes those that the chart no longer sets.
-func (a *Arbiter) adopt(ctx context.Context, manager string, tools []string, body, replaced, live *unstructured.Unstructured) Adoption {
+func (r *ConflictResolver) adopt(ctx context.Context, manager string, tools []string, body, replaced, live *unstructured.Unstructured) Adoption {
 	tools = adoptable(tools, body, live)
 	if len(tools) == 0 {
 		return Adoption{}
@@ -83,7 +83,7 @@ func (a *Arbiter) adopt(ctx context.Context, manager string, tools []string, bod
 		wanted = wanted.Union(Declared(replaced, theirs))
 	}
 	wanted = wanted.Difference(placeholders(body, live, theirs))
-	defaults, err := a.defaults(ctx, live, tools, wanted)
+	defaults, err := r.defaults(ctx, live, tools, wanted)
 	if err != nil { // for example, the object is not valid without the other fields, so all of them stay
 		defaults = fieldpath.NewSet()
 	}
@@ -104,14 +104,14 @@ func (a *Arbiter) adopt(ctx context.Context, manager string, tools []string, bod
 
 // defaults returns the fields of tools, apart from wanted, that have the server's default value. A client-side apply owns these.
 // If they stayed with the tool, a probe that leaves the manifest would remain in the cluster as its default timeouts.
-func (a *Arbiter) defaults(ctx context.Context, live *unstructured.Unstructured, tools []string, wanted *fieldpath.Set) (*fieldpath.Set, error) {
+func (r *ConflictResolver) defaults(ctx context.Context, live *unstructured.Unstructured, tools []string, wanted *fieldpath.Set) (*fieldpath.Set, error) {
 	// A list item is never a default, so remove each unwanted one as a whole, even if another manager has a field in it.
 	items := selectFields(Fields(live, tools...).Difference(wanted), isItem)
 	keep := wanted.Union(FieldsOfOthers(live, tools)).RecursiveDifference(items)
 	for _, tool := range tools {
 		keep = keep.Union(Fields(live, tool).Intersection(trackingOf(tool)))
 	}
-	return Defaults(ctx, a.cluster, live, tools, keep)
+	return Defaults(ctx, r.cluster, live, tools, keep)
 }
 
 // templateGeneration is a counter that the server keeps on a DaemonSet, and attributes to its creator.

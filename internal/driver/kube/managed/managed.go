@@ -7,11 +7,11 @@
 //
 //   - A deployer applies manifests for a user: a Unit, kubectl apply or Helm. A [Takeover] passes the fields of earlier deployers
 //     to the present one. From Argo CD and Flux it takes only some fields, in an [Adoption].
-//   - A controller, such as an autoscaler, maintains a field by itself. An [Arbiter] leaves that field to it.
+//   - A controller, such as an autoscaler, maintains a field by itself. A [ConflictResolver] leaves that field to it.
 //   - An editor changes an object by hand, for example with kubectl edit. See [Takeover.Undone] and [Takeover.EditWarnings].
 //
-// Both drivers preview the update of an object in the same steps: [Arbiter.Prepare] plans the takeover, [Arbiter.DryRun]
-// asks the server, [Arbiter.FindClash] explains a refusal, and [Predict] stands in for a dry run that is denied. Package judge
+// Both drivers preview the update of an object in the same steps: [ConflictResolver.Prepare] plans the takeover, [ConflictResolver.DryRun]
+// asks the server, [ConflictResolver.FindClash] explains a refusal, and [Predict] stands in for a dry run that is denied. Package judge
 // then decides about a remaining error, and package loss finds the data that the update deletes.
 //
 // Throughout the package, body is the manifest that is about to be applied, and live is the object in the cluster.

@@ -23,19 +23,19 @@ type PrepareOptions struct {
 
 // Prepare adapts body to the live object, and returns the takeover that must precede its apply. It changes nothing in the cluster.
 // keptSize is the warning about a claim that keeps its live size, or "".
-func (a *Arbiter) Prepare(ctx context.Context, body, live *unstructured.Unstructured, o PrepareOptions) (t Takeover, keptSize string) {
+func (r *ConflictResolver) Prepare(ctx context.Context, body, live *unstructured.Unstructured, o PrepareOptions) (t Takeover, keptSize string) {
 	t = newTakeover(o.Manager, o.From, body, live)
 	switch {
 	case o.First:
 		commands := slices.DeleteFunc(kubectlManagers(live), func(name string) bool { return slices.Contains(o.From, name) })
-		t.Adoption = a.adopt(ctx, o.Manager, slices.Concat(GitOpsManagers, commands), body, o.Replaced, live)
-		t.Fields = append(t.Fields, a.scaledByKubectl(ctx, body, live)...)
+		t.Adoption = r.adopt(ctx, o.Manager, slices.Concat(GitOpsManagers, commands), body, o.Replaced, live)
+		t.Fields = append(t.Fields, r.scaledByKubectl(ctx, body, live)...)
 	case o.AdoptsAgain:
-		t.Adoption = a.adopt(ctx, o.Manager, GitOpsManagers, body, o.Replaced, live)
+		t.Adoption = r.adopt(ctx, o.Manager, GitOpsManagers, body, o.Replaced, live)
 	}
-	a.keepReplicas(ctx, body, live, t)
-	keptSize = a.keepClaimSize(body, live, t, o.Unchanged)
-	a.clearAccount(ctx, body, live, &t)
-	a.reclaimEdits(ctx, body, live, &t)
+	r.keepReplicas(ctx, body, live, t)
+	keptSize = r.keepClaimSize(body, live, t, o.Unchanged)
+	r.clearAccount(ctx, body, live, &t)
+	r.reclaimEdits(ctx, body, live, &t)
 	return t, keptSize
 }

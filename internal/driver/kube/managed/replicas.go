@@ -15,16 +15,16 @@ import (
 
 var replicasPath = fieldpath.MakePathOrDie("spec", "replicas")
 
-// ruleOnReplicas decides a conflict with manager over spec.replicas.
+// resolveReplicas decides a conflict with manager over spec.replicas.
 //
 // An autoscaled workload cedes the field, unless the manifest or a user has set zero replicas: that switches a
 // HorizontalPodAutoscaler off on purpose. If an autoscaler owns the field and it is not ceded, the Unit reclaims it. Any other
 // conflict is for the user to decide.
-func (a *Arbiter) ruleOnReplicas(ctx context.Context, body, live *unstructured.Unstructured, manager string) ruling {
+func (r *ConflictResolver) resolveReplicas(ctx context.Context, body, live *unstructured.Unstructured, manager string) resolution {
 	byAutoscaler := manager == "kube-controller-manager" || strings.HasPrefix(manager, "keda")
 	wanted, _ := replicas(body)
 	running, _ := replicas(live)
-	targets := a.autoscalers.targetsIn(ctx, live.GetNamespace())
+	targets := r.autoscalers.targetsIn(ctx, live.GetNamespace())
 	// If the autoscalers could not be listed, the manager's name is the only sign that there is one.
 	autoscaled := targets.has(live) || (targets.partial && byAutoscaler)
 	stoppedByUser := running <= 0 && !byAutoscaler
@@ -42,7 +42,7 @@ func (a *Arbiter) ruleOnReplicas(ctx context.Context, body, live *unstructured.U
 // This covers the time until the autoscaler first scales the workload. The deployer is then still the only owner of
 // spec.replicas, so the server reports no conflict on which the field could be ceded. For example, a commit that adds an
 // autoscaler and removes "replicas: 5" from the manifest would otherwise reset the workload to one replica.
-func (a *Arbiter) keepReplicas(ctx context.Context, body, live *unstructured.Unstructured, t Takeover) {
+func (r *ConflictResolver) keepReplicas(ctx context.Context, body, live *unstructured.Unstructured, t Takeover) {
 	running, _ := replicas(live)
 	if running == 0 || scaledBefore(live) {
 		return
@@ -51,18 +51,18 @@ func (a *Arbiter) keepReplicas(ctx context.Context, body, live *unstructured.Uns
 	setsOtherCount := declared && wanted != 0 && wanted != running // zero replicas are always applied
 	resetsToDefault := !declared && t.Owned(live).Has(replicasPath)
 	changesCount := setsOtherCount || resetsToDefault
-	if changesCount && a.autoscalers.targetsIn(ctx, live.GetNamespace()).has(live) {
+	if changesCount && r.autoscalers.targetsIn(ctx, live.GetNamespace()).has(live) {
 		_ = unstructured.SetNestedField(body.Object, running, "spec", "replicas") // the server reports a malformed spec
 	}
 }
 
 // scaledByKubectl returns the field spec.replicas if a first delivery takes it from kubectl scale: body declares it, and it is not
 // left to an autoscaler.
-func (a *Arbiter) scaledByKubectl(ctx context.Context, body, live *unstructured.Unstructured) []fieldpath.Path {
+func (r *ConflictResolver) scaledByKubectl(ctx context.Context, body, live *unstructured.Unstructured) []fieldpath.Path {
 	_, declared := replicas(body)
 	for _, e := range live.GetManagedFields() {
 		byKubectl := e.Subresource == "scale" && isKubectl(e.Manager)
-		if declared && byKubectl && a.ruleOnReplicas(ctx, body, live, e.Manager) != cede {
+		if declared && byKubectl && r.resolveReplicas(ctx, body, live, e.Manager) != cede {
 			return []fieldpath.Path{replicasPath}
 		}
 	}

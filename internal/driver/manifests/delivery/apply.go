@@ -23,13 +23,13 @@ import (
 
 // An applier writes objects to the cluster.
 type applier struct {
-	cluster *cluster.Cluster
-	spec    *config.Spec
-	manager string
-	arbiter *managed.Arbiter
-	waiter  *waiter
-	out     *transcript.Transcript
-	changed func(driver.ResourceChange)
+	cluster  *cluster.Cluster
+	spec     *config.Spec
+	manager  string
+	resolver *managed.ConflictResolver
+	waiter   *waiter
+	out      *transcript.Transcript
+	changed  func(driver.ResourceChange)
 
 	mu      sync.Mutex
 	applied map[manifest.Key]*unstructured.Unstructured // the latest known state of the declared objects and hooks
@@ -103,7 +103,7 @@ func (a *applier) checkLate(ctx context.Context, w *write, pending []diff.Change
 	o := w.object
 	o.ID = a.cluster.WithNamespace(o.ID, "")
 	return schemaReload.Do(ctx, func() error {
-		_, err := a.arbiter.DryRun(ctx, a.manager, o.Body(), nil, managed.Takeover{})
+		_, err := a.resolver.DryRun(ctx, a.manager, o.Body(), nil, managed.Takeover{})
 		refusal := j.Decide(ctx, judge.Write{ID: o.ID, Body: o.Body(), Err: err}, pending, judge.Stays).Refusal
 		switch {
 		case refusal == nil, cluster.IsDenied(err):
@@ -177,7 +177,7 @@ func (a *applier) apply(ctx context.Context, o manifest.Object, force bool) (*un
 	planned := o.Key()
 	// Planning took a type that did not exist yet for namespaced. Remove the namespace if the type has turned out to have none.
 	o.ID = a.cluster.WithNamespace(o.ID, "")
-	result, err := a.arbiter.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: force || a.spec.Delivery.ForceConflicts})
+	result, err := a.resolver.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: force || a.spec.Delivery.ForceConflicts})
 	if err != nil {
 		return nil, applyError(a.spec, o.ID, err)
 	}

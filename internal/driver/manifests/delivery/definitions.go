@@ -36,7 +36,7 @@ var versionsPath = fieldpath.MakePathOrDie("spec", "versions")
 //
 // Several Units may deliver the CRDs of one chart. So if a chart's CRD counts as an upgrade, leaveDefinition sets w.force to
 // override their conflicts. result is the outcome of the write's dry run. Its Object is nil if the server refused that.
-func (v *previewer) leaveDefinition(w *write, result managed.Outcome, mode purpose) bool {
+func (v *previewer) leaveDefinition(w *write, result managed.ApplyResult, mode purpose) bool {
 	fromChart := v.spec.Helm()
 	added, lost := diff.DefinedFields(w.live, w.object.Content)
 	var reason string
@@ -72,13 +72,13 @@ func (v *previewer) leaveDefinition(w *write, result managed.Outcome, mode purpo
 }
 
 // sameDefinition reports whether the dry run left the spec of the live CRD unchanged.
-func sameDefinition(w *write, result managed.Outcome) bool {
+func sameDefinition(w *write, result managed.ApplyResult) bool {
 	return result.Object != nil && reflect.DeepEqual(result.Object.Object["spec"], w.live.Object["spec"])
 }
 
 // shareDefinition lets two releases of a chart own the same CRD. If they agree on its spec and conflict only in labels or
 // annotations, it removes those fields from the write's manifest. It reports whether it found such conflicts.
-func (v *previewer) shareDefinition(w *write, result managed.Outcome) bool {
+func (v *previewer) shareDefinition(w *write, result managed.ApplyResult) bool {
 	if !v.spec.Helm() || len(result.Conflicts) == 0 || !sameDefinition(w, result) {
 		return false
 	}

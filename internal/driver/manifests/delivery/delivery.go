@@ -181,11 +181,11 @@ func (d *Delivery) attach(ctx context.Context, identity cluster.Identity) {
 	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out, waiting: d.unit.Waiting}
 	d.peers.deployers = deployers.New(d.unit, c, identity)
 	versions := d.versions()
-	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.Mode, versions)
-	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, judge: d.newJudge(), versions: versions,
+	resolver := managed.NewConflictResolver(c, d.payload.objects, d.prunes, d.unit.Mode, versions)
+	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, resolver: resolver, judge: d.newJudge(), versions: versions,
 		adoptsAgain: managed.AdoptsAgain(ctx, d.unit), answersForConflicts: d.answersForConflicts(), deployed: d.deployedObjects,
 		history: d.history, peers: d.peers, out: d.out}
-	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, waiter: d.waiter, out: d.out, changed: d.unit.Changed,
+	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, resolver: resolver, waiter: d.waiter, out: d.out, changed: d.unit.Changed,
 		applied: map[manifest.Key]*unstructured.Unstructured{}}
 	d.hookRunner = &hookRunner{cluster: c, applier: d.applier, waiter: d.waiter, peers: d.peers, out: d.out}
 	d.pruner.cluster = c

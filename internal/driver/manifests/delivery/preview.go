@@ -29,7 +29,7 @@ type previewer struct {
 	adoptsAgain bool
 	// answersForConflicts is set if a conflict fails the plan. See Delivery.answersForConflicts.
 	answersForConflicts bool
-	arbiter             *managed.Arbiter
+	resolver            *managed.ConflictResolver
 	history             *history
 	versions            managed.History
 	deployed            func(context.Context) manifest.Objects
@@ -98,7 +98,7 @@ func (v *previewer) preview(ctx context.Context, w *write, mode purpose) error {
 	case w.live != nil:
 		w.Notes = append(w.Notes, "the live object is terminating")
 	case mode != forVerify:
-		_, err := v.arbiter.DryRun(ctx, v.manager, body, nil, managed.Takeover{})
+		_, err := v.resolver.DryRun(ctx, v.manager, body, nil, managed.Takeover{})
 		w.dryRunErr = v.judge.Objection(ctx, w.failedWith(err))
 	}
 	if cluster.IsInaccessible(w.dryRunErr) {
@@ -122,7 +122,7 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 	if readOnly {
 		w.predicted = true
 		err = v.precheckUpdate(ctx, w, result.Object, err)
-	} else if clash := v.arbiter.FindClash(ctx, w.object.Body(), w.live, w.takeover, err); clash != nil {
+	} else if clash := v.resolver.FindClash(ctx, w.object.Body(), w.live, w.takeover, err); clash != nil {
 		w.takeover = w.takeover.With(clash)
 		result.Object, err = clash.Object, nil
 		result.Conflicts = append(result.Conflicts, clash.Conflicts...)
@@ -146,7 +146,7 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 }
 
 // recordUpdate sets a write's change, notes and conflict from a successful dry run.
-func (v *previewer) recordUpdate(w *write, result managed.Outcome) {
+func (v *previewer) recordUpdate(w *write, result managed.ApplyResult) {
 	after := result.Object
 	conflicts := result.Conflicts
 	w.Change = diff.Between(w.ID, w.live, after)
@@ -168,14 +168,14 @@ func (v *previewer) recordUpdate(w *write, result managed.Outcome) {
 
 // dryRunUpdate returns the result of a forced apply, with the conflicts that remain after the takeover. If the credentials cannot send
 // a dry run, a drift check predicts the result. So does a plan, which also gets that error.
-func (v *previewer) dryRunUpdate(ctx context.Context, w *write, mode purpose) (managed.Outcome, error) {
-	result, err := v.arbiter.DryRun(ctx, v.manager, w.object.Body(), w.live, w.takeover)
+func (v *previewer) dryRunUpdate(ctx context.Context, w *write, mode purpose) (managed.ApplyResult, error) {
+	result, err := v.resolver.DryRun(ctx, v.manager, w.object.Body(), w.live, w.takeover)
 	switch {
 	case mode == forPlan && cluster.IsDenied(err):
 		return v.predict(ctx, w), err
 	case mode == forVerify && cluster.IsDenied(err):
 		body := w.object.Body()
-		result = v.arbiter.Settle(ctx, body, w.live, &w.takeover)
+		result = v.resolver.Settle(ctx, body, w.live, &w.takeover)
 		result.Object = managed.Predict(body, w.live, managed.Fields(w.live, v.manager))
 		return result, nil
 	case err != nil:

@@ -20,7 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 )
 
-// A pruner handles the objects that the Unit owns and no longer declares. It decides for each whether to delete it (verdict.go),
+// A pruner handles the objects that the Unit owns and no longer declares. It decides for each whether to delete it (prune_decision.go),
 // and does so. cluster and waiter are nil in an offline plan.
 //
 // A deletion that is not safe yet is deferred: the object stays in the Unit's inventory, and a later run judges it again.
@@ -46,23 +46,23 @@ type removal struct {
 	record record
 	// protection is a reason to keep the object that only its manifest shows.
 	protection string
-	verdict    verdict
+	decision   pruneDecision
 	// postponed is set if the deletion is deferred only because another Unit's manifests are not known yet.
 	postponed bool
 }
 
-// decide stores a verdict and sets the action and notes that a plan shows for it.
-func (r *removal) decide(v verdict) {
-	r.verdict = v
-	r.Action = v.action
+// decide stores a decision and sets the action and notes that a plan shows for it.
+func (r *removal) decide(d pruneDecision) {
+	r.decision = d
+	r.Action = d.action
 	r.Notes = nil
 	switch {
-	case v.action == diff.Destroy && terminating(r.Before), v.action != diff.Destroy && r.record.deferred:
+	case d.action == diff.Destroy && terminating(r.Before), d.action != diff.Destroy && r.record.deferred:
 		r.Action = diff.None // an earlier run has reported it
-	case v.action != diff.Destroy:
-		r.Notes = []string{"it stays, since " + v.reason}
-	case v.reason != "":
-		r.Notes = []string{v.reason}
+	case d.action != diff.Destroy:
+		r.Notes = []string{"it stays, since " + d.reason}
+	case d.reason != "":
+		r.Notes = []string{d.reason}
 	}
 }
 
@@ -81,7 +81,7 @@ func deferredWork(removals []*removal) string {
 	for _, r := range removals {
 		if r.postponed {
 			objects = append(objects, r.String())
-			units = r.verdict.heirs
+			units = r.decision.heirs
 		}
 	}
 	if len(objects) == 0 {
@@ -177,7 +177,7 @@ func (pr *pruner) removeAll(ctx context.Context, removals []*removal) error {
 	return nil
 }
 
-func deletes(r *removal) bool { return r.verdict.action == diff.Destroy }
+func deletes(r *removal) bool { return r.decision.action == diff.Destroy }
 
 // remove executes one removal. Before a deletion it reads the object and judges it again, since it may have changed after
 // planning.
@@ -210,11 +210,11 @@ func (pr *pruner) remove(ctx context.Context, r *removal, others []*removal) err
 		pr.out.Log("deleted %s", r.ID)
 		pr.changed(r.Resource())
 	case r.Action == diff.Move:
-		pr.out.Log("%s stays, since %s", r.ID, r.verdict.reason)
+		pr.out.Log("%s stays, since %s", r.ID, r.decision.reason)
 	case r.Action == diff.Forget:
-		pr.out.Warn("%s is no longer declared but stays in the cluster, since %s", r.ID, r.verdict.reason)
+		pr.out.Warn("%s is no longer declared but stays in the cluster, since %s", r.ID, r.decision.reason)
 	}
-	if r.verdict.shared && pr.spec.Delivery.Prune {
+	if r.decision.shared && pr.spec.Delivery.Prune {
 		return pr.dropFields(ctx, r.ID)
 	}
 	return nil

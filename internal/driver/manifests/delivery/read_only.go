@@ -14,11 +14,11 @@ import (
 
 // predict computes the result of an update without the server, and so without new defaults. A field of the Unit keeps its live value if
 // the write repeats the value of the earlier manifests.
-func (v *previewer) predict(ctx context.Context, w *write, earlier ...*unstructured.Unstructured) managed.Outcome {
+func (v *previewer) predict(ctx context.Context, w *write, earlier ...*unstructured.Unstructured) managed.ApplyResult {
 	body := w.object.Body()
 	takeover := w.takeover
 	takeover.Fields = slices.Clone(takeover.Fields)
-	result := v.arbiter.Settle(ctx, body, w.live, &takeover)
+	result := v.resolver.Settle(ctx, body, w.live, &takeover)
 	result.Object = managed.Predict(body, takeover.WithoutRemoved(body, w.live), managed.Repeated(body, managed.Fields(w.live, v.manager), earlier...))
 	return result
 }

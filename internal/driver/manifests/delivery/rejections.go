@@ -89,12 +89,12 @@ func (d *Delivery) answersForConflicts() bool {
 // judgeDryRun returns the error of a write's failed dry run if the apply would fail too. Otherwise it returns nil, and notes that
 // the object was not checked.
 func (v *previewer) judgeDryRun(ctx context.Context, set *changeSet, w *write, mode purpose) error {
-	verdict := v.judge.Decide(ctx, w.failedWith(w.dryRunErr), set.changes(), v.prospect(ctx, set, w, mode))
+	decision := v.judge.Decide(ctx, w.failedWith(w.dryRunErr), set.changes(), v.prospect(ctx, set, w, mode))
 	// An apply repeats the dry run of a new object once the Namespaces and CRDs exist (applier.checkLate).
-	if checkedLate := mode == forApply && w.live == nil; checkedLate && verdict.Warning != nil {
+	if checkedLate := mode == forApply && w.live == nil; checkedLate && decision.Warning != nil {
 		return nil
 	}
-	return v.judge.Report(verdict, &w.Change)
+	return v.judge.Report(decision, &w.Change)
 }
 
 // judgeRepair is judgeDryRun for a drift check, which fails unless the dry run has failed because of drift.
@@ -119,11 +119,11 @@ func (v *previewer) judgeHook(ctx context.Context, hook manifest.Object, changes
 	if failsPlan := v.judge.Planning && cluster.IsInvalid(w.Err); !failsPlan && !cluster.IsAlwaysInvalid(w.ID, w.Err) {
 		return nil
 	}
-	verdict := v.judge.Decide(ctx, w, changes, judge.Stays)
-	if verdict.Warning != nil {
-		v.out.Warn("%v", verdict.Warning)
+	decision := v.judge.Decide(ctx, w, changes, judge.Stays)
+	if decision.Warning != nil {
+		v.out.Warn("%v", decision.Warning)
 	}
-	return verdict.Refusal
+	return decision.Refusal
 }
 
 // prospect says whether a hook, another Unit or the labels of its Namespace remove the cause of a write's failed dry run.

@@ -171,9 +171,9 @@ func (d *Delivery) inventory(set *changeSet) *driver.Inventory {
 		inventory.Entries = append(inventory.Entries, entry)
 	}
 	for _, r := range set.removals {
-		if r.verdict.deferred {
+		if r.decision.deferred {
 			inventory.Entries = append(inventory.Entries,
-				driver.InventoryEntry{ID: r.Encode(), UID: string(r.Before.GetUID()), Deferred: true, Heirs: r.verdict.heirs})
+				driver.InventoryEntry{ID: r.Encode(), UID: string(r.Before.GetUID()), Deferred: true, Heirs: r.decision.heirs})
 		}
 	}
 	slices.SortFunc(inventory.Entries, func(a, b driver.InventoryEntry) int { return strings.Compare(a.ID, b.ID) })

@@ -38,7 +38,7 @@ func (d *Delivery) planRestorations(ctx context.Context, set *changeSet, mode pu
 		}
 		if planned, ok := d.planRestoration(ctx, heir, r.Before, mode); ok {
 			set.restorations = append(set.restorations, planned)
-			r.verdict = verdict{action: diff.Move}
+			r.decision = pruneDecision{action: diff.Move}
 			r.Action = diff.None // the restoration reports it
 		}
 	}
@@ -86,7 +86,7 @@ func (d *Delivery) planRestoration(ctx context.Context, heir *peer, live *unstru
 		return restoration{}, false
 	}
 	w.Notes = slices.Insert(w.Notes, 0, "restored for Unit "+heir.Name)
-	return restoration{write: w, applier: &applier{cluster: d.cluster, spec: v.spec, manager: v.manager, arbiter: v.arbiter, waiter: d.waiter,
+	return restoration{write: w, applier: &applier{cluster: d.cluster, spec: v.spec, manager: v.manager, resolver: v.resolver, waiter: d.waiter,
 		out: d.out, changed: d.unit.Changed, applied: map[manifest.Key]*unstructured.Unstructured{}}}, true
 }
 
@@ -123,8 +123,8 @@ func (d *Delivery) previewerFor(heir *peer, objects manifest.Objects, live *unst
 	leaving := &peer{manager: d.peers.manager} // it declares nothing, so it has given the object up
 	others := &peers{unit: d.unit, spec: &spec, manager: heir.manager, deployers: d.peers.deployers, all: []*peer{leaving}}
 	versions := d.previewer.versions // the release that is undone is one of this Unit
-	arbiter := managed.NewArbiter(d.cluster, slices.Concat(d.payload.objects, objects), d.prunes, d.unit.Mode, versions)
-	return &previewer{cluster: d.cluster, spec: &spec, manager: heir.manager, arbiter: arbiter, history: delivered, versions: versions,
+	resolver := managed.NewConflictResolver(d.cluster, slices.Concat(d.payload.objects, objects), d.prunes, d.unit.Mode, versions)
+	return &previewer{cluster: d.cluster, spec: &spec, manager: heir.manager, resolver: resolver, history: delivered, versions: versions,
 		peers: others, out: d.out, judge: d.previewer.judge}
 }
 

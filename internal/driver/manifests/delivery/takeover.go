@@ -42,7 +42,7 @@ func (v *previewer) prepare(ctx context.Context, w *write) {
 		from = append(from, "helm")
 	}
 	body := w.object.Body()
-	t, keptSize := v.arbiter.Prepare(ctx, body, live, managed.PrepareOptions{Manager: v.manager, From: from, First: first,
+	t, keptSize := v.resolver.Prepare(ctx, body, live, managed.PrepareOptions{Manager: v.manager, From: from, First: first,
 		AdoptsAgain: v.adoptsAgain, Unchanged: v.history.digest == v.spec.Materialization.Digest})
 	if keptSize != "" {
 		v.out.Warn("%s", keptSize)

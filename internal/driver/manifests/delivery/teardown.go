@@ -159,7 +159,7 @@ func (d *Delivery) uninstall(ctx context.Context, set *changeSet) error {
 	}
 	for _, h := range slices.Concat(set.preHooks, set.postHooks) { // also delete the objects that the delete hooks have created
 		if !d.payload.outlivesRelease(h.object) && !slices.ContainsFunc(last, func(r *removal) bool { return r.Key() == h.Key() }) {
-			last = append(last, &removal{Change: diff.Change{ID: h.ID, Before: d.applier.applied[h.Key()]}, verdict: verdict{action: diff.Destroy}})
+			last = append(last, &removal{Change: diff.Change{ID: h.ID, Before: d.applier.applied[h.Key()]}, decision: pruneDecision{action: diff.Destroy}})
 		}
 	}
 	return d.pruner.removeAndWait(ctx, last)

@@ -17,8 +17,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// A verdict is the decision about an object that the Unit no longer declares.
-type verdict struct {
+// A pruneDecision says what happens to an object that the Unit no longer declares.
+type pruneDecision struct {
 	// action is Destroy, Move or Forget.
 	action diff.Action
 	// reason says why the object stays, or what its deletion includes.
@@ -31,16 +31,16 @@ type verdict struct {
 	shared bool
 }
 
-// keep returns the verdict that an object stays in the cluster, for the formatted reason.
-func keep(format string, args ...any) verdict {
-	return verdict{action: diff.Forget, reason: fmt.Sprintf(format, args...)}
+// keep returns the decision that an object stays in the cluster, for the formatted reason.
+func keep(format string, args ...any) pruneDecision {
+	return pruneDecision{action: diff.Forget, reason: fmt.Sprintf(format, args...)}
 }
 
-// deferTo returns the verdict with the deletion deferred. This Unit or one of the heirs completes it later.
-func (v verdict) deferTo(heirs []*peer) verdict {
-	v.deferred = true
-	v.heirs = namesOf(heirs)
-	return v
+// deferTo returns the decision with the deletion deferred. This Unit or one of the heirs completes it later.
+func (d pruneDecision) deferTo(heirs []*peer) pruneDecision {
+	d.deferred = true
+	d.heirs = namesOf(heirs)
+	return d
 }
 
 // pruneProtection returns the marker that keeps an object from being pruned, or "". Like Flux, a delivery also leaves an object that
@@ -57,15 +57,15 @@ var systemNamespaces = []string{"default", "kube-system", "kube-public", "kube-n
 
 // judgeDeclarations decides about an undeclared object by the rules that need no cluster. object is its live state or its
 // manifest.
-func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object *unstructured.Unstructured, prune bool) verdict {
+func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object *unstructured.Unstructured, prune bool) pruneDecision {
 	if owners := pr.peers.declaring(ctx, id.Key()); len(owners) > 0 {
-		v := verdict{action: diff.Move, reason: "Unit " + abridge(namesOf(owners)) + " declares it"}
-		v.shared = slices.ContainsFunc(owners, func(p *peer) bool { return slices.Contains(managed.Appliers(object), p.manager) })
-		if v.shared || !prune {
-			return v
+		d := pruneDecision{action: diff.Move, reason: "Unit " + abridge(namesOf(owners)) + " declares it"}
+		d.shared = slices.ContainsFunc(owners, func(p *peer) bool { return slices.Contains(managed.Appliers(object), p.manager) })
+		if d.shared || !prune {
+			return d
 		}
 		// The other Unit has not applied the object yet. Keep it in the inventory, so that it is still pruned if that never happens.
-		return v.deferTo(owners)
+		return d.deferTo(owners)
 	}
 	switch protection := pruneProtection(object); {
 	case !prune:
@@ -77,7 +77,7 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 	case id.IsCRD() && pr.rolledBack:
 		return keep("a rollback never deletes a definition")
 	case !id.Cascades():
-		return verdict{action: diff.Destroy}
+		return pruneDecision{action: diff.Destroy}
 	}
 	for key := range pr.payload.declared {
 		if manifest.Contains(object, key) {
@@ -87,12 +87,12 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 	if users := pr.peers.inside(ctx, object); len(users) > 0 {
 		return keep("deleting it would delete objects that Unit %s declares", abridge(namesOf(users))).deferTo(users)
 	}
-	return verdict{action: diff.Destroy, reason: "also deletes all of its objects"}
+	return pruneDecision{action: diff.Destroy, reason: "also deletes all of its objects"}
 }
 
-// judge decides whether to delete the live object of a removal. others are all removals of the run. The verdict on a Namespace or
-// CRD depends on the verdicts on the objects in it, so those must be judged first.
-func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (verdict, error) {
+// judge decides whether to delete the live object of a removal. others are all removals of the run. The decision on a Namespace or
+// CRD depends on the decisions on the objects in it, so those must be judged first.
+func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (pruneDecision, error) {
 	live := r.Before
 	applied := slices.Contains(managed.Appliers(live), pr.manager)
 	// The name alone does not prove that the Unit created the object. The proof is the recorded UID or the Unit's field manager.
@@ -106,44 +106,44 @@ func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (ver
 	// Unit's own objects.
 	safeToComplete := r.record.inherited && !applied && !r.Cascades()
 	prune := pr.spec.Delivery.Prune || safeToComplete
-	v := pr.judgeDeclarations(ctx, r.ID, live, prune)
-	if v.action != diff.Destroy {
-		return v, nil
+	d := pr.judgeDeclarations(ctx, r.ID, live, prune)
+	if d.action != diff.Destroy {
+		return d, nil
 	}
 	if r.protection != "" {
 		return keep("%s", r.protection), nil
 	}
 	if other := cmp.Or(pr.peers.foreignUnit(live), pr.otherDeployer(live)); other != "" {
-		v = keep("%s applied it too", other)
-		v.shared = true
-		return v, nil
+		d = keep("%s applied it too", other)
+		d.shared = true
+		return d, nil
 	}
 	if reason := pr.peers.deployers.ReasonToKeep(ctx, live, pr.peers.unknownNeighbors(), pr.out.Warn); reason != "" {
 		// It stays in the inventory, so that it is still pruned if the other Unit never takes it over.
-		return verdict{action: diff.Move, reason: reason}.deferTo(nil), nil
+		return pruneDecision{action: diff.Move, reason: reason}.deferTo(nil), nil
 	}
 	if r.Cascades() && !terminating(live) {
 		return pr.judgeContents(ctx, live, others)
 	}
-	return v, nil
+	return d, nil
 }
 
 // judgeContents decides about a Namespace or CRD by the objects that its deletion would delete too. It is kept if any of them must
-// stay. Otherwise the verdict's reason lists them.
-func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Unstructured, removals []*removal) (verdict, error) {
+// stay. Otherwise the decision's reason lists them.
+func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Unstructured, removals []*removal) (pruneDecision, error) {
 	listed := map[manifest.Key]bool{}
 	for _, r := range removals {
 		if r.Cascades() || !manifest.Contains(container, r.Key()) {
 			continue
 		}
-		if r.verdict.action != diff.Destroy {
+		if r.decision.action != diff.Destroy {
 			return keep("deleting it would delete %s, which stays", r.ID).deferTo(nil), nil
 		}
 		listed[r.Key()] = true
 	}
 	contents, err := pr.cluster.Contents(ctx, container)
 	if err != nil {
-		return verdict{}, err
+		return pruneDecision{}, err
 	}
 	var volumes, rest []string
 	for _, id := range slices.SortedFunc(maps.Keys(contents.Objects), manifest.ID.Compare) {
@@ -160,11 +160,11 @@ func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Uns
 			rest = append(rest, id.String())
 		}
 	}
-	v := verdict{action: diff.Destroy, reason: "also deletes " + cmp.Or(abridge(slices.Concat(volumes, rest)), "no other object")}
+	d := pruneDecision{action: diff.Destroy, reason: "also deletes " + cmp.Or(abridge(slices.Concat(volumes, rest)), "no other object")}
 	if contents.Partial {
-		v.reason += ", and possibly objects of types that this context cannot list"
+		d.reason += ", and possibly objects of types that this context cannot list"
 	}
-	return v, nil
+	return d, nil
 }
 
 // otherDeployer returns the field manager of another tool that deploys the object, or "". A manager that applies only other fields

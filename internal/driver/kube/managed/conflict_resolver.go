@@ -14,25 +14,25 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// An Arbiter applies manifests and resolves their field conflicts with controllers, such as autoscalers. For a field that a
+// A ConflictResolver applies manifests and resolves their field conflicts with controllers, such as autoscalers. For a field that a
 // controller maintains, the manifest gives only the initial value. The Unit therefore cedes the field, which means that it stops
 // applying it, even if it forces conflicts.
-type Arbiter struct {
+type ConflictResolver struct {
 	cluster     *cluster.Cluster
 	autoscalers *autoscalers
 	mode        driver.Mode
 	history     History
 }
 
-// NewArbiter returns the Arbiter of one deployment. declared are its objects, and prunes reports whether it deletes a live one.
-func NewArbiter(c *cluster.Cluster, declared manifest.Objects, prunes func(context.Context, *unstructured.Unstructured) bool,
-	mode driver.Mode, history History) *Arbiter {
-	return &Arbiter{cluster: c, mode: mode, history: history,
+// NewConflictResolver returns the ConflictResolver of one deployment. declared are its objects, and prunes reports whether it deletes a live one.
+func NewConflictResolver(c *cluster.Cluster, declared manifest.Objects, prunes func(context.Context, *unstructured.Unstructured) bool,
+	mode driver.Mode, history History) *ConflictResolver {
+	return &ConflictResolver{cluster: c, mode: mode, history: history,
 		autoscalers: &autoscalers{cluster: c, declared: declared, prunes: prunes, namespaces: map[string]*scaleTargets{}}}
 }
 
-// An Outcome is the result of an apply.
-type Outcome struct {
+// An ApplyResult is the object that an apply leaves, with the conflicts that it has met.
+type ApplyResult struct {
 	Object *unstructured.Unstructured
 	// Ceded are the conflicting fields that were left to controllers.
 	Ceded []cluster.Conflict
@@ -40,32 +40,32 @@ type Outcome struct {
 	Conflicts []cluster.Conflict
 }
 
-// A ruling says who gets a field that is in conflict.
-type ruling int
+// A resolution says who gets a field that is in conflict.
+type resolution int
 
 const (
-	disputed ruling = iota // the user must decide
-	cede                   // the field stays with its controller
-	reclaim                // the Unit takes the field, because its controller no longer maintains it
+	disputed resolution = iota // the user must decide
+	cede                       // the field stays with its controller
+	reclaim                    // the Unit takes the field, because its controller no longer maintains it
 )
 
 // Apply sends a server-side apply, at first without force, to learn of its conflicts. If there are any, it removes the ceded fields
 // from body and sends it again. That second apply is forced if it has to reclaim a field and no conflict is disputed. If one is
 // disputed, options.Force decides.
-func (a *Arbiter) Apply(ctx context.Context, body *unstructured.Unstructured, options metav1.ApplyOptions) (out Outcome, err error) {
+func (r *ConflictResolver) Apply(ctx context.Context, body *unstructured.Unstructured, options metav1.ApplyOptions) (out ApplyResult, err error) {
 	force := options.Force
 	options.Force = false
-	out.Object, err = a.cluster.Apply(ctx, body, options)
+	out.Object, err = r.cluster.Apply(ctx, body, options)
 	conflicts := cluster.Conflicts(err)
 	if len(conflicts) == 0 {
 		return out, err
 	}
-	live, err := a.cluster.Get(ctx, manifest.IDOf(body))
+	live, err := r.cluster.Get(ctx, manifest.IDOf(body))
 	if err != nil {
 		return out, err
 	}
 	for _, c := range conflicts {
-		switch path := OwnedPath(live, c.Field); a.rule(ctx, body, live, c, path) {
+		switch path := OwnedPath(live, c.Field); r.resolve(ctx, body, live, c, path) {
 		case cede:
 			out.Ceded = append(out.Ceded, c)
 			RemoveField(body, path)
@@ -78,29 +78,29 @@ func (a *Arbiter) Apply(ctx context.Context, body *unstructured.Unstructured, op
 	if len(out.Conflicts) > 0 {
 		options.Force = force
 	}
-	out.Object, err = a.cluster.Apply(ctx, body, options)
+	out.Object, err = r.cluster.Apply(ctx, body, options)
 	return out, err
 }
 
 // DryRun returns the result of a takeover and a forced apply by manager, with the conflicts that the takeover does not resolve. It also
 // returns those with an error. live is nil for a new object.
-func (a *Arbiter) DryRun(ctx context.Context, manager string, body, live *unstructured.Unstructured, t Takeover) (Outcome, error) {
-	out, err := a.Apply(ctx, t.dryRunBody(body), metav1.ApplyOptions{FieldManager: manager, Force: true, DryRun: []string{metav1.DryRunAll}})
+func (r *ConflictResolver) DryRun(ctx context.Context, manager string, body, live *unstructured.Unstructured, t Takeover) (ApplyResult, error) {
+	out, err := r.Apply(ctx, t.dryRunBody(body), metav1.ApplyOptions{FieldManager: manager, Force: true, DryRun: []string{metav1.DryRunAll}})
 	out.Conflicts = slices.DeleteFunc(out.Conflicts, t.Resolves)
 	if err != nil {
 		out.Object = nil
 		return out, err
 	}
-	out.Object, err = t.preview(ctx, a.cluster, live, out.Object)
+	out.Object, err = t.preview(ctx, r.cluster, live, out.Object)
 	return out, err
 }
 
 // Settle resolves conflicts as Apply does, but sends no apply. It is for callers that leave the apply to Helm, or whose credentials
 // cannot send one. It treats every field that body sets and another manager owns as a possible conflict.
 //
-// Settle removes the ceded fields from body, and adds the reclaimed ones to the takeover. The Outcome has no Object, and may list
+// Settle removes the ceded fields from body, and adds the reclaimed ones to the takeover. The ApplyResult has no Object, and may list
 // conflicts that the server would not report.
-func (a *Arbiter) Settle(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) (out Outcome) {
+func (r *ConflictResolver) Settle(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) (out ApplyResult) {
 	leaves := FieldsOfOthers(live, nil).Leaves()
 	for _, entry := range live.GetManagedFields() {
 		if entry.Manager == t.Manager || slices.Contains(t.From, entry.Manager) {
@@ -108,7 +108,7 @@ func (a *Arbiter) Settle(ctx context.Context, body, live *unstructured.Unstructu
 		}
 		Declared(body, t.unadopted(entry).Intersection(leaves)).Iterate(func(path fieldpath.Path) {
 			c := cluster.Conflict{Field: path.String(), Manager: entry.Manager}
-			switch a.rule(ctx, body, live, c, path) {
+			switch r.resolve(ctx, body, live, c, path) {
 			case cede:
 				out.Ceded = append(out.Ceded, c)
 				RemoveField(body, path)
@@ -132,13 +132,13 @@ var controlledFields = map[string]string{
 	"rollouts-controller":     ".selector",          // Argo Rollouts points Services at a revision
 }
 
-// rule decides who gets the field of a conflict. path locates the field, and is nil if the live object no longer has it.
-func (a *Arbiter) rule(ctx context.Context, body, live *unstructured.Unstructured, c cluster.Conflict, path fieldpath.Path) ruling {
+// resolve decides who gets the field of a conflict. path locates the field, and is nil if the live object no longer has it.
+func (r *ConflictResolver) resolve(ctx context.Context, body, live *unstructured.Unstructured, c cluster.Conflict, path fieldpath.Path) resolution {
 	if path == nil {
 		return disputed
 	}
 	if path.Equals(replicasPath) {
-		return a.ruleOnReplicas(ctx, body, live, c.Manager)
+		return r.resolveReplicas(ctx, body, live, c.Manager)
 	}
 	// The controller fills in the rules of a ClusterRole only for as long as that has an aggregationRule.
 	if c.Field == ".rules" && c.Manager == "clusterrole-aggregation-controller" {
