@@ -1,7 +1,6 @@
 package helm
 
 import (
-	"cmp"
 	"context"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -45,7 +44,7 @@ func (c *comparer) findClash(ctx context.Context, e *effect, w write) *managed.C
 		return nil
 	}
 	_, err := c.dryRun(ctx, e, w)
-	return c.intent.writer.arbiter.FindClash(ctx, w.body, e.live, w.takeover, err)
+	return c.intent.writer.resolver.FindClash(ctx, w.body, e.live, w.takeover, err)
 }
 
 // compareLive sets e.Change to the difference between the live object and the result of a dry run. If the dry run fails, it uses a
@@ -64,17 +63,15 @@ func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 	}
 	e.Change = diff.Between(e.ID, e.live, result.Object)
 	unchanged := diff.None
-	switch adoption := w.takeover.Adoption; {
-	case len(adoption.Tools()) > 0:
+	switch tools := w.takeover.Adoption.Tools(); {
+	case len(tools) > 0:
 		unchanged = diff.Import
-		e.Incidental = !w.takeover.Displaces(e.ID)
-		e.Notes = append([]string{"adopted from " + wording.List(adoption.Tools())}, adoption.Notes()...)
+		e.MarkAdopted(w.takeover, tools)
 	case e.foreign && !e.shared:
 		e.Notes = []string{"adopted"}
 	case e.stored != nil:
 		e.Notes = []string{"differs from the deployed revision"}
 	}
-	e.Action = cmp.Or(e.Action, unchanged)
 	e.SetPrediction(c.predict(e, w), unchanged)
 }
 
@@ -140,11 +137,11 @@ func (c *comparer) conflictError(e *effect, conflicts []cluster.Conflict) error 
 }
 
 // dryRun sends a write as a dry run. It returns the resulting object, and the conflicts that the takeover does not resolve.
-func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result managed.Outcome, err error) {
+func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result managed.ApplyResult, err error) {
 	if w.original != nil { // a client-side apply, which has no conflicts
 		result.Object, err = c.helm.dryRunPatch(w.original, w.body)
 	} else {
-		result, err = c.intent.writer.arbiter.DryRun(ctx, fieldManager, w.body, e.live, w.takeover)
+		result, err = c.intent.writer.resolver.DryRun(ctx, fieldManager, w.body, e.live, w.takeover)
 	}
 	if e.clash == nil {
 		return result, err

@@ -57,14 +57,7 @@ func (c *comparer) validatePlan(ctx context.Context) error {
 		if e.next != nil && e.next.hook != "" {
 			e.tried = c.tryHook(ctx, e)
 		}
-		verdict := c.decide(ctx, e, e.tried)
-		if verdict.Unchecked != "" {
-			e.Notes = append(e.Notes, verdict.Unchecked)
-		}
-		if verdict.Warning != nil {
-			c.out.Warn("%v", verdict.Warning)
-		}
-		refusals = append(refusals, verdict.Refusal)
+		refusals = append(refusals, c.judge.Report(c.decide(ctx, e, e.tried), &e.Change))
 	}
 	return cluster.Join(refusals)
 }
@@ -78,12 +71,12 @@ func (c *comparer) validateDeployment(ctx context.Context) error {
 	var mu sync.Mutex
 	return cluster.Each(ctx, c.intent.writes(), func(e *effect) error {
 		w := c.tryWrite(ctx, e)
-		verdict := c.decide(ctx, e, w)
-		if verdict.Warning != nil && (c.rolledBack || cluster.IsPolicyDenial(w.Err)) {
-			c.out.Warn("%v", verdict.Warning)
+		decision := c.decide(ctx, e, w)
+		if decision.Warning != nil && (c.rolledBack || cluster.IsPolicyDenial(w.Err)) {
+			c.out.Warn("%v", decision.Warning)
 		}
-		if verdict.Refusal == nil || !c.hookMayCure(ctx, e, w.Err) {
-			return verdict.Refusal
+		if decision.Refusal == nil || !c.hookMayCure(ctx, e, w.Err) {
+			return decision.Refusal
 		}
 		mu.Lock()
 		defer mu.Unlock()
@@ -135,7 +128,7 @@ func (c *comparer) tryWrite(ctx context.Context, e *effect) judge.Write {
 
 // failedWith returns the write of an effect for the judge. err is the result of its dry run.
 func (w write) failedWith(e *effect, err error) judge.Write {
-	return judge.Write{ID: e.ID, Body: w.body, Live: e.live, Edits: slices.Concat(w.Conflicts, w.undone), Err: err}
+	return judge.Write{ID: e.ID, Body: w.body, Live: e.live, Edits: slices.Concat(w.Conflicts, w.takeover.Undone), Err: err}
 }
 
 // tryHook is tryWrite for a hook. Helm reads a hook only when it runs, and the release may have added its type or changed a policy by then.
@@ -156,10 +149,10 @@ func (c *comparer) tryHook(ctx context.Context, e *effect) judge.Write {
 	return w
 }
 
-// decide returns the verdict on the write of an effect.
-func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.Verdict {
+// decide returns the decision on the write of an effect.
+func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.Decision {
 	if w.Err == nil {
-		return judge.Verdict{}
+		return judge.Decision{}
 	}
 	var changes []diff.Change
 	for _, other := range c.intent.effects {
@@ -171,11 +164,11 @@ func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.V
 	if c.mayEnd(e, w.Err) {
 		prospect = judge.MayEnd
 	}
-	verdict := c.judge.Decide(ctx, w, changes, prospect)
-	if refusal, ok := errors.AsType[*driver.Error](verdict.Refusal); ok && cluster.IsMalformed(w.Err) {
+	decision := c.judge.Decide(ctx, w, changes, prospect)
+	if refusal, ok := errors.AsType[*driver.Error](decision.Refusal); ok && cluster.IsMalformed(w.Err) {
 		refusal.Fix = cmp.Or(c.crdRemedy(ctx, c.intent, e.ID), refusal.Fix)
 	}
-	return verdict
+	return decision
 }
 
 // mayEnd reports whether an objection may be gone when Helm writes the object, for a reason that the judge does not know.

@@ -28,8 +28,8 @@ var GitOpsManagers = []string{"argocd-application-controller", "argocd-controlle
 // metadataMaps are the maps of labels and annotations themselves. A client-side apply owns them apart from their keys.
 var metadataMaps = fieldpath.NewSet(fieldpath.MakePathOrDie("metadata", "labels"), fieldpath.MakePathOrDie("metadata", "annotations"))
 
-// Adoptable returns those of the tools from which an object can be adopted: the ones that track it, or own a field of body.
-func Adoptable(tools []string, body, live *unstructured.Unstructured) []string {
+// adoptable returns those of the tools from which an object can be adopted: the ones that track it, or own a field of body.
+func adoptable(tools []string, body, live *unstructured.Unstructured) []string {
 	return slices.DeleteFunc(Writers(live, tools), func(tool string) bool {
 		values := Declared(live, toolFields(live, tool).Leaves())
 		claimed := Declared(body, values).Union(values.Intersection(removedTracking(tool, live)))
@@ -66,13 +66,13 @@ type Adoption struct {
 	sharedWith string
 }
 
-// Adopt plans the adoption of an object by manager. From each of the tools it takes the fields that body declares or manager owns
+// adopt plans the adoption of an object by manager. From each of the tools it takes the fields that body declares or manager owns
 // too, and the server's defaults. It also takes the tool's tracking fields, so that the apply removes them.
 //
 // replaced is the object's manifest in the Helm revision that the apply replaces, or nil. Its fields are taken too, because an
 // upgrade removes those that the chart no longer sets.
-func (a *Arbiter) Adopt(ctx context.Context, manager string, tools []string, body, replaced, live *unstructured.Unstructured) Adoption {
-	tools = Adoptable(tools, body, live)
+func (r *ConflictResolver) adopt(ctx context.Context, manager string, tools []string, body, replaced, live *unstructured.Unstructured) Adoption {
+	tools = adoptable(tools, body, live)
 	if len(tools) == 0 {
 		return Adoption{}
 	}
@@ -83,7 +83,7 @@ func (a *Arbiter) Adopt(ctx context.Context, manager string, tools []string, bod
 		wanted = wanted.Union(Declared(replaced, theirs))
 	}
 	wanted = wanted.Difference(placeholders(body, live, theirs))
-	defaults, err := a.defaults(ctx, live, tools, wanted)
+	defaults, err := r.defaults(ctx, live, tools, wanted)
 	if err != nil { // for example, the object is not valid without the other fields, so all of them stay
 		defaults = fieldpath.NewSet()
 	}
@@ -104,14 +104,14 @@ func (a *Arbiter) Adopt(ctx context.Context, manager string, tools []string, bod
 
 // defaults returns the fields of tools, apart from wanted, that have the server's default value. A client-side apply owns these.
 // If they stayed with the tool, a probe that leaves the manifest would remain in the cluster as its default timeouts.
-func (a *Arbiter) defaults(ctx context.Context, live *unstructured.Unstructured, tools []string, wanted *fieldpath.Set) (*fieldpath.Set, error) {
+func (r *ConflictResolver) defaults(ctx context.Context, live *unstructured.Unstructured, tools []string, wanted *fieldpath.Set) (*fieldpath.Set, error) {
 	// A list item is never a default, so remove each unwanted one as a whole, even if another manager has a field in it.
 	items := selectFields(Fields(live, tools...).Difference(wanted), isItem)
 	keep := wanted.Union(FieldsOfOthers(live, tools)).RecursiveDifference(items)
 	for _, tool := range tools {
 		keep = keep.Union(Fields(live, tool).Intersection(trackingOf(tool)))
 	}
-	return Defaults(ctx, a.cluster, live, tools, keep)
+	return Defaults(ctx, r.cluster, live, tools, keep)
 }
 
 // templateGeneration is a counter that the server keeps on a DaemonSet, and attributes to its creator.
@@ -194,6 +194,14 @@ func AdoptsAgain(ctx context.Context, u driver.Unit) bool {
 // Unadopted collects the delivered objects that a GitOps tool still tracks or owns fields of, by the tool's field manager. An
 // earlier version of gitopsctr left them so, or the tool has written them again.
 type Unadopted map[string][]string
+
+// UnadoptedTools returns the GitOps tools that keep fields of body, because the takeover does not adopt the object.
+func (t Takeover) UnadoptedTools(body, live *unstructured.Unstructured) []string {
+	if len(t.Adoption.taken) > 0 {
+		return nil
+	}
+	return adoptable(GitOpsManagers, body, live)
+}
 
 // Add records that tools have fields of an object.
 func (u Unadopted) Add(id manifest.ID, tools []string) {
