@@ -14,5 +14,10 @@
 //   - history says what an environment has run, and release finds the desired commit that a tag names.
 //   - inputs compares the input files of Units between commits.
 //
+// Reports get their facts from these:
+//
+//   - removal finds the Units whose documents were removed.
+//   - timeline names releases, and words the changes between two versions.
+//
 // None of them imports scaffold. The checks that need it are passed in, as a validation.Scaffolding.
 package deploy

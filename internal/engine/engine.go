@@ -30,8 +30,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/engine/status"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -82,7 +82,7 @@ type Engine struct {
 
 	// Checkout and Inspect answer questions about the clone and about the environments.
 	Checkout *Checkout
-	Inspect  *inspect.Reader
+	Inspect  *status.Reader
 	// Setup writes new documents into the clone.
 	Setup *setup.Operation
 	// Stages checks the jobs of the generated workflow.
@@ -177,7 +177,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Settings: c.Settings, Environments: e.environments, Root: e.root, Repository: repository, Emit: e.emit, Analyzer: e.analyzer,
 		ForeignEdits: inputs.NewForeignEdits(newComparer()), NewComparer: newComparer,
 		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.Unpublished {
-			return release.Unpublished(ctx, e.newPreviewer().apply.Builder, view, commit)
+			return release.Unpublished(ctx, e.apply.Builder.Trial(), view, commit)
 		},
 		NewPairer: func(ctx context.Context, revision string) observed.Pairer {
 			return e.newDocumentReader(e.emit).NewPairer(ctx, revision)

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/changelog"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
@@ -22,9 +23,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/engine/status"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -45,9 +46,9 @@ type (
 		Verify(context.Context, reconcile.VerifyRequest) (operation.Outcome, error)
 	}
 	rollbacks interface {
-		Releases(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
+		Releases(ctx context.Context, r rollback.Request, limit int) ([]timeline.Event, error)
 		SourceCommit(context.Context, rollback.Request) (string, error)
-		RollbackTargets(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
+		RollbackTargets(ctx context.Context, r rollback.Request, limit int) ([]timeline.Event, error)
 	}
 	holding interface {
 		Hold(context.Context, hold.Request) (operation.Outcome, error)
@@ -72,39 +73,40 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.Checkout = &Checkout{store: e.store, environments: e.environments, work: e.work, root: e.root, directory: e.Directory, emit: e.emit}
 	e.Setup = &setup.Operation{Store: e.store, Work: e.work, Root: e.root, Directory: e.Directory, Drivers: e.Drivers, Validator: e.validator(),
 		EnvironmentNames: e.Checkout.EnvironmentNames}
-	e.Inspect = &inspect.Reader{Environments: e.environments, Runner: e.runner, Analyzer: e.analyzer, Reviews: e.changes.Reviews, Emit: e.emit,
-		Previewer: e.newPreviewer(), Stages: func() [][]string { return notify.StagesOf(e.Checkout.Root()) }}
-	e.Stages = &stage.Operation{Environments: e.environments, Apply: e.newPreviewer().apply, Inspect: e.Inspect}
+	describer := &timeline.Describer{Environments: e.environments, Runner: e.runner}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
 	restorer := rollback.Preparer{Store: e.store, Runner: e.runner}
 
 	applier := &apply.Operation{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
-		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
-	promoter := &promote.Operation{Environments: e.environments, Apply: applier, Trials: e.newPreviewer().apply, Report: e.report,
+		Confirm: confirm, Report: e.report}
+	promoter := &promote.Operation{Environments: e.environments, Apply: applier, Report: e.report,
 		Sources: sourceenv.Reader{Store: e.store, Emit: e.emit}}
+	e.Inspect = &status.Reader{Reader: &inspect.Reader{Describer: describer, Reviews: e.changes.Reviews}, Apply: applier, Promote: promoter,
+		Root: e.root}
+	e.Stages = &stage.Operation{Environments: e.environments, Apply: applier.Trial(), Promote: promoter}
 	e.gate = &gate.Operation{Environments: e.environments, Apply: applier, Promote: promoter, Rollbacks: restorer,
 		Report: e.report}
-	e.plan = &plan.Operation{Environments: e.environments, Apply: applier, Drafts: e.silent(applier), Gate: e.gate, Runner: e.runner, Inspect: e.Inspect,
-		Report: e.report, HeldUpstream: e.Stages.HeldUpstream, Settings: e.newPreviewer().promote}
+	e.plan = &plan.Operation{Environments: e.environments, Apply: applier, Gate: e.gate, Runner: e.runner, Timeline: describer,
+		Report: e.report, HeldUpstream: e.Stages.HeldUpstream, Promote: promoter}
 	promoter.Plan = e.plan.PlanPromotion
-	e.converge = &converge.Operation{Environments: e.environments, Apply: applier, Trials: promoter.Trials, Gate: e.gate, Plan: e.plan,
-		Runner: e.runner, Inspect: e.Inspect, Confirm: confirm, Report: e.report, Settings: e.plan.Settings}
-	e.reconcile = &reconcile.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Inspect: e.Inspect,
+	e.converge = &converge.Operation{Environments: e.environments, Apply: applier, Gate: e.gate, Plan: e.plan,
+		Runner: e.runner, Timeline: describer, Confirm: confirm, Report: e.report, Promote: promoter}
+	e.reconcile = &reconcile.Operation{Environments: e.environments, Apply: applier, Runner: e.runner,
 		Confirm: confirm, Report: e.report}
 	e.repair = &repair.Operation{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
 	e.deletions = &deletion.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
 	e.rollback = &rollback.Operation{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
-		Inspect: e.Inspect, Report: e.report, Converge: e.converge, Trials: e.newPreviewer().apply,
+		Timeline: describer, Report: e.report, Converge: e.converge,
 		Plan: func(ctx context.Context, t environment.Target, after *environment.View, restored []string, skip workset.Skip) (operation.Outcome, error) {
 			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: after.State.Desired.Revision, After: after,
 				RolledBack: restored, Skip: skip})
 		}}
 	e.Stages.Rollback = e.rollback
-	e.holding = &hold.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Inspect: e.Inspect, Report: e.report}
-	e.recoveries = &recovery.Operation{Environments: e.environments, Runner: e.runner, Reconcile: e.reconcile, Inspect: e.Inspect, Report: e.report}
-	e.Services = &ServiceSelector{environments: e.environments, apply: e.newPreviewer().apply, promote: promoter, withReview: e.withReview,
+	e.holding = &hold.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Status: e.Inspect, Report: e.report}
+	e.recoveries = &recovery.Operation{Environments: e.environments, Runner: e.runner, Reconcile: e.reconcile, Status: e.Inspect, Report: e.report}
+	e.Services = &ServiceSelector{environments: e.environments, apply: applier.Trial(), promote: promoter, withReview: e.withReview,
 		plan: e.plan}
 	e.apply = applier
 	e.promote = promoter
@@ -112,14 +114,6 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.plans = e.plan
 	e.candidates = e.gate
 	e.driverCalls = e.reconcile
-}
-
-// silent returns a copy of an Operation that logs nothing.
-func (e *Engine) silent(op *apply.Operation) *apply.Operation {
-	silent := *op
-	silent.Report.Emit = func(report.Event) {}
-	silent.Builder = e.newDocumentReader(silent.Report.Emit)
-	return &silent
 }
 
 // Converge runs drivers until nothing is left to do.
@@ -177,7 +171,7 @@ func (e *Engine) fetchMergeTarget(ctx context.Context, branch string) bool {
 
 // Changelog returns the source commits that a converge has brought to its environment, or taken out of it.
 func (e *Engine) Changelog(ctx context.Context, r changelog.Request) (report.Changelog, error) {
-	op := changelog.Operation{Environments: e.environments, Builder: e.newPreviewer().apply.Builder}
+	op := changelog.Operation{Environments: e.environments, Builder: e.apply.Builder.Trial()}
 	return op.Read(ctx, r)
 }
 

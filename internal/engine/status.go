@@ -8,10 +8,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/engine/status"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // A StatusRequest asks for every Unit's state.
@@ -49,27 +50,27 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	}
 	run := operation.NewRun(report.OpStatus, view)
 	overridden := r.DesiredRevision != "" || r.DesiredRef != "" || r.ObservedRef != ""
-	status, err := e.Inspect.Status(ctx, view, inspect.StatusQuery{Units: r.Units, Stacks: r.Stacks, Verbose: r.Verbose, Earlier: overridden})
+	found, err := e.Inspect.Status(ctx, view, status.Query{Units: r.Units, Stacks: r.Stacks, Verbose: r.Verbose, Earlier: overridden})
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	run.Units = status.Results
-	run.Status = &status.Table
-	e.emit(report.StatusTable{EnvironmentStatus: status.Table})
+	run.Units = found.Results
+	run.Status = &found.Table
+	e.emit(report.StatusTable{EnvironmentStatus: found.Table})
 	if notFetched := e.Offline && view.Observed.Revision() == ""; r.Verbose || notFetched {
 		e.report.Refs(view.WithHolds(nil)) // the table has shown the holds already
 	}
-	for _, note := range status.Notes {
+	for _, note := range found.Notes {
 		e.emit(note)
 	}
 	e.adviseSettings(ctx, view, &run)
 	run.Result = report.ResultOf(report.OpStatus, run.Units)
-	e.Inspect.ReportUnauthored(run.Units)
+	e.report.Unauthored(run.Units)
 	e.report.PinnedInputs(view, run.Units)
 	e.gate.ReportChain(ctx, view, &run)
 	e.report.Finish(&run, start)
-	if invalid := inspect.InvalidUnits(run.Units); len(invalid) > 0 {
-		return operation.Outcome{Run: run}, &inspect.InvalidEvidenceError{Units: invalid}
+	if invalid := unitresult.InvalidUnits(run.Units); len(invalid) > 0 {
+		return operation.Outcome{Run: run}, &unitresult.InvalidEvidenceError{Units: invalid}
 	}
 	return operation.Outcome{Run: run}, nil
 }
@@ -80,7 +81,7 @@ func (e *Engine) adviseSettings(ctx context.Context, view *environment.View, run
 	if run.Status.Promotion == nil {
 		return
 	}
-	for _, advice := range e.plan.Settings.UnpromotedSettings(ctx, view, "") {
+	for _, advice := range e.promote.UnpromotedSettings(ctx, view, "") {
 		if run.Concerns(advice.About) {
 			run.AwaitsPromotion = true
 			run.Problems = append(run.Problems, e.report.Problem(report.Notice, advice.Note("NOTE")))

@@ -1,13 +1,13 @@
 package inspect
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report/texttable"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -47,7 +47,7 @@ type collector struct {
 // that are derived from it.
 func (c *collector) wants(failure observed.ScanError) bool {
 	if c.Name != "" && failure.Name != c.Name {
-		return failure.Family == "" && c.rows()
+		return failure.Family == "" && c.ShowsRows()
 	}
 	if c.Producer != "" && failure.Name != c.Producer && !strings.HasPrefix(failure.Name, c.Producer+"/") {
 		return false
@@ -125,7 +125,7 @@ func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label
 		}
 		item.Document = n
 	}
-	if c.rows() {
+	if c.ShowsRows() {
 		item.Cells = cells()
 	}
 	c.list.Items = append(c.list.Items, item)
@@ -135,17 +135,15 @@ func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label
 func (c *collector) partition(m resource.Metadata) string {
 	p, err := c.scan.Partition(m)
 	c.list.addError(err)
-	return orDash(p)
+	return texttable.OrDash(p)
 }
 
-func orDash(s string) string { return cmp.Or(s, "-") }
-
 // shortRevision and shortDigest abbreviate IDs.
-func shortRevision(s string) string { return orDash(s[:min(12, len(s))]) }
+func shortRevision(s string) string { return texttable.OrDash(s[:min(12, len(s))]) }
 
 func shortDigest(s string) string {
 	if len(s) <= 19 {
-		return orDash(s)
+		return texttable.OrDash(s)
 	}
 	return s[:19] + "..."
 }

@@ -44,7 +44,7 @@ type side struct {
 
 // Compare returns the differences, sorted by Unit.
 func (r *Reader) Compare(ctx context.Context, q CompareRequest) ([]Difference, error) {
-	view, err := r.desiredView(ctx, q.Target)
+	view, err := r.DesiredView(ctx, q.Target)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (r *Reader) Compare(ctx context.Context, q CompareRequest) ([]Difference, e
 	for _, name := range q.Units {
 		_, waits := view.State.Blocks[name]
 		if !waits && !slices.Contains(names, name) && view.State.Unit(name) == nil {
-			return nil, r.unknownUnit(ctx, view, name)
+			return nil, r.UnknownUnit(ctx, view, name)
 		}
 	}
 	if q.Units != nil {
@@ -95,7 +95,7 @@ func diffUnit(unit string, from, to side) Difference {
 func (r *Reader) sides(ctx context.Context, q CompareRequest, s *environment.Scope, view *environment.View) (from, to side, err error) {
 	switch {
 	case q.With != "":
-		there, err := r.desiredView(ctx, environment.Target{Environment: q.With})
+		there, err := r.DesiredView(ctx, environment.Target{Environment: q.With})
 		if err != nil {
 			return from, to, err
 		}

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"k8s.io/client-go/util/jsonpath"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/texttable"
 )
 
 // CustomColumns is kubectl's table format, as in "NAME:.metadata.name,COMMIT:.spec.source.revision".
@@ -71,7 +73,7 @@ func (q *Query) customTable(list List) ([]byte, error) {
 		rows = append(rows, row)
 	}
 	var b strings.Builder
-	writeTable(&b, head, rows)
+	texttable.Write(&b, head, rows)
 	return []byte(b.String()), nil
 }
 

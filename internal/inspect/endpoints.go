@@ -37,9 +37,9 @@ func (r *Reader) Endpoints(ctx context.Context, t environment.Target, partition 
 		r.Runner.Secrets.RedactRecorded(ctx, view.State, u.Name)
 		for _, pointer := range receipt.Result.Find(func(n *document.Node) bool { return isPublicURL(n.Str()) }) {
 			value, _ := receipt.Result.At(pointer) // Find has returned it
-			if text := value.Str(); r.redact(text) == text {
+			if text := value.Str(); r.Redact(text) == text {
 				name := strings.TrimPrefix(strings.TrimPrefix(pointer, "/outputs/"), "/")
-				endpoints = append(endpoints, report.Endpoint{Unit: u.Name, Name: r.redact(name), URL: text})
+				endpoints = append(endpoints, report.Endpoint{Unit: u.Name, Name: r.Redact(name), URL: text})
 			}
 		}
 	}

@@ -61,13 +61,6 @@ func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 		return List{}, err
 	}
 	g.list.Sort()
-	if q.Overview {
-		var stages [][]string
-		if q.rows() { // a script may read the list in JSON by position
-			stages = r.Stages()
-		}
-		g.list.Overview = r.overview(ctx, g.list.Names(), stages)
-	}
 	return g.list, ctx.Err()
 }
 

@@ -38,7 +38,7 @@ type List struct {
 	Errors []error
 	// Notes explain missing information. They are not errors.
 	Notes []report.Note
-	// Overview is nil unless the query asks for it.
+	// Overview is set by package status, if the query asks for it.
 	Overview report.Overview
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/report/texttable"
 )
 
 func TestRepositoryCellsHaveNoCredentials(t *testing.T) {
@@ -57,7 +58,7 @@ func TestAcquisitionCells(t *testing.T) {
 func TestTable(t *testing.T) {
 	t.Parallel()
 	var b strings.Builder
-	writeTable(&b, []string{"NAME", "STATE", "REASON"}, [][]string{{"grün", "-", "waits\nfor \x1b[31mwell"}, {"a", "LONGER", ""}})
+	texttable.Write(&b, []string{"NAME", "STATE", "REASON"}, [][]string{{"grün", "-", "waits\nfor \x1b[31mwell"}, {"a", "LONGER", ""}})
 	want := "NAME  STATE   REASON\ngrün  -       waits for  [31mwell\na     LONGER\n"
 	if diff := cmp.Diff(want, b.String()); diff != "" {
 		t.Error(diff)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/report/texttable"
 )
 
 // Write prints the answer in the form that the query asks for.
@@ -17,7 +18,7 @@ func (q *Query) Write(w io.Writer, list List) error {
 	switch {
 	case q.Output == Name:
 		out = names(list)
-	case q.rows():
+	case q.ShowsRows():
 		screen := q.Screen
 		screen.Now = time.Now()
 		out = []byte(screen.Overview(list.Overview))
@@ -127,7 +128,7 @@ func (q *Query) tables(list List) []byte {
 			}
 			b.WriteString(strings.ToUpper(string(family)) + "S\n")
 		}
-		writeTable(&b, q.tableHead(family), q.tableRows(list.Items[start:end]))
+		texttable.Write(&b, q.tableHead(family), q.tableRows(list.Items[start:end]))
 		start = end
 	}
 	return []byte(b.String())
@@ -153,7 +154,7 @@ func (q *Query) tableRows(items []Item) (rows [][]string) {
 			cells[0] = string(item.Family) + "/" + cells[0]
 		}
 		if q.AllEnvironments {
-			cells = append([]string{orDash(item.Environment)}, cells...)
+			cells = append([]string{texttable.OrDash(item.Environment)}, cells...)
 		}
 		rows = append(rows, cells)
 	}

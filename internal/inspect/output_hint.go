@@ -104,3 +104,11 @@ func (q *Query) matches(list List) bool {
 	results, err := path.FindResults(plain(q.node(list)))
 	return err == nil && !slices.ContainsFunc(results, func(values []reflect.Value) bool { return len(values) == 0 })
 }
+
+// MissingOutputs explains why a Receipt records none of the outputs that its Unit's state may have. It returns "" for any other Receipt.
+func MissingOutputs(receipt *document.Node, environment, unit string) string {
+	if outputs := outputsIn(receipt, environment, unit); outputs.recordsNone() && outputs.kind.OutputsInState {
+		return outputs.explainMissing()
+	}
+	return ""
+}

@@ -74,17 +74,17 @@ func (q *Query) chosen() []Family {
 
 // ShowsUnitStates reports whether the output is a table that includes Units, and so shows their states.
 func (q *Query) ShowsUnitStates() bool {
-	return q.rows() && slices.Contains(q.chosen(), observed.UnitFamily)
+	return q.ShowsRows() && slices.Contains(q.chosen(), observed.UnitFamily)
 }
 
-// rows reports whether the answer is a table.
-func (q *Query) rows() bool {
+// ShowsRows reports whether the answer is a table.
+func (q *Query) ShowsRows() bool {
 	return (q.Output == Table || q.Output == Wide) && !q.ofReceipt()
 }
 
 // documents reports whether the output needs the contents of the documents.
 func (q *Query) documents() bool {
-	return !q.rows() && q.Output != Name
+	return !q.ShowsRows() && q.Output != Name
 }
 
 // ofReceipt reports whether the artifacts of a Receipt are asked for.
@@ -100,7 +100,7 @@ func (q *Query) Check() error {
 	if q.Selector == "all" {
 		family = ""
 	}
-	if q.AsList && (q.rows() || q.Output == Name) {
+	if q.AsList && (q.ShowsRows() || q.Output == Name) {
 		return errors.New("--as-list needs -o yaml or -o json")
 	}
 	if err := q.checkEnvironment(family); err != nil {
@@ -168,7 +168,7 @@ func (q *Query) ReadsDesired() bool { return q.reads(readsDesired) }
 func (q *Query) ReadsObserved() bool { return q.reads(readsObserved) }
 
 func (q *Query) reads(plane func(Family, bool) bool) bool {
-	return slices.ContainsFunc(q.chosen(), func(f Family) bool { return plane(f, q.rows()) })
+	return slices.ContainsFunc(q.chosen(), func(f Family) bool { return plane(f, q.ShowsRows()) })
 }
 
 // Family returns the family that is asked for, the first one for "all", and "" for an unknown selector.

@@ -73,7 +73,7 @@ func (r *Reader) Dependencies(ctx context.Context, asked DependenciesRequest) (D
 // desiredDependencies returns the dependency graph of the desired Units, and the desired commit. The edges come from
 // resolved inputs and from the dependencies that Stacks declare.
 func (r *Reader) desiredDependencies(ctx context.Context, t environment.Target) (*graph.Graph, string, error) {
-	p, err := r.desiredView(ctx, t)
+	p, err := r.DesiredView(ctx, t)
 	if err != nil {
 		return nil, "", err
 	}

@@ -15,7 +15,7 @@ func (q *Query) checkSort() error {
 	if q.SortBy == "" {
 		return nil
 	}
-	if !q.rows() {
+	if !q.ShowsRows() {
 		return fmt.Errorf("--sort-by orders rows: use it with -o table or wide")
 	}
 	var known []string

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report/texttable"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -25,7 +26,7 @@ func (c *collector) stack(s *observed.Root) {
 			c.list.addError(err)
 			observation = invalid
 		}
-		template := orDash(s.TemplateName())
+		template := texttable.OrDash(s.TemplateName())
 		digest := s.TemplateDigest()
 		declared := sortedFields(s.ProjectedUnits())
 		active := sortedFields(s.ActiveUnits())
@@ -36,7 +37,7 @@ func (c *collector) stack(s *observed.Root) {
 				fmt.Sprintf("%d/%d", len(active), len(declared)), observation, state}
 		}
 		return []string{
-			s.Name, s.Metadata.UID, template, orDash(s.TemplateUID()), orDash(digest), partition,
+			s.Name, s.Metadata.UID, template, texttable.OrDash(s.TemplateUID()), texttable.OrDash(digest), partition,
 			structuralCell(s.StructuralProjection(), declared), activeCell(s.ActiveProjection(), active),
 			topologyCell(declared), observation, state,
 		}
@@ -71,7 +72,7 @@ func activeCell(projection *document.Node, units []document.Field) string {
 // topologyCell returns the TOPOLOGY cell of a Stack, with "unit<-dependencies" for each Unit.
 func topologyCell(units []document.Field) string {
 	return joinUnits(units, ";", func(f document.Field) string {
-		return f.Key + "<-" + orDash(strings.Join(f.Value.Get("dependsOn").Strs(), ","))
+		return f.Key + "<-" + texttable.OrDash(strings.Join(f.Value.Get("dependsOn").Strs(), ","))
 	})
 }
 
@@ -81,5 +82,5 @@ func joinUnits(units []document.Field, separator string, text func(document.Fiel
 	for i, f := range units {
 		parts[i] = text(f)
 	}
-	return orDash(strings.Join(parts, separator))
+	return texttable.OrDash(strings.Join(parts, separator))
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report/texttable"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -26,7 +27,7 @@ func (c *collector) template(t *observed.Root) {
 			return []string{t.Name, shortDigest(digest), sourceContext(t, shortRevision), parameters, units, partition, references, state}
 		}
 		return []string{
-			t.Name, t.Metadata.UID, orDash(digest), acquisition(t.Acquisition()), sourceContext(t, orDash),
+			t.Name, t.Metadata.UID, texttable.OrDash(digest), acquisition(t.Acquisition()), sourceContext(t, texttable.OrDash),
 			parameters, units, partition, references, state,
 		}
 	})
@@ -41,7 +42,7 @@ func (c *collector) references(t *observed.Root) string {
 		}
 	}
 	slices.Sort(names)
-	return orDash(strings.Join(names, ","))
+	return texttable.OrDash(strings.Join(names, ","))
 }
 
 // sourceContext returns the SOURCE cell of a template, "repository@revision". The function revision formats the commit.
@@ -58,19 +59,19 @@ func sourceContext(t *observed.Root, revision func(string) string) string {
 func acquisition(a *document.Node) string {
 	requested := a.Get("requestedSource")
 	resolved := a.Get("resolvedSource")
-	digest := orDash(a.Get("documentDigest").Str())
+	digest := texttable.OrDash(a.Get("documentDigest").Str())
 	switch cmp.Or(firstKey(requested), firstKey(resolved)) {
 	case "fromGit":
 		asked := requested.Get("fromGit")
 		got := resolved.Get("fromGit")
-		either := func(key string) string { return orDash(cmp.Or(got.Get(key).Str(), asked.Get(key).Str())) }
+		either := func(key string) string { return texttable.OrDash(cmp.Or(got.Get(key).Str(), asked.Get(key).Str())) }
 		return fmt.Sprintf("git(repository=%s;requested=%s;resolved=%s;path=%s;document=%s)", withoutCredentials(either("repository")),
-			orDash(asked.Get("revision").Str()), orDash(got.Get("revision").Str()), either("path"), digest)
+			texttable.OrDash(asked.Get("revision").Str()), texttable.OrDash(got.Get("revision").Str()), either("path"), digest)
 	case "fromPromotion":
 		got := resolved.Get("fromPromotion")
-		part := func(key string) string { return orDash(got.Get(key).Str()) }
+		part := func(key string) string { return texttable.OrDash(got.Get(key).Str()) }
 		return fmt.Sprintf("promotion(requested=%s;resolved=%s/%s@%s;template=%s@%s;document=%s)",
-			orDash(requested.Path("fromPromotion", "stack").Str()), part("environment"), part("desiredRef"), part("desiredRevision"),
+			texttable.OrDash(requested.Path("fromPromotion", "stack").Str()), part("environment"), part("desiredRef"), part("desiredRevision"),
 			part("template"), part("templateUid"), digest)
 	}
 	return fmt.Sprintf("input(document=%s)", digest)

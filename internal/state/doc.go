@@ -11,4 +11,5 @@
 //     those facts, and trailers, which reads commit messages.
 //   - lease locks a Unit while its driver runs, and pins keeps source commits reachable.
 //   - selection decides which Units belong to a request, and teardown when a Unit may be destroyed.
+//   - unitresult turns the statuses of Units into results for a report.
 package state

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -85,7 +85,7 @@ func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h hi
 	}
 	listsReleases := forPeople || ofServices
 	e.Inspect.OmitNames = !listsReleases
-	var events []inspect.Event
+	var events []timeline.Event
 	switch {
 	case h.complete:
 		events, err = e.RollbackTargets(ctx, h.Request, h.limit)
@@ -98,19 +98,19 @@ func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h hi
 		return err
 	}
 	if o.structured() {
-		return o.printValue(append([]inspect.Event{}, events...), e.Masker.String)
+		return o.printValue(append([]timeline.Event{}, events...), e.Masker.String)
 	}
 	screen.Now = time.Now()
 	var table string
 	switch {
 	case forPeople && !h.complete:
-		rows := inspect.ServiceRows(events, h.limit)
+		rows := timeline.ServiceRows(events, h.limit)
 		differs := func(row report.ReleaseRow) bool { return !slices.Equal(row.Services, rows[0].Services) }
 		table = screen.Releases(rows, !ofOne || slices.ContainsFunc(rows, differs))
 	case listsReleases:
-		table = screen.Releases(inspect.ReleaseRows(events), !ofOne)
+		table = screen.Releases(timeline.ReleaseRows(events), !ofOne)
 	default:
-		table = inspect.HistoryTable(events, screen.Now)
+		table = timeline.HistoryTable(events, screen.Now)
 	}
 	_, err = io.WriteString(o.io.Out, e.Masker.String(table))
 	return err

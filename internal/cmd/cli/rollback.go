@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 )
 
 func newRollback(o *globalOptions) *cobra.Command {
@@ -95,6 +95,6 @@ func (o *globalOptions) withNamedTargets(err error) error {
 	}
 	screen.Now = time.Now()
 	named := *missing
-	named.Table = screen.Releases(inspect.ReleaseRows(missing.Targets), true)
+	named.Table = screen.Releases(timeline.ReleaseRows(missing.Targets), true)
 	return &named
 }

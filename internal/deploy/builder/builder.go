@@ -128,6 +128,20 @@ type Reader struct {
 	warned sync.Map
 }
 
+// Quiet returns a Reader that builds the same candidates and logs nothing.
+func (r *Reader) Quiet() *Reader {
+	return &Reader{Store: r.Store, Environments: r.Environments, Analyzer: r.Analyzer, Drivers: r.Drivers, Scaffolding: r.Scaffolding,
+		Runner: r.Runner, Masker: r.Masker, Emit: func(report.Event) {}, Root: r.Root, Directory: r.Directory, Work: r.Work, Stdin: r.Stdin,
+		Worktree: r.Worktree, Commit: r.Commit, Inspecting: r.Inspecting}
+}
+
+// Trial returns a quiet Reader that is Inspecting.
+func (r *Reader) Trial() *Reader {
+	trial := r.Quiet()
+	trial.Inspecting = true
+	return trial
+}
+
 func (r *Reader) promotions() sourceenv.Reader {
 	return sourceenv.Reader{Store: r.Store, Emit: r.Emit}
 }

@@ -23,7 +23,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -37,9 +36,21 @@ type Operation struct {
 	Builder      *builder.Reader
 	Publisher    *publish.Publisher
 	Runner       *runner.Executor
-	Inspect      *inspect.Reader
 	Confirm      operation.Confirmer
 	Report       operation.Reporter
+}
+
+// Quiet returns the Operation without its log. It builds candidates that the user has been told about already, such as those of the
+// plan before a converge's question.
+func (op *Operation) Quiet() *Operation {
+	quiet := *op
+	quiet.Builder, quiet.Report = op.Builder.Quiet(), op.Report.Quiet()
+	return &quiet
+}
+
+// Trial returns the Operation for candidates that are only compared. It logs nothing, renders nothing and cannot publish.
+func (op *Operation) Trial() *Operation {
+	return &Operation{Environments: op.Environments, Builder: op.Builder.Trial(), Runner: op.Runner, Report: op.Report.Quiet()}
 }
 
 // A Request selects the documents to apply.
@@ -77,7 +88,7 @@ func (op *Operation) Apply(ctx context.Context, r Request) (operation.Outcome, e
 	if err := a.Conclude(ctx, &run, done); err != nil {
 		return operation.Outcome{}, err
 	}
-	op.Inspect.ReportInvalid(run.Units)
+	op.Report.Invalid(run.Units)
 	op.ReportLineage(ctx, &run, done.View.Desired)
 	err = cmp.Or(FailUnrenderable(&run, done.Candidate), a.InvalidInPreview(&run))
 	op.Report.Finish(&run, start)

@@ -3,12 +3,12 @@ package apply
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // preview returns the results of the Units in the state that publishing a candidate would give.
@@ -24,12 +24,12 @@ func (a *Applier) preview(ctx context.Context, view *environment.View, c *desire
 
 // InvalidInPreview fails a dry run that has found an invalid Receipt or Artifact, as a plan does.
 func (a *Applier) InvalidInPreview(run *report.Run) error {
-	units := inspect.InvalidUnits(run.Units)
+	units := unitresult.InvalidUnits(run.Units)
 	if !a.Builder.Request.Dry || len(units) == 0 {
 		return nil
 	}
 	run.Result = report.RunFailed
-	return &inspect.InvalidEvidenceError{Units: units}
+	return &unitresult.InvalidEvidenceError{Units: units}
 }
 
 // MarkPlanned notes in the results of a dry run which Units it would change. A Unit that fails, or waits for a value, keeps that

@@ -10,11 +10,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // Conclude completes the report of a run that has published a candidate, or previewed it.
@@ -45,7 +45,7 @@ func (a *Applier) Conclude(ctx context.Context, run *report.Run, done Applied) (
 
 // Results combines the state of each Unit with the candidate's decision.
 func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]report.UnitResult, error) {
-	out, err := inspect.Results(view.State, workset.Names(view.State, a.Documents().Declarations))
+	out, err := unitresult.Of(view.State, workset.Names(view.State, a.Documents().Declarations))
 	if err != nil {
 		return nil, err
 	}

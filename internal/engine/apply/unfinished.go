@@ -10,8 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// The methods of this file build a candidate that is only compared. Call them on an Operation that logs and renders nothing.
-
 // Skip returns what a run with a Mandate must leave alone, if it starts on a view.
 func (op *Operation) Skip(ctx context.Context, view *environment.View, m workset.Mandate) (workset.Skip, error) {
 	if !m.Limited {
@@ -37,7 +35,7 @@ func (op *Operation) Waiting(ctx context.Context, view *environment.View) (trial
 	if len(view.State.Blocks) == 0 {
 		return nil
 	}
-	if a, _ := op.WithoutDocuments(ctx, view.Scope, view, Request{Target: view.Target}); a != nil {
+	if a, _ := op.Trial().WithoutDocuments(ctx, view.Scope, view, Request{Target: view.Target}); a != nil {
 		trial, _ = a.WithLastValues(ctx, view)
 	}
 	return trial

@@ -18,7 +18,8 @@ func (l *loop) previewWaitingTeardowns(ctx context.Context) error {
 	}
 	state := l.view().State
 	waiting := slices.DeleteFunc(completable(state, pendingDeletions(l.source.units(state)), nil), func(name string) bool {
-		return l.ledger.tried(name) || !l.op.Inspect.TearsDown(state.Unit(name))
+		u := state.Unit(name)
+		return l.ledger.tried(name) || !l.op.Runner.Drivers.Destroys(u.Kind, u.Spec)
 	})
 	var tasks []runner.Task
 	for _, name := range waiting {

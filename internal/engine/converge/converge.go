@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -20,7 +21,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -29,16 +29,13 @@ import (
 type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
-	// Trials builds candidates that are only compared. It logs and renders nothing.
-	Trials  *apply.Operation
-	Gate    *gate.Operation
-	Plan    *plan.Operation
-	Runner  *runner.Executor
-	Inspect *inspect.Reader
-	Confirm operation.Confirmer
-	Report  operation.Reporter
-	// Settings knows which edited settings wait for a promotion.
-	Settings *promote.Operation
+	Gate         *gate.Operation
+	Promote      *promote.Operation
+	Plan         *plan.Operation
+	Runner       *runner.Executor
+	Timeline     *timeline.Describer
+	Confirm      operation.Confirmer
+	Report       operation.Reporter
 }
 
 // ApplyRequest selects the documents.
@@ -93,7 +90,7 @@ func (r Request) hasDocuments() bool { return len(r.Files) > 0 || r.Authored }
 
 // Selection returns the Units that a request covers if it starts on a view.
 func (op *Operation) Selection(ctx context.Context, r Request, view *environment.View) (workset.Selection, error) {
-	skip, err := op.Trials.Skip(ctx, view, r.Mandate)
+	skip, err := op.Apply.Skip(ctx, view, r.Mandate)
 	return workset.Selection{Units: r.Units, Stacks: r.Stacks, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies, Skip: skip}, err
 }
 
@@ -175,7 +172,7 @@ func (op *Operation) adviseSettings(ctx context.Context, r Request, view *enviro
 	if !r.Default || r.FollowsPublication {
 		return
 	}
-	for _, advice := range op.Settings.UnpromotedSettings(ctx, view, r.SourceRevision) {
+	for _, advice := range op.Promote.UnpromotedSettings(ctx, view, r.SourceRevision) {
 		run.Problems = append(run.Problems, op.Report.Problem(report.Notice, advice.Note("NOTE")))
 	}
 }

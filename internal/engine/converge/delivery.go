@@ -11,7 +11,7 @@ import (
 // explainDeliveries completes the results of the Units that another controller deploys. It does so as soon as their manifests are
 // published, which is before their dependencies run.
 func (res result) explainDeliveries(ctx context.Context, run *report.Run) {
-	res.op.Inspect.MarkPublished(ctx, run, "")
+	res.op.Timeline.MarkPublished(ctx, run, "")
 	failed := report.Matching(*run, func(u report.UnitResult) bool { return u.Outcome == report.Failed })
 	behind := res.ledger.tracker.Schedule.Behind(func(name string) bool { return slices.Contains(failed, name) })
 	for i, r := range run.Units {

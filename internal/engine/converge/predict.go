@@ -8,15 +8,16 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // Predict returns the Effects of a converge. It takes the converge's own steps up to its question, so it starts no driver and writes
@@ -29,7 +30,7 @@ func (op *Operation) Predict(ctx context.Context, r Request, after *environment.
 	if r, err = op.withRequested(ctx, r); err != nil {
 		return operation.Outcome{}, err
 	}
-	src := &source{apply: op.Plan.Drafts, gate: op.Gate, request: r, view: after}
+	src := &source{apply: op.Apply.Quiet(), gate: op.Gate, request: r, view: after}
 	if err := src.open(ctx, op, scope); err != nil {
 		return operation.Outcome{}, err
 	}
@@ -115,7 +116,7 @@ func (p *prediction) addPreview(ctx context.Context) error {
 	for _, act := range acts {
 		byUnit[act.On] = append(byUnit[act.On], act)
 	}
-	namer := p.op.Inspect.NewNamer(src.view.Scope)
+	namer := p.op.Timeline.NewNamer(src.view.Scope)
 	explainer := p.op.Plan.NewExplainer(src.view, next.candidate, next.next.State)
 	var added []report.Effect
 	for _, u := range units {
@@ -155,7 +156,7 @@ func (p *prediction) results(next preview) (units []report.UnitResult, err error
 	slices.Sort(covered)
 	covered = slices.Compact(covered)
 	if next.built == nil {
-		return inspect.Results(next.next.State, covered)
+		return unitresult.Of(next.next.State, covered)
 	}
 	if units, err = a.Results(next.view.WithState(next.next.State), next.built); err != nil {
 		return nil, err
@@ -213,7 +214,7 @@ func followReason(u *observed.Unit, acts map[string][]report.PlannedAction) reas
 }
 
 // releaseOf names the release that a Unit gets. A waiting Unit may wait for its image, so it is named only by new files.
-func (p preview) releaseOf(ctx context.Context, namer *inspect.Namer, name string) report.ReleaseName {
+func (p preview) releaseOf(ctx context.Context, namer *timeline.Namer, name string) report.ReleaseName {
 	u := p.next.State.Unit(name)
 	if u != nil && p.next.State.Blocks[name] == "" {
 		return namer.Name(ctx, history.VersionOf(u.Unit))

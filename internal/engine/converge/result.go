@@ -9,14 +9,15 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // A result turns the final view, source and ledger of a run into its report.
@@ -86,7 +87,7 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 	if src.candidate != nil {
 		units, err = src.applier.Results(res.view, src.candidate)
 	} else {
-		units, err = inspect.Results(state, covered.Order())
+		units, err = unitresult.Of(state, covered.Order())
 	}
 	if err != nil {
 		return nil, err
@@ -97,14 +98,14 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 	switch {
 	case src.held != nil: // the run has dropped its documents, so there is nothing to compare with
 	case src.request.WholeEnvironment():
-		inspect.MarkUnauthored(units, state, res.view.Environment, res.op.Inspect.NotRemovedIn(ctx, set.Documents, res.view, state))
+		removal.MarkUnauthored(units, state, res.view.Environment, removal.NotRemovedIn(ctx, res.op.Environments, set.Documents, res.view, state))
 	case !src.request.hasDocuments() && !set.Limited():
-		files, err := res.op.Inspect.UnitFiles(res.view.Scope)
+		files, err := removal.UnitFiles(res.op.Environments, res.view.Scope)
 		if err != nil {
 			break // the marks are only hints, and this run did not need the documents
 		}
 		if len(files) == 0 || src.policy.ByPromotion() {
-			inspect.MarkUnauthored(units, state, res.view.Environment, res.op.Inspect.Authored(ctx, res.view, files))
+			removal.MarkUnauthored(units, state, res.view.Environment, removal.Authored(ctx, res.op.Environments, res.view, files))
 		}
 	}
 	return units, nil
@@ -122,7 +123,7 @@ func (res result) explain(r *report.UnitResult, idle idleUnit) {
 		res.explainIdle(r, idle, status)
 	}
 	if u != nil {
-		r.Template = inspect.TemplateOf(res.view.State, u)
+		r.Template = unitresult.TemplateOf(res.view.State, u)
 	}
 	if pruning := res.source.locked[r.Unit].Pruning; pruning != nil { // also if its observer has checked the previous manifests
 		pruning.Block(r)
@@ -196,9 +197,9 @@ func (res result) emit(units []report.UnitResult) {
 		}
 	}
 	res.emitRestrained(units)
-	res.op.Inspect.ReportUnauthored(units)
+	res.op.Report.Unauthored(units)
 	res.op.Report.PinnedInputs(res.view, units)
-	res.op.Inspect.ReportInvalid(units)
+	res.op.Report.Invalid(units)
 	if len(res.ledger.restamped) > 0 {
 		res.op.Report.Emit(report.Notef("SAME", "%s re-stamped, as the values are the same: %s",
 			wording.Count(len(res.ledger.restamped), "Unit"), wording.List(res.ledger.restamped)))

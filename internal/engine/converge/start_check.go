@@ -18,7 +18,7 @@ func (s *source) newStartRules(ctx context.Context, op *Operation) *startcheck.R
 	if s.mode == documents {
 		r.Documents, r.Whole = s.applier.Documents(), s.request.WholeEnvironment()
 	}
-	return startcheck.New(ctx, op.Inspect, s.view, r)
+	return startcheck.New(ctx, op.Runner, s.view, r)
 }
 
 // verdict says whether the run starts a Unit of a view.
@@ -86,7 +86,7 @@ func (res result) nextRetry(ctx context.Context, name string) report.Retry {
 		return report.RetryUnknown
 	case verdict != startcheck.Start:
 		return res.requestedRetry(ctx, name)
-	case res.op.Inspect.IsPromoted(res.view), !needsDriver(res.view.State, name):
+	case res.view.IsPromoted(), !needsDriver(res.view.State, name):
 		return report.RetryUnknown
 	}
 	return report.RetryRoutinely

@@ -19,13 +19,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // An Operation marks resources for deletion.
@@ -113,7 +113,7 @@ func (op *Operation) Delete(ctx context.Context, r Request) (operation.Outcome, 
 		run.Result = publication.Result()
 	}
 	if view.State.Unit(r.Name) != nil {
-		if run.Units, err = inspect.Results(view.State, []string{r.Name}); err != nil {
+		if run.Units, err = unitresult.Of(view.State, []string{r.Name}); err != nil {
 			return operation.Outcome{}, err
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -102,7 +102,7 @@ func AuthoredKind(ctx context.Context, repository *environment.Repository, s *en
 	if err != nil {
 		return "", err
 	}
-	file, err := inspect.UnitFile(tree, s, unit)
+	file, err := removal.UnitFile(tree, s, unit)
 	if err != nil || file == "" {
 		return "", err
 	}

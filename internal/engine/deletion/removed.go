@@ -9,9 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
@@ -63,9 +63,9 @@ func (op *Operation) readHead(ctx context.Context, view *environment.View) (*bui
 // if there are none.
 func (op *Operation) removalChange(ctx context.Context, view *environment.View, documents *builder.Documents) (*publish.Change, error) {
 	var requests []Request
-	isAuthored := op.Apply.Inspect.AuthoredIn(documents, view.Scope, view.State)
+	isAuthored := removal.AuthoredIn(op.Environments, documents, view.Scope, view.State)
 	for _, name := range view.State.Names() {
-		root, removed := inspect.Unauthored(view.State, name, isAuthored)
+		root, removed := removal.Unauthored(view.State, name, isAuthored)
 		if r := (Request{Kind: root.Kind, Name: root.Name, UID: root.UID}); removed && !slices.Contains(requests, r) {
 			requests = append(requests, r)
 		}

@@ -93,7 +93,7 @@ func (op *Operation) CheckCandidate(ctx context.Context, c CandidateCheck) error
 	if err != nil {
 		return err
 	}
-	if err := CheckParent(ctx, op.Environments.Store, head, c.Base); err != nil {
+	if err := publish.CheckParent(ctx, op.Environments.Store, head, c.Base); err != nil {
 		return err
 	}
 	base, err := op.Environments.Store.SourceSnapshot(ctx, c.Base)
@@ -191,31 +191,6 @@ func (op *Operation) candidateBranches(ctx context.Context, s *environment.Scope
 	}
 	slices.Sort(refs)
 	return refs, messages
-}
-
-// CheckParent checks that a commit is a direct child of the base, or a merge of such a child that has the child's tree.
-func CheckParent(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, base string) error {
-	parents := head.Parents()
-	if len(parents) == 2 && parents[0] == base {
-		merged, err := store.SourceSnapshot(ctx, parents[1])
-		if err != nil {
-			return err
-		}
-		if merged.TreeID() != head.TreeID() {
-			return fmt.Errorf("%s merges %s into the accepted state %s, and its content is not that commit's (%s): the combination is unreviewed; propose it again on the new state",
-				report.Abbreviate(head.Revision()), report.Abbreviate(merged.Revision()), report.Abbreviate(base),
-				strings.Join(publish.Differing(head, merged), ", "))
-		}
-		head, parents = merged, merged.Parents()
-	}
-	switch {
-	case len(parents) != 1:
-		return fmt.Errorf("the candidate %s has %d parents, and a candidate is one commit on the accepted state: propose it again", report.Abbreviate(head.Revision()), len(parents))
-	case parents[0] != base:
-		return fmt.Errorf("the candidate %s was made on %s, and the accepted state is %s now: propose it again on the new state and close this one",
-			report.Abbreviate(head.Revision()), report.Abbreviate(parents[0]), report.Abbreviate(base))
-	}
-	return nil
 }
 
 // EnvironmentBehind returns the name of the environment that has the given desired branch, or "". It also returns the

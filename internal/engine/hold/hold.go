@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/status"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -26,7 +26,7 @@ type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
 	Runner       *runner.Executor
-	Inspect      *inspect.Reader
+	Status       *status.Reader
 	Report       operation.Reporter
 }
 
@@ -124,7 +124,7 @@ func (op *Operation) LiftHold(ctx context.Context, r Request) (operation.Outcome
 		return operation.Outcome{}, err
 	}
 	if r.Dry {
-		switch next := op.Inspect.AfterLift(ctx, view.WithHolds(view.Holds.After(lift))); {
+		switch next := op.Status.AfterLift(ctx, view.WithHolds(view.Holds.After(lift))); {
 		case next == nil:
 		case next.Refused: // only a problem has remedies
 			warnings = append(warnings, next.Explain().After("afterwards, ").Problem(report.Notice))
@@ -180,7 +180,7 @@ func freedBy(lifted holds.List, selected []string) []string {
 
 // reportResumption logs how the environment continues after the lift of some holds, and adds that to the run.
 func (op *Operation) reportResumption(ctx context.Context, view *environment.View, lifted holds.List, run *report.Run) {
-	resumption := op.Inspect.AfterLiftOf(ctx, view, run.Focus)
+	resumption := op.Status.AfterLiftOf(ctx, view, run.Focus)
 	if resumption == nil {
 		return
 	}

@@ -25,14 +25,14 @@ func (op *Operation) liftWarnings(ctx context.Context, view *environment.View, l
 
 // warnOfPushedReleases returns the warnings about the rolled-back releases that the source branch still has, if its pushes deploy.
 func (op *Operation) warnOfPushedReleases(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem, _ error) {
-	if op.Inspect.IsPromoted(view) {
+	if view.IsPromoted() {
 		return nil, nil
 	}
 	lifted, err := op.Apply.Lifted(ctx, view, lift)
 	if lifted == nil {
 		return nil, err
 	}
-	branch, candidate, err := op.Inspect.NextDeployment(ctx, view)
+	branch, candidate, err := op.Status.NextDeployment(ctx, view)
 	if candidate == nil || err != nil {
 		return nil, err
 	}

@@ -3,13 +3,13 @@ package operation
 import (
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 )
 
 // A NoTargetError is the usage error of a rollback without a revision.
 type NoTargetError struct {
 	// Targets are the states that can be restored, newest first.
-	Targets []inspect.Event
+	Targets []timeline.Event
 	// Listing continues the message. It introduces Table, which has the targets as text, or says that there are none.
 	Listing, Table string
 }

@@ -5,9 +5,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -87,6 +87,12 @@ func (rep Reporter) Routine() Reporter {
 	return rep
 }
 
+// Quiet returns a Reporter that logs nothing.
+func (rep Reporter) Quiet() Reporter {
+	rep.Emit = func(report.Event) {}
+	return rep
+}
+
 // HoldPlaced logs a new hold and the command that lifts it. when is "", or the clause that says when the hold takes effect.
 func (rep Reporter) HoldPlaced(h holds.Hold, when, lift string) {
 	note := report.Notef("HOLD", "%sno run applies documents that change %s until it is lifted (%s)", when, h.Scope(), lift)
@@ -156,7 +162,7 @@ func promotionTo(view *environment.View) *remedy.Remedy {
 	}
 	promotion := remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Converges: true, Selectable: policy.Proven()}
 	if len(view.Rules.AllowedSources()) > 1 {
-		promotion.Source = inspect.PromotionSource(view)
+		promotion.Source = view.PromotionSource()
 	}
 	return &promotion
 }
@@ -196,4 +202,22 @@ func (rep Reporter) Fallbacks(d desired.Decision) {
 // CleanupFailed logs a failure after the work of a run was done. It does not fail the run.
 func (rep Reporter) CleanupFailed(task string, err error) {
 	rep.Emit(report.Notef("WARN", "could not %s; the next run tries again: %s", task, err))
+}
+
+// Invalid logs the Units whose evidence was changed.
+func (rep Reporter) Invalid(results []report.UnitResult) {
+	for _, result := range results {
+		if result.State == report.Invalid {
+			rep.Emit(report.UnitState{Unit: result.Unit, State: report.Invalid, Reason: reason.Text(result.Err)})
+		}
+	}
+}
+
+// Unauthored logs the Units that removal.MarkUnauthored marked.
+func (rep Reporter) Unauthored(results []report.UnitResult) {
+	for _, result := range results {
+		if result.DeleteWith != nil {
+			rep.Emit(report.Notef("STAYS", "%s: %s", result.Unit, result.Unauthored()))
+		}
+	}
 }

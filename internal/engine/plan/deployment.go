@@ -32,9 +32,9 @@ type Deployment struct {
 func (op *Operation) PlanDeployment(ctx context.Context, d Deployment) ([]report.UnitResult, error) {
 	view := cmp.Or(d.After, d.View)
 	request := Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: d.Units, WithoutDependencies: true}
-	a := op.Drafts.New(view.Scope, request.ApplyRequest, builder.NoDocuments(), apply.Purpose{})
+	a := op.Apply.Quiet().New(view.Scope, request.ApplyRequest, builder.NoDocuments(), apply.Purpose{})
 	if d.Applier != nil {
-		a = op.Drafts.DryCopy(d.Applier, view)
+		a = op.Apply.Quiet().DryCopy(d.Applier, view)
 	}
 	origins := view.WithHolds(view.Holds.After(a.HoldLift(view))).Origins()
 	request.RolledBack = slices.DeleteFunc(origins.Frozen(), func(name string) bool { return !origins.Hold(name).RolledBack })

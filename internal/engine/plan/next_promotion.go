@@ -69,7 +69,7 @@ func (p *planning) adviseSettings(ctx context.Context, revision string, run *rep
 	if len(run.NextPromotion) == 0 {
 		return
 	}
-	for _, advice := range p.op.Settings.UnpromotedSettings(ctx, p.view, revision) {
+	for _, advice := range p.op.Promote.UnpromotedSettings(ctx, p.view, revision) {
 		if !slices.ContainsFunc(run.NextPromotion, func(u report.UnitResult) bool { return slices.Contains(advice.About, u.Unit) }) {
 			continue
 		}
@@ -91,7 +91,7 @@ func (p *planning) markHeld(ctx context.Context, a *apply.Applier, run *report.R
 	if len(changes) == 0 {
 		return nil
 	}
-	stoppage, err := p.op.Drafts.DryCopy(a, p.view).Stoppage(ctx, p.view)
+	stoppage, err := p.op.Apply.Quiet().DryCopy(a, p.view).Stoppage(ctx, p.view)
 	upstream := p.heldUpstream(ctx, a, run)
 	for _, u := range changes {
 		u.Forecast.Held = u.Forecast.Held || stoppage.Stops(u.Unit) || slices.Contains(upstream, u.Unit)

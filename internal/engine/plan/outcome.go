@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -38,8 +38,8 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	s.reportCarried(run.Units)
 	run.Gated = p.view.Gated() && p.proposed == nil
 	s.reportApproximate(run)
-	op.Inspect.ReportUnauthored(run.Units)
-	op.Inspect.ReportInvalid(run.Units)
+	op.Report.Unauthored(run.Units)
+	op.Report.Invalid(run.Units)
 	p.dropReviewableCodes(run.Units)
 	if err := p.addPlannedCodes(&run); err != nil {
 		return operation.Outcome{}, err
@@ -96,7 +96,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 
 func (p *planning) newSummary() *summary {
 	return &summary{known: p.known, applier: p.applier, report: p.op.Report, teardowns: p.teardowns, certain: cmp.Or(p.certainNext, p.known.next),
-		unverified: p.proposed != nil && p.proposed.unverified, changedLine: p.op.Inspect.ChangedLine(p.scope)}
+		unverified: p.proposed != nil && p.proposed.unverified, changedLine: p.op.Timeline.ChangedLine(p.scope)}
 }
 
 // results combines the candidate's decisions with the plans of the selected Units.
@@ -122,7 +122,7 @@ func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult
 		p.explainStartVerdict(ctx, r)
 	}
 	if p.isAuthored != nil {
-		inspect.MarkUnauthored(results, p.known.next, p.scope.Environment, p.isAuthored)
+		removal.MarkUnauthored(results, p.known.next, p.scope.Environment, p.isAuthored)
 		p.planRemovals(ctx, results)
 	}
 	p.warnOfIgnoredEdits(ctx, results)

@@ -15,7 +15,7 @@ type Explainer struct{ summary *summary }
 
 // NewExplainer returns the Explainer of a candidate that was built on a view. next is the candidate's state.
 func (op *Operation) NewExplainer(view *environment.View, c *desired.Candidate, next *observed.State) Explainer {
-	return Explainer{&summary{known: &forecast{view: view, candidate: c, next: next}, changedLine: op.Inspect.ChangedLine(view.Scope)}}
+	return Explainer{&summary{known: &forecast{view: view, candidate: c, next: next}, changedLine: op.Timeline.ChangedLine(view.Scope)}}
 }
 
 // Explain returns the reason why a Unit runs, beginning with the user's edit if the candidate has one.

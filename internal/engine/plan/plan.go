@@ -18,15 +18,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -38,13 +39,10 @@ type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
 	Gate         *gate.Operation
+	Promote      *promote.Operation
 	Runner       *runner.Executor
-	Inspect      *inspect.Reader
+	Timeline     *timeline.Describer
 	Report       operation.Reporter
-	// Settings knows which edited settings wait for a promotion.
-	Settings *promote.Operation
-	// Drafts is like Apply, but logs nothing. It builds the candidates of a converge that has reported its own.
-	Drafts *apply.Operation
 	// HeldUpstream returns the Units that the holds of other environments keep out of a promotion, and warnings about those holds.
 	HeldUpstream func(context.Context, NextPromotion) ([]string, []report.Problem, error)
 }
@@ -144,7 +142,7 @@ func (op *Operation) Plan(ctx context.Context, r Request) (operation.Outcome, er
 		p.addSourceEdits(ctx, a, &run)
 	}
 	if whole && documents != nil {
-		p.isAuthored = op.Inspect.NotRemovedIn(ctx, documents, view, p.known.next)
+		p.isAuthored = removal.NotRemovedIn(ctx, op.Environments, documents, view, p.known.next)
 	}
 	return p.outcome(ctx, run, start)
 }

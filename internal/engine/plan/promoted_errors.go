@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -61,8 +60,8 @@ func (p *planning) documentErrors(ctx context.Context, revision string) ([]*docu
 // draft returns a new planning of the same request that ignores holds, logs nothing and runs no driver.
 func (p *planning) draft() *planning {
 	op, r := *p.op, p.request
-	op.Apply = op.Drafts
-	op.Report.Emit = func(report.Event) {}
+	op.Apply = op.Apply.Quiet()
+	op.Report = op.Report.Quiet()
 	r.Static = true
 	return op.newPlanning(p.scope, r, p.applier, p.view.WithHolds(nil))
 }

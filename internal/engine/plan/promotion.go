@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -66,5 +67,5 @@ func (p *planning) authoredAtHead(ctx context.Context) func(unit string) bool {
 	if err != nil {
 		return nil // an invalid document at HEAD must not stop a hotfix
 	}
-	return p.op.Inspect.NotRemovedIn(ctx, documents, p.view, p.known.next)
+	return removal.NotRemovedIn(ctx, p.op.Environments, documents, p.view, p.known.next)
 }

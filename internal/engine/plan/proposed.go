@@ -11,7 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -54,7 +53,7 @@ func (p *planning) propose(ctx context.Context, revision string) error {
 	if err != nil {
 		return err
 	}
-	if err := gate.CheckParent(ctx, p.op.Environments.Store, commit, p.view.Desired.Revision()); err != nil {
+	if err := publish.CheckParent(ctx, p.op.Environments.Store, commit, p.view.Desired.Revision()); err != nil {
 		return err
 	}
 	p.op.Report.Emit(report.Notef("PROPOSED", "%s: %s", report.Abbreviate(commit.Revision()), commit.Subject()))
@@ -106,14 +105,14 @@ func (p *planning) rollbackTarget(name string) string {
 // followRollback lets the plan give the restored values to their readers, as the converge after the rollback will.
 func (p *planning) followRollback(ctx context.Context, after *environment.View) {
 	if a := p.op.ApplierAfter(ctx, after); a != nil {
-		p.applier = p.op.Drafts.DryCopy(a, after)
+		p.applier = p.op.Apply.Quiet().DryCopy(a, after)
 		p.proposed.chainView = after.WithExternal(p.known.next.External())
 	}
 }
 
 // ApplierAfter returns the Applier of the converge that follows an unpublished rollback, or nil if it has nothing to build.
 func (op *Operation) ApplierAfter(ctx context.Context, after *environment.View) *apply.Applier {
-	a, err := op.Drafts.WithoutDocuments(ctx, after.Scope, after, apply.Request{Target: after.Target, Dry: true, Deploys: true})
+	a, err := op.Apply.Quiet().WithoutDocuments(ctx, after.Scope, after, apply.Request{Target: after.Target, Dry: true, Deploys: true})
 	if err != nil { // it must not prevent the rollback
 		op.Report.Emit(report.Notef("WARN", "the consumers are planned without new values: %s", err))
 	}

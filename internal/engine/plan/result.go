@@ -8,9 +8,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -31,7 +31,7 @@ type summary struct {
 	// unverified is set if the planned candidate claims to approve later levels, but they cannot be planned.
 	unverified bool
 	// changedLine finds the first line that differs in a Unit's source files.
-	changedLine func(ctx context.Context, before, now string, u *resource.Unit) inspect.SourceChange
+	changedLine func(ctx context.Context, before, now string, u *resource.Unit) timeline.SourceChange
 }
 
 // addPlan copies a Unit's plan, if it has one, into its result. It returns the plan's own certainty, which complete

@@ -12,11 +12,11 @@ import (
 // locateChanges gives each changed resource of a pull request its Site, if its driver can find that. base is the commit that the pull
 // request started from. The sites only place annotations, so an unreadable commit is no error.
 func (p *planning) locateChanges(ctx context.Context, results []report.UnitResult, base string) {
-	before, err := p.op.Inspect.Analyzer.Index(ctx, base)
+	before, err := p.op.Runner.Analyzer.Index(ctx, base)
 	if err != nil {
 		return
 	}
-	after, err := p.op.Inspect.Analyzer.Index(ctx, p.applier.Documents().Revision)
+	after, err := p.op.Runner.Analyzer.Index(ctx, p.applier.Documents().Revision)
 	if err != nil {
 		return
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -27,13 +26,13 @@ func (p *planning) addSourceEdits(ctx context.Context, a *apply.Applier, run *re
 	if last, _ := p.view.Promotions().Last(); last == nil { // the promotion reports an invalid record
 		return
 	}
-	documents, from := a.Documents(), inspect.PromotionSource(p.view)
+	documents, from := a.Documents(), p.view.PromotionSource()
 	f, _ := p.forkOf(ctx, documents.Revision) // without a fork, each Unit is compared with the commit of its last promotion
 	if f.point == documents.Revision {
 		f.point = ""
 	}
 	reader := &sourceReader{p: p, revision: documents.Revision, compared: map[[2]string]*sourceEdits{}}
-	own := promote.AuthoredSettings(ctx, p.op.Drafts, a.Scope, documents)
+	own := promote.AuthoredSettings(ctx, p.op.Apply.Builder.Quiet(), a.Scope, documents)
 	units := documents.Authored()
 	var source promote.Settings
 	var concerned []*desired.Declaration
@@ -58,7 +57,7 @@ func (p *planning) addSourceEdits(ctx context.Context, a *apply.Applier, run *re
 		}
 	}
 	slices.SortFunc(run.NextPromotion, func(a, b report.UnitResult) int { return cmp.Compare(a.Unit, b.Unit) })
-	for _, note := range p.op.Settings.LackingSettings(ctx, p.view, from, documents.Revision, concerned, source, own) {
+	for _, note := range p.op.Promote.LackingSettings(ctx, p.view, from, documents.Revision, concerned, source, own) {
 		warning := p.op.Report.Problem(report.Warning, note)
 		warning.CommentIn = p.scope.Environment
 		run.Problems = append(run.Problems, warning)
@@ -122,17 +121,17 @@ func (r *sourceReader) compare(ctx context.Context, env, base string) *sourceEdi
 	if before == nil {
 		return nil
 	}
-	drafts := r.p.op.Drafts
+	quiet := r.p.op.Apply.Builder.Quiet()
 	r.compared[key] = &sourceEdits{reader: r, view: view, head: head, base: before,
 		units: authoredUnits(head.Documents()), baseUnits: authoredUnits(before.Documents()),
-		settings:     promote.AuthoredSettings(ctx, drafts, head.Scope, head.Documents()),
-		baseSettings: promote.AuthoredSettings(ctx, drafts, before.Scope, before.Documents()), tracing: map[desired.PromotedRead]bool{}}
+		settings:     promote.AuthoredSettings(ctx, quiet, head.Scope, head.Documents()),
+		baseSettings: promote.AuthoredSettings(ctx, quiet, before.Scope, before.Documents()), tracing: map[desired.PromotedRead]bool{}}
 	return r.compared[key]
 }
 
 // read returns the expanded documents of an environment at a commit, or nil. It reads the environment's view unless one is given.
 func (r *sourceReader) read(ctx context.Context, env, revision string, view *environment.View) (*apply.Applier, *environment.View) {
-	op := r.p.op
+	op := r.p.op.Apply.Quiet()
 	request := apply.Request{Target: r.p.request.In(env), Authored: true, SourceRevision: revision, NextPromotion: true, Deploys: true, Dry: true,
 		Untrusted: r.p.request.Untrusted}
 	request.Revision = revision
@@ -143,11 +142,11 @@ func (r *sourceReader) read(ctx context.Context, env, revision string, view *env
 	if err != nil {
 		return nil, nil
 	}
-	documents, err := op.Drafts.Builder.Read(ctx, scope, request)
+	documents, err := op.Builder.Read(ctx, scope, request)
 	if err != nil {
 		return nil, nil
 	}
-	a := op.Drafts.New(scope, request, documents, apply.Purpose{})
+	a := op.New(scope, request, documents, apply.Purpose{})
 	if _, err := a.Expand(ctx, view.WithHolds(nil)); err != nil {
 		return nil, nil
 	}
@@ -163,7 +162,7 @@ func authoredUnits(documents *builder.Documents) map[string]*desired.Declaration
 
 // source returns the edits of the environment from which this one is promoted, or nil.
 func (s *sourceEdits) source(ctx context.Context) *sourceEdits {
-	return s.reader.compare(ctx, inspect.PromotionSource(s.view), s.base.Documents().Revision)
+	return s.reader.compare(ctx, s.view.PromotionSource(), s.base.Documents().Revision)
 }
 
 // edited returns the edit of each Unit. It compares their files, so it does that only on first use.

@@ -16,7 +16,7 @@ func (p *planning) followStartRules(ctx context.Context) {
 	if p.request.Unmerged {
 		r.Trigger = startcheck.Routine
 	}
-	p.startRules = startcheck.New(ctx, p.op.Inspect, p.view, r)
+	p.startRules = startcheck.New(ctx, p.op.Runner, p.view, r)
 }
 
 // verdict says whether the predicted converge starts a Unit.

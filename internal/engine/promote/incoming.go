@@ -45,7 +45,7 @@ func (p *promotion) newIncoming(ctx context.Context, view *environment.View) (_ 
 	a, envs := p.applier, p.envs
 	in := &incoming{op: p.op, envs: envs, policy: p.policy, release: p.content.release, view: view,
 		request: a.Builder.Request, promoting: a.Builder.Promoting, tracer: p.op.Sources.NewTracer(), versions: map[string]*builder.Version{}}
-	in.documents, err = p.op.Trials.Builder.New(envs.target, in.request, a.Documents(), in.promoting).Project(ctx, view)
+	in.documents, err = p.op.Apply.Builder.Trial().New(envs.target, in.request, a.Documents(), in.promoting).Project(ctx, view)
 	if err == nil { // the build reports invalid documents
 		in.units = in.documents.Authored()
 	}
@@ -64,7 +64,7 @@ func (p *promotion) newIncoming(ctx context.Context, view *environment.View) (_ 
 
 // buildTrial returns a candidate with the edits of all dependency levels. It logs nothing, and leaves no service out.
 func (in *incoming) buildTrial(ctx context.Context) (*desired.Candidate, error) {
-	return in.op.Trials.New(in.envs.target, in.request, in.documents, apply.Purpose{Promoting: in.promoting}).WithLastValues(ctx, in.view)
+	return in.op.Apply.Trial().New(in.envs.target, in.request, in.documents, apply.Purpose{Promoting: in.promoting}).WithLastValues(ctx, in.view)
 }
 
 // documentsOf returns the files that declare a released Unit.
@@ -148,7 +148,7 @@ func (in *incoming) broughtValues(ctx context.Context, name string) (contents []
 		}
 		if in.versions[commit] == nil {
 			request := builder.Request{Target: in.envs.source.Target, Authored: true, SourceRevision: commit}
-			if in.versions[commit], err = in.op.Trials.Builder.ReadVersion(ctx, in.envs.source, request); err != nil {
+			if in.versions[commit], err = in.op.Apply.Builder.Trial().ReadVersion(ctx, in.envs.source, request); err != nil {
 				return contents, gitstate.UnlessLost(ctx, err)
 			}
 		}

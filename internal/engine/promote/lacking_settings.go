@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
-	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/difference"
@@ -29,7 +28,7 @@ type Settings func(*desired.Declaration) *document.Node
 // blocks nothing, so a release that cannot be read is skipped.
 func (op *Operation) LackingSettings(ctx context.Context, view *environment.View, from, revision string, units []*desired.Declaration,
 	source, target Settings) []report.Note {
-	tracer, pairer := op.Sources.NewTracer(), op.Trials.Builder.NewPairer(ctx, revision)
+	tracer, pairer := op.Sources.NewTracer(), op.Apply.Builder.Trial().NewPairer(ctx, revision)
 	keys := map[string][]string{} // by Unit, or by Stack for its parameters
 	for _, d := range units {
 		released, err := view.Origins().Of(d.Name())
@@ -69,14 +68,14 @@ func (in *incoming) warnOfLackingSettings(ctx context.Context) []report.Note {
 	if len(units) == 0 {
 		return nil
 	}
-	source := deployedSettings(in.op.Trials.Builder.NewPairer(ctx, in.envs.revision), in.theirs)
+	source := deployedSettings(in.op.Apply.Builder.Trial().NewPairer(ctx, in.envs.revision), in.theirs)
 	return in.op.LackingSettings(ctx, in.view, in.envs.source.Environment, in.envs.revision, units, source,
-		AuthoredSettings(ctx, in.op.Trials, in.envs.target, in.documents))
+		AuthoredSettings(ctx, in.op.Apply.Builder.Trial(), in.envs.target, in.documents))
 }
 
 // AuthoredSettings returns the Settings of an environment's expanded documents.
-func AuthoredSettings(ctx context.Context, op *apply.Operation, scope *environment.Scope, documents *builder.Documents) Settings {
-	pairer, units := op.Builder.NewPairer(ctx, documents.Revision), documents.Authored()
+func AuthoredSettings(ctx context.Context, reader *builder.Reader, scope *environment.Scope, documents *builder.Documents) Settings {
+	pairer, units := reader.NewPairer(ctx, documents.Revision), documents.Authored()
 	var pairings []observed.Pairing
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		if units[name].Unit != nil {

@@ -28,7 +28,7 @@ func (p *promotion) releasedUnits(ctx context.Context, before, after *environmen
 	case !p.order.selection.PatchesAll():
 		return release.Names(), nil
 	}
-	unfinished, err := p.op.Trials.Unfinished(ctx, before)
+	unfinished, err := p.op.Apply.Unfinished(ctx, before)
 	units := slices.Clone(release.Patched)
 	for _, u := range unfinished {
 		if p.continues(u) {

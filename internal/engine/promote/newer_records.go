@@ -27,7 +27,7 @@ func (p *promotion) keepingNewerRecords(ctx context.Context, view *environment.V
 	if err != nil {
 		return p, gitstate.UnlessLost(ctx, err) // the promotion's own build reports it
 	}
-	theirs := p.op.Trials.Waiting(ctx, view)
+	theirs := p.op.Apply.Waiting(ctx, view)
 	c := p.content
 	c.keepRecords = slices.DeleteFunc(newer, func(name string) bool {
 		has, read := history.Next(view, theirs, name)

@@ -104,7 +104,7 @@ func (pl planner) deployed(ctx context.Context, after *environment.View, c *desi
 	if err != nil {
 		return workset.Selection{}, err
 	}
-	skip, err := p.op.Trials.Skip(ctx, pl.view, mandate)
+	skip, err := p.op.Apply.Skip(ctx, pl.view, mandate)
 	return workset.Selection{Units: p.affected(after, c), WithoutDependencies: true, Skip: skip}, err
 }
 

@@ -46,7 +46,7 @@ func (pl planner) changedVersions(ctx context.Context, c *desired.Candidate) (ve
 	if err != nil {
 		return nil, err
 	}
-	waiting := p.op.Trials.Waiting(ctx, view)
+	waiting := p.op.Apply.Waiting(ctx, view)
 	for _, name := range slices.Sorted(maps.Keys(in.units)) {
 		if p.applier.LeavesOut(name) {
 			continue

@@ -86,7 +86,7 @@ func (k planCheck) checkKept(ctx context.Context, kept []string) error {
 	if isPatch := selected.Setting || selected.Hotfix; !isPatch || len(kept) == 0 {
 		return nil
 	}
-	unfinished, err := p.op.Trials.Unfinished(ctx, k.view)
+	unfinished, err := p.op.Apply.Unfinished(ctx, k.view)
 	if err != nil {
 		return err
 	}

@@ -10,22 +10,37 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
+// A Preview is the result that a promotion without a selection would have.
+type Preview struct {
+	// Candidate has all pending changes, including those that Stoppage stops. It is nil if it cannot be built, and may be set although a
+	// guard refuses it.
+	Candidate *desired.Candidate
+	Stoppage  builder.Stoppage
+	// Unclean are the Units that the source must deploy first.
+	Unclean []string
+	// LeftOut are the services that are not ready.
+	LeftOut selection.Exclusions
+	// Warnings describe the risks, such as commits that the target would lose.
+	Warnings []report.Note
+}
+
 // Preview builds the promotion without a selection from the current state of the source environment, with the documents at revision.
 // Like Promote, it takes the services that are ready. If that fails, it shows all
 // pending changes, even if the source is not clean yet. If the promotion would be refused, Preview returns both the candidate and the error.
-func (op *Operation) Preview(ctx context.Context, view, source *environment.View, revision string) (inspect.PromotionPreview, error) {
+// It starts no tool and logs nothing.
+func (op *Operation) Preview(ctx context.Context, view, source *environment.View, revision string) (Preview, error) {
+	op = op.trial()
 	r := Request{From: source.Environment, To: view.Environment, Authored: true, SpecificationRevision: revision, AllowUnpushed: true}
 	o := order{Request: r, selection: op.selection(r), basis: preview}
 	envs, err := op.openPreviewed(ctx, o, source)
 	if err != nil {
-		return inspect.PromotionPreview{}, err
+		return Preview{}, err
 	}
 	ready, refused := previewer{op, o, envs}.preview(ctx, view)
 	if ready.Candidate != nil {
@@ -59,7 +74,7 @@ type previewer struct {
 }
 
 // preview returns the pending changes, and the effect that the holds of the view have on them.
-func (v previewer) preview(ctx context.Context, view *environment.View) (inspect.PromotionPreview, error) {
+func (v previewer) preview(ctx context.Context, view *environment.View) (Preview, error) {
 	result, refused := v.pending(ctx, view.WithHolds(nil))
 	if result.Candidate == nil || len(view.Holds) == 0 {
 		return result, refused
@@ -85,15 +100,15 @@ func (v previewer) stoppage(ctx context.Context, view *environment.View) (builde
 }
 
 // pending builds the preview on a view without holds.
-func (v previewer) pending(ctx context.Context, view *environment.View) (inspect.PromotionPreview, error) {
+func (v previewer) pending(ctx context.Context, view *environment.View) (Preview, error) {
 	p, err := v.op.choose(ctx, v.order, v.envs, view)
 	if err != nil {
-		return inspect.PromotionPreview{}, err
+		return Preview{}, err
 	}
-	result := inspect.PromotionPreview{LeftOut: p.content.leftOut}
+	result := Preview{LeftOut: p.content.leftOut}
 	if v.order.allowsUnclean {
 		if result.Unclean, err = p.uncleanUnits(ctx); err != nil {
-			return inspect.PromotionPreview{}, err
+			return Preview{}, err
 		}
 	}
 	if result.Candidate, err = p.applier.ReleasedWithLastValues(ctx, view); err != nil {

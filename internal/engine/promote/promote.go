@@ -33,12 +33,17 @@ type Operation struct {
 	Apply        *apply.Operation
 	Sources      sourceenv.Reader
 	Report       operation.Reporter
-	// Trials builds candidates that are only compared. It logs and renders nothing.
-	Trials *apply.Operation
 	// Plan previews a promotion. The view after contains its unpublished desired commit, and the Applier builds the
 	// later dependency levels on that commit.
 	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, selection workset.Selection,
 		shown *review.Shown, promotion review.Promotion) (operation.Outcome, error)
+}
+
+// trial returns the Operation for a promotion that is only previewed; see apply.Operation.Trial.
+func (op *Operation) trial() *Operation {
+	quiet := op.Report.Quiet()
+	return &Operation{Environments: op.Environments, Apply: op.Apply.Trial(), Report: quiet,
+		Sources: sourceenv.Reader{Store: op.Sources.Store, Emit: quiet.Emit}}
 }
 
 // A Request asks to promote from one environment to another. The fromPromotion references in the target's documents read the values that

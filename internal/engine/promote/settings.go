@@ -13,15 +13,16 @@ import (
 
 // UnpromotedSettings returns the advice to run promote --settings, if that would change Units with the documents at revision. If stranded
 // edits refuse that promotion, it explains those. It returns nil if the promotion would change nothing or be refused for another reason.
-// An empty revision is HEAD. The Operation must be one that logs nothing.
+// An empty revision is HEAD. It logs nothing.
 func (op *Operation) UnpromotedSettings(ctx context.Context, view *environment.View, revision string) []*report.Explanation {
 	if policy, err := view.Rules.Policy(); err != nil || !policy.Proven() || len(view.State.Names()) == 0 {
 		return nil
 	}
-	if !op.Apply.HasUnpromotedEdits(ctx, view, revision) {
+	trial := op.trial()
+	if !trial.Apply.HasUnpromotedEdits(ctx, view, revision) {
 		return nil
 	}
-	source, units, err := op.previewSettings(ctx, view, revision)
+	source, units, err := trial.previewSettings(ctx, view, revision)
 	if stranded, ok := errors.AsType[*content.StrandedError](err); ok {
 		return stranded.Edits
 	}

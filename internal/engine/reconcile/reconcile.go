@@ -10,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -22,7 +21,6 @@ type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
 	Runner       *runner.Executor
-	Inspect      *inspect.Reader
 	Confirm      operation.Confirmer
 	Report       operation.Reporter
 }
@@ -190,7 +188,7 @@ func (op *Operation) runDriver(ctx context.Context, w work, confirmation *operat
 		act.Verb = report.WillApply
 	case t.TornDown():
 		act.Reason = reason.TornDownAlready.List()
-	case w.action == report.Plan, !op.Inspect.TearsDown(t.Unit): // without a teardown, no driver runs, and the result has the remedy
+	case w.action == report.Plan, !op.Runner.Drivers.Destroys(t.Unit.Kind, t.Unit.Spec): // without a teardown, no driver runs, and the result has the remedy
 		return session.Run(ctx, t).UnitResult, nil
 	}
 	return op.runConfirmed(ctx, session, w.view, t, act, confirmation)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -96,13 +97,13 @@ func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Out
 
 // adviseDeletions offers to delete the Units that have not passed the check, and whose documents were removed.
 func (op *Operation) adviseDeletions(ctx context.Context, view *environment.View, units []report.UnitResult) {
-	removals := op.Inspect.RemovedFrom(ctx, view, nil)
+	removals := removal.Find(ctx, op.Environments, view, nil)
 	for i, u := range units {
 		if !u.Is(report.Verified) {
 			units[i].DeleteWith = removals.Deletion(ctx, u.Unit)
 		}
 	}
-	op.Inspect.ReportUnauthored(units)
+	op.Report.Unauthored(units)
 }
 
 // passUnchecked ends the check of an environment that has nothing deployed.
@@ -154,7 +155,7 @@ func (op *Operation) verifyUnits(ctx context.Context, session *runner.Session, v
 // completeVerified sets the final state of each verified Unit, and adds the locations of each Unit's document and
 // Receipt.
 func (op *Operation) completeVerified(view *environment.View, units []report.UnitResult) error {
-	files, _ := op.Inspect.UnitFiles(view.Scope) // validate reports unreadable files
+	files, _ := removal.UnitFiles(op.Environments, view.Scope) // validate reports unreadable files
 	stackFiles, _ := authored.ByName(op.Environments.Work, authored.StacksOf(view.Project.EnvironmentsPath, view.Environment))
 	for i := range units {
 		u := &units[i]

@@ -8,11 +8,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // A work is what a reconcile does with its Unit. The run performs it, and the preview describes it.
@@ -68,7 +68,7 @@ func (op *Operation) selectDeployment(ctx context.Context, view *environment.Vie
 	if err != nil {
 		return work{}, err
 	}
-	results, err := inspect.Results(view.State, []string{r.Unit})
+	results, err := unitresult.Of(view.State, []string{r.Unit})
 	if err != nil {
 		return work{}, err
 	}

@@ -162,7 +162,7 @@ func (op *Operation) nextAfter(ctx context.Context, view *environment.View, run 
 		return nil
 	}
 	unlocked := slices.Concat(run.Focus, report.UnitNames(run.Units))
-	return op.Inspect.AfterRecovery(ctx, view, unlocked)
+	return op.Status.AfterRecovery(ctx, view, unlocked)
 }
 
 // recoverLease releases one lease if the run that took it has finished, and returns the Unit's result.

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/engine/status"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -24,7 +24,7 @@ type Operation struct {
 	Environments *environment.Repository
 	Runner       *runner.Executor
 	Reconcile    *reconcile.Operation
-	Inspect      *inspect.Reader
+	Status       *status.Reader
 	Report       operation.Reporter
 }
 

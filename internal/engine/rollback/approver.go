@@ -8,8 +8,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -25,7 +25,7 @@ func (s *steps) preview(ctx context.Context, view *environment.View, d draft) *r
 	if view.Gated() {
 		action = report.EffectPropose
 	}
-	namer, services := s.op.Inspect.NewNamer(view.Scope), selection.OfState(d.after.State)
+	namer, services := s.op.Timeline.NewNamer(view.Scope), selection.OfState(d.after.State)
 	for _, name := range d.change.Units {
 		u := report.RestoredUnit{Effect: report.Effect{Unit: name, Action: action, Reason: reasonOf(d.changes[name])},
 			Service: services.ServiceOf(name).Name}
@@ -53,7 +53,7 @@ func (s *steps) preview(ctx context.Context, view *environment.View, d draft) *r
 }
 
 // releaseSteps names the releases of all Units that a draft covers. If it repeats a rollback, they are those of that rollback.
-func (s *steps) releaseSteps(ctx context.Context, namer *inspect.Namer, view *environment.View, d draft) (steps []report.ReleaseStep) {
+func (s *steps) releaseSteps(ctx context.Context, namer *timeline.Namer, view *environment.View, d draft) (steps []report.ReleaseStep) {
 	before := view
 	if s.repeats != nil {
 		if then, err := view.WithDesired(s.repeats.Before); err == nil { // Walk has read that state
@@ -94,7 +94,7 @@ func (s *steps) releaseTime(ctx context.Context, view *environment.View, name st
 // remove. So may the version that a Unit still waits for. Such a Unit also has the ID of its desired version, which is all that remains
 // once the rollback has placed its hold.
 func (s *steps) effectIDs(ctx context.Context, view *environment.View, d draft) (ids []operation.EffectID) {
-	waiting := s.op.Trials.Waiting(ctx, view)
+	waiting := s.op.Apply.Waiting(ctx, view)
 	for _, name := range d.change.Units {
 		then, _ := history.Next(d.after, nil, name)
 		var restored references.Record

@@ -83,8 +83,8 @@ func (op *Operation) explainDownstream(ctx context.Context, d draft, promoted *e
 func (op *Operation) rolledBack(ctx context.Context, d draft) (r sourceenv.RolledBack, err error) {
 	r = sourceenv.RolledBack{Target: d.builder.Target.Revision(), Units: d.change.Units,
 		Tracer: sourceenv.Reader{Store: op.Environments.Store, Emit: func(report.Event) {}}.NewTracer()}
-	r.Files = op.Trials.Builder.NewComparer()
-	r.Pairer = op.Trials.Builder.NewPairer(ctx, "")
+	r.Files = op.Apply.Builder.NewComparer()
+	r.Pairer = op.Apply.Builder.Trial().NewPairer(ctx, "")
 	r.After, err = r.Tracer.At(d.after.Environment, d.after.Desired)
 	return r, err
 }
@@ -92,7 +92,7 @@ func (op *Operation) rolledBack(ctx context.Context, d draft) (r sourceenv.Rolle
 // earlierRelease returns the desired commit with the previous release of some promoted Units. It returns "" if that has withdrawn
 // changes too, or if a rollback to it would be refused.
 func (op *Operation) earlierRelease(ctx context.Context, rolledBack sourceenv.RolledBack, promoted *environment.View, units []string) string {
-	previous, err := release.Search{Reader: op.Trials.Builder, View: promoted, Names: units}.Previous(ctx)
+	previous, err := release.Search{Reader: op.Apply.Builder.Trial(), View: promoted, Names: units}.Previous(ctx)
 	if err != nil {
 		return ""
 	}

@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // Releases returns up to limit releases of the selection of a request, newest first. The selection may name deleted Units and Stacks.
-func (op *Operation) Releases(ctx context.Context, r Request, limit int) ([]inspect.Event, error) {
+func (op *Operation) Releases(ctx context.Context, r Request, limit int) ([]timeline.Event, error) {
 	view, err := op.Environments.View(ctx, r.Target)
 	if err != nil {
 		return nil, err
@@ -19,7 +19,7 @@ func (op *Operation) Releases(ctx context.Context, r Request, limit int) ([]insp
 	if err := view.RequireDesired(); err != nil {
 		return nil, err
 	}
-	events, err := op.Inspect.Releases(ctx, view, op.newWalk(view, r.Selection), limit)
+	events, err := op.Timeline.Releases(ctx, view, op.newWalk(view, r.Selection), limit)
 	if err == nil && len(events) == 0 {
 		_, err = workset.Named(view, r.Units, r.Stacks)
 	}

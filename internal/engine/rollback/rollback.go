@@ -13,10 +13,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -30,11 +30,9 @@ type Operation struct {
 	Rollbacks    Preparer
 	Runner       *runner.Executor
 	Analyzer     *ownership.Analyzer
-	Inspect      *inspect.Reader
+	Timeline     *timeline.Describer
 	Report       operation.Reporter
 	Converge     Previewer
-	// Trials reads documents and builds candidates that are only compared. It logs and renders nothing.
-	Trials *apply.Operation
 	// Plan plans the unpublished commit of a rollback.
 	Plan func(ctx context.Context, t environment.Target, after *environment.View, restored []string, skip workset.Skip) (operation.Outcome, error)
 }

@@ -24,7 +24,7 @@ func (op *Operation) SourceCommit(ctx context.Context, r Request) (string, error
 	if err != nil {
 		return "", err
 	}
-	search := release.Search{Reader: op.Trials.Builder, View: view, Names: slices.Concat(r.Stacks, r.Units)}
+	search := release.Search{Reader: op.Apply.Builder.Trial(), View: view, Names: slices.Concat(r.Stacks, r.Units)}
 	for _, commit := range sourceCommits(target, search.Names) {
 		revision, err := search.Find(ctx, release.Name{Text: commit, Commit: commit})
 		if err != nil {

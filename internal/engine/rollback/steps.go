@@ -14,11 +14,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // steps is one Rollback in progress, after its target is known. It builds the change, publishes or plans it, and reports the result.
@@ -98,7 +98,7 @@ func (s *steps) build(ctx context.Context, view *environment.View) (draft, error
 // selection returns the Units of the converge that would deploy a draft.
 func (s *steps) selection(ctx context.Context, view *environment.View, d draft) (workset.Selection, error) {
 	deployment := d.builder.deployment(s.request.Target, d.after.State)
-	skip, err := s.op.Trials.Skip(ctx, view, deployment.Mandate)
+	skip, err := s.op.Apply.Skip(ctx, view, deployment.Mandate)
 	return workset.Selection{Units: deployment.Units, WithoutDependencies: true, Skip: skip}, err
 }
 
@@ -123,7 +123,7 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 		}
 	}
 	restored := d.after.State
-	d.changes = op.Inspect.RestoredChanges(ctx, view, restored, d.change.Units)
+	d.changes = op.Timeline.RestoredChanges(ctx, view, restored, d.change.Units)
 	d.change.Actions = restoreActions(d.change.Units, d.changes)
 	if err := s.images.run(ctx, view, restored); err != nil {
 		return d, err
@@ -237,7 +237,7 @@ func (s *steps) finish(d draft, outcome operation.Outcome, state *observed.State
 	planned []report.ProposedUnit) (_ operation.Outcome, err error) {
 	outcome.Provenance = document.EncodeJSON(d.builder.Provenance())
 	run := &outcome.Run
-	if run.Units, err = inspect.Results(state, state.Names()); err != nil {
+	if run.Units, err = unitresult.Of(state, state.Names()); err != nil {
 		return operation.Outcome{}, err
 	}
 	for i, u := range run.Units {

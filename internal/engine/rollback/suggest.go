@@ -72,7 +72,7 @@ func (op *Operation) SuggestFix(ctx context.Context, t environment.Target, deplo
 	if err != nil {
 		return nil // the failed deployment is the command's error
 	}
-	fix := op.Inspect.FixFor(ctx, view, stopped)
+	fix := FixFor(ctx, op.Runner.Drivers, view, stopped)
 	if fix == nil {
 		return nil
 	}

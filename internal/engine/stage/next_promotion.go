@@ -8,7 +8,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -53,7 +52,7 @@ func (w *upstream) open(ctx context.Context) error {
 			w.earlier, err = w.op.openEarlier(ctx, stages.Before(stages.Index(t.name), t.name))
 			return err
 		}
-		source := inspect.PromotionSource(t.view)
+		source := t.view.PromotionSource()
 		if slices.ContainsFunc(w.path, func(known *target) bool { return known.name == source }) {
 			return nil
 		}
@@ -101,7 +100,7 @@ func (w *upstream) notPromoted(ctx context.Context, index int, units []string) (
 		return stopped, err
 	}
 	// A refused promotion may have a candidate too. Without one, no change is known to arrive.
-	preview, _ := w.op.Inspect.Previewer.PreviewPromotion(ctx, t.view.WithHolds(nil), source.view, w.Commit)
+	preview, _ := w.op.Promote.Preview(ctx, t.view.WithHolds(nil), source.view, w.Commit)
 	holdsOn := func(units ...releasedUnit) holds.List {
 		return source.view.Origins().Freezing(theirs.graph.Line(counterpartNames(own, theirs, units...)))
 	}

@@ -19,8 +19,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -31,7 +31,7 @@ type Operation struct {
 	Environments *environment.Repository
 	// Apply builds candidates that are only inspected.
 	Apply   *apply.Operation
-	Inspect *inspect.Reader
+	Promote *promote.Operation
 	// Rollback checks the rollbacks that a failed job offers.
 	Rollback *rollback.Operation
 }

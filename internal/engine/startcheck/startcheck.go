@@ -12,10 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -68,22 +68,22 @@ func (r Request) retries(state *observed.State, name string) bool {
 // Rules decide for one run. They are not safe for concurrent use.
 type Rules struct {
 	request  Request
-	removals *inspect.Removals
+	removals *removal.Set
 	store    *gitstate.Store
 	files    history.Files
 	leases   func() ([]leases.Lease, error)
 }
 
 // New returns the Rules of a run that starts on a view. They read nothing until a Unit has failed, has drifted or waits.
-func New(ctx context.Context, reader *inspect.Reader, view *environment.View, r Request) *Rules {
+func New(ctx context.Context, e *runner.Executor, view *environment.View, r Request) *Rules {
 	var all *builder.Documents
 	if r.Whole {
 		all = r.Documents
 	}
-	return &Rules{request: r, removals: reader.RemovedFrom(ctx, view, all), store: reader.Environments.Store,
-		files: inputs.NewComparer(reader.Environments, reader.Analyzer, reader.Runner.Drivers),
+	return &Rules{request: r, removals: removal.Find(ctx, e.Environments, view, all), store: e.Environments.Store,
+		files: e.NewComparer(),
 		leases: sync.OnceValues(func() ([]leases.Lease, error) {
-			return reader.Runner.Leases.Own(ctx, view.Scope, view.Desired, view.Observed)
+			return e.Leases.Own(ctx, view.Scope, view.Desired, view.Observed)
 		})}
 }
 

@@ -1,0 +1,38 @@
+// Package status reports the state of each Unit together with its next step. The advice is not derived from the stored state alone. It asks
+// apply and promote what they would publish now, and what the holds would do to that. This preview is called the outlook. The package
+// writes nothing and starts no tool.
+package status
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
+)
+
+// A Reader adds the status, and the advice that follows from it, to the queries of an inspect.Reader.
+type Reader struct {
+	*inspect.Reader
+	Apply   *apply.Operation
+	Promote *promote.Operation
+	// Root is the directory of the worktree. The stages of its generated workflow order the environments of the overview.
+	Root string
+}
+
+// Get answers a query, with the overview of the environments if it asks for one.
+func (r *Reader) Get(ctx context.Context, q inspect.Query) (inspect.List, error) {
+	list, err := r.Reader.Get(ctx, q)
+	if err != nil || !q.Overview {
+		return list, err
+	}
+	var stages [][]string
+	if q.ShowsRows() { // a script may read the list in JSON by position
+		stages = notify.StagesOf(r.Root)
+	}
+	sharing := *r
+	sharing.Reader = &inspect.Reader{Describer: r.SharingFiles(), Reviews: r.Reviews}
+	list.Overview = sharing.overview(ctx, list.Names(), stages)
+	return list, ctx.Err()
+}
