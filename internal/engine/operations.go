@@ -12,6 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/changelog"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/engine/edits"
+	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -24,10 +26,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/engine/status"
-	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // The Engine embeds these interfaces to expose the entry points of each Operation. An Operation's other methods are only for
@@ -35,7 +35,6 @@ import (
 type (
 	plans interface {
 		Shards(ctx context.Context, r apply.Request, n int) ([][]string, error)
-		EditedSince(ctx context.Context, r apply.Request, base string) ([]string, error)
 	}
 	candidates interface {
 		CheckCandidate(context.Context, gate.CandidateCheck) error
@@ -68,52 +67,48 @@ type (
 	}
 )
 
-// wire gives each operation its dependencies.
+// wire constructs the operations. Each gets only those before it, so calls go in one direction.
 func (e *Engine) wire(documents *builder.Reader) {
-	e.Checkout = &Checkout{store: e.store, environments: e.environments, work: e.work, root: e.root, directory: e.Directory, emit: e.emit}
+	envs := e.environments
+	e.Checkout = &Checkout{store: e.store, environments: envs, work: e.work, root: e.root, directory: e.Directory, emit: e.emit}
 	e.Setup = &setup.Operation{Store: e.store, Work: e.work, Root: e.root, Directory: e.Directory, Drivers: e.Drivers, Validator: e.validator(),
 		EnvironmentNames: e.Checkout.EnvironmentNames}
-	describer := &timeline.Describer{Environments: e.environments, Runner: e.runner}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
+	describer := &timeline.Describer{Environments: envs, Runner: e.runner}
 	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
 	restorer := rollback.Preparer{Store: e.store, Runner: e.runner}
 
-	applier := &apply.Operation{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
-		Confirm: confirm, Report: e.report}
-	promoter := &promote.Operation{Environments: e.environments, Apply: applier, Report: e.report,
+	applier := &apply.Operation{Environments: envs, Builder: documents, Publisher: e.changes, Runner: e.runner, Confirm: confirm, Report: e.report}
+	forecaster := &forecast.Operation{Environments: envs, Apply: applier, Runner: e.runner, Timeline: describer, Report: e.report}
+	promoter := &promote.Operation{Environments: envs, Apply: applier, Forecast: forecaster, Report: e.report,
 		Sources: sourceenv.Reader{Store: e.store, Emit: e.emit}}
-	e.Inspect = &status.Reader{Reader: &inspect.Reader{Describer: describer, Reviews: e.changes.Reviews}, Apply: applier, Promote: promoter,
-		Root: e.root}
-	e.Stages = &stage.Operation{Environments: e.environments, Apply: applier.Trial(), Promote: promoter}
-	e.gate = &gate.Operation{Environments: e.environments, Apply: applier, Promote: promoter, Rollbacks: restorer,
-		Report: e.report}
-	e.plan = &plan.Operation{Environments: e.environments, Apply: applier, Gate: e.gate, Runner: e.runner, Timeline: describer,
-		Report: e.report, HeldUpstream: e.Stages.HeldUpstream, Promote: promoter}
-	promoter.Plan = e.plan.PlanPromotion
-	e.converge = &converge.Operation{Environments: e.environments, Apply: applier, Gate: e.gate, Plan: e.plan,
-		Runner: e.runner, Timeline: describer, Confirm: confirm, Report: e.report, Promote: promoter}
-	e.reconcile = &reconcile.Operation{Environments: e.environments, Apply: applier, Runner: e.runner,
-		Confirm: confirm, Report: e.report}
-	e.repair = &repair.Operation{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
-	e.deletions = &deletion.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Analyzer: e.analyzer,
-		Confirm: confirm, Report: e.report}
-	e.rollback = &rollback.Operation{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
-		Timeline: describer, Report: e.report, Converge: e.converge,
-		Plan: func(ctx context.Context, t environment.Target, after *environment.View, restored []string, skip workset.Skip) (operation.Outcome, error) {
-			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: after.State.Desired.Revision, After: after,
-				RolledBack: restored, Skip: skip})
-		}}
-	e.Stages.Rollback = e.rollback
-	e.holding = &hold.Operation{Environments: e.environments, Apply: applier, Runner: e.runner, Status: e.Inspect, Report: e.report}
-	e.recoveries = &recovery.Operation{Environments: e.environments, Runner: e.runner, Reconcile: e.reconcile, Status: e.Inspect, Report: e.report}
-	e.Services = &ServiceSelector{environments: e.environments, apply: applier.Trial(), promote: promoter, withReview: e.withReview,
-		plan: e.plan}
-	e.apply = applier
-	e.promote = promoter
-	e.rollbacks = e.rollback
-	e.plans = e.plan
-	e.candidates = e.gate
-	e.driverCalls = e.reconcile
+	gatekeeper := &gate.Operation{Environments: envs, Apply: applier, Promote: promoter, Rollbacks: restorer, Report: e.report}
+	converger := &converge.Operation{Environments: envs, Apply: applier, Forecast: forecaster, Promote: promoter, Gate: gatekeeper,
+		Runner: e.runner, Timeline: describer, Confirm: confirm, Report: e.report}
+	roller := &rollback.Operation{Environments: envs, Apply: applier, Forecast: forecaster, Converge: converger, Rollbacks: restorer,
+		Runner: e.runner, Analyzer: e.analyzer, Timeline: describer, Report: e.report}
+	stages := &stage.Operation{Environments: envs, Apply: applier.Trial(), Promote: promoter, Rollback: roller}
+	planner := &plan.Operation{Environments: envs, Apply: applier, Forecast: forecaster, Promote: promoter, Gate: gatekeeper, Stages: stages,
+		Runner: e.runner, Report: e.report}
+	reconciler := &reconcile.Operation{Environments: envs, Apply: applier, Runner: e.runner, Confirm: confirm, Report: e.report}
+	reader := &status.Reader{Reader: &inspect.Reader{Describer: describer, Reviews: e.changes.Reviews}, Apply: applier, Promote: promoter, Root: e.root}
+
+	e.repair = &repair.Operation{Environments: envs, Converge: converger, Reconcile: reconciler}
+	e.deletions = &deletion.Operation{Environments: envs, Apply: applier, Runner: e.runner, Analyzer: e.analyzer, Confirm: confirm, Report: e.report}
+	e.holding = &hold.Operation{Environments: envs, Apply: applier, Runner: e.runner, Status: reader, Report: e.report}
+	e.recoveries = &recovery.Operation{Environments: envs, Runner: e.runner, Reconcile: reconciler, Status: reader, Report: e.report}
+	e.Services = &ServiceSelector{environments: envs, apply: applier.Trial(), promote: promoter, forecast: forecaster, withReview: e.withReview}
+	e.Inspect, e.Stages = reader, stages
+	e.apply, e.promote, e.converge = applier, promoter, converger
+	e.gate, e.candidates = gatekeeper, gatekeeper
+	e.plan, e.plans = planner, planner
+	e.reconcile, e.driverCalls = reconciler, reconciler
+	e.rollback, e.rollbacks = roller, roller
+}
+
+// EditedSince returns the Units that the commits after base have edited; see edits.Since.
+func (e *Engine) EditedSince(ctx context.Context, r apply.Request, base string) ([]string, error) {
+	return edits.Since(ctx, e.apply, r, base)
 }
 
 // Converge runs drivers until nothing is left to do.

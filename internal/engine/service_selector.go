@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
@@ -27,7 +28,7 @@ type ServiceSelector struct {
 	apply        *apply.Operation // logs nothing, because the operation reads the documents again
 	promote      *promote.Operation
 	withReview   func(promote.Request) promote.Request
-	plan         *plan.Operation
+	forecast     *forecast.Operation
 }
 
 // ForConverge selects among the published Units and those of the request's documents.
@@ -45,7 +46,7 @@ func (s *ServiceSelector) ForPlan(ctx context.Context, r *plan.Request, names []
 		if err != nil {
 			return nil, err
 		}
-		commit, err := s.plan.Candidate(ctx, r.Candidate)
+		commit, err := s.forecast.Candidate(ctx, r.Candidate)
 		if err != nil {
 			return nil, err
 		}

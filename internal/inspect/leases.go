@@ -19,7 +19,8 @@ type LockedUnit struct {
 	Reason reason.List
 	// Running reports that the holder is known to be still running, and has not left the lease to an operator.
 	Running bool
-	facts   reason.Lease
+	// Facts are those from which Reason is worded.
+	Facts reason.Lease
 }
 
 // Leases returns the environment's leases by Unit.
@@ -36,11 +37,11 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 		l := held.EffectLease
 		holder, _ := r.Runner.Leases.HolderOf(ctx, l)
 		h := LockedUnit{Report: r.leaseReport(ctx, s, held, holder), Reason: r.Runner.Leases.Reason(ctx, s, l, ""),
-			facts: leases.Facts(s.Environment, l)}
+			Facts: leases.Facts(s.Environment, l)}
 		_, _, kept := lease.Kept(l)
 		h.Running = holder == leases.HolderRunning && !kept
 		if held.Ended {
-			h.Reason = reason.LeaseLeftBehind.Of(h.facts)
+			h.Reason = reason.LeaseLeftBehind.Of(h.Facts)
 		}
 		out[l.QualifiedName] = h
 	}

@@ -75,6 +75,9 @@ func (u UnitResult) Losses() int { return u.Changes.Destroy + u.Changes.Replace 
 // Teardown reports whether the Unit is marked for deletion by the plan.
 func (u UnitResult) Teardown() bool { return u.Forecast != nil && u.Forecast.Teardown }
 
+// HasWork reports whether a plan shows anything for the Unit.
+func (u UnitResult) HasWork() bool { return !u.Is(Unchanged) || u.Teardown() || u.DeleteWith != nil }
+
 // WillNeedApproval reports whether a warning says that the deployment of the Unit's plan will need an approval.
 func (u UnitResult) WillNeedApproval() bool {
 	return slices.ContainsFunc(u.Warnings, func(w *Explanation) bool { return w.Approval != nil })

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
@@ -79,7 +79,7 @@ func (m *monitor) checkInspection() {
 		return
 	}
 	m.inspected = heads
-	var releases []inspect.Event
+	var releases []timeline.Event
 	status := m.must(func(ctx context.Context, e *engine.Engine) (_ operation.Outcome, err error) {
 		if releases, err = e.Releases(ctx, rollback.Request{Target: target(m.env)}, 2); err != nil {
 			return operation.Outcome{}, err

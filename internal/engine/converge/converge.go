@@ -15,9 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -31,7 +31,7 @@ type Operation struct {
 	Apply        *apply.Operation
 	Gate         *gate.Operation
 	Promote      *promote.Operation
-	Plan         *plan.Operation
+	Forecast     *forecast.Operation
 	Runner       *runner.Executor
 	Timeline     *timeline.Describer
 	Confirm      operation.Confirmer

@@ -117,7 +117,7 @@ func (p *prediction) addPreview(ctx context.Context) error {
 		byUnit[act.On] = append(byUnit[act.On], act)
 	}
 	namer := p.op.Timeline.NewNamer(src.view.Scope)
-	explainer := p.op.Plan.NewExplainer(src.view, next.candidate, next.next.State)
+	explainer := p.op.Forecast.NewExplainer(src.view, next.candidate, next.next.State)
 	var added []report.Effect
 	for _, u := range units {
 		effect, affected := p.effectOn(next, u, byUnit)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
-	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
+	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -46,12 +46,12 @@ func (l *loop) askFirst(ctx context.Context, p preview, acts []report.PlannedAct
 }
 
 // plan returns the plans for a question, and the Shown that holds the tasks to them. It fails only if the run is cancelled.
-func (op *Operation) plan(ctx context.Context, d plan.Deployment) ([]report.UnitResult, *review.Shown, error) {
+func (op *Operation) plan(ctx context.Context, d forecast.Deployment) ([]report.UnitResult, *review.Shown, error) {
 	d.Shown = op.Runner.NewShown(review.AllChanges)
 	if len(d.Units) == 0 {
 		return nil, d.Shown, nil
 	}
-	plans, err := op.Plan.PlanDeployment(ctx, d)
+	plans, err := op.Forecast.PlanDeployment(ctx, d)
 	if err != nil && ctx.Err() == nil {
 		op.Report.Emit(report.Notef("WARN", "the run cannot be planned, so each Unit is asked about in its turn: %s", err))
 		d.Shown = op.Runner.NewShown(review.AllChanges) // the finished plans are not shown
@@ -60,8 +60,8 @@ func (op *Operation) plan(ctx context.Context, d plan.Deployment) ([]report.Unit
 }
 
 // deployment returns the work to plan. Behind a change gate that is the merged state, because the documents are only proposed.
-func (l *loop) deployment(p preview, acts []report.PlannedAction) plan.Deployment {
-	d := plan.Deployment{View: l.view(), Reapplied: l.ledger.reapplied.all, EqualInputs: l.request.EqualInputs}
+func (l *loop) deployment(p preview, acts []report.PlannedAction) forecast.Deployment {
+	d := forecast.Deployment{View: l.view(), Reapplied: l.ledger.reapplied.all, EqualInputs: l.request.EqualInputs}
 	if l.source.proposes() && l.view().Desired.Revision() == "" {
 		return d
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
-	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
+	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -41,7 +41,7 @@ func (op *Operation) PlanActions(ctx context.Context, view, after *environment.V
 	if err != nil {
 		return nil, nil, err
 	}
-	a := op.Plan.ApplierAfter(ctx, after)
+	a := op.Forecast.ApplierAfter(ctx, after)
 	units := unitsToPlan(view, after.State, acts, observed.ChangedUnits(view.Desired, after.Desired))
-	return op.plan(ctx, plan.Deployment{View: view, After: after, Applier: a, Units: units, EqualInputs: runner.EqualInputs(policy.EqualInputs)})
+	return op.plan(ctx, forecast.Deployment{View: view, After: after, Applier: a, Units: units, EqualInputs: runner.EqualInputs(policy.EqualInputs)})
 }

@@ -22,27 +22,27 @@ import (
 
 // addSourceEdits adds the Units whose promoted values the commit changes to the next promotion of a run, and warns of lacking settings.
 // a has the environment's own documents at that commit.
-func (p *planning) addSourceEdits(ctx context.Context, a *apply.Applier, run *report.Run) {
-	if last, _ := p.view.Promotions().Last(); last == nil { // the promotion reports an invalid record
+func (p nextPromotion) addSourceEdits(ctx context.Context, a *apply.Applier, run *report.Run) {
+	if last, _ := p.View.Promotions().Last(); last == nil { // the promotion reports an invalid record
 		return
 	}
-	documents, from := a.Documents(), p.view.PromotionSource()
-	f, _ := p.forkOf(ctx, documents.Revision) // without a fork, each Unit is compared with the commit of its last promotion
-	if f.point == documents.Revision {
-		f.point = ""
+	documents, from := a.Documents(), p.View.PromotionSource()
+	f, _ := p.Edits.Fork(ctx, documents.Revision) // without a fork, each Unit is compared with the commit of its last promotion
+	if f.Point == documents.Revision {
+		f.Point = ""
 	}
 	reader := &sourceReader{p: p, revision: documents.Revision, compared: map[[2]string]*sourceEdits{}}
 	own := promote.AuthoredSettings(ctx, p.op.Apply.Builder.Quiet(), a.Scope, documents)
 	units := documents.Authored()
 	var source promote.Settings
 	var concerned []*desired.Declaration
-	for _, name := range p.units().Covered() {
-		d, current := units[name], p.view.State.Unit(name)
-		released, _ := p.view.Origins().Of(name)
+	for _, name := range p.Units.Covered() {
+		d, current := units[name], p.View.State.Unit(name)
+		released, _ := p.View.Origins().Of(name)
 		if d == nil || d.Unit == nil || current == nil {
 			continue
 		}
-		s := reader.compare(ctx, from, cmp.Or(f.point, released.Document))
+		s := reader.compare(ctx, from, cmp.Or(f.Point, released.Document))
 		if s == nil {
 			continue
 		}
@@ -57,21 +57,21 @@ func (p *planning) addSourceEdits(ctx context.Context, a *apply.Applier, run *re
 		}
 	}
 	slices.SortFunc(run.NextPromotion, func(a, b report.UnitResult) int { return cmp.Compare(a.Unit, b.Unit) })
-	for _, note := range p.op.Promote.LackingSettings(ctx, p.view, from, documents.Revision, concerned, source, own) {
+	for _, note := range p.op.Promote.LackingSettings(ctx, p.View, from, documents.Revision, concerned, source, own) {
 		warning := p.op.Report.Problem(report.Warning, note)
-		warning.CommentIn = p.scope.Environment
+		warning.CommentIn = p.View.Environment
 		run.Problems = append(run.Problems, warning)
 	}
 }
 
 // listPromoted lists a Unit under the next promotion, with its new promoted values as the reason. If it has a plan there already, that
 // becomes approximate, because it has used the present values.
-func (p *planning) listPromoted(run *report.Run, d *desired.Declaration, why reason.List) {
+func (p nextPromotion) listPromoted(run *report.Run, d *desired.Declaration, why reason.List) {
 	name := d.Name()
 	p.op.Report.Emit(report.Notef("NEXT", "the next promotion changes %s: %s", name, why))
 	i := slices.IndexFunc(run.NextPromotion, func(u report.UnitResult) bool { return u.Unit == name })
 	if i < 0 {
-		isHeld := len(p.view.Origins().Freezing([]string{name})) > 0
+		isHeld := len(p.View.Origins().Freezing([]string{name})) > 0
 		run.NextPromotion = append(run.NextPromotion, report.UnitResult{Unit: name, Kind: d.Kind(), Outcome: report.Planned, State: report.Ready,
 			Reason: why, Forecast: &report.Forecast{Certainty: report.DocumentOnly, Changed: true, Held: isHeld}})
 		return
@@ -87,7 +87,7 @@ func (p *planning) listPromoted(run *report.Run, d *desired.Declaration, why rea
 
 // A sourceReader compares the documents of other environments at the planned revision with those of earlier commits.
 type sourceReader struct {
-	p        *planning
+	p        nextPromotion
 	revision string
 	// compared has the results of compare, by environment and base.
 	compared map[[2]string]*sourceEdits

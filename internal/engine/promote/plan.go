@@ -73,7 +73,7 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 		return operation.Outcome{}, err
 	}
 	codes := slices.Concat(p.order.Approvals, p.order.LaterApprovals)
-	outcome, err := op.Plan(ctx, run, view, after, next, deployed, p.order.Shown,
+	outcome, err := op.Forecast.PlanPromotion(ctx, run, view, after, next, deployed, p.order.Shown,
 		review.Promotion{Revision: after.Desired.Revision(), Immediate: p.order.BeforePublication, Approvals: codes})
 	outcome.Promotion = pl.description.unpublished()
 	outcome.Idle, outcome.Tested = idle, tested

@@ -20,8 +20,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -31,12 +31,9 @@ import (
 type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
+	Forecast     *forecast.Operation
 	Sources      sourceenv.Reader
 	Report       operation.Reporter
-	// Plan previews a promotion. The view after contains its unpublished desired commit, and the Applier builds the
-	// later dependency levels on that commit.
-	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, selection workset.Selection,
-		shown *review.Shown, promotion review.Promotion) (operation.Outcome, error)
 }
 
 // trial returns the Operation for a promotion that is only previewed; see apply.Operation.Trial.

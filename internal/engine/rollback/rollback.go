@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -33,11 +34,11 @@ type Operation struct {
 	Timeline     *timeline.Describer
 	Report       operation.Reporter
 	Converge     Previewer
-	// Plan plans the unpublished commit of a rollback.
-	Plan func(ctx context.Context, t environment.Target, after *environment.View, restored []string, skip workset.Skip) (operation.Outcome, error)
+	Forecast     *forecast.Operation
 }
 
-// A Previewer previews the converge that deploys an unpublished state.
+// A Previewer previews the converge that deploys an unpublished state. Package converge cannot be imported here, because it replays
+// proposed rollbacks with a Preparer.
 type Previewer interface {
 	// PossibleActions lists its actions for some Units.
 	PossibleActions(view *environment.View, next *observed.State, selection workset.Selection) ([]report.PlannedAction, error)

@@ -190,7 +190,7 @@ func (s *steps) plan(ctx context.Context, view *environment.View, d draft) (oper
 		return operation.Outcome{}, err
 	}
 	preview := s.preview(ctx, view, d)
-	planned, err := s.op.Plan(ctx, s.request.Target, d.after, d.change.Units, selection.Skip)
+	planned, err := s.op.Forecast.PlanRollback(ctx, s.request.Target, d.after, d.change.Units, selection.Skip)
 	s.addFindings(d, &planned.Run)
 	return operation.Outcome{Run: planned.Run, Rollback: preview}, err
 }

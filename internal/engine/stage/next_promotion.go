@@ -7,9 +7,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -17,8 +17,18 @@ import (
 // A change reaches a promoted environment through its source, which may be promoted too, or follow earlier stages. This file finds the
 // holds on that path. The guards of each environment say what they stop, and the promotion's preview says what it takes from its source.
 
+// A NextPromotion has the changes that a commit is planned to bring to a promoted environment.
+type NextPromotion struct {
+	View *environment.View
+	// Base is the commit that Commit has started from, or "".
+	Commit, Base string
+	Units        []string
+	// Stages has the environments of each stage of the workflow, if that is known.
+	Stages [][]string
+}
+
 // HeldUpstream returns the planned Units that holds in other environments keep out of the next promotion, and a warning about those holds.
-func (op *Operation) HeldUpstream(ctx context.Context, p plan.NextPromotion) ([]string, []report.Problem, error) {
+func (op *Operation) HeldUpstream(ctx context.Context, p NextPromotion) ([]string, []report.Problem, error) {
 	w := &upstream{NextPromotion: p, check: check{op: op, commit: p.Commit, files: op.Apply.Builder.NewComparer()}}
 	if err := w.open(ctx); err != nil || !slices.ContainsFunc(slices.Concat(w.path[1:], w.earlier), (*target).hasHolds) {
 		return nil, nil, err
@@ -32,7 +42,7 @@ func (op *Operation) HeldUpstream(ctx context.Context, p plan.NextPromotion) ([]
 
 // An upstream is one HeldUpstream in progress.
 type upstream struct {
-	plan.NextPromotion
+	NextPromotion
 	// path has the planned environment, its source, and so on. The check is that of the last one against its earlier stages.
 	path []*target
 	check

@@ -18,6 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // A board builds the table that gitopsctr status prints for one environment. Each row has everything that is known about one Unit: its
@@ -135,7 +136,7 @@ func (b *board) row(ctx context.Context, name string, explanation []report.Note)
 		return row, err
 	}
 	if status.Condition == observed.Invalid {
-		explain(&row, "reason", invalidEvidence(state, status))
+		explain(&row, "reason", unitresult.ExplainInvalid(state, status))
 	}
 	for _, note := range slices.Concat(explanation, row.Failure.Notes()) {
 		row.Details = append(row.Details, report.Detail{Kind: strings.ToLower(note.Word), Text: note.Text, Brief: note.Brief})
@@ -231,7 +232,7 @@ func (b *board) addLock(row *report.UnitStatus) error {
 // leaseText names the holder of a lease and the remedy.
 func (b *board) leaseText(lease inspect.LockedUnit) string {
 	if b.verbose {
-		return lease.Reason.WithRelease(lease.facts).String()
+		return lease.Reason.WithRelease(lease.Facts).String()
 	}
 	return lease.Reason.String()
 }

@@ -13,8 +13,8 @@ import (
 // artifacts is missing or was altered, the Unit is INVALID. It then fails the run, and its consumers wait, until the file is restored
 // or reconcile --reapply writes it again.
 
-// invalidEvidence describes the problem and its remedy.
-func invalidEvidence(state *observed.State, status observed.Status) string {
+// ExplainInvalid describes the problem of an invalid Unit and its remedy.
+func ExplainInvalid(state *observed.State, status observed.Status) string {
 	return fmt.Sprintf("%s; restore the file, or regenerate it with %s", status.Reason, regeneration(state, status.Unit).Command())
 }
 

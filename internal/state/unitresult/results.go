@@ -25,7 +25,7 @@ func Of(state *observed.State, names []string) ([]report.UnitResult, error) {
 			r.Outcome = report.Waiting
 		case observed.Invalid:
 			r.Outcome = report.Failed
-			r.Err = invalidEvidence(state, status)
+			r.Err = ExplainInvalid(state, status)
 			r.Remedies = append(r.Remedies, regeneration(state, status.Unit))
 		}
 		if u := state.Unit(status.Unit); u != nil {
