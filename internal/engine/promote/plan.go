@@ -73,7 +73,7 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 		return operation.Outcome{}, err
 	}
 	codes := slices.Concat(p.order.Approvals, p.order.LaterApprovals)
-	outcome, err := op.Plan(ctx, run, view, after, next, deployed, p.order.Shown,
+	outcome, err := op.Forecast.PlanPromotion(ctx, run, view, after, next, deployed, p.order.Shown,
 		review.Promotion{Revision: after.Desired.Revision(), Immediate: p.order.BeforePublication, Approvals: codes})
 	outcome.Promotion = pl.description.unpublished()
 	outcome.Idle, outcome.Tested = idle, tested
@@ -104,7 +104,7 @@ func (pl planner) deployed(ctx context.Context, after *environment.View, c *desi
 	if err != nil {
 		return workset.Selection{}, err
 	}
-	skip, err := p.op.Trials.Skip(ctx, pl.view, mandate)
+	skip, err := p.op.Apply.Skip(ctx, pl.view, mandate)
 	return workset.Selection{Units: p.affected(after, c), WithoutDependencies: true, Skip: skip}, err
 }
 

@@ -13,10 +13,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -30,16 +31,14 @@ type Operation struct {
 	Rollbacks    Preparer
 	Runner       *runner.Executor
 	Analyzer     *ownership.Analyzer
-	Inspect      *inspect.Reader
+	Timeline     *timeline.Describer
 	Report       operation.Reporter
 	Converge     Previewer
-	// Trials reads documents and builds candidates that are only compared. It logs and renders nothing.
-	Trials *apply.Operation
-	// Plan plans the unpublished commit of a rollback.
-	Plan func(ctx context.Context, t environment.Target, after *environment.View, restored []string, skip workset.Skip) (operation.Outcome, error)
+	Forecast     *forecast.Operation
 }
 
-// A Previewer previews the converge that deploys an unpublished state.
+// A Previewer previews the converge that deploys an unpublished state. Package converge cannot be imported here, because it replays
+// proposed rollbacks with a Preparer.
 type Previewer interface {
 	// PossibleActions lists its actions for some Units.
 	PossibleActions(view *environment.View, next *observed.State, selection workset.Selection) ([]report.PlannedAction, error)
