@@ -25,6 +25,11 @@ const (
 	OverrideFile
 	// ApproveLosses deploys with the approval codes of some losses.
 	ApproveLosses
+	// ApprovePlan repeats a planned promotion with the approval codes of its plan, and ReleasePlan with only the plan's ID.
+	ApprovePlan
+	ReleasePlan
+	// DeployEdit promotes a hotfix that has only one edit of the settings.
+	DeployEdit
 	// NewValues marks the LiftHold, the Converge and the KeepRestored that give a rolled-back Unit the present values of its producers.
 	// They are steps of one remedy, for one environment.
 	NewValues
@@ -45,20 +50,21 @@ func (r Remedy) GivesNewValues() bool {
 
 // Purpose returns the words that introduce the operation.
 func (r Remedy) Purpose() string {
-	switch {
-	case r.Operation == Promote && r.Approval != "":
-		return "to approve this plan and deploy it"
-	case r.PlanID != "":
-		return "to release exactly this plan"
-	case r.Preparation != "":
-		return "to deploy only that edit, as a hotfix"
-	case r.Intent == NewValues:
+	switch r.Intent {
+	case Usual:
+		return r.usualPurpose()
+	case NewValues:
 		return newValueSteps[r.Operation]
-	case r.Intent != Usual:
+	default:
 		return intents[r.Intent]
-	case r.Resumes:
+	}
+}
+
+func (r Remedy) usualPurpose() string {
+	if r.Operation == Converge && r.Resumes {
 		return "to finish the interrupted work"
-	case r.Settings:
+	}
+	if r.Operation == Promote && r.Settings {
 		return "to deploy only the settings"
 	}
 	return purposes[r.Operation]
@@ -76,6 +82,9 @@ var intents = map[Intent]string{
 	RestoreEarlier:       "if that release cannot be deployed, to restore the one before it",
 	OverrideFile:         "to deploy a value in one step, undo its edit, set it in the Unit's variables, which override the file, and then",
 	ApproveLosses:        "to approve these losses",
+	ApprovePlan:          "to approve this plan and deploy it",
+	ReleasePlan:          "to release exactly this plan",
+	DeployEdit:           "to deploy only that edit, as a hotfix",
 	NewValuesAfterRevert: "if the old values no longer work, first revert the release of this Unit, and then",
 }
 

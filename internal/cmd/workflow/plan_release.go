@@ -62,14 +62,21 @@ func releaseOf(f dispatch.Run, id dispatch.PlanID, plans ...memberPlan) remedy.R
 	}
 	release := promotionOf(f, codes)
 	release.PlanID = id.String()
+	if len(codes) == 0 {
+		return release.To(remedy.ReleasePlan)
+	}
 	return release
 }
 
 // promotionOf returns the operation that promotes the selection of a form, with approval codes.
 func promotionOf(f dispatch.Run, codes []string) remedy.Remedy {
 	from := f.Source()
-	return remedy.Remedy{Operation: remedy.Promote, Environment: f.Environment(), Services: f.Services(), Units: f.Words(dispatch.Unit),
+	promotion := remedy.Remedy{Operation: remedy.Promote, Environment: f.Environment(), Services: f.Services(), Units: f.Words(dispatch.Unit),
 		Source: from.Environment, Release: from.Release, Hotfix: f.Get(dispatch.Revision), Converges: true, Approval: strings.Join(codes, ",")}
+	if len(codes) > 0 {
+		return promotion.To(remedy.ApprovePlan)
+	}
+	return promotion
 }
 
 // withCommands offers the promotion of each plan, for the log. A command takes neither a stage nor an ID.

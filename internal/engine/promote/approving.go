@@ -20,7 +20,7 @@ func (p *promotion) approving(plan report.Run, after *environment.View) remedy.R
 		codes = append(codes, approval.Code)
 	}
 	r := remedy.Remedy{Operation: remedy.Promote, Environment: o.To, Source: p.envs.source.Environment, Services: o.Stacks, Units: o.Units,
-		Settings: o.kind() == setting, Converges: true, Approval: strings.Join(codes, ","), Flags: o.otherFlags()}
+		Settings: o.kind() == setting, Converges: true, Approval: strings.Join(codes, ","), Flags: o.otherFlags(), Intent: remedy.ApprovePlan}
 	if o.Hotfix {
 		r.Hotfix = p.envs.revision
 	}

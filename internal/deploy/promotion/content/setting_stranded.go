@@ -138,7 +138,7 @@ func (s *setting) explain(e strandedEdit) *report.Explanation {
 			report.Names(e.own), report.Names(e.shared)).Offering(promotion)
 	}
 	promotion.Hotfix = fmt.Sprintf("settings-%s-%s-%.7s", s.Target.Environment, strings.ReplaceAll(e.units[0], "/", "-"), e.given)
-	promotion.Preparation = s.branchScript(e, promotion.Hotfix)
+	promotion.Preparation, promotion.Intent = s.branchScript(e, promotion.Hotfix), remedy.DeployEdit
 	return report.Explain("the edit of %s waits, because every commit with it also has unreleased changes to %s",
 		report.Names(e.own), report.Names(e.shared)).Offering(promotion)
 }
