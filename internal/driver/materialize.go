@@ -24,7 +24,7 @@ type Rendering struct {
 	// may be nil.
 	Proposed func(ctx context.Context) ([]map[string][]byte, error)
 	// Untrusted is nil for trusted code.
-	Untrusted *Distrust
+	Untrusted *UntrustedSource
 }
 
 // A Payload holds the files of one Unit below materialized/<qualified name>/.

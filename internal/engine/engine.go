@@ -176,11 +176,11 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	e.runner = runner.New(runner.Config{
 		Settings: c.Settings, Environments: e.environments, Root: e.root, Repository: repository, Emit: e.emit, Analyzer: e.analyzer,
 		ForeignEdits: inputs.NewForeignEdits(newComparer()), NewComparer: newComparer,
-		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.Unpublished {
+		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.UnpublishedDocuments {
 			return release.Unpublished(ctx, e.apply.Builder.Trial(), view, commit)
 		},
-		NewPairer: func(ctx context.Context, revision string) observed.Pairer {
-			return e.newDocumentReader(e.emit).NewPairer(ctx, revision)
+		NewCounterpartFinder: func(ctx context.Context, revision string) observed.CounterpartFinder {
+			return e.newDocumentReader(e.emit).NewCounterpartFinder(ctx, revision)
 		},
 	})
 	e.runner.Secrets.InstallSops = c.InstallSops

@@ -122,7 +122,7 @@ func readVector(t testing.TB, name string) []byte {
 
 // propose publishes a change of the gated environment.
 func (f *gateFixture) propose(ctx context.Context, view *environment.View, build func(*environment.View) (*publish.Change, error)) (publish.Publication, error) {
-	outcome, err := f.changes.Publish(ctx, view, publish.Maker{Make: build})
+	outcome, err := f.changes.Publish(ctx, view, publish.ChangeBuilder{Make: build})
 	return outcome.Publication, err
 }
 

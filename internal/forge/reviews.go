@@ -89,10 +89,10 @@ func (r *Repository) review(ctx context.Context, pull *github.PullRequest, rules
 	// their requests are taken from the verdicts.
 	if rules == nil {
 		for _, user := range pull.RequestedReviewers {
-			latest.add(verdict{user: user.GetLogin(), state: asked})
+			latest.add(reviewState{user: user.GetLogin(), state: asked})
 		}
 		for _, team := range pull.RequestedTeams {
-			latest.add(verdict{team: team.GetName(), state: asked})
+			latest.add(reviewState{team: team.GetName(), state: asked})
 		}
 	}
 	approvals := review.noteVerdicts(latest)
@@ -133,18 +133,18 @@ const (
 	asked    = "REQUEST_REVIEW"
 )
 
-// A verdict is the latest review state of a user or team.
-type verdict struct {
+// A reviewState is the latest review state of a user or team.
+type reviewState struct {
 	user, team, state string
 	official          bool // an approval counts towards the required number
 }
 
 // verdicts holds at most one verdict per user or team.
-type verdicts []verdict
+type verdicts []reviewState
 
 // add replaces the reviewer's previous verdict. A verdict without a state only removes it.
-func (v *verdicts) add(next verdict) {
-	*v = slices.DeleteFunc(*v, func(before verdict) bool { return before.user == next.user && before.team == next.team })
+func (v *verdicts) add(next reviewState) {
+	*v = slices.DeleteFunc(*v, func(before reviewState) bool { return before.user == next.user && before.team == next.team })
 	if next.state != "" {
 		*v = append(*v, next)
 	}
@@ -168,7 +168,7 @@ func (r *Repository) verdicts(ctx context.Context, number int) (verdicts, error)
 		}
 		for _, review := range found {
 			official := review.Official == nil || *review.Official
-			latest := verdict{user: review.User.Login, team: review.Team.Name, state: review.State, official: official}
+			latest := reviewState{user: review.User.Login, team: review.Team.Name, state: review.State, official: official}
 			switch {
 			case review.Dismissed || review.State == "DISMISSED":
 				latest.state = ""

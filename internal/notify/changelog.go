@@ -154,9 +154,9 @@ func (d *delivery) textFor(pull movedPull, comment comments.Status) (comments.Te
 
 // outcomeOfMove is outcomeFor for a change that a promotion brings, or that returns after a rollback. promoted is set if the job has
 // published the promotion itself.
-func (j judge) outcomeOfMove(entry report.ChangelogEntry, comment comments.Status, promoted bool) (outcome, bool) {
+func (j judge) outcomeOfMove(entry report.ChangelogEntry, comment comments.Status, promoted bool) (announcement, bool) {
 	if j.run.Promotion == nil && !comment.Scope.RolledBack { // the commits of the run lead to it
-		return outcome{}, false
+		return announcement{}, false
 	}
 	var unfinished []string
 	if comment.HasOutcome {
@@ -165,7 +165,7 @@ func (j judge) outcomeOfMove(entry report.ChangelogEntry, comment comments.Statu
 	wasTakenOut := len(unfinished) < len(comment.Scope.Units) // for example by a rollback from the command line
 	isRetry := !wasTakenOut && changeOf(j.run, unfinished).wasTried()
 	if len(entry.Brought) == 0 && !isRetry {
-		return outcome{}, false
+		return announcement{}, false
 	}
 	own := changeOf(withLeftOut(j.run, entry.Missing), slices.Concat(entry.Brought, unfinished, entry.Missing))
 	run := own.run()
@@ -175,7 +175,7 @@ func (j judge) outcomeOfMove(entry report.ChangelogEntry, comment comments.Statu
 	if promoted && run.Result == report.RunClean { // it has succeeded even if no driver had to run
 		run.Result = report.RunPublished
 	}
-	o := outcome{run: run, line: markdown.Headline(run)}
+	o := announcement{run: run, line: markdown.Headline(run)}
 	isSettled := markdown.Settled(o.line)
 	o.scope = comments.Scope{Units: without(own.pending(), entry.Missing), Partial: true, RolledBack: comment.Scope.RolledBack && !isSettled}
 	if !comment.HasOutcome || isSettled {

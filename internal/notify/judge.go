@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-// An outcome is what one converge has to say on one pull request.
-type outcome struct {
+// An announcement is what one converge has to say on one pull request.
+type announcement struct {
 	run   report.Run
 	line  string
 	scope comments.Scope
@@ -25,16 +25,16 @@ type judge struct {
 
 // outcomeFor returns the outcome for a comment, and false if the comment is to stay as it is. started is set for the pull request whose
 // merge started the run.
-func (j judge) outcomeFor(comment comments.Status, started bool) (outcome, bool) {
+func (j judge) outcomeFor(comment comments.Status, started bool) (announcement, bool) {
 	awaited := comment.Line != "" && !markdown.Settled(comment.Line)
 	if !awaited && !started {
-		return outcome{}, false
+		return announcement{}, false
 	}
 	if comment.Scope.Units == nil {
 		return j.ofWholeRun(), j.reportsWholeRun(comment, started)
 	}
 	if len(comment.Scope.Units) == 0 && j.run.Promotion != nil { // only a promotion deploys the change, and its changelog says so
-		return outcome{}, false
+		return announcement{}, false
 	}
 	own := changeOf(j.run, comment.Scope.Units)
 	o := j.outcomeOf(own.run(), own.pending())
@@ -62,7 +62,7 @@ func (j judge) unitsWithoutPlan(edited func() []string) []string {
 }
 
 // ofWholeRun returns the outcome for a pull request whose Units are not known. The Units that it leaves unfinished then count as its own.
-func (j judge) ofWholeRun() outcome {
+func (j judge) ofWholeRun() announcement {
 	var pending []string
 	if !endedEarly(j.run) && !isStopped(j.run) && j.run.Result != report.RunStale {
 		pending = changeOf(j.run, report.Matching(j.run, func(report.UnitResult) bool { return true })).pending()
@@ -87,8 +87,8 @@ func (j judge) reportsWholeRun(comment comments.Status, started bool) bool {
 	return started || isRerun || j.isComplete() || approvesAll
 }
 
-func (j judge) outcomeOf(run report.Run, pending []string) outcome {
-	o := outcome{run: run, line: markdown.Headline(run), scope: comments.Scope{Units: pending, Partial: !j.isComplete()}}
+func (j judge) outcomeOf(run report.Run, pending []string) announcement {
+	o := announcement{run: run, line: markdown.Headline(run), scope: comments.Scope{Units: pending, Partial: !j.isComplete()}}
 	if len(pending) == 0 && !markdown.Settled(o.line) {
 		o.scope.Units = nil // no Unit explains the result, so only a complete run can replace it
 	}

@@ -15,7 +15,7 @@ import (
 // pull request by pushing to refs/for/….
 type Origin struct {
 	// Untrusted is nil for trusted code.
-	Untrusted *driver.Distrust
+	Untrusted *driver.UntrustedSource
 	// Fork reports that the code is known to come from outside, not merely of unknown origin.
 	Fork bool
 	// Commits are trusted, with their history. It is empty if the event names none.
@@ -31,15 +31,15 @@ func (e Event) Origin() Origin {
 		return e.Run.origin(e)
 	case slices.Contains([]string{"push", "workflow_dispatch", "schedule", "release"}, e.Name):
 		if e.Ref != "" && !strings.HasPrefix(e.Ref, "refs/heads/") && !strings.HasPrefix(e.Ref, "refs/tags/") {
-			return Origin{Untrusted: &driver.Distrust{Reason: "the workflow runs on " + e.Ref + ", which is neither a branch nor a tag of this repository"}}
+			return Origin{Untrusted: &driver.UntrustedSource{Reason: "the workflow runs on " + e.Ref + ", which is neither a branch nor a tag of this repository"}}
 		}
 		return Origin{Commits: knownCommits(e.SHA)}
 	case e.Name == "":
-		return Origin{Untrusted: &driver.Distrust{Reason: "the commit's origin is unknown without an event (GITHUB_EVENT_NAME is not set)"}}
+		return Origin{Untrusted: &driver.UntrustedSource{Reason: "the commit's origin is unknown without an event (GITHUB_EVENT_NAME is not set)"}}
 	case e.Name == "merge_group":
-		return Origin{Untrusted: &driver.Distrust{Reason: "a merge group may contain pull requests from forks, and the event merge_group does not identify them"}}
+		return Origin{Untrusted: &driver.UntrustedSource{Reason: "a merge group may contain pull requests from forks, and the event merge_group does not identify them"}}
 	}
-	return Origin{Untrusted: &driver.Distrust{Reason: "the event " + e.Name + " does not say whose commit is checked out"}}
+	return Origin{Untrusted: &driver.UntrustedSource{Reason: "the event " + e.Name + " does not say whose commit is checked out"}}
 }
 
 // hasProposal reports whether the event's pull request is known, from the payload or from the forge.
@@ -79,13 +79,13 @@ func (p Proposal) origin(e Event) Origin {
 	case p.Merged:
 		return Origin{Commits: knownCommits(e.SHA, p.Merge)}
 	case p.Head == "" && p.Base != "":
-		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request's repository is gone"}, Fork: true}
+		return Origin{Untrusted: &driver.UntrustedSource{Reason: "the pull request's repository is gone"}, Fork: true}
 	case p.Head == "" || p.Base == "":
-		return Origin{Untrusted: &driver.Distrust{Reason: "the event " + e.Name + " does not say which repository the pull request comes from"}}
+		return Origin{Untrusted: &driver.UntrustedSource{Reason: "the event " + e.Name + " does not say which repository the pull request comes from"}}
 	case !sameRepository(p.Head, p.Base) || foreignBase:
-		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request comes from another repository, " + p.Head}, Fork: true}
+		return Origin{Untrusted: &driver.UntrustedSource{Reason: "the pull request comes from another repository, " + p.Head}, Fork: true}
 	case !isBranch(p.Ref):
-		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request's head is not a branch of this repository, so its author may not be allowed to write here"}, Fork: true}
+		return Origin{Untrusted: &driver.UntrustedSource{Reason: "the pull request's head is not a branch of this repository, so its author may not be allowed to write here"}, Fork: true}
 	}
 	return Origin{Commits: knownCommits(e.SHA, p.SHA, p.Merge)}
 }
@@ -94,11 +94,11 @@ func (p Proposal) origin(e Event) Origin {
 func (r WorkflowRun) origin(e Event) Origin {
 	switch {
 	case r.HeadRepository == "" || r.Repository == "":
-		return Origin{Untrusted: &driver.Distrust{Reason: "the event workflow_run does not say which repository its run's commit comes from"}}
+		return Origin{Untrusted: &driver.UntrustedSource{Reason: "the event workflow_run does not say which repository its run's commit comes from"}}
 	case !sameRepository(r.HeadRepository, r.Repository):
-		return Origin{Untrusted: &driver.Distrust{Reason: "the workflow run that this one follows was for another repository, " + r.HeadRepository}, Fork: true}
+		return Origin{Untrusted: &driver.UntrustedSource{Reason: "the workflow run that this one follows was for another repository, " + r.HeadRepository}, Fork: true}
 	case !slices.Contains([]string{"push", "workflow_dispatch", "schedule", "release"}, r.Event) || !isBranch(r.HeadBranch):
-		return Origin{Untrusted: &driver.Distrust{Reason: "the workflow run that this one follows was for the event " + r.Event + ", which does not identify the origin of its commit"}}
+		return Origin{Untrusted: &driver.UntrustedSource{Reason: "the workflow run that this one follows was for the event " + r.Event + ", which does not identify the origin of its commit"}}
 	}
 	return Origin{Commits: knownCommits(e.SHA, r.HeadSHA)}
 }

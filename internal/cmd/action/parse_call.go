@@ -209,8 +209,8 @@ func (in inputs) followUp(first Call) Call {
 			return nil
 		}
 		next.WithoutDependencies = true
-		next.Mandate = workset.Finishing() // a converge skips no teardown
-		next.Trigger = startcheck.Deletion // and a deletion asks for no failed release
+		next.ResumeScope = workset.Finishing() // a converge skips no teardown
+		next.Trigger = startcheck.Deletion     // and a deletion asks for no failed release
 		if d.OfUnit() {
 			next.Units = []string{d.Name}
 		}

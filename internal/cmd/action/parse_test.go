@@ -119,13 +119,13 @@ func TestParse(t *testing.T) {
 			"foreign pull request plans without drivers",
 			map[string]string{"environment": "dev"},
 			Event{Name: "pull_request", SHA: "abc", Proposal: fork},
-			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: &planOfFork, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "the pull request comes from another repository, x/b"}}}}},
+			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: &planOfFork, Settings: repo, Trust: Trust{Untrusted: &driver.UntrustedSource{Reason: "the pull request comes from another repository, x/b"}}}}},
 		},
 		{
 			"merge group plans without drivers, as it does not say whose code it is",
 			map[string]string{"environment": "dev"},
 			Event{Name: "merge_group", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.Distrust{Reason: "a merge group may contain pull requests from forks, and the event merge_group does not identify them"}}}}},
+			Job{Requests: []Request{{Operation: params.Plan, Environment: "dev", Call: plan, Settings: repo, Trust: Trust{Untrusted: &driver.UntrustedSource{Reason: "a merge group may contain pull requests from forks, and the event merge_group does not identify them"}}}}},
 		},
 		{
 			"merge group that is allowed",

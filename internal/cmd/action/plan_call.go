@@ -69,15 +69,15 @@ func (c *planCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) 
 		return resultOf(c.plan(ctx, e))
 	}
 	c.Static = true
-	note := c.explainDistrust().Note("DOCUMENTS")
+	note := c.explainUntrusted().Note("DOCUMENTS")
 	sink.Event(note)
 	outcome, err := c.plan(ctx, e)
 	outcome.Run.Problems = append(outcome.Run.Problems, note.Problem(report.Notice))
 	return resultOf(outcome, err)
 }
 
-// explainDistrust says why no driver runs, and advises the narrowest input that changes that.
-func (c *planCall) explainDistrust() *report.Explanation {
+// explainUntrusted says why no driver runs, and advises the narrowest input that changes that.
+func (c *planCall) explainUntrusted() *report.Explanation {
 	e := report.Explain("this plan only compares documents, because it may not run untrusted code").Quoting(c.Untrusted.Reason)
 	if c.Fork {
 		return e.Advising("to run the tools on such code, set `allow-fork-plans`")

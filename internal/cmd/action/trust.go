@@ -15,7 +15,7 @@ import (
 // enforceTrust later judges the commit that the request really reads. The zero value trusts everything.
 type Trust struct {
 	// Untrusted is set if the event shows that the code is untrusted.
-	Untrusted *driver.Distrust
+	Untrusted *driver.UntrustedSource
 	// TrustedCommits limits trust to these commits, their history and the repository's branches. Empty means no limit.
 	TrustedCommits []string
 }
@@ -68,7 +68,7 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 		if trusted || err != nil {
 			return err
 		}
-		req.Untrusted = &driver.Distrust{Reason: reason}
+		req.Untrusted = &driver.UntrustedSource{Reason: reason}
 	}
 	switch {
 	case req.Untrusted == nil:

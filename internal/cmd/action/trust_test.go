@@ -16,7 +16,7 @@ import (
 func TestUntrustedCodeIsRestrictedOrRefused(t *testing.T) {
 	t.Parallel()
 	enforce := func(c Call) error {
-		return enforceTrust(t.Context(), nil, Request{Call: c, Trust: Trust{Untrusted: &driver.Distrust{Reason: "a fork"}}})
+		return enforceTrust(t.Context(), nil, Request{Call: c, Trust: Trust{Untrusted: &driver.UntrustedSource{Reason: "a fork"}}})
 	}
 	plan, prepare, dry := &planCall{}, &prepareCall{}, &apply.Request{Dry: true}
 	for c, r := range map[Call]*apply.Request{plan: &plan.ApplyRequest, prepare: &prepare.Request, &applyCall{Request: dry}: dry} {

@@ -28,30 +28,30 @@ func (r taskRunner) Check(presets []workflow.Preset) error {
 	return err
 }
 
-func (r taskRunner) Run(ctx context.Context, task workflow.Task) (workflow.Outcome, error) {
+func (r taskRunner) Run(ctx context.Context, task workflow.Task) (workflow.TaskResult, error) {
 	job, err := r.parse(task.Presets...)
 	if err != nil {
-		return workflow.Outcome{}, err
+		return workflow.TaskResult{}, err
 	}
 	for i, req := range job.Requests {
 		job.Requests[i] = req.under(task)
 		if task.Dry && !req.Call.makeDry() {
-			return workflow.Outcome{}, fmt.Errorf("the operation %s has no preview", req.Operation)
+			return workflow.TaskResult{}, fmt.Errorf("the operation %s has no preview", req.Operation)
 		}
 	}
 	job.Warnings = append(job.Warnings, task.Limits.Warnings()...)
 	switch {
 	case job.Idle != "":
-		return workflow.Outcome{Idle: job.Idle, Annotated: report.Run{Problems: job.problems()}}, nil
+		return workflow.TaskResult{Idle: job.Idle, Annotated: report.Run{Problems: job.problems()}}, nil
 	case task.Quiet:
 		done, err := r.ops.Run(ctx, job.Requests[0], report.Serial())
-		return workflow.Outcome{Last: done.Outcome, Unpredicted: done.Unpredicted, Err: err}, nil
+		return workflow.TaskResult{Last: done.Outcome, Unpredicted: done.Unpredicted, Err: err}, nil
 	}
 	return r.runBatch(ctx, job, task.Describe), nil
 }
 
 // runBatch runs a Job that has Requests. It returns their outputs and their page instead of writing them.
-func (r taskRunner) runBatch(ctx context.Context, job Job, describe func(error) []report.Problem) workflow.Outcome {
+func (r taskRunner) runBatch(ctx context.Context, job Job, describe func(error) []report.Problem) workflow.TaskResult {
 	var outputs []stepfile.Output
 	b := &batch{step: r.step, describe: describe, setOutputs: func(more []stepfile.Output) error {
 		outputs = append(outputs, more...)
@@ -63,7 +63,7 @@ func (r taskRunner) runBatch(ctx context.Context, job Job, describe func(error) 
 		result.Run = run
 		return r.step.topicsOf(result, options)
 	}
-	return workflow.Outcome{Exit: code, Last: b.previous.Outcome, Unpredicted: b.previous.Unpredicted, Annotated: b.all, Outputs: outputs,
+	return workflow.TaskResult{Exit: code, Last: b.previous.Outcome, Unpredicted: b.previous.Unpredicted, Annotated: b.all, Outputs: outputs,
 		Run: b.result.Run, Render: render}
 }
 

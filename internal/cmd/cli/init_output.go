@@ -49,7 +49,7 @@ func (o *globalOptions) printInit(c *cobra.Command, result setup.InitResult, dry
 }
 
 // printMerges says which environments a merge deploys, and how to release one by promotion instead. command repeats this run.
-func (o *globalOptions) printMerges(m setup.Merges, command string) {
+func (o *globalOptions) printMerges(m setup.MergeAction, command string) {
 	fact := "every merge to " + m.Branch + " deploys " + cmp.Or(wording.All(m.Deployed), "no environment")
 	switch {
 	case len(m.Promoted) == 1:

@@ -75,15 +75,15 @@ func (p part) deliverStage(ctx context.Context, router *trackingRouter) (Decisio
 // stageIndex returns the index of the job's stage, or -1.
 func (j Job) stageIndex() int { return j.Stages.IndexOfJob(j.Environment, j.ID) }
 
-// A deployment is the Decision about one environment, with the limits that it has kept and the Outcome that it reports.
+// A deployment is the Decision about one environment, with the limits that it has kept and the TaskResult that it reports.
 type deployment struct {
 	Decision
 	limits  stage.Limits
-	outcome Outcome
+	outcome TaskResult
 }
 
 // deploy checks that the form's operation may still run in the job's environment, and runs it.
-func (p part) deploy(ctx context.Context, router stage.Router, shown operation.Previewed) (deployment, error) {
+func (p part) deploy(ctx context.Context, router stage.Router, shown operation.PreviewedEffects) (deployment, error) {
 	name, index := p.job.Environment, p.job.stageIndex()
 	switch {
 	case index < 0:
@@ -135,8 +135,8 @@ func (p part) offerRollbacks(ctx context.Context, router stage.Router, failed re
 		showing(markdown.ServiceRollbacks(rollbacks, othersWait, p.page(name))))
 }
 
-// withoutRollbacks returns the Outcome without the rollbacks of its Units, for a page that offers them in a topic of their own.
-func (o Outcome) withoutRollbacks() Outcome {
+// withoutRollbacks returns the TaskResult without the rollbacks of its Units, for a page that offers them in a topic of their own.
+func (o TaskResult) withoutRollbacks() TaskResult {
 	o.Run.Units = slices.Clone(o.Run.Units)
 	for i, u := range o.Run.Units {
 		o.Run.Units[i].Remedies = slices.DeleteFunc(slices.Clone(u.Remedies), func(r remedy.Remedy) bool { return r.Operation == remedy.Rollback })

@@ -29,7 +29,7 @@ func (p part) planPromotion(ctx context.Context) (Decision, error) {
 }
 
 // followVerdict reports the plan of one environment, and the verdict on it.
-func (p part) followVerdict(ctx context.Context, plan Outcome, v verdict) (Decision, error) {
+func (p part) followVerdict(ctx context.Context, plan TaskResult, v continuation) (Decision, error) {
 	//exhaustive:enforce
 	switch v.ruling {
 	case nothingToPromote:
@@ -47,14 +47,14 @@ func (p part) followVerdict(ctx context.Context, plan Outcome, v verdict) (Decis
 }
 
 // reportedBeforeRelease reports a plan whose release is offered by a later topic, or by the page of its stage.
-func (p part) reportedBeforeRelease(plan Outcome) Decision {
+func (p part) reportedBeforeRelease(plan TaskResult) Decision {
 	options := p.page(p.form.Environment())
 	options.ReleaseFollows = true
 	return plan.decision(options)
 }
 
 // offerRelease reports a plan, and then the run that releases it.
-func (p part) offerRelease(plan Outcome, v verdict) Decision {
+func (p part) offerRelease(plan TaskResult, v continuation) Decision {
 	options := p.page(p.form.Environment())
 	if !options.Workflow.Generated || v.id.Digest == "" {
 		return p.reported(plan)
@@ -63,7 +63,7 @@ func (p part) offerRelease(plan Outcome, v verdict) Decision {
 }
 
 // refusePlan fails the job of a plan that may not be published. On its page, the run that releases the plan replaces the remedies of the cause.
-func (p part) refusePlan(plan Outcome, v verdict, cause *report.Explanation, topic func(string, report.Problem, markdown.Options) markdown.Topic) Decision {
+func (p part) refusePlan(plan TaskResult, v continuation, cause *report.Explanation, topic func(string, report.Problem, markdown.Options) markdown.Topic) Decision {
 	d := p.reportedBeforeRelease(plan).then(p.raise(cause.Problem(report.Error)), failure())
 	name := p.form.Environment()
 	options := p.page(name)

@@ -18,7 +18,7 @@ type preview struct {
 	err error
 	// work is set for a converge, and dry for any other operation.
 	work stage.Work
-	dry  Outcome
+	dry  TaskResult
 }
 
 // preview makes the dry run of the form in an environment. task says how it is reported, and has the limits of a converge. An error means
@@ -55,7 +55,7 @@ func (v preview) binding() string {
 }
 
 // checkPreviewed refuses a job that would now have an effect which its approver did not see. shown is nil for a job that is not bound.
-func (p part) checkPreviewed(ctx context.Context, shown operation.Previewed, limits stage.Limits) error {
+func (p part) checkPreviewed(ctx context.Context, shown operation.PreviewedEffects, limits stage.Limits) error {
 	if shown == nil {
 		return nil
 	}

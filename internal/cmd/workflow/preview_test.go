@@ -16,7 +16,7 @@ import (
 
 // A fakeRunner answers each dry run with one Outcome, and keeps the other Tasks.
 type fakeRunner struct {
-	dry Outcome
+	dry TaskResult
 	ran []Task
 }
 
@@ -28,7 +28,7 @@ func (*fakeRunner) Ask(context.Context, Preset, resource.ExternalReceipts, func(
 	return nil
 }
 
-func (r *fakeRunner) Run(_ context.Context, task Task) (done Outcome, _ error) {
+func (r *fakeRunner) Run(_ context.Context, task Task) (done TaskResult, _ error) {
 	if task.Dry {
 		done = r.dry
 	} else {
@@ -44,22 +44,22 @@ func jobOf(entries string) Job {
 }
 
 // deploying returns a dry run with an effect on each of some Units.
-func deploying(units ...string) Outcome {
+func deploying(units ...string) TaskResult {
 	done := operation.Outcome{Effects: &report.Effects{}}
 	for _, unit := range units {
 		done.EffectIDs = append(done.EffectIDs, operation.NewEffectID(report.EffectDeploy, unit))
 	}
-	return Outcome{Last: done}
+	return TaskResult{Last: done}
 }
 
 func TestPreviewBindsItsJob(t *testing.T) {
 	t.Parallel()
 	const lift, liftInStage = "operation=lift-hold environment=eu", "operation=lift-hold environment=stage_of_eu"
 	const deletion = "operation=delete environment=eu unit=a"
-	one, two, denied := deploying("a"), deploying("a", "b"), Outcome{Err: errors.New("access denied")}
+	one, two, denied := deploying("a"), deploying("a", "b"), TaskResult{Err: errors.New("access denied")}
 	for name, c := range map[string]struct {
 		form         string
-		shown, now   Outcome
+		shown, now   TaskResult
 		starts, runs bool
 	}{
 		"the same effects":               {lift, one, one, true, true},
@@ -68,11 +68,11 @@ func TestPreviewBindsItsJob(t *testing.T) {
 		"an effect after none":           {lift, deploying(), one, true, false},
 		"a failed preview binds nothing": {lift, denied, two, true, true},
 		"a failed repetition":            {lift, one, denied, true, false},
-		"a wrong entry":                  {lift, Outcome{Err: &params.InputError{Input: "units"}}, one, false, false},
+		"a wrong entry":                  {lift, TaskResult{Err: &params.InputError{Input: "units"}}, one, false, false},
 		"a hold is never refused":        {"operation=hold environment=eu", one, two, true, true},
 		"the same deletion":              {deletion, one, one, true, true},
 		"a larger deletion":              {deletion, one, two, true, false},
-		"a deletion that fails":          {deletion, Outcome{Exit: params.ExitFailed}, one, false, false},
+		"a deletion that fails":          {deletion, TaskResult{Exit: params.ExitFailed}, one, false, false},
 		"the same effects in a member":   {liftInStage, one, one, true, true},
 		"a further effect in a member":   {liftInStage, one, two, true, false},
 		"a stage without work":           {liftInStage, deploying(), one, false, false},

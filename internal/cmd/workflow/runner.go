@@ -20,7 +20,7 @@ type Runner interface {
 	// Check returns the first error in the inputs of some operations.
 	Check(presets []Preset) error
 	// Run runs the operations of a Task until one fails. An error is that of Check, and means that none has started.
-	Run(ctx context.Context, task Task) (Outcome, error)
+	Run(ctx context.Context, task Task) (TaskResult, error)
 	// Ask opens the engine for an operation, and calls question in its place. The Session is zero unless that is a converge.
 	// The engine reads the fixed producers of other environments as they were with these Receipts.
 	Ask(ctx context.Context, preset Preset, fixed resource.ExternalReceipts, question func(*engine.Engine, stage.Session) error) error
@@ -36,20 +36,20 @@ type Task struct {
 	// Dry makes a dry run. It uses approval codes only to select the Units of the predicted converge, because the job may lack the inputs
 	// that ask for an approval. ForStage makes that of a rollback comparable with those of the other members.
 	Dry, ForStage bool
-	// Quiet runs only the first operation, and reports nothing. The Outcome then has only Last, Unpredicted and Err.
+	// Quiet runs only the first operation, and reports nothing. The TaskResult then has only Last, Unpredicted and Err.
 	Quiet bool
 	// MayBeHeld lets the Task pass if holds leave nothing to do.
 	MayBeHeld bool
 	Limits    stage.Limits
 	// Previewed are the effects that a rollback or a lift may have, or nil for all. These would otherwise take in the work of a run that
 	// pushes after the job has repeated its preview.
-	Previewed operation.Previewed
+	Previewed operation.PreviewedEffects
 	// SharedID is that of a new hold in a run for a stage, and otherwise "".
 	SharedID string
 }
 
-// An Outcome is the result of a Task.
-type Outcome struct {
+// A TaskResult is the result of a Task.
+type TaskResult struct {
 	Exit int
 	// Idle is the reason why no operation has run, or "".
 	Idle string
@@ -67,26 +67,26 @@ type Outcome struct {
 }
 
 // run runs a Task for the part's entries.
-func (p part) run(ctx context.Context, task Task) (Outcome, error) {
+func (p part) run(ctx context.Context, task Task) (TaskResult, error) {
 	task.Form, task.Describe = p.form, p.problemsOf
 	return p.runner.Run(ctx, task)
 }
 
-// reported returns the decision that reports an Outcome as it is.
-func (p part) reported(o Outcome) Decision {
+// reported returns the decision that reports a TaskResult as it is.
+func (p part) reported(o TaskResult) Decision {
 	if o.Idle != "" {
 		return Decision{Problems: o.Annotated.Problems}.then(p.idle(o.Idle))
 	}
 	return o.decision(p.page(o.Annotated.Environment))
 }
 
-// decision reports the Outcome of operations that have run.
-func (o Outcome) decision(page markdown.Options) Decision {
+// decision reports the TaskResult of operations that have run.
+func (o TaskResult) decision(page markdown.Options) Decision {
 	return Decision{Exit: o.Exit, Run: o.Annotated, Outputs: o.Outputs, Problems: o.Annotated.Problems, Topics: o.Render(o.Run, page)}
 }
 
-// withProblems returns the Outcome with other problems on its page.
-func (o Outcome) withProblems(lists ...[]report.Problem) Outcome {
+// withProblems returns the TaskResult with other problems on its page.
+func (o TaskResult) withProblems(lists ...[]report.Problem) TaskResult {
 	o.Run.Problems = slices.Concat(lists...)
 	return o
 }

@@ -39,7 +39,7 @@ type memberPlan struct {
 }
 
 // newMemberPlan sums up the plan of the form's environment.
-func (p part) newMemberPlan(plan Outcome) memberPlan {
+func (p part) newMemberPlan(plan TaskResult) memberPlan {
 	name, done := p.form.Environment(), plan.Last
 	var source, summary, testedAs string
 	if done.Record != nil && done.Record.Promotion != nil {

@@ -87,7 +87,7 @@ func (p part) startPromotion(ctx context.Context, selected selectedStage) (Decis
 }
 
 // startPlanned shows a StageRun whose plans have work, and starts their jobs if the verdict releases them.
-func (p part) startPlanned(run markdown.StageRun, selected selectedStage, v verdict) (Decision, error) {
+func (p part) startPlanned(run markdown.StageRun, selected selectedStage, v continuation) (Decision, error) {
 	run.Problems = slices.Concat(run.Problems, v.unmatched)
 	d := p.raise(run.Problems...)
 	options := p.page(selected.members[0])
@@ -113,7 +113,7 @@ func (p part) startPlanned(run markdown.StageRun, selected selectedStage, v verd
 }
 
 // objection says why the plans of a stage cannot be deployed as they are, or returns nil.
-func (v verdict) objection() (*report.Explanation, report.Severity) {
+func (v continuation) objection() (*report.Explanation, report.Severity) {
 	needsCodes := report.Explain("the promotion needs an approval in %s", report.Names(v.unapproved))
 	switch {
 	case v.ruling == otherPlan:

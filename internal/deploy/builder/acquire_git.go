@@ -34,7 +34,7 @@ type gitTemplate struct {
 
 // read fetches the template into g.input. If the repository cannot be reached, a template that the request does not name keeps its
 // current content.
-func (g *gitTemplate) read(ctx context.Context, untrusted *driver.Distrust) error {
+func (g *gitTemplate) read(ctx context.Context, untrusted *driver.UntrustedSource) error {
 	t := g.input
 	if err := g.identify(); err != nil {
 		return err

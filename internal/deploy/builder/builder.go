@@ -87,7 +87,7 @@ type Request struct {
 	// SkipInvalid makes Read leave out invalid documents. The result is only for comparisons: a build would take them as deleted.
 	SkipInvalid bool
 	// Untrusted is nil for trusted code.
-	Untrusted *driver.Distrust
+	Untrusted *driver.UntrustedSource
 }
 
 // SelectsNothing reports whether a request names neither documents nor a commit.

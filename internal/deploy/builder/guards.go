@@ -13,7 +13,7 @@ import (
 // Guards remember what the run has seen and accepted, because some refuse the changes that other runs make meanwhile.
 type Guards struct {
 	// Older describes a deliberate return to an older commit.
-	Older Older
+	Older Downgrade
 
 	warnings []report.Problem // see Warnings
 	pushed   bool             // the remote is known to have the documents

@@ -18,8 +18,8 @@ import (
 
 // Documents that would change a frozen Unit do not stop a run. It leaves out that Unit's service, and builds the others.
 
-// A Lifter returns the effect of --lift-hold on the view of a build, given its Result.
-type Lifter func(Result) holds.Lift
+// A LiftFunc returns the effect of --lift-hold on the view of a build, given its Result.
+type LiftFunc func(Result) holds.Lift
 
 // BuildAroundHolds builds the candidate without the services of Request.LeaveOut, and without those that NotHeld would refuse. If only
 // held services and those that wait with them remain, it leaves none out, and NotHeld refuses the request as a whole.
@@ -27,7 +27,7 @@ type Lifter func(Result) holds.Lift
 // Request.LeaveOut must have the services that wait with its own, because only its author knows what those would have got.
 //
 // The exclusions of the run's previous build stay, so that no run releases only a part of a service.
-func (b *Builder) BuildAroundHolds(ctx context.Context, view *environment.View, values Predictions, previous Result, lift Lifter) (Result, error) {
+func (b *Builder) BuildAroundHolds(ctx context.Context, view *environment.View, values Predictions, previous Result, lift LiftFunc) (Result, error) {
 	built := b.resume(previous)
 	if b.documents.FromDesiredState {
 		return b.Build(ctx, view, values, built)
@@ -57,7 +57,7 @@ func (b *Builder) BuildAroundHolds(ctx context.Context, view *environment.View, 
 }
 
 // furtherExclusions returns the services that cannot be released, given the error of the build.
-func (r Result) furtherExclusions(ctx context.Context, view *environment.View, buildErr error, lift Lifter) selection.Exclusions {
+func (r Result) furtherExclusions(ctx context.Context, view *environment.View, buildErr error, lift LiftFunc) selection.Exclusions {
 	if conflict, ok := errors.AsType[*desired.TemplateConflictError](buildErr); ok {
 		return r.waitingForTemplate(view, conflict)
 	}

@@ -55,8 +55,8 @@ func (e *OlderError) Explain() *report.Explanation {
 	return x.Advising("to go back on purpose, roll back, or use %s", report.Option("allow-older-source"))
 }
 
-// Older describes a deliberate return to an older commit, for the commit trailers.
-type Older struct {
+// Downgrade describes a deliberate return to an older commit, for the commit trailers.
+type Downgrade struct {
 	checked bool // NotOlder need not run again
 	// Than is the newer commit that is replaced, "" for none.
 	Than string

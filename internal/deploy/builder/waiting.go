@@ -17,7 +17,7 @@ import (
 // LastValues and with their documents. A renamed Unit is listed under both names.
 //
 // New values from the same environment are no release, because a Unit takes those even while it is left out.
-func Pending(ctx context.Context, view *environment.View, files history.Files, trial *desired.Candidate) (units []string) {
+func Pending(ctx context.Context, view *environment.View, files history.FileComparer, trial *desired.Candidate) (units []string) {
 	for _, d := range trial.Decisions {
 		if view.State.ServiceUnits.Assigned(d.Unit) || !releases(ctx, view, files, trial, d) {
 			continue
@@ -32,7 +32,7 @@ func Pending(ctx context.Context, view *environment.View, files history.Files, t
 }
 
 // releases reports whether a decision adds or deletes a Unit, or changes its files, its settings or a value from another environment.
-func releases(ctx context.Context, view *environment.View, files history.Files, trial *desired.Candidate, d desired.Decision) bool {
+func releases(ctx context.Context, view *environment.View, files history.FileComparer, trial *desired.Candidate, d desired.Decision) bool {
 	if d.Declaration == nil || d.Declaration.Published {
 		return d.Disposition == desired.Marked && d.Changed
 	}

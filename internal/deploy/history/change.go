@@ -91,13 +91,13 @@ func (w *Walk) versionAt(at *State, name string) Version {
 	return Version{}
 }
 
-// An Outcome is a Change, and what became of it.
-type Outcome struct {
+// A ChangeResult is a Change, and what became of it.
+type ChangeResult struct {
 	Change
 	// State is the worst state of the changed services.
 	State report.ReleaseState
 	// ByService has the outcome of each of them alone. Only Outcomes sets it.
-	ByService []Outcome
+	ByService []ChangeResult
 }
 
 // bestFirst orders the states of a release.
@@ -106,17 +106,17 @@ var bestFirst = []report.ReleaseState{
 }
 
 // Outcomes yields the changes of the scope, newest first and lazily. Unlike the fields of a Release, which describe the whole scope,
-// an Outcome depends only on the services that it changed. So one service's failure or rollback does not mark the releases of another.
-func (w *Walk) Outcomes(ctx context.Context) iter.Seq2[Outcome, error] {
-	return func(yield func(Outcome, error) bool) {
+// a ChangeResult depends only on the services that it changed. So one service's failure or rollback does not mark the releases of another.
+func (w *Walk) Outcomes(ctx context.Context) iter.Seq2[ChangeResult, error] {
+	return func(yield func(ChangeResult, error) bool) {
 		j := &judge{walk: w, ends: map[string]*State{}}
 		for r, err := range w.Releases(ctx) {
-			var o Outcome
+			var o ChangeResult
 			if err == nil {
 				o, err = j.outcomeOf(ctx, r)
 			}
 			if err != nil {
-				yield(Outcome{}, err)
+				yield(ChangeResult{}, err)
 				return
 			}
 			if len(o.Units) > 0 && !yield(o, nil) {
@@ -133,24 +133,24 @@ type judge struct {
 	ends map[string]*State
 }
 
-func (j *judge) outcomeOf(ctx context.Context, r *Release) (Outcome, error) {
+func (j *judge) outcomeOf(ctx context.Context, r *Release) (ChangeResult, error) {
 	c, err := j.walk.ChangeOf(ctx, r)
 	if err != nil {
-		return Outcome{}, err
+		return ChangeResult{}, err
 	}
 	// The Units of the whole scope are compared, so that a new output counts as it does for the release itself.
 	var withdrawn []string
 	for _, later := range r.laterRollbacks {
 		withdrawn = append(withdrawn, j.walk.withdrawnBy(ctx, later, c.After, j.walk.scope.Named(c.After.State))...)
 	}
-	o := Outcome{Change: c, State: report.ReleaseLive}
+	o := ChangeResult{Change: c, State: report.ReleaseLive}
 	for _, service := range c.Services {
 		part := c.of(service, j.walk.history.Graph())
 		state, err := j.stateOf(ctx, part, withdrawn)
 		if err != nil {
-			return Outcome{}, err
+			return ChangeResult{}, err
 		}
-		o.ByService = append(o.ByService, Outcome{Change: part, State: state})
+		o.ByService = append(o.ByService, ChangeResult{Change: part, State: state})
 		if slices.Index(bestFirst, state) > slices.Index(bestFirst, o.State) {
 			o.State = state
 		}

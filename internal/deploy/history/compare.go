@@ -15,28 +15,28 @@ import (
 
 // A Comparer compares the versions of one Unit.
 type Comparer struct {
-	Files       Files
+	Files       FileComparer
 	Environment string
 	// References are the fields that the Unit reads from other Units. Only NewValues compares them.
 	References references.Record
-	Identity   Identity
+	Identity   CompareOptions
 	// Renames gives the producers in both specs their present names. It applies only to ByDefinition.
 	Renames references.Renames
 }
 
-// An Identity selects the parts of a version that Comparer.Same compares, besides its settings and input files.
-type Identity int
+// A CompareOptions selects the parts of a version that Comparer.Same compares, besides its settings and input files.
+type CompareOptions int
 
 const (
 	// ByInputHash adds the input hash, unless only foreign settings have changed it. The hash also decides if a source commit cannot be read.
 	// It can compare a version that waits for a value, and tells most versions apart without fetching their commits.
-	ByInputHash Identity = iota
+	ByInputHash CompareOptions = iota
 	// ByDefinition adds the path and the patterns of the source, but not the input hash, which a rename changes.
 	ByDefinition
 )
 
-// Files compares the input files of a Unit between two source commits. *inputs.Comparer implements it.
-type Files interface {
+// FileComparer compares the input files of a Unit between two source commits. *inputs.Comparer implements it.
+type FileComparer interface {
 	Changed(ctx context.Context, u inputs.Unit, from, to string) ([]string, error)
 	OnlyForeign(ctx context.Context, u inputs.Unit, from, to string) bool
 }

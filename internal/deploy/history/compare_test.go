@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// namedCommits is a Files in which the commit "edited" has other files, "foreign" other foreign settings, and "lost" cannot be read.
+// namedCommits is a FileComparer in which the commit "edited" has other files, "foreign" other foreign settings, and "lost" cannot be read.
 type namedCommits struct{}
 
 func (namedCommits) Changed(_ context.Context, _ inputs.Unit, _, to string) ([]string, error) {
@@ -72,21 +72,21 @@ func TestSame(t *testing.T) {
 	for _, tt := range []struct {
 		field, value string
 		// want are the identities under which the edited version is still the same.
-		want []Identity
+		want []CompareOptions
 	}{
-		{"/resolvedInputs", "other", []Identity{ByInputHash, ByDefinition}},
-		{"/source/revision", "two", []Identity{ByInputHash, ByDefinition}},
+		{"/resolvedInputs", "other", []CompareOptions{ByInputHash, ByDefinition}},
+		{"/source/revision", "two", []CompareOptions{ByInputHash, ByDefinition}},
 		{"/source/revision", "edited", nil},
-		{"/source/revision", "lost", []Identity{ByInputHash}},
-		{"/source/inputHash", "other", []Identity{ByDefinition}},
-		{"/materialization", "other", []Identity{ByInputHash, ByDefinition}},
-		{"/zone", "other", []Identity{ByInputHash, ByDefinition}},
+		{"/source/revision", "lost", []CompareOptions{ByInputHash}},
+		{"/source/inputHash", "other", []CompareOptions{ByDefinition}},
+		{"/materialization", "other", []CompareOptions{ByInputHash, ByDefinition}},
+		{"/zone", "other", []CompareOptions{ByInputHash, ByDefinition}},
 		{"/size", "other", nil},
 	} {
 		a := VersionOf(&resource.Unit{Kind: "Command", Spec: spec})
 		b := VersionOf(&resource.Unit{Kind: "Command", Spec: spec.WithAt(tt.field, document.NewString(tt.value))})
-		var got []Identity
-		for _, identity := range []Identity{ByInputHash, ByDefinition} {
+		var got []CompareOptions
+		for _, identity := range []CompareOptions{ByInputHash, ByDefinition} {
 			c := Comparer{Files: namedCommits{}, References: references.Record{{At: "/zone"}}, Identity: identity}
 			if c.Same(t.Context(), a, b) {
 				got = append(got, identity)

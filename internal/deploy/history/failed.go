@@ -13,14 +13,14 @@ import (
 // blocked before it changed anything does not count.
 func (h *History) Failed(ctx context.Context, u *observed.Unit) (bool, error) {
 	if now := h.state.Unit(u.Name); now != nil && now.Blob == u.Blob {
-		return SetbackOf(h.state, u.Name) == Failed, nil
+		return RunFailureOf(h.state, u.Name) == Failed, nil
 	}
 	commits, err := h.changing(ctx, h.state.Observed, u.Name)
 	if err != nil {
 		return false, err
 	}
 	for _, at := range commits {
-		if setbackIn(at, u) == Failed {
+		if runFailureIn(at, u) == Failed {
 			return true, nil
 		}
 		if receipt, _ := environment.ReceiptIn(at, u.Name); receipt != nil && receipt.UnitBlob == u.Blob { // an invalid one proves nothing
@@ -30,32 +30,32 @@ func (h *History) Failed(ctx context.Context, u *observed.Unit) (bool, error) {
 	return false, nil
 }
 
-// A Setback says how the last run of a desired document has ended, if it has not deployed the document.
-type Setback int
+// A RunFailure says how the last run of a desired document has ended, if it has not deployed the document.
+type RunFailure int
 
-// The values of Setback.
+// The values of RunFailure.
 const (
-	NoSetback   Setback = iota // no run has ended without success, or its record is invalid
-	Interrupted                // it was cancelled, skipped part of the Unit or overlapped with another run
-	Blocked                    // its plan waits for an approval, and no run has changed anything
-	Failed                     // it has failed or timed out
+	NoRunFailure RunFailure = iota // no run has ended without success, or its record is invalid
+	Interrupted                    // it was cancelled, skipped part of the Unit or overlapped with another run
+	Blocked                        // its plan waits for an approval, and no run has changed anything
+	Failed                         // it has failed or timed out
 )
 
-// SetbackOf returns the Setback of the document that a Unit has in a state.
-func SetbackOf(state *observed.State, unit string) Setback {
+// RunFailureOf returns the RunFailure of the document that a Unit has in a state.
+func RunFailureOf(state *observed.State, unit string) RunFailure {
 	u := state.Unit(unit)
 	if u == nil {
-		return NoSetback
+		return NoRunFailure
 	}
-	return setbackIn(state.Observed.Tree, u)
+	return runFailureIn(state.Observed.Tree, u)
 }
 
-// setbackIn returns the Setback that a tree of the observed branch records for a desired document.
-func setbackIn(tree observed.Tree, u *observed.Unit) Setback {
+// runFailureIn returns the RunFailure that a tree of the observed branch records for a desired document.
+func runFailureIn(tree observed.Tree, u *observed.Unit) RunFailure {
 	attempt, _ := observed.ReadAttempt(tree, u.Name) // the Unit's status reports an invalid record
 	switch {
 	case attempt == nil, attempt.UnitBlob != u.Blob, attempt.Outcome == resource.AttemptStarted:
-		return NoSetback
+		return NoRunFailure
 	case !attempt.Outcome.IsFailure():
 		return Interrupted
 	case attempt.Step == report.ReviewStep && attempt.Blocked != nil && !attempt.Dirty:

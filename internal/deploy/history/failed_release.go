@@ -10,12 +10,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// Failures selects the failed runs that History.RepeatsFailure counts.
-type Failures int
+// FailureFilter selects the failed runs that History.RepeatsFailure counts.
+type FailureFilter int
 
 const (
 	// FailedReleases are those of a new version, or of new values of producers.
-	FailedReleases Failures = iota
+	FailedReleases FailureFilter = iota
 	// FailedChanges add those of repairs and builds, and count also for a later document that was tried and changed nothing.
 	FailedChanges
 )
@@ -39,7 +39,7 @@ func (h *History) BeganRelease(unit string) bool {
 
 // RepeatsFailure reports whether a run of a desired Unit would repeat its last change, which has failed or timed out. It would not if the
 // Unit has another version by now, or if one of its producers has changed. The document of a teardown has no version.
-func (h *History) RepeatsFailure(ctx context.Context, files Files, environment, unit string, counted Failures) (bool, error) {
+func (h *History) RepeatsFailure(ctx context.Context, files FileComparer, environment, unit string, counted FailureFilter) (bool, error) {
 	u := h.state.Unit(unit)
 	attempt, err := h.state.Attempt(unit)
 	if !attempt.Invalidates() || err != nil {

@@ -31,7 +31,7 @@ func (w Withdrawal) In(commit *gitstate.Snapshot) bool {
 
 // WithdrawnSince returns the withdrawals of some Units between the desired commits since and head: first the rollbacks, newest first,
 // and then the reverts. It leaves out the Units that have the pinned version again.
-func (h *History) WithdrawnSince(ctx context.Context, files Files, since string, head *gitstate.Snapshot, units []string) ([]Withdrawal, error) {
+func (h *History) WithdrawnSince(ctx context.Context, files FileComparer, since string, head *gitstate.Snapshot, units []string) ([]Withdrawal, error) {
 	found, err := h.rolledBack(ctx, files, since, head, units)
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func (h *History) WithdrawnSince(ctx context.Context, files Files, since string,
 	return append(found, reverted...), err
 }
 
-func (h *History) rolledBack(ctx context.Context, files Files, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
+func (h *History) rolledBack(ctx context.Context, files FileComparer, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
 	rollbacks, err := holds.RollbacksSince(ctx, h.store, head, since)
 	if err != nil {
 		return nil, err
@@ -82,7 +82,7 @@ func (h *History) precedesTarget(ctx context.Context, rollback holds.Rollback) (
 	return h.store.History.IsAncestor(ctx, h.state.Desired.Revision, target)
 }
 
-func (h *History) reverted(ctx context.Context, files Files, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
+func (h *History) reverted(ctx context.Context, files FileComparer, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
 	state := h.state
 	now, err := observed.Next(state, observed.PlaneOf(state.Desired.Ref, head), state.Observed)
 	if err != nil {
@@ -127,7 +127,7 @@ func (h *History) commitsSince(ctx context.Context, since string, head *gitstate
 
 // returnedIn reports whether one of some commits, which are sorted from new to old, gave a Unit a version from before the pinned one.
 // Only those count that follow the last commit with the pinned version.
-func (h *History) returnedIn(ctx context.Context, commits []*gitstate.Snapshot, unit string, a Aspect) (bool, error) {
+func (h *History) returnedIn(ctx context.Context, commits []*gitstate.Snapshot, unit string, a VersionPart) (bool, error) {
 	pinned := h.Current(unit)
 	var later []Version
 	for i, at := range commits[:len(commits)-1] {

@@ -38,7 +38,7 @@ func withdrawnCommits(rollbacks []holds.Rollback) (commits []string) {
 }
 
 // Withdrew reports whether a rollback gave a Unit other files or settings, and not just other values of its producers.
-func Withdrew(ctx context.Context, rollback holds.Rollback, unit string, files Files, environment string) bool {
+func Withdrew(ctx context.Context, rollback holds.Rollback, unit string, files FileComparer, environment string) bool {
 	before, after := versionIn(rollback.Before, unit), versionIn(rollback.Commit, unit)
 	if !before.Exists() {
 		return false
@@ -53,32 +53,32 @@ type Candidate interface {
 	Unit(name string) *resource.Unit
 }
 
-// An Offer is a candidate whose Units may get back what a rollback took from them.
-type Offer struct {
+// A PendingChange is a candidate whose Units may get back what a rollback took from them.
+type PendingChange struct {
 	Candidate Candidate
 	// Includes reports whether the request releases a Unit.
 	Includes func(unit string) bool
 	// Promoted reports whether a field of a Unit has a value of a promotion. It is nil if none has.
 	Promoted func(unit, field string) bool
-	Files    Files
+	Files    FileComparer
 	// Settings returns the own setting files of a Unit with some inputs. It is nil if none has any.
 	Settings func(unit string, files inputs.Unit) inputs.Settings
 	// Hotfix is set only for a hotfix. New files of a release may be the fix for the withdrawn ones, but a hotfix is meant to change
 	// the files that the Unit runs, so it must not contain the withdrawn edits.
-	Hotfix Edits
+	Hotfix PatchComparer
 }
 
-// A Step is the change from one source commit to another.
-type Step struct{ From, To string }
+// A CommitRange is the change from one source commit to another.
+type CommitRange struct{ From, To string }
 
-// Edits compares the changes of a file. sourceenv.Reader implements it.
-type Edits interface {
+// PatchComparer compares the changes of a file. sourceenv.Reader implements it.
+type PatchComparer interface {
 	// Repeats reports whether a step gives a file the content that the original step does, or includes its edit.
-	Repeats(ctx context.Context, file string, step, original Step) (bool, error)
+	Repeats(ctx context.Context, file string, step, original CommitRange) (bool, error)
 }
 
-// A Return is the part of a rolled-back release that a Unit gets again. Only the parts that the rollback changed count, each on its own.
-type Return struct {
+// A ReintroducedChange is the part of a rolled-back release that a Unit gets again. Only the parts that the rollback changed count, each on its own.
+type ReintroducedChange struct {
 	Unit     string
 	Rollback holds.Rollback
 	// Content reports that its files or a promoted value return, or the Unit itself if the rollback removed it.
@@ -90,7 +90,7 @@ type Return struct {
 }
 
 // Returning returns the parts of some rollbacks that an offer would undo, in the order of the rollbacks.
-func (h *History) Returning(ctx context.Context, rollbacks []holds.Rollback, o Offer) (returns []Return, _ error) {
+func (h *History) Returning(ctx context.Context, rollbacks []holds.Rollback, o PendingChange) (returns []ReintroducedChange, _ error) {
 	for _, rollback := range rollbacks {
 		for _, name := range rollback.Units {
 			next := VersionOf(o.Candidate.Unit(name))
@@ -104,7 +104,7 @@ func (h *History) Returning(ctx context.Context, rollbacks []holds.Rollback, o O
 			if document.Equal(current.Spec, next.Spec) {
 				continue // no files need to be fetched
 			}
-			u := undoing{Offer: o, compare: Comparer{Files: o.Files, Environment: h.state.Environment}, unit: name, rollback: rollback,
+			u := undoing{PendingChange: o, compare: Comparer{Files: o.Files, Environment: h.state.Environment}, unit: name, rollback: rollback,
 				withdrawn: versionIn(rollback.Before, name), restored: versionIn(rollback.Commit, name), current: current, next: next}
 			if r := u.returned(ctx); r.Content || len(r.Settings) > 0 {
 				returns = append(returns, r)
@@ -125,7 +125,7 @@ func (h *History) unblocked(ctx context.Context, unit string) (Version, error) {
 
 // An undoing compares four versions of a Unit: before and after a rollback, and before and after an offer.
 type undoing struct {
-	Offer
+	PendingChange
 	compare                            Comparer
 	unit                               string
 	rollback                           holds.Rollback
@@ -133,8 +133,8 @@ type undoing struct {
 }
 
 // returned returns the parts that the rollback took, that the Unit lacks now, and that it would get.
-func (u undoing) returned(ctx context.Context) Return {
-	r := Return{Unit: u.unit, Rollback: u.rollback}
+func (u undoing) returned(ctx context.Context) ReintroducedChange {
+	r := ReintroducedChange{Unit: u.unit, Rollback: u.rollback}
 	if !u.withdrawn.Exists() {
 		return r
 	}
@@ -184,12 +184,12 @@ func (u undoing) carriesEdits(ctx context.Context) bool {
 	if u.Hotfix == nil || u.withdrawn.Source == nil || u.restored.Source == nil {
 		return false
 	}
-	original := Step{From: u.restored.Source.Revision, To: u.withdrawn.Source.Revision}
+	original := CommitRange{From: u.restored.Source.Revision, To: u.withdrawn.Source.Revision}
 	hasEdit := func(v Version, file string) bool {
 		if v.Source == nil {
 			return false
 		}
-		repeats, _ := u.Hotfix.Repeats(ctx, file, Step{From: original.From, To: v.Source.Revision}, original)
+		repeats, _ := u.Hotfix.Repeats(ctx, file, CommitRange{From: original.From, To: v.Source.Revision}, original)
 		return repeats
 	}
 	files, _ := u.compare.changedFiles(ctx, u.withdrawn, u.restored)

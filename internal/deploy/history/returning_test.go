@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// digitFiles is a Files and an Edits in which each digit of a commit ID is the content of one file. The third is a foreign setting.
+// digitFiles is a FileComparer and a PatchComparer in which each digit of a commit ID is the content of one file. The third is a foreign setting.
 type digitFiles struct{}
 
 const foreignDigit = 2
@@ -31,7 +31,7 @@ func (digitFiles) Changed(_ context.Context, _ inputs.Unit, from, to string) (fi
 	return files, nil
 }
 
-func (digitFiles) Repeats(_ context.Context, file string, step, original Step) (bool, error) {
+func (digitFiles) Repeats(_ context.Context, file string, step, original CommitRange) (bool, error) {
 	i, err := strconv.Atoi(file)
 	return step.To[i] == original.To[i], err
 }
@@ -77,7 +77,7 @@ func TestReturning(t *testing.T) {
 		f.check(err)
 		last := steps[len(steps)-1]
 		f.step(last)
-		offer := Offer{Candidate: committed{f.desired}, Files: digitFiles{}, Includes: func(string) bool { return true },
+		offer := PendingChange{Candidate: committed{f.desired}, Files: digitFiles{}, Includes: func(string) bool { return true },
 			Promoted: func(_, field string) bool { return field == "/inputs/TAG" }}
 		if strings.HasPrefix(last, "^") {
 			offer.Hotfix = digitFiles{}

@@ -8,9 +8,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// An Aspect is a part of a Unit with a history of its own: its content, or its values from one producer. A job may bring the content of
+// A VersionPart is a part of a Unit with a history of its own: its content, or its values from one producer. A job may bring the content of
 // its commit together with the value of a newer one, a combination that no earlier stage had.
-type Aspect struct {
+type VersionPart struct {
 	Same func(a, b Version) bool
 	// Undoes reports whether the step from one version to another takes back a part of the change in question.
 	Undoes func(from, to Version) bool
@@ -18,30 +18,30 @@ type Aspect struct {
 
 // releasedAspects returns the aspects that a release gives a Unit of a state: its content, and its values from each producer outside
 // that state, such as a shared build. The producers within it have versions of their own. A removal undoes none of the aspects.
-func (c Comparer) releasedAspects(ctx context.Context, at *observed.State) []Aspect {
+func (c Comparer) releasedAspects(ctx context.Context, at *observed.State) []VersionPart {
 	remains := func(_, to Version) bool { return to.Exists() }
-	aspects := []Aspect{{Same: func(a, b Version) bool { return c.Same(ctx, a, b) }, Undoes: remains}}
+	aspects := []VersionPart{{Same: func(a, b Version) bool { return c.Same(ctx, a, b) }, Undoes: remains}}
 	for _, ref := range c.References {
 		if at.Unit(ref.Unit) == nil {
 			sameValue := func(a, b Version) bool { return document.Equal(a.valueOf(ref), b.valueOf(ref)) }
-			aspects = append(aspects, Aspect{Same: sameValue, Undoes: remains})
+			aspects = append(aspects, VersionPart{Same: sameValue, Undoes: remains})
 		}
 	}
 	return aspects
 }
 
-// A Standing says whether a version is withdrawn.
-type Standing int
+// A WithdrawalStatus says whether a version is withdrawn.
+type WithdrawalStatus int
 
 // The standings of a version.
 const (
-	Stands        Standing = iota // the Unit has it, has only moved on to new versions, or never had it
-	Withdrawn                     // a rollback or a revert has returned the Unit to an earlier version
-	WithdrawnNext                 // the version that the Unit gets next is an earlier one
+	Stands        WithdrawalStatus = iota // the Unit has it, has only moved on to new versions, or never had it
+	Withdrawn                             // a rollback or a revert has returned the Unit to an earlier version
+	WithdrawnNext                         // the version that the Unit gets next is an earlier one
 )
 
 // Standing returns the standing of a version of a Unit. next is the version that the Unit is about to get, or v if none is known.
-func (h *History) Standing(ctx context.Context, unit string, v, next Version, a Aspect) (Standing, error) {
+func (h *History) Standing(ctx context.Context, unit string, v, next Version, a VersionPart) (WithdrawalStatus, error) {
 	if a.Same(v, next) && a.Same(v, h.Current(unit)) {
 		return Stands, nil
 	}
@@ -66,14 +66,14 @@ const maxEarlierVersions = 20
 // A rollback and a revert look the same here: the version is followed by one that the Unit had before. A further release is followed
 // only by new ones.
 type timeline struct {
-	Aspect
+	VersionPart
 	subject Version
 	// later and earlier are sorted from new to old.
 	later, earlier []Version
 }
 
-func newTimeline(newestFirst []Version, subject Version, a Aspect) timeline {
-	t := timeline{Aspect: a, subject: subject}
+func newTimeline(newestFirst []Version, subject Version, a VersionPart) timeline {
+	t := timeline{VersionPart: a, subject: subject}
 	at := slices.IndexFunc(newestFirst, t.isSubject)
 	if at < 0 {
 		return t

@@ -8,7 +8,7 @@ import (
 
 func TestTimelineFindsWithdrawals(t *testing.T) {
 	t.Parallel()
-	byKind := Aspect{Same: func(a, b Version) bool { return a.Kind == b.Kind }, Undoes: func(_, _ Version) bool { return true }}
+	byKind := VersionPart{Same: func(a, b Version) bool { return a.Kind == b.Kind }, Undoes: func(_, _ Version) bool { return true }}
 	for _, c := range []struct {
 		name string
 		// history is sorted from old to new. The job brings the version B.

@@ -15,9 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
-// An Unfinished Unit does not run the files, the settings or the image that a promotion has given it, although a run has set out to deploy
+// An UnfinishedUnit Unit does not run the files, the settings or the image that a promotion has given it, although a run has set out to deploy
 // them.
-type Unfinished struct {
+type UnfinishedUnit struct {
 	// Promoted is the Unit itself, or the producer of that image.
 	Unit, Promoted string
 	// Promotion is the newest one of Promoted.
@@ -42,7 +42,7 @@ func (p Promotion) Plan() *changeset.Record {
 
 // IsBystander reports whether the Unit's Promotion has only recorded it. A hotfix or a setting without a selection records all Units, and
 // deploys those of its plan.
-func (u Unfinished) IsBystander() bool {
+func (u UnfinishedUnit) IsBystander() bool {
 	plan := u.Promotion.Plan()
 	if plan == nil {
 		return false
@@ -53,7 +53,7 @@ func (u Unfinished) IsBystander() bool {
 
 // Unfinished returns those Units of a view, sorted. The view must have the History's state. trial has the next documents of the Units that
 // wait for a producer, and may be nil.
-func (h *History) Unfinished(ctx context.Context, view *environment.View, trial *desired.Candidate, files Files) (units []Unfinished, _ error) {
+func (h *History) Unfinished(ctx context.Context, view *environment.View, trial *desired.Candidate, files FileComparer) (units []UnfinishedUnit, _ error) {
 	search := unfinishedSearch{history: h, view: view, trial: trial, files: files}
 	for _, name := range lists.Union(view.State.Names(), view.State.Blocks.Units()) {
 		promoted := search.lackedPromotion(ctx, name)
@@ -65,7 +65,7 @@ func (h *History) Unfinished(ctx context.Context, view *environment.View, trial 
 			return nil, err
 		}
 		if len(newest) > 0 && (newest[0].Deployer() != "" || search.wasAttempted(ctx, name)) {
-			units = append(units, Unfinished{Unit: name, Promoted: promoted, Promotion: newest[0]})
+			units = append(units, UnfinishedUnit{Unit: name, Promoted: promoted, Promotion: newest[0]})
 		}
 	}
 	return units, ctx.Err()
@@ -76,7 +76,7 @@ type unfinishedSearch struct {
 	history *History
 	view    *environment.View
 	trial   *desired.Candidate
-	files   Files
+	files   FileComparer
 }
 
 // next returns the next version of a Unit by a trial, which may be nil, and the Comparer for it.

@@ -17,7 +17,7 @@ type Walk struct {
 	history *History
 	present *State
 	scope   Scope
-	files   Files
+	files   FileComparer
 	renames references.Renames
 	// last is the state that was visited last.
 	last *State
@@ -39,7 +39,7 @@ type rollback struct {
 }
 
 // Walk starts a walk at head, the desired commit of the present state.
-func (h *History) Walk(head *gitstate.Snapshot, scope Scope, files Files) *Walk {
+func (h *History) Walk(head *gitstate.Snapshot, scope Scope, files FileComparer) *Walk {
 	return &Walk{history: h, present: NewState(head, h.state), scope: scope, files: files, renames: references.RenamesIn(h.state),
 		documents: map[string]bool{}, changes: map[string]int{}, ages: map[string]int{}, proofs: map[string][]string{}}
 }

@@ -44,7 +44,7 @@ func (c *Comparer) readsOf(u Unit) resource.Reads {
 	if reads := recordedReads(state, u.Name); reads != nil || c.upstream == nil {
 		return reads
 	}
-	counterpart := observed.Pairer{}.Counterpart(c.upstream, observed.PairingOf(u.Name, u.Kind, u.Spec))
+	counterpart := observed.CounterpartFinder{}.Counterpart(c.upstream, observed.CounterpartKeyOf(u.Name, u.Kind, u.Spec))
 	if counterpart == nil {
 		return nil
 	}

@@ -16,21 +16,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Standing is a candidate's relation to its desired branch.
-type Standing string
+// A CandidateStatus is a candidate's relation to its desired branch.
+type CandidateStatus string
 
 // The standings.
 const (
-	Open     Standing = "open"     // based on the head, so it can be merged
-	Outdated Standing = "outdated" // the branch has moved on, so it has to be proposed again
-	Merged   Standing = "merged"
+	Open     CandidateStatus = "open"     // based on the head, so it can be merged
+	Outdated CandidateStatus = "outdated" // the branch has moved on, so it has to be proposed again
+	Merged   CandidateStatus = "merged"
 )
 
 // A Candidate is a proposed change on a branch of its own.
 type Candidate struct {
 	Ref, Revision, Subject string
 	Commit                 *gitstate.Snapshot
-	Standing               Standing
+	Standing               CandidateStatus
 	// Approved is the merge that approved this candidate's chain, or "".
 	Approved string
 	// Units are those whose documents it changes, sorted.

@@ -9,7 +9,7 @@ import (
 
 // A Draft is a commit for the desired branch that is not pushed yet. Its Outcome and its Event are true after that push.
 type Draft struct {
-	Outcome
+	Result
 	Event report.RefUpdated
 }
 
@@ -21,7 +21,7 @@ func (p *Publisher) Draft(ctx context.Context, view *environment.View, c *Change
 	}
 	ref, revision := view.Refs.Desired, next.Desired.Revision()
 	return &Draft{
-		Outcome: Outcome{Publication: Publication{Revision: revision, TargetRef: ref, Status: "published", Units: c.Units}, View: next},
+		Result: Result{Publication: Publication{Revision: revision, TargetRef: ref, Status: "published", Units: c.Units}, View: next},
 		Event:   report.RefUpdated{Plane: "desired", Ref: ref, Old: view.Desired.Revision(), New: revision, Message: c.Message},
 	}, nil
 }

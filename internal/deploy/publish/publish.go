@@ -1,5 +1,5 @@
 // Package publish pushes changes to desired branches: as one commit, or behind a change gate as a candidate for review. It also
-// finds candidates, checks their merges, and reads and writes commit messages. A Maker supplies the content and the guards.
+// finds candidates, checks their merges, and reads and writes commit messages. A ChangeBuilder supplies the content and the guards.
 package publish
 
 import (
@@ -69,8 +69,8 @@ type Publisher struct {
 	considered func(unit string) bool // see Change.Considered
 }
 
-// A Maker builds and guards a change.
-type Maker struct {
+// A ChangeBuilder builds and guards a change.
+type ChangeBuilder struct {
 	// Make builds the change for a view. It is called again for each retry. A change without edits publishes nothing.
 	Make func(*environment.View) (*Change, error)
 	// Moved, if set, runs before Make once a branch has moved, and returns the view to go on with.
@@ -82,17 +82,17 @@ type Maker struct {
 	Approved bool
 }
 
-// An Outcome is a publication, which is empty if nothing changed, and the view after it.
-type Outcome struct {
+// A Result is a publication, which is empty if nothing changed, and the view after it.
+type Result struct {
 	Publication
 	View *environment.View
 }
 
 // An attempt is a publication in progress.
 type attempt struct {
-	Maker
+	ChangeBuilder
 	view *environment.View
-	// moved is set from a refresh until Maker.Moved has succeeded.
+	// moved is set from a refresh until ChangeBuilder.Moved has succeeded.
 	moved bool
 }
 
@@ -114,23 +114,23 @@ func (a *attempt) change() (_ *Change, err error) {
 	return a.Make(a.view)
 }
 
-// Publish pushes or proposes a change. A direct push succeeds only if the desired, lease and hold branches are still as the Maker saw
-// them. After an error, the Outcome has the last view that was read.
-func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker) (Outcome, error) {
+// Publish pushes or proposes a change. A direct push succeeds only if the desired, lease and hold branches are still as the ChangeBuilder saw
+// them. After an error, the Result has the last view that was read.
+func (p *Publisher) Publish(ctx context.Context, view *environment.View, m ChangeBuilder) (Result, error) {
 	if err := view.Rules.CheckWritable(); err != nil {
-		return Outcome{View: view}, err
+		return Result{View: view}, err
 	}
 	view, err := view.StoreImpliedHolds(ctx)
 	if err != nil {
-		return Outcome{View: view}, err
+		return Result{View: view}, err
 	}
 	publish := p.push
 	if view.Gated() && !m.Approved {
 		publish = p.propose
 	}
-	a := &attempt{Maker: m, view: view}
+	a := &attempt{ChangeBuilder: m, view: view}
 	publication, err := publish(ctx, a)
-	return Outcome{Publication: publication, View: a.view}, err
+	return Result{Publication: publication, View: a.view}, err
 }
 
 // push publishes a change on the desired branch.

@@ -13,14 +13,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A verdict is the result of comparing one desired Unit with a release.
-type verdict int
+// A matchResult is the result of comparing one desired Unit with a release.
+type matchResult int
 
 const (
-	exact     verdict = iota + 1 // it has the release's document and files
-	inherited                    // it was promoted from the release, with the target's documents of another commit
-	local                        // it was promoted, but takes nothing from the source, and so is part of no release
-	undefined                    // the environment's directory has no document for it
+	exact     matchResult = iota + 1 // it has the release's document and files
+	inherited                        // it was promoted from the release, with the target's documents of another commit
+	local                            // it was promoted, but takes nothing from the source, and so is part of no release
+	undefined                        // the environment's directory has no document for it
 	different
 )
 
@@ -43,11 +43,11 @@ type matcher struct {
 	// checkout is the commit of HEAD.
 	checkout string
 	files    *inputs.Comparer
-	pairer   observed.Pairer
+	finder   observed.CounterpartFinder
 
 	definitions map[[2]string]definitions // by environment and commit
 	sources     map[string]*history.State // the states that were promoted from, by desired commit
-	verdicts    map[version]verdict
+	verdicts    map[version]matchResult
 }
 
 // A version has everything that the verdict on a Unit depends on.
@@ -59,12 +59,12 @@ type version struct {
 }
 
 func (s Search) newMatcher(ctx context.Context, name Name) (m *matcher, err error) {
-	m = &matcher{Search: s, name: name, definitions: map[[2]string]definitions{}, sources: map[string]*history.State{}, verdicts: map[version]verdict{}}
+	m = &matcher{Search: s, name: name, definitions: map[[2]string]definitions{}, sources: map[string]*history.State{}, verdicts: map[version]matchResult{}}
 	if m.checkout, err = s.Reader.Store.Resolve(ctx, "HEAD"); err != nil {
 		return nil, err
 	}
 	m.files = s.Reader.NewComparer()
-	m.pairer = s.newPairer(ctx)
+	m.finder = s.newCounterpartFinder(ctx)
 	return m, nil
 }
 
@@ -128,7 +128,7 @@ func (m *matcher) compareAll(ctx context.Context, at *history.State, s scope) (c
 }
 
 // judge returns the verdict on one Unit.
-func (m *matcher) judge(ctx context.Context, at *history.State, u *observed.Unit) (result verdict, err error) {
+func (m *matcher) judge(ctx context.Context, at *history.State, u *observed.Unit) (result matchResult, err error) {
 	v := versionOf(at, u)
 	if known, ok := m.verdicts[v]; ok {
 		return known, nil
@@ -146,7 +146,7 @@ func (m *matcher) judge(ctx context.Context, at *history.State, u *observed.Unit
 }
 
 // judgeContent compares a Unit's own document and files.
-func (m *matcher) judgeContent(ctx context.Context, at *history.State, u *observed.Unit) (verdict, error) {
+func (m *matcher) judgeContent(ctx context.Context, at *history.State, u *observed.Unit) (matchResult, error) {
 	defined := m.definitionsAt(ctx, at.Environment, m.name.Commit)
 	d := defined.units[u.Name]
 	if d == nil {

@@ -54,7 +54,7 @@ func (f *finder) notFound(ctx context.Context) error {
 // of the present state.
 func (f *finder) obstacle(ctx context.Context, now *history.State, c comparison) (string, error) {
 	if len(c.differing) == 0 {
-		return setbackOf(now, now.Graph.WithProducers(c.units)), nil
+		return runFailureOf(now, now.Graph.WithProducers(c.units)), nil
 	}
 	view, err := f.Reader.Environments.Read(ctx, f.View.Scope) // with its holds
 	if err != nil {
@@ -83,12 +83,12 @@ func (f *finder) obstacle(ctx context.Context, now *history.State, c comparison)
 	return fmt.Sprintf("it is not on %s; merge it and release the merge, or promote it as a hotfix", branch), nil
 }
 
-// setbackOf describes the worst setback of some Units with its remedy, or returns "".
-func setbackOf(at *history.State, units []string) string {
-	having := map[history.Setback][]string{}
+// runFailureOf describes the worst failure of some Units with its remedy, or returns "".
+func runFailureOf(at *history.State, units []string) string {
+	having := map[history.RunFailure][]string{}
 	for _, name := range units {
-		setback := history.SetbackOf(at.State, name)
-		having[setback] = append(having[setback], name)
+		runFailure := history.RunFailureOf(at.State, name)
+		having[runFailure] = append(having[runFailure], name)
 	}
 	switch {
 	case len(having[history.Failed]) > 0:

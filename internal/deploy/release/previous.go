@@ -21,7 +21,7 @@ func (s Search) Previous(ctx context.Context) (revision string, err error) {
 
 // PreviousState returns the previous state of the selection, or an error if there is none; see history.Walk.Previous.
 func (s Search) PreviousState(ctx context.Context, repeated bool) (history.Previous, error) {
-	previous, err := s.walk(s.newScope(s.newPairer(ctx))).Previous(ctx, repeated)
+	previous, err := s.walk(s.newScope(s.newCounterpartFinder(ctx))).Previous(ctx, repeated)
 	if err != nil {
 		return history.Previous{}, err
 	}
@@ -43,6 +43,6 @@ func (s Search) LastRelease(ctx context.Context) (revision string, changed []str
 	if err != nil {
 		return "", nil, err
 	}
-	changed, err = s.walk(s.newScope(s.newPairer(ctx))).ChangedSince(ctx, commit)
+	changed, err = s.walk(s.newScope(s.newCounterpartFinder(ctx))).ChangedSince(ctx, commit)
 	return revision, changed, err
 }

@@ -17,7 +17,7 @@ import (
 //
 // That content alone would mislead. The target's documents come from the HEAD of the promotion, which may be newer than the release.
 // And a Unit that copies an image has the same document in every release. So the state that it was promoted from decides.
-func (m *matcher) judgePromoted(ctx context.Context, at *history.State, u *observed.Unit, content verdict) (verdict, error) {
+func (m *matcher) judgePromoted(ctx context.Context, at *history.State, u *observed.Unit, content matchResult) (matchResult, error) {
 	v := versionOf(at, u)
 	if content == exact && (v.hotfix || len(desired.RecordedReads(at.State, u)) == 0) {
 		return exact, nil
@@ -26,7 +26,7 @@ func (m *matcher) judgePromoted(ctx context.Context, at *history.State, u *obser
 	if err != nil {
 		return different, unlessLost(err)
 	}
-	supplying := suppliers(m.pairer, at.State, u, source.State)
+	supplying := suppliers(m.finder, at.State, u, source.State)
 	if len(supplying) == 0 {
 		return local, nil
 	}
@@ -70,7 +70,7 @@ func (m *matcher) sourceOf(ctx context.Context, v version) (*history.State, erro
 
 // sharedChanges returns the files that a Unit shares with its counterpart, and has in another version than the release.
 func (m *matcher) sharedChanges(ctx context.Context, at *history.State, u *observed.Unit, source *history.State) ([]string, error) {
-	theirs := m.pairer.Counterpart(source.State, u.Pairing())
+	theirs := m.finder.Counterpart(source.State, u.CounterpartKey())
 	if theirs == nil || theirs.Source() == nil || u.Source() == nil {
 		return nil, nil
 	}

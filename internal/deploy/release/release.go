@@ -69,7 +69,7 @@ func (s Search) Find(ctx context.Context, name Name) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	compared := s.newScope(m.pairer)
+	compared := s.newScope(m.finder)
 	f := &finder{Search: s, matcher: m, scope: compared, past: s.walk(compared)}
 	err = f.past.Each(ctx, func(at *history.State) (bool, error) {
 		more, err := f.visit(ctx, at)
@@ -98,7 +98,7 @@ func (s Search) Has(ctx context.Context, name Name) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	c, err := m.compare(ctx, s.present(), s.newScope(m.pairer))
+	c, err := m.compare(ctx, s.present(), s.newScope(m.finder))
 	return c.matches(), err
 }
 

@@ -20,11 +20,11 @@ type scope struct {
 	target *environment.View
 }
 
-func (s Search) newPairer(ctx context.Context) observed.Pairer {
-	return s.Reader.NewPairer(ctx, s.Specification)
+func (s Search) newCounterpartFinder(ctx context.Context) observed.CounterpartFinder {
+	return s.Reader.NewCounterpartFinder(ctx, s.Specification)
 }
 
-func (s Search) newScope(pairer observed.Pairer) scope {
+func (s Search) newScope(finder observed.CounterpartFinder) scope {
 	given := scope{Scope: s.Names}
 	if len(s.Names) == 0 {
 		return given
@@ -33,7 +33,7 @@ func (s Search) newScope(pairer observed.Pairer) scope {
 	if s.Target != nil {
 		for _, name := range given.Named(s.Target.State) {
 			if u := s.Target.State.Unit(name); u != nil {
-				own.Scope = append(own.Scope, suppliers(pairer, s.Target.State, u, s.View.State)...)
+				own.Scope = append(own.Scope, suppliers(finder, s.Target.State, u, s.View.State)...)
 			}
 		}
 		if len(own.Named(s.View.State)) == 0 { // a new service, whose counterparts have other names
@@ -57,8 +57,8 @@ func (s scope) compared(at *history.State) []string {
 
 // suppliers returns the Units of a promotion's source that give a Unit of the target its content: its counterpart, and the Units whose
 // values it reads.
-func suppliers(pairer observed.Pairer, target *observed.State, u *observed.Unit, source *observed.State) (names []string) {
-	if theirs := pairer.Counterpart(source, u.Pairing()); theirs != nil {
+func suppliers(finder observed.CounterpartFinder, target *observed.State, u *observed.Unit, source *observed.State) (names []string) {
+	if theirs := finder.Counterpart(source, u.CounterpartKey()); theirs != nil {
 		names = append(names, theirs.Name)
 	}
 	for _, read := range desired.RecordedReads(target, u) {

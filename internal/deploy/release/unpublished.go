@@ -16,8 +16,8 @@ import (
 
 // Unpublished compares an environment's documents at a source commit with the desired state of a view, whatever holds and selections
 // leave out. It implements runner.Config.Unpublished. The reader must log nothing.
-func Unpublished(ctx context.Context, reader *builder.Reader, view *environment.View, commit string) runner.Unpublished {
-	result := runner.Unpublished{Commit: commit, Unreadable: map[string]error{}, Defines: builder.NoDocuments().Defines}
+func Unpublished(ctx context.Context, reader *builder.Reader, view *environment.View, commit string) runner.UnpublishedDocuments {
+	result := runner.UnpublishedDocuments{Commit: commit, Unreadable: map[string]error{}, Defines: builder.NoDocuments().Defines}
 	// As after a promotion, a template that only a promotion can bring has its stored text.
 	request := builder.Request{Target: view.Target, Authored: true, SourceRevision: commit, AfterPromotion: true}
 	version, err := reader.ReadVersion(ctx, view.Scope, request)

@@ -27,7 +27,7 @@ import (
 // because the next apply of the partition deletes them.
 // The command keeps the resources if it would delete an existing Unit that gitopsctr has never deployed.
 func MarkUnauthored(results []report.UnitResult, state *observed.State, environment string, isAuthored func(unit string) bool) {
-	keeps := map[Deletable]bool{}
+	keeps := map[Target]bool{}
 	for _, name := range state.Names() {
 		if review.Unadopted(state, name) {
 			root, _ := Unauthored(state, name, isAuthored)
@@ -46,27 +46,27 @@ func MarkUnauthored(results []report.UnitResult, state *observed.State, environm
 	}
 }
 
-// A Deletable is a Unit or a Stack that a delete command can name.
-type Deletable struct{ Kind, Name, UID string }
+// A Target is a Unit or a Stack that a delete command can name.
+type Target struct{ Kind, Name, UID string }
 
 // Deletion returns the operation that deletes the resource, or stops managing it.
-func (d Deletable) Deletion(environment string, op remedy.Operation) *remedy.Remedy {
+func (d Target) Deletion(environment string, op remedy.Operation) *remedy.Remedy {
 	return &remedy.Remedy{Operation: op, Environment: environment, Kind: strings.ToLower(d.Kind), Name: d.Name, UID: d.UID}
 }
 
 // Unauthored returns the resource to delete if the document of a desired Unit, or of its Stack, was removed.
-func Unauthored(state *observed.State, unit string, isAuthored func(unit string) bool) (Deletable, bool) {
+func Unauthored(state *observed.State, unit string, isAuthored func(unit string) bool) (Target, bool) {
 	u := state.Unit(unit)
 	if u == nil || u.Metadata.Deletion != nil {
-		return Deletable{}, false
+		return Target{}, false
 	}
 	if state.Roots.PartitionOf(u) != "" || isAuthored(u.Name) {
-		return Deletable{}, false
+		return Target{}, false
 	}
 	if owner := u.Metadata.Owner; owner != nil {
-		return Deletable{owner.Kind, owner.Name, owner.UID}, owner.Kind == "Stack"
+		return Target{owner.Kind, owner.Name, owner.UID}, owner.Kind == "Stack"
 	}
-	return Deletable{"Unit", u.Name, u.Metadata.UID}, true
+	return Target{"Unit", u.Name, u.Metadata.UID}, true
 }
 
 // AuthoredIn returns a function that reports whether the documents define or rename a Unit or its Stack.

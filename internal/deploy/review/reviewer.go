@@ -35,7 +35,7 @@ type Reviewer struct {
 	foreseen map[string]foresight
 	// approved holds the Units whose approval code has been used.
 	approved map[string]bool
-	// runWarnings are those that a Verdict has had.
+	// runWarnings are those that an Acceptance has had.
 	runWarnings []string
 }
 
@@ -135,8 +135,8 @@ func (r *Reviewer) recordOf(name string) changeset.Unit {
 		RunningImages: r.runningImages(planned.adoption), NeedsApproval: r.addressesByCause(r.foreseen[name].objections)}
 }
 
-// A Verdict describes a plan that may be applied.
-type Verdict struct {
+// An Acceptance describes a plan that may be applied.
+type Acceptance struct {
 	// Sources name the reviewed plans that cover it.
 	Sources []string
 	// Warning describes the unreviewed changes that the mode allows.
@@ -174,12 +174,12 @@ func (o objection) String() string {
 
 // Admit decides whether a plan may be applied. It objects to a failed plan check, changes that were not reviewed, forbidden destruction
 // and unproven files. If there is an objection and no approval code for it, the error wraps ErrBlocked.
-func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Verdict, error) {
+func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Acceptance, error) {
 	if s.tearsDown() {
 		p.Resources = effectsOf(p)
 	}
 	found, err := r.examine(ctx, s, p)
-	verdict := Verdict{Sources: found.sources, Warning: found.warning}
+	verdict := Acceptance{Sources: found.sources, Warning: found.warning}
 	if destructive := r.destructive(p); destructive != nil && s.Preserve {
 		return verdict, fmt.Errorf("%w: a run that repairs drift never destroys or replaces (converge without repair-drift to allow it): %s", ErrBlocked, destructive)
 	}
@@ -200,7 +200,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	return verdict, nil
 }
 
-// findings are the result of all guards for one plan. The other fields are those of a Verdict.
+// findings are the result of all guards for one plan. The other fields are those of an Acceptance.
 type findings struct {
 	objections          []objection
 	sources             []string

@@ -20,19 +20,19 @@ type Shown struct {
 	// Streamed is set, before the first plan, if each plan is printed when it ends. Otherwise the question lists them.
 	Streamed bool
 
-	extent Extent
+	extent ChangeFilter
 	redact changeset.Redactor
 
 	mu    sync.Mutex
 	plans map[string]shownPlan // by Unit
 }
 
-// An Extent selects the changes that must have been shown.
-type Extent int
+// A ChangeFilter selects the changes that must have been shown.
+type ChangeFilter int
 
 // The extents.
 const (
-	AllChanges Extent = iota
+	AllChanges ChangeFilter = iota
 	// OnlyLosses lets a Unit make any change that neither destroys nor replaces a resource.
 	OnlyLosses
 )
@@ -53,7 +53,7 @@ type shownPlan struct {
 }
 
 // NewShown returns a Shown without plans.
-func NewShown(extent Extent, redact changeset.Redactor) *Shown {
+func NewShown(extent ChangeFilter, redact changeset.Redactor) *Shown {
 	return &Shown{extent: extent, redact: redact, plans: map[string]shownPlan{}}
 }
 

@@ -34,7 +34,7 @@ func TestShownStopsPlansThatDoMore(t *testing.T) {
 	const more = "its plan does more than was shown: "
 	for _, test := range []struct {
 		name          string
-		extent        review.Extent
+		extent        review.ChangeFilter
 		shown, actual *driver.Proposal
 		want          string
 	}{

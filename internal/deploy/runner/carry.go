@@ -12,9 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
-// A Carried is the Receipt that records a Unit's last result for its new document. It is not published yet. No driver runs for it, so it
+// A CarriedReceipt is the Receipt that records a Unit's last result for its new document. It is not published yet. No driver runs for it, so it
 // needs no lease: PublishCarried refuses it if another run has touched the Unit.
-type Carried struct {
+type CarriedReceipt struct {
 	// Result is the Unit's result once the Receipt is published.
 	Result
 	Change gitstate.Change
@@ -22,26 +22,26 @@ type Carried struct {
 
 // Carry returns the carried Receipt of a task. leases has the head of the lease branch. ok is false if the task has to go through Run,
 // which also reports any error.
-func (w *Session) Carry(ctx context.Context, t Task, leases map[string]*gitstate.Snapshot) (_ Carried, ok bool) {
+func (w *Session) Carry(ctx context.Context, t Task, leases map[string]*gitstate.Snapshot) (_ CarriedReceipt, ok bool) {
 	if t.Equal != CarryEqual || !t.MayRestamp() || t.view.Rules.CheckWritable() != nil {
-		return Carried{}, false
+		return CarriedReceipt{}, false
 	}
 	renamed := t.receipt.Subject.QualifiedName != t.Unit.Name // its former name may be leased or blocked
 	if renamed || t.receipt.UnitBlob == t.Unit.Blob || isLeased(w.scope, leases, t.Unit.Name) {
-		return Carried{}, false
+		return CarriedReceipt{}, false
 	}
 	e := w.executor
 	if unsaved, err := e.Unsaved.Reason(w.scope, t.Unit.Name); err != nil || unsaved != nil {
-		return Carried{}, false
+		return CarriedReceipt{}, false
 	}
 	evidence := t.lastDeployment()
 	path, change, err := w.newJournal(t, "").Carry(t.view.Observed, t.view.Desired, evidence.Result, e.controllerOf(ctx, "", evidence))
 	if err != nil {
-		return Carried{}, false
+		return CarriedReceipt{}, false
 	}
 	result := t.restamped()
 	result.State, result.Receipt = report.Clean, path
-	return Carried{Result: Result{UnitResult: result}, Change: change}, true
+	return CarriedReceipt{Result: Result{UnitResult: result}, Change: change}, true
 }
 
 // ErrOvertaken refuses carried Receipts, because another run has changed a fact that they rest on.
@@ -52,7 +52,7 @@ var ErrOvertaken = errors.New("another run has changed a carried Unit")
 //
 // The push is a compare-and-swap. It requires that the desired and the hold branch are as in base, that no Unit has a lease, and that no
 // other run has written a Unit's Receipt, attempt record or deployment record. Otherwise the error is ErrOvertaken.
-func (w *Session) PublishCarried(ctx context.Context, base *environment.View, desired *gitstate.Snapshot, carried []Carried) ([]Result, error) {
+func (w *Session) PublishCarried(ctx context.Context, base *environment.View, desired *gitstate.Snapshot, carried []CarriedReceipt) ([]Result, error) {
 	store, refs := w.executor.store, base.Refs
 	pins := append(base.LeasePins(), base.HoldRef())
 	if !base.Gated() { // a gated branch is protected against every push
@@ -67,7 +67,9 @@ func (w *Session) PublishCarried(ctx context.Context, base *environment.View, de
 	err := store.Publisher.UpdateJointly(ctx, []string{refs.Desired, refs.Observed}, pins,
 		func(heads map[string]*gitstate.Snapshot) ([]*gitstate.Snapshot, error) {
 			before = heads[refs.Observed]
-			touched := func(c Carried) bool { return isLeased(w.scope, heads, c.Unit) || c.rewritten(base.Observed, before) }
+			touched := func(c CarriedReceipt) bool {
+				return isLeased(w.scope, heads, c.Unit) || c.rewritten(base.Observed, before)
+			}
 			if before == nil || !base.At(heads[refs.Desired], heads[base.HoldRef()]) || slices.ContainsFunc(carried, touched) {
 				return nil, ErrOvertaken
 			}
@@ -91,7 +93,7 @@ func (w *Session) PublishCarried(ctx context.Context, base *environment.View, de
 }
 
 // rewritten reports whether a record of the Unit, or a file that its Receipt edits, differs between two observed commits.
-func (c Carried) rewritten(then, now *gitstate.Snapshot) bool {
+func (c CarriedReceipt) rewritten(then, now *gitstate.Snapshot) bool {
 	paths := append(resource.Representations(resource.UnitsPath+"/"+c.Unit), resource.AttemptPath(c.Unit), resource.DeploymentPath(c.Unit))
 	for _, edit := range c.Change.Edits {
 		paths = append(paths, edit.Path)

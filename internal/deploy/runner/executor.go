@@ -73,15 +73,15 @@ type Config struct {
 	// Emit receives the events. Callers need not redact them.
 	Emit func(report.Event)
 	// Unpublished compares the documents of a source commit with a view. It may be nil.
-	Unpublished func(ctx context.Context, view *environment.View, commit string) Unpublished
+	Unpublished func(ctx context.Context, view *environment.View, commit string) UnpublishedDocuments
 	// Analyzer finds the claims of other Units.
 	Analyzer *ownership.Analyzer
 	// ForeignEdits finds the changes of a source that need no run.
 	ForeignEdits *unitinputs.ForeignEdits
 	// NewComparer returns a Comparer for one task.
 	NewComparer func() *unitinputs.Comparer
-	// NewPairer returns the Pairer that finds counterparts at a specification revision.
-	NewPairer func(ctx context.Context, revision string) observed.Pairer
+	// NewCounterpartFinder returns the CounterpartFinder that finds counterparts at a specification revision.
+	NewCounterpartFinder func(ctx context.Context, revision string) observed.CounterpartFinder
 	// Review holds the run's review options. Each session adds the policy of its environment.
 	Review review.Policy
 }

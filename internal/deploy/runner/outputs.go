@@ -95,7 +95,7 @@ func (r outputReading) read(ctx context.Context, source resource.OutputSource) (
 
 // underFormerName returns the last deployment of a renamed producer that has not run under its new name yet, or nil. Only a plan needs
 // it, because a converge runs the producer before its reader.
-func (r outputReading) underFormerName(ctx context.Context, name string) *environment.Deployed {
+func (r outputReading) underFormerName(ctx context.Context, name string) *environment.LastDeployment {
 	if r.planned == nil || r.environment != r.session.scope.Environment {
 		return nil
 	}
@@ -105,7 +105,7 @@ func (r outputReading) underFormerName(ctx context.Context, name string) *enviro
 			continue
 		}
 		if unit := r.session.executor.Environments.UnitAt(ctx, receipt.DesiredRevision, former); unit != nil {
-			return &environment.Deployed{Unit: unit, Receipt: receipt.Receipt, Version: former}
+			return &environment.LastDeployment{Unit: unit, Receipt: receipt.Receipt, Version: former}
 		}
 	}
 	return nil
@@ -133,7 +133,7 @@ func (o *stateOutputs) load(read func() (*document.Node, error)) (*document.Node
 
 // readState returns all outputs in a producer's state. It calls the producer's driver in a checkout of the deployed source, with the
 // producer's own variables and secrets. The result is cached for the session.
-func (r outputReading) readState(ctx context.Context, name string, producer *environment.Deployed) (*document.Node, error) {
+func (r outputReading) readState(ctx context.Context, name string, producer *environment.LastDeployment) (*document.Node, error) {
 	w := r.session
 	e := w.executor
 	id := resource.ExternalName(r.environment, name)

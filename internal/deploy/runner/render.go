@@ -20,7 +20,7 @@ import (
 // A Renderer renders the payloads of a candidate. A run builds many candidates, so it caches each Unit's last payload.
 type Renderer struct {
 	executor  *Executor
-	untrusted *driver.Distrust
+	untrusted *driver.UntrustedSource
 	sources   *checkout.Sources
 
 	mu   sync.Mutex
@@ -36,7 +36,7 @@ type rendered struct {
 
 // NewRenderer returns the renderer of one apply. untrusted is nil for trusted sources; trees are the
 // sources, by revision.
-func (e *Executor) NewRenderer(s *environment.Scope, untrusted *driver.Distrust,
+func (e *Executor) NewRenderer(s *environment.Scope, untrusted *driver.UntrustedSource,
 	trees func(ctx context.Context, revision string) (*source.Index, error)) *Renderer {
 	return &Renderer{executor: e, untrusted: untrusted, sources: e.sources(s, trees), last: map[string]rendered{}}
 }

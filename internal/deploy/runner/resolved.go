@@ -167,7 +167,7 @@ func (w *Session) promotedRun(ctx context.Context, t Task) (earlierRun, error) {
 	if err != nil {
 		return earlierRun{}, err
 	}
-	theirs := w.executor.NewPairer(ctx, from.SpecificationRevision).Counterpart(source, t.Unit.Pairing())
+	theirs := w.executor.NewCounterpartFinder(ctx, from.SpecificationRevision).Counterpart(source, t.Unit.CounterpartKey())
 	if theirs == nil {
 		return earlierRun{}, nil
 	}

@@ -15,7 +15,7 @@ import (
 // take its time to show that plan, ask, and run the task again.
 
 // NewShown returns the store for the plans of one command's questions.
-func (e *Executor) NewShown(extent review.Extent) *review.Shown {
+func (e *Executor) NewShown(extent review.ChangeFilter) *review.Shown {
 	return review.NewShown(extent, e.Masker.String)
 }
 

@@ -15,9 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Unpublished has the documents of a source commit that the desired branch lacks. Their Units are on hold, were not selected or
+// UnpublishedDocuments has the documents of a source commit that the desired branch lacks. Their Units are on hold, were not selected or
 // promoted, or wait for the teardown of a Unit with the same name. An object may have moved to one of them.
-type Unpublished struct {
+type UnpublishedDocuments struct {
 	Commit string
 	// Units are sorted by name, and have only the kinds whose driver is an Adopter.
 	Units []*desired.Declaration
@@ -75,7 +75,7 @@ func (a neighbors) documentsCommit(ctx context.Context) string {
 }
 
 // counts reports whether an unpublished document may take over objects of the task's Unit.
-func (a neighbors) counts(d *desired.Declaration, found Unpublished) bool {
+func (a neighbors) counts(d *desired.Declaration, found UnpublishedDocuments) bool {
 	state, self, name := a.task.view.State, a.task.Unit, d.Name()
 	current := state.Unit(name)
 	switch {
@@ -108,7 +108,7 @@ func (a neighbors) wasDeleted(d *desired.Declaration) bool {
 }
 
 // fromDocument returns the Neighbor for an unpublished document.
-func (a neighbors) fromDocument(adopter driver.Adopter, d *desired.Declaration, found Unpublished) driver.Neighbor {
+func (a neighbors) fromDocument(adopter driver.Adopter, d *desired.Declaration, found UnpublishedDocuments) driver.Neighbor {
 	current := a.task.view.State.Unit(d.Name())
 	spec := d.Unit.Spec
 	_ = expression.Walk("", d.Unit.Spec, func(ref *expression.Reference) error { // validation reports invalid references

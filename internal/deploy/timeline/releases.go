@@ -15,7 +15,7 @@ import (
 
 // Releases returns an event for each release of a walk, newest first and at most limit.
 func (r *Describer) Releases(ctx context.Context, view *environment.View, walk *history.Walk, limit int) (events []Event, err error) {
-	var outcomes []history.Outcome
+	var outcomes []history.ChangeResult
 	for outcome, err := range walk.Outcomes(ctx) {
 		if err != nil {
 			return nil, fmt.Errorf("read the history of %s: %w", view.Refs.Desired, err)
@@ -55,7 +55,7 @@ func ServiceRows(events []Event, limit int) (rows []report.ReleaseRow) {
 }
 
 // serviceRows describes each service of a release. Services share a row only if theirs would be equal.
-func (n *Namer) serviceRows(ctx context.Context, e Event, o history.Outcome) (rows []report.ReleaseRow) {
+func (n *Namer) serviceRows(ctx context.Context, e Event, o history.ChangeResult) (rows []report.ReleaseRow) {
 	for _, part := range o.ByService {
 		row := n.Row(ctx, e, part)
 		equal := slices.IndexFunc(rows, func(other report.ReleaseRow) bool {
@@ -71,7 +71,7 @@ func (n *Namer) serviceRows(ctx context.Context, e Event, o history.Outcome) (ro
 }
 
 // Row describes a release for a table. The event supplies the revision, and the other columns if the release has changed no Unit.
-func (n *Namer) Row(ctx context.Context, e Event, o history.Outcome) report.ReleaseRow {
+func (n *Namer) Row(ctx context.Context, e Event, o history.ChangeResult) report.ReleaseRow {
 	row := report.ReleaseRow{Revision: e.Revision, State: o.State, Prefix: e.What}
 	if len(o.Units) > 0 {
 		e = n.describer.eventOf(o.Start)

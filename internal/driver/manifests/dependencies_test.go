@@ -305,7 +305,7 @@ func TestStrangersFetchNothing(t *testing.T) {
 	check(t, err)
 	program, err := os.Executable()
 	check(t, err)
-	_, err = New(Options{Program: program}).Materialize(t.Context(), driver.Rendering{Spec: spec, SourceDir: source, TempDir: t.TempDir(), Log: io.Discard, Untrusted: &driver.Distrust{Reason: "the pull request comes from a fork"}})
+	_, err = New(Options{Program: program}).Materialize(t.Context(), driver.Rendering{Spec: spec, SourceDir: source, TempDir: t.TempDir(), Log: io.Discard, Untrusted: &driver.UntrustedSource{Reason: "the pull request comes from a fork"}})
 	if err == nil || !strings.Contains(err.Error(), "nothing is downloaded for untrusted code: the pull request comes from a fork") || asked != 0 {
 		t.Errorf("want it refused and the server not asked, got %v, %d requests", err, asked)
 	}

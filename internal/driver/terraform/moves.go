@@ -18,7 +18,7 @@ import (
 // planWithMoves makes a plan that keeps the resources whose moves a rollback crosses. It plans the committed files, and then plans again for as
 // long as a moves.Search changes its blocks. It leaves the outcome of that search in pl.moves.
 func (pl *planner) planWithMoves(ctx context.Context, mode planMode) (attempt, error) {
-	pl.blocks, pl.moves = nil, moves.Outcome{}
+	pl.blocks, pl.moves = nil, moves.SearchResult{}
 	a, failure := pl.planAndRead(ctx, mode)
 	if mode.destroy || ctx.Err() != nil {
 		return a, failure

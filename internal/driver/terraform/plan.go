@@ -38,7 +38,7 @@ type planner struct {
 	held *heldText
 	// blocks are the moved blocks that the last plan has added to the module, and moves describes its changes of addresses.
 	blocks []byte
-	moves  moves.Outcome
+	moves  moves.SearchResult
 	// diagnostics are the errors of the last plan command.
 	diagnostics []plans.Diagnostic
 }

@@ -26,8 +26,8 @@ type Applier struct {
 	built  builder.Result
 	guards *builder.Guards
 	log    *runLog
-	byName bool    // see SelectsByName
-	freed  *Lifted // the rollbacks whose Units --lift-hold frees
+	byName bool         // see SelectsByName
+	freed  *LiftedUnits // the rollbacks whose Units --lift-hold frees
 }
 
 // settings are the part of an Applier that decides its candidates, besides the request and the documents. Its copies share all of them.
@@ -118,7 +118,7 @@ func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.
 		}
 	}
 	a.warnOfReturningArtifacts(ctx, view, c)
-	a.warnOfComebacks(ctx, view, c)
+	a.warnOfReintroductions(ctx, view, c)
 	a.WarnOfVanished(ctx, view, c)
 	return nil
 }

@@ -207,7 +207,7 @@ func (c *Chain) Status(blocks resource.TransitionBlocks) report.Note {
 }
 
 // advanceChain records the result of pushing a level directly. If the branch is protected, the rest is proposed instead.
-func (p *publication) advanceChain(done publish.Outcome, err error) error {
+func (p *publication) advanceChain(done publish.Result, err error) error {
 	chain, view := p.applier.chain, done.View
 	switch {
 	case protected(err):

@@ -28,12 +28,12 @@ type Editor struct {
 
 // PublishChange is Edit for an Editor that only builds.
 func (op *Operation) PublishChange(ctx context.Context, view *environment.View,
-	build func(*environment.View) (*publish.Change, error)) (publish.Outcome, error) {
+	build func(*environment.View) (*publish.Change, error)) (publish.Result, error) {
 	return op.Edit(ctx, view, Editor{Build: build})
 }
 
 // Edit builds a change, asks the user to confirm it and publishes it. It fails if a lease locks an edited Unit.
-func (op *Operation) Edit(ctx context.Context, view *environment.View, e Editor) (publish.Outcome, error) {
+func (op *Operation) Edit(ctx context.Context, view *environment.View, e Editor) (publish.Result, error) {
 	confirmation := op.Confirm.Begin("", view.Environment)
 	var refused error // the user's refusal, kept so that a retry does not ask again
 	confirmed := func(view *environment.View) (*publish.Change, error) {
@@ -55,9 +55,9 @@ func (op *Operation) Edit(ctx context.Context, view *environment.View, e Editor)
 		return err
 	})
 	if err != nil {
-		return publish.Outcome{View: view}, err
+		return publish.Result{View: view}, err
 	}
-	return op.Publisher.Publish(ctx, view, publish.Maker{
+	return op.Publisher.Publish(ctx, view, publish.ChangeBuilder{
 		Make: func(view *environment.View) (*publish.Change, error) {
 			c, err := confirmed(view)
 			if err != nil || len(c.Edits) == 0 || e.BeforePush == nil {
@@ -173,7 +173,7 @@ func (q Question) Apply(ctx context.Context, view *environment.View, confirm Gua
 		return confirm(ctx, view.WithExternal(c.External), c)
 	})
 	if err != nil {
-		return Applied{Outcome: publish.Outcome{View: view}}, err
+		return Applied{Result: publish.Result{View: view}}, err
 	}
 	return a.Apply(ctx, view, confirm)
 }

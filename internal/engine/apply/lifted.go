@@ -12,22 +12,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
-// A Lifted has the Units that a lift frees, and their recent rollbacks.
-type Lifted struct {
+// A LiftedUnits has the Units that a lift frees, and their recent rollbacks.
+type LiftedUnits struct {
 	units     []string
 	rollbacks []holds.Rollback
 }
 
 // Lifted returns the effect of a lift on the rollbacks of a view, which must still have the holds. It returns nil if the lift frees no Unit
 // that was rolled back. The hold need not be that of the rollback: a manual one may have replaced it.
-func (op *Operation) Lifted(ctx context.Context, view *environment.View, lift holds.Lift) (*Lifted, error) {
+func (op *Operation) Lifted(ctx context.Context, view *environment.View, lift holds.Lift) (*LiftedUnits, error) {
 	after := view.WithHolds(view.Holds.After(lift)).Origins()
 	freed := slices.DeleteFunc(view.Holds.ChangedBy(lift).Units(), func(unit string) bool { return after.Hold(unit).Frozen() })
 	if len(freed) == 0 {
 		return nil, nil
 	}
 	rollbacks, err := history.RecentRollbacks(ctx, op.Environments.Store, view.Desired)
-	l := &Lifted{units: freed}
+	l := &LiftedUnits{units: freed}
 	l.rollbacks = slices.DeleteFunc(rollbacks, func(r holds.Rollback) bool { return !slices.ContainsFunc(r.Units, l.frees) })
 	if err != nil || len(l.rollbacks) == 0 {
 		return nil, err
@@ -35,15 +35,15 @@ func (op *Operation) Lifted(ctx context.Context, view *environment.View, lift ho
 	return l, nil
 }
 
-func (l *Lifted) frees(unit string) bool { return slices.Contains(l.units, unit) }
+func (l *LiftedUnits) frees(unit string) bool { return slices.Contains(l.units, unit) }
 
-// ComebacksAfter returns the rolled-back releases that a candidate gives to the Units of a lift.
-func (op *Operation) ComebacksAfter(ctx context.Context, view *environment.View, l *Lifted, c *desired.Candidate) ([]Comeback, error) {
+// ReintroductionsAfter returns the rolled-back releases that a candidate gives to the Units of a lift.
+func (op *Operation) ReintroductionsAfter(ctx context.Context, view *environment.View, l *LiftedUnits, c *desired.Candidate) ([]Reintroduction, error) {
 	files := op.Builder.NewComparer()
 	past := history.New(op.Environments.Store, view.State, view.Cache)
-	returns, err := past.Returning(ctx, l.rollbacks, history.Offer{Candidate: c, Includes: l.frees, Files: files,
+	returns, err := past.Returning(ctx, l.rollbacks, history.PendingChange{Candidate: c, Includes: l.frees, Files: files,
 		Settings: func(_ string, u inputs.Unit) inputs.Settings { return files.OwnSettings(ctx, u) }})
-	return Comebacks(view.Environment, returns), err
+	return Reintroductions(view.Environment, returns), err
 }
 
 // Unchecked returns the warning for a failed search for rolled-back releases, which must not prevent a lift.
@@ -52,27 +52,27 @@ func (op *Operation) Unchecked(err error) report.Problem {
 		Quoting(op.Runner.Masker.String(err.Error())).Problem(report.Warning)
 }
 
-// warnOfComebacks warns once about each rolled-back release that --lift-hold lets the documents bring back. A promotion has its own warning.
-func (a *Applier) warnOfComebacks(ctx context.Context, view *environment.View, c *desired.Candidate) {
+// warnOfReintroductions warns once about each rolled-back release that --lift-hold lets the documents bring back. A promotion has its own warning.
+func (a *Applier) warnOfReintroductions(ctx context.Context, view *environment.View, c *desired.Candidate) {
 	if c == nil || !a.Builder.Request.LiftHold || a.Builder.Promoting != nil {
 		return
 	}
-	comebacks, err := a.findComebacks(ctx, view, c)
+	reintroductions, err := a.findReintroductions(ctx, view, c)
 	if err != nil {
 		a.warnOnce(a.op.Unchecked(err))
 	}
-	for _, comeback := range comebacks {
-		a.warnOnce(comeback.Explain(report.Textf("this")).Problem(report.Warning))
+	for _, reintroduction := range reintroductions {
+		a.warnOnce(reintroduction.Explain(report.Textf("this")).Problem(report.Warning))
 	}
 }
 
-func (a *Applier) findComebacks(ctx context.Context, view *environment.View, c *desired.Candidate) (_ []Comeback, err error) {
+func (a *Applier) findReintroductions(ctx context.Context, view *environment.View, c *desired.Candidate) (_ []Reintroduction, err error) {
 	if a.freed == nil { // it is kept for the later levels of a converge, which find no holds
 		if a.freed, err = a.op.Lifted(ctx, view, a.HoldLift(view)); a.freed == nil {
 			return nil, err
 		}
 	}
-	return a.op.ComebacksAfter(ctx, view, a.freed, c)
+	return a.op.ReintroductionsAfter(ctx, view, a.freed, c)
 }
 
 // warnOnce logs a warning about a lift, unless the Applier has done so before.

@@ -15,7 +15,7 @@ import (
 // Applied is the result of Applier.Apply.
 type Applied struct {
 	// Outcome has a view also after an error. Its publication is empty for a no-op and a dry run.
-	publish.Outcome
+	publish.Result
 	// Candidate is nil after an error.
 	Candidate *desired.Candidate
 	// Locked has the Units whose changes were left out, because they or a dependency have a lease, or lack an approval.
@@ -26,7 +26,7 @@ type Applied struct {
 // the push, the build and all guards are repeated. confirm, if set, is the last guard before a publication.
 func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Guard) (Applied, error) {
 	if err := view.Rules.CheckWritable(); err != nil && !a.Builder.Request.Dry {
-		return Applied{Outcome: publish.Outcome{View: view}}, err
+		return Applied{Result: publish.Result{View: view}}, err
 	}
 	p := &publication{applier: a, op: a.op, confirm: confirm}
 	done, err := p.run(ctx, view)
@@ -35,9 +35,9 @@ func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Gua
 		done.View = p.reinstateHolds(ctx, done.View, view.Desired)
 	}
 	if err != nil {
-		return Applied{Outcome: done, Locked: p.locked}, err
+		return Applied{Result: done, Locked: p.locked}, err
 	}
-	return Applied{Outcome: done, Candidate: p.candidate, Locked: p.locked}, nil
+	return Applied{Result: done, Candidate: p.candidate, Locked: p.locked}, nil
 }
 
 // A publication is one call of Apply. It makes another attempt whenever a branch has moved before its push.
@@ -54,11 +54,11 @@ type publication struct {
 	lifted holds.List
 }
 
-func (p *publication) run(ctx context.Context, view *environment.View) (publish.Outcome, error) {
+func (p *publication) run(ctx context.Context, view *environment.View) (publish.Result, error) {
 	a := p.applier
 	view, err := p.prepare(ctx, view)
 	if err != nil {
-		return publish.Outcome{View: view}, err
+		return publish.Result{View: view}, err
 	}
 	if a.Builder.Request.Dry || len(p.candidate.Edits()) == 0 {
 		p.reportUnpublished(view)
@@ -66,9 +66,9 @@ func (p *publication) run(ctx context.Context, view *environment.View) (publish.
 		for _, warning := range prunings.Warnings() {
 			a.warnOnce(warning)
 		}
-		return publish.Outcome{View: view}, err
+		return publish.Result{View: view}, err
 	}
-	done, err := p.op.Publisher.Publish(ctx, view, publish.Maker{
+	done, err := p.op.Publisher.Publish(ctx, view, publish.ChangeBuilder{
 		Approved: !a.Proposes(view),
 		Moved:    func(view *environment.View) (*environment.View, error) { return p.prepare(ctx, view) },
 		Make:     func(view *environment.View) (*publish.Change, error) { return p.change(ctx, view, p.candidate) },

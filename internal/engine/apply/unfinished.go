@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Skip returns what a run with a Mandate must leave alone, if it starts on a view.
-func (op *Operation) Skip(ctx context.Context, view *environment.View, m workset.Mandate) (workset.Skip, error) {
+// Skip returns what a run with a ResumeScope must leave alone, if it starts on a view.
+func (op *Operation) Skip(ctx context.Context, view *environment.View, m workset.ResumeScope) (workset.Skip, error) {
 	if !m.Limited {
 		return workset.Skip{}, nil
 	}
@@ -20,7 +20,7 @@ func (op *Operation) Skip(ctx context.Context, view *environment.View, m workset
 }
 
 // Unfinished returns the Units of a view's unfinished promotions. Only an environment that changes by promotion has any.
-func (op *Operation) Unfinished(ctx context.Context, view *environment.View) ([]history.Unfinished, error) {
+func (op *Operation) Unfinished(ctx context.Context, view *environment.View) ([]history.UnfinishedUnit, error) {
 	policy, err := view.Rules.Policy()
 	if err != nil || !policy.ByPromotion() {
 		return nil, err

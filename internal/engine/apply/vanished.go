@@ -35,7 +35,7 @@ func (a *Applier) WarnOfVanished(ctx context.Context, view *environment.View, c 
 }
 
 // update returns the operation that makes a consumer and its producer fit again.
-func (a *Applier) update(ctx context.Context, view *environment.View, c *desired.Candidate, v desired.Vanished) remedy.Remedy {
+func (a *Applier) update(ctx context.Context, view *environment.View, c *desired.Candidate, v desired.RemovedValues) remedy.Remedy {
 	r := remedy.Converging(view.Environment, v.Consumer).To(remedy.Update)
 	if policy, err := view.Rules.Policy(); err == nil && policy.ByPromotion() { // the run has reported an invalid policy
 		r.Operation, r.Converges = remedy.Promote, true
@@ -52,7 +52,7 @@ func (a *Applier) update(ctx context.Context, view *environment.View, c *desired
 
 // producerIsBehind reports whether the producer was promoted from an earlier commit than the consumer, as after its rollback, and the
 // request does not release it. It is false if the commits cannot be compared.
-func (a *Applier) producerIsBehind(ctx context.Context, view *environment.View, c *desired.Candidate, v desired.Vanished) bool {
+func (a *Applier) producerIsBehind(ctx context.Context, view *environment.View, c *desired.Candidate, v desired.RemovedValues) bool {
 	if d, _ := c.Decision(v.Producer); d.Declaration != nil && !d.Declaration.Published {
 		return false
 	}

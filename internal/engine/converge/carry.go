@@ -31,14 +31,14 @@ type carrier struct {
 
 // A carriedChain holds unpublished Receipts, and the unpublished desired commits that they name.
 type carriedChain struct {
-	receipts []runner.Carried
+	receipts []runner.CarriedReceipt
 	units    map[string]bool // those of receipts
 	drafts   []*publish.Draft
 	// leases has the head of the lease branch on which the chain is made.
 	leases map[string]*gitstate.Snapshot
 }
 
-func (c *carriedChain) add(level []runner.Carried) {
+func (c *carriedChain) add(level []runner.CarriedReceipt) {
 	c.receipts = append(c.receipts, level...)
 	for _, r := range level {
 		c.units[r.Unit] = true
@@ -46,7 +46,7 @@ func (c *carriedChain) add(level []runner.Carried) {
 }
 
 // continuesWith reports whether a level has Units: all of the sorted ones whose documents change for it, and none that the chain has.
-func (c *carriedChain) continuesWith(level []runner.Carried, changed []string) bool {
+func (c *carriedChain) continuesWith(level []runner.CarriedReceipt, changed []string) bool {
 	carried := 0
 	for _, r := range level {
 		if c.units[r.Unit] {
@@ -177,7 +177,7 @@ func (l *loop) equalTasks(ctx context.Context) (tasks []runner.Task) {
 }
 
 // carryEach returns the Receipts of those tasks that need no worker.
-func (l *loop) carryEach(ctx context.Context, tasks []runner.Task, leases map[string]*gitstate.Snapshot) (receipts []runner.Carried) {
+func (l *loop) carryEach(ctx context.Context, tasks []runner.Task, leases map[string]*gitstate.Snapshot) (receipts []runner.CarriedReceipt) {
 	for _, t := range tasks {
 		if c, ok := l.session.Carry(ctx, t, leases); ok {
 			receipts = append(receipts, c)
@@ -193,7 +193,7 @@ func (l *loop) recordCarried(ctx context.Context, drafts []*publish.Draft, resul
 	for _, draft := range drafts {
 		l.op.Report.Emit(draft.Event)
 		l.source.applier.Observe(draft.View)
-		l.source.recordPublication(draft.Outcome)
+		l.source.recordPublication(draft.Result)
 	}
 	if err := l.source.followOwnPushes(ctx); err != nil {
 		return err

@@ -47,8 +47,8 @@ type Request struct {
 	// Units and Stacks are the targets, both nil for all. Their producers run too, unless WithoutDependencies is set.
 	Units, Stacks       []string
 	WithoutDependencies bool
-	// Mandate says which unfinished promotions the run finishes. It skips the others.
-	Mandate workset.Mandate
+	// ResumeScope says which unfinished promotions the run finishes. It skips the others.
+	ResumeScope workset.ResumeScope
 	// Trigger decides whether the run repeats failed deployments.
 	Trigger startcheck.Trigger
 	// Restored are the Units of the rollback that the run deploys. It fails if one of them is left waiting for a failed producer.
@@ -90,7 +90,7 @@ func (r Request) hasDocuments() bool { return len(r.Files) > 0 || r.Authored }
 
 // Selection returns the Units that a request covers if it starts on a view.
 func (op *Operation) Selection(ctx context.Context, r Request, view *environment.View) (workset.Selection, error) {
-	skip, err := op.Apply.Skip(ctx, view, r.Mandate)
+	skip, err := op.Apply.Skip(ctx, view, r.ResumeScope)
 	return workset.Selection{Units: r.Units, Stacks: r.Stacks, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies, Skip: skip}, err
 }
 
@@ -127,7 +127,7 @@ func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome
 	run := operation.NewRun(report.OpConverge, src.view)
 
 	l := &loop{op: op, request: src.request, source: src, confirm: confirm}
-	l.ledger = newLedger(l.view, func(name string) (startcheck.Verdict, error) { return src.verdict(ctx, src.view, name) })
+	l.ledger = newLedger(l.view, func(name string) (startcheck.Decision, error) { return src.verdict(ctx, src.view, name) })
 	l.ledger.reapplied = r.reapplied()
 	err = l.converge(ctx)
 	view := l.view()

@@ -10,7 +10,7 @@ import (
 // the publication affects, and those of its other Units that the operator has approved.
 func (r Request) Deploying(published operation.Outcome, approved []string) Request {
 	d := published.Deployment
-	r.Mandate = d.Mandate.Approving(approved)
+	r.ResumeScope = d.ResumeScope.Approving(approved)
 	r.Promoted, r.Restored = d.Promoted, d.Restored
 	r.Confirmed, r.Shown = d.Confirmed, d.Shown
 	if d.Units == nil {

@@ -23,8 +23,8 @@ type ledger struct {
 	rollbacks pendingRollbacks
 	reapplied reapplied
 	// decide says whether a Unit may start on the present view. restrained has its last answer for those that may not.
-	decide     func(name string) (startcheck.Verdict, error)
-	restrained map[string]startcheck.Verdict
+	decide     func(name string) (startcheck.Decision, error)
+	restrained map[string]startcheck.Decision
 
 	// records has the last task of each Unit. When a Unit is destroyed, its result moves to destroyed.
 	records   map[string]*record
@@ -62,9 +62,9 @@ type record struct {
 	result            report.UnitResult
 }
 
-func newLedger(view func() *environment.View, decide func(string) (startcheck.Verdict, error)) *ledger {
+func newLedger(view func() *environment.View, decide func(string) (startcheck.Decision, error)) *ledger {
 	return &ledger{view: view, rollbacks: findPendingRollbacks(view), records: map[string]*record{}, destroyed: map[string]report.UnitResult{},
-		decide: decide, restrained: map[string]startcheck.Verdict{}}
+		decide: decide, restrained: map[string]startcheck.Decision{}}
 }
 
 // begin records the start of a task. A task that resumes deferred work continues the previous one, so it counts neither

@@ -35,7 +35,7 @@ type preview struct {
 	blocking  []string
 	reapplied reapplied
 	// verdicts say which Units of next the run does not start.
-	verdicts map[string]startcheck.Verdict
+	verdicts map[string]startcheck.Decision
 	// publishNow is the first publication; publishLater describes those that follow from new Receipts.
 	publishNow, publishLater []report.PlannedAction
 }

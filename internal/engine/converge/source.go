@@ -269,7 +269,7 @@ func (s *source) publish(ctx context.Context) error {
 		return s.advance(ctx)
 	}
 	s.candidate = done.Candidate
-	s.recordPublication(done.Outcome)
+	s.recordPublication(done.Result)
 	if done.CandidateRef != "" {
 		s.proposed = done.Candidate.ChangedUnits()
 	} else if done.Revision != "" && (s.mode == stacksOnly || s.leavesOut()) && len(s.view.Holds) > 0 {
@@ -281,7 +281,7 @@ func (s *source) publish(ctx context.Context) error {
 }
 
 // recordPublication adds a publication, which may be empty, to those of the run.
-func (s *source) recordPublication(done publish.Outcome) {
+func (s *source) recordPublication(done publish.Result) {
 	s.confirm.know(done.View.State, done.Units)
 	if done.Revision == "" {
 		return

@@ -14,7 +14,7 @@ import (
 // newStartRules returns the rules of the source's request. They keep its documents, even if a hold later sets those aside.
 func (s *source) newStartRules(ctx context.Context, op *Operation) *startcheck.Rules {
 	r := startcheck.Request{Trigger: s.request.Trigger, Selects: s.selection.Limited() || len(s.request.Files) > 0,
-		Approved: op.Runner.Review.ApprovedUnits(), Released: s.request.Mandate.Units}
+		Approved: op.Runner.Review.ApprovedUnits(), Released: s.request.ResumeScope.Units}
 	if s.mode == documents {
 		r.Documents, r.Whole = s.applier.Documents(), s.request.WholeEnvironment()
 	}
@@ -22,13 +22,13 @@ func (s *source) newStartRules(ctx context.Context, op *Operation) *startcheck.R
 }
 
 // verdict says whether the run starts a Unit of a view.
-func (s *source) verdict(ctx context.Context, view *environment.View, name string) (startcheck.Verdict, error) {
+func (s *source) verdict(ctx context.Context, view *environment.View, name string) (startcheck.Decision, error) {
 	return s.startRules.Decide(ctx, view, name, s.request.reapplied().repairs(name))
 }
 
 // verdictsOn returns the verdicts on the Units of a preview.
-func (s *source) verdictsOn(ctx context.Context, p preview) map[string]startcheck.Verdict {
-	view, verdicts := p.view.WithState(p.next.State), map[string]startcheck.Verdict{}
+func (s *source) verdictsOn(ctx context.Context, p preview) map[string]startcheck.Decision {
+	view, verdicts := p.view.WithState(p.next.State), map[string]startcheck.Decision{}
 	for _, name := range p.next.Covered() {
 		verdicts[name], _ = s.verdict(ctx, view, name) // an error is reported when the run reaches the Unit
 	}
@@ -79,7 +79,7 @@ func (res result) explainStartVerdict(ctx context.Context, r *report.UnitResult)
 	}
 }
 
-// nextRetry says whether later runs repeat a failed deployment. In a promoted environment that also depends on their Mandate.
+// nextRetry says whether later runs repeat a failed deployment. In a promoted environment that also depends on their ResumeScope.
 func (res result) nextRetry(ctx context.Context, name string) report.Retry {
 	switch verdict, err := res.source.startRules.NextRoutine().Decide(ctx, res.view, name, false); {
 	case err != nil, ctx.Err() != nil:

@@ -19,15 +19,15 @@ import (
 
 // cancelDeletion removes deletion marks. This is safe even after a partial teardown: its attempt record keeps the Unit from
 // being clean, so the next converge recreates whatever is missing. A dry run returns the change instead.
-func (op *Operation) cancelDeletion(ctx context.Context, view *environment.View, r Request) (publish.Outcome, *publish.Change, error) {
+func (op *Operation) cancelDeletion(ctx context.Context, view *environment.View, r Request) (publish.Result, *publish.Change, error) {
 	c, err := CancelChange(view, r)
 	if err != nil {
-		return publish.Outcome{}, nil, err
+		return publish.Result{}, nil, err
 	}
 	for _, name := range c.Units {
 		attempt, err := view.State.Attempt(name)
 		if err != nil {
-			return publish.Outcome{}, nil, err
+			return publish.Result{}, nil, err
 		}
 		if attempt.Invalidates() && attempt.Operation == resource.AttemptTeardown {
 			op.Report.Emit(report.Explain("some resources of this Unit may be destroyed already").Quoting("changed: "+report.FailureOf(attempt).Impact()).
@@ -44,7 +44,7 @@ func (op *Operation) cancelDeletion(ctx context.Context, view *environment.View,
 		done, err := op.Apply.PublishChange(ctx, view, func(view *environment.View) (*publish.Change, error) { return CancelChange(view, r) })
 		return done, nil, err
 	}
-	return publish.Outcome{View: view}, c, nil
+	return publish.Result{View: view}, c, nil
 }
 
 // CancelChange returns the change that removes the deletion mark of a resource. For a Stack it also removes the marks

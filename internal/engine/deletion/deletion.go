@@ -77,7 +77,7 @@ func (op *Operation) Delete(ctx context.Context, r Request) (operation.Outcome, 
 		}
 	}
 	run := operation.NewRun(report.OpDelete, view)
-	done := publish.Outcome{View: view}
+	done := publish.Result{View: view}
 	change := &publish.Change{} // that of a dry run
 	switch {
 	case r.Removed:
@@ -123,10 +123,10 @@ func (op *Operation) Delete(ctx context.Context, r Request) (operation.Outcome, 
 }
 
 // checkAndMark marks a resource for deletion. For a Unit it first checks that its teardown would be allowed.
-func (op *Operation) checkAndMark(ctx context.Context, view *environment.View, r Request) (publish.Outcome, *publish.Change, error) {
+func (op *Operation) checkAndMark(ctx context.Context, view *environment.View, r Request) (publish.Result, *publish.Change, error) {
 	if r.Kind == "" || r.Kind == "Unit" {
 		if err := op.checkMark(ctx, view, r); err != nil {
-			return publish.Outcome{}, nil, err
+			return publish.Result{}, nil, err
 		}
 	}
 	return op.markForDeletion(ctx, view, r)
@@ -167,7 +167,7 @@ func deletable(view *environment.View, r Request) (*observed.Unit, error) {
 
 // markForDeletion publishes the deletion mark, or proposes it behind a change gate. A Unit that has one is left alone. A dry
 // run returns the change instead.
-func (op *Operation) markForDeletion(ctx context.Context, view *environment.View, r Request) (publish.Outcome, *publish.Change, error) {
+func (op *Operation) markForDeletion(ctx context.Context, view *environment.View, r Request) (publish.Result, *publish.Change, error) {
 	kind := cmp.Or(r.Kind, "Unit")
 	build := func(view *environment.View) (*publish.Change, error) {
 		edits, units, err := MarkEdits(view, r)
@@ -188,10 +188,10 @@ func (op *Operation) markForDeletion(ctx context.Context, view *environment.View
 	}
 	c, err := build(view)
 	if err != nil {
-		return publish.Outcome{}, nil, err
+		return publish.Result{}, nil, err
 	}
 	if view, err = view.WithConsumers(ctx); err != nil {
-		return publish.Outcome{}, nil, err
+		return publish.Result{}, nil, err
 	}
 	if len(c.Edits) == 0 {
 		op.Report.Emit(report.Notef("DRY", "%s is marked for deletion already", r.Name))
@@ -199,7 +199,7 @@ func (op *Operation) markForDeletion(ctx context.Context, view *environment.View
 		op.Report.Emit(wouldMark(r.Name, view.Refs.Desired, teardown.Blockers(view.State, r.Name)))
 		op.noteRetentions(view.State, c.Units)
 	}
-	return publish.Outcome{View: view}, c, nil
+	return publish.Result{View: view}, c, nil
 }
 
 // wouldMark describes a dry run of delete.

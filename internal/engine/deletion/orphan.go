@@ -21,12 +21,12 @@ import (
 // deleteKeepingResources stops managing a Unit, or a Stack and its Units. One commit replaces the documents by tombstones, so no
 // run ever sees a deletion mark and no driver runs. Consumers keep their values until they are applied again. A dry run returns the change
 // instead.
-func (op *Operation) deleteKeepingResources(ctx context.Context, view *environment.View, r Request) (publish.Outcome, *publish.Change, error) {
+func (op *Operation) deleteKeepingResources(ctx context.Context, view *environment.View, r Request) (publish.Result, *publish.Change, error) {
 	if r.Kind == "StackTemplate" {
-		return publish.Outcome{}, nil, &operation.UsageError{Message: remedy.KeepResourcesFlag + " is for Units and Stacks; a StackTemplate has no resources"}
+		return publish.Result{}, nil, &operation.UsageError{Message: remedy.KeepResourcesFlag + " is for Units and Stacks; a StackTemplate has no resources"}
 	}
 	if err := view.RequireLiveDesired(); err != nil {
-		return publish.Outcome{}, nil, err
+		return publish.Result{}, nil, err
 	}
 	var units []*observed.Unit
 	build := func(view *environment.View) (c *publish.Change, err error) {
@@ -41,10 +41,10 @@ func (op *Operation) deleteKeepingResources(ctx context.Context, view *environme
 	if r.Dry {
 		c, err := build(view)
 		if err != nil {
-			return publish.Outcome{}, nil, err
+			return publish.Result{}, nil, err
 		}
 		op.Report.Emit(report.Notef("DRY", "%s would be removed from %s; its resources would be kept", r.Name, view.Refs.Desired))
-		return publish.Outcome{View: view}, c, nil
+		return publish.Result{View: view}, c, nil
 	}
 	desiredRevision := view.Desired.Revision()
 	before := view.State

@@ -20,33 +20,33 @@ import (
 // deleteRemoved implements `delete removed`. In one commit, it marks every desired Unit and Stack that has no document at
 // HEAD. The plan of the pull request that removed a document lists the same resources, so their teardown has been reviewed
 // there. A dry run returns the change instead.
-func (op *Operation) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Outcome, *publish.Change, error) {
+func (op *Operation) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Result, *publish.Change, error) {
 	documents, err := op.readHead(ctx, view)
 	if err != nil {
-		return publish.Outcome{}, nil, err
+		return publish.Result{}, nil, err
 	}
 	build := func(view *environment.View) (*publish.Change, error) { return op.removalChange(ctx, view, documents) }
 	c, err := build(view)
 	switch {
 	case err != nil:
-		return publish.Outcome{}, nil, err
+		return publish.Result{}, nil, err
 	case len(c.Edits) == 0:
 		op.Report.Emit(report.Notef("SKIP", "every Unit of %s has a document at HEAD, is being renamed, belongs to a partition or is marked already",
 			view.Environment))
-		return publish.Outcome{View: view}, c, nil
+		return publish.Result{View: view}, c, nil
 	case !dry:
 		done, err := op.Apply.PublishChange(ctx, view, build)
 		return done, nil, err
 	}
 	if view, err = view.WithConsumers(ctx); err != nil {
-		return publish.Outcome{}, nil, err
+		return publish.Result{}, nil, err
 	}
 	for _, name := range c.Units {
 		staying := slices.DeleteFunc(teardown.Blockers(view.State, name), func(consumer string) bool { return slices.Contains(c.Units, consumer) })
 		op.Report.Emit(wouldMark(name, view.Refs.Desired, staying))
 	}
 	op.noteRetentions(view.State, c.Units)
-	return publish.Outcome{View: view}, c, nil
+	return publish.Result{View: view}, c, nil
 }
 
 // readHead returns the environment's documents at HEAD. It fetches the templates of other repositories, which may rename Units too.

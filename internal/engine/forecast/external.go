@@ -134,10 +134,10 @@ func (p *planning) adoptAll(ctx context.Context, nested *planning, units, needed
 // stoppedProducers returns those of some Units whose changes wait behind a hold or a blocked plan, also that of one of their own producers.
 // It leaves out the Units that the pull request reaches, because only its plan reviews their effect on the readers.
 func (p *planning) stoppedProducers(ctx context.Context, units []string) ([]string, error) {
-	stoppage, _ := p.applier.Stoppage(ctx, p.view) // that environment's own plan reports an error
+	holdEffect, _ := p.applier.HoldEffect(ctx, p.view) // that environment's own plan reports an error
 	isStopped := func(name string) bool {
 		attempt, _ := p.view.State.Attempt(name) // the Unit's status reports an invalid one
-		return stoppage.Stops(name) || (attempt != nil && attempt.Blocked != nil)
+		return holdEffect.Stops(name) || (attempt != nil && attempt.Blocked != nil)
 	}
 	stopped := slices.DeleteFunc(slices.Clone(units), func(name string) bool {
 		return !slices.ContainsFunc(withProducers(p.units(), name), isStopped)

@@ -20,7 +20,7 @@ func (p *planning) followStartRules(ctx context.Context) {
 }
 
 // verdict says whether the predicted converge starts a Unit.
-func (p *planning) verdict(ctx context.Context, name string) startcheck.Verdict {
+func (p *planning) verdict(ctx context.Context, name string) startcheck.Decision {
 	if p.startRules == nil {
 		return startcheck.Start
 	}

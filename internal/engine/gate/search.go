@@ -138,11 +138,11 @@ func (r *replay) matchesID() func(revision string) bool {
 
 // rollback replays the rollback recorded in a commit message or, without one, rollbacks to matching earlier states.
 func (r *replay) rollback(ctx context.Context) (string, error) {
-	var requests []rollback.Recorded
+	var requests []rollback.RecordedRollback
 	for _, message := range r.messages {
 		if m, ok := publish.ParseRollback(message); ok {
 			selection := rollback.Selection{ToDesiredRevision: m.Target, Units: m.Requested}
-			requests = append(requests, rollback.Recorded{Selection: selection, Restored: m.Materialized})
+			requests = append(requests, rollback.RecordedRollback{Selection: selection, Restored: m.Materialized})
 		}
 	}
 	if len(requests) == 0 {
@@ -168,14 +168,14 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 
 // earlier guesses the rollbacks that may have produced the candidate. It returns a full and a partial rollback to
 // each earlier desired commit that contains one of the candidate's changed documents.
-func (r *replay) earlier(ctx context.Context) ([]rollback.Recorded, error) {
+func (r *replay) earlier(ctx context.Context) ([]rollback.RecordedRollback, error) {
 	var wanted []string
 	for _, f := range r.head.Files("units") {
 		if r.view.Desired.BlobID(f.Path) != f.Blob {
 			wanted = append(wanted, f.Path)
 		}
 	}
-	var out []rollback.Recorded
+	var out []rollback.RecordedRollback
 	if len(wanted) == 0 {
 		return nil, nil
 	}
@@ -184,8 +184,8 @@ func (r *replay) earlier(ctx context.Context) ([]rollback.Recorded, error) {
 		n++
 		contains := slices.ContainsFunc(wanted, func(path string) bool { return at.BlobID(path) == r.head.BlobID(path) })
 		if contains && at.Revision() != r.view.Desired.Revision() {
-			out = append(out, rollback.Recorded{Selection: rollback.Selection{ToDesiredRevision: at.Revision()}},
-				rollback.Recorded{Selection: rollback.Selection{ToDesiredRevision: at.Revision(), Units: r.changed}})
+			out = append(out, rollback.RecordedRollback{Selection: rollback.Selection{ToDesiredRevision: at.Revision()}},
+				rollback.RecordedRollback{Selection: rollback.Selection{ToDesiredRevision: at.Revision(), Units: r.changed}})
 		}
 		return n < maxTargets, nil
 	})

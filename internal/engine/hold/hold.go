@@ -44,7 +44,7 @@ type Request struct {
 	// Dry only returns the Effects.
 	Dry bool
 	// Previewed are the effects that a lift may have.
-	Previewed operation.Previewed
+	Previewed operation.PreviewedEffects
 }
 
 // Hold freezes Units as they are desired now. Without a selection it also keeps new Units out.

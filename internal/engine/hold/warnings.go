@@ -36,8 +36,8 @@ func (op *Operation) warnOfPushedReleases(ctx context.Context, view *environment
 	if candidate == nil || err != nil {
 		return nil, err
 	}
-	comebacks, err := op.Apply.ComebacksAfter(ctx, view, lifted, candidate)
-	for _, c := range comebacks {
+	reintroductions, err := op.Apply.ReintroductionsAfter(ctx, view, lifted, candidate)
+	for _, c := range reintroductions {
 		e := c.Explain(report.Textf("the next deployment of `%s`", branch)).Offering(holdAgain(view, c.Units...))
 		warnings = append(warnings, e.Advising("or revert or fix it on `%s` first", branch).Problem(report.Warning))
 	}

@@ -78,8 +78,8 @@ type Deployment struct {
 	Request builder.Request
 	// Units are those that it affects, or nil for all.
 	Units []string
-	// Mandate has the Units that it releases or restores.
-	Mandate workset.Mandate
+	// ResumeScope has the Units that it releases or restores.
+	ResumeScope workset.ResumeScope
 	// Promoted is the desired commit after a promotion.
 	Promoted string
 	// Restored are the Units that a rollback covers.

@@ -71,12 +71,12 @@ func DesiredIDs(view *environment.View, e *report.Effects) (ids []EffectID) {
 	return ids
 }
 
-// Previewed has the digests of the effects that a preview showed. The nil value allows every effect.
-type Previewed map[string]bool
+// PreviewedEffects has the digests of the effects that a preview showed. The nil value allows every effect.
+type PreviewedEffects map[string]bool
 
 // NewPreviewed returns the digests of some effects. It has one more, so that a preview without effects differs from no preview.
-func NewPreviewed(ids []EffectID) Previewed {
-	p := Previewed{shortDigest(): true}
+func NewPreviewed(ids []EffectID) PreviewedEffects {
+	p := PreviewedEffects{shortDigest(): true}
 	for _, id := range ids {
 		p[id.digest] = true
 	}
@@ -84,21 +84,21 @@ func NewPreviewed(ids []EffectID) Previewed {
 }
 
 // ParsePreviewed reads the result of String. It returns nil for "".
-func ParsePreviewed(text string) Previewed {
+func ParsePreviewed(text string) PreviewedEffects {
 	if text == "" {
 		return nil
 	}
-	p := Previewed{}
+	p := PreviewedEffects{}
 	for digest := range strings.SplitSeq(text, ",") {
 		p[digest] = true
 	}
 	return p
 }
 
-func (p Previewed) String() string { return strings.Join(slices.Sorted(maps.Keys(p)), ",") }
+func (p PreviewedEffects) String() string { return strings.Join(slices.Sorted(maps.Keys(p)), ",") }
 
 // Check returns an *UnpreviewedError if the preview lacked one of some effects.
-func (p Previewed) Check(ids []EffectID) error {
+func (p PreviewedEffects) Check(ids []EffectID) error {
 	if p == nil {
 		return nil
 	}

@@ -101,10 +101,10 @@ func (p nextPromotion) markHeld(ctx context.Context, a *apply.Applier, run *repo
 	if len(changes) == 0 {
 		return nil
 	}
-	stoppage, err := p.op.Apply.Quiet().DryCopy(a, p.View).Stoppage(ctx, p.View)
+	holdEffect, err := p.op.Apply.Quiet().DryCopy(a, p.View).HoldEffect(ctx, p.View)
 	upstream := p.heldUpstream(ctx, a, run)
 	for _, u := range changes {
-		u.Forecast.Held = u.Forecast.Held || stoppage.Stops(u.Unit) || slices.Contains(upstream, u.Unit)
+		u.Forecast.Held = u.Forecast.Held || holdEffect.Stops(u.Unit) || slices.Contains(upstream, u.Unit)
 	}
 	if held := report.Matching(report.Run{Units: changes}, report.UnitResult.Held); len(held) > 0 {
 		p.op.Report.Emit(report.Notef("HELD", "a hold keeps %s out of the next promotion", wording.Some(held, 10)))

@@ -16,7 +16,7 @@ import (
 // deployment describes the converge that deploys a published promotion. It is the converge that a plan previews.
 func (p *promotion) deployment(ctx context.Context, before, published *environment.View, c *desired.Candidate) (*operation.Deployment, error) {
 	o := p.order
-	mandate, err := p.mandate(ctx, before, published)
+	resumeScope, err := p.resumeScope(ctx, before, published)
 	if err != nil {
 		return nil, err
 	}
@@ -31,7 +31,7 @@ func (p *promotion) deployment(ctx context.Context, before, published *environme
 		request.AllowEmpty = o.AllowEmpty
 		request.AllowUnpushed = o.AllowUnpushed
 	}
-	return &operation.Deployment{Request: request, Units: p.affected(published, c), Mandate: mandate, Promoted: published.Desired.Revision()}, nil
+	return &operation.Deployment{Request: request, Units: p.affected(published, c), ResumeScope: resumeScope, Promoted: published.Desired.Revision()}, nil
 }
 
 // affected returns the Units to plan and deploy after a promotion with a selection: the named and the changed Units, and their

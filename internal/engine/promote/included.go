@@ -38,7 +38,7 @@ func (p *promotion) findIncluded(ctx context.Context, view *environment.View) (n
 	}
 	vanished := candidate.Vanished()
 	for _, reader := range readersOfOtherBuilds(view.State, changed) {
-		keepsOld := slices.ContainsFunc(vanished, func(v desired.Vanished) bool { return v.Consumer == reader.Unit && v.Producer == reader.Because })
+		keepsOld := slices.ContainsFunc(vanished, func(v desired.RemovedValues) bool { return v.Consumer == reader.Unit && v.Producer == reader.Because })
 		if !keepsOld && !slices.Contains(named, reader.Unit) && !view.Origins().Hold(reader.Unit).Frozen() {
 			notes = append(notes, report.Notef("INCLUDES", "%s is deployed too, because %s", reader.Unit, reader.Why()))
 		}

@@ -28,7 +28,7 @@ type Settings func(*desired.Declaration) *document.Node
 // blocks nothing, so a release that cannot be read is skipped.
 func (op *Operation) LackingSettings(ctx context.Context, view *environment.View, from, revision string, units []*desired.Declaration,
 	source, target Settings) []report.Note {
-	tracer, pairer := op.Sources.NewTracer(), op.Apply.Builder.Trial().NewPairer(ctx, revision)
+	tracer, finder := op.Sources.NewTracer(), op.Apply.Builder.Trial().NewCounterpartFinder(ctx, revision)
 	keys := map[string][]string{} // by Unit, or by Stack for its parameters
 	for _, d := range units {
 		released, err := view.Origins().Of(d.Name())
@@ -39,7 +39,7 @@ func (op *Operation) LackingSettings(ctx context.Context, view *environment.View
 		if earlier == nil {
 			continue
 		}
-		for _, key := range difference.LackingKeys(deployedSettings(pairer, earlier)(d), source(d), target(d)) {
+		for _, key := range difference.LackingKeys(deployedSettings(finder, earlier)(d), source(d), target(d)) {
 			subject := d.Name()
 			if strings.HasPrefix(key, difference.ParametersKey+".") {
 				subject = resource.StackOf(subject)
@@ -68,24 +68,24 @@ func (in *incoming) warnOfLackingSettings(ctx context.Context) []report.Note {
 	if len(units) == 0 {
 		return nil
 	}
-	source := deployedSettings(in.op.Apply.Builder.Trial().NewPairer(ctx, in.envs.revision), in.theirs)
+	source := deployedSettings(in.op.Apply.Builder.Trial().NewCounterpartFinder(ctx, in.envs.revision), in.theirs)
 	return in.op.LackingSettings(ctx, in.view, in.envs.source.Environment, in.envs.revision, units, source,
 		AuthoredSettings(ctx, in.op.Apply.Builder.Trial(), in.envs.target, in.documents))
 }
 
 // AuthoredSettings returns the Settings of an environment's expanded documents.
 func AuthoredSettings(ctx context.Context, reader *builder.Reader, scope *environment.Scope, documents *builder.Documents) Settings {
-	pairer, units := reader.NewPairer(ctx, documents.Revision), documents.Authored()
-	var pairings []observed.Pairing
+	finder, units := reader.NewCounterpartFinder(ctx, documents.Revision), documents.Authored()
+	var counterpartKeys []observed.CounterpartKey
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		if units[name].Unit != nil {
-			pairings = append(pairings, pairingOf(units[name]))
+			counterpartKeys = append(counterpartKeys, counterpartKeyOf(units[name]))
 		}
 	}
 	return func(d *desired.Declaration) *document.Node {
 		closest := []string{d.Name()}
 		if same := units[d.Name()]; same == nil || same.Unit == nil {
-			closest = pairer.Closest(pairingOf(d), pairings)
+			closest = finder.Closest(counterpartKeyOf(d), counterpartKeys)
 		}
 		if len(closest) == 0 || units[closest[0]].Kind() != d.Kind() {
 			return nil
@@ -99,9 +99,9 @@ func AuthoredSettings(ctx context.Context, reader *builder.Reader, scope *enviro
 }
 
 // deployedSettings returns the Settings of an environment's desired state.
-func deployedSettings(pairer observed.Pairer, s *sourceenv.EnvironmentState) Settings {
+func deployedSettings(finder observed.CounterpartFinder, s *sourceenv.EnvironmentState) Settings {
 	return func(d *desired.Declaration) *document.Node {
-		u := pairer.Counterpart(s.State, pairingOf(d))
+		u := finder.Counterpart(s.State, counterpartKeyOf(d))
 		if u == nil || u.Kind != d.Kind() {
 			return nil
 		}
@@ -109,8 +109,8 @@ func deployedSettings(pairer observed.Pairer, s *sourceenv.EnvironmentState) Set
 	}
 }
 
-func pairingOf(d *desired.Declaration) observed.Pairing {
-	return observed.PairingOf(d.Name(), d.Kind(), d.Unit.Spec)
+func counterpartKeyOf(d *desired.Declaration) observed.CounterpartKey {
+	return observed.CounterpartKeyOf(d.Name(), d.Kind(), d.Unit.Spec)
 }
 
 // withParameters adds parameters to the spec of a Unit's counterpart, unless the Unit has no Stack that could take them.

@@ -100,11 +100,11 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 // deployed returns the selection of the converge after the promotion.
 func (pl planner) deployed(ctx context.Context, after *environment.View, c *desired.Candidate) (workset.Selection, error) {
 	p := pl.promotion
-	mandate, err := p.mandate(ctx, pl.view, after)
+	resumeScope, err := p.resumeScope(ctx, pl.view, after)
 	if err != nil {
 		return workset.Selection{}, err
 	}
-	skip, err := p.op.Apply.Skip(ctx, pl.view, mandate)
+	skip, err := p.op.Apply.Skip(ctx, pl.view, resumeScope)
 	return workset.Selection{Units: p.affected(after, c), WithoutDependencies: true, Skip: skip}, err
 }
 

@@ -18,10 +18,10 @@ import (
 
 // A Preview is the result that a promotion without a selection would have.
 type Preview struct {
-	// Candidate has all pending changes, including those that Stoppage stops. It is nil if it cannot be built, and may be set although a
+	// Candidate has all pending changes, including those that HoldEffect stops. It is nil if it cannot be built, and may be set although a
 	// guard refuses it.
-	Candidate *desired.Candidate
-	Stoppage  builder.Stoppage
+	Candidate  *desired.Candidate
+	HoldEffect builder.HoldEffect
 	// Unclean are the Units that the source must deploy first.
 	Unclean []string
 	// LeftOut are the services that are not ready.
@@ -79,24 +79,24 @@ func (v previewer) preview(ctx context.Context, view *environment.View) (Preview
 	if result.Candidate == nil || len(view.Holds) == 0 {
 		return result, refused
 	}
-	stoppage, err := v.stoppage(ctx, view)
-	stoppage.LeftOut = slices.DeleteFunc(slices.Clone(stoppage.LeftOut), func(service selection.Exclusion) bool {
+	holdEffect, err := v.holdEffect(ctx, view)
+	holdEffect.LeftOut = slices.DeleteFunc(slices.Clone(holdEffect.LeftOut), func(service selection.Exclusion) bool {
 		return slices.ContainsFunc(service.Units, result.LeftOut.Has) // it would be left out without a hold too
 	})
-	result.Stoppage = stoppage
+	result.HoldEffect = holdEffect
 	return result, cmp.Or(refused, err)
 }
 
-// stoppage makes the promotion's selection under the holds of a view, and asks its guard.
-func (v previewer) stoppage(ctx context.Context, view *environment.View) (builder.Stoppage, error) {
+// holdEffect makes the promotion's selection under the holds of a view, and asks its guard.
+func (v previewer) holdEffect(ctx context.Context, view *environment.View) (builder.HoldEffect, error) {
 	p, err := v.op.choose(ctx, v.order, v.envs, view)
 	if notReady, ok := errors.AsType[notReadyError](err); ok { // the remaining services need the held ones
-		return builder.Stoppage{LeftOut: notReady.leftOut}, nil
+		return builder.HoldEffect{LeftOut: notReady.leftOut}, nil
 	}
 	if err != nil {
-		return builder.Stoppage{}, err
+		return builder.HoldEffect{}, err
 	}
-	return p.applier.Stoppage(ctx, view)
+	return p.applier.HoldEffect(ctx, view)
 }
 
 // pending builds the preview on a view without holds.

@@ -39,7 +39,7 @@ func (pub publisher) publish(ctx context.Context, run report.Run, start time.Tim
 	if run.Result == report.RunPlanned {
 		p.op.Report.Diffs(apply.ProposedUnits(view.Desired, done.Candidate))
 	}
-	outcome, err := pub.outputs(done.Outcome)
+	outcome, err := pub.outputs(done.Result)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -85,7 +85,7 @@ func (pub publisher) check(ctx context.Context, view *environment.View, c *desir
 }
 
 // outputs returns the outcome with the values that describe the publication.
-func (pub publisher) outputs(done publish.Outcome) (outcome operation.Outcome, err error) {
+func (pub publisher) outputs(done publish.Result) (outcome operation.Outcome, err error) {
 	p := pub.promotion
 	outcome.Publication = done.Publication
 	switch head := done.View.Desired.Revision(); {

@@ -151,7 +151,7 @@ type readiness struct {
 	upstream *environment.View
 	failing  []observed.Status
 	// returns is empty if the request lifts holds, because it then means to undo rollbacks. candidate has the documents of their Units.
-	returns   []history.Return
+	returns   []history.ReintroducedChange
 	candidate *desired.Candidate
 }
 
@@ -238,10 +238,10 @@ func (r *readiness) unclean(service content.Service) (first selection.Obstacle) 
 		if !sourceenv.Concerns(service.Needed, status.Unit) {
 			continue
 		}
-		switch setback := history.SetbackOf(r.upstream.State, status.Unit); {
-		case setback == history.Failed:
+		switch runFailure := history.RunFailureOf(r.upstream.State, status.Unit); {
+		case runFailure == history.Failed:
 			return selection.Obstacle{Cause: selection.NotPassed, Because: report.Explain("`%s` failed in `%s`", status.Unit, r.from)}
-		case setback == history.Blocked:
+		case runFailure == history.Blocked:
 			e := report.Explain("`%s` is blocked in `%s`", status.Unit, r.from).Advising("approve its deployment there first")
 			first = selection.Obstacle{Cause: selection.NotPassed, Because: e}
 		case first.Cause == selection.NoCause:

@@ -20,7 +20,7 @@ import (
 )
 
 // findReturns returns the parts of recent rollbacks that the promotion would undo, newest first, and the candidate that has them.
-func (in *incoming) findReturns(ctx context.Context) ([]history.Return, *desired.Candidate, error) {
+func (in *incoming) findReturns(ctx context.Context) ([]history.ReintroducedChange, *desired.Candidate, error) {
 	rollbacks, err := history.RecentRollbacks(ctx, in.op.Environments.Store, in.view.Desired)
 	if err != nil || len(rollbacks) == 0 {
 		return nil, nil, err
@@ -34,8 +34,8 @@ func (in *incoming) findReturns(ctx context.Context) ([]history.Return, *desired
 }
 
 // returnsOf returns the parts of some rollbacks that a candidate of the promotion would undo.
-func (in *incoming) returnsOf(ctx context.Context, rollbacks []holds.Rollback, candidate *desired.Candidate) ([]history.Return, error) {
-	offer := history.Offer{Candidate: candidate, Files: in.files, Promoted: in.isPromoted,
+func (in *incoming) returnsOf(ctx context.Context, rollbacks []holds.Rollback, candidate *desired.Candidate) ([]history.ReintroducedChange, error) {
+	offer := history.PendingChange{Candidate: candidate, Files: in.files, Promoted: in.isPromoted,
 		Includes: func(unit string) bool { return in.units[unit] != nil },
 		Settings: func(unit string, files inputs.Unit) inputs.Settings { return in.ownSettings(ctx, unit, files) }}
 	hotfix, err := in.isHotfix(ctx)
@@ -50,7 +50,7 @@ func (in *incoming) returnsOf(ctx context.Context, rollbacks []holds.Rollback, c
 
 // ownSettings returns the setting files of a Unit that the source does not test.
 func (in *incoming) ownSettings(ctx context.Context, name string, files inputs.Unit) inputs.Settings {
-	theirs := in.op.Apply.Builder.NewPairer(ctx, in.envs.revision).Counterpart(in.theirs.State, observed.PairingOf(name, files.Kind, files.Spec))
+	theirs := in.op.Apply.Builder.NewCounterpartFinder(ctx, in.envs.revision).Counterpart(in.theirs.State, observed.CounterpartKeyOf(name, files.Kind, files.Spec))
 	if theirs == nil || theirs.Source() == nil {
 		return in.files.OwnSettings(ctx, files)
 	}
@@ -79,7 +79,7 @@ func (in *incoming) isHotfix(ctx context.Context) (bool, error) {
 
 func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, err error) {
 	returns, _, err := in.findReturns(ctx)
-	for _, c := range apply.Comebacks(in.view.Environment, returns) {
+	for _, c := range apply.Reintroductions(in.view.Environment, returns) {
 		notes = append(notes, c.Explain(report.Textf("this")).Note("RETURNS"))
 	}
 	return notes, err
@@ -88,8 +88,8 @@ func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, e
 // returning returns an obstacle if a service would get a release that was rolled back, or its content, and nothing that could be its fix.
 // Some of its settings alone only cause the warning. While the hold lasts, that is the obstacle instead.
 func (r *readiness) returning(ctx context.Context, service selection.Service) (selection.Obstacle, error) {
-	returns := slices.DeleteFunc(slices.Clone(r.returns), func(back history.Return) bool { return !slices.Contains(service.Units, back.Unit) })
-	if slices.ContainsFunc(returns, func(back history.Return) bool { return r.in.view.Origins().Hold(back.Unit).Frozen() }) {
+	returns := slices.DeleteFunc(slices.Clone(r.returns), func(back history.ReintroducedChange) bool { return !slices.Contains(service.Units, back.Unit) })
+	if slices.ContainsFunc(returns, func(back history.ReintroducedChange) bool { return r.in.view.Origins().Hold(back.Unit).Frozen() }) {
 		return selection.Obstacle{}, nil
 	}
 	for _, back := range returns {
@@ -123,7 +123,7 @@ func (r *readiness) bringsMore(ctx context.Context, service selection.Service, r
 		if next != nil && getsSharedBuild(d, next, withdrawn, r.in.ours) {
 			return true, nil
 		}
-		offer := sourceenv.Offer{Unit: name, Reads: r.in.promotedReads(name), From: r.in.promoting.From}
+		offer := sourceenv.PromotedContent{Unit: name, Reads: r.in.promotedReads(name), From: r.in.promoting.From}
 		if d.Unit.Source() != nil {
 			revision := cmp.Or(r.in.release.Units[name].Revision, d.SourceRevision(), r.in.envs.revision)
 			offer.Inputs = inputs.OfAuthored(r.in.view.Environment, d.Unit).At(revision)

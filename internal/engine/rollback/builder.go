@@ -70,7 +70,7 @@ type Builder struct {
 	// leases are those of the environment. Only Prepare reads them.
 	leases []*resource.EffectLease
 	// replayed is the rollback that Replay builds again, and otherwise nil.
-	replayed *Recorded
+	replayed *RecordedRollback
 	// regrouped is set in a full rollback if Stacks, templates or Units of Stacks were added or removed since the
 	// target, or Units were renamed. The Stacks are then restored one by one.
 	regrouped bool
@@ -114,8 +114,8 @@ func (b *Builder) choose(ctx context.Context, view *environment.View) error {
 	return b.deriveRecords(ctx, view)
 }
 
-// A Recorded rollback is one that the message of a candidate describes.
-type Recorded struct {
+// A RecordedRollback rollback is one that the message of a candidate describes.
+type RecordedRollback struct {
 	Selection
 	// Restored are all Units that it took from the target. A replay adds no other producers, so its result depends neither on the present
 	// leases nor on other environments.
@@ -124,7 +124,7 @@ type Recorded struct {
 
 // Replay returns the edits of a recorded rollback. Package gate compares them with a candidate. Leases are not checked, because they do
 // not affect the edits.
-func (m Preparer) Replay(ctx context.Context, view *environment.View, r Recorded) ([]gitstate.Edit, error) {
+func (m Preparer) Replay(ctx context.Context, view *environment.View, r RecordedRollback) ([]gitstate.Edit, error) {
 	b := m.begin(view, r.Selection)
 	b.replayed = &r
 	if err := b.choose(ctx, view); err != nil {

@@ -84,7 +84,7 @@ func (op *Operation) rolledBack(ctx context.Context, d draft) (r sourceenv.Rolle
 	r = sourceenv.RolledBack{Target: d.builder.Target.Revision(), Units: d.change.Units,
 		Tracer: sourceenv.Reader{Store: op.Environments.Store, Emit: func(report.Event) {}}.NewTracer()}
 	r.Files = op.Apply.Builder.NewComparer()
-	r.Pairer = op.Apply.Builder.Trial().NewPairer(ctx, "")
+	r.CounterpartFinder = op.Apply.Builder.Trial().NewCounterpartFinder(ctx, "")
 	r.After, err = r.Tracer.At(d.after.Environment, d.after.Desired)
 	return r, err
 }

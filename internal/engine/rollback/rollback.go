@@ -56,7 +56,7 @@ type Request struct {
 	// ConfirmsDeployment adds the actions and plans of the following converge to the question, so that the user accepts or declines both.
 	ConfirmsDeployment bool
 	// Previewed are the changes that the rollback may publish. They are checked again whenever another run pushes first.
-	Previewed operation.Previewed
+	Previewed operation.PreviewedEffects
 	// Repeated is set if a workflow run is started again. "previous" then repeats the last rollback instead of going back further.
 	Repeated bool
 	// SharedID is that of the new hold in a run for a stage, and otherwise "".
@@ -120,7 +120,7 @@ func (op *Operation) Rollback(ctx context.Context, r Request) (operation.Outcome
 
 // deployment describes the converge that deploys the rollback. With a selection, it runs only the restored Units and their consumers.
 func (b *Builder) deployment(t environment.Target, restored *observed.State) *operation.Deployment {
-	d := &operation.Deployment{Request: apply.Request{Target: t}, Restored: b.materialized, Mandate: workset.Finishing(b.materialized...)}
+	d := &operation.Deployment{Request: apply.Request{Target: t}, Restored: b.materialized, ResumeScope: workset.Finishing(b.materialized...)}
 	if b.request.limited() {
 		d.Units = selection.OfState(restored).Deployment(b.materialized)
 	}

@@ -71,23 +71,23 @@ func (c *releaseCursor) seek(revision string) (*history.Release, error) {
 
 // outcomeOf describes the release of a target. A rollback restores the whole selection, so the target counts as withdrawn if any of its
 // Units is.
-func (c *releaseCursor) outcomeOf(ctx context.Context, release *history.Release) (history.Outcome, error) {
+func (c *releaseCursor) outcomeOf(ctx context.Context, release *history.Release) (history.ChangeResult, error) {
 	change, err := c.walk.ChangeOf(ctx, release)
 	if err != nil {
-		return history.Outcome{}, err
+		return history.ChangeResult{}, err
 	}
 	if release.Rollback != nil {
-		return history.Outcome{Change: change, State: report.ReleaseRolledBack}, nil
+		return history.ChangeResult{Change: change, State: report.ReleaseRolledBack}, nil
 	}
 	reverted, err := c.walk.Reverted(ctx, release)
 	if reverted {
-		return history.Outcome{Change: change, State: report.ReleaseReverted}, nil
+		return history.ChangeResult{Change: change, State: report.ReleaseReverted}, nil
 	}
-	return history.Outcome{Change: change, State: report.ReleaseDeployed}, err
+	return history.ChangeResult{Change: change, State: report.ReleaseDeployed}, err
 }
 
 // remarkOn returns the suffix of a row's description that says how its release was withdrawn, or "".
-func remarkOn(o history.Outcome) string {
+func remarkOn(o history.ChangeResult) string {
 	switch o.State {
 	case report.ReleaseRolledBack:
 		return " [rolled back: " + o.Release.Rollback.Reason + "]"

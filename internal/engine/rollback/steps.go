@@ -55,7 +55,7 @@ type draft struct {
 type publication struct {
 	// draft is the last one that was built. There are several if another run pushes first.
 	draft   draft
-	outcome publish.Outcome
+	outcome publish.Result
 	// shown has the plans of the question, or is nil.
 	shown *review.Shown
 }
@@ -98,7 +98,7 @@ func (s *steps) build(ctx context.Context, view *environment.View) (draft, error
 // selection returns the Units of the converge that would deploy a draft.
 func (s *steps) selection(ctx context.Context, view *environment.View, d draft) (workset.Selection, error) {
 	deployment := d.builder.deployment(s.request.Target, d.after.State)
-	skip, err := s.op.Apply.Skip(ctx, view, deployment.Mandate)
+	skip, err := s.op.Apply.Skip(ctx, view, deployment.ResumeScope)
 	return workset.Selection{Units: deployment.Units, WithoutDependencies: true, Skip: skip}, err
 }
 

@@ -48,7 +48,7 @@ type InitResult struct {
 	// Removed are the files of an earlier run's draft that this one does not write.
 	Removed []string
 	// Merges is nil if there is no workflow, or nothing new.
-	Merges *Merges
+	Merges *MergeAction
 	Notes  []scaffold.Note
 	// Warnings are about the workflow.
 	Warnings []string

@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/workflowfile"
 )
 
-// Merges says what the workflow does with a merge.
-type Merges struct {
+// MergeAction says what the workflow does with a merge.
+type MergeAction struct {
 	Branch string
 	// Deployed are the environments that every merge deploys, in order. Promoted are those that deploy only promotions.
 	Deployed, Promoted []string
@@ -22,7 +22,7 @@ type Merges struct {
 }
 
 // mergesOf describes a workflow for the existing and the proposed environments. sources has the promotion sources of the latter.
-func (op *Operation) mergesOf(ctx context.Context, w workflowfile.Workflow, proposal adopt.Proposal, sources map[string][]string) *Merges {
+func (op *Operation) mergesOf(ctx context.Context, w workflowfile.Workflow, proposal adopt.Proposal, sources map[string][]string) *MergeAction {
 	byPromotion := map[string]bool{}
 	for name := range sources {
 		byPromotion[name] = true
@@ -32,7 +32,7 @@ func (op *Operation) mergesOf(ctx context.Context, w workflowfile.Workflow, prop
 		policy := in.Environment.Policy
 		byPromotion[in.Environment.Name] = policy.ChangesBy == resource.ChangesByPromotion || policy.Promote == resource.PromoteProven
 	}
-	m := &Merges{Branch: w.Branch, Assumed: proposal.AssumedEnvironments}
+	m := &MergeAction{Branch: w.Branch, Assumed: proposal.AssumedEnvironments}
 	source := "" // an environment of the latest stage that can be one
 	for _, stage := range w.Stages {
 		earlier := source

@@ -23,7 +23,7 @@ type Approval struct {
 	// Skipped are the consumers that are not among the Units, because their own change must not be deployed.
 	Skipped []Finding
 	// Verdict leaves out no service, and is stale only because of an approved Unit.
-	Verdict
+	CheckResult
 }
 
 // Approve returns the converge that deploys the blocked changes that approval codes name.
@@ -136,7 +136,7 @@ func (c *check) blockedCommit(ctx context.Context, approved []string) (commit st
 
 // approvalOf applies the verdict to the approved Units and their consumers.
 func (c *check) approvalOf(approved, withConsumers []string) Approval {
-	a := Approval{Commit: c.commit, Approved: approved, Verdict: Verdict{Producers: c.verdict.Producers, Untested: c.verdict.Untested}}
+	a := Approval{Commit: c.commit, Approved: approved, CheckResult: CheckResult{Producers: c.verdict.Producers, Untested: c.verdict.Untested}}
 	for _, f := range c.verdict.Withdrawn {
 		if slices.Contains(approved, f.Unit) {
 			a.Stale = append(a.Stale, f)

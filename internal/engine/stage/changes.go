@@ -120,21 +120,23 @@ func counterparts(ch change, own, theirs *release) []releasedUnit {
 		return theirs.units[i : i+1]
 	}
 	free := slices.DeleteFunc(slices.Clone(theirs.units), func(u releasedUnit) bool {
-		if !ch.resembles(u) && own.pairer.CommonEnding(ch.pairing(), u.pairing()) == 0 {
+		if !ch.resembles(u) && own.finder.CommonEnding(ch.counterpartKey(), u.counterpartKey()) == 0 {
 			return true
 		}
 		_, taken := own.find(u.current)
 		return taken
 	})
-	var pairings []observed.Pairing
+	var counterpartKeys []observed.CounterpartKey
 	for _, u := range free {
-		pairings = append(pairings, u.pairing())
+		counterpartKeys = append(counterpartKeys, u.counterpartKey())
 	}
-	closest := own.pairer.Closest(ch.pairing(), pairings)
+	closest := own.finder.Closest(ch.counterpartKey(), counterpartKeys)
 	return slices.DeleteFunc(free, func(u releasedUnit) bool { return !ch.resembles(u) && !slices.Contains(closest, u.name) })
 }
 
-func (u releasedUnit) pairing() observed.Pairing { return observed.PairingOf(u.name, u.Kind, u.Spec) }
+func (u releasedUnit) counterpartKey() observed.CounterpartKey {
+	return observed.CounterpartKeyOf(u.name, u.Kind, u.Spec)
+}
 
 func (u releasedUnit) resembles(other releasedUnit) bool {
 	if resource.SourceKeyOf(u.Kind, u.Source) != resource.SourceKeyOf(other.Kind, other.Source) {
@@ -144,17 +146,17 @@ func (u releasedUnit) resembles(other releasedUnit) bool {
 }
 
 // aspectsOf returns the aspects of a counterpart that a change concerns.
-func (c *check) aspectsOf(ctx context.Context, ch change, t *target, u releasedUnit) (aspects []history.Aspect) {
+func (c *check) aspectsOf(ctx context.Context, ch change, t *target, u releasedUnit) (aspects []history.VersionPart) {
 	compare := c.comparer(t, u)
 	if len(ch.edits) > 0 {
-		aspects = append(aspects, history.Aspect{
+		aspects = append(aspects, history.VersionPart{
 			Same:   func(a, b history.Version) bool { return compare.Same(ctx, a, b) },
 			Undoes: func(from, to history.Version) bool { return ch.includesAny(compare.Edits(ctx, from, to)) },
 		})
 	}
 	for _, producer := range u.externalProducers() {
 		if slices.Contains(ch.values, producer) {
-			aspects = append(aspects, history.Aspect{
+			aspects = append(aspects, history.VersionPart{
 				Same:   func(a, b history.Version) bool { return !slices.Contains(compare.NewValues(a, b), producer) },
 				Undoes: func(_, to history.Version) bool { return to.Exists() },
 			})
@@ -173,7 +175,7 @@ func (c *check) checkProducers(ctx context.Context, ch change, t *target) error 
 		producer := state.Unit(unit)
 		u := releasedUnit{Version: history.VersionOf(producer.Unit), name: unit, current: unit, references: references.Read(state.Desired.Tree, unit, producer.Spec)}
 		compare := c.comparer(t, u)
-		err := c.checkWithdrawn(ctx, ch, t, u, history.Aspect{
+		err := c.checkWithdrawn(ctx, ch, t, u, history.VersionPart{
 			Same:   func(a, b history.Version) bool { return compare.Same(ctx, a, b) },
 			Undoes: func(_, to history.Version) bool { return to.Exists() },
 		})
@@ -186,7 +188,7 @@ func (c *check) checkProducers(ctx context.Context, ch change, t *target) error 
 
 // checkWithdrawn objects to a change if the Unit u of an earlier stage has returned from its version to an earlier one, or if the head of
 // the source branch is about to return it.
-func (c *check) checkWithdrawn(ctx context.Context, ch change, t *target, u releasedUnit, a history.Aspect) error {
+func (c *check) checkWithdrawn(ctx context.Context, ch change, t *target, u releasedUnit, a history.VersionPart) error {
 	release, err := t.releaseAt(ctx, c.head)
 	if err != nil {
 		return err
@@ -210,7 +212,7 @@ func (c *check) checkWithdrawn(ctx context.Context, ch change, t *target, u rele
 }
 
 // checkPassed leaves out the service of a change whose counterpart has not passed.
-func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *target, u releasedUnit, a history.Aspect) error {
+func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *target, u releasedUnit, a history.VersionPart) error {
 	passed, err := t.history.Passed(ctx, u.current, func(v history.Version) bool { return a.Same(u.Version, v) })
 	if passed || err != nil {
 		return err

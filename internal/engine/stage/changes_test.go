@@ -37,7 +37,7 @@ func TestCounterparts(t *testing.T) {
 
 func releaseOf(t *testing.T, units string) *release {
 	t.Helper()
-	r := &release{pairer: observed.Pairer{Unrelated: func(_, _ observed.Pairing) bool { return false }}}
+	r := &release{finder: observed.CounterpartFinder{Unrelated: func(_, _ observed.CounterpartKey) bool { return false }}}
 	for word := range strings.FieldsSeq(units) {
 		word, producer, _ := strings.Cut(word, "<")
 		u := observedtest.Unit(t, word)

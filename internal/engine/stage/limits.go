@@ -7,7 +7,7 @@ import (
 
 // Limits restrict the converge of one environment. The zero value limits nothing.
 type Limits struct {
-	Verdict
+	CheckResult
 	// Unattended is set for a push or the schedule, which finish no promotion.
 	Unattended bool
 	// Approval is set for a converge with approval codes.
@@ -18,7 +18,7 @@ type Limits struct {
 func (l Limits) Restrict(r *converge.Request) {
 	r.LeaveOut = l.LeaveOut
 	if l.Unattended {
-		r.Mandate = workset.Finishing()
+		r.ResumeScope = workset.Finishing()
 	}
 	if l.Approval == nil {
 		return
@@ -31,7 +31,7 @@ func (l Limits) Restrict(r *converge.Request) {
 	}
 	if len(r.Units)+len(r.Stacks) == 0 { // the operator's selection takes precedence
 		r.Units = l.Approval.Units
-		r.Mandate = workset.Finishing().Approving(l.Approval.Approved)
+		r.ResumeScope = workset.Finishing().Approving(l.Approval.Approved)
 	}
 	r.WithoutDependencies = true
 }

@@ -46,16 +46,16 @@ func (op *Operation) MarkHeld(ctx context.Context, documents apply.Request, earl
 	return warnings, nil
 }
 
-// A stoppage names planned Units, and the holds of an earlier stage that stop them.
-type stoppage struct {
+// A holdEffect names planned Units, and the holds of an earlier stage that stop them.
+type holdEffect struct {
 	units []string
 	holds holds.List
 }
 
-func (s stoppage) has(unit string) bool { return slices.Contains(s.units, unit) }
+func (s holdEffect) has(unit string) bool { return slices.Contains(s.units, unit) }
 
-// and adds the Units of another stoppage. It keeps only the holds of the first environment, so that one command lifts them.
-func (s stoppage) and(more stoppage) stoppage {
+// and adds the Units of another hold effect. It keeps only the holds of the first environment, so that one command lifts them.
+func (s holdEffect) and(more holdEffect) holdEffect {
 	if len(more.units) == 0 {
 		return s
 	}
@@ -69,54 +69,54 @@ func (s stoppage) and(more stoppage) stoppage {
 	return s
 }
 
-// warning returns the warning about the stoppage. place names the environment of the holds.
-func (s stoppage) warning(place report.Text) report.Problem {
+// warning returns the warning about the hold effect. place names the environment of the holds.
+func (s holdEffect) warning(place report.Text) report.Problem {
 	e := s.holds.Explain("a hold in %s stops the changes to %s", place, report.Names(s.units))
 	return e.Offering(s.holds.Remedy()).Concerning(s.units...).Problem(report.Warning)
 }
 
 func (t *target) hasHolds() bool { return len(t.view.Holds) > 0 }
 
-// stoppageOf returns those of some Units whose documents at a commit the environment's own holds stop.
-func (t *target) stoppageOf(ctx context.Context, commit string, units []string) (stoppage, error) {
+// holdEffectOf returns those of some Units whose documents at a commit the environment's own holds stop.
+func (t *target) holdEffectOf(ctx context.Context, commit string, units []string) (holdEffect, error) {
 	if !t.hasHolds() || len(units) == 0 {
-		return stoppage{}, nil
+		return holdEffect{}, nil
 	}
 	a, err := t.applierAt(ctx, commit)
 	if err != nil {
-		return stoppage{}, err
+		return holdEffect{}, err
 	}
-	guard, err := a.Stoppage(ctx, t.view)
+	guard, err := a.HoldEffect(ctx, t.view)
 	stopped := slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !guard.Stops(name) })
 	causes, concerned := guard.Causes(), selection.OfState(t.view.State).WholeServices(stopped)
 	for _, name := range stopped {
 		concerned = append(concerned, guard.Behind(name)...)
 	}
 	if own := t.view.Origins().Freezing(concerned); guard.Refusal == nil && len(own) > 0 {
-		return stoppage{stopped, own}, err
+		return holdEffect{stopped, own}, err
 	}
-	return stoppage{stopped, t.view.Origins().Freezing(causes)}, err
+	return holdEffect{stopped, t.view.Origins().Freezing(causes)}, err
 }
 
 // stoppedBy returns the planned Units that the holds of an earlier environment stop.
-func (c *check) stoppedBy(ctx context.Context, t *target, planned []string) (stoppage, error) {
+func (c *check) stoppedBy(ctx context.Context, t *target, planned []string) (holdEffect, error) {
 	if !t.hasHolds() {
-		return stoppage{}, nil
+		return holdEffect{}, nil
 	}
 	theirs, err := t.releaseAt(ctx, c.commit)
 	if theirs == nil {
-		return stoppage{}, err
+		return holdEffect{}, err
 	}
 	own, err := c.own.releaseAt(ctx, c.commit)
 	if own == nil {
-		return stoppage{}, err
+		return holdEffect{}, err
 	}
 	return c.heldServices(ctx, own, theirs, t, planned)
 }
 
 // heldServices returns the planned Units of the services that follow the holds in t, and of those that wait with them. They may also wait
 // with a change that was merged earlier.
-func (c *check) heldServices(ctx context.Context, own, theirs *release, t *target, planned []string) (stoppage, error) {
+func (c *check) heldServices(ctx context.Context, own, theirs *release, t *target, planned []string) (holdEffect, error) {
 	var stopped, frozen []string
 	isUnplanned := func(name string) bool { return !slices.Contains(planned, name) }
 	for _, released := range own.units {
@@ -125,17 +125,17 @@ func (c *check) heldServices(ctx context.Context, own, theirs *release, t *targe
 		}
 		covered, err := c.stoppingUnits(ctx, own, theirs, t, released)
 		if err != nil {
-			return stoppage{}, err
+			return holdEffect{}, err
 		}
 		if len(covered) == 0 {
 			continue
 		}
-		service := stoppage{units: own.graph.ServiceOf(released.name).Units}
+		service := holdEffect{units: own.graph.ServiceOf(released.name).Units}
 		if units := slices.DeleteFunc(slices.Clone(c.withWaiting(ctx, c.own, own, service).units), isUnplanned); len(units) > 0 {
 			stopped, frozen = append(stopped, units...), append(frozen, covered...)
 		}
 	}
-	return stoppage{lists.Union(stopped), t.view.Origins().Freezing(frozen)}, nil
+	return holdEffect{lists.Union(stopped), t.view.Origins().Freezing(frozen)}, nil
 }
 
 // stoppingUnits returns the Units of t whose holds will stop the change of a Unit. There are none if it goes ahead.

@@ -75,8 +75,8 @@ func (w *upstream) open(ctx context.Context) error {
 }
 
 // notDeployed returns those of some Units that will not get the commit in the environment of the path with an index.
-func (w *upstream) notDeployed(ctx context.Context, index int, units []string) (stoppage, error) {
-	stopped, err := w.path[index].stoppageOf(ctx, w.Commit, units)
+func (w *upstream) notDeployed(ctx context.Context, index int, units []string) (holdEffect, error) {
+	stopped, err := w.path[index].holdEffectOf(ctx, w.Commit, units)
 	if err != nil {
 		return stopped, err
 	}
@@ -95,7 +95,7 @@ func (w *upstream) notDeployed(ctx context.Context, index int, units []string) (
 }
 
 // notPromoted returns those of some Units whose changes stay out of the next promotion to the environment of the path with an index.
-func (w *upstream) notPromoted(ctx context.Context, index int, units []string) (stopped stoppage, _ error) {
+func (w *upstream) notPromoted(ctx context.Context, index int, units []string) (stopped holdEffect, _ error) {
 	t, source := w.path[index], w.path[index+1]
 	own, err := t.releaseAt(ctx, w.Commit)
 	if own == nil {
@@ -124,9 +124,9 @@ func (w *upstream) notPromoted(ctx context.Context, index int, units []string) (
 		compare := w.comparer(t, u)
 		switch edits := compare.Edits(ctx, before.Version, u.Version); {
 		case leftOutFor(preview.LeftOut, selection.HeldUpstream, u.name):
-			stopped = stopped.and(stoppage{[]string{u.name}, holdsOn(u)})
+			stopped = stopped.and(holdEffect{[]string{u.name}, holdsOn(u)})
 		case waiting.has(u.name):
-			stopped = stopped.and(stoppage{[]string{u.name}, waiting.holds})
+			stopped = stopped.and(holdEffect{[]string{u.name}, waiting.holds})
 		case len(edits) == 0:
 			unedited = append(unedited, u)
 		case sharesEdit(edits, compare.Edits(ctx, versionIn(preview.Candidate, u.name), u.Version)):
@@ -138,13 +138,13 @@ func (w *upstream) notPromoted(ctx context.Context, index int, units []string) (
 	inSource, err := w.notDeployed(ctx, index+1, counterpartNames(own, theirs, lacking...))
 	for _, u := range lacking {
 		if slices.ContainsFunc(counterpartNames(own, theirs, u), inSource.has) {
-			stopped = stopped.and(stoppage{[]string{u.name}, inSource.holds})
+			stopped = stopped.and(holdEffect{[]string{u.name}, inSource.holds})
 		}
 	}
 	following := own.graph.Deployment(stopped.units)
 	for _, u := range unedited {
 		if slices.Contains(following, u.name) {
-			stopped = stopped.and(stoppage{units: []string{u.name}})
+			stopped = stopped.and(holdEffect{units: []string{u.name}})
 		}
 	}
 	return stopped, err
@@ -152,13 +152,13 @@ func (w *upstream) notPromoted(ctx context.Context, index int, units []string) (
 
 // waitingForRollbacks returns the Units of t whose changes wait with the services that a promotion leaves out for a rollback in its source.
 func (w *upstream) waitingForRollbacks(ctx context.Context, t *target, own *release, leftOut selection.Exclusions,
-	holdsOn func(...releasedUnit) holds.List) stoppage {
+	holdsOn func(...releasedUnit) holds.List) holdEffect {
 	causes := slices.DeleteFunc(leftOut.Listed(), func(service selection.Exclusion) bool { return service.Cause != selection.HeldUpstream })
 	waiting := w.waitingWith(ctx, t, own, causes)
 	isBehind := func(u releasedUnit) bool {
 		return slices.ContainsFunc(waiting, func(service selection.Exclusion) bool { return slices.Contains(service.Behind, u.name) })
 	}
-	return stoppage{waiting.Units(), holdsOn(slices.DeleteFunc(slices.Clone(own.units), func(u releasedUnit) bool { return !isBehind(u) })...)}
+	return holdEffect{waiting.Units(), holdsOn(slices.DeleteFunc(slices.Clone(own.units), func(u releasedUnit) bool { return !isBehind(u) })...)}
 }
 
 func counterpartNames(own, theirs *release, units ...releasedUnit) (names []string) {

@@ -51,8 +51,8 @@ type release struct {
 	pending []string
 	// producers are the Units of other environments that the documents read, sorted.
 	producers []string
-	// pairer finds the counterparts of its Units.
-	pairer observed.Pairer
+	// finder finds the counterparts of its Units.
+	finder observed.CounterpartFinder
 }
 
 // A releasedUnit is one Unit of a release.
@@ -109,7 +109,7 @@ func (t *target) build(ctx context.Context, commit string) (*release, error) {
 		return nil, err
 	}
 	r := &release{graph: workset.Set{State: t.view.State, Documents: a.Documents()}.Graph(), candidate: candidate,
-		producers: slices.Sorted(maps.Keys(candidate.External.Producers)), pairer: t.op.Apply.Builder.NewPairer(ctx, commit)}
+		producers: slices.Sorted(maps.Keys(candidate.External.Producers)), finder: t.op.Apply.Builder.NewCounterpartFinder(ctx, commit)}
 	for _, d := range candidate.Decisions {
 		deletes := d.Disposition == desired.Marked && d.Changed
 		if d.Declaration != nil || deletes {

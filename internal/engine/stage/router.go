@@ -54,11 +54,11 @@ func (r Router) Limits(ctx context.Context, name string, earlier []string) (l Li
 	err = r.Open(ctx, name, nil, func(s Session) (err error) {
 		job := Job{Documents: s.Converge.ApplyRequest, Branch: r.Branch, Earlier: earlier, Expected: r.expected, Unattended: r.Unattended}
 		if len(s.Codes) == 0 {
-			l.Verdict, err = s.Check(ctx, job)
+			l.CheckResult, err = s.Check(ctx, job)
 			return err
 		}
 		approval, err := s.Approve(ctx, job, s.Codes)
-		l = Limits{Verdict: approval.Verdict, Approval: &approval}
+		l = Limits{CheckResult: approval.CheckResult, Approval: &approval}
 		return err
 	})
 	for _, p := range l.Unfinished {

@@ -50,8 +50,8 @@ type Job struct {
 	Unattended bool
 }
 
-// A Verdict holds the limits within which a Job may deploy.
-type Verdict struct {
+// A CheckResult holds the limits within which a Job may deploy.
+type CheckResult struct {
 	// PassesHolds is set if later stages may start although holds stop all changes, because they check each service themselves. It is not
 	// set for an approval, or for a job that is compared with no stage.
 	PassesHolds bool
@@ -84,10 +84,10 @@ func Describe(findings []Finding) string {
 }
 
 // Check returns the verdict on a job. Invalid documents give no finding, because the converge reports them.
-func (op *Operation) Check(ctx context.Context, job Job) (Verdict, error) {
+func (op *Operation) Check(ctx context.Context, job Job) (CheckResult, error) {
 	c, err := op.open(ctx, job)
 	if err != nil {
-		return Verdict{}, err
+		return CheckResult{}, err
 	}
 	if err = c.run(ctx); err == nil && job.Unattended {
 		err = c.findUnfinished(ctx)
@@ -104,7 +104,7 @@ type check struct {
 	own          *target
 	earlier      []*target
 	files        *inputs.Comparer
-	verdict      Verdict
+	verdict      CheckResult
 }
 
 func (op *Operation) open(ctx context.Context, job Job) (_ *check, err error) {

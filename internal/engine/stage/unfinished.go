@@ -43,7 +43,7 @@ func (c *check) findUnfinished(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	byCommit := map[string][]history.Unfinished{}
+	byCommit := map[string][]history.UnfinishedUnit{}
 	for _, u := range units {
 		commit := u.Promotion.Commit.Revision()
 		byCommit[commit] = append(byCommit[commit], u)
@@ -59,7 +59,7 @@ func (c *check) findUnfinished(ctx context.Context) error {
 }
 
 // describeUnfinished returns the report of some Units that have the same newest promotion.
-func (c *check) describeUnfinished(ctx context.Context, pending []history.Unfinished) (UnfinishedPromotion, error) {
+func (c *check) describeUnfinished(ctx context.Context, pending []history.UnfinishedUnit) (UnfinishedPromotion, error) {
 	view := c.own.view
 	p := UnfinishedPromotion{Environment: c.own.name}
 	var promoted []string

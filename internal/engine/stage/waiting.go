@@ -20,10 +20,10 @@ func (c *check) waitingWith(ctx context.Context, t *target, r *release, leftOut 
 	return r.graph.Waiting(leftOut, r.pending, new(remedy.Converging(t.name)))
 }
 
-// withWaiting returns a stoppage of Units in a release of t, together with the Units that wait with them.
-func (c *check) withWaiting(ctx context.Context, t *target, r *release, s stoppage) stoppage {
+// withWaiting returns a hold effect of Units in a release of t, together with the Units that wait with them.
+func (c *check) withWaiting(ctx context.Context, t *target, r *release, s holdEffect) holdEffect {
 	leftOut := selection.Obstacle{Cause: selection.HeldUpstream}.Exclude(r.graph.Services(s.units)...)
-	return s.and(stoppage{units: c.waitingWith(ctx, t, r, leftOut).Units()})
+	return s.and(holdEffect{units: c.waitingWith(ctx, t, r, leftOut).Units()})
 }
 
 // mayHoldBack reports whether a Unit of the job's release has a change that others might wait with.

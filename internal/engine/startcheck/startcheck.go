@@ -22,15 +22,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// A Verdict says whether a run starts a Unit, or why not.
-type Verdict int
+// A Decision says whether a run starts a Unit, or why not.
+type Decision int
 
 // The verdicts.
 const (
-	Start   Verdict = iota
-	Removed         // its document was removed; the run passes
-	Failed          // an earlier run failed to deploy the same version; the run fails
-	Held            // it has drifted while it is on hold
+	Start   Decision = iota
+	Removed          // its document was removed; the run passes
+	Failed           // an earlier run failed to deploy the same version; the run fails
+	Held             // it has drifted while it is on hold
 )
 
 // A Trigger is the occasion of a run.
@@ -70,7 +70,7 @@ type Rules struct {
 	request  Request
 	removals *removal.Set
 	store    *gitstate.Store
-	files    history.Files
+	files    history.FileComparer
 	leases   func() ([]leases.Lease, error)
 }
 
@@ -108,7 +108,7 @@ func (r Rules) Deletion(ctx context.Context, name string) *remedy.Remedy {
 
 // Decide returns the verdict on a Unit of a view. drifted is set if the run is to repair the Unit. A Unit without an apply to run, such as
 // one that is marked for deletion, gets Start.
-func (r Rules) Decide(ctx context.Context, view *environment.View, name string, drifted bool) (Verdict, error) {
+func (r Rules) Decide(ctx context.Context, view *environment.View, name string, drifted bool) (Decision, error) {
 	status, err := view.State.Status(name)
 	switch {
 	case err != nil:
@@ -132,7 +132,7 @@ func (r Rules) Decide(ctx context.Context, view *environment.View, name string, 
 	return verdict, err
 }
 
-func (r Rules) onRepair(ctx context.Context, view *environment.View, name string) Verdict {
+func (r Rules) onRepair(ctx context.Context, view *environment.View, name string) Decision {
 	switch {
 	case r.isRemoved(ctx, name):
 		return Removed
@@ -142,7 +142,7 @@ func (r Rules) onRepair(ctx context.Context, view *environment.View, name string
 	return Start
 }
 
-func (r Rules) onRetry(ctx context.Context, view *environment.View, name string) (Verdict, error) {
+func (r Rules) onRetry(ctx context.Context, view *environment.View, name string) (Decision, error) {
 	attempt, err := view.State.Attempt(name)
 	if attempt == nil || err != nil {
 		return Start, err

@@ -118,7 +118,7 @@ func (a *adviser) withdrawal(ctx context.Context, unit string) *remedy.Remedy {
 	}
 	root, removed := removal.Unauthored(a.view.State, unit, removal.Authored(ctx, a.reader.Environments, a.view, files))
 	if u := a.view.State.Unit(unit); u.Metadata.Deletion != nil {
-		root, removed = removal.Deletable{Kind: "Unit", Name: unit, UID: u.Metadata.UID}, true
+		root, removed = removal.Target{Kind: "Unit", Name: unit, UID: u.Metadata.UID}, true
 	}
 	if !removed {
 		return nil
@@ -145,11 +145,11 @@ func (a *adviser) convergeSelected(step report.Step, unit string) report.Advice 
 
 // apply returns the step that brings a Unit's documents to the desired branch.
 func (a *adviser) apply(unit string) report.Advice {
-	switch stoppage := a.outlook.applying; {
-	case stoppage.Spares(unit):
+	switch holdEffect := a.outlook.applying; {
+	case holdEffect.Spares(unit):
 		return report.Advice{Step: report.StepApplyFree}
-	case stoppage.Stops(unit):
-		return a.lift(stoppage, unit)
+	case holdEffect.Stops(unit):
+		return a.lift(holdEffect, unit)
 	case a.outlook.undeployed != nil && a.outlook.undeployed.Error != "":
 		return report.Advice{Step: report.StepCorrectDocuments}
 	case a.view.Gated():
@@ -162,24 +162,24 @@ func (a *adviser) apply(unit string) report.Advice {
 
 // promote returns the step that releases a Unit from the source environment.
 func (a *adviser) promote(unit string) report.Advice {
-	p, stoppage := a.outlook.promotion, a.outlook.promoting
+	p, holdEffect := a.outlook.promotion, a.outlook.promoting
 	switch {
-	case stoppage.Stops(unit) && !stoppage.Spares(unit):
-		return a.lift(stoppage, unit)
+	case holdEffect.Stops(unit) && !holdEffect.Spares(unit):
+		return a.lift(holdEffect, unit)
 	case len(p.Unclean) > 0, a.outlook.leftOut.Has(unit), len(p.Changes)+len(p.Held) == 0 && p.Error == "":
 		return report.Advice{Step: report.StepDeploySource, Object: p.Source}
 	case p.Error != "":
 		return report.Advice{Step: report.StepCorrectPromotion}
-	case stoppage.Spares(unit):
+	case holdEffect.Spares(unit):
 		return report.Advice{Step: report.StepPromoteFree, Object: p.Source}
 	}
 	return report.Advice{Step: report.StepPromote, Object: p.Source}
 }
 
-// heldWith returns the causes of a stoppage that a selection of a Unit includes: the Unit itself, its service, and the producers
+// heldWith returns the causes of a hold effect that a selection of a Unit includes: the Unit itself, its service, and the producers
 // that it brings.
-func (a *adviser) heldWith(stoppage builder.Stoppage, unit string) []string {
-	causes := stoppage.Causes()
+func (a *adviser) heldWith(holdEffect builder.HoldEffect, unit string) []string {
+	causes := holdEffect.Causes()
 	if len(causes) == 0 {
 		return nil
 	}
@@ -190,14 +190,14 @@ func (a *adviser) heldWith(stoppage builder.Stoppage, unit string) []string {
 }
 
 // lift returns the step that ends the holds which stop a Unit: its own, or else those of the service that it waits with, or else all
-// that cause the stoppage.
-func (a *adviser) lift(stoppage builder.Stoppage, unit string) report.Advice {
-	causes := a.heldWith(stoppage, unit)
+// that cause the hold effect.
+func (a *adviser) lift(holdEffect builder.HoldEffect, unit string) report.Advice {
+	causes := a.heldWith(holdEffect, unit)
 	if len(causes) == 0 {
-		causes = stoppage.Behind(unit)
+		causes = holdEffect.Behind(unit)
 	}
 	if len(causes) == 0 {
-		causes = stoppage.Causes()
+		causes = holdEffect.Causes()
 	}
 	freezing := a.view.Origins().Freezing(causes)
 	if len(freezing) == 0 { // the Unit only follows a service that is left out for another reason

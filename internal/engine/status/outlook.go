@@ -25,7 +25,7 @@ type outlook struct {
 	// leftOut are the services that this promotion would not release.
 	leftOut selection.Exclusions
 	// applying and promoting are the effects of the holds on the two operations.
-	applying, promoting builder.Stoppage
+	applying, promoting builder.HoldEffect
 }
 
 // outlookOf previews the changes that an apply of the pushed documents and the next promotion would make. source is the view of the
@@ -39,35 +39,35 @@ func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) 
 		return o
 	}
 	o.undeployed = &report.Undeployed{Branch: branch, Revision: revision, Changes: []report.UnitChange{}}
-	candidate, stoppage, err := r.previewApply(ctx, view, revision)
+	candidate, holdEffect, err := r.previewApply(ctx, view, revision)
 	if err != nil {
 		o.undeployed.Error = r.Redact(err.Error())
 		return o
 	}
 	o.undeployed.Changes = r.ChangesOf(ctx, view, candidate)
-	o.applying = stoppage
+	o.applying = holdEffect
 	return o
 }
 
 // previewApply returns the candidate with all pending changes of the documents at a revision, and the effect of the holds on it.
-func (r *Reader) previewApply(ctx context.Context, view *environment.View, revision string) (*desired.Candidate, builder.Stoppage, error) {
+func (r *Reader) previewApply(ctx context.Context, view *environment.View, revision string) (*desired.Candidate, builder.HoldEffect, error) {
 	target := environment.Target{Environment: view.Environment, Revision: revision}
 	scope, err := r.Environments.Open(ctx, target)
 	if err != nil {
-		return nil, builder.Stoppage{}, err
+		return nil, builder.HoldEffect{}, err
 	}
 	trial, request := r.Apply.Trial(), apply.Request{Target: target, Authored: true, SourceRevision: revision, Deploys: true}
 	documents, err := trial.ReadDocuments(ctx, scope, request)
 	if err != nil {
-		return nil, builder.Stoppage{}, err
+		return nil, builder.HoldEffect{}, err
 	}
 	a := trial.New(scope, request, documents, apply.Purpose{})
-	stoppage, err := a.Stoppage(ctx, view)
+	holdEffect, err := a.HoldEffect(ctx, view)
 	if err != nil {
-		return nil, stoppage, err
+		return nil, holdEffect, err
 	}
 	candidate, err := a.WithLastValues(ctx, view.WithHolds(nil))
-	return candidate, stoppage, err
+	return candidate, holdEffect, err
 }
 
 // nextPromotion returns an outlook with only the next promotion.
@@ -86,7 +86,7 @@ func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.Vi
 	}
 	if preview.Candidate != nil {
 		for _, change := range r.ChangesOf(ctx, view, preview.Candidate) {
-			if preview.Stoppage.Stops(change.Unit) {
+			if preview.HoldEffect.Stops(change.Unit) {
 				p.Held = append(p.Held, change)
 			} else {
 				p.Changes = append(p.Changes, change)
@@ -99,7 +99,7 @@ func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.Vi
 	for _, service := range preview.LeftOut.Report() {
 		p.Warnings = append(p.Warnings, r.Redact(report.LeftOutWord+" "+service.String()))
 	}
-	return outlook{promotion: p, leftOut: preview.LeftOut.Listed(), promoting: preview.Stoppage}
+	return outlook{promotion: p, leftOut: preview.LeftOut.Listed(), promoting: preview.HoldEffect}
 }
 
 // NextDeployment returns the branch whose pushes deploy an environment, and the candidate that its head gives once the holds are lifted.

@@ -153,14 +153,14 @@ func hasPublishedWork(view *environment.View, units []string) bool {
 	})
 }
 
-// stoppedAt returns the Units whose holds cause a stoppage. It prefers those with changes of their own to the rest of their services.
-func stoppedAt(stoppage builder.Stoppage, changes []report.UnitChange) []string {
+// stoppedAt returns the Units whose holds cause a hold effect. It prefers those with changes of their own to the rest of their services.
+func stoppedAt(holdEffect builder.HoldEffect, changes []report.UnitChange) []string {
 	changed := byUnit(changes)
-	if own := slices.DeleteFunc(stoppage.Causes(), func(name string) bool { return len(changesTo(changed, name)) == 0 }); len(own) > 0 {
+	if own := slices.DeleteFunc(holdEffect.Causes(), func(name string) bool { return len(changesTo(changed, name)) == 0 }); len(own) > 0 {
 		return own
 	}
-	stoppage.Later = nil // without changes of their own, they are refused only if a value differs
-	return stoppage.Causes()
+	holdEffect.Later = nil // without changes of their own, they are refused only if a value differs
+	return holdEffect.Causes()
 }
 
 func changedUnits(changes []report.UnitChange) []string {

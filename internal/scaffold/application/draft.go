@@ -20,14 +20,14 @@ type draft struct {
 	slots             []*slot
 	// producers are the drafts whose images it runs or copies.
 	producers []*draft
-	verdict   verdict
+	overlap   overlap
 }
 
-// A verdict is the result of comparing a draft's objects with those of other Units.
-type verdict int
+// An overlap is the result of comparing a draft's objects with those of other Units.
+type overlap int
 
 const (
-	accepted verdict = iota
+	accepted overlap = iota
 	// redundant is a second way to deploy a workload of its environment.
 	redundant
 	// clashes has the same objects as a Unit of another environment.

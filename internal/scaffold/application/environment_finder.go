@@ -35,8 +35,8 @@ func (s Survey) FindEnvironments(fallback string) []string {
 		return names // so that Propose lists them when it refuses the answer
 	}
 	mayOverlap := func(d *draft) bool {
-		lacksAnswer := d.source != nil && d.verdict == accepted && len(d.missing()) > 0
-		return d.verdict == clashes || lacksAnswer
+		lacksAnswer := d.source != nil && d.overlap == accepted && len(d.missing()) > 0
+		return d.overlap == clashes || lacksAnswer
 	}
 	if err != nil || slices.ContainsFunc(p.drafts, mayOverlap) {
 		return nil

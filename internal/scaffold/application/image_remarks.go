@@ -17,14 +17,14 @@ func (p *proposer) remarkOnImages() {
 		return
 	}
 	isRun := map[string]bool{}
-	for _, d := range filter(p.drafts, func(d *draft) bool { return d.verdict != redundant }) {
+	for _, d := range filter(p.drafts, func(d *draft) bool { return d.overlap != redundant }) {
 		for _, s := range d.connections() {
 			isRun[s.image.dockerfile] = true
 		}
 	}
 	for _, e := range p.environments {
 		candidates := groupBy(p.slots[e.Name], func(s *slot) string { return s.image.dockerfile })
-		for _, d := range filter(p.drafts, func(d *draft) bool { return d.verdict == accepted && d.Environment == e.Name }) {
+		for _, d := range filter(p.drafts, func(d *draft) bool { return d.overlap == accepted && d.Environment == e.Name }) {
 			if d.source != nil {
 				p.remarkOnConnections(d, e, isRun)
 				p.remarkOnRepositories(d, e)
@@ -75,7 +75,7 @@ func (p *proposer) suggest(note string, e Environment, slots []*slot, form form)
 	for _, s := range slots {
 		unit := p.unitOf[s.source.dir]
 		d := p.draftOf[e.Units[unit]]
-		hasUnit := e.Units[unit] != nil && (d == nil || d.verdict == accepted)
+		hasUnit := e.Units[unit] != nil && (d == nil || d.overlap == accepted)
 		if target := firstTarget(e.Units[s.image.unit]); hasUnit && target != "" {
 			examples = append(examples, fmt.Sprintf("# If %s is the image of %s, merge this into each units/%s.yaml:\n%s",
 				cmp.Or(s.repository, "the value "+s.at), s.image.unit, unit, s.fields(s.image.unit, target)))

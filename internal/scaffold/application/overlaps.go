@@ -104,7 +104,7 @@ func (p *proposer) skipOverlaps() {
 		f := p.footprintOf(d.Environment, d.document)
 		f.draft = d
 		p.compareInEnvironment(f, filter(kept.touching(f), func(other footprint) bool { return other.environment == d.Environment }))
-		if d.verdict == accepted {
+		if d.overlap == accepted {
 			kept.add(f)
 		}
 	}
@@ -123,7 +123,7 @@ func (p *proposer) compareInEnvironment(f footprint, others []footprint) {
 		default:
 			continue
 		}
-		f.draft.verdict = redundant
+		f.draft.overlap = redundant
 		return
 	}
 	for _, other := range others {
@@ -171,7 +171,7 @@ func (p *proposer) compareAcrossEnvironments(f footprint, all []footprint) {
 	if len(rivals) == 0 {
 		return
 	}
-	f.draft.verdict = clashes
+	f.draft.overlap = clashes
 	environments := filter(p.names, func(name string) bool {
 		return name == f.environment || slices.ContainsFunc(rivals, func(rival footprint) bool { return rival.environment == name })
 	})

@@ -298,9 +298,9 @@ func (p *proposer) proposal() (proposal Proposal) {
 	var missing []*Flag
 	for _, d := range p.drafts {
 		switch {
-		case d.verdict == clashes:
+		case d.overlap == clashes:
 			proposal.Skipped++
-		case d.verdict == redundant:
+		case d.overlap == redundant:
 		case d.isPending():
 			proposal.Pending = append(proposal.Pending, Pending{Source: d.place, Command: d.command()})
 			missing = append(missing, d.missing()...)

@@ -15,7 +15,7 @@ import (
 func (p *proposer) remark() {
 	usedValues := p.usedValuesFiles()
 	installed := p.installedReleases()
-	for _, d := range filter(p.drafts, func(d *draft) bool { return d.verdict == accepted }) {
+	for _, d := range filter(p.drafts, func(d *draft) bool { return d.overlap == accepted }) {
 		p.notes.Merge(d.Notes)
 		if dir := d.dir(); p.names.suggestsTest(dir) && !p.isAssigned(dir) {
 			p.notes.Add(noteTestDirectory, d.place)

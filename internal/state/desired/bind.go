@@ -265,8 +265,8 @@ func (b *binder) retain(name string) {
 }
 
 // replace gives a Unit a new outcome without files, and returns it.
-func (b *binder) replace(name string, disposition Disposition) *outcome {
-	o := &outcome{Decision: b.units[name].Decision, block: b.units[name].block}
+func (b *binder) replace(name string, disposition Disposition) *unitBuild {
+	o := &unitBuild{Decision: b.units[name].Decision, block: b.units[name].block}
 	o.Disposition = disposition
 	o.Changed = false
 	b.units[name] = o

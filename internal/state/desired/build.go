@@ -118,8 +118,8 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 	return c, nil
 }
 
-// An outcome is one Unit's part of a candidate. Later builds share it, so it is replaced and never modified.
-type outcome struct {
+// An unitBuild is one Unit's part of a candidate. Later builds share it, so it is replaced and never modified.
+type unitBuild struct {
 	Decision
 	files map[string]File // its document, payload and reference record
 	unit  *candidateUnit  // nil unless the document is resolved
@@ -129,9 +129,9 @@ type outcome struct {
 }
 
 // outcomes are the outcomes of a build by Unit name.
-type outcomes map[string]*outcome
+type outcomes map[string]*unitBuild
 
-func (o *outcome) put(path string, f File) {
+func (o *unitBuild) put(path string, f File) {
 	if o.files == nil {
 		o.files = map[string]File{}
 	}
@@ -139,17 +139,19 @@ func (o *outcome) put(path string, f File) {
 }
 
 // keepDocument adds a Unit's current document.
-func (o *outcome) keepDocument(current *observed.Unit) { o.put(current.Path, File{Blob: current.Blob}) }
+func (o *unitBuild) keepDocument(current *observed.Unit) {
+	o.put(current.Path, File{Blob: current.Blob})
+}
 
 // keepPayload adds the Unit's current payload.
-func (o *outcome) keepPayload(state *observed.State) {
+func (o *unitBuild) keepPayload(state *observed.State) {
 	for _, f := range state.Desired.Tree.Files(resource.MaterializedPath + "/" + o.Unit + "/") {
 		o.put(f.Path, File{Blob: f.Blob})
 	}
 }
 
 // keepAttachments adds the Unit's current payload and reference record.
-func (o *outcome) keepAttachments(state *observed.State) {
+func (o *unitBuild) keepAttachments(state *observed.State) {
 	o.keepPayload(state)
 	if blob := blobIn(state.Desired.Tree, references.Path(o.Unit)); blob != "" {
 		o.put(references.Path(o.Unit), File{Blob: blob})
@@ -159,7 +161,7 @@ func (o *outcome) keepAttachments(state *observed.State) {
 // collect adds the outcomes to the candidate in the order of their names. If a direct Unit has the name of a Stack, their
 // payload paths overlap, and this order lets the Stack's Units win.
 func (c *Candidate) collect(units outcomes) {
-	sorted := slices.SortedFunc(maps.Values(units), func(x, y *outcome) int { return strings.Compare(x.Unit, y.Unit) })
+	sorted := slices.SortedFunc(maps.Values(units), func(x, y *unitBuild) int { return strings.Compare(x.Unit, y.Unit) })
 	c.Decisions = make([]Decision, len(sorted))
 	for i, o := range sorted {
 		c.Decisions[i] = o.Decision

@@ -19,7 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Differences implements observed.Differing.
+// Differences implements observed.DiffableTree.
 func (c commit) Differences(before observed.Tree) ([]gitstate.Difference, bool) {
 	old, ok := before.(commit)
 	if !ok {

@@ -46,12 +46,12 @@ type unitInput struct {
 	refused       error
 	refusedReason string
 	err           error // the result of resolve
-	out           outcome
+	out           unitBuild
 }
 
 func newUnitInput(d *Declaration) *unitInput {
 	name := d.Name()
-	return &unitInput{doc: d, name: name, out: outcome{Decision: Decision{Unit: name}}}
+	return &unitInput{doc: d, name: name, out: unitBuild{Decision: Decision{Unit: name}}}
 }
 
 // A stage is the progress of one Unit in a build.

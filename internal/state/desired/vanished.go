@@ -98,8 +98,8 @@ func (r *resolver) documentOf(name string) (kind string, spec *document.Node) {
 	return "", nil
 }
 
-// Vanished are the values that a desired Unit has read from one producer, and that the producer lacks once a candidate is deployed.
-type Vanished struct {
+// RemovedValues are the values that a desired Unit has read from one producer, and that the producer lacks once a candidate is deployed.
+type RemovedValues struct {
 	Consumer, Producer string
 	References         references.Record
 	// Requested is set if the request has the consumer's document, so that deploying it again would not help.
@@ -107,7 +107,7 @@ type Vanished struct {
 }
 
 // Vanished returns the values that consumers keep although their producers no longer have them, sorted by consumer.
-func (c *Candidate) Vanished() (all []Vanished) {
+func (c *Candidate) Vanished() (all []RemovedValues) {
 	if c == nil || c.resolved == nil {
 		return nil
 	}
@@ -123,7 +123,7 @@ func (c *Candidate) Vanished() (all []Vanished) {
 		})
 		for _, producer := range u.Producers() {
 			if lacking := gone.From(producer); len(lacking) > 0 {
-				all = append(all, Vanished{Consumer: name, Producer: producer, References: lacking, Requested: in != nil && !in.doc.Published})
+				all = append(all, RemovedValues{Consumer: name, Producer: producer, References: lacking, Requested: in != nil && !in.doc.Published})
 			}
 		}
 	}

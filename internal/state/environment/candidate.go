@@ -20,7 +20,7 @@ type candidateTree struct {
 	paths     []string // sorted; nil until asked for
 }
 
-var _ observed.Differing = (*candidateTree)(nil)
+var _ observed.DiffableTree = (*candidateTree)(nil)
 
 // After returns the view with the state that publishing a candidate would give. Its inputs are not checked again, and Desired stays the
 // commit that the candidate was built on.
@@ -76,7 +76,7 @@ func (t *candidateTree) Blob(path string) (string, bool) {
 	return f.Blob, ok
 }
 
-// Differences implements observed.Differing. It lists the files that differ from before, which must be the commit that the
+// Differences implements observed.DiffableTree. It lists the files that differ from before, which must be the commit that the
 // candidate was built on, or another candidate built on that commit. Only edited paths can differ then. For any other tree
 // it returns false.
 func (t *candidateTree) Differences(before observed.Tree) ([]gitstate.Difference, bool) {

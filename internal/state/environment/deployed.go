@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Deployed is the last successful deployment of a Unit: the document that ran, and its Receipt.
-type Deployed struct {
+// A LastDeployment is the last successful deployment of a Unit: the document that ran, and its Receipt.
+type LastDeployment struct {
 	// Unit is the document that ran, which may be older than the desired one.
 	Unit    *resource.Unit
 	Receipt *resource.Receipt
@@ -18,7 +18,7 @@ type Deployed struct {
 }
 
 // Deployed fetches the last deployment of a Unit of any environment of the Project. It returns nil if there is none.
-func (r *Repository) Deployed(ctx context.Context, s *Scope, environment, name string) (_ *Deployed, err error) {
+func (r *Repository) Deployed(ctx context.Context, s *Scope, environment, name string) (_ *LastDeployment, err error) {
 	refs := s.Refs
 	if environment != s.Environment {
 		if refs, err = r.refsOf(s, environment); err != nil {
@@ -42,6 +42,6 @@ func (r *Repository) Deployed(ctx context.Context, s *Scope, environment, name s
 	if unit == nil {
 		return nil, nil
 	}
-	return &Deployed{Unit: unit, Receipt: receipt,
+	return &LastDeployment{Unit: unit, Receipt: receipt,
 		Version: evidence.BlobID(receipt.File) + " " + evidence.BlobID(resource.DeploymentPath(name)) + " " + evidence.BlobID(resource.AttemptPath(name))}, nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Pairing has the properties by which a Unit finds its counterparts, the Units that deploy the same thing in another environment.
-type Pairing struct {
+// A CounterpartKey has the properties by which a Unit finds its counterparts, the Units that deploy the same thing in another environment.
+type CounterpartKey struct {
 	Kind string
 	Spec *document.Node
 
@@ -21,9 +21,9 @@ type Pairing struct {
 	ending []string
 }
 
-// PairingOf returns the Pairing of an authored or desired Unit.
-func PairingOf(name, kind string, spec *document.Node) Pairing {
-	p := Pairing{name: name, Kind: kind, Spec: spec}
+// CounterpartKeyOf returns the CounterpartKey of an authored or desired Unit.
+func CounterpartKeyOf(name, kind string, spec *document.Node) CounterpartKey {
+	p := CounterpartKey{name: name, Kind: kind, Spec: spec}
 	if dir := spec.Path("source", "path"); dir != nil {
 		p.key = resource.SourceKeyOf(kind, &resource.Source{Path: dir.Str()})
 	}
@@ -34,20 +34,20 @@ func PairingOf(name, kind string, spec *document.Node) Pairing {
 	return p
 }
 
-// Pairing returns the Pairing of the Unit.
-func (u *Unit) Pairing() Pairing { return PairingOf(u.Name, u.Kind, u.Spec) }
+// CounterpartKey returns the CounterpartKey of the Unit.
+func (u *Unit) CounterpartKey() CounterpartKey { return CounterpartKeyOf(u.Name, u.Kind, u.Spec) }
 
-// A Pairer finds counterparts. builder.Reader.NewPairer returns the one for a specification revision. The zero value does not pair
+// A CounterpartFinder finds counterparts. builder.Reader.NewCounterpartFinder returns the one for a specification revision. The zero value does not pair
 // Terragrunt Units by their paths.
-type Pairer struct {
+type CounterpartFinder struct {
 	// Unrelated reports whether the files of two Terragrunt Units show that they deploy different things. It is called only for Units
 	// whose paths have a common ending.
-	Unrelated func(a, b Pairing) bool
+	Unrelated func(a, b CounterpartKey) bool
 }
 
 // CommonEnding counts the last directories that the paths of two Terragrunt Units have in common. It is 0 for other Units, and for
 // unrelated ones.
-func (r Pairer) CommonEnding(a, b Pairing) (n int) {
+func (r CounterpartFinder) CommonEnding(a, b CounterpartKey) (n int) {
 	for n < min(len(a.ending), len(b.ending)) && a.ending[n] == b.ending[n] {
 		n++
 	}
@@ -59,7 +59,7 @@ func (r Pairer) CommonEnding(a, b Pairing) (n int) {
 
 // Closest returns the names of the counterparts of p among some Units, in their order: those with the same name, or else those with the same
 // kind and source directory, or else those with the longest CommonEnding.
-func (r Pairer) Closest(p Pairing, others []Pairing) (names []string) {
+func (r CounterpartFinder) Closest(p CounterpartKey, others []CounterpartKey) (names []string) {
 	best := 1
 	for _, other := range others {
 		switch rank := r.rank(p, other); {
@@ -73,7 +73,7 @@ func (r Pairer) Closest(p Pairing, others []Pairing) (names []string) {
 }
 
 // rank is higher for a better counterpart, and 0 for none.
-func (r Pairer) rank(p, other Pairing) int {
+func (r CounterpartFinder) rank(p, other CounterpartKey) int {
 	switch {
 	case p.name == other.name:
 		return math.MaxInt
@@ -84,14 +84,14 @@ func (r Pairer) rank(p, other Pairing) int {
 }
 
 // Counterparts returns the closest Units of a state that are not being deleted, sorted by name. A promotion takes its content from the first.
-func (r Pairer) Counterparts(s *State, p Pairing) (found []*Unit) {
+func (r CounterpartFinder) Counterparts(s *State, p CounterpartKey) (found []*Unit) {
 	if same := s.Unit(p.name); same != nil && same.Metadata.Deletion == nil {
 		return []*Unit{same} // without reading the others
 	}
-	var others []Pairing
+	var others []CounterpartKey
 	for _, name := range s.Names() {
 		if u := s.Unit(name); u.Metadata.Deletion == nil {
-			others = append(others, u.Pairing())
+			others = append(others, u.CounterpartKey())
 		}
 	}
 	for _, name := range r.Closest(p, others) {
@@ -101,7 +101,7 @@ func (r Pairer) Counterparts(s *State, p Pairing) (found []*Unit) {
 }
 
 // Counterpart returns the first of the Counterparts, or nil.
-func (r Pairer) Counterpart(s *State, p Pairing) *Unit {
+func (r CounterpartFinder) Counterpart(s *State, p CounterpartKey) *Unit {
 	if found := r.Counterparts(s, p); len(found) > 0 {
 		return found[0]
 	}

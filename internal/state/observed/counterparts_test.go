@@ -9,7 +9,7 @@ import (
 
 func TestCounterpart(t *testing.T) {
 	t.Parallel()
-	pairer := observed.Pairer{Unrelated: func(_, theirs observed.Pairing) bool {
+	finder := observed.CounterpartFinder{Unrelated: func(_, theirs observed.CounterpartKey) bool {
 		return theirs.Spec.Path("source", "path").Str() == "unrelated/eu/db"
 	}}
 	for _, tt := range []struct{ name, ours, theirs, want string }{
@@ -27,7 +27,7 @@ func TestCounterpart(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			got := ""
-			if u := pairer.Counterpart(observedtest.State(t, tt.theirs), observedtest.State(t, tt.ours).Unit("db").Pairing()); u != nil {
+			if u := finder.Counterpart(observedtest.State(t, tt.theirs), observedtest.State(t, tt.ours).Unit("db").CounterpartKey()); u != nil {
 				got = u.Name
 			}
 			if got != tt.want {

@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// A Differing tree can list its differences from some other trees without a full comparison.
-type Differing interface {
+// A DiffableTree tree can list its differences from some other trees without a full comparison.
+type DiffableTree interface {
 	Differences(before Tree) (differences []gitstate.Difference, ok bool)
 }
 
@@ -60,7 +60,7 @@ func readChanges(before *State, desired, observed Plane) (*State, error) {
 
 // Differences returns the files that differ between two trees. ok is false if that needs a full comparison.
 func Differences(before, after Tree) (differences []gitstate.Difference, ok bool) {
-	if a, ok := after.(Differing); ok {
+	if a, ok := after.(DiffableTree); ok {
 		return a.Differences(before)
 	}
 	b, ok := before.(*gitstate.Snapshot)

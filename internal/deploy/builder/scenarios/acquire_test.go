@@ -125,7 +125,7 @@ func TestUntrustedCodeReadsNoOtherRepository(t *testing.T) {
 	library.Do(externalTemplate)
 	w.Do(externalTemplate + "; set template spec.source.fromGit.repository " + library.URL + "; push")
 	request := apply.Request{Target: environment.Target{Environment: "dev"}, Authored: true, SourceRevision: "HEAD", Dry: true,
-		Untrusted: &driver.Distrust{Reason: "it is from a fork"}}
+		Untrusted: &driver.UntrustedSource{Reason: "it is from a fork"}}
 	_, err := w.Engine().Apply(t.Context(), request)
 	if want := "untrusted code cannot read an external repository"; !strings.Contains(fmt.Sprint(err), want) {
 		t.Fatalf("want %q, got %v", want, err)

@@ -24,7 +24,7 @@ type comparer struct {
 	source     *observed.State         // the pinned state of the source environment
 	previous   *promotionrecord.Record // the last promotion of each Unit of the target
 	files      *inputs.Comparer
-	pairer     observed.Pairer
+	finder     observed.CounterpartFinder
 	promotions sourceenv.Reader
 	tracer     *sourceenv.Tracer
 
@@ -41,7 +41,7 @@ func newComparer(ctx context.Context, reader *builder.Reader, r Request) (_ *com
 	c := &comparer{Request: r, reader: reader, documents: r.Trial.Documents(), promotions: sourceenv.Reader{Store: reader.Store},
 		replaced: map[string]*replacement{}, texts: map[string]*observed.Root{}}
 	c.tracer = c.promotions.NewTracer()
-	c.pairer = reader.NewPairer(ctx, c.documents.Revision)
+	c.finder = reader.NewCounterpartFinder(ctx, c.documents.Revision)
 	if c.source, err = r.Source.State(); err != nil {
 		return nil, err
 	}
@@ -211,7 +211,7 @@ func (c *comparer) sourceRuns(ctx context.Context, has []sourceenv.Files, theirs
 // correspond reports whether two sources may be those of counterparts, whatever their names are.
 func (c *comparer) correspond(a, b inputs.Unit) bool {
 	return resource.SourceKeyOf(a.Kind, a.Source) == resource.SourceKeyOf(b.Kind, b.Source) ||
-		c.pairer.CommonEnding(observed.PairingOf("", a.Kind, a.Spec), observed.PairingOf("", b.Kind, b.Spec)) > 0
+		c.finder.CommonEnding(observed.CounterpartKeyOf("", a.Kind, a.Spec), observed.CounterpartKeyOf("", b.Kind, b.Spec)) > 0
 }
 
 // runningVersion returns the source commit of the given files as a Unit of the target has them deployed, either as its own source or

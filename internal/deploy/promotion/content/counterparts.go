@@ -39,16 +39,16 @@ func (c *comparer) findCounterpart(ctx context.Context, u *unit) (pending string
 		return ""
 	}
 	// A Unit that only the documents have wins if it is closer than the deployed one.
-	var candidates []observed.Pairing
-	ours := observed.PairingOf(name, u.Unit.Kind, u.Unit.Spec)
-	found := c.pairer.Counterpart(c.source, ours)
+	var candidates []observed.CounterpartKey
+	ours := observed.CounterpartKeyOf(name, u.Unit.Kind, u.Unit.Spec)
+	found := c.finder.Counterpart(c.source, ours)
 	if found != nil {
-		candidates = append(candidates, found.Pairing())
+		candidates = append(candidates, found.CounterpartKey())
 	}
 	for _, other := range slices.Sorted(maps.Keys(authored)) {
-		candidates = append(candidates, observed.PairingOf(other, authored[other].Unit.Kind, authored[other].Unit.Spec))
+		candidates = append(candidates, observed.CounterpartKeyOf(other, authored[other].Unit.Kind, authored[other].Unit.Spec))
 	}
-	if closest := c.pairer.Closest(ours, candidates); len(closest) > 0 && (found == nil || closest[0] != found.Name) {
+	if closest := c.finder.Closest(ours, candidates); len(closest) > 0 && (found == nil || closest[0] != found.Name) {
 		return c.notDeployed(closest[0])
 	}
 	u.counterpart = found

@@ -110,7 +110,7 @@ func (d *draft) counterpartName(ours *observed.Unit) string {
 			return u.counterpart.Name
 		}
 	}
-	if theirs := d.pairer.Counterpart(d.source, ours.Pairing()); theirs != nil {
+	if theirs := d.finder.Counterpart(d.source, ours.CounterpartKey()); theirs != nil {
 		return theirs.Name
 	}
 	return ""

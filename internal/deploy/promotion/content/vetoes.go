@@ -117,7 +117,7 @@ type poll struct {
 type ballot struct {
 	counterpart *observed.Unit
 	// receiver finds the voters.
-	receiver observed.Pairing
+	receiver observed.CounterpartKey
 	// fields are the pointers into its spec that the target reads with fromPromotion.
 	fields []string
 }
@@ -127,7 +127,7 @@ func (p *poll) ask(ctx context.Context, u *unit, counterpart *observed.Unit) (_ 
 	if counterpart == nil || counterpart.Name == u.Name() {
 		return Veto{}, nil
 	}
-	b := ballot{counterpart: counterpart, receiver: observed.PairingOf(u.Name(), u.Unit.Kind, u.Unit.Spec)}
+	b := ballot{counterpart: counterpart, receiver: observed.CounterpartKeyOf(u.Name(), u.Unit.Kind, u.Unit.Spec)}
 	for _, read := range u.PromotedReads(func(string) bool { return true }) {
 		if read.Unit == counterpart.Name && read.Artifact == "" {
 			b.fields = append(b.fields, read.Pointer)
@@ -144,7 +144,7 @@ func (p *poll) ask(ctx context.Context, u *unit, counterpart *observed.Unit) (_ 
 }
 
 func (p *poll) count(ctx context.Context, b ballot) (Veto, error) {
-	for _, voter := range p.pairer.Counterparts(p.source, b.receiver) {
+	for _, voter := range p.finder.Counterparts(p.source, b.receiver) {
 		if voter.Name == b.counterpart.Name {
 			continue
 		}

@@ -14,9 +14,9 @@ import (
 // A RolledBack is an environment after a rollback. It finds the withdrawn release in the environments that were promoted from it, directly
 // or through others.
 type RolledBack struct {
-	Tracer *Tracer
-	Files  *inputs.Comparer
-	Pairer observed.Pairer
+	Tracer            *Tracer
+	Files             *inputs.Comparer
+	CounterpartFinder observed.CounterpartFinder
 	// After is the environment with the rollback, Target the desired commit that it restored, and Units the Units that it changed.
 	After  *EnvironmentState
 	Target string
@@ -30,7 +30,7 @@ func (r RolledBack) StillIn(ctx context.Context, promoted *EnvironmentState) (un
 		if u.Metadata.Deletion != nil {
 			continue
 		}
-		for _, restored := range r.Pairer.Counterparts(r.After.State, u.Pairing()) {
+		for _, restored := range r.CounterpartFinder.Counterparts(r.After.State, u.CounterpartKey()) {
 			has, err := r.hasWithdrawn(ctx, promoted, u, restored)
 			if err != nil {
 				return nil, err
@@ -73,7 +73,7 @@ func (r RolledBack) promotedFrom(ctx context.Context, s *EnvironmentState, u *ob
 		if s, err = r.Tracer.SourceOf(ctx, s.promotions.Unit(u.Name).Promotion); s == nil || s.Environment == r.After.Environment {
 			return s, err
 		}
-		if u = r.Pairer.Counterpart(s.State, u.Pairing()); u == nil {
+		if u = r.CounterpartFinder.Counterpart(s.State, u.CounterpartKey()); u == nil {
 			return nil, nil
 		}
 	}

@@ -94,8 +94,8 @@ func (r Reader) unmergedFiles(ctx context.Context, files []string, base, branch,
 	return files, err
 }
 
-// Repeats implements history.Edits.
-func (r Reader) Repeats(ctx context.Context, file string, change, original history.Step) (bool, error) {
+// Repeats implements history.PatchComparer.
+func (r Reader) Repeats(ctx context.Context, file string, change, original history.CommitRange) (bool, error) {
 	ours, err := r.step(ctx, change.From, change.To)
 	if err != nil {
 		return false, err

@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// An Offer is the content that a promotion gives one Unit, apart from the target's own settings.
-type Offer struct {
+// A PromotedContent is the content that a promotion gives one Unit, apart from the target's own settings.
+type PromotedContent struct {
 	Unit string
 	// Inputs are its files, at the promoted commit. Their Source is nil if it has none.
 	Inputs inputs.Unit
@@ -23,7 +23,7 @@ type Offer struct {
 
 // Exceeds reports whether an offer has files or a promoted value that its Unit was given in none of some states. It asks the records of
 // their promotions, so the content counts even if the Unit still waited for it.
-func (t *Tracer) Exceeds(ctx context.Context, files *inputs.Comparer, o Offer, states ...*EnvironmentState) (bool, error) {
+func (t *Tracer) Exceeds(ctx context.Context, files *inputs.Comparer, o PromotedContent, states ...*EnvironmentState) (bool, error) {
 	gaveFiles := func(s *EnvironmentState) bool {
 		revision := s.promotions.Unit(o.Unit).Revision
 		if u := s.State.Unit(o.Unit); revision == "" && u != nil {

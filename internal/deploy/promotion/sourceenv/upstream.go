@@ -82,7 +82,7 @@ func (u upstream) hasNotRun(ctx context.Context, unit inputs.Unit) (bool, error)
 // An earlier release counts, because the environment may have moved on while the target's job waited.
 func (u upstream) ran(ctx context.Context, name string, unit inputs.Unit) (bool, error) {
 	theirs := inputs.OfDesired(u.name, u.state.Unit(name).Unit)
-	files := history.Aspect{
+	files := history.VersionPart{
 		Same: func(a, b history.Version) bool {
 			return a.Source != nil && b.Source != nil && sameShared(ctx, u.files, unit.At(a.Source.Revision), theirs.At(b.Source.Revision))
 		},

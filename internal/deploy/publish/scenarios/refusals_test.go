@@ -176,7 +176,7 @@ func TestChangeIsCheckedAgain(t *testing.T) {
 			publisher := publish.Publisher{Environments: w.Engine().Inspect.Environments, Emit: func(report.Event) {}}
 			view, err := publisher.Environments.View(t.Context(), environment.Target{Environment: "dev"})
 			w.Check(err)
-			_, err = publisher.Publish(t.Context(), view, publish.Maker{Make: func(*environment.View) (*publish.Change, error) {
+			_, err = publisher.Publish(t.Context(), view, publish.ChangeBuilder{Make: func(*environment.View) (*publish.Change, error) {
 				return &publish.Change{Operation: publish.Apply, Context: document.NewMap(), Message: "Edit", Edits: []gitstate.Edit{row.edit}}, nil
 			}})
 			if row.refusal == "" {

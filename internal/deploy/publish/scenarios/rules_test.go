@@ -21,7 +21,7 @@ func TestWritersEnforceTheRulesWithoutAnOperation(t *testing.T) {
 	w.Check(err)
 	publisher := &publish.Publisher{Environments: repository}
 	for want, view := range map[string]*environment.View{"but main names": renamed, "have not been read": unread} {
-		_, published := publisher.Publish(ctx, view, publish.Maker{})
+		_, published := publisher.Publish(ctx, view, publish.ChangeBuilder{})
 		for writer, got := range map[string]error{
 			"Publish":  published,
 			"Tidy":     publisher.Tidy(ctx, view),

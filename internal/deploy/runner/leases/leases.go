@@ -72,8 +72,8 @@ func (in *Inspector) Blocking(ctx context.Context, s *environment.Scope, heads m
 	return out, nil
 }
 
-// An Obstacle is a lease that keeps a run from changing a Unit, or from starting its tool.
-type Obstacle struct {
+// A BlockingLease is a lease that keeps a run from changing a Unit, or from starting its tool.
+type BlockingLease struct {
 	Unit   string
 	Reason reason.List
 	// Lasts is set if only a state recovery ends it. Any other lease may end before a previewed job starts.
@@ -81,7 +81,7 @@ type Obstacle struct {
 }
 
 // Obstacles returns the leases that are Blocking some Units of a view now, in their order.
-func (in *Inspector) Obstacles(ctx context.Context, view *environment.View, units ...string) (obstacles []Obstacle, _ error) {
+func (in *Inspector) Obstacles(ctx context.Context, view *environment.View, units ...string) (obstacles []BlockingLease, _ error) {
 	if view.Leases == nil {
 		return nil, nil
 	}
@@ -92,16 +92,16 @@ func (in *Inspector) Obstacles(ctx context.Context, view *environment.View, unit
 	blocking, err := in.Blocking(ctx, view.Scope, heads, view.Desired, view.Observed, units)
 	for _, unit := range units {
 		if l := blocking[unit]; l != nil {
-			obstacles = append(obstacles, Obstacle{Unit: unit, Reason: in.Reason(ctx, view.Scope, l, ""), Lasts: Lease{EffectLease: l}.IsKept()})
+			obstacles = append(obstacles, BlockingLease{Unit: unit, Reason: in.Reason(ctx, view.Scope, l, ""), Lasts: Lease{EffectLease: l}.IsKept()})
 		}
 	}
 	return obstacles, err
 }
 
 // LastingObstacles returns those of the Obstacles that last.
-func (in *Inspector) LastingObstacles(ctx context.Context, view *environment.View, units ...string) ([]Obstacle, error) {
+func (in *Inspector) LastingObstacles(ctx context.Context, view *environment.View, units ...string) ([]BlockingLease, error) {
 	obstacles, err := in.Obstacles(ctx, view, units...)
-	return slices.DeleteFunc(obstacles, func(o Obstacle) bool { return !o.Lasts }), err
+	return slices.DeleteFunc(obstacles, func(o BlockingLease) bool { return !o.Lasts }), err
 }
 
 // IsOurs reports whether the lease was taken for the environment with this desired branch.

@@ -28,15 +28,15 @@ func (f *Failure) Around(outcome string) string {
 	return strings.Join(slices.Concat(f.causes, []string{outcome}, f.notes), "; ")
 }
 
-// A Verdict is the error of a workload that fails a rule of the policy.
-type Verdict struct {
+// A PolicyError is the error of a workload that fails a rule of the policy.
+type PolicyError struct {
 	workload manifest.ID
 	text     string
 	// culprit is nil if no single container is to blame.
 	culprit *container
 }
 
-func (v *Verdict) Error() string { return v.text }
+func (v *PolicyError) Error() string { return v.text }
 
 // hookNotes says what becomes of the hooks that have not succeeded.
 func hookNotes(hooks []workload) (notes []string) {

@@ -22,8 +22,8 @@ func newRestarts(limit int) *restarts {
 	return &restarts{limit: limit, seen: map[containerID]int{}, counted: map[containerID]int{}, counting: map[manifest.ID]bool{}}
 }
 
-// update counts the restarts of the awaited workloads, and returns a Verdict if one has too many. all includes the Unit's other workloads.
-func (r *restarts) update(awaited, all []workload) *Verdict {
+// update counts the restarts of the awaited workloads, and returns a PolicyError if one has too many. all includes the Unit's other workloads.
+func (r *restarts) update(awaited, all []workload) *PolicyError {
 	if r.limit == 0 {
 		return nil
 	}
@@ -59,11 +59,11 @@ func (r *restarts) count(w workload, counts bool) {
 	}
 }
 
-func (r *restarts) verdict(w workload) *Verdict {
+func (r *restarts) verdict(w workload) *PolicyError {
 	for _, c := range w.containers() {
 		n := r.counted[c.id()]
 		if n > r.limit || (n == r.limit && c.hasCrashed()) {
-			return &Verdict{workload: w.id, culprit: &c,
+			return &PolicyError{workload: w.id, culprit: &c,
 				text: fmt.Sprintf("container %s of %s exited again after %s (policy.rollout.restarts)", c.Name, w.id, wording.Count(r.limit, "restart"))}
 		}
 	}

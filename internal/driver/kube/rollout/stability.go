@@ -20,9 +20,9 @@ func (u uptimes) update(all []workload) {
 }
 
 // verdict returns nil if a workload is ready, and its new containers have run for the period.
-func (u uptimes) verdict(w workload, period time.Duration) *Verdict {
+func (u uptimes) verdict(w workload, period time.Duration) *PolicyError {
 	if w.err != nil {
-		return &Verdict{workload: w.id, text: fmt.Sprintf("the pods of %s could not be read: %v", w.id, w.err)}
+		return &PolicyError{workload: w.id, text: fmt.Sprintf("the pods of %s could not be read: %v", w.id, w.err)}
 	}
 	if !w.keepsRunning() {
 		return nil
@@ -33,12 +33,12 @@ func (u uptimes) verdict(w workload, period time.Duration) *Verdict {
 		isNew := !ranBefore || c.RestartCount > 0
 		isStable := c.isRunning() && time.Since(u[c.run()]) >= period
 		if isNew && c.keepsRunning && !isStable {
-			return &Verdict{workload: w.id, culprit: &c,
+			return &PolicyError{workload: w.id, culprit: &c,
 				text: fmt.Sprintf("container %s of %s did not run for %s without a restart (policy.rollout.stableSeconds)", c.Name, w.id, period)}
 		}
 	}
 	if !w.isDone() {
-		return &Verdict{workload: w.id, text: w.id.String() + " did not stay ready (policy.rollout.stableSeconds)"}
+		return &PolicyError{workload: w.id, text: w.id.String() + " did not stay ready (policy.rollout.stableSeconds)"}
 	}
 	return nil
 }

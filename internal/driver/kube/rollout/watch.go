@@ -50,7 +50,7 @@ func newWatch(w *Watcher, wait Wait) *watch {
 		excused:  slices.ContainsFunc(w.release.Before, isPastDeadline)}
 }
 
-// decide returns nil if the wait succeeds, and otherwise the driver's error or a Verdict.
+// decide returns nil if the wait succeeds, and otherwise the driver's error or a PolicyError.
 func (w *watch) decide(ctx context.Context) error {
 	if w.wait.For != Readiness {
 		return w.runOnce(ctx, w.wait.Timeout)
@@ -65,7 +65,7 @@ func (w *watch) decide(ctx context.Context) error {
 func (w *watch) awaitReadiness(ctx context.Context) error {
 	for left := w.wait.Timeout; ; left = time.Until(w.deadline) {
 		err := w.runOnce(ctx, left)
-		if err == nil || errors.As(err, new(*Verdict)) || ctx.Err() != nil {
+		if err == nil || errors.As(err, new(*PolicyError)) || ctx.Err() != nil {
 			return err
 		}
 		if verdict := w.inspect(ctx); verdict != nil {
@@ -97,7 +97,7 @@ func (w *watch) hasPassingFailure(of workload) bool {
 	})
 }
 
-// runOnce calls Wait.Run and inspects the workloads until it returns. A Verdict cancels the call.
+// runOnce calls Wait.Run and inspects the workloads until it returns. A PolicyError cancels the call.
 func (w *watch) runOnce(ctx context.Context, left time.Duration) error {
 	waiting, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -139,8 +139,8 @@ func (w *watch) awaitStability(ctx context.Context) error {
 	}
 }
 
-// firstUnstable returns the Verdict that the first workload would get if the time were over, or nil if all are stable.
-func (w *watch) firstUnstable(period time.Duration) *Verdict {
+// firstUnstable returns the PolicyError that the first workload would get if the time were over, or nil if all are stable.
+func (w *watch) firstUnstable(period time.Duration) *PolicyError {
 	for _, of := range w.awaited {
 		if w.isUnreadable(of) {
 			continue
@@ -152,8 +152,8 @@ func (w *watch) firstUnstable(period time.Duration) *Verdict {
 	return nil
 }
 
-// inspect reads the workloads and applies all rules to them. It returns a Verdict if the wait must end.
-func (w *watch) inspect(ctx context.Context) *Verdict {
+// inspect reads the workloads and applies all rules to them. It returns a PolicyError if the wait must end.
+func (w *watch) inspect(ctx context.Context) *PolicyError {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	judges := w.wait.For == Readiness
@@ -201,7 +201,7 @@ func (w *watch) explain(ctx context.Context, err error) *Failure {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	awaited := w.read(ctx, w.wait.Objects)
-	verdict, _ := errors.AsType[*Verdict](err)
+	verdict, _ := errors.AsType[*PolicyError](err)
 	for _, of := range awaited {
 		w.findings.update(ctx, of, afterFailure)
 		switch {
@@ -223,7 +223,7 @@ func (w *watch) explain(ctx context.Context, err error) *Failure {
 
 // isToBlame reports whether a workload would fail the wait by itself. If another one has ended the wait early, it may just be starting.
 // verdict may be nil.
-func (w *watch) isToBlame(of workload, verdict *Verdict) bool {
+func (w *watch) isToBlame(of workload, verdict *PolicyError) bool {
 	if verdict != nil && verdict.workload == of.id {
 		return true
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
-// An Outcome describes the last plan of a Search.
-type Outcome struct {
+// A SearchResult describes the last plan of a Search.
+type SearchResult struct {
 	// Step has the changes of addresses to record. A stranded resource counts as moved, because the resource at its destination takes its role.
 	Step moved.Step
 	// Stranded says for each resource that does not reach its destination why it cannot, by its address in the plan. It also has the
@@ -22,8 +22,8 @@ type Outcome struct {
 }
 
 // Outcome describes the plan after which Planned has returned false.
-func (s *Search) Outcome(instances []plans.Instance) Outcome {
-	o := Outcome{Step: moved.Step{Rollback: s.routes.Rollback}, Stranded: map[string]string{}}
+func (s *Search) Outcome(instances []plans.Instance) SearchResult {
+	o := SearchResult{Step: moved.Step{Rollback: s.routes.Rollback}, Stranded: map[string]string{}}
 	c := codeOf(instances)
 	var added, stranded, imported, forgotten []string
 	for _, i := range instances {
@@ -70,7 +70,7 @@ func (s *Search) Outcome(instances []plans.Instance) Outcome {
 	return o
 }
 
-func (o *Outcome) warn(heading string, items []string) {
+func (o *SearchResult) warn(heading string, items []string) {
 	const shown = 20
 	if len(items) > 0 {
 		o.Warnings = append(o.Warnings, heading+wording.Some(items, shown))

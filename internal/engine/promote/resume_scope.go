@@ -10,9 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// mandate returns the Units whose unfinished promotions this one finishes: those that it releases. Call it after a build. before and after
+// resumeScope returns the Units whose unfinished promotions this one finishes: those that it releases. Call it after a build. before and after
 // are the target without and with the promotion.
-func (p *promotion) mandate(ctx context.Context, before, after *environment.View) (workset.Mandate, error) {
+func (p *promotion) resumeScope(ctx context.Context, before, after *environment.View) (workset.ResumeScope, error) {
 	released, err := p.releasedUnits(ctx, before, after)
 	approved := review.Policy{Approvals: p.order.Approvals}.ApprovedUnits()
 	return workset.Finishing(slices.DeleteFunc(released, p.applier.LeftOut().Has)...).Approving(approved), err
@@ -39,7 +39,7 @@ func (p *promotion) releasedUnits(ctx context.Context, before, after *environmen
 }
 
 // continues reports whether a Unit's last promotion was a hotfix or a setting like this one, and has planned to deploy the Unit.
-func (p *promotion) continues(u history.Unfinished) bool {
+func (p *promotion) continues(u history.UnfinishedUnit) bool {
 	plan := u.Promotion.Plan()
 	if plan == nil || u.IsBystander() {
 		return false

@@ -7,9 +7,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// A Stoppage is the effect of the holds on a request, as its own guards find it. Predictions and advice use it, so that they never
+// A HoldEffect is the effect of the holds on a request, as its own guards find it. Predictions and advice use it, so that they never
 // judge a hold themselves. The zero value stops nothing.
-type Stoppage struct {
+type HoldEffect struct {
 	// Refusal is set if the request is declined as a whole.
 	Refusal *HeldError
 	// LeftOut are the held services, and those that cannot be released without them.
@@ -19,17 +19,17 @@ type Stoppage struct {
 }
 
 // Stops reports whether the request does not apply the document of a Unit or a Stack.
-func (s Stoppage) Stops(name string) bool {
+func (s HoldEffect) Stops(name string) bool {
 	return s.Refusal != nil || s.LeftOut.Has(name) || slices.ContainsFunc(slices.Concat(s.LeftOut.Units(), s.Later), belongsTo(name))
 }
 
 // Spares reports whether a selection can deploy the change of a Unit or a Stack, although the whole request is declined.
-func (s Stoppage) Spares(name string) bool {
+func (s HoldEffect) Spares(name string) bool {
 	return s.Refusal != nil && s.Refusal.Others != nil && slices.ContainsFunc(s.Refusal.Others.Covered, belongsTo(name))
 }
 
 // Causes returns the Units whose holds stop the request or a part of it, sorted.
-func (s Stoppage) Causes() []string {
+func (s HoldEffect) Causes() []string {
 	held := slices.DeleteFunc(slices.Clone(s.LeftOut), func(service selection.Exclusion) bool { return service.Cause != selection.Held })
 	units := slices.Concat(held.Units(), s.Later)
 	if s.Refusal != nil {
@@ -40,7 +40,7 @@ func (s Stoppage) Causes() []string {
 }
 
 // Behind returns the Units of the service that the change of a Unit waits with, or nil.
-func (s Stoppage) Behind(unit string) []string {
+func (s HoldEffect) Behind(unit string) []string {
 	leftOut := s.LeftOut
 	if s.Refusal != nil {
 		leftOut = s.Refusal.Services

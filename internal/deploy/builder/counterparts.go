@@ -15,9 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// NewPairer returns the Pairer for a specification revision, or for HEAD if that is "". The Pairer reads the revision on first use and
+// NewCounterpartFinder returns the CounterpartFinder for a specification revision, or for HEAD if that is "". The CounterpartFinder reads the revision on first use and
 // caches the analysis of each spec, so it is not safe for concurrent use. If the revision cannot be read, the code of all Units is unknown.
-func (r *Reader) NewPairer(ctx context.Context, revision string) observed.Pairer {
+func (r *Reader) NewCounterpartFinder(ctx context.Context, revision string) observed.CounterpartFinder {
 	readTree := sync.OnceValues(func() (*source.Index, error) {
 		commit, err := r.Store.Resolve(ctx, cmp.Or(revision, "HEAD"))
 		if err != nil {
@@ -26,7 +26,7 @@ func (r *Reader) NewPairer(ctx context.Context, revision string) observed.Pairer
 		return r.Analyzer.Index(ctx, commit)
 	})
 	analyzed := map[*document.Node]unitCode{}
-	codeOf := func(p observed.Pairing) unitCode {
+	codeOf := func(p observed.CounterpartKey) unitCode {
 		tree, err := readTree()
 		if err != nil {
 			return unitCode{}
@@ -37,7 +37,7 @@ func (r *Reader) NewPairer(ctx context.Context, revision string) observed.Pairer
 		}
 		return analyzed[p.Spec]
 	}
-	return observed.Pairer{Unrelated: func(a, b observed.Pairing) bool { return unrelated(codeOf(a), codeOf(b)) }}
+	return observed.CounterpartFinder{Unrelated: func(a, b observed.CounterpartKey) bool { return unrelated(codeOf(a), codeOf(b)) }}
 }
 
 // A unitCode is the code of the Unit in the directory dir.

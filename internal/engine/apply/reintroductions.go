@@ -10,16 +10,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
-// A Comeback is a part of a rolled-back release that some Units get again.
-type Comeback struct {
+// A Reintroduction is a part of a rolled-back release that some Units get again.
+type Reintroduction struct {
 	Units []string
 	// subject names the part, and reason is that of its rollback.
 	subject report.Text
 	reason  string
 }
 
-// Comebacks groups the returns of an environment for messages. Each Unit is listed once, with its first return.
-func Comebacks(environment string, returns []history.Return) (comebacks []Comeback) {
+// Reintroductions groups the returns of an environment for messages. Each Unit is listed once, with its first return.
+func Reintroductions(environment string, returns []history.ReintroducedChange) (reintroductions []Reintroduction) {
 	listed := map[string]bool{}
 	for _, r := range returns {
 		if listed[r.Unit] {
@@ -30,18 +30,20 @@ func Comebacks(environment string, returns []history.Return) (comebacks []Comeba
 		if !r.Content {
 			subject = report.Textf("%s of %s", describeSettings(r.Settings), subject)
 		}
-		isSame := func(c Comeback) bool { return c.subject.String() == subject.String() && c.reason == r.Rollback.Reason }
-		if i := slices.IndexFunc(comebacks, isSame); i >= 0 {
-			comebacks[i].Units = append(comebacks[i].Units, r.Unit)
+		isSame := func(c Reintroduction) bool {
+			return c.subject.String() == subject.String() && c.reason == r.Rollback.Reason
+		}
+		if i := slices.IndexFunc(reintroductions, isSame); i >= 0 {
+			reintroductions[i].Units = append(reintroductions[i].Units, r.Unit)
 		} else {
-			comebacks = append(comebacks, Comeback{Units: []string{r.Unit}, subject: subject, reason: r.Rollback.Reason})
+			reintroductions = append(reintroductions, Reintroduction{Units: []string{r.Unit}, subject: subject, reason: r.Rollback.Reason})
 		}
 	}
-	return comebacks
+	return reintroductions
 }
 
 // Explain says that a cause, such as "this", brings the release back.
-func (c Comeback) Explain(cause report.Text) *report.Explanation {
+func (c Reintroduction) Explain(cause report.Text) *report.Explanation {
 	return report.Explain("for %s, %s brings back %s", report.Names(c.Units), cause, c.subject).Quoting(c.reason)
 }
 

@@ -8,25 +8,25 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Stoppage predicts what the holds of a view do to the Applier's request. It asks the guard of the real run about its first candidate, and
+// HoldEffect predicts what the holds of a view do to the Applier's request. It asks the guard of the real run about its first candidate, and
 // about the later dependency levels. It does not change the Applier.
-func (a *Applier) Stoppage(ctx context.Context, view *environment.View) (builder.Stoppage, error) {
+func (a *Applier) HoldEffect(ctx context.Context, view *environment.View) (builder.HoldEffect, error) {
 	if len(view.Holds) == 0 {
-		return builder.Stoppage{}, nil
+		return builder.HoldEffect{}, nil
 	}
 	trial := a.Again()
 	err := trial.CheckHold(ctx, view)
-	stoppage := builder.Stoppage{LeftOut: trial.LeftOut()}
+	holdEffect := builder.HoldEffect{LeftOut: trial.LeftOut()}
 	if held, ok := errors.AsType[*builder.HeldError](err); ok {
-		stoppage.Refusal = held
-		return stoppage, nil
+		holdEffect.Refusal = held
+		return holdEffect, nil
 	}
 	if err != nil {
-		return stoppage, err
+		return holdEffect, err
 	}
 	allLevels, err := trial.WithLastValues(ctx, view)
 	if held, ok := errors.AsType[*builder.HeldError](trial.NotHeld(ctx, view, allLevels)); ok {
-		stoppage.Later = held.Units
+		holdEffect.Later = held.Units
 	}
-	return stoppage, err
+	return holdEffect, err
 }

@@ -9,25 +9,25 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// A Mandate says which unfinished promotions a run may finish. Whether a failed or cancelled promotion goes on is its owner's decision, so
+// A ResumeScope says which unfinished promotions a run may finish. Whether a failed or cancelled promotion goes on is its owner's decision, so
 // a run skips the others. The zero value finishes all that the run selects, as a converge does that a user has asked for.
-type Mandate struct {
+type ResumeScope struct {
 	// Limited is set if it finishes only the Units, and the whole promotions of the Approved ones.
 	Limited         bool
 	Units, Approved []string
 }
 
-// Finishing returns the Mandate for some Units, such as those that a promotion releases. Without Units it finishes nothing.
-func Finishing(units ...string) Mandate { return Mandate{Limited: true, Units: units} }
+// Finishing returns the ResumeScope for some Units, such as those that a promotion releases. Without Units it finishes nothing.
+func Finishing(units ...string) ResumeScope { return ResumeScope{Limited: true, Units: units} }
 
-// Approving returns the Mandate with some Units whose approval codes the run has. A code continues the promotion that was blocked.
-func (m Mandate) Approving(units []string) Mandate {
+// Approving returns the ResumeScope with some Units whose approval codes the run has. A code continues the promotion that was blocked.
+func (m ResumeScope) Approving(units []string) ResumeScope {
 	m.Approved = slices.Concat(m.Approved, units)
 	return m
 }
 
-// Skip applies the Mandate to the unfinished Units of a view. Call it once, at the start of a run.
-func (m Mandate) Skip(view *environment.View, unfinished []history.Unfinished) Skip {
+// Skip applies the ResumeScope to the unfinished Units of a view. Call it once, at the start of a run.
+func (m ResumeScope) Skip(view *environment.View, unfinished []history.UnfinishedUnit) Skip {
 	s := Skip{exempt: slices.Concat(m.Units, m.Approved)}
 	s.isReported = len(s.exempt) > 0
 	for _, u := range unfinished {
@@ -42,8 +42,8 @@ func (m Mandate) Skip(view *environment.View, unfinished []history.Unfinished) S
 	return s
 }
 
-func (m Mandate) finishes(u history.Unfinished, all []history.Unfinished) bool {
-	isApprovedWith := func(other history.Unfinished) bool {
+func (m ResumeScope) finishes(u history.UnfinishedUnit, all []history.UnfinishedUnit) bool {
+	isApprovedWith := func(other history.UnfinishedUnit) bool {
 		return slices.Contains(m.Approved, other.Unit) && other.Promotion.Commit.Revision() == u.Promotion.Commit.Revision() && !u.IsBystander()
 	}
 	return !m.Limited || slices.Contains(m.Units, u.Unit) || slices.Contains(m.Units, u.Promoted) || slices.ContainsFunc(all, isApprovedWith)
