@@ -133,7 +133,7 @@ const (
 	asked    = "REQUEST_REVIEW"
 )
 
-// A reviewState is the latest review state of a user or team.
+// A reviewState is the latest review of a user or team.
 type reviewState struct {
 	user, team, state string
 	official          bool // an approval counts towards the required number

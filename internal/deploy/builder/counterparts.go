@@ -15,8 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// NewCounterpartFinder returns the CounterpartFinder for a specification revision, or for HEAD if that is "". The CounterpartFinder reads the revision on first use and
-// caches the analysis of each spec, so it is not safe for concurrent use. If the revision cannot be read, the code of all Units is unknown.
+// NewCounterpartFinder returns the CounterpartFinder for a specification revision, or for HEAD if that is "". It reads the revision on
+// first use and caches the analysis of each spec, so it is not safe for concurrent use. If the revision cannot be read, the code of all
+// Units is unknown.
 func (r *Reader) NewCounterpartFinder(ctx context.Context, revision string) observed.CounterpartFinder {
 	readTree := sync.OnceValues(func() (*source.Index, error) {
 		commit, err := r.Store.Resolve(ctx, cmp.Or(revision, "HEAD"))

@@ -77,7 +77,8 @@ type PatchComparer interface {
 	Repeats(ctx context.Context, file string, step, original CommitRange) (bool, error)
 }
 
-// A ReintroducedChange is the part of a rolled-back release that a Unit gets again. Only the parts that the rollback changed count, each on its own.
+// A ReintroducedChange is the part of a rolled-back release that a Unit gets again. Only the parts that the rollback changed count,
+// each on its own.
 type ReintroducedChange struct {
 	Unit     string
 	Rollback holds.Rollback

@@ -40,7 +40,7 @@ const (
 	WithdrawnNext                         // the version that the Unit gets next is an earlier one
 )
 
-// Standing returns the standing of a version of a Unit. next is the version that the Unit is about to get, or v if none is known.
+// Standing says whether a version of a Unit is withdrawn. next is the version that the Unit is about to get, or v if none is known.
 func (h *History) Standing(ctx context.Context, unit string, v, next Version, a VersionPart) (WithdrawalStatus, error) {
 	if a.Same(v, next) && a.Same(v, h.Current(unit)) {
 		return Stands, nil

@@ -80,7 +80,7 @@ type Config struct {
 	ForeignEdits *unitinputs.ForeignEdits
 	// NewComparer returns a Comparer for one task.
 	NewComparer func() *unitinputs.Comparer
-	// NewCounterpartFinder returns the CounterpartFinder that finds counterparts at a specification revision.
+	// NewCounterpartFinder returns the finder for a specification revision.
 	NewCounterpartFinder func(ctx context.Context, revision string) observed.CounterpartFinder
 	// Review holds the run's review options. Each session adds the policy of its environment.
 	Review review.Policy

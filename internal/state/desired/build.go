@@ -118,7 +118,7 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 	return c, nil
 }
 
-// An unitBuild is one Unit's part of a candidate. Later builds share it, so it is replaced and never modified.
+// A unitBuild is one Unit's part of a candidate. Later builds share it, so it is replaced and never modified.
 type unitBuild struct {
 	Decision
 	files map[string]File // its document, payload and reference record

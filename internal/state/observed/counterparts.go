@@ -37,8 +37,8 @@ func CounterpartKeyOf(name, kind string, spec *document.Node) CounterpartKey {
 // CounterpartKey returns the CounterpartKey of the Unit.
 func (u *Unit) CounterpartKey() CounterpartKey { return CounterpartKeyOf(u.Name, u.Kind, u.Spec) }
 
-// A CounterpartFinder finds counterparts. builder.Reader.NewCounterpartFinder returns the one for a specification revision. The zero value does not pair
-// Terragrunt Units by their paths.
+// A CounterpartFinder matches Units with their counterparts in another environment. builder.Reader.NewCounterpartFinder returns the one
+// for a specification revision. The zero value does not pair Terragrunt Units by their paths.
 type CounterpartFinder struct {
 	// Unrelated reports whether the files of two Terragrunt Units show that they deploy different things. It is called only for Units
 	// whose paths have a common ending.
