@@ -43,13 +43,22 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 		lines = append(lines, Line{Word: report.LabelNext, spans: []span{{text, "the next converge destroys the resources of " + many(run.NextDestroys)}}})
 	}
 	if codes := report.TeardownApproval(run); codes != "" {
-		sentence := "to approve the whole teardown, run converge with --approve, or start a manual converge with the input approve, set to " + codes
-		lines = append(lines, Line{Word: report.LabelNext, spans: []span{{text, sentence}}})
+		lines = append(lines, Line{Word: report.LabelNext, spans: []span{{text, approveTeardown(run, codes)}}})
 	}
 	if sentence, ok := report.NoOp(run); ok {
 		lines = append(lines, Line{Word: report.LabelDone, spans: []span{{text, sentence}}})
 	}
 	return lines
+}
+
+// approveTeardown says how to pass the codes of all teardowns. A converge tears down only Units that were deleted.
+func approveTeardown(run report.Run, codes string) string {
+	undeleted := report.Matching(run, func(u report.UnitResult) bool { return u.NeededApproval != "" && u.DeleteWith != nil })
+	if len(undeleted) == 0 {
+		return "to approve the whole teardown, run converge with --approve, or start a manual converge with the input approve, set to " + codes
+	}
+	return "to approve the whole teardown, first delete " + many(undeleted) +
+		", and then run converge with --approve, or start a manual delete-removed with the input approve, set to " + codes
 }
 
 // verdict is the text of the RESULT line.

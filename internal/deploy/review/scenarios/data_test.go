@@ -94,7 +94,7 @@ func TestTeardownOfData(t *testing.T) {
 		}, {
 			Name: "with the code of a reviewed plan",
 			Given: `deploy dev; set dev spec.policy.reviewedPlan require; remove dev/db; push; plan -e dev --out plan.json
-				prints to approve the whole teardown`,
+				prints to approve the whole teardown, first delete db, and then run converge with --approve`,
 			Succeeds: "delete unit db -e dev --yes",
 			Then:     "deploy dev --reviewed plan.json --approve ${code}; live dev/db none",
 		}, {
