@@ -12,13 +12,13 @@ import (
 // Values words the fields in which two specs differ, apart from the ignored ones. It shows both values of a field only if they are
 // version numbers or images, because other values may be secret.
 func Values(before, after *document.Node, ignored ...string) (reasons reason.List) {
-	isShown := func(value *document.Node) bool { return IsVersionNumber(value.Str()) || IsImage(value.Str()) }
+	isShown := func(text string) bool { return IsVersionNumber(text) || IsImage(text) }
 	var others []string
 	for _, pointer := range Leaves(before, after, ignored...) {
-		from, _ := before.At(pointer) // nil for a field that only the other spec has
-		to, _ := after.At(pointer)
-		if isShown(from) && isShown(to) {
-			reasons = append(reasons, reason.Reason{Kind: reason.VersionChanged, Detail: phrase.Field(pointer), From: from.Str(), To: to.Str()})
+		was, _ := before.At(pointer) // nil for a field that only the other spec has
+		is, _ := after.At(pointer)
+		if from, to := was.TextOrJSON(), is.TextOrJSON(); isShown(from) && isShown(to) && from != to {
+			reasons = append(reasons, reason.Reason{Kind: reason.VersionChanged, Detail: phrase.Field(pointer), From: from, To: to})
 		} else {
 			others = append(others, phrase.Field(pointer))
 		}
