@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -31,14 +32,16 @@ type nextPromotion struct {
 // documents that wait for that promotion, or nil if they cannot be read.
 func (p nextPromotion) add(ctx context.Context, run *report.Run) (documents *builder.Documents, _ error) {
 	a, err := p.Edits.Head(ctx)
-	if err == nil {
+	readable := err == nil
+	if readable {
 		a.ReportClone(ctx)
 		run.NextPromotion, err = p.plan(ctx, a)
 	}
-	if err == nil && !p.request.Trial {
+	// The plan also fails for a reference to a key that only the next promotion brings, so the documents are compared in any case.
+	if readable && !p.request.Trial {
 		p.adviseSettings(ctx, a.Documents().Revision, run)
 		p.addSourceEdits(ctx, a, run)
-		err = p.markHeld(ctx, a, run)
+		err = cmp.Or(err, p.markHeld(ctx, a, run))
 	}
 	if a != nil {
 		documents = a.Documents()

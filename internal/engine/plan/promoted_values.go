@@ -41,8 +41,11 @@ func (s *sourceEdits) promotedChanges(ctx context.Context, reads []desired.Promo
 // trace reports whether the commit may change a value of this environment. It follows references to producers, and to the environment's
 // own source.
 func (s *sourceEdits) trace(ctx context.Context, read desired.PromotedRead) (_ newValue, changes bool) {
-	if s == nil || s.units[read.Unit] == nil {
+	if s == nil {
 		return newValue{}, false
+	}
+	if s.units[read.Unit] == nil {
+		return newValue{}, s.baseUnits[read.Unit] != nil
 	}
 	if read.Artifact != "" {
 		return s.traceResult(ctx, read.Unit)

@@ -27,6 +27,7 @@ var promotionPages = map[string]enginetest.Step{
 		w.Stdout, w.Stderr = w.Summary(), ""
 	},
 	"two-edits": enginetest.Macro(`var dev/app size "16.4"; release app v2`),
+	"new-key":   enginetest.Macro(`var dev/app size "16.4"; var dev/app disk 1; var prod/app disk {fromPromotion: {}}`),
 }
 
 func TestPromotedValuesAreShown(t *testing.T) {
@@ -71,6 +72,16 @@ func TestPromotedValuesAreShown(t *testing.T) {
 			Name:     "files and a value",
 			Succeeds: "comment two-edits",
 			Prints:   "Next promotion to `prod`: 1 Unit may change…the plan of `app` has the present promoted values…" + onPage,
+		}, {
+			Name:     "a key that the last promotion lacks",
+			Succeeds: "comment new-key",
+			Prints:   "Next promotion to `prod`…" + onPage,
+			Then:     "omits no changes; " + mergeTopic + "; " + promoteAll + "; live prod/app v1 disk=1 size=16.4",
+		}, {
+			Name:     "the source's Unit is removed",
+			Given:    "unit dev/db; var dev/db disk 1; var prod/app disk {fromPromotion: {unit: db}}; deploy dev; " + promoteAll,
+			Succeeds: "comment remove dev/db",
+			Prints:   "Next promotion to `prod`…`terraform.variables.disk` changed",
 		}, {
 			Name:     "the value of an earlier pull request",
 			Given:    raise + "; deploy dev",
