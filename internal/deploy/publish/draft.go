@@ -22,6 +22,6 @@ func (p *Publisher) Draft(ctx context.Context, view *environment.View, c *Change
 	ref, revision := view.Refs.Desired, next.Desired.Revision()
 	return &Draft{
 		Result: Result{Publication: Publication{Revision: revision, TargetRef: ref, Status: "published", Units: c.Units}, View: next},
-		Event:   report.RefUpdated{Plane: "desired", Ref: ref, Old: view.Desired.Revision(), New: revision, Message: c.Message},
+		Event:  report.RefUpdated{Plane: "desired", Ref: ref, Old: view.Desired.Revision(), New: revision, Message: c.Message},
 	}, nil
 }
