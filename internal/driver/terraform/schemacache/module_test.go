@@ -3,7 +3,10 @@ package schemacache
 import (
 	"os"
 	"regexp"
+	"strings"
 	"testing"
+
+	"golang.org/x/mod/semver"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
@@ -19,7 +22,13 @@ func TestOpenTofuOfTheImageIsSupported(t *testing.T) {
 	if match == nil {
 		t.Fatal("the Dockerfile names no version of OpenTofu")
 	}
-	if version := string(match[1]); !Supports(version) || IsUntested(tools.OpenTofu, version) {
-		t.Errorf("the image has OpenTofu %s; test the cache with it, and raise newestTested", version)
+	page, err := os.ReadFile("../../../../docs/internals/performance.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	version := string(match[1])
+	isDocumented := strings.Contains(string(page), "the image's OpenTofu "+semver.MajorMinor("v" + version)[1:])
+	if !Supports(version) || IsUntested(tools.OpenTofu, version) != isDocumented {
+		t.Errorf("the image has OpenTofu %s; test the cache with it and raise newestTested, or else name it in performance.md", version)
 	}
 }
