@@ -134,7 +134,7 @@ func TestOutdatedPlan(t *testing.T) {
 			Name:    "the plan has other rules",
 			Given:   "plan-promotion; set plan.json promotion.rules 2",
 			Refuses: "promote -e prod --reviewed plan.json",
-			Says:    "another version of gitopsctr made it by other rules; plan and promote again",
+			Says:    "another version of gitopsctr made it by other rules…plan and promote again",
 			Allows:  "plan-promotion; publish-plan; live prod/app v2",
 		}, {
 			Name:    "the plan does not name its rules",
