@@ -238,20 +238,24 @@ func (p *project) specs() map[string]object {
 func (p *project) references(r *reader) object {
 	references := object{}
 	for name, output := range r.reads {
-		reference := p.reference(r.producer, "/outputs/"+output)
+		target := p.target(r.producer, "/outputs/"+output)
 		format := r.formats[name]
 		if format == "" && name != "zones" {
 			format = p.format
 		}
 		if format != "" {
-			reference["fromReceipt"].(object)["format"] = format
+			target["format"] = format
 		}
-		references[name] = reference
+		references[name] = object{"fromReceipt": target}
 	}
 	return references
 }
 
 func (p *project) reference(producer, pointer string) object {
+	return object{"fromReceipt": p.target(producer, pointer)}
+}
+
+func (p *project) target(producer, pointer string) object {
 	target := object{"unit": producer, "pointer": pointer}
 	if p.way == byFallback {
 		target["dryFallback"] = "mock"
@@ -262,7 +266,7 @@ func (p *project) reference(producer, pointer string) object {
 	if environment := p.environmentOf(producer); environment != "dev" {
 		target["environment"] = environment
 	}
-	return object{"fromReceipt": target}
+	return target
 }
 
 func document(apiVersion, kind, name string, spec object) string {
