@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares gitopsctr with Terragrunt, using the AWS provider against moto on loopback. Needs micromamba.
-# It prints the table of docs/internals/performance.md, and takes about 40 minutes on two idle cores.
+# It prints the table of docs/internals/performance.md, and takes 15 to 40 minutes on two idle cores.
 # Arguments go to go test: -short checks the benchmark without a provider, and -bench Terragrunt/twelve selects some rows.
 #
 #   PROVIDERS  a filesystem mirror that holds the AWS provider (default: install it from conda-forge)
