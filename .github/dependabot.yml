@@ -6,6 +6,12 @@ updates:
     schedule: {interval: monthly}
     groups:
       go: {patterns: ["*"]}
+    ignore:
+      # These follow Helm; see go.mod.
+      - dependency-name: "k8s.io/*"
+        update-types: ["version-update:semver-minor"]
+      - dependency-name: "sigs.k8s.io/kustomize/*"
+      - dependency-name: github.com/gobwas/glob
   - package-ecosystem: github-actions
     directories: [/, /.github/workflows, /examples/workflows]
     schedule: {interval: monthly}

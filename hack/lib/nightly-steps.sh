@@ -120,7 +120,7 @@ step_newest-schema-cache() {
 
 # It asks Go's vulnerability database, so .ci/run --full leaves it out too.
 step_vulnerabilities() {
-    need_go govulncheck golang.org/x/vuln/cmd/govulncheck v1.10.0
+    need_go govulncheck golang.org/x/vuln/cmd/govulncheck v1.11.0
     govulncheck .
 }
 

@@ -33,7 +33,8 @@ tools_for_lint() {
     need shellcheck shellcheck
     need flock util-linux
     need rsync rsync
-    need_prebuilt golangci-lint github.com/golangci/golangci-lint/v2/cmd/golangci-lint "$GOLANGCI_LINT_VERSION"
+    # It refuses code of a newer Go than its own, so it is built here.
+    need_go golangci-lint github.com/golangci/golangci-lint/v2/cmd/golangci-lint "v$GOLANGCI_LINT_VERSION"
     need_actionlint
     # Tags in golangci-lint's configuration or arguments are part of every key in its cache, so a run with other tags would analyze all
     # dependencies again.

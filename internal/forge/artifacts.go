@@ -8,7 +8,7 @@ import (
 	"io/fs"
 	"net/http"
 
-	"github.com/google/go-github/v88/github"
+	"github.com/google/go-github/v94/github"
 )
 
 // An Artifact is an archive that a job has uploaded.

@@ -15,7 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/google/go-github/v88/github"
+	"github.com/google/go-github/v94/github"
 )
 
 // Options are the settings for Open.
@@ -54,13 +54,10 @@ func Open(o Options) (*Repository, error) {
 	if owner == "" || name == "" || strings.ContainsAny(name, "/?#") {
 		return nil, fmt.Errorf("the repository (GITHUB_REPOSITORY) must be owner/name, not %q", o.Repository)
 	}
-	client := &http.Client{
-		Transport: authorized{token: o.Token, host: base.Host, scheme: base.Scheme},
-		Timeout:   requestTimeout,
-	}
+	transport := authorized{token: o.Token, host: base.Host, scheme: base.Scheme}
 	address := base.String()
 	// The client's cached rate limit would refuse our retries.
-	gh, err := github.NewClient(github.WithHTTPClient(client), github.WithURLs(&address, &address),
+	gh, err := github.NewClient(github.WithTransport(transport), github.WithTimeout(requestTimeout), github.WithURLs(&address, &address),
 		github.WithUserAgent("gitopsctr"), github.WithDisableRateLimitCheck())
 	if err != nil {
 		return nil, fmt.Errorf("open the forge: %w", err)

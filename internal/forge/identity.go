@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/google/go-github/v88/github"
+	"github.com/google/go-github/v94/github"
 )
 
 // Login returns the name of the token's user, and caches it. It returns "" for a token without a user, such as a job's own token

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/google/go-github/v88/github"
+	"github.com/google/go-github/v94/github"
 )
 
 // An Issue is an issue of the repository. Author is the login that opened it, and Bot reports that this is a bot account.
@@ -51,22 +51,21 @@ func (r *Repository) OpenIssues(ctx context.Context) ([]Issue, error) {
 // CreateIssue opens an issue.
 func (r *Repository) CreateIssue(ctx context.Context, title, body string) (Issue, error) {
 	var i issueJSON
-	_, err := r.request(ctx, "open an issue", http.MethodPost, "issues", &github.IssueRequest{Title: &title, Body: &body}, &i)
+	_, err := r.request(ctx, "open an issue", http.MethodPost, "issues", &github.CreateIssueRequest{Title: title, Body: &body}, &i)
 	return i.issue(), err
 }
 
 // UpdateIssue replaces the text of an issue.
 func (r *Repository) UpdateIssue(ctx context.Context, number int, title, body string) (Issue, error) {
-	return r.editIssue(ctx, number, fmt.Sprintf("update issue #%d", number), &github.IssueRequest{Title: &title, Body: &body})
+	return r.editIssue(ctx, number, fmt.Sprintf("update issue #%d", number), &github.UpdateIssueRequest{Title: &title, Body: &body})
 }
 
 // CloseIssue replaces the body of an issue and closes it.
 func (r *Repository) CloseIssue(ctx context.Context, number int, body string) (Issue, error) {
-	state := "closed"
-	return r.editIssue(ctx, number, fmt.Sprintf("close issue #%d", number), &github.IssueRequest{Body: &body, State: &state})
+	return r.editIssue(ctx, number, fmt.Sprintf("close issue #%d", number), &github.UpdateIssueRequest{Body: &body, State: new("closed")})
 }
 
-func (r *Repository) editIssue(ctx context.Context, number int, op string, change *github.IssueRequest) (Issue, error) {
+func (r *Repository) editIssue(ctx context.Context, number int, op string, change *github.UpdateIssueRequest) (Issue, error) {
 	var i issueJSON
 	_, err := r.request(ctx, op, http.MethodPatch, fmt.Sprintf("issues/%d", number), change, &i)
 	return i.issue(), err

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/go-github/v88/github"
+	"github.com/google/go-github/v94/github"
 )
 
 // Merges finds merged pull requests and their comments, and caches them. A deployment uses it to read the plans that were reviewed for

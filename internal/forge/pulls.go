@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/google/go-github/v88/github"
+	"github.com/google/go-github/v94/github"
 )
 
 // A PullRequest proposes to merge Head into Base, two branches of the repository.
@@ -120,7 +120,7 @@ func (r *Repository) EnsurePullRequest(ctx context.Context, p PullRequest) (addr
 func (r *Repository) CreatePullRequest(ctx context.Context, p PullRequest) (*PullRequest, error) {
 	var created *github.PullRequest
 	_, err := r.request(ctx, fmt.Sprintf("open a pull request from %s to %s", p.Head, p.Base), http.MethodPost, "pulls",
-		&github.NewPullRequest{Title: &p.Title, Head: &p.Head, Base: &p.Base, Body: &p.Body}, &created)
+		&github.CreatePullRequest{Title: &p.Title, Head: p.Head, Base: p.Base, Body: &p.Body}, &created)
 	if err != nil {
 		return nil, err
 	}

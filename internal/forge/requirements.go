@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/gobwas/glob"
-	"github.com/google/go-github/v88/github"
+	"github.com/google/go-github/v94/github"
 )
 
 // branchRules are the merge requirements on Gitea and Forgejo. For GitHub, see checkMergeable.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/google/go-github/v88/github"
+	"github.com/google/go-github/v94/github"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/google/go-github/v88/github"
+	"github.com/google/go-github/v94/github"
 )
 
 // A Run is the completion state of one attempt of a workflow run. It helps to decide whether the job that took a lease can still be working.

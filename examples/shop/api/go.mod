@@ -1,5 +1,5 @@
 module example.com/shop/api
 
-go 1.24
+go 1.27
 
 require github.com/lib/pq v1.12.3
