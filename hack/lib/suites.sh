@@ -86,10 +86,10 @@ tools_for_frontend() {
     command -v google-chrome >/dev/null || need chromium chromium
     need_go versitygw github.com/versity/versitygw/cmd/versitygw "$VERSITYGW_VERSION"
 
-    local managers=$tools_dir/managers-$BUN_VERSION
+    local managers=$tools_dir/managers-$BUN_VERSION-$COREPACK_VERSION
     export npm_config_cache=$tools_dir/npm-cache
-    [ -x "$managers/bin/bun" ] || npm install --global --prefix "$managers" "bun@$BUN_VERSION"
-    corepack enable --install-directory "$managers/bin" pnpm yarn
+    # The package of Corepack has the commands pnpm and yarn.
+    [ -x "$managers/bin/bun" ] || npm install --global --prefix "$managers" "bun@$BUN_VERSION" "corepack@$COREPACK_VERSION"
     export PATH=$managers/bin:$PATH COREPACK_HOME=$tools_dir/corepack
 
     (need_conda node "$OLD_NODE_VERSION" "nodejs=$OLD_NODE_VERSION") ||

@@ -8,6 +8,7 @@ ACT_VERSION=0.2.87
 BUILDX_VERSION=0.34.1
 BUN_VERSION=1.5.0
 CONFTEST_VERSION=0.68.0
+COREPACK_VERSION=0.36.0
 COSIGN_VERSION=3.0.4
 GITEA_VERSION=1.25.5
 GITLAB_CI_LOCAL_VERSION=4.75.1
@@ -16,7 +17,7 @@ GORELEASER_VERSION=2.11.2
 HELM_VERSION=4.2.0
 KUBERNETES_VERSION=1.34.3
 KUSTOMIZE_VERSION=5.8.1
-NODE_VERSION=24.16.0
+NODE_VERSION=26.10.0
 OLD_NODE_VERSION=22.22.3
 OLD_TERRAFORM_VERSION=1.11.4 # on PATH in the workflows; some tests also run TERRAFORM_VERSION
 OPENTOFU_VERSION=1.11.5
@@ -177,13 +178,13 @@ need_buildkit() {
     export PATH="$bin:$PATH"
 }
 
-# need_node: installs Node.js 24 and npm, unless that version is on PATH.
+# need_node: installs Node.js 26 and npm, unless that version is on PATH.
 need_node() {
     case $(node --version 2>/dev/null) in
-    v24.*) command -v npm >/dev/null && return ;;
+    v26.*) command -v npm >/dev/null && return ;;
     esac
     need_conda node "$NODE_VERSION" "nodejs=$NODE_VERSION" && return
-    echo "Node.js 24 is missing: install it or micromamba" >&2
+    echo "Node.js 26 is missing: install it or micromamba" >&2
     return 1
 }
 

@@ -51,7 +51,7 @@ func newWorld(t *testing.T) *world {
 	t.Helper()
 	hosttest.Full(t)
 	if os.Getenv("GITOPSCTR_TEST_FRONTEND") != "1" {
-		hosttest.Missing(t, "needs the npm registry, Node.js 24, Chromium and versitygw: hack/suites/frontend.sh installs them and runs this test")
+		hosttest.Missing(t, "needs the npm registry, Node.js 26, Chromium and versitygw: hack/suites/frontend.sh installs them and runs this test")
 	}
 	w := &world{t: t, home: t.TempDir(), cloud: &cloudFront{sites: map[string]*site{}}}
 	for _, tool := range []string{"node", "npm", "versitygw", "git"} {

@@ -72,7 +72,7 @@ var setups = []setup{
 	{tool: goTool, programs: []string{"go"}, versionFiles: []string{"go.mod"}, latest: "stable",
 		steps: []setupStep{{Name: "Set up Go", Uses: "actions/setup-go@v7", With: []string{"cache: false"}}}},
 	{tool: nodeTool, programs: []string{"node", "npm", "npx", "pnpm", "yarn", "corepack"},
-		versionFiles: []string{".nvmrc", ".node-version"}, latest: "24",
+		versionFiles: []string{".nvmrc", ".node-version"}, latest: "26",
 		steps: []setupStep{{Name: "Set up Node.js", Uses: "actions/setup-node@v7", With: []string{"package-manager-cache: false"}}}},
 	{tool: corepackTool, programs: []string{"pnpm", "yarn", "corepack"},
 		steps: []setupStep{{Name: "Set up Corepack", Run: "npm install --global --force corepack"}}},

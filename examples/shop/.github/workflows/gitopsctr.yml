@@ -145,7 +145,7 @@ jobs:
       - name: Set up Node.js
         uses: actions/setup-node@v7
         with:
-          node-version: "24"
+          node-version: "26"
           package-manager-cache: false
       - name: Log in to AWS
         if: env.TRUSTED == 'true' && env.DOCUMENTS_ONLY != 'true' && vars.AWS_ROLE
@@ -360,7 +360,7 @@ jobs:
       - name: Set up Node.js
         uses: actions/setup-node@v7
         with:
-          node-version: "24"
+          node-version: "26"
           package-manager-cache: false
       - name: Log in to AWS
         if: vars.AWS_ROLE

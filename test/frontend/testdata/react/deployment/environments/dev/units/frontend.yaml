@@ -7,6 +7,6 @@ spec:
   source:
     path: web
   build:
-    nodeVersion: "24"
+    nodeVersion: "26"
   publish:
     repository: registry.example.com/acme/frontend
