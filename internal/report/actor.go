@@ -21,14 +21,13 @@ func (a Actor) String() string {
 
 // ParseActor reads the stored text of an Actor. A text that does not end with a URL is only a name.
 func ParseActor(stored string) Actor {
-	at := strings.LastIndex(stored, actorSeparator)
-	if at < 1 {
+	name, run, found := strings.CutLast(stored, actorSeparator)
+	if !found || name == "" {
 		return Actor{Name: stored}
 	}
-	run := stored[at+len(actorSeparator):]
 	isHTTP := strings.HasPrefix(run, "https://") || strings.HasPrefix(run, "http://")
 	if !isHTTP || strings.Contains(run, " ") {
 		return Actor{Name: stored}
 	}
-	return Actor{Name: stored[:at], Run: run}
+	return Actor{Name: name, Run: run}
 }

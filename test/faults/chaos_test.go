@@ -5,6 +5,7 @@ package faults
 import (
 	"encoding/json"
 	"flag"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"regexp"
@@ -214,7 +215,7 @@ var neededBy = regexp.MustCompile(`still needed by ([^:]+): delete that first`)
 func standing(output string) map[string]bool {
 	out := map[string]bool{}
 	for _, match := range neededBy.FindAllStringSubmatch(output, -1) {
-		for _, name := range strings.Split(match[1], ", ") {
+		for name := range strings.SplitSeq(match[1], ", ") {
 			out[name] = true
 		}
 	}
@@ -265,9 +266,7 @@ func (c *chaos) value(name string) string {
 func allChaosUnits() map[string]string {
 	all := map[string]string{}
 	for _, units := range []map[string]string{soakUnits, chaosUnits} {
-		for name, producer := range units {
-			all[name] = producer
-		}
+		maps.Copy(all, units)
 	}
 	return all
 }

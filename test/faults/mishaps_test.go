@@ -3,6 +3,7 @@ package faults
 import (
 	"bytes"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strconv"
@@ -69,9 +70,7 @@ func halfAnswer(w http.ResponseWriter, r *http.Request, next http.Handler) {
 func writeHalf(w http.ResponseWriter, r *http.Request, next http.Handler, promise bool) (written bool) {
 	recorded := httptest.NewRecorder()
 	next.ServeHTTP(recorded, r)
-	for name, values := range recorded.Header() {
-		w.Header()[name] = values
-	}
+	maps.Copy(w.Header(), recorded.Header())
 	w.Header().Del("Content-Length")
 	body := recorded.Body.Bytes()
 	if promise {

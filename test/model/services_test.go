@@ -381,7 +381,7 @@ func (c *company) rollBackService(env, service string) {
 			return
 		}
 		after := c.runs(env, service)
-		for _, part := range strings.Fields(after) {
+		for part := range strings.FieldsSeq(after) {
 			if !slices.Contains(earlier, part) {
 				c.t.Fatalf("after its rollback %s runs %s, which it never ran in %s", service, part, env)
 			}

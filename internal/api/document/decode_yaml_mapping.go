@@ -2,6 +2,7 @@ package document
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -74,11 +75,11 @@ func (d *yamlDecoder) merge(y *yaml.Node) ([]Field, error) {
 		return n.Fields(), nil
 	}
 	var fields []Field
-	for i := len(n.Items()) - 1; i >= 0; i-- {
-		if n.Items()[i].Kind != Map {
-			return nil, d.fail(y, fmt.Sprintf("a merge key needs mappings, not %s", n.Items()[i].Kind.WithArticle()), "")
+	for _, v := range slices.Backward(n.Items()) {
+		if v.Kind != Map {
+			return nil, d.fail(y, fmt.Sprintf("a merge key needs mappings, not %s", v.Kind.WithArticle()), "")
 		}
-		fields = append(fields, n.Items()[i].Fields()...)
+		fields = append(fields, v.Fields()...)
 	}
 	if n.Kind != List {
 		return nil, d.fail(y, fmt.Sprintf("a merge key needs a mapping or a list of mappings, not %s", n.Kind.WithArticle()), "")

@@ -3,6 +3,7 @@ package document
 import (
 	"math"
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -84,8 +85,8 @@ func yamlFloat(s string) (float64, bool) {
 	parts := strings.Split(digits, ":")
 	total := 0.0
 	base := 1.0
-	for i := len(parts) - 1; i >= 0; i-- {
-		value, ok := decimalFloat(parts[i])
+	for _, part := range slices.Backward(parts) {
+		value, ok := decimalFloat(part)
 		if !ok {
 			return 0, false
 		}

@@ -78,7 +78,7 @@ func TestVectors(t *testing.T) {
 			t.Errorf("%s: normal form (-want +got):\n%s", input, diff)
 		}
 		var wantKinds []string
-		for _, name := range strings.Split(strings.Trim(want[at+1:], "[]"), ",") {
+		for name := range strings.SplitSeq(strings.Trim(want[at+1:], "[]"), ",") {
 			switch strings.Trim(name, " '") {
 			case "ReceiptReference":
 				wantKinds = append(wantKinds, "fromReceipt")

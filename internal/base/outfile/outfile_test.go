@@ -51,8 +51,7 @@ func TestLinksBelowACheckoutAreRefused(t *testing.T) {
 				t.Parallel()
 				checkout, outside := lab(t)
 				err := act(filepath.Join(checkout, path))
-				var link *LinkError
-				if !errors.As(err, &link) {
+				if _, ok := errors.AsType[*LinkError](err); !ok {
 					t.Fatalf("error = %v, want a LinkError", err)
 				}
 				entries, err := os.ReadDir(outside)

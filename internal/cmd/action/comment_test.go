@@ -3,6 +3,7 @@ package action
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -47,9 +48,7 @@ func newPullRequestJob(t *testing.T, server *forgetest.Server, environment strin
 		"GITHUB_REPOSITORY": forgetest.Repository, "GITHUB_SERVER_URL": "https://forge.test", "GITHUB_API_URL": server.URL,
 		"INPUT_ENVIRONMENT": environment, "INPUT_GITHUB-TOKEN": "ghs_canary",
 	}
-	for name, value := range more {
-		env[name] = value
-	}
+	maps.Copy(env, more)
 	return pullRequestJob{job: newJob(t, env), server: server}
 }
 

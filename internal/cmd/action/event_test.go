@@ -82,7 +82,7 @@ func TestEvents(t *testing.T) {
 				t.Fatal(err)
 			}
 			env := map[string]string{"GITHUB_EVENT_NAME": tc.event, "GITHUB_EVENT_PATH": event, "GITHUB_REF": tc.ref, "GITHUB_SHA": "abc", "GITHUB_REPOSITORY": "acme/shop", "INPUT_ENVIRONMENT": "dev"}
-			for _, input := range strings.Fields(tc.inputs) {
+			for input := range strings.FieldsSeq(tc.inputs) {
 				key, value, _ := strings.Cut(input, "=")
 				env["INPUT_"+key] = value
 			}

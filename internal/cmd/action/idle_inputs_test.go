@@ -23,7 +23,7 @@ func runStep(t *testing.T, event, payload, inputs string) (*job, int) {
 	j := newJob(t, map[string]string{"GITHUB_EVENT_NAME": event, "GITHUB_EVENT_PATH": file, "GITHUB_REF": "refs/heads/main", "GITHUB_SHA": "abc",
 		"GITOPSCTR_STAGES": "dev"})
 	process := Process{Getenv: func(name string) string { return j.env[name] }, Dir: "/repo", Stdout: &j.log}
-	for _, input := range strings.Fields(inputs) {
+	for input := range strings.FieldsSeq(inputs) {
 		name, value, _ := strings.Cut(input, "=")
 		name = inputPrefix + strings.ToUpper(name)
 		j.env[name] = value

@@ -2,6 +2,7 @@ package action
 
 import (
 	"errors"
+	"maps"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -37,9 +38,7 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 				continue
 			}
 			set := map[string]string{"operation": string(op)}
-			for name, value := range needed[op] {
-				set[name] = value
-			}
+			maps.Copy(set, needed[op])
 			if op == params.Reconcile && in.Name == "services" { // it takes the place of the Unit
 				delete(set, "unit")
 			}

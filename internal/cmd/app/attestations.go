@@ -59,7 +59,7 @@ func attestations(s *cli.IO, dir string) (*attestation.Policy, error) {
 func requiredSigners(s *cli.IO, dir string) *attestation.Signers {
 	var signers attestation.Signers
 	var keys []string
-	for _, signer := range strings.Fields(s.Getenv(requireVariable)) {
+	for signer := range strings.FieldsSeq(s.Getenv(requireVariable)) {
 		if issuer, subject, ok := strings.Cut(signer, "="); ok && strings.HasPrefix(issuer, "https://") {
 			signers.Identities = append(signers.Identities, attestation.Identity{Issuer: issuer, Subject: subject})
 		} else {

@@ -48,7 +48,7 @@ func TestHasPublicLog(t *testing.T) {
 		"CI_PROJECT_VISIBILITY=internal":            false,
 		event(`{"repository": {"private": false}}`): true,
 		event(`{"repository": {"private": true}}`):  false,
-		event(`{}`):                                 false,
+		event(`{}`): false,
 	} {
 		if got := hasPublicLog(&cli.IO{Environ: []string{variable}}); got != want {
 			t.Errorf("%s: want %t, got %t", variable, want, got)

@@ -50,8 +50,8 @@ type IO struct {
 
 // Getenv returns the value of an environment variable, "" when unset.
 func (s *IO) Getenv(name string) string {
-	for i := len(s.Environ) - 1; i >= 0; i-- {
-		if value, ok := strings.CutPrefix(s.Environ[i], name+"="); ok {
+	for _, v := range slices.Backward(s.Environ) {
+		if value, ok := strings.CutPrefix(v, name+"="); ok {
 			return value
 		}
 	}

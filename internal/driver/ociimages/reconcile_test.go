@@ -203,8 +203,7 @@ func TestReconcileErrors(t *testing.T) {
 				test.prepare(f, s)
 			}
 			_, err := f.reconcile(f.with("{app: {type: registry, repository: " + s.Host + "/app}}"))
-			var failure *driver.Error
-			if !errors.As(err, &failure) {
+			if _, ok := errors.AsType[*driver.Error](err); !ok {
 				t.Fatalf("want a driver error, got %v", err)
 			}
 			for _, want := range test.want {

@@ -108,12 +108,12 @@ func parseSpec(n *document.Node) (spec, error) {
 
 // setBundle parses REPOSITORY@DIGEST and makes it the spec's bundle.
 func (s *spec) setBundle(uri string) (err error) {
-	at := strings.LastIndex(uri, "@")
-	if at < 0 || !registry.IsDigest(uri[at+1:]) {
+	repository, digest, _ := strings.CutLast(uri, "@")
+	if !registry.IsDigest(digest) {
 		return driver.Invalid("/inputs/bundle", fmt.Sprintf("%q names no bundle by digest", uri),
 			"write REPOSITORY@sha256:DIGEST, or read it from the artifact of a ViteOciBundle Unit")
 	}
-	if s.Repository, err = registry.ParseRepository(uri[:at]); err != nil {
+	if s.Repository, err = registry.ParseRepository(repository); err != nil {
 		return driver.Invalid("/inputs/bundle", err.Error(), "write REPOSITORY@sha256:DIGEST, without a tag")
 	}
 	if _, ok := registry.ECRRegion(s.Repository.Host); s.Pull.Credentials.ECR() && !ok {
@@ -121,7 +121,7 @@ func (s *spec) setBundle(uri string) (err error) {
 			"remove pull.credentialProvider, or take a bundle from ECR")
 	}
 	s.Inputs.Bundle = uri
-	s.Digest = uri[at+1:]
+	s.Digest = digest
 	return nil
 }
 

@@ -129,7 +129,7 @@ func TestUnusableVersionFileIsWarnedOf(t *testing.T) {
 		"the Unit has a version":     {".terraform-version", "1.11", "tool: terraform, version: 1.11.4", both, ""},
 	} {
 		bin := t.TempDir()
-		for _, p := range strings.Fields(test.installed) {
+		for p := range strings.FieldsSeq(test.installed) {
 			program(t, bin, p, p, "1.5.0")
 		}
 		tree := treeOf(map[string]string{"app/main.tf": "", "app/terragrunt.hcl": "", test.file: test.text})

@@ -2,6 +2,7 @@ package terraform_test
 
 import (
 	"maps"
+	"slices"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -17,10 +18,8 @@ func isUnread(t *testing.T, code string, more map[string]string, env ...string) 
 	tree := treeOf(files)
 	a := terraform.New(terraform.Options{Env: env}).Analyze(driver.Subject{Spec: analyzedSpec(t, "{varFiles: [env/prod.tfvars, more.tfvars.json]}"), Tree: tree})
 	for _, read := range a.Files().Reads {
-		for _, match := range read.Matches(tree) {
-			if match == file {
-				return false
-			}
+		if slices.Contains(read.Matches(tree), file) {
+			return false
 		}
 	}
 	return a.Ignores(file)

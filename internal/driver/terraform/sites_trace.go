@@ -27,7 +27,7 @@ const maxTracedPath = 8
 // causes traces the arguments that force a replacement, or those that decide whether a destroyed instance exists. chain is the result of
 // follow.
 func (t *tracer) causes(chain []declaration, change driver.ResourceChange) (sites []driver.Site) {
-	for _, argument := range strings.Fields(strings.ReplaceAll(change.ForcedBy, ",", " ")) {
+	for argument := range strings.FieldsSeq(strings.ReplaceAll(change.ForcedBy, ",", " ")) {
 		sites = append(sites, t.value(chain[0], argument)...)
 	}
 	if change.Action == "destroy" {

@@ -32,11 +32,10 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 	var key *knownhosts.KeyError
 	var certificate *tls.CertificateVerificationError
 	var wrongHost x509.HostnameError
-	var refused *responseError
 	var setting *settingError
 	var program *openSSHError
 	status := 0
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*responseError](err); ok {
 		status = refused.response.status
 	}
 	lower := strings.ToLower(detail)

@@ -49,7 +49,7 @@ func TestSelectVectors(t *testing.T) {
 			continue
 		}
 		var want, paths []string
-		for _, pair := range strings.Split(strings.Trim(rest, "[]"), "), (") {
+		for pair := range strings.SplitSeq(strings.Trim(rest, "[]"), "), (") {
 			if pair = strings.Trim(pair, "()'"); pair != "" {
 				want = append(want, pair)
 			}

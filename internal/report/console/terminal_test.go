@@ -214,7 +214,7 @@ func TestTerminalKeepsForeignTextInItsLine(t *testing.T) {
 func TestIntentFitsATerminal(t *testing.T) {
 	t.Parallel()
 	i := report.Preview{Operation: "converge", Environment: "dev", Actions: []report.PlannedAction{{Verb: report.WillDestroy, On: "cache", Kind: "Terraform", Reason: reason.Parse("marked for deletion")}}}
-	for _, name := range strings.Fields("frontend-1 frontend-2 frontend-3 frontend-4 frontend-5 frontend-6") {
+	for name := range strings.FieldsSeq("frontend-1 frontend-2 frontend-3 frontend-4 frontend-5 frontend-6") {
 		i.Actions = append(i.Actions, report.PlannedAction{Verb: report.MayApply, On: name})
 	}
 	var got []string

@@ -2,6 +2,7 @@ package desired
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 )
@@ -62,12 +63,8 @@ func chain(t testing.TB, units int) setting {
 		for i := first; i < first+layer; i++ {
 			s.observed["units/"+name(i)+".yaml"] = receipt(t, s.desired, name(i), `{"applied":{"sourceRevision":"1"},"outputs":{"host":"h"}}`)
 		}
-		for file, text := range part.authored {
-			s.authored[file] = text
-		}
-		for file, text := range part.source {
-			s.source[file] = text
-		}
+		maps.Copy(s.authored, part.authored)
+		maps.Copy(s.source, part.source)
 	}
 	return s
 }

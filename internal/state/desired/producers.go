@@ -16,8 +16,7 @@ import (
 func CheckReferences(u *resource.AuthoredUnit, known func(name string) *resource.AuthoredUnit, strict bool) error {
 	c := referenceChecker{unit: u, known: known, strict: strict}
 	if err := expression.Walk("", u.Spec, c.visit); err != nil {
-		var e *document.Error
-		if errors.As(err, &e) {
+		if e, ok := errors.AsType[*document.Error](err); ok {
 			placed := *e
 			placed.File = u.File
 			err = &placed

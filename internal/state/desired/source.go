@@ -162,8 +162,7 @@ func (s *Source) hashAll(ctx context.Context, inputs []*unitInput) {
 
 // sourceError adds the Unit to an error about its source files, with the position in its document if the error names a field.
 func (in *unitInput) sourceError(err error) error {
-	var e *source.InputError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*source.InputError](err); ok {
 		return in.errorAt("/spec"+e.Pointer(), e.Error(), "")
 	}
 	return fmt.Errorf("Unit %s: %w", in.name, err)

@@ -30,18 +30,18 @@ func (o Owner) String() string {
 func ParseOwner(s string) (Owner, bool) {
 	run, rest, ok := strings.Cut(s, "-")
 	attempt, rest, ok2 := strings.Cut(rest, "-")
-	i := strings.LastIndexByte(rest, '-')
-	if !ok || !ok2 || i < 0 {
+	host, process, ok3 := strings.CutLast(rest, "-")
+	if !ok || !ok2 || !ok3 {
 		return Owner{}, false
 	}
-	pid, err := strconv.Atoi(rest[i+1:])
+	pid, err := strconv.Atoi(process)
 	if err != nil || pid <= 0 {
 		return Owner{}, false
 	}
 	if run == localRun {
 		run = ""
 	}
-	return Owner{Run: run, Attempt: attempt, Host: rest[:i], PID: pid}, true
+	return Owner{Run: run, Attempt: attempt, Host: host, PID: pid}, true
 }
 
 // A Holder says what is known about the process that owns a lease.

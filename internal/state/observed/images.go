@@ -50,8 +50,8 @@ func (as Artifacts) ImagePins(name string) []ImagePin {
 		return pins
 	}
 	for key := range resolved.Artifacts().All() {
-		if slash := strings.LastIndexByte(key, '/'); slash > 0 {
-			as.setProducer(pins, key[:slash], key[slash+1:])
+		if producer, artifact, found := strings.CutLast(key, "/"); found && producer != "" {
+			as.setProducer(pins, producer, artifact)
 		}
 	}
 	return pins

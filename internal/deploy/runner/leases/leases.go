@@ -172,8 +172,7 @@ func (in *Inspector) ReleaseAll(ctx context.Context, s *environment.Scope, lease
 	released := false
 	for _, l := range leases {
 		if err := s.Leases.Release(ctx, l); err != nil {
-			var other *lease.MismatchError
-			if errors.As(err, &other) { // another run has taken it since
+			if _, ok := errors.AsType[*lease.MismatchError](err); ok { // another run has taken it since
 				continue
 			}
 			return released, err

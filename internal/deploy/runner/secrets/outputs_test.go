@@ -75,11 +75,11 @@ func TestCheckOutputsKnowsTheJobsPasswords(t *testing.T) {
 		{name: "in a file", variable: "DB_PASS=hunter2", output: "hunter2", file: "DB_PASS: hunter2"},
 		{name: "declared and in a file", variable: "DECLARED_PASS=hunter2", output: "hunter2", file: "hunter2", refused: true},
 	}
-	for _, name := range strings.Fields("PGPASSWORD TF_VAR_db_password LDAP_PASSWD GPG_PASSPHRASE CLIENT_SECRET npm_token DB_PASS MYSQL_PWD " +
+	for name := range strings.FieldsSeq("PGPASSWORD TF_VAR_db_password LDAP_PASSWD GPG_PASSPHRASE CLIENT_SECRET npm_token DB_PASS MYSQL_PWD " +
 		"DD_API_KEY AWS_SECRET_ACCESS_KEY SECRET_KEY SSH_PRIVATE_KEY") {
 		rows = append(rows, row{name: name, variable: name + "=hunter2", output: "u:hunter2@db", refused: true})
 	}
-	for _, name := range strings.Fields("NEXT_PUBLIC_MAP_TOKEN TF_VAR_public_api_key AWS_ACCESS_KEY_ID DB_SECRET_NAME PARTITION_KEY PWD OLDPWD BYPASS") {
+	for name := range strings.FieldsSeq("NEXT_PUBLIC_MAP_TOKEN TF_VAR_public_api_key AWS_ACCESS_KEY_ID DB_SECRET_NAME PARTITION_KEY PWD OLDPWD BYPASS") {
 		rows = append(rows, row{name: name, variable: name + "=hunter2", output: "hunter2"})
 	}
 	mapping := func(key, value string) *document.Node { return document.NewMap().With(key, document.NewString(value)) }

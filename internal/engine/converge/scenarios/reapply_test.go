@@ -53,7 +53,7 @@ func (d irreproducible) Reconcile(ctx context.Context, u driver.Unit) (driver.Re
 
 func reapplyForm(fields string) map[string]string {
 	form := map[string]string{"operation": "reapply", "environment": "dev"}
-	for _, field := range strings.Fields(fields) {
+	for field := range strings.FieldsSeq(fields) {
 		name, value, _ := strings.Cut(field, "=")
 		form[name] = value
 	}
