@@ -59,7 +59,7 @@ func (d *Driver) overAPI(name, app, namespace string) (func(context.Context) (*a
 		return nil, contextError(err.Error(), "log in again with argocd login")
 	}
 	op := "read the Application " + app + " from " + address.Host
-	address = address.JoinPath("api/v1/applications", app)
+	address = address.JoinPath("api/v1/applications", url.PathEscape(app))
 	address.RawQuery = url.Values{"appNamespace": {namespace}}.Encode()
 	return func(ctx context.Context) (*application, error) {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, address.String(), http.NoBody)

@@ -143,3 +143,13 @@ func TestArgoCDOfTheEnvironment(t *testing.T) {
 		t.Errorf("want the server asked, got %v", err)
 	}
 }
+
+func TestApplicationNameIsOnePathSegment(t *testing.T) {
+	t.Parallel()
+	server := newArgoCD(t, healthy(strings.Repeat("a", 40)))
+	read, err := New(Options{Env: server.login(t), Mask: driver.NewMasker()}).overAPI("ci", "other/../web", "shop")
+	check(t, err)
+	if _, err := read(t.Context()); err == nil || server.asked.Load() > 0 {
+		t.Errorf("want no reading of the Application web, got %d: %v", server.asked.Load(), err)
+	}
+}
