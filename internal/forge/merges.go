@@ -120,14 +120,14 @@ func (m *Merges) lookUp(ctx context.Context, key branchCommit) (err error) {
 		return nil
 	}
 	const op = "find the pull request of a commit"
-	var found []stackedPull
+	var found []*github.PullRequest
 	if !m.gitea {
 		_, err = m.repo.get(ctx, op, "commits/"+key.commit+"/pulls?per_page="+strconv.Itoa(pageSize), &found)
 		m.gitea = m.lookups == 0 && errors.Is(err, ErrNotFound)
 	}
 	if m.gitea {
-		found = []stackedPull{{}}
-		_, err = m.repo.get(ctx, op, "commits/"+key.commit+"/pull", &found[0])
+		found = []*github.PullRequest{{}}
+		_, err = m.repo.get(ctx, op, "commits/"+key.commit+"/pull", found[0])
 	}
 	// GitHub calls the request invalid if it does not have the commit, such as the local one of a preview.
 	if err != nil && !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrInvalid) {
@@ -135,8 +135,8 @@ func (m *Merges) lookUp(ctx context.Context, key branchCommit) (err error) {
 	}
 	m.lookups++
 	m.known[key] = Merge{}
-	for i := range found {
-		m.add(key, &found[i])
+	for _, p := range found {
+		m.add(key, p)
 	}
 	return nil
 }
@@ -159,27 +159,26 @@ func (m *Merges) list(ctx context.Context, key branchCommit) error {
 
 // addPage caches the pull requests of a query that were merged into a branch, and reports whether any belongs to a stack.
 func (m *Merges) addPage(ctx context.Context, branch string, query url.Values) (hasStack bool, _ error) {
-	var found []stackedPull
+	var found []*github.PullRequest
 	if _, err := m.repo.get(ctx, "list merged pull requests", "pulls?"+query.Encode(), &found); err != nil {
 		return false, err
 	}
-	for i := range found {
-		p := &found[i]
+	for _, p := range found {
 		m.add(branchCommit{branch, p.GetMergeCommitSHA()}, p)
-		hasStack = hasStack || p.Stack.Base.Ref != ""
+		hasStack = hasStack || p.GetStack() != nil
 	}
 	return hasStack, nil
 }
 
 // add caches a pull request under key, if it was merged into that branch. Of several, one whose merge is that very commit counts. If a
 // stack shares the commit, that is its top, whose plan has all its changes.
-func (m *Merges) add(key branchCommit, p *stackedPull) {
-	if p.target() != key.branch || p.GetMergedAt().IsZero() {
+func (m *Merges) add(key branchCommit, p *github.PullRequest) {
+	if targetOf(p) != key.branch || p.GetMergedAt().IsZero() {
 		return
 	}
 	rank := 1
 	if p.GetMergeCommitSHA() == key.commit {
-		rank = 2 + p.Stack.Position
+		rank = 2 + p.GetStack().GetPosition()
 	}
 	if rank > m.known[key].rank {
 		m.known[key] = Merge{Number: p.GetNumber(), Head: p.GetHead().GetSHA(), Time: p.GetMergedAt().Time, opened: p.GetCreatedAt().Time, rank: rank}

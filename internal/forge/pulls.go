@@ -29,18 +29,10 @@ type Proposal struct {
 	Closed, Merged bool
 }
 
-// A stackedPull is a pull request with its place in one of GitHub's stacks, which go-github does not decode. Stack is zero for any other.
-type stackedPull struct {
-	github.PullRequest
-	Stack struct {
-		// Position counts from 1 at the bottom.
-		Position int
-		Base     struct{ Ref string }
-	}
+// targetOf returns the branch that a pull request is merged into. In a stack, its own base is the branch of the one below it.
+func targetOf(p *github.PullRequest) string {
+	return cmp.Or(p.GetStack().GetBase().GetRef(), p.GetBase().GetRef())
 }
-
-// target returns the branch that the pull request is merged into. In a stack, its own base is the branch of the one below it.
-func (p *stackedPull) target() string { return cmp.Or(p.Stack.Base.Ref, p.GetBase().GetRef()) }
 
 // PullRequest returns the origin and state of a pull request.
 func (r *Repository) PullRequest(ctx context.Context, number int) (Proposal, error) {
@@ -50,7 +42,7 @@ func (r *Repository) PullRequest(ctx context.Context, number int) (Proposal, err
 	}
 	p := Proposal{
 		HeadRepository: found.GetHead().GetRepo().GetFullName(), BaseRepository: found.GetBase().GetRepo().GetFullName(),
-		HeadRef: found.GetHead().GetRef(), BaseRef: found.target(),
+		HeadRef: found.GetHead().GetRef(), BaseRef: targetOf(found),
 		HeadSHA: found.GetHead().GetSHA(), Merge: found.GetMergeCommitSHA(),
 		Closed: found.GetState() == "closed", Merged: found.GetMerged(),
 	}
@@ -60,7 +52,7 @@ func (r *Repository) PullRequest(ctx context.Context, number int) (Proposal, err
 	return p, nil
 }
 
-func (r *Repository) readPullRequest(ctx context.Context, number int) (found stackedPull, err error) {
+func (r *Repository) readPullRequest(ctx context.Context, number int) (found *github.PullRequest, err error) {
 	_, err = r.get(ctx, fmt.Sprintf("read pull request #%d", number), fmt.Sprintf("pulls/%d", number), &found)
 	return found, err
 }
