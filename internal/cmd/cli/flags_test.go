@@ -87,7 +87,7 @@ func TestHelpListsCommonFlagsFirst(t *testing.T) {
 		t.Errorf("flags are not grouped:\n%s", help)
 	}
 	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if n := len(regexp.MustCompile(`(?m)^  (-., |    )--`+f.Name+` `).FindAllString(help, -1)); n != 1 {
+		if n := len(regexp.MustCompile(`(?m)^  (-., |    )--`+f.Name+`[ \[]`).FindAllString(help, -1)); n != 1 {
 			t.Errorf("--%s is listed %d times", f.Name, n)
 		}
 	})
