@@ -37,9 +37,8 @@ linters:
         - fmt.Fprintln(*bytes.Buffer)
     exhaustive:
       # A switch or map that must have every member of its type is marked with //exhaustive:enforce.
-      check: [switch, map]
-      explicit-exhaustive-switch: true
-      explicit-exhaustive-map: true
+      check: [switch, mapliteral]
+      explicit-exhaustive: true
     forbidigo:
       analyze-types: true
       forbid:

@@ -55,7 +55,10 @@ func TestReleasesAreLazy(t *testing.T) {
 	t.Parallel()
 	f := play(t, "a1 a2 a3 a4")
 	w := f.walk("")
-	for range w.Releases(t.Context()) {
+	for _, err := range w.Releases(t.Context()) {
+		if err != nil {
+			t.Fatal(err)
+		}
 		break
 	}
 	if got := f.stepOf(w.last.Commit.Revision()); got != 2 {
