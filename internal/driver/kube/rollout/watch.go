@@ -111,7 +111,7 @@ func (w *watch) runOnce(ctx context.Context, left time.Duration) error {
 		}
 		if verdict := w.inspect(ctx); verdict != nil {
 			cancel()
-			_ = <-result // it only reports the cancellation
+			<-result //nolint:errcheck // it only reports the cancellation
 			return verdict
 		}
 	}
