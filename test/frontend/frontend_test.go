@@ -215,7 +215,13 @@ func TestChangesOfABucket(t *testing.T) {
 		t.Error("verify found no drift")
 	}
 	s.says(out, `~ "index.html"`, `- "notes.txt" \(4 bytes\)`)
-	s.run(s.withoutNode, "reconcile", "--environment", "dev", "--unit", "site", "--reapply", "--yes")
+	reapply := []string{"reconcile", "--environment", "dev", "--unit", "site", "--reapply", "--yes"}
+	out, err = s.try(s.withoutNode, reapply...)
+	code := regexp.MustCompile(`site:[0-9a-f]{16}`).FindString(out)
+	if err == nil || code == "" {
+		t.Fatalf("want the deletion of notes.txt to need an approval, got %v:\n%s", err, out)
+	}
+	s.run(s.withoutNode, append(reapply, "--approve", code)...)
 	s.shows(map[string]string{"dev": "Shop"})
 	s.run(s.withoutNode, "verify", "--environment", "dev")
 
