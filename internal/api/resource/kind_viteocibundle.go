@@ -25,7 +25,7 @@ var viteOciBundle = UnitKind{
 	},
 	Scaffold: Scaffold{Inputs: "**/*", Spec: `  build:
     # The version of Node.js that the build requires, in quotes. Without it, any will do.
-    nodeVersion: "24"
+    nodeVersion: "26"
     # The defaults:
     # commands: [npm ci, npm run build]
     # output: dist
