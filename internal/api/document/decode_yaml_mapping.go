@@ -75,11 +75,11 @@ func (d *yamlDecoder) merge(y *yaml.Node) ([]Field, error) {
 		return n.Fields(), nil
 	}
 	var fields []Field
-	for _, v := range slices.Backward(n.Items()) {
-		if v.Kind != Map {
-			return nil, d.fail(y, fmt.Sprintf("a merge key needs mappings, not %s", v.Kind.WithArticle()), "")
+	for _, item := range slices.Backward(n.Items()) {
+		if item.Kind != Map {
+			return nil, d.fail(y, fmt.Sprintf("a merge key needs mappings, not %s", item.Kind.WithArticle()), "")
 		}
-		fields = append(fields, v.Fields()...)
+		fields = append(fields, item.Fields()...)
 	}
 	if n.Kind != List {
 		return nil, d.fail(y, fmt.Sprintf("a merge key needs a mapping or a list of mappings, not %s", n.Kind.WithArticle()), "")

@@ -50,8 +50,8 @@ type IO struct {
 
 // Getenv returns the value of an environment variable, "" when unset.
 func (s *IO) Getenv(name string) string {
-	for _, v := range slices.Backward(s.Environ) {
-		if value, ok := strings.CutPrefix(v, name+"="); ok {
+	for _, entry := range slices.Backward(s.Environ) {
+		if value, ok := strings.CutPrefix(entry, name+"="); ok {
 			return value
 		}
 	}
