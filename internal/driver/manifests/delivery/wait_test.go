@@ -10,16 +10,15 @@ import (
 func TestWaitsBeforePruning(t *testing.T) {
 	const waiting = "waitForWorkloads: true"
 	running := object("batch/v1", "Job", "j", "spec: {}")
-	// afterApply changes the situation when the wait first reads the Job.
-	afterApply := func(do func(*fixture) error) func(*fixture) {
+	// afterApply changes the situation before the applied Job is first read. The change must last, because the wait and the rollout's
+	// watcher both read the Job, and either can be first.
+	afterApply := func(change func(*fixture)) func(*fixture) {
 		return func(f *fixture) {
-			f.before("apply Job", func() { f.On("get Job", once(func() error { return do(f) })) })
+			f.before("apply Job", func() { f.before("get Job", func() { change(f) }) })
 		}
 	}
-	vanishes := afterApply(func(f *fixture) error {
-		f.Delete("Job shop/j")
-		return nil
-	})
+	vanishes := afterApply(func(f *fixture) { f.Delete("Job shop/j") })
+	denied := func(f *fixture) { f.before("apply Job", func() { f.Fail("get Job", kubetest.ErrDenied) }) }
 	stops := func(next, fails string, given func(*fixture)) row {
 		return row{settings: waiting, deployed: a, given: given, next: next, plan: "create Job j; destroy ConfigMap a", writes: "apply Job j", fails: fails}
 	}
@@ -31,10 +30,9 @@ func TestWaitsBeforePruning(t *testing.T) {
 	runRows(t, map[string]row{
 		"a Job that is deleted":     stops(running, "it has failed: it does not exist", vanishes),
 		"a Job that deletes itself": prunes(strings.Replace(running, "spec: {", "spec: {ttlSecondsAfterFinished: 0", 1), "counts as complete", vanishes),
-		"no right to read it":       stops(running, "read Job j", afterApply(func(*fixture) error { return kubetest.ErrDenied })),
-		"a Job that completes": prunes(running, "all workloads are ready", afterApply(func(f *fixture) error {
+		"no right to read it":       stops(running, "read Job j", denied),
+		"a Job that completes": prunes(running, "all workloads are ready", afterApply(func(f *fixture) {
 			f.Edit("controller", object("batch/v1", "Job", "j", "status: {conditions: [{type: Complete, status: 'True'}]}"))
-			return nil
 		})),
 	})
 }
