@@ -30,11 +30,9 @@ step_releases() {
 # The property tests, with all their fixed seeds.
 step_model() { GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./internal/engine/... ./test/{checkouts,model,questions,stages}; }
 
-# The model runs in batches, because its memory grows with the number of sequences.
 step_model-seeds() {
-    for _ in $(seq "$(sized 1 8)"); do
-        go test -tags light -timeout 40m ./test/model -sequences "$(sized 5 250)" -seed "$(first_seed)"
-    done
+    use_memory_for_temporary_files
+    go test -tags light -timeout 80m ./test/model -sequences "$(sized 5 2000)" -seed "$(first_seed)"
     GITOPSCTR_TESTS=long go test -tags light -timeout 40m ./test/stages -run TestPredictionsComeTrue \
         -sequences "$(sized 2 40)" -seed "$(first_seed)"
 }

@@ -89,6 +89,7 @@ func newWorld(t *testing.T, s settings, v versions) *world {
 		}
 		w.check(w.git.Close())
 		w.server.Close()
+		*w = world{} // package testing keeps this function until all sibling tests have ended
 	})
 	w.commit()
 	return w
