@@ -117,6 +117,9 @@ func (c *Candidate) Vanished() (all []RemovedValues) {
 		if d, _ := c.Decision(name); d.Disposition == Marked || u.Metadata.Deletion != nil || len(u.Producers()) == 0 {
 			continue
 		}
+		if in != nil && !slices.ContainsFunc(in.references, r.willLack) { // the usual case, which need not read the stored record
+			continue
+		}
 		gone := slices.DeleteFunc(references.Read(r.State.Desired.Tree, name, u.Spec), func(ref *expression.Reference) bool {
 			stillRead := in == nil || references.Record(in.references).Has(ref)
 			return !stillRead || !r.willLack(ref)
