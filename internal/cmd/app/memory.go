@@ -3,7 +3,9 @@ package app
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"runtime"
+	"runtime/debug"
 	"slices"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -11,9 +13,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// BoundMemory sets Go's soft memory limit to 90% of the container's limit, unless GOMEMLIMIT is set.
+// BoundMemory sets Go's soft memory limit to 90% of the container's limit, unless GOMEMLIMIT is set. It also delays the next garbage
+// collection, unless GOGC is set.
 func BoundMemory() {
 	_, _ = memlimit.Set() // outside a container there is no limit to read
+	if os.Getenv("GOGC") == "" {
+		delayCollection()
+	}
+}
+
+// startingGOGC lets the heap grow to about 100 MB.
+const startingGOGC = 800
+
+// delayCollection raises GOGC until the next collection. Most runs need less memory than that, and would otherwise scan their documents
+// again each time that the heap doubles. A large run continues with the default, and so needs no more memory.
+func delayCollection() {
+	previous := debug.SetGCPercent(startingGOGC)
+	runtime.AddCleanup(new(*byte), func(percent int) { debug.SetGCPercent(percent) }, previous) // an object without pointers may never be freed
 }
 
 // ampleMemory is the memory per worker, in bytes, at which withFasterGC starts to trade memory for speed.

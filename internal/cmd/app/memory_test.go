@@ -1,9 +1,14 @@
 package app
 
 import (
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 func TestFasterGC(t *testing.T) {
@@ -28,4 +33,22 @@ func TestFasterGC(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
+}
+
+// It is not parallel, because it changes a setting of the process.
+func TestCollectionIsDelayedOnlyOnce(t *testing.T) {
+	gogc := func() uint64 {
+		sample := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+		metrics.Read(sample)
+		return sample[0].Value.Uint64()
+	}
+	const usual = 100
+	defer debug.SetGCPercent(debug.SetGCPercent(usual))
+	runtime.GC() // so that no other collection is due
+	delayCollection()
+	if got := gogc(); got != startingGOGC {
+		t.Errorf("want GOGC %d before the collection, got %d", startingGOGC, got)
+	}
+	runtime.GC()
+	hosttest.Await(t, "the usual GOGC", func() bool { return gogc() == usual })
 }
