@@ -15,12 +15,13 @@ import (
 // checkDefinition refuses a workflow whose manual runs could do more than was entered or previewed. It also stops a push, so that the team
 // updates the file before an incident needs the form.
 func checkDefinition(d dispatch.Definition, f dispatch.Run) error {
-	const update = "run `gitopsctr create workflow --force`, and merge the result"
 	switch {
-	case d.Unbound:
-		return report.Explain("nothing was changed, because this workflow does not pass `previewed-effects` on to its jobs").Advising(update).Err()
+	case d.Unbound: // create workflow cannot update such a file
+		return report.Explain("nothing was changed, because this workflow does not pass `previewed-effects` on to its jobs").
+			Advising("remove its file, run `gitopsctr create workflow`, add your own steps again, and merge the result").Err()
 	case d.HasStackField, f.Get(dispatch.Stack) != "":
-		return report.Explain("nothing was changed, because the form's field `stack` must be named `service`").Advising(update).Err()
+		return report.Explain("nothing was changed, because the form's field `stack` must be named `service`").
+			Advising("run `gitopsctr create workflow --force`, and merge the result").Err()
 	}
 	return nil
 }

@@ -170,7 +170,10 @@ func TestFormChecksItsFields(t *testing.T) {
 
 func TestEachJobRefusesAWorkflowThatItWouldMisread(t *testing.T) {
 	t.Parallel()
-	const renamed, unbound = "stack must be named service", "does not pass previewed-effects"
+	const (
+		renamed = "stack must be named service; run gitopsctr create workflow --force"
+		unbound = "does not pass previewed-effects on to its jobs; remove its file, run gitopsctr create workflow," // --force refuses that file
+	)
 	for name, c := range map[string]struct {
 		job  Job
 		want string
