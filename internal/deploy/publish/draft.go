@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Draft is a commit for the desired branch that is not pushed yet. Its Outcome and its Event are true after that push.
+// A Draft is a commit for the desired branch that is not pushed yet. Its Result and its Event are true after that push.
 type Draft struct {
 	Result
 	Event report.RefUpdated
