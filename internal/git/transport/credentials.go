@@ -33,7 +33,7 @@ type Credentials struct {
 	// KnownHostsFiles hold the host keys that are accepted; empty means $SSH_KNOWN_HOSTS, or the user's and the system's
 	// files. A host that is in none of them is refused.
 	KnownHostsFiles []string
-	// UserSSH, if set, allows the user's ssh to run where the built-in client does not reach the remote.
+	// UserSSH, if set, allows the user's ssh to run in place of the built-in client.
 	UserSSH *UserSSH
 	// SSHVariables names Git's SSH variables that are set, such as GIT_SSH_COMMAND. Errors mention them if they are ignored.
 	SSHVariables []string
