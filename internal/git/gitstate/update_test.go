@@ -179,6 +179,7 @@ func TestUpdatesOfOneStoreArePublishedTogether(t *testing.T) {
 	if _, err := s.Publisher.Update(cancelled, "b", put("no", map[string]string{"no": ""})); !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled update: %v", err)
 	}
+	hosttest.Await(t, "the queued updates", func() bool { return gitstate.Waiting(s, "b") >= len(results) })
 	close(proceed)
 	first.Wait()
 	others.Wait()
@@ -194,9 +195,8 @@ func TestUpdatesOfOneStoreArePublishedTogether(t *testing.T) {
 		}
 	}
 	pushes, err := os.ReadFile(filepath.Join(remote, "pushes"))
-	// All that queued up before the first one ended make one push; stragglers may make a few more.
-	if n := strings.Count(string(pushes), "\n"); err != nil || n > 10 {
-		t.Errorf("pushes: %d for 20 updates (%v)", n, err)
+	if n := strings.Count(string(pushes), "\n"); err != nil || n != 2 {
+		t.Errorf("want one push for the first update and one for all others, got %d (%v)", n, err)
 	}
 }
 
