@@ -77,22 +77,22 @@ func generatedKey(phases string) string {
 
 func TestHookThatReplacesALiveSecret(t *testing.T) {
 	forEachMigration(t, nativeMigrations, func(s *subject, _ previousTool) {
-		declare := func(manifests string) {
-			s.shopChart(generatedKey("pre-install,pre-upgrade") + manifests)
-			s.shop(shortWait.release)
-			if s.kind == manifestsKind {
-				s.chart("app", generatedKey("pre-install,pre-upgrade")+manifests, "")
-				s.declare("app", "{type: helm, releaseName: shop, namespace: NS, values: {}, allowSecrets: true}", delivery(shortWait.manifests))
-			}
+		// A failed Job ends the release. A short timeout would also limit the hook, which must succeed.
+		manifests := generatedKey("pre-install,pre-upgrade") + job("migrate", "broken", "", "")
+		s.runNode()
+		s.shopChart(manifests)
+		s.shop("")
+		if s.kind == manifestsKind {
+			s.chart("app", manifests, "")
+			s.declare("app", "{type: helm, releaseName: shop, namespace: NS, values: {}, allowSecrets: true}", delivery("waitForWorkloads: true"))
 		}
 		s.shell("kubectl -n NS create secret generic key --from-literal key=precious")
-		declare(web("one", "", ""))
 		s.contains(s.converge(1), "destroy: data", "replace Secret NS/key")
 		s.setPolicy("adoption: allow, destroy: allow")
 		s.contains(s.converge(1, "--fail-on-destroy"), "replace Secret NS/key")
 		s.contains(s.secretValue("key", "key"), "precious")
 
-		s.converge(1) // the Deployment never becomes ready
+		s.contains(failureOf(s.converge(1)), "NS/migrate")
 		s.lacks(s.secretValue("key", "key"), "precious")
 		s.contains(s.preview(0), "Secret NS/key: create") // the Secret is now the failed installation's own
 	})
