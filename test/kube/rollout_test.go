@@ -100,7 +100,8 @@ func TestUnfinishedHookIsNamed(t *testing.T) {
 			if kind == manifestsKind {
 				r.declare("chart", "{type: helm, releaseName: shop, namespace: NS, values: {}}", delivery(shortWait.manifests))
 			} else {
-				r.shop(shortWait.release)
+				// With wait, Helm would first await the deletion of an earlier hook, which must then succeed within the same second.
+				r.shop("wait: false, " + shortWait.release)
 			}
 			r.contains(failureOf(r.converge(1)), "Pod NS/migration, container job: still running", "kubectl logs --namespace NS migration",
 				"Job NS/migrate may still be running, and a new run replaces it")
