@@ -64,11 +64,15 @@ func (p Page) readGroups(text string) (faults []error) {
 		}
 		p.Says[unit] = statement
 	}
+	services := map[string]string{}
 	for table := range strings.SplitSeq(text, "\n\n") {
 		for _, row := range unitRow.FindAllStringSubmatch(table, -1) {
-			if strings.HasPrefix(table, "| Unit | A repair would") {
+			switch {
+			case strings.HasPrefix(table, "| Unit | A repair would"):
 				add(row[1], "differs from Git")
-			} else {
+			case strings.HasPrefix(table, "| Service | On hold because"):
+				services[row[1]] = row[2]
+			default:
 				add(row[1], strings.Trim(row[2], "*"))
 			}
 		}
@@ -81,6 +85,9 @@ func (p Page) readGroups(text string) (faults []error) {
 		for _, item := range items {
 			add(item[1], singular.Replace(list[2]))
 		}
+	}
+	for name, cause := range services { // a service may have the name of its Unit, whose own group then counts
+		p.Says[name] = cmp.Or(p.Says[name], cause)
 	}
 	return faults
 }
