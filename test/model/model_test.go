@@ -25,6 +25,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 var (
@@ -296,6 +297,14 @@ func (s *sequence) bootstrap(env string, commands ...command) {
 	s.monitors[env].inspect()
 }
 
+// isDeleting reports whether a Unit or a Stack is marked for deletion. The mark of a Stack may outlast its Units.
+func (s *sequence) isDeleting(env string) bool {
+	state := s.state(env)
+	roots, err := state.Roots.All()
+	s.check(err)
+	return len(state.Deleting()) > 0 || slices.ContainsFunc(roots.Sorted(), func(r *observed.Root) bool { return r.Metadata.Deletion != nil })
+}
+
 // converges ends all disturbances and checks that the infrastructure becomes what main describes.
 func (s *sequence) converges() {
 	s.t.Log("converge without faults")
@@ -310,7 +319,7 @@ func (s *sequence) converges() {
 	if dev := s.state("dev"); slices.Contains(dev.Deleting(), "app") && dev.Unit("smoke") != nil {
 		s.merge(s.must(remove(deletion.Request{Name: "app", Cancel: true}))) // a Unit with a dependent is never torn down
 	}
-	if len(s.state("dev").Deleting()) > 0 {
+	if s.isDeleting("dev") {
 		s.must(convergeIn("dev")) // documents of a Stack are refused until its deletion has finished
 	}
 	s.settle(s.deploy())
