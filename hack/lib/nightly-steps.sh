@@ -32,7 +32,7 @@ step_model() { GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./intern
 
 step_model-seeds() {
     use_memory_for_temporary_files
-    go test -tags light -timeout 80m ./test/model -sequences "$(sized 5 1000)" -seed "$(first_seed)"
+    go test -tags light -timeout 320m ./test/model -sequences "$(sized 5 2000)" -seed "$(first_seed)"
     GITOPSCTR_TESTS=long go test -tags light -timeout 40m ./test/stages -run TestPredictionsComeTrue \
         -sequences "$(sized 2 40)" -seed "$(first_seed)"
 }
