@@ -22,11 +22,11 @@ func BoundMemory() {
 	}
 }
 
-// startingGOGC lets the heap grow to about 100 MB.
+// startingGOGC lets the heap grow to nine times its size after the program has started, which is less than 100 MB.
 const startingGOGC = 800
 
 // delayCollection raises GOGC until the next collection. Most runs need less memory than that, and would otherwise scan their documents
-// again each time that the heap doubles. A large run continues with the default, and so needs no more memory.
+// again each time that the heap doubles. A large run continues with the default.
 func delayCollection() {
 	previous := debug.SetGCPercent(startingGOGC)
 	runtime.AddCleanup(new(*byte), func(percent int) { debug.SetGCPercent(percent) }, previous) // an object without pointers may never be freed
