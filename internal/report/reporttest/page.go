@@ -71,6 +71,9 @@ func (p Page) readGroups(text string) (faults []error) {
 			case strings.HasPrefix(table, "| Unit | A repair would"):
 				add(row[1], "differs from Git")
 			case strings.HasPrefix(table, "| Service | On hold because"):
+				if _, listed := services[row[1]]; listed {
+					faults = append(faults, fmt.Errorf("the service %s has two rows", row[1]))
+				}
 				services[row[1]] = row[2]
 			default:
 				add(row[1], strings.Trim(row[2], "*"))
