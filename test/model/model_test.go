@@ -62,6 +62,7 @@ func TestRegressionSeeds(t *testing.T) {
 	runSequence(t, 311, 10, false)
 	runSequence(t, 347, 10, false)
 	runSequence(t, 1618, 4, false)
+	runSequence(t, 1799411449289, 10, false)
 }
 
 // runSequence runs one seed. An extended sequence also has a smoke test, renames, overlapping releases and literals that equal an output.

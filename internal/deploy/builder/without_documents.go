@@ -19,7 +19,7 @@ func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *envi
 	hasStacks := false
 	for _, root := range roots {
 		inPartition := request.Partition == "" || root.Metadata.Partition() == request.Partition
-		if root.Kind == "Stack" && root.Metadata.Deletion == nil && inPartition {
+		if root.Kind == "Stack" && inPartition {
 			hasStacks = true
 		}
 	}

@@ -82,8 +82,17 @@ func deletionReason(in *Input, u *observed.Unit, pruned map[observed.RootKey]boo
 		return "its Stack is no longer among the documents of partition " + in.Partition
 	case owner == nil && prunes && u.Metadata.Partition() == in.Partition:
 		return "no longer among the documents of partition " + in.Partition
+	case lacksMarkOfStack(in, u):
+		return "its Stack is being deleted"
 	}
 	return ""
+}
+
+// lacksMarkOfStack reports whether an unmarked Unit belongs to a marked Stack that is not in another partition than the request. A lease
+// keeps a Unit out of the commit that marks its Stack.
+func lacksMarkOfStack(in *Input, u *observed.Unit) bool {
+	stack := in.State.Roots.Owner(u).Metadata
+	return stack.Deletion != nil && (in.Partition == "" || in.Partition == stack.Partition())
 }
 
 // pruneRoots marks the partition's Stacks and StackTemplates that have no document, and returns them by kind and name.

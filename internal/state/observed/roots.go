@@ -77,8 +77,8 @@ func (r *Roots) All() (RootIndex, error) { return r.read().byName, r.read().err 
 // Stacks returns the Stacks in file order. An unreadable StackTemplate is no error here.
 func (r *Roots) Stacks() ([]*Root, error) { return r.read().stacks, r.read().stacksErr }
 
-// owner returns the Stack of a Unit. It is empty for a direct Unit, and for a missing Stack, which CheckGraph reports.
-func (r *Roots) owner(u *Unit) Root {
+// Owner returns the Stack of a Unit. It is empty for a direct Unit, and for a missing Stack, which CheckGraph reports.
+func (r *Roots) Owner(u *Unit) Root {
 	if owner := u.Metadata.Owner; owner != nil {
 		if root := r.read().byName.Get(owner.Kind, owner.Name); root != nil {
 			return *root
@@ -88,11 +88,11 @@ func (r *Roots) owner(u *Unit) Root {
 }
 
 // StackSpec returns the spec of a Unit's Stack, or nil.
-func (r *Roots) StackSpec(u *Unit) *document.Node { return r.owner(u).Spec }
+func (r *Roots) StackSpec(u *Unit) *document.Node { return r.Owner(u).Spec }
 
 // SourceRepository returns the repository of a Unit's source: "." unless its template comes from an external repository.
 func (r *Roots) SourceRepository(u *Unit) string {
-	if template := r.read().byName.Template(r.owner(u).TemplateName()); template != nil {
+	if template := r.read().byName.Template(r.Owner(u).TemplateName()); template != nil {
 		return cmp.Or(template.SourceRepository(), ".")
 	}
 	return "."
@@ -103,12 +103,12 @@ func (r *Roots) PartitionOf(u *Unit) string {
 	if u.Metadata.Owner == nil {
 		return u.Metadata.Partition()
 	}
-	return r.owner(u).Metadata.Partition()
+	return r.Owner(u).Metadata.Partition()
 }
 
 // TemplateDependencies returns the qualified names of the Units that a Unit's template lists in dependsOn.
 func (r *Roots) TemplateDependencies(u *Unit) []string {
-	owner := r.owner(u)
+	owner := r.Owner(u)
 	names := owner.Binding(u.Metadata.Name).Get("dependsOn").Strs()
 	for i, name := range names {
 		names[i] = owner.Name + "/" + name
