@@ -1,11 +1,15 @@
 package model
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -62,6 +66,8 @@ type job struct {
 	killed bool
 	// steps are those that it has performed.
 	steps []string
+	// liveAtPause are the live values when it was paused. They are dropped if a step other than housekeeping follows.
+	liveAtPause map[string][2]string
 
 	// notes has the texts of the logged notes as its keys.
 	notes sync.Map
@@ -98,6 +104,9 @@ func (j *job) step(name string, do func()) error {
 	}
 	do()
 	j.steps = append(j.steps, name)
+	if name != housekeeping {
+		j.liveAtPause = nil
+	}
 	return nil
 }
 
@@ -136,6 +145,7 @@ func (w *world) start(c command, f fault) *job {
 	select {
 	case <-j.paused:
 		w.t.Logf("    job %s is paused", j.name)
+		j.liveAtPause = w.cloud.values()
 	case <-j.done:
 	}
 	return j
@@ -199,13 +209,34 @@ func (t tracer) Event(e report.Event) {
 	}
 }
 
+// housekeeping is the step of a push that moves only pins or candidates.
+const housekeeping = "push for housekeeping"
+
+// stateUpdate matches the old and the new commit of a state branch in a push. They are equal if the push only depends on that branch.
+var stateUpdate = regexp.MustCompile(`(\w{40}) (\w{40}) refs/heads/gitopsctr/(?:desired|observed|leases|holds)/`)
+
+// stepOfPush names the step of a push request.
+func stepOfPush(body []byte) string {
+	if slices.ContainsFunc(stateUpdate.FindAllSubmatch(body, -1), func(m [][]byte) bool { return !bytes.Equal(m[1], m[2]) }) {
+		return "push"
+	}
+	return housekeeping
+}
+
 // serve returns the job's own address of the remote, at which each push is a step.
 func (w *world) serve(j *job) string {
 	w.routes.HandleFunc("/"+j.name+"/", func(out http.ResponseWriter, req *http.Request) {
 		respond := func() { w.remote.ServeHTTP(out, req) }
 		if !gittest.IsPush(req) {
 			respond()
-		} else if err := j.step("push", respond); err != nil {
+			return
+		}
+		body, err := io.ReadAll(req.Body)
+		if err != nil { // the job was cancelled
+			return
+		}
+		req.Body = io.NopCloser(bytes.NewReader(body))
+		if err := j.step(stepOfPush(body), respond); err != nil {
 			http.Error(out, "Forbidden", http.StatusForbidden)
 		}
 	})

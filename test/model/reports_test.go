@@ -54,7 +54,8 @@ func (j *job) hasChanged(unit string) bool {
 	return slices.Contains(j.steps, "first "+unit)
 }
 
-// checkSuccess checks that the Units on the page of a job that has just succeeded have their desired values.
+// checkSuccess checks that the Units on the page of a job that has just succeeded have their desired values. If it was paused with only
+// housekeeping left, they may have had them at that time, because other jobs can deploy between the last check of any job and its end.
 func (w *world) checkSuccess(j *job) {
 	if !closed(j.done) || !j.page.Succeeded() {
 		return
@@ -66,7 +67,9 @@ func (w *world) checkSuccess(j *job) {
 		if u := desired.Unit(unit); u != nil && j.page.Says[unit] != "deleted" {
 			want = valueOf(u.Spec)
 		}
-		if got := live[run.Environment+"/"+identity(unit)]; got != [2]string{want, want} {
+		key := run.Environment + "/" + identity(unit)
+		wasTrue := j.liveAtPause != nil && j.liveAtPause[key] == [2]string{want, want}
+		if got := live[key]; got != [2]string{want, want} && !wasTrue {
 			w.t.Fatalf("false report of job %s: want %s at %q, but %q is live:\n%s", j.name, unit, want, got, j.page.Text)
 		}
 	}
