@@ -197,7 +197,7 @@ func (r *readiness) obstacle(ctx context.Context, service content.Service) (sele
 	for _, name := range slices.Concat(service.Counterparts, service.Related) {
 		if h := r.upstream.Origins().Hold(name); h.RolledBack {
 			because := report.Explain("`%s` has rolled back `%s`", r.from, name).Quoting(h.Rollbacks[len(h.Rollbacks)-1].Reason)
-			return selection.Obstacle{Cause: selection.HeldUpstream, Because: because}, nil
+			return overridable(selection.HeldUpstream, because), nil
 		}
 	}
 	if obstacle := r.unclean(service); obstacle.Cause != selection.NoCause {

@@ -39,7 +39,7 @@ func TestServiceIsNotReady(t *testing.T) {
 			Name:      "the source has rolled it back",
 			Given:     "release app v3; deploy dev; rollback -e dev --to previous --unit app --reason bad --converge --yes",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "dev has rolled back app: bad",
+			Says:      "dev has rolled back app: bad; to promote it anyway, select the service by name",
 			Allows:    "live prod/app v1; ship --unit app; live prod/app v2",
 		}, {
 			Name:      "the source runs an unmerged commit",
