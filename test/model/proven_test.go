@@ -487,13 +487,14 @@ func (p *pipeline) everywhere() {
 		for unit, r := range p.live(stages[i]) {
 			p.allowed[to+"/"+unit+" "+r.content()] = true
 		}
-		all := p.must(call((*engine.Engine).Promote, promote.Request{To: to, AllowOlderSource: true}))
-		p.accept(all)
-		p.converge(to, fault{})
-		if names := advisedNames(p.t, all.Run); names != nil {
-			p.accept(p.must(call((*engine.Engine).Promote, promote.Request{To: to, Units: names, AllowOlderSource: true})))
+		promoteByAdvice(p.t, func(names []string) report.Run {
+			j := p.start(call((*engine.Engine).Promote, promote.Request{To: to, Units: names, AllowOlderSource: true}), fault{})
+			run, err := withRefusedServices(j)
+			p.check(err)
+			p.accept(j.outcome)
 			p.converge(to, fault{})
-		}
+			return run
+		})
 	}
 	dev, prod := p.live("dev"), p.live("prod")
 	for unit := range pipelineUnits {

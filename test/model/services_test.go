@@ -318,13 +318,14 @@ func (c *company) promote(r promote.Request) report.Run {
 	c.t.Log("promote", r.Units, "to", r.To)
 	r.AllowOlderSource = true // the source may have been rolled back
 	j := c.do(call((*engine.Engine).Promote, r))
-	if unclean, ok := errors.AsType[*sourceenv.UncleanError](j.err); ok {
+	run, err := withRefusedServices(j)
+	if unclean, ok := errors.AsType[*sourceenv.UncleanError](err); ok {
 		c.checkSelected(r.Units, unclean)
-	} else if !strings.Contains(fmt.Sprint(j.err), "cannot be promoted") {
-		c.check(j.err)
+	} else if !strings.Contains(fmt.Sprint(err), "cannot be promoted") {
+		c.check(err)
 	}
 	c.converge(r.To)
-	return j.outcome.Run
+	return run
 }
 
 // checkSelected fails if a promotion of some Units waits for another service.
@@ -486,27 +487,10 @@ func (c *company) releaseAll() {
 	}
 	c.followRemedies(func() report.Run { return c.converge("dev") })
 	for _, to := range stages[1:] {
-		run := c.followRemedies(func() report.Run { return c.promote(promote.Request{To: to}) })
-		if names := advisedNames(c.t, run); names != nil {
-			c.followRemedies(func() report.Run { return c.promote(promote.Request{To: to, Units: names}) })
-		}
+		promoteByAdvice(c.t, func(names []string) report.Run {
+			return c.followRemedies(func() report.Run { return c.promote(promote.Request{To: to, Units: names}) })
+		})
 	}
-}
-
-// advisedNames returns the Stacks and direct Units that a promotion has left out. It fails unless the run advises selecting them, as it
-// does for a withdrawn release or an unmerged hotfix.
-func advisedNames(t *testing.T, run report.Run) (names []string) {
-	t.Helper()
-	for _, service := range run.LeftOut {
-		if !strings.Contains(service.String(), "select the service by name") {
-			t.Fatalf("no advice releases the service: %v", service)
-		}
-		t.Log("follow the advice:", service)
-		for _, unit := range service.Units {
-			names = append(names, serviceOf(unit))
-		}
-	}
-	return slices.Compact(names)
 }
 
 // followRemedies repeats a run until no hold stops it, and returns the last one.
