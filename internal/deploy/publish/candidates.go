@@ -108,7 +108,7 @@ func candidateNames(s *environment.Scope) (*regexp.Regexp, error) {
 	if err != nil || !strings.Contains(ref, id) {
 		return nil, err
 	}
-	pattern := strings.ReplaceAll(regexp.QuoteMeta(ref), id, "[0-9a-f]{12}")
+	pattern := strings.ReplaceAll(regexp.QuoteMeta(ref), id, "[0-9a-f]{12}(-[0-9]+)?") // see proposalRefs
 	return regexp.Compile("^" + strings.ReplaceAll(pattern, operation, "[a-z-]+") + "$")
 }
 

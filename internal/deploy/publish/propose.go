@@ -95,17 +95,18 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	if err != nil {
 		return Publication{}, err
 	}
-	ref, err := view.ProposalRef(c.Operation.Token(), id)
+	names, err := proposalRefs(view.Scope, c.Operation, id)
 	if err != nil {
 		return Publication{}, err
 	}
-	heads, err := p.Environments.Store.Remote.Fetch(ctx, view.Refs.Desired, ref)
+	heads, err := p.Environments.Store.Remote.Fetch(ctx, append([]string{view.Refs.Desired}, names...)...)
 	if err != nil {
 		return Publication{}, err
 	}
 	if h := heads[view.Refs.Desired]; h == nil || h.Revision() != view.Desired.Revision() {
 		return Publication{}, errBaseMoved
 	}
+	ref, reusable := p.chooseRef(names, heads, view.Desired, c)
 	var revision string
 	if existing := heads[ref]; existing == nil {
 		p.Environments.KeepPins(view.Rules, ref)
@@ -125,7 +126,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 		if err := p.Environments.CheckHeads(candidate, heads); err != nil {
 			return Publication{}, view.Placed(err)
 		}
-		if !p.sameProposal(existing, view.Desired, c) {
+		if !reusable {
 			return Publication{}, &CandidateError{Ref: ref, Revision: existing.Revision(),
 				Subject: existing.Subject(), Want: commit.Subject()}
 		}
@@ -140,6 +141,44 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	publication := Publication{Revision: revision, TargetRef: view.Refs.Desired, CandidateRef: ref, Units: c.Units}
 	publication.Status, publication.URL = p.review(ctx, view.Scope, c, ref)
 	return publication, nil
+}
+
+// maxNames limits the branches of one candidate ID. Tidy deletes superseded candidates, so few exist at once.
+const maxNames = 9
+
+// proposalRefs returns the branches that a candidate may use, in order of preference: those for ID, ID-2, ID-3 and so on. Different
+// proposals can have one ID, because its specified input omits the message, the reference records and the modes of files. There is only
+// one branch if the user has named it, with --candidate-ref or with a template without {id}.
+func proposalRefs(s *environment.Scope, operation Operation, id string) ([]string, error) {
+	var refs []string
+	for n := 1; n <= maxNames; n++ {
+		numbered := id
+		if n > 1 {
+			numbered = fmt.Sprintf("%s-%d", id, n)
+		}
+		ref, err := s.ProposalRef(operation.Token(), numbered)
+		if err != nil {
+			return nil, err
+		}
+		refs = append(refs, ref)
+	}
+	return slices.Compact(refs), nil
+}
+
+// chooseRef returns the branch that has the change already, which is reusable, or else the first absent one. If all have other proposals,
+// it returns the first. Reuse comes first, so that a rerun keeps its pull request after an earlier name has become free.
+func (p *Publisher) chooseRef(refs []string, heads map[string]*gitstate.Snapshot, base *gitstate.Snapshot, c *Change) (ref string, reusable bool) {
+	for _, ref := range refs {
+		if heads[ref] != nil && p.sameProposal(heads[ref], base, c) {
+			return ref, true
+		}
+	}
+	for _, ref := range refs {
+		if heads[ref] == nil {
+			return ref, false
+		}
+	}
+	return refs[0], false
 }
 
 // A CandidateError refuses to publish a candidate: its ref is taken by another proposal.
