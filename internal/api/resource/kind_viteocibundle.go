@@ -23,12 +23,10 @@ var viteOciBundle = UnitKind{
 		),
 		result: shape.NoMembers,
 	},
-	Scaffold: Scaffold{Inputs: "**/*", Spec: `  build:
-    # The version of Node.js that the build requires, in quotes. Without it, any will do.
-    nodeVersion: "26"
-    # The defaults:
-    # commands: [npm ci, npm run build]
-    # output: dist
+	Scaffold: Scaffold{Inputs: "**/*", Spec: `  # The defaults:
+  # build:
+  #   commands: [npm ci, npm run build]
+  #   output: dist
   publish:
     repository: REGISTRY/NAME
 `},
