@@ -139,7 +139,7 @@ func (p *planning) planDestroys(ctx context.Context, names []string, why reason.
 // blockedTeardowns warns about the teardowns that no converge of this environment can unblock.
 func (s *summary) blockedTeardowns(units []report.UnitResult) (warnings []report.Problem) {
 	for _, u := range units {
-		if consumers := s.known.next.External().Consumers[u.Unit]; u.Teardown() && len(consumers) > 0 {
+		if consumers := s.known.next.ExternalConsumers(u.Unit); u.Teardown() && len(consumers) > 0 {
 			warning := report.Explain("this Unit will not be destroyed while it is still needed by %s", report.AllNames(consumers)).
 				Advising("delete those Units or remove their references, and deploy their environments").UnitProblem(report.Warning, u.Unit)
 			s.report.Emit(warning)

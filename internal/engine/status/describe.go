@@ -67,7 +67,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 		return Description{}, err
 	}
 	d := Description{Environment: view.Environment, Unit: name,
-		Consumers: slices.Concat(view.State.Consumers(name), view.State.External().Consumers[name])}
+		Consumers: slices.Concat(view.State.Consumers(name), view.State.ExternalConsumers(name))}
 	status, err := view.State.Status(name)
 	if err != nil {
 		return d, err

@@ -34,7 +34,7 @@ func (v *View) WithConsumers(ctx context.Context) (_ *View, err error) {
 // HasExternalConsumers reports whether a Unit of another environment reads one of the view's Units.
 func (v *View) HasExternalConsumers(ctx context.Context, unit string) (bool, error) {
 	next, err := v.WithConsumers(ctx)
-	return len(next.State.External().Consumers[unit]) > 0, err
+	return len(next.State.ExternalConsumers(unit)) > 0, err
 }
 
 // ExternalConsumers returns the Units of other environments that read this one's Units, sorted, by the name of their producer. It

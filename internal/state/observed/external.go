@@ -43,6 +43,16 @@ func (s *State) ExternalProducers() []string {
 	return slices.Compact(names)
 }
 
+// ExternalConsumers returns the Units of other environments that read a Unit under its present or an earlier name, sorted.
+func (s *State) ExternalConsumers(name string) []string {
+	var names []string
+	for _, readAs := range append(s.FormerNames(name), name) {
+		names = append(names, s.external.Consumers[readAs]...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // DeployedReceipt returns the Receipt that consumers in other environments may read. It is nil if the Unit is unknown, is being
 // deleted or has not deployed its current document.
 func (s *State) DeployedReceipt(name string) (*Receipt, error) {

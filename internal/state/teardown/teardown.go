@@ -29,10 +29,12 @@ func Blockers(state *observed.State, name string) []string {
 // environment, even those that are marked for deletion themselves. Every opaque cleanup root counts too: it stands for a Unit whose
 // document cannot be read, so it may depend on any other.
 func Dependents(state *observed.State, name string) []string {
-	out := slices.Clone(state.External().Consumers[name])
-	for _, other := range state.Consumers(name) {
-		if other != name {
-			out = append(out, other)
+	out := state.ExternalConsumers(name)
+	for _, readAs := range append(state.FormerNames(name), name) { // a consumer's document may predate a rename
+		for _, other := range state.Consumers(readAs) {
+			if other != name {
+				out = append(out, other)
+			}
 		}
 	}
 	if resource.StackOf(name) != "" {

@@ -12,6 +12,9 @@ func TestProducerOutlivesItsDeployedConsumers(t *testing.T) {
 		markDB    = "remove dev/db; var dev/app input own; push; apply -e dev -f deployment/environments/dev/units; delete unit db -e dev --yes"
 		dropAPI   = "unset template spec.unitTemplates.api; set template spec.unitTemplates.web.spec.terraform.variables.input own"
 		destroyDB = "gitopsctr reconcile --environment dev --unit db"
+		// markRenamed publishes no document but the producer's.
+		markRenamed = `rename dev/db data; push; apply -e dev --source-revision HEAD -f deployment/environments/dev/units/data.yaml
+			reconcile -e dev --unit data --yes; remove dev/data; push; delete unit data -e dev --yes`
 	)
 	enginetest.Table{
 		Given: "unit dev/db; unit dev/app db; stack dev/shop; deploy dev",
@@ -66,6 +69,21 @@ func TestProducerOutlivesItsDeployedConsumers(t *testing.T) {
 			Given:    "remove dev/db; var dev/app input own; rename dev/app site; push; apply -e dev -f deployment/environments/dev/units; delete unit db -e dev --yes",
 			Succeeds: "converge -e dev --yes",
 			Then:     "ran dev/app dev/db",
+		}, {
+			Name:      "a consumer that names a renamed producer by its earlier name counts",
+			Given:     "remove dev/app; " + markRenamed,
+			LeavesOut: "reconcile -e dev --unit data --yes",
+			Says:      "still needed by app",
+			Then:      "live dev/db v1",
+			Allows:    "delete unit app -e dev --yes; converge -e dev --yes; ran dev/app dev/db; live dev/db none",
+		}, {
+			Name: "so does one in another environment",
+			Given: `unit prod/edge; var prod/edge input {fromReceipt: {environment: dev, unit: db, pointer: /outputs/release}}; deploy prod
+				var dev/app input own; deploy dev; remove prod/edge; ` + markRenamed,
+			LeavesOut: "reconcile -e dev --unit data --yes",
+			Says:      "still needed by prod:edge",
+			Then:      "live dev/db v1",
+			Allows:    "delete unit edge -e prod --yes; converge -e prod --yes; converge -e dev --yes; live dev/db none",
 		}},
 	}.Run(t)
 }
