@@ -49,7 +49,9 @@ func (w *Session) outputsFor(t Task, log io.Writer, warn func(*report.Explanatio
 		r.planned = t.view.State
 	}
 	return func(ctx context.Context, source resource.OutputSource) (secrets.Output, error) {
-		output, err := r.read(ctx, source)
+		present := source
+		_, present.Unit = t.view.State.LocateProducer(source.Producer())
+		output, err := r.read(ctx, present)
 		output.Unknown = slices.Contains(t.preview().ChangingOutputs, source)
 		if t.action == report.Plan && errors.Is(err, errNoOutput) {
 			if !output.Unknown {

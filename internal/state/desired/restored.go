@@ -46,8 +46,10 @@ func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *ob
 	}
 	// A producer from which the Unit keeps an older value keeps its fingerprint too, so that status goes on reporting that value.
 	for _, pinned := range r.State.OutdatedInputs(in.name, observed.LiftHold) {
-		if pinned.Artifact == "" {
-			fingerprints = fingerprints.WithAt("/receipts/"+document.PointerToken(pinned.Producer), current.ResolvedInputs().Node().Path("receipts", pinned.Producer))
+		for _, ref := range pinned.References {
+			if ref.Kind == expression.FromReceipt {
+				fingerprints = fingerprints.WithAt("/receipts/"+document.PointerToken(ref.Unit), current.ResolvedInputs().Node().Path("receipts", ref.Unit))
+			}
 		}
 	}
 	return r.complete(ctx, in, spec, fingerprints)

@@ -80,13 +80,14 @@ func unrecordedChanges(state *observed.State, u *observed.Unit) (found []observe
 		if receipt, _ := state.Receipt(u.Name); receipt == nil || receipt.Deployment.InputGenerations[key] == generations[key] {
 			continue
 		}
-		producer, output, isSecret := strings.Cut(key, "#")
+		named, isRerun := strings.CutSuffix(key, resource.RerunSuffix)
+		named, output, isSecret := strings.Cut(named, "#")
+		producer := state.PresentName(named)
 		change := "outputs of " + producer + " that are not recorded have changed"
 		if isSecret {
 			change = "the output " + output + " of " + producer + " may have changed"
-		} else if deployed, isRerun := strings.CutSuffix(key, resource.RerunSuffix); isRerun {
-			producer = deployed
-			change = deployed + " was deployed again"
+		} else if isRerun {
+			change = producer + " was deployed again"
 		}
 		found = append(found, observed.OutdatedInput{UnitBlob: u.Blob, Producer: producer, Remedy: observed.Rerun, Change: change})
 	}

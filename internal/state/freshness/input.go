@@ -20,7 +20,9 @@ import (
 
 // An input is a Receipt or Artifact that its producer has replaced since a consumer read it.
 type input struct {
-	producer, artifact string
+	// producer is the producer's present name, and readAs its name in the consumer's document. They differ after a rename.
+	producer, readAs string
+	artifact         string
 	// fingerprint identifies the version that the consumer read.
 	fingerprint string
 	// current is the content that references read, as of the observed commit revision. file is the path of the Receipt.
@@ -32,16 +34,17 @@ type input struct {
 // or invalid has no current value; its own status reports that.
 func replacedInputs(state *observed.State, u *observed.Unit) (replaced []input) {
 	add := func(in input) {
+		in.producer = state.PresentName(in.readAs)
 		readReplacement(state, &in)
 		if in.current != nil {
 			replaced = append(replaced, in)
 		}
 	}
 	for producer, blob := range u.ResolvedInputs().Receipts().All() {
-		add(input{producer: producer, fingerprint: blob})
+		add(input{readAs: producer, fingerprint: blob})
 	}
 	for key, digest := range u.ResolvedInputs().Artifacts().All() {
-		add(input{producer: path.Dir(key), artifact: path.Base(key), fingerprint: digest})
+		add(input{readAs: path.Dir(key), artifact: path.Base(key), fingerprint: digest})
 	}
 	return replaced
 }
@@ -49,7 +52,7 @@ func replacedInputs(state *observed.State, u *observed.Unit) (replaced []input) 
 // readReplacement sets in.current if the producer's Receipt or Artifact no longer has the fingerprint that the consumer read.
 // It ignores errors, which the producer's own status reports.
 func readReplacement(state *observed.State, in *input) {
-	owner, name := state.Locate(in.producer)
+	owner, name := state.LocateProducer(in.readAs)
 	if owner == nil || owner.Unit(name) == nil {
 		return
 	}
@@ -83,7 +86,7 @@ func (in input) lacks(ref *expression.Reference) bool {
 // outdated returns the finding for an input that has changed, with the remedy that the consumer's link to it allows.
 func (in input) outdated(u *observed.Unit, record references.Record, change string, link origin.Link) observed.OutdatedInput {
 	found := observed.OutdatedInput{UnitBlob: u.Blob, Producer: in.producer, Artifact: in.artifact, Change: change,
-		References: record.To(in.producer, in.artifact)}
+		References: record.To(in.readAs, in.artifact)}
 	found.Removed = slices.ContainsFunc(found.References, in.lacks)
 	switch link {
 	case origin.Live:
@@ -105,8 +108,10 @@ func (in input) findings(ctx context.Context, origins origin.Set, u *observed.Un
 		return []observed.OutdatedInput{in.outdated(u, nil, change, origins.Link(ctx, u, in.producer, in.kind()))}
 	}
 	byLink := map[origin.Link]references.Record{}
-	for _, ref := range record.To(in.producer, in.artifact) {
-		link := origins.LinkOf(ctx, u, ref)
+	for _, ref := range record.To(in.readAs, in.artifact) {
+		present := *ref
+		present.Unit = in.producer // holds and services list the present name
+		link := origins.LinkOf(ctx, u, &present)
 		// No run can bring a value that is gone. A restored consumer kept it in the restored state too, and a rolled-back one may not
 		// get the document that reads its successor.
 		if (link == origin.Restored || origins.Hold(u.Name).RolledBack) && in.lacks(ref) {
@@ -134,7 +139,7 @@ func (c *Checker) compare(ctx context.Context, origins origin.Set, u *observed.U
 	if change == "" {
 		return nil, "", err
 	}
-	if record := origins.References(ctx, u); len(record.To(in.producer, in.artifact)) > 0 {
+	if record := origins.References(ctx, u); len(record.To(in.readAs, in.artifact)) > 0 {
 		return record, in.describeChange(u, record), nil
 	}
 	return nil, change, nil
@@ -144,7 +149,7 @@ func (c *Checker) compare(ctx context.Context, origins origin.Set, u *observed.U
 func (in input) describeChange(u *observed.Unit, record references.Record) string {
 	var parts []string
 	verb := " no longer has "
-	for _, ref := range record.To(in.producer, in.artifact) {
+	for _, ref := range record.To(in.readAs, in.artifact) {
 		taken, _ := u.Spec.At(ref.At) // Read has checked the pointer
 		now, gone := ref.ValueIn(in.current)
 		part := cmp.Or(ref.Pointer, "its result")

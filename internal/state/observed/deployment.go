@@ -42,7 +42,7 @@ func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 	generations := resource.Generations{}
 	for name := range u.ResolvedInputs().Receipts().All() {
-		owner, producer := s.Locate(name)
+		owner, producer := s.LocateProducer(name)
 		if owner == nil {
 			continue
 		}
@@ -55,7 +55,7 @@ func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 		}
 	}
 	for _, use := range resource.OutputsRead(u.Kind, u.Spec) {
-		owner, producer := s.Locate(use.Output.Producer())
+		owner, producer := s.LocateProducer(use.Output.Producer())
 		if owner == nil || owner.Unit(producer) == nil {
 			continue
 		}
@@ -68,7 +68,7 @@ func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 		}
 	}
 	for _, producer := range u.RerunAfter() {
-		if version := s.deploymentVersion(producer); version != 0 {
+		if version := s.deploymentVersion(s.PresentName(producer)); version != 0 {
 			generations[producer+resource.RerunSuffix] = version
 		}
 	}
@@ -86,8 +86,8 @@ func (s *State) RerunDue(name string) string {
 		return ""
 	}
 	for _, producer := range u.RerunAfter() {
-		if version := s.deploymentVersion(producer); version != 0 && version != receipt.Deployment.InputGenerations[producer+resource.RerunSuffix] {
-			return producer
+		if version := s.deploymentVersion(s.PresentName(producer)); version != 0 && version != receipt.Deployment.InputGenerations[producer+resource.RerunSuffix] {
+			return s.PresentName(producer)
 		}
 	}
 	return ""
@@ -97,7 +97,7 @@ func (s *State) RerunDue(name string) string {
 func (s *State) ProducerVersions(u *Unit) resource.Generations {
 	versions := resource.Generations{}
 	for _, name := range slices.Concat(u.Producers(), u.ExternalProducers(), s.Roots.TemplateDependencies(u)) {
-		owner, producer := s.Locate(name)
+		owner, producer := s.LocateProducer(name)
 		if owner == nil {
 			continue
 		}

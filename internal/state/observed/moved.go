@@ -15,6 +15,28 @@ func (s *State) FormerNames(name string) []string {
 	return slices.DeleteFunc(u.Metadata.FormerNames(), func(former string) bool { return s.units[former] != nil })
 }
 
+// LocateProducer is Locate for a producer that a desired document names, and follows its renames. A consumer that waits, is frozen or
+// was not among the documents keeps its desired document, which then has an earlier name of the producer.
+func (s *State) LocateProducer(producer string) (owner *State, unit string) {
+	owner, unit = s.Locate(producer)
+	if owner == nil || owner.Unit(unit) != nil {
+		return owner, unit
+	}
+	for _, name := range owner.Names() {
+		if slices.Contains(owner.FormerNames(name), unit) {
+			return owner, name
+		}
+	}
+	return owner, unit
+}
+
+// PresentName returns the name of the Unit that LocateProducer finds, with its environment if that is another one.
+func (s *State) PresentName(producer string) string {
+	environment, _ := resource.SplitExternal(producer)
+	_, unit := s.LocateProducer(producer)
+	return resource.ExternalName(environment, unit)
+}
+
 // Predecessors returns the FormerNames of a Unit until it has a Receipt of its own. Its last runs are recorded under these names.
 func (s *State) Predecessors(name string) []string {
 	if s.receipts[name] != nil {

@@ -15,7 +15,7 @@ type Outdated map[string][]OutdatedInput
 type OutdatedInput struct {
 	// UnitBlob is the consumer's desired document that was checked.
 	UnitBlob string
-	// Artifact is "" for the producer's Receipt.
+	// Producer is the present name, whereas References may have an earlier one. Artifact is "" for the producer's Receipt.
 	Producer, Artifact string
 	// Change describes the difference. It contains no values except image digests.
 	Change string
