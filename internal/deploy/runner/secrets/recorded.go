@@ -28,7 +28,7 @@ func (g *Guard) RedactRecorded(ctx context.Context, state *observed.State, names
 	for len(names) > 0 {
 		name := names[len(names)-1]
 		names = names[:len(names)-1]
-		owner, unit := state.Locate(name)
+		owner, unit := state.LocateProducer(name)
 		u := owner.Unit(unit)
 		if u == nil {
 			continue
