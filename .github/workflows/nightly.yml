@@ -40,7 +40,7 @@ jobs:
           - archive
           - vulnerabilities
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ matrix.step == 'model-seeds' && 360 || 90 }}
     steps:
       - uses: actions/checkout@v7
         with:
