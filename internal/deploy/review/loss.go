@@ -262,7 +262,8 @@ func (r *Reviewer) LossWarning(s Subject, p driver.Proposal) (*report.Explanatio
 	if o.answerable && s.Asked {
 		return report.Explain("this plan %s, and answering yes approves that", l.harm()).Quoting(o.lines...), nil
 	}
-	e := report.Explain("this plan destroys or replaces resources, so its deployment will need an approval").Quoting(wording.List(r.GuardedData(s, p))).
+	lost := cmp.Or(wording.List(l.data().names(r.redact)), wording.Some(l.names(r.redact), 5))
+	e := report.Explain("this plan destroys or replaces resources, so its deployment will need an approval").Quoting(lost).
 		Quoting(r.disposableAdvice(s, l)...)
 	if o.answerable {
 		e = report.Explain("this plan %s, so its deployment will need an approval", l.harm()).Quoting(o.lines...).Quoting(o.notes...)

@@ -56,7 +56,7 @@ func TestBlockSuggestsDisposable(t *testing.T) {
 		Given: withData + "set dev spec.policy.destroy approve; deploy dev",
 		Rows: []enginetest.Row{{
 			Name:   "a type that releases replace",
-			Given:  removeTrigger + "push; plan -e dev; prints list null_resource in policy.disposable",
+			Given:  removeTrigger + "push; plan -e dev; prints its deployment will need an approval: null_resource If releases replace them routinely, list null_resource in",
 			Blocks: "converge -e dev --yes",
 			Says:   "If releases replace them routinely, list null_resource in policy.disposable of the Environment.",
 			Allows: "set dev spec.policy.disposable [null_resource]; deploy dev; live dev/db v2 disk=big size=2",
