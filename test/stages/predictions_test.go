@@ -249,8 +249,14 @@ func (r *reader) approvedTeardown() {
 		}
 	}
 	if r.expect(slices.Contains(page.Units("blocked|failed"), "cache"), "the teardown is blocked") {
-		if offers := r.steps(page, "rollback"); len(offers) > 0 {
-			r.falsehood(page, "it offers a rollback, although nothing has changed: %v", offers[0])
+		for _, offer := range r.steps(page, "rollback") {
+			restores := func(unit string) bool {
+				named := slices.Contains(offer.Fields, "service="+serviceOf(unit)) || strings.Contains(offer.Command, " --service "+serviceOf(unit)+" ")
+				return named && unit != "cache"
+			}
+			if !slices.ContainsFunc(page.Units("failed"), restores) { // the story may begin with the failure of another service
+				r.falsehood(page, "it offers a rollback, although nothing has changed: %v", offer)
+			}
 		}
 		for _, step := range r.steps(page, "converge") {
 			if len(step.Fields) > 0 {
