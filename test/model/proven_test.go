@@ -359,6 +359,11 @@ func (p *pipeline) nowOrLater(r release) {
 	if r.plan = j.outcome.Record; r.plan == nil {
 		p.t.Fatal("the plan has no record")
 	}
+	// A neighbour that is left out with a service is not listed if it has no change. It must keep what it gets while the plan waits.
+	live := p.live(request.To)
+	maps.DeleteFunc(r.changes, func(unit string, change running) bool {
+		return change == live[unit] && slices.Contains(r.plan.Promotion.LeftOut, unit)
+	})
 	p.waiting = append(p.waiting, r)
 }
 
