@@ -79,6 +79,8 @@ type Projection struct {
 	staysBound map[string]bool
 	// affected are the Stacks that are expanded only because the request includes their template.
 	affected []string
+	// deleting holds the marked Stacks that a run without documents covers.
+	deleting map[string]bool
 }
 
 // A projectedStack is a Stack that has been expanded, but whose Units are not bound yet.
@@ -116,7 +118,7 @@ type projector struct {
 // The result lacks only the Stacks' bindings, which Build adds once it has resolved the Units. Package stack explains the terms.
 func Project(in ProjectionInput) (*Projection, error) {
 	p := &projector{ProjectionInput: in, out: &Projection{files: map[string]File{}, given: map[observed.RootKey]bool{}, retained: map[string]bool{},
-		staysBound: map[string]bool{}},
+		staysBound: map[string]bool{}, deleting: map[string]bool{}},
 		templates: map[string]*projectedTemplate{}, contexts: map[string]*decodedContext{}}
 	var err error
 	if p.roots, err = in.State.Roots.All(); err != nil {

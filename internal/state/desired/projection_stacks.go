@@ -44,7 +44,12 @@ func (p *projector) affectedStacks(asked map[string]*StackInput) map[string]*obs
 	affected := map[string]*observed.Root{}
 	for _, root := range p.roots {
 		name := root.Name
-		if root.Kind != "Stack" || root.Metadata.Deletion != nil || asked[name] != nil {
+		if root.Kind != "Stack" || asked[name] != nil {
+			continue
+		}
+		isCovered := p.OnlyPartition == "" || root.Metadata.Partition() == p.OnlyPartition
+		if root.Metadata.Deletion != nil {
+			p.out.deleting[name] = p.StacksOnly && isCovered
 			continue
 		}
 		if p.LeftOut.stacks[name] { // its Units may take new values, which changes their bindings
@@ -54,7 +59,7 @@ func (p *projector) affectedStacks(asked map[string]*StackInput) map[string]*obs
 		if p.Partition != "" && root.Metadata.Partition() == p.Partition {
 			continue // it has left the partition and will be deleted
 		}
-		if p.StacksOnly && p.OnlyPartition != "" && root.Metadata.Partition() != p.OnlyPartition {
+		if p.StacksOnly && !isCovered {
 			continue
 		}
 		template := p.templates[root.TemplateName()]

@@ -88,11 +88,15 @@ func deletionReason(in *Input, u *observed.Unit, pruned map[observed.RootKey]boo
 	return ""
 }
 
-// lacksMarkOfStack reports whether an unmarked Unit belongs to a marked Stack that is not in another partition than the request. A lease
-// keeps a Unit out of the commit that marks its Stack.
+// lacksMarkOfStack reports whether an unmarked Unit belongs to a marked Stack whose deletion the request continues. A lease keeps a Unit
+// out of the commit that marks its Stack.
 func lacksMarkOfStack(in *Input, u *observed.Unit) bool {
 	stack := in.State.Roots.Owner(u).Metadata
-	return stack.Deletion != nil && (in.Partition == "" || in.Partition == stack.Partition())
+	if stack.Deletion == nil {
+		return false
+	}
+	ownsStack := in.Partition != "" && !in.Partial && in.Partition == stack.Partition()
+	return ownsStack || (in.Projection != nil && in.Projection.deleting[stack.Name])
 }
 
 // pruneRoots marks the partition's Stacks and StackTemplates that have no document, and returns them by kind and name.

@@ -12,6 +12,7 @@ func TestStackRemovedDuringALeaseIsDeletedLater(t *testing.T) {
 		deploy = "converge -e dev --authored --partition all --yes"
 		finish = "converge -e dev --authored=false --yes"
 		gone   = "live dev/shop/api none; live dev/shop/web none; live dev/db v1; files desired/dev; omits stacks/shop.yaml"
+		stays  = "show desired/dev:units/shop/api.yaml; omits deletion"
 	)
 	removedDuring := func(unit string) string {
 		return "lock dev/shop/" + unit + "; remove dev/shop; push; ! " + deploy + "; live dev/shop/api v1; unlock dev/shop/" + unit
@@ -20,7 +21,7 @@ func TestStackRemovedDuringALeaseIsDeletedLater(t *testing.T) {
 		Given: "unit dev/db; stack dev/shop; push; " + deploy,
 		Rows: []enginetest.Row{{
 			Name:     "by the next push",
-			Given:    removedDuring("api") + "; unchanged plan -e dev; prints shop/api (1 to destroy",
+			Given:    removedDuring("api") + "; unchanged plan -e dev --authored --partition all; prints shop/api (1 to destroy",
 			Succeeds: deploy,
 			Then:     gone,
 		}, {
@@ -43,7 +44,22 @@ func TestStackRemovedDuringALeaseIsDeletedLater(t *testing.T) {
 			Name:     "not by the run of another partition",
 			Given:    removedDuring("api") + "; unit dev/cache; push",
 			Succeeds: "converge -e dev --yes --partition other --file deployment/environments/dev/units/cache.yaml",
-			Then:     "ran dev/cache; show desired/dev:units/shop/api.yaml; omits deletion",
+			Then:     "ran dev/cache; " + stays,
+		}, {
+			Name:     "not by the deployment of another file",
+			Given:    removedDuring("api") + "; release db v2; push",
+			Succeeds: "converge -e dev --yes --file deployment/environments/dev/units/db.yaml",
+			Then:     "ran dev/db; " + stays,
+		}, {
+			Name:     "not by the deployment of another Unit",
+			Given:    removedDuring("api") + "; release db v2; push",
+			Succeeds: "converge -e dev --yes --unit db",
+			Then:     "ran dev/db; " + stays,
+		}, {
+			Name:     "without stopping the published work of another Unit",
+			Given:    removedDuring("api") + "; release db v2; push; apply -e dev --file deployment/environments/dev/units/db.yaml",
+			Succeeds: finish + " --unit db",
+			Then:     "ran dev/db; live dev/shop/api v1",
 		}, {
 			Name:     "unless the deletion is cancelled",
 			Given:    removedDuring("web") + "; stack dev/shop; push; delete stack shop -e dev --cancel --yes",
