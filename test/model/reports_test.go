@@ -67,6 +67,10 @@ func (w *world) checkSuccess(j *job) {
 		if u := desired.Unit(unit); u != nil && j.page.Says[unit] != "deleted" {
 			want = valueOf(u.Spec)
 		}
+		hasItsObjects := func(name string) bool { return name != unit && identity(name) == identity(unit) }
+		if want == "" && slices.ContainsFunc(desired.Names(), hasItsObjects) {
+			continue // another job has created it again under its other name
+		}
 		key := run.Environment + "/" + identity(unit)
 		wasTrue := j.liveAtPause != nil && j.liveAtPause[key] == [2]string{want, want}
 		if got := live[key]; got != [2]string{want, want} && !wasTrue {
