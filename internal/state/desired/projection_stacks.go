@@ -72,7 +72,11 @@ func (p *projector) affectedStacks(asked map[string]*StackInput) map[string]*obs
 
 // expansionOfRequested returns the expansion of a Stack of the request.
 func (p *projector) expansionOfRequested(in *StackInput) *expansion {
-	metadata, err := p.metadata(in.File, "Stack", in.Name, p.Partition)
+	partition := p.Partition
+	if old := p.roots.Stack(in.MovedFrom()); partition == "" && old != nil && p.roots.Stack(in.Name) == nil {
+		partition = old.Metadata.Partition() // a rename keeps it
+	}
+	metadata, err := p.metadata(in.File, "Stack", in.Name, partition)
 	if err != nil {
 		return &expansion{err: err}
 	}

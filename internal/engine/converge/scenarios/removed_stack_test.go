@@ -1,0 +1,33 @@
+package scenarios
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
+)
+
+func TestRenameKeepsThePartition(t *testing.T) {
+	const deploy = "converge -e dev --authored --partition all --yes"
+	enginetest.Table{
+		Given: "unit dev/db; unit dev/app; stack dev/shop; set template spec.unitTemplates.api.spec.source.path modules/shop; " +
+			"set template spec.unitTemplates.web.spec.source.path modules/shop; " +
+			"set dev/shop spec.overrides.api.terraform.backend.path /state/dev/shop/api; " +
+			"set dev/shop spec.overrides.web.terraform.backend.path /state/dev/shop/web; push; " + deploy,
+		Rows: []enginetest.Row{{
+			Name:     "of a Unit",
+			Given:    "rename dev/db data; deploy dev --unit data; live dev/db v1; remove dev/data; push",
+			Succeeds: deploy,
+			Then:     "live dev/db none",
+		}, {
+			Name:     "of a Stack",
+			Given:    "rename dev/shop store; deploy dev --service store; live dev/shop/api v1; remove dev/store; push",
+			Succeeds: deploy,
+			Then:     "live dev/shop/web none; live dev/shop/api none",
+		}, {
+			Name:     "unless the run that renames a Stack has another",
+			Given:    "rename dev/shop store; push",
+			Succeeds: "converge -e dev --yes --partition other --file deployment/environments/dev/stacks/store.yaml",
+			Then:     "show desired/dev:stacks/store.yaml; prints partition: other",
+		}},
+	}.Run(t)
+}
