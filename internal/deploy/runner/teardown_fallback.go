@@ -125,11 +125,20 @@ func (t Task) remedy(op remedy.Operation) remedy.Remedy {
 	return remedy.Remedy{Operation: op}.About(t.view.Environment, t.Unit.Name, t.Unit.Metadata.UID)
 }
 
+// cancellation returns the operation that cancels the deletion of the task's Unit, or of the Stack with which it is deleted.
+func (t Task) cancellation() remedy.Remedy {
+	cancel := t.remedy(remedy.CancelDelete)
+	if stack := t.view.State.Roots.Owner(t.Unit).Metadata; stack.Deletion != nil {
+		cancel.Kind, cancel.Name, cancel.UID = "stack", stack.Name, stack.UID
+	}
+	return cancel
+}
+
 // teardownAdvice lists the remedies for a failing teardown, starting with those that keep the resources.
 func (t Task) teardownAdvice() string {
 	lines := []string{
 		"It stays marked for deletion, and every run retries.",
-		"To keep the Unit, restore its document and run: " + t.remedy(remedy.CancelDelete).Command(),
+		"To keep the Unit, restore its document and run: " + t.cancellation().Command(),
 		"To stop managing its resources: " + t.remedy(remedy.StopManaging).Command(),
 		"After removing them manually: " + t.remedy(remedy.ConfirmTeardown).Command(),
 	}

@@ -31,3 +31,16 @@ func TestRenameKeepsThePartition(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestFailedTeardownOffersTheCancellationOfItsStack(t *testing.T) {
+	enginetest.Table{
+		Given: "unit dev/db; stack dev/shop; deploy dev; break dev/shop/web",
+		Rows: []enginetest.Row{{
+			Name:   "that is being deleted",
+			Given:  "delete stack shop -e dev --yes",
+			Blocks: "converge -e dev --authored=false --yes",
+			Says:   "restore its document and run: gitopsctr delete stack --environment dev --name shop --uid ${uid dev/shop} --cancel",
+			Allows: "delete stack --environment dev --name shop --uid ${uid dev/shop} --cancel; mend dev/shop/web; deploy dev; live dev/shop/web v1 input=v1",
+		}},
+	}.Run(t)
+}
