@@ -106,7 +106,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	if h := heads[view.Refs.Desired]; h == nil || h.Revision() != view.Desired.Revision() {
 		return Publication{}, errBaseMoved
 	}
-	ref, reusable := p.chooseRef(names, heads, view.Desired, c)
+	ref, reusable := p.chooseRef(names, heads, view, c, id)
 	var revision string
 	if existing := heads[ref]; existing == nil {
 		p.Environments.KeepPins(view.Rules, ref)
@@ -165,16 +165,21 @@ func proposalRefs(s *environment.Scope, operation Operation, id string) ([]strin
 	return slices.Compact(refs), nil
 }
 
-// chooseRef returns the branch that has the change already, which is reusable, or else the first absent one. If all have other proposals,
-// it returns the first. Reuse comes first, so that a rerun keeps its pull request after an earlier name has become free.
-func (p *Publisher) chooseRef(refs []string, heads map[string]*gitstate.Snapshot, base *gitstate.Snapshot, c *Change) (ref string, reusable bool) {
+// chooseRef returns the branch that has the change already, which is reusable, or else the first one that has no proposal with that ID.
+// Reuse comes first, so that a rerun keeps its pull request after an earlier name has become free. A branch whose files a user has
+// edited is not passed over, because Tidy would then remove it as superseded.
+func (p *Publisher) chooseRef(refs []string, heads map[string]*gitstate.Snapshot, view *environment.View, c *Change,
+	id string) (ref string, reusable bool) {
 	for _, ref := range refs {
-		if heads[ref] != nil && p.sameProposal(heads[ref], base, c) {
+		if heads[ref] != nil && p.sameProposal(heads[ref], view.Desired, c) {
 			return ref, true
 		}
 	}
 	for _, ref := range refs {
 		if heads[ref] == nil {
+			return ref, false
+		}
+		if other, err := CandidateID(view.Scope, view.Desired.Revision(), c, heads[ref]); err != nil || other != id {
 			return ref, false
 		}
 	}

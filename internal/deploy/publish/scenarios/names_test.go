@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-// A candidate's ID omits its message, its reference records and the modes of its files, and a user can push to its branch.
+// A candidate's ID omits its message, its reference records and the modes of its files.
 func TestProposalWhoseNameIsTaken(t *testing.T) {
 	const (
 		propose = "apply -e dev --authored"
@@ -33,16 +33,11 @@ func TestProposalWhoseNameIsTaken(t *testing.T) {
 			Says:     second,
 			Then:     "files candidate; omits extra.json; " + rerun + merge + "live dev/app v2 input=v1",
 		}, {
-			Name:     "by a candidate with a user's commit",
-			Given:    "checkout candidate; var units/app.yaml size 9; push; checkout main",
-			Succeeds: propose,
-			Says:     second,
-			Then:     "omits REMOVED; " + rerun + merge + "live dev/app v2 input=v1",
-		}, {
-			Name:     "twice",
-			Given:    "checkout candidate; write one text; push; checkout main; " + propose + "; checkout candidate; write two text; push; checkout main",
-			Succeeds: propose,
-			Says:     "CANDIDATE gitopsctr/candidates/dev/…-3 is at",
+			Name:    "by files that a user has amended, which would be removed as superseded",
+			Given:   "checkout candidate; var units/app.yaml size 9; amend; checkout main",
+			Refuses: propose,
+			Says:    "holds another proposal",
+			Allows:  "release app v3; push; " + propose,
 		}, {
 			Name:    "and the template has no ID",
 			Given:   "set dev spec.refs.candidate review/{environment}; push; " + propose + "; release app v3; push",
