@@ -4,16 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
@@ -47,8 +44,7 @@ func (op *Operation) cancelDeletion(ctx context.Context, view *environment.View,
 	return publish.Result{View: view}, c, nil
 }
 
-// CancelChange returns the change that removes the deletion mark of a resource. For a Stack it also removes the marks
-// of its Units and of its StackTemplate.
+// CancelChange returns the change that cancels the deletion of the requested resource.
 func CancelChange(view *environment.View, r Request) (*publish.Change, error) {
 	kind := cmp.Or(r.Kind, "Unit")
 	switch uid, err := presentUID(view, r); {
@@ -64,63 +60,14 @@ func CancelChange(view *environment.View, r Request) (*publish.Change, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := cancellation{view, roots, &publish.Change{Operation: publish.CancelDeletion,
-		Context: r.identity().With("cancel", document.NewBool(true)), Message: "Cancel deletion of " + kind + " " + r.Name}}
-	if kind != "Unit" {
-		return c.change, c.unmarkRoot(roots.Get(kind, r.Name))
-	}
-	if owner := roots.Stack(resource.StackOf(r.Name)); owner != nil && owner.Metadata.Deletion != nil {
+	if owner := roots.Stack(resource.StackOf(r.Name)); kind == "Unit" && owner != nil && owner.Metadata.Deletion != nil {
 		whole := remedy.Remedy{Operation: remedy.CancelDelete, Environment: view.Environment, Kind: "stack", Name: owner.Name, UID: owner.Metadata.UID}
 		return nil, report.Explain("`%s` is being deleted with its `Stack`", r.Name).Offering(whole).Err()
 	}
-	return c.change, c.unmarkUnit(r.Name)
-}
-
-// A cancellation collects the edits that remove marks.
-type cancellation struct {
-	view   *environment.View
-	roots  observed.RootIndex
-	change *publish.Change
-}
-
-func (c cancellation) unmarkUnit(name string) error {
-	tooLate := fmt.Errorf("cannot cancel the deletion: %s is already torn down; finish it with converge, then apply the document again", name)
-	u := c.view.State.Unit(name)
-	if u == nil {
-		return tooLate
+	c, err := teardown.Cancel(view.State, kind, r.Name)
+	if err != nil {
+		return nil, err
 	}
-	if err := u.CheckMark(); err != nil || u.Metadata.Deletion == nil {
-		return err
-	}
-	if evidence, err := teardown.Evidence(c.view.Observed, u); err != nil || evidence != nil {
-		return cmp.Or(err, tooLate)
-	}
-	metadata := u.Metadata
-	metadata.Deletion = nil
-	c.change.Units = append(c.change.Units, name)
-	return c.write(u.Path, u.With(metadata).Encode)
-}
-
-func (c cancellation) unmarkRoot(root *observed.Root) error {
-	if root == nil || root.Metadata.Deletion == nil {
-		return nil
-	}
-	unmarked := root.Root
-	unmarked.Metadata.Deletion = nil
-	for _, binding := range root.Bindings() {
-		if err := c.unmarkUnit(root.Name + "/" + binding.Key); err != nil {
-			return err
-		}
-	}
-	slices.Sort(c.change.Units)
-	if err := c.unmarkRoot(c.roots.Template(root.TemplateName())); err != nil {
-		return err
-	}
-	return c.write(root.Path, unmarked.Encode)
-}
-
-func (c cancellation) write(path string, encode func(document.Format) ([]byte, error)) error {
-	data, err := encode(document.FormatOf(path))
-	c.change.Edits = append(c.change.Edits, gitstate.Edit{Path: path, Content: data})
-	return err
+	return &publish.Change{Operation: publish.CancelDeletion, Edits: c.Edits, Units: c.Units,
+		Context: r.identity().With("cancel", document.NewBool(true)), Message: "Cancel deletion of " + kind + " " + r.Name}, nil
 }

@@ -8,26 +8,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// CancelRemedy returns the operation that cancels the deletion of a desired Unit, or of the Stack with which it is deleted. It returns nil
-// if there is no such deletion, or if it is too late.
-func CancelRemedy(view *environment.View, unit string) []remedy.Remedy {
-	u := view.State.Unit(unit)
-	if u == nil || u.Metadata.Deletion == nil {
-		return nil
-	}
-	metadata := u.Metadata
-	requests := []Request{{Kind: "Unit", Name: unit, UID: metadata.UID}}
-	if owner := metadata.Owner; owner != nil {
-		requests = append(requests, Request{Kind: owner.Kind, Name: owner.Name, UID: owner.UID})
-	}
-	for _, r := range requests {
-		if c, err := CancelChange(view, r); err == nil && len(c.Edits) > 0 {
-			return []remedy.Remedy{r.remedy(view, remedy.CancelDelete)}
-		}
-	}
-	return nil
-}
-
 // DropRemedy returns the operation that removes a desired Unit which was never deployed. It returns nil for any other Unit, and for one that
 // a Stack or a consumer needs. The operation destroys nothing, in case the Unit has been deployed by the time it is run.
 func DropRemedy(view *environment.View, unit string) []remedy.Remedy {

@@ -103,7 +103,7 @@ func Pending(state *observed.State, u *observed.Unit, blockers []string) reason.
 
 // Evidence returns the teardown evidence of the Unit's current deletion. An unreadable or misnamed file in its directory is an error,
 // because it might be that evidence.
-func Evidence(tree *gitstate.Snapshot, u *observed.Unit) (*resource.TeardownEvidence, error) {
+func Evidence(tree observed.Tree, u *observed.Unit) (*resource.TeardownEvidence, error) {
 	dir := resource.TeardownsPath + "/" + u.Name + "/"
 	var found *resource.TeardownEvidence
 	for _, f := range tree.Files(dir) {
