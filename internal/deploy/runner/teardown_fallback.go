@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A marked Unit is pinned to its source revision. If that source is invalid or protects its resources, the teardown could never
@@ -125,23 +126,14 @@ func (t Task) remedy(op remedy.Operation) remedy.Remedy {
 	return remedy.Remedy{Operation: op}.About(t.view.Environment, t.Unit.Name, t.Unit.Metadata.UID)
 }
 
-// cancellation returns the operation that cancels the deletion of the task's Unit, or of the Stack with which it is deleted.
-func (t Task) cancellation() remedy.Remedy {
-	cancel := t.remedy(remedy.CancelDelete)
-	if stack := t.view.State.Roots.Owner(t.Unit).Metadata; stack.Deletion != nil {
-		cancel.Kind, cancel.Name, cancel.UID = "stack", stack.Name, stack.UID
-	}
-	return cancel
-}
-
 // teardownAdvice lists the remedies for a failing teardown, starting with those that keep the resources.
 func (t Task) teardownAdvice() string {
-	lines := []string{
-		"It stays marked for deletion, and every run retries.",
-		"To keep the Unit, restore its document and run: " + t.cancellation().Command(),
-		"To stop managing its resources: " + t.remedy(remedy.StopManaging).Command(),
-		"After removing them manually: " + t.remedy(remedy.ConfirmTeardown).Command(),
+	lines := []string{"It stays marked for deletion, and every run retries."}
+	for _, cancel := range teardown.CancelRemedy(t.view.State, t.Unit.Name) {
+		lines = append(lines, "To keep the Unit, restore its document and run: "+cancel.Command())
 	}
+	lines = append(lines, "To stop managing its resources: "+t.remedy(remedy.StopManaging).Command(),
+		"After removing them manually: "+t.remedy(remedy.ConfirmTeardown).Command())
 	converge := t.remedy(remedy.Converge).Command()
 	if t.ignoresFixes() {
 		return strings.Join(lines, "\n")

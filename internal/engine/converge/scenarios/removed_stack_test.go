@@ -34,10 +34,17 @@ func TestRenameKeepsThePartition(t *testing.T) {
 
 func TestFailedTeardownOffersTheCancellationOfItsStack(t *testing.T) {
 	enginetest.Table{
-		Given: "unit dev/db; stack dev/shop; deploy dev; break dev/shop/web",
+		Given: "unit dev/db; stack dev/shop; deploy dev; delete stack shop -e dev --yes",
 		Rows: []enginetest.Row{{
+			Name:   "unless one of its Units is destroyed",
+			Given:  "break dev/shop/api; ! converge -e dev --authored=false --yes; omits --cancel; live dev/shop/web none",
+			Blocks: "converge -e dev --authored=false --yes",
+			Says:   "It stays marked for deletion",
+			Then:   "omits --cancel; ! delete stack -e dev --name shop --uid ${uid dev/shop} --cancel",
+			Allows: "mend dev/shop/api; converge -e dev --authored=false --yes; live dev/shop/api none",
+		}, {
 			Name:   "that is being deleted",
-			Given:  "delete stack shop -e dev --yes",
+			Given:  "break dev/shop/web",
 			Blocks: "converge -e dev --authored=false --yes",
 			Says:   "restore its document and run: gitopsctr delete stack --environment dev --name shop --uid ${uid dev/shop} --cancel",
 			Allows: "delete stack --environment dev --name shop --uid ${uid dev/shop} --cancel; mend dev/shop/web; deploy dev; live dev/shop/web v1 input=v1",
