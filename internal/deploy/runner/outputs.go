@@ -37,17 +37,14 @@ type outputReading struct {
 	// consumers lists the Units whose secrets are being resolved, outermost first. Reading the state of one of them would be a cycle.
 	consumers []string
 	log       io.Writer
-	// planned is the state of the session's environment that a plan is about. It is nil in other operations.
-	planned *observed.State
+	// state is that of the session's environment when the task was made.
+	state *observed.State
 }
 
 // outputsFor returns the reader for the Unit of a task. In a plan, changing and missing outputs are unknown.
 func (w *Session) outputsFor(t Task, log io.Writer, warn func(*report.Explanation)) secrets.OutputFunc {
-	r := outputReading{session: w, environment: w.scope.Environment, log: log,
+	r := outputReading{session: w, environment: w.scope.Environment, log: log, state: t.view.State,
 		consumers: []string{resource.ExternalName(w.scope.Environment, t.Unit.Name)}}
-	if t.action == report.Plan {
-		r.planned = t.view.State
-	}
 	return func(ctx context.Context, source resource.OutputSource) (secrets.Output, error) {
 		present := source
 		_, present.Unit = t.view.State.LocateProducer(source.Producer())
@@ -95,14 +92,14 @@ func (r outputReading) read(ctx context.Context, source resource.OutputSource) (
 		source.Producer(), source.Name, wording.OrNone(outputs.Keys())))
 }
 
-// underFormerName returns the last deployment of a renamed producer that has not run under its new name yet, or nil. Only a plan needs
-// it, because a converge runs the producer before its reader.
+// underFormerName returns the last deployment of a renamed producer that has not run under its new name yet, or nil. Plans and
+// teardowns come before that run.
 func (r outputReading) underFormerName(ctx context.Context, name string) *environment.LastDeployment {
-	if r.planned == nil || r.environment != r.session.scope.Environment {
+	if r.environment != r.session.scope.Environment {
 		return nil
 	}
-	for _, former := range r.planned.Predecessors(name) {
-		receipt, _ := r.planned.Receipt(former) // the producer's own status reports an invalid one
+	for _, former := range r.state.Predecessors(name) {
+		receipt, _ := r.state.Receipt(former) // the producer's own status reports an invalid one
 		if receipt == nil {
 			continue
 		}

@@ -54,11 +54,37 @@ func TestInputsOfRenamedProducer(t *testing.T) {
 			Prints:   "the output release of data may have changed",
 			Allows:   "reconcile -e dev --unit job --yes; ran dev/job; " + status + "; stdout ¶CLEAN job",
 		}, {
+			Name: "a new image outdates its consumer",
+			Given: "unit dev/site; image dev/build site; deploy dev; remove dev/site; rename dev/build images; release build v2; push; " +
+				"deploy dev --unit images",
+			Succeeds: status,
+			Then:     "omits ¶CLEAN site; stdout images has",
+		}, {
 			Name: "a consumer in another environment",
 			Given: `unit prod/edge; var prod/edge input {fromReceipt: {environment: dev, unit: db, pointer: /outputs/release}}
 				deploy prod; remove prod/edge; ` + rename + "release db v2; " + onlyData,
 			Succeeds: "status -e prod",
 			Prints:   "data has changed /outputs/release",
+		}},
+	}.Run(t)
+}
+
+// A teardown runs before the first deployment of a renamed producer, and needs its outputs.
+func TestOutputsOfRenamedProducerBeforeItsFirstRun(t *testing.T) {
+	const deploy = "converge -e dev --authored --partition all --yes"
+	enginetest.Table{
+		Given: "unit dev/db; unit dev/job; set dev/job spec.secretEnv.TF_VAR_size {fromOutput: {unit: db, name: release}}; push; " + deploy +
+			"; rename dev/db data",
+		Rows: []enginetest.Row{{
+			Name:     "a reader that is removed in the same push",
+			Given:    "remove dev/job; push",
+			Succeeds: deploy,
+			Then:     "live dev/job none; live dev/db v1",
+		}, {
+			Name:     "a reader that stays gets the new value",
+			Given:    "set dev/job spec.secretEnv.TF_VAR_size.fromOutput.unit data; release db v2; push",
+			Succeeds: deploy,
+			Then:     "ran dev/db dev/job",
 		}},
 	}.Run(t)
 }
