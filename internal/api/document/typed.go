@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -78,8 +79,10 @@ func decodeValue(n *Node, v reflect.Value) bool {
 		}
 		v.Set(p)
 	case t.Kind() == reflect.Struct && n.Kind == Map:
-		eachField(v, func(name string, _ reflect.StructTag, field reflect.Value) { decodeValue(n.Get(name), field) })
-	case t.Implements(tableType) && n.Kind == Map:
+		for _, f := range fieldsOf(t) {
+			decodeValue(n.Get(f.name), v.FieldByIndex(f.index))
+		}
+	case n.Kind == Map && t.Implements(tableType):
 		v.Set(reflect.MakeSlice(t, len(n.Fields()), len(n.Fields())))
 		for i, f := range n.Fields() {
 			v.Index(i).Field(0).SetString(f.Key)
@@ -142,28 +145,48 @@ func encodeValue(v reflect.Value) *Node {
 			n.Append(encodeValue(item))
 		}
 	default:
-		eachField(v, func(name string, tag reflect.StructTag, field reflect.Value) {
-			switch {
-			case strings.HasSuffix(tag.Get("json"), ",omitzero") && field.IsZero():
-			case tag.Get("document") == "nullzero" && field.IsZero():
-				n.Add(NewField(name, NewNull()))
+		for _, f := range fieldsOf(t) {
+			switch field := v.FieldByIndex(f.index); {
+			case f.omitZero && field.IsZero():
+			case f.nullZero && field.IsZero():
+				n.Add(NewField(f.name, NewNull()))
 			default:
-				n.Add(NewField(name, encodeValue(field)))
+				n.Add(NewField(f.name, encodeValue(field)))
 			}
-		})
+		}
 	}
 	return n
 }
 
-// eachField visits the tagged fields of a struct and of the structs that it inlines.
-func eachField(v reflect.Value, visit func(name string, tag reflect.StructTag, field reflect.Value)) {
-	for f, field := range v.Fields() {
+// A taggedField is a struct field that documents have.
+type taggedField struct {
+	name               string
+	index              []int
+	omitZero, nullZero bool
+}
+
+// structFields holds the result of fieldsOf for each type, because parsing the tags costs more than decoding the values.
+var structFields sync.Map
+
+// fieldsOf returns the tagged fields of a struct and of the structs that it inlines.
+func fieldsOf(t reflect.Type) []taggedField {
+	known, _ := structFields.Load(t)
+	fields, ok := known.([]taggedField)
+	if ok {
+		return fields
+	}
+	for f := range t.Fields() {
 		switch name, option, _ := strings.Cut(f.Tag.Get("json"), ","); {
 		case name == "-": // omitted, as in encoding/json
 		case name != "":
-			visit(name, f.Tag, field)
+			fields = append(fields, taggedField{name, f.Index, strings.HasSuffix(option, "omitzero"), f.Tag.Get("document") == "nullzero"})
 		case f.Anonymous || option == "inline":
-			eachField(field, visit)
+			for _, inlined := range fieldsOf(f.Type) {
+				inlined.index = slices.Concat(f.Index, inlined.index)
+				fields = append(fields, inlined)
+			}
 		}
 	}
+	structFields.Store(t, fields)
+	return fields
 }

@@ -27,8 +27,9 @@ var (
 // hideRefused replaces the refused text other than tabs. It drops a byte order mark at the start.
 func hideRefused(data []byte) []byte {
 	data = bytes.TrimPrefix(data, []byte("\ufeff"))
-	if !bytes.ContainsAny(data, "\\\ufeff"+standIn) {
-		return data // much faster than the search below
+	has := func(text string) bool { return bytes.Contains(data, []byte(text)) }
+	if !has(`\`) && !has("\ufeff") && !has(standIn) {
+		return data // much faster than the search below, and than bytes.ContainsAny
 	}
 	return refusedText.ReplaceAllFunc(data, func(text []byte) []byte {
 		switch string(text) {

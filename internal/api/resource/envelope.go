@@ -2,6 +2,7 @@ package resource
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -65,6 +66,9 @@ func kindOf(file string, n *document.Node, api string, kinds []string) (string, 
 		v := n.Get(f.name)
 		if v == nil {
 			c.AddError(n, fmt.Sprintf("missing field %q", f.name), "add it: "+shape.OrQuoted(f.allowed))
+			continue
+		}
+		if slices.Contains(f.allowed, v.Str()) {
 			continue
 		}
 		c.In(f.name)
