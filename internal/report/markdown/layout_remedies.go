@@ -186,11 +186,11 @@ func preparation(r remedy.Remedy) string {
 	return "\n  - First push a branch:" + strings.ReplaceAll("\n"+strings.TrimSpace(fenced(r.Preparation, "sh")), "\n", "\n    ")
 }
 
-// foldedDetails renders the Details of an Explanation.
+// foldedDetails renders the Details of an Explanation. They get no capital letter, because they may start with a name or a path.
 func foldedDetails(details []string) string {
 	body := ""
 	for _, text := range details {
-		body += logText(wording.Capitalize(text)) + "\n\n"
+		body += logText(text) + "\n\n"
 	}
 	return folded("Details", strings.TrimSuffix(body, "\n"))
 }
