@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -186,5 +187,8 @@ func alsoHeld(first selection.Obstacle, freezing holds.List) *report.Explanation
 		return freezing.Explain("it is on hold").Folding(first.Reason())
 	}
 	held := freezing.Explain("it is also on hold")
-	return first.Because.Advising("%s", held.Fact).Quoting(held.Quotes...)
+	if len(held.Quotes) == 0 {
+		return first.Because.Advising("%s", held.Fact)
+	}
+	return first.Because.Advising("%s: %s", held.Fact, strings.Join(held.Quotes, "; ")) // a quote would seem to explain the first cause
 }

@@ -48,6 +48,12 @@ func TestPublicationKeepsTheReasonsOfItsPlan(t *testing.T) {
 				omits does not include it; omits also on hold
 				converge -e prod --yes; live prod/app v1; live prod/shop/api v1; live prod/blog/api v2`,
 		}, {
+			Name:     "the reason of a hold does not explain a failure",
+			Given:    "break dev/shop/api; ! converge -e dev --yes; hold -e prod --stack shop --reason audit",
+			Succeeds: "promote -e prod",
+			Says:     "shop is left out: shop/api failed in dev…it is also on hold (placed by…): audit",
+			Then:     "omits failed in dev: audit; converge -e prod --yes; live prod/shop/api v1; live prod/blog/api v2",
+		}, {
 			Name:     "a hold that has ended needs no lift",
 			Given:    "deploy dev; hold -e prod --stack shop --reason audit; plan-promotion; lift-hold -e prod",
 			Succeeds: publish,
