@@ -208,6 +208,11 @@ func (r *reader) failedPush(othersChange bool) {
 		return
 	}
 	r.rollBackAsOffered("test", service)
+	for _, offer := range r.steps(page, "rollback")[1:] { // the page asks for one rollback of each failed service
+		if offer.Command == "" {
+			r.follow(page, offer, "test")
+		}
+	}
 	for _, step := range r.steps(page, "converge") {
 		before := r.everyDeployment()
 		if r.follow(page, step, "test"); r.everyDeployment() == before {
