@@ -58,7 +58,8 @@ func openTeam(t *testing.T, seed uint64, additions ...string) *team {
 	t.Helper()
 	m := &team{world: newWorld(t, append([]string{"reports.txtar"}, additions...)...), random: rand.New(rand.NewPCG(seed, 0)), github: forgetest.New(t)}
 	m.check(os.Rename(filepath.Join(m.clone, "tool"), filepath.Join(m.dir, "tool")))
-	gittest.Write(t, filepath.Join(m.clone, ".git/info/exclude"), "/gitopsctr-promotion.json\n") // its jobs run in the clone
+	// The jobs run in the clone, and write this file.
+	gittest.Write(t, filepath.Join(m.clone, ".git/info/exclude"), "/gitopsctr-promotion.json\n")
 	for _, environment := range jobs[1:] { // it has environments of its own
 		m.check(os.RemoveAll(filepath.Join(m.clone, "deployment/environments", environment)))
 	}
