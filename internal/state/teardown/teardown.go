@@ -1,5 +1,5 @@
 // Package teardown holds the rules for resources that are marked for deletion: which dependents block a teardown, which evidence proves it,
-// and which tombstones replace the documents.
+// which tombstones replace the documents, and until when a deletion can be cancelled.
 //
 // It runs no driver and publishes nothing. A teardown cannot be undone, so anything uncertain blocks it.
 package teardown
