@@ -70,7 +70,7 @@ require (
 	oras.land/oras-go/v2 v2.7.1
 	sigs.k8s.io/cli-utils v0.37.2
 	sigs.k8s.io/kustomize/api v0.21.1 // as in Helm: v0.21.2 changes the labels of a StatefulSet's claims, which are immutable
-	sigs.k8s.io/kustomize/kyaml v0.21.2
+	sigs.k8s.io/kustomize/kyaml v0.21.2 // as in Helm: v0.21.3 needs a kube-openapi with which client-go v0.37 does not compile
 	sigs.k8s.io/structured-merge-diff/v6 v6.4.2
 	sigs.k8s.io/yaml v1.6.0
 )
