@@ -31,12 +31,12 @@ jobs:
           persist-credentials: false
       - id: versions
         run: bash hack/release/versions.sh >>"$GITHUB_OUTPUT"
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: ${{ steps.versions.outputs.go }}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # Some tests need both Terraform and OpenTofu.
-      - uses: hashicorp/setup-terraform@v3
+      - uses: hashicorp/setup-terraform@v4
         with:
           terraform_version: ${{ steps.versions.outputs.terraform }}
           terraform_wrapper: false

@@ -197,14 +197,14 @@ jobs:
           persist-credentials: false
       - id: versions
         run: bash hack/release/versions.sh >>"$GITHUB_OUTPUT"
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: ${{ steps.versions.outputs.go }}
           cache: false # it has the objects of the tests, which no archive uses
       - uses: anchore/sbom-action/download-syft@v0
         with:
           syft-version: ${{ steps.versions.outputs.syft }}
-      - uses: goreleaser/goreleaser-action@v6
+      - uses: goreleaser/goreleaser-action@v7
         with:
           version: ${{ steps.versions.outputs.goreleaser }}
           install-only: true
@@ -237,7 +237,7 @@ jobs:
       - id: versions
         run: bash hack/release/versions.sh >>"$GITHUB_OUTPUT"
       # Cosign 3 needs version 4 of the installer, which has no tag v4.
-      - uses: sigstore/cosign-installer@v4.1.2
+      - uses: sigstore/cosign-installer@v4.1.4
         with:
           cosign-release: ${{ steps.versions.outputs.cosign }}
       - uses: actions/download-artifact@v8
