@@ -66,7 +66,7 @@ RUN apt-get update \
 # What GitHub asks of a container action: root, no WORKDIR (the runner sets it to the workspace), an exec-form
 # ENTRYPOINT. No init process: entrypoint.sh execs the binary, which then is PID 1 and handles signals and orphans.
 #
-# --target slim omits the Docker client, which only OciImages needs. Sizes in MB: system 57, OpenTofu 115, gitopsctr 116, and the
+# --target slim omits the Docker client, which only OciImages needs. Sizes in MB: system 58, OpenTofu 115, gitopsctr 116, and the
 # Docker client with buildx 97.
 FROM scratch AS slim
 COPY --from=system / /

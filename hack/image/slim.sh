@@ -22,10 +22,12 @@ xargs rm -f </removed
 rm -rf /removed /var/lib/apt /var/cache/* /usr/share/debconf /usr/share/locale /usr/share/man /usr/share/perl* \
     /usr/lib/*-linux-gnu/gconv /usr/lib/*-linux-gnu/perl*
 
-# Remove unused libraries, except the name service and thread libraries, which are loaded at run time.
+# Remove unused libraries. All parts of the C library stay, because downloaded programs, such as providers that were built with cgo, link
+# to libpthread, libdl and librt. It loads libgcc_s at run time.
 find /usr/bin /usr/sbin /usr/lib/git-core /usr/lib/openssh -type f -perm /100 -exec ldd {} + 2>/dev/null |
     sed -n 's/.*=> \(\/[^ ]*\) .*/\1/p' | sort -u | xargs readlink -f >/needed
-find /usr/lib/*-linux-gnu -maxdepth 1 -name '*.so*' ! -name 'ld-*' ! -name 'libnss_*' ! -name 'libgcc_s*' ! -name 'libresolv*' | while read -r file; do
+grep -h -e '-linux-gnu/[^/]*\.so' /var/lib/dpkg/info/libc6:*.list | xargs readlink -f >>/needed
+find /usr/lib/*-linux-gnu -maxdepth 1 -name '*.so*' ! -name 'libgcc_s*' | while read -r file; do
     grep -qxF "$(readlink -f "$file")" /needed || echo "$file"
 done >/unneeded
 xargs rm -f </unneeded

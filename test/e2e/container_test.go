@@ -34,6 +34,13 @@ func TestImageHasItsTools(t *testing.T) {
 	}
 }
 
+// No program of the image loads some parts of the C library, but providers that were built with cgo do.
+func TestImageHasTheCLibrary(t *testing.T) {
+	_, image := images(t)
+	runCommand(t, "", "docker", "run", "--rm", "--entrypoint", "bash", image, "-c",
+		"ls -L /usr/lib/*-linux-gnu/{libpthread.so.0,libdl.so.2,librt.so.1,libutil.so.1,libm.so.6,libresolv.so.2}")
+}
+
 // Vulnerability scanners and the SBOM know a Debian package only by dpkg's record.
 func TestImageListsItsPackages(t *testing.T) {
 	_, image := images(t)
