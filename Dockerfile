@@ -10,7 +10,7 @@ ARG BUILD_IMAGE=go
 FROM golang:1.27.5-bookworm AS go
 FROM debian:trixie-20261123-slim AS base
 # Another minor version can replace the resources of Units that pin none, so it needs an upgrade step in the changelog.
-FROM ghcr.io/opentofu/opentofu:1.13.10-minimal AS tofu
+FROM ghcr.io/opentofu/opentofu:1.13.14-minimal AS tofu
 
 FROM ${BUILD_IMAGE} AS modules
 ENV CGO_ENABLED=0

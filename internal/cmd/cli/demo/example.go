@@ -14,7 +14,7 @@ import (
 )
 
 // TofuVersion is the release of OpenTofu that the demo downloads on request.
-const TofuVersion = "1.13.10"
+const TofuVersion = "1.13.14"
 
 // An Example is a repository with the Units infrastructure and app in the environment dev.
 type Example struct {
