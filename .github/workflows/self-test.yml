@@ -1,5 +1,6 @@
 # Run this workflow after a release, to check that it works in this repository. Both variants of the Action converge, promote and roll
-# back a small Project of Command Units. It needs no settings and no cloud. All its branches have SCRATCH in their names, and are deleted.
+# back a small Project of Command Units, and the container builds one image. It needs no settings and no cloud. All its branches have
+# SCRATCH in their names, and are deleted.
 name: Self-test
 
 on:
@@ -13,7 +14,8 @@ permissions: {}
 
 jobs:
   self-test:
-    runs-on: ubuntu-24.04
+    # The runner of generated workflows. From Docker 29 on, its image store lets the container build with Buildx.
+    runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:
       contents: write # the scratch branches
@@ -31,6 +33,8 @@ jobs:
         env:
           VERSION: ${{ inputs.version }}
         run: gh release download "$VERSION" --pattern '*_linux_amd64.tar.gz' --dir "$RUNNER_TEMP"
+      - name: Start a registry
+        run: bash hack/release/self-test.sh registry >>"$GITHUB_ENV"
       - name: Write the Project
         run: bash hack/release/self-test.sh start
 
@@ -125,6 +129,18 @@ jobs:
           source-branch: ${{ env.SCRATCH }}
       - name: Expect v1 in dev
         run: bash hack/release/self-test.sh expect v1 v1
+
+      - name: Build an image in the container
+        uses: ./
+        with:
+          operation: converge
+          environment: ${{ env.SCRATCH }}-image
+          source-revision: HEAD
+          comment-mode: "off"
+          working-directory: self-test
+          source-branch: ${{ env.SCRATCH }}
+      - name: Expect the image in the registry
+        run: bash hack/release/self-test.sh expect-image
 
       - name: Delete the scratch branches
         if: always()

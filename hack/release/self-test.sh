@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
 # The steps of the Self-test workflow that are not the Action's. They work on a Project in a repository of its own, whose source branch
-# is $SCRATCH, and whose environments are $SCRATCH-dev and $SCRATCH-prod. It has no workflow file, so the job's token may push it.
+# is $SCRATCH, and whose environments are $SCRATCH-dev, $SCRATCH-prod and $SCRATCH-image. It has no workflow file, so the job's token may
+# push it.
+#   self-test.sh registry           starts a registry, and prints the variable SCRATCH_REGISTRY with its address
 #   self-test.sh start              writes the Project
 #   self-test.sh commit VERSION     pushes a version of its files
 #   self-test.sh expect DEV PROD    fails unless the environments run these versions, or "none"
+#   self-test.sh expect-image       fails unless the registry has the image
 #   self-test.sh clean              deletes the branches that have $SCRATCH in their names
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -16,7 +19,16 @@ remote_git() {
     git -C "$project" -c credential.helper= -c credential.helper='!f() { echo username=x-access-token; echo "password=$GH_TOKEN"; }; f' "$@"
 }
 
-# write_environment NAME SPEC: the Unit app reads its version from the Unit release, and writes both versions to a file in live.
+# The Action's container and the runner both reach the registry on Docker's default network. Its address is private, so it needs no HTTPS.
+start_registry() {
+    local container host
+    container=$(docker run --detach registry:3)
+    host=$(docker inspect --format '{{.NetworkSettings.Networks.bridge.IPAddress}}' "$container")
+    curl --fail --silent --show-error --retry 10 --retry-delay 1 --retry-connrefused --output /dev/null "http://$host:5000/v2/"
+    echo "SCRATCH_REGISTRY=$host:5000"
+}
+
+# write_environment NAME SPEC
 write_environment() {
     local dir=$project/deployment/environments/$1
     mkdir -p "$dir/units"
@@ -26,6 +38,11 @@ kind: Environment
 metadata: {name: $1}
 spec: $2
 END
+}
+
+# write_commands ENVIRONMENT: the Unit app reads its version from the Unit release, and writes both versions to a file in live.
+write_commands() {
+    local dir=$project/deployment/environments/$1
     cat >"$dir/units/release.yaml" <<'END'
 apiVersion: unit.gitopsctr.io/v1
 kind: Command
@@ -50,6 +67,24 @@ spec:
 END
 }
 
+# write_image ENVIRONMENT: the image has no base, so its build pulls nothing.
+write_image() {
+    mkdir "$project/image"
+    printf 'FROM scratch\nCOPY Dockerfile /\n' >"$project/image/Dockerfile"
+    cat >"$project/deployment/environments/$1/units/image.yaml" <<END
+apiVersion: unit.gitopsctr.io/v1
+kind: OciImages
+metadata: {name: image}
+spec:
+  source: {path: image}
+  build: {context: image, dockerfile: image/Dockerfile, platform: linux/amd64}
+  publish:
+    tags: [built]
+    targets:
+      main: {type: registry, repository: "${SCRATCH_REGISTRY:?}/self-test"}
+END
+}
+
 start() {
     if [ ! -e host/checksums.txt ]; then
         echo "::error::this commit is not a release; enter a tag that the Release workflow has made"
@@ -68,6 +103,10 @@ spec:
 END
     write_environment "$SCRATCH-dev" '{}'
     write_environment "$SCRATCH-prod" "{promotion: {allowedSources: [$SCRATCH-dev]}, policy: {changesBy: promotion}}"
+    write_environment "$SCRATCH-image" '{}'
+    write_commands "$SCRATCH-dev"
+    write_commands "$SCRATCH-prod"
+    write_image "$SCRATCH-image"
 }
 
 commit() {
@@ -89,6 +128,16 @@ expect_in() {
     echo "$1 runs $2"
 }
 
+expect_image() {
+    local tags
+    tags=$(curl --silent --show-error "http://${SCRATCH_REGISTRY:?}/v2/self-test/tags/list")
+    if [[ $tags != *'"built"'* ]]; then
+        echo "::error::the registry should have the image's tag, but its response is: $tags"
+        exit 1
+    fi
+    echo "the registry has the image"
+}
+
 clean() {
     [ -d "$project/.git" ] || return 0
     # Each push deletes one branch, because a repository can limit their number.
@@ -100,12 +149,14 @@ clean() {
 }
 
 case $1 in
+registry) start_registry ;;
 start) start ;;
 commit) commit "$2" ;;
 expect)
     expect_in dev "$2"
     expect_in prod "$3"
     ;;
+expect-image) expect_image ;;
 clean) clean ;;
 *)
     echo "unknown step: $1" >&2

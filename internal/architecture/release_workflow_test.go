@@ -73,7 +73,7 @@ func TestChecksPinTheirTools(t *testing.T) {
 	if err != nil || !regexp.MustCompile(`(?m)^terraform=\d+\.\d+\.\d+$`).MatchString(versions) {
 		t.Errorf("want an exact version of terraform, got %v:\n%s", err, versions)
 	}
-	for _, name := range []string{"ci", "docs", "nightly", "release", "self-test"} {
+	for _, name := range []string{"ci", "docs", "nightly", "release"} {
 		text := contentOf(t, ".github/workflows/"+name+".yml")
 		if strings.Contains(text, "ubuntu-latest") {
 			t.Errorf("%s: want a version of Ubuntu", name)
@@ -84,6 +84,16 @@ func TestChecksPinTheirTools(t *testing.T) {
 				t.Errorf("%s: %d steps install %s, and %d name its version", name, installers, tool, pins)
 			}
 		}
+	}
+}
+
+// The self-test is no required check. It must meet a new runner image, and its Docker, when generated workflows do.
+func TestSelfTestUsesTheRunnerOfGeneratedWorkflows(t *testing.T) {
+	t.Parallel()
+	runner := regexp.MustCompile(`runs-on: .*`)
+	want := runner.FindString(contentOf(t, "examples/workflows/gitopsctr.yml"))
+	if got := runner.FindString(contentOf(t, ".github/workflows/self-test.yml")); want == "" || want != got {
+		t.Errorf("want %q, got %q", want, got)
 	}
 }
 

@@ -20,9 +20,7 @@ import (
 // builds nothing.
 func TestImagesAreBuiltFromTheContainer(t *testing.T) {
 	_, image := images(t)
-	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
-	t.Cleanup(server.Close)
-	repository := strings.TrimPrefix(server.URL, "http://") + "/shop/web"
+	repository := serveRegistry(t) + "/shop/web"
 
 	r := newRemote(t)
 	repo := newRepository(t, r, image)
@@ -65,4 +63,12 @@ spec:
 	if after := r.refs(t); after[observedRef] != before[observedRef] || len(after) != len(before) {
 		t.Errorf("the second run moved the observed ref")
 	}
+}
+
+// serveRegistry starts an empty registry on loopback, and returns its host and port.
+func serveRegistry(t *testing.T) string {
+	t.Helper()
+	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
+	t.Cleanup(server.Close)
+	return server.Listener.Addr().String()
 }

@@ -29,7 +29,10 @@ func TestSelfTest(t *testing.T) {
 	repo.git(t, "tag", "v1.2.4")
 	repo.git(t, "checkout", "--quiet", "-B", "main", "v1.2.3~2")
 	repo.git(t, "tag", "unreleased")
-	repo.write(t, ".github/workflows/self-test.yml", checkoutByGit(readFile(t, projectRoot+"/.github/workflows/self-test.yml")))
+	workflow := checkoutByGit(readFile(t, projectRoot+"/.github/workflows/self-test.yml"))
+	// A registry of the test replaces the one whose image the workflow would pull.
+	workflow = strings.Replace(workflow, "bash hack/release/self-test.sh registry", "echo SCRATCH_REGISTRY="+serveRegistry(t), 1)
+	repo.write(t, ".github/workflows/self-test.yml", workflow)
 	repo.git(t, "remote", "add", "origin", r.repositoryURL())
 	repo.commit(t, r, "Add the workflow")
 	repo.git(t, "push", "--quiet", "--tags", r.path, "main:gitopsctr/desired/dev", "main:self-test-1-10")
@@ -39,12 +42,13 @@ func TestSelfTest(t *testing.T) {
 		version, says string
 		passes        bool
 	}{
-		{"v1.2.3", "dev runs v1\nprod runs v1", true},
+		{"v1.2.3", "the registry has the image", true},
 		{"v1.2.4", "dev should run v2", false},
 		{"unreleased", "this commit is not a release", false},
 	} {
 		run := runWorkflow(t, repo, r, "workflow_dispatch", "self-test.yml", "--input", "version="+test.version,
-			"--platform", "ubuntu-24.04="+hostedRunnerImage(t), "--env", "GITOPSCTR_RELEASES="+rel.url)
+			"--platform", "ubuntu-latest="+hostedRunnerImage(t), "--env", "GITOPSCTR_RELEASES="+rel.url,
+			"--container-daemon-socket", "unix:///var/run/docker.sock")
 		if said := run.log + fmt.Sprint(run.annotations); run.succeeded != test.passes || !strings.Contains(said, test.says) {
 			t.Errorf("%s: want success: %t, and %q; got %t", test.version, test.passes, test.says, run.succeeded)
 		}
