@@ -2,6 +2,7 @@ package ociimages
 
 import (
 	"cmp"
+	"encoding/csv"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -184,7 +185,9 @@ func (s settings) options(buildx bool) []string {
 	add("--ssh", s.SSH...)
 	add("--cache-from", s.CacheFrom...)
 	if buildx {
-		add("--cache-to", s.CacheTo...)
+		for _, cache := range s.CacheTo {
+			add("--cache-to", withOptionalExport(cache))
+		}
 	}
 	return args
 }
@@ -240,9 +243,33 @@ func (s settings) lacksCacheToken(env []string) bool {
 }
 
 func (s settings) usesRunnerCache() bool {
-	return slices.ContainsFunc(slices.Concat(s.CacheFrom, s.CacheTo), func(cache string) bool {
-		return slices.Contains(strings.Split(cache, ","), "type=gha")
-	})
+	return slices.ContainsFunc(slices.Concat(s.CacheFrom, s.CacheTo), isRunnerCache)
+}
+
+func isRunnerCache(cache string) bool { return cacheOptions(cache)["type"] == "gha" }
+
+// withOptionalExport lets a build succeed without writing a type=gha cache, unless the entry sets ignore-error itself. After workflow_run
+// and after a merged pull request, the runner's token may only read that cache.
+func withOptionalExport(cache string) string {
+	if _, isSet := cacheOptions(cache)["ignore-error"]; isSet || !isRunnerCache(cache) {
+		return cache
+	}
+	return cache + ",ignore-error=true"
+}
+
+// cacheOptions parses an entry of cacheFrom or cacheTo as buildx does: it is a line of CSV, and its keys ignore case. A malformed entry
+// has no options, and buildx reports it.
+func cacheOptions(cache string) map[string]string {
+	fields, err := csv.NewReader(strings.NewReader(cache)).Read()
+	if err != nil {
+		return nil
+	}
+	options := map[string]string{}
+	for _, field := range fields {
+		key, value, _ := strings.Cut(field, "=")
+		options[strings.ToLower(key)] = value
+	}
+	return options
 }
 
 // cacheRepositories returns the references of the caches that the build writes to a registry.

@@ -41,7 +41,7 @@ tags: [latest, "1.2"]
 	if log := f.Log.String(); !strings.Contains(log, "driver-env: ACTIONS_RUNTIME_TOKEN") {
 		t.Errorf("want the variables that the cache needs in:\n%s", log)
 	}
-	want := " --build-arg VERSION=1.2 --build-arg DEBUG=false --target runtime --secret id=npm,env=NPM_TOKEN --ssh default --cache-from type=gha --cache-to type=gha,mode=max "
+	want := " --build-arg VERSION=1.2 --build-arg DEBUG=false --target runtime --secret id=npm,env=NPM_TOKEN --ssh default --cache-from type=gha --cache-to type=gha,mode=max,ignore-error=true "
 	if calls := strings.Join(f.calls(u), "\n"); !strings.Contains(calls, want) {
 		t.Errorf("want %q in:\n%s", want, calls)
 	}
