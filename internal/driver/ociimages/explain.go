@@ -31,6 +31,13 @@ func (b *builder) runBuild(ctx context.Context, c driver.Command) error {
 // missingFile matches the builders' errors for a COPY source that is not in the build context.
 var missingFile = regexp.MustCompile(`excluded by \.dockerignore: stat ([^:\s]+): file does not exist|"(/[^"]+)": not found`)
 
+var (
+	// stepFailure matches the builders' errors for a RUN step.
+	stepFailure = regexp.MustCompile(`did not complete successfully|returned a non-zero code|executor failed running`)
+	// rateLimit matches a registry's error code for its rate limit. The response to a HEAD request has only the status.
+	rateLimit = regexp.MustCompile(`\btoomanyrequests\b|\b429 Too Many Requests\b`)
+)
+
 // explainBuild adds remedies to common Docker failures.
 func (b *builder) explainBuild(err error) error {
 	var failure *driver.Error
@@ -54,6 +61,10 @@ func (b *builder) explainBuild(err error) error {
 		if strings.Contains(failure.Detail, known.message) {
 			failure.Fix = known.fix
 		}
+	}
+	if rateLimit.MatchString(failure.Detail) && !stepFailure.MatchString(failure.Detail) {
+		failure.Fix = "the registry limits pulls; add a docker login, or run again later. " +
+			"On GitHub's runners, the host variant of the Action has their login to Docker Hub"
 	}
 	if fix := b.missingFileFix(failure.Detail); fix != "" {
 		failure.Fix = fix

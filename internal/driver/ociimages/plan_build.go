@@ -71,16 +71,15 @@ var (
 	accessDenied = regexp.MustCompile(`401 Unauthorized|403 Forbidden|access denied|no basic auth credentials|failed to authorize|\b(?:unauthorized|denied): `)
 	// pullFailure matches the start of their errors for an image that cannot be pulled. The output of a RUN step has a prefix.
 	pullFailure = regexp.MustCompile(`^(?:ERROR: )?(?:failed to (?:build|solve)\b|invalid from flag|pull access|Head "|Get "|unauthorized: |denied: )`)
-	// otherFailure matches the errors for a RUN step, and for a name without an owner. Such an image is public, so its name is misspelt.
-	otherFailure = regexp.MustCompile(`did not complete successfully|returned a non-zero code|executor failed running|` +
-		`docker\.io/library/|pull access denied for [^/ ]+,`)
+	// ownerlessImage matches the errors for a name without an owner. Such an image is public, so its name is misspelt.
+	ownerlessImage = regexp.MustCompile(`docker\.io/library/|pull access denied for [^/ ]+,`)
 )
 
 // deniedPull returns the line of a failed build in which a registry refuses an image, or "" if the build failed for another reason.
 func deniedPull(detail string) string {
 	for _, line := range slices.Backward(strings.Split(detail, "\n")) {
 		switch {
-		case otherFailure.MatchString(line):
+		case stepFailure.MatchString(line), ownerlessImage.MatchString(line):
 			return ""
 		case pullFailure.MatchString(line) && accessDenied.MatchString(line):
 			return line

@@ -49,6 +49,8 @@ func (s *Session) explain(op string, r Repository, needed permission, err error)
 			failure.Fix = "check the name and the version, and whether it was removed from " + r.Text
 		case status == http.StatusNotFound:
 			failure.Fix = "create the repository " + r.Text + ", if the registry does not do so by itself"
+		case status == http.StatusTooManyRequests && s.isAnonymous(r):
+			failure.Fix = "the registry limits requests; log in to " + r.Host + ", or run again later"
 		case status == http.StatusTooManyRequests:
 			failure.Fix = "the registry limits requests; run again later"
 		default:

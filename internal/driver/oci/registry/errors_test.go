@@ -22,3 +22,27 @@ func TestImmutableTagsAreRecognisedInEachWording(t *testing.T) {
 		}
 	}
 }
+
+func TestARateLimitAdvisesALoginOnlyWithoutOne(t *testing.T) {
+	t.Parallel()
+	r, err := ParseRepository("r.test/app")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, test := range map[string]struct {
+		logins       []Login
+		advisesLogin bool
+	}{
+		"anonymous": {nil, true},
+		"logged in": {[]Login{{Registry: r.Host, Username: "user", Password: "password"}}, false},
+	} {
+		s := New(Options{Env: []string{"HOME=" + t.TempDir()}, Logins: test.logins}).Open(false)
+		if err := s.LogInTo(t.Context(), r, func(string) {}); err != nil {
+			t.Fatal(err)
+		}
+		text := s.PushError("push", r, &transport.Error{StatusCode: http.StatusTooManyRequests}).Error()
+		if got := strings.Contains(text, "log in to r.test"); got != test.advisesLogin || !strings.Contains(text, "run again later") {
+			t.Errorf("%s: want a later run, and a login: %t; got %s", name, test.advisesLogin, text)
+		}
+	}
+}
