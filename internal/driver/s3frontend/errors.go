@@ -34,6 +34,8 @@ func (s *session) awsError(op string, err error) error {
 		failure.Fix = "allow the job's role to call " + missingPermission(err)
 	case awsconfig.IsExpired(err):
 		failure.Fix = awsconfig.ExpiredFix
+	case hasCode(err, "XAmzContentSHA256Mismatch"):
+		failure.Fix = "for an S3-compatible server, set AWS_REQUEST_CHECKSUM_CALCULATION=when_required; otherwise run again"
 	case hasCode(err, "NoSuchBucket"):
 		failure.Fix = "create the bucket, or correct inputs.bucket"
 	case hasCode(err, "NoSuchDistribution"):

@@ -215,6 +215,8 @@ func TestFaults(t *testing.T) {
 		"login expired":    {func(f *fixture) { f.intercept(answer(400, "ExpiredToken")) }, []string{"the AWS login has expired"}, "app-1.js"},
 		"clock skew":       {func(f *fixture) { f.intercept(answer(403, "RequestTimeTooSkewed")) }, []string{"RequestTimeTooSkewed", "set the clock"}, "app-1.js"},
 		"no bucket":        {func(f *fixture) { f.intercept(answer(404, "NoSuchBucket")) }, []string{"NoSuchBucket", "create the bucket"}, "app-1.js"},
+		"checksum refused": {func(f *fixture) { f.intercept(answer(400, "XAmzContentSHA256Mismatch")) },
+			[]string{"AWS_REQUEST_CHECKSUM_CALCULATION=when_required"}, "app-1.js"},
 		"invalidation refused": {func(f *fixture) { f.cloud.refusal = "AccessDenied" },
 			[]string{"invalidate CloudFront distribution E123", "AccessDenied", "cloudfront:CreateInvalidation"}, "app-2.js"},
 		"no distribution": {func(f *fixture) { f.cloud.refusal = "NoSuchDistribution" }, []string{"NoSuchDistribution", "inputs.distributionId"}, "app-2.js"},

@@ -6,6 +6,7 @@ package awsconfig
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -28,9 +29,14 @@ func Load(ctx context.Context, env []string, options ...func(*config.LoadOptions
 	}
 	vars := variables(env)
 	id := vars.identity(process)
+	checksums, err := vars.requestChecksums()
+	if err != nil {
+		return aws.Config{}, err
+	}
 	var assumeRole bool
 	applyVariables := func(o *config.LoadOptions) error {
 		vars.setLocations(o)
+		o.RequestChecksumCalculation = cmp.Or(o.RequestChecksumCalculation, checksums)
 		sameAsProcess := id == variables(nil).identity(process)
 		if o.SharedConfigProfile != "" || sameAsProcess {
 			return nil
@@ -87,6 +93,20 @@ func (v variables) setLocations(o *config.LoadOptions) {
 	if file := v.get("AWS_SHARED_CREDENTIALS_FILE", ""); file != "" {
 		o.SharedCredentialsFiles = []string{file}
 	}
+}
+
+// requestChecksums returns the Unit's choice of the requests that get a checksum. Some S3-compatible servers refuse the default.
+func (v variables) requestChecksums() (aws.RequestChecksumCalculation, error) {
+	const name = "AWS_REQUEST_CHECKSUM_CALCULATION"
+	switch strings.ToLower(v.get(name, "")) {
+	case "":
+		return aws.RequestChecksumCalculationUnset, nil
+	case "when_supported":
+		return aws.RequestChecksumCalculationWhenSupported, nil
+	case "when_required":
+		return aws.RequestChecksumCalculationWhenRequired, nil
+	}
+	return aws.RequestChecksumCalculationUnset, errors.New(name + " must be when_supported or when_required")
 }
 
 // GetServiceBaseEndpoint is called by the SDK's clients for AWS_ENDPOINT_URL_<SERVICE>.

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/config"
 )
 
@@ -53,5 +54,32 @@ func TestUnitsUseTheirOwnAccounts(t *testing.T) {
 	}
 	if _, err := Load(t.Context(), []string{"AWS_ACCESS_KEY_ID="}); err == nil {
 		t.Error("a Unit that unsets the job's keys must not fall back to them")
+	}
+}
+
+func TestUnitsChooseTheirOwnChecksums(t *testing.T) {
+	const variable = "AWS_REQUEST_CHECKSUM_CALCULATION"
+	for name, value := range map[string]string{
+		"AWS_EC2_METADATA_DISABLED": "true", "AWS_PROFILE": "", "AWS_CONFIG_FILE": os.DevNull, "AWS_SHARED_CREDENTIALS_FILE": os.DevNull,
+	} {
+		t.Setenv(name, value)
+	}
+	for _, tc := range []struct {
+		job  string
+		unit []string
+		want aws.RequestChecksumCalculation
+	}{
+		{"", nil, aws.RequestChecksumCalculationWhenSupported},
+		{"when_required", nil, aws.RequestChecksumCalculationWhenRequired},
+		{"", []string{variable + "=when_required"}, aws.RequestChecksumCalculationWhenRequired},
+		{"when_required", []string{variable + "=WHEN_SUPPORTED"}, aws.RequestChecksumCalculationWhenSupported},
+	} {
+		t.Setenv(variable, tc.job)
+		if cfg, err := Load(t.Context(), tc.unit); err != nil || cfg.RequestChecksumCalculation != tc.want {
+			t.Errorf("%q in the job and %q in the Unit: want %v, got %v, %v", tc.job, tc.unit, tc.want, cfg.RequestChecksumCalculation, err)
+		}
+	}
+	if _, err := Load(t.Context(), []string{variable + "=never"}); err == nil {
+		t.Error("want an error for an unknown value")
 	}
 }
