@@ -23,6 +23,10 @@ type observingWaiter struct {
 	options  []kube.WaitOption
 }
 
+// statusWorkers is the number of objects of one kind whose status a wait reads at once, as in the helm command. The library's default is
+// one, with which the requests for the pods of many Deployments can delay a wait by minutes.
+const statusWorkers = 8
+
 // A waitMethod is a method of Helm's waiter.
 type waitMethod func(kube.Waiter, kube.ResourceList, time.Duration) error
 
@@ -64,7 +68,8 @@ func (w observingWaiter) observe(purpose rollout.Purpose, method waitMethod, obj
 
 // call runs one of Helm's waits. The end of ctx cancels only that wait, and not the action.
 func (w observingWaiter) call(ctx context.Context, method waitMethod, objects kube.ResourceList, timeout time.Duration) error {
-	waiter, err := w.client.Client.GetWaiterWithOptions(w.strategy, append(slices.Clone(w.options), kube.WithWaitContext(ctx))...)
+	options := append(slices.Clone(w.options), kube.WithWaitContext(ctx), kube.WithStatusComputeWorkers(statusWorkers))
+	waiter, err := w.client.Client.GetWaiterWithOptions(w.strategy, options...)
 	if err != nil {
 		return err
 	}

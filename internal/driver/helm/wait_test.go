@@ -1,6 +1,51 @@
 package helm
 
-import "testing"
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"helm.sh/helm/v4/pkg/kube"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
+)
+
+// The status of a workload needs a list of its pods. Here no list is answered until eight are requested.
+func TestWaitReadsEightWorkloadsAtOnce(t *testing.T) {
+	t.Parallel()
+	const count = 8
+	var workloads string
+	for i := range count {
+		workloads += manifestOf("apps/v1 StatefulSet", fmt.Sprint("namespace: shop, name: db", i), "spec: {replicas: 0, selector: {matchLabels: {a: b}}}")
+	}
+	w := &world{t: t, Server: kubetest.New(t)}
+	w.env = []string{"KUBECONFIG=" + kubeconfigFor(t, w.Server)}
+	w.Apply("helm", workloads)
+	o := newOperation(w.driver(), unitOf(t, "", ""))
+	must(t, o.connect(t.Context(), o.driver.clusters, o.unit))
+	objects, err := o.helm.objects.Build(strings.NewReader(workloads), false)
+	must(t, err)
+
+	var requests atomic.Int32
+	allRequested, release := context.WithCancel(t.Context())
+	defer release()
+	w.On("list Pod", func() error {
+		if requests.Add(1) == count {
+			release()
+		}
+		<-allRequested.Done()
+		return nil
+	})
+	client := writingClient{Client: o.helm.objects, deployer: &deployer{waiting: func() {}}}
+	waiter := observingWaiter{client: client, strategy: kube.StatusWatcherStrategy}
+	err = waiter.call(t.Context(), kube.Waiter.Wait, objects, hosttest.Timeout)
+	if got := requests.Load(); err != nil || got < count {
+		t.Errorf("want %d requests at once, got %d: %v", count, got, err)
+	}
+}
 
 func TestWaitSkipsACustomResourceThatWasNotReady(t *testing.T) {
 	const waits, briefly = "wait: true", "wait: true, timeoutSeconds: 1"
