@@ -90,7 +90,7 @@ func (c *toolChooser) choose(in *instance) {
 }
 
 // configuredTool returns the tool that the instance's own configuration demands, and the version that Atlantis gives. Either may be
-// empty. Files with the extension .tofu take precedence over Atlantis, and Atlantis over Terragrunt's terraform_binary.
+// empty. Files that only OpenTofu can read take precedence over Atlantis, and Atlantis over Terragrunt's terraform_binary.
 func (in *instance) configuredTool() (tool program, version string) {
 	for _, project := range in.projects() {
 		version = strings.TrimPrefix(project.Version, "v")
@@ -101,7 +101,8 @@ func (in *instance) configuredTool() (tool program, version string) {
 	if in.configuration != nil && tool == "" {
 		tool = programNamed(in.configuration.Binary)
 	}
-	if in.tofuDirs[in.dir] || in.tofuDirs[in.moduleDir()] {
+	hasTofuFile := in.tofuDirs[in.dir] || in.tofuDirs[in.moduleDir()]
+	if hasTofuFile || len(in.module.CompatibleTofuVersions) > 0 {
 		tool = openTofuProgram
 	}
 	return tool, version

@@ -3,22 +3,23 @@ package adopt
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 )
 
 const (
-	noteRequiredVersion     = "required_version demands this version, but the Unit is not pinned to it. Set terraform.tool and terraform.version"
-	noteRequiredOfTerraform = "required_version in a .tf file may name a Terraform release, so it does not pin OpenTofu. " +
+	noteRequiredVersion     = "the module requires this version, but the Unit is not pinned to it. Set terraform.tool and terraform.version"
+	noteRequiredOfTerraform = "required_version in a .tf file is no pin, because OpenTofu 1.12 and later ignore it. " +
 		"Check the version that runs, which terraform.version or .opentofu-version chooses"
 )
 
 // exactConstraint matches a constraint that allows one version, and captures MAJOR.MINOR and the rest.
 var exactConstraint = regexp.MustCompile(`(?:^|,)\s*=?\s*v?(\d+\.\d+)(\.\d+(?:-[0-9A-Za-z.]+)?)?\s*(?:,|$)`)
 
-// followRequiredVersion pins the exact required_version of an instance, if it names a release of the instance's tool and nothing else
-// pins that. It notes a required version with which the instance may not run.
+// followRequiredVersion pins the exact version that an instance's module requires, if it is a release of the instance's tool and nothing
+// else pins that. It notes a required version with which the instance may not run.
 func (in *instance) followRequiredVersion(versionFiles evidence) {
-	ofTofu := onlyVersion(in.module.RequiredTofuVersions)
+	ofTofu := onlyVersion(slices.Concat(in.module.CompatibleTofuVersions, in.module.RequiredTofuVersions))
 	required := cmp.Or(ofTofu, onlyVersion(in.module.RequiredVersions))
 	if required == "" {
 		return

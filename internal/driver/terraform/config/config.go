@@ -39,10 +39,12 @@ type Module struct {
 	Encryption bool
 	// Constants reports whether a variable has the argument const. Terraform needs its value even to load the module.
 	Constants bool
-	// RequiredVersions are the values of required_version, all of which the tool must satisfy.
+	// RequiredVersions are the values of required_version. From 1.12 on, OpenTofu ignores those in .tf files.
 	RequiredVersions []string
 	// RequiredTofuVersions are those of them that are in .tofu files, and so cannot mean a release of Terraform.
 	RequiredTofuVersions []string
+	// CompatibleTofuVersions are the constraints on OpenTofu in language blocks, which Terraform refuses. No override file changes them.
+	CompatibleTofuVersions []string
 	// Calls maps the names of local modules to their sources, such as "../../modules/m".
 	Calls map[string]string
 	// MovedFrom are the resources and modules that its moved blocks start from, without instance keys.

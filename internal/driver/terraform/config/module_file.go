@@ -39,6 +39,7 @@ func (m *Module) addFile(f moduleFile, data []byte) {
 	if _, isTofu := terraformName(f.path); isTofu {
 		m.RequiredTofuVersions = append(m.RequiredTofuVersions, declared.RequiredCore...)
 	}
+	m.CompatibleTofuVersions = append(m.CompatibleTofuVersions, compatibleTofuVersions(file.Body)...)
 	m.readBlocks(file.Body)
 	m.MovedFrom = append(m.MovedFrom, movedFrom(file.Body)...)
 	m.ProgramUses = append(m.ProgramUses, programUses(f.path, file.Body)...)
@@ -111,6 +112,23 @@ func (m *Module) readBlocks(body hcl.Body) {
 			m.readBackend(block.Body)
 		}
 	}
+}
+
+// compatibleTofuVersions returns the values of opentofu in the compatible_with blocks of a file's language blocks. It ignores malformed
+// blocks, which OpenTofu reports.
+func compatibleTofuVersions(body hcl.Body) (constraints []string) {
+	top, _, _ := body.PartialContent(&hcl.BodySchema{Blocks: []hcl.BlockHeaderSchema{{Type: "language"}}})
+	for _, language := range top.Blocks {
+		nested, _, _ := language.Body.PartialContent(&hcl.BodySchema{Blocks: []hcl.BlockHeaderSchema{{Type: "compatible_with"}}})
+		for _, block := range nested.Blocks {
+			content, _, _ := block.Body.PartialContent(&hcl.BodySchema{Attributes: []hcl.AttributeSchema{{Name: "opentofu"}}})
+			if constraint := content.Attributes["opentofu"]; constraint != nil {
+				value, _ := constraint.Expr.Value(nil) // unknown on failure
+				constraints = append(constraints, stringOf(value))
+			}
+		}
+	}
+	return constraints
 }
 
 // knownBlocks are the types of top-level blocks. Any other is a typo or a newer language feature.
