@@ -25,7 +25,7 @@ func TestPod(t *testing.T) {
 		return
 	}
 	c := newCluster(t)
-	if err := exec.CommandContext(t.Context(), "unshare", "--user", "--map-root-user", "--mount", "mount", "-t", "tmpfs", "none", "/run").Run(); err != nil {
+	if err := withPrivateMounts(t, "mount", "-t", "tmpfs", "none", "/run").Run(); err != nil {
 		hosttest.Root(t, "because this system restricts user namespaces")
 		hosttest.Missing(t, "this kernel does not allow private mount namespaces: %v", err)
 	}
@@ -54,13 +54,23 @@ func TestPod(t *testing.T) {
 	program, err := os.Executable()
 	check(t, err)
 	host, port, _ := strings.Cut(strings.TrimPrefix(c.config.Host, "https://"), ":")
-	command := exec.CommandContext(t.Context(), "unshare", "--user", "--map-root-user", "--mount", "sh", "-ec",
+	command := withPrivateMounts(t, "sh", "-ec",
 		`mount -t tmpfs none /run; mkdir -p /var/run/secrets/kubernetes.io; cp -R "$1" /var/run/secrets/kubernetes.io/serviceaccount; exec "$2" -test.run=^TestPod$`, "sh", files, program)
 	command.Env = append(os.Environ(), inPod+"=1", "KUBERNETES_SERVICE_HOST="+host, "KUBERNETES_SERVICE_PORT="+port)
 	if out, err := command.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	c.get(configMaps, "from-pod")
+}
+
+// withPrivateMounts returns a command with its own mount namespace. Root gets no user namespace, because there it could not read the
+// test binary of another user.
+func withPrivateMounts(t *testing.T, command ...string) *exec.Cmd {
+	args := []string{"--mount"}
+	if os.Geteuid() != 0 {
+		args = append(args, "--user", "--map-root-user")
+	}
+	return exec.CommandContext(t.Context(), "unshare", append(args, command...)...)
 }
 
 func deliverFromPod(t *testing.T) {

@@ -19,10 +19,7 @@ func condition(name string) (bool, error) {
 		_, err := exec.LookPath(tool)
 		return err == nil || hosttest.InCI(), nil
 	}
-	switch name {
-	case "root":
-		return os.Geteuid() == 0, nil
-	case "bash-completion":
+	if name == "bash-completion" {
 		_, err := os.Stat("/usr/share/bash-completion/bash_completion")
 		return err == nil || hosttest.InCI(), nil
 	}

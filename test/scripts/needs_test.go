@@ -24,8 +24,8 @@ const shortcutVariable = "TEST_GIT_SHORTCUT"
 // testKey is the key of a script's test among its values.
 type testKey struct{}
 
-func testOf(ts *testscript.TestScript) hosttest.Test {
-	t, ok := ts.Value(testKey{}).(hosttest.Test)
+func testOf(ts *testscript.TestScript) testing.TB {
+	t, ok := ts.Value(testKey{}).(testing.TB)
 	if !ok {
 		ts.Fatalf("the script has no test")
 	}
@@ -68,6 +68,8 @@ func cmdNeeds(ts *testscript.TestScript, neg bool, args []string) {
 			if !dockerReachable() {
 				hosttest.Missing(t, "no Docker engine is reachable; run the test through hack/with-docker.sh")
 			}
+		case "root":
+			hosttest.Root(t, "to create files of another user")
 		case "linux":
 			if runtime.GOOS != "linux" {
 				hosttest.Missing(t, "needs Linux")

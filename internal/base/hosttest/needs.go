@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"testing"
 )
 
 // InCI reports whether the tests run in CI, where every prerequisite must be installed.
@@ -36,12 +35,4 @@ func Kubeconfig(t Test) string {
 		Missing(t, "no API server; run the test through hack/with-cluster.sh")
 	}
 	return path
-}
-
-// Root skips a test unless it runs as root, which it needs for the given purpose. Unlike a tool, CI cannot install that.
-func Root(t testing.TB, purpose string) {
-	t.Helper()
-	if os.Geteuid() != 0 {
-		t.Skip("needs root, " + purpose)
-	}
 }
