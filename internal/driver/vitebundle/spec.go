@@ -83,7 +83,7 @@ func (s *spec) check() (err error) {
 	switch {
 	case s.Build.NodeVersion != nil && !nodeVersionPattern.MatchString(s.nodeVersion()):
 		return driver.Invalid("/build/nodeVersion", fmt.Sprintf("%q is not a Node.js version", s.nodeVersion()),
-			`write one such as "24" or "22.11", in quotes, or remove it`)
+			`write one such as "26" or "26.10", in quotes, or remove it`)
 	case path.IsAbs(s.output()) || !filepath.IsLocal(path.Join(s.Source.Path, s.output())):
 		return driver.Invalid("/build/output", fmt.Sprintf("%q is outside the repository", s.output()), "write a path relative to source.path")
 	case s.Publish == nil:
