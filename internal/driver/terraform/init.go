@@ -74,7 +74,11 @@ func (c *cli) runInit(ctx context.Context, d *Driver, extra []string) (string, e
 		Unverifiable: func(address string) {
 			c.note("The lock file cannot verify a cached " + address + ", so every run downloads it. " + remedy)
 		},
-		Dir: c.dir, Private: c.unit.TempDir, Init: init, Verify: restored.Verify,
+		Verify: func(locked config.LockedProvider, dir string, verify func() string) (accepted bool) {
+			c.options.Schemas.AdmitDuring(ctx, c.cacheModule(d.tools), func(context.Context) { accepted = restored.Verify(locked, dir, verify) })
+			return accepted
+		},
+		Dir: c.dir, Private: c.unit.TempDir, Init: init,
 		ID: c.tool.Path + " " + c.spec.Source.Revision + " " + path.Join(c.spec.Source.Path, c.spec.Terraform.generatedUnit()),
 	}
 	cache := d.providers.For(c.env)

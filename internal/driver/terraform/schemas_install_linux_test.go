@@ -113,15 +113,13 @@ func initialize(t *testing.T, d *terraform.Driver, files map[string]string) {
 	}
 }
 
-func TestSchemaCacheInstallsAProviderOnce(t *testing.T) {
+func TestFirstInitReusesTheProviderOfAnUnpackedMirror(t *testing.T) {
 	t.Parallel()
 	mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
 	d := sharingDriver(t, newTerraform(t), mirrorSetting(t, mirror))
 	// The checksum of another platform sorts before all others. The tool rewrites a lock file whose checksums are not sorted.
 	lock := strings.Replace(lockEntry(t, mirror, "random/1.0.0"), "[\n", "[\n    \"h1:"+strings.Repeat("+", 43)+"=\",\n", 1)
-	files := map[string]string{"main.tf": backendBlock + requiring("random") + petSource, tools.LockFile: lock}
-	initialize(t, d, files)
-	f := newFixture(t, files)
+	f := newFixture(t, map[string]string{"main.tf": backendBlock + requiring("random") + petSource, tools.LockFile: lock})
 	mustReconcile(t, d, f.with(plainSpec))
 	if reusedProviders(f.Log) != "random v1.0.0" || f.resources() != 1 {
 		t.Errorf("want one resource from the reused provider:\n%s", f.Log)
@@ -151,7 +149,6 @@ func TestSchemaCacheServesAnUntestedRelease(t *testing.T) {
 			tools.LockFile: lockEntry(t, mirror, "random/1.0.0"), "../../state/x.tfstate": petState()}
 		f := newCacheFixture(t, tool, 0, files, mirrorSetting(t, mirror))
 		f.cache.TreatAsUntested = true
-		initialize(t, f.cached, files)
 		mustReconcile(t, f.cached, f.with(plainSpec))
 		f.expectStarts("cached schema", "cached plan", "native apply")
 		if reusedProviders(f.Log) != "random v1.0.0" || f.resources() != 2 {

@@ -43,6 +43,8 @@ type Cache struct {
 	mu       sync.Mutex
 	entries  map[key]*entry
 	verified []verifiedPackage
+	// checksums holds the result of each hashPackage, also for the packages that a lock file has rejected.
+	checksums map[stamp]string
 }
 
 // announceOff reports once per run why plans are slow.

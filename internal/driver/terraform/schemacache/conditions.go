@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/mod/semver"
 
@@ -57,10 +58,25 @@ func (c *Cache) admit(ctx context.Context, m Module) admission {
 		return admission{obstacle: m.Tool.Name + " " + version + " is not a final 1.x release from " + oldestRelease + " on", unintended: true}
 	}
 	untested := c.TreatAsUntested || IsUntested(m.Tool.Product, version)
-	if untested && slices.ContainsFunc(m.cliConfigFiles(), mentionsOverrides) {
+	if untested && m.configuresOverrides() {
 		return admission{obstacle: hasOverrides}
 	}
 	return admission{untested: untested}
+}
+
+// AdmitDuring calls work, and meanwhile checks whether the cache serves a module. That asks the tool for its version, for which Install
+// then need not wait. The context of work ends if the cache does not serve the module.
+func (c *Cache) AdmitDuring(ctx context.Context, m Module, work func(context.Context)) {
+	admitted, stop := context.WithCancel(ctx)
+	defer stop()
+	var checking sync.WaitGroup
+	checking.Go(func() {
+		if c.admit(ctx, m).obstacle != "" {
+			stop()
+		}
+	})
+	work(admitted)
+	checking.Wait()
 }
 
 // IsUntested reports whether a version is later than the last one with which the cache was tested.
@@ -109,9 +125,13 @@ func (m Module) cliConfigFiles() []string {
 	return files
 }
 
-func mentionsOverrides(file string) bool {
-	text, _ := os.ReadFile(file) // it is optional
-	return bytes.Contains(text, []byte("dev_overrides"))
+// configuresOverrides reports whether the CLI configuration mentions dev_overrides. It stands in for the warning of init, if that has not
+// run yet or may have another wording.
+func (m Module) configuresOverrides() bool {
+	return slices.ContainsFunc(m.cliConfigFiles(), func(file string) bool {
+		text, _ := os.ReadFile(file) // it is optional
+		return bytes.Contains(text, []byte("dev_overrides"))
+	})
 }
 
 // isShim reports whether a path is a link to a program that starts the tool, as those of mise and aqua are.

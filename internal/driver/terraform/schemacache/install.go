@@ -29,15 +29,15 @@ type Installation struct {
 	Init func() (string, error)
 }
 
-// A verifiedPackage is a provider package that this run has checked against a lock file: in an init, or when it restored it.
+// A verifiedPackage is a provider package that this run has checked against a lock file: in an init, or before one.
 type verifiedPackage struct {
 	provider
 	// source identifies the settings with which that init found the package.
 	source string
 }
 
-// Install runs an init, and saves it from installing the packages that the caller or an earlier init has verified. The tool hashes a
-// package several times to install it, which is nearly all of its work for a large provider.
+// Install runs an init, and saves it from installing the packages that the caller or an earlier init has verified, or that are unpacked on
+// this machine already. The tool hashes a package several times to install it, which is nearly all of its work for a large provider.
 //
 // Install never waits for another init. Commands that do not go through a Session verify a reused package like any other.
 func (c *Cache) Install(ctx context.Context, in Installation) error {
@@ -49,6 +49,7 @@ func (c *Cache) Install(ctx context.Context, in Installation) error {
 	}
 	source := in.source()
 	c.addRestored(in, source)
+	c.addUnpacked(ctx, in, source)
 	packages := c.reusable(source, in.lockedProviders())
 	if len(packages) > 0 && c.admit(ctx, in.Module).obstacle != "" {
 		packages = nil
@@ -89,24 +90,34 @@ func (p provider) acceptedBy(entry config.LockedProvider) bool {
 // remember records the packages that a successful init has installed itself, if their files outlive its Unit. Those are in a plugin
 // cache or an unpacked mirror.
 func (c *Cache) remember(ctx context.Context, in Installation, source string, linked []provider) {
-	var packages []verifiedPackage
+	var packages []provider
 	for _, p := range installedProviders(in.Module) {
 		dir := platform.RealPath(filepath.Dir(p.executable))
 		wasLinked := slices.ContainsFunc(linked, func(other provider) bool { return other.address == p.address })
-		// Only an h1: checksum can verify a package from an unpacked mirror, and with -lockfile=readonly init does not add one.
-		verifiable := slices.ContainsFunc(p.hashes, func(hash string) bool { return strings.HasPrefix(hash, "h1:") })
+		verifiable := verifiesFiles(p.hashes) // with -lockfile=readonly, init does not add such a checksum
 		if wasLinked || !verifiable || in.isPrivate(dir) {
 			continue
 		}
 		p.executable = filepath.Join(dir, filepath.Base(p.executable))
-		packages = append(packages, verifiedPackage{provider: p, source: source})
+		packages = append(packages, p)
 	}
 	if len(packages) == 0 || c.admit(ctx, in.Module).obstacle != "" {
 		return
 	}
+	c.addVerified(source, packages...)
+}
+
+func (c *Cache) addVerified(source string, packages ...provider) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.verified = append(c.verified, packages...)
+	for _, p := range packages {
+		c.verified = append(c.verified, verifiedPackage{provider: p, source: source})
+	}
+}
+
+// verifiesFiles reports whether the checksums of a lock file can verify an unpacked package. Those of archives cannot.
+func verifiesFiles(hashes []string) bool {
+	return slices.ContainsFunc(hashes, func(hash string) bool { return strings.HasPrefix(hash, "h1:") })
 }
 
 // isPrivate reports whether a path without symbolic links belongs to the module's Unit.
@@ -121,7 +132,7 @@ var (
 	// sourceVariables hold the paths from which the tools take their CLI configuration, implied mirrors and plugin cache.
 	sourceVariables = []string{"TF_CLI_CONFIG_FILE", "TERRAFORM_CONFIG", "TF_PLUGIN_CACHE_DIR", "HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME",
 		"XDG_DATA_DIRS"}
-	pluginDirFlag = regexp.MustCompile(`-plugin-dir[= ]\S+`)
+	pluginDirFlag = regexp.MustCompile(`-plugin-dir[= ](\S+)`)
 )
 
 // source identifies the settings that decide where init gets its packages. Another mirror may have other files for the same version.

@@ -51,7 +51,7 @@ func (in Installation) initReusing(ctx context.Context, packages []provider) (ou
 	if initErr != nil && ctx.Err() != nil {
 		return "", nil, initErr
 	}
-	in.note("Running again without the providers of another Unit, because " + cause.Error() + ".")
+	in.note("Running again without reusing providers, because " + cause.Error() + ".")
 	return in.initReusing(ctx, nil)
 }
 
@@ -195,5 +195,5 @@ func hasPlaceholderHash(dataDir string) (found bool) {
 }
 
 func reuseError(err error) error {
-	return &driver.Error{Op: "reuse the providers of another Unit", Err: err, Fix: "set GITOPSCTR_SCHEMA_CACHE=false to install them for each Unit"}
+	return &driver.Error{Op: "reuse the verified providers", Err: err, Fix: "set GITOPSCTR_SCHEMA_CACHE=false to install them for each Unit"}
 }

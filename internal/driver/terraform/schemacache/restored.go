@@ -2,7 +2,6 @@ package schemacache
 
 import (
 	"path"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
@@ -31,13 +30,7 @@ func (r *Restored) Verify(locked config.LockedProvider, dir string, verify func(
 
 // addRestored adds the restored packages of an installation to the verified ones.
 func (c *Cache) addRestored(in Installation, source string) {
-	// No init has printed its warning about overrides yet, so the configuration has to show that there are none.
-	if len(in.Restored.packages) == 0 || slices.ContainsFunc(in.cliConfigFiles(), mentionsOverrides) {
-		return
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, p := range in.Restored.packages {
-		c.verified = append(c.verified, verifiedPackage{provider: p, source: source})
+	if len(in.Restored.packages) > 0 && !in.configuresOverrides() {
+		c.addVerified(source, in.Restored.packages...)
 	}
 }
