@@ -38,6 +38,8 @@ type cli struct {
 	earlyVariables bool
 	// schemas is nil if the module does not use the schema cache.
 	schemas *schemacache.Session
+	// preloader is nil if init is not directly followed by a plan.
+	preloader *schemacache.Preloader
 }
 
 // A step is one command of the tool.

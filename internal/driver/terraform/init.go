@@ -67,7 +67,7 @@ func (c *cli) runInit(ctx context.Context, d *Driver, extra []string) (string, e
 			return err
 		}
 		return c.options.Schemas.Install(ctx, schemacache.Installation{Module: c.cacheModule(d.tools), Init: run, Restored: restored,
-			Args: slices.Concat(cliArgs(c.env, "init"), extra), Private: []string{c.unit.Checkout.Dir, c.unit.TempDir}})
+			Preloader: c.preloader, Args: slices.Concat(cliArgs(c.env, "init"), extra), Private: []string{c.unit.Checkout.Dir, c.unit.TempDir}})
 	}
 	remedy := "Run `" + string(c.tool.Product) + " providers lock` for this platform to use the cache."
 	installation := providercache.Installation{

@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
@@ -54,6 +55,10 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 			err = s.judgeTerragruntError(op, err, terragrunt.StandIns{})
 		}
 		return result, driver.Uninitialized(err)
+	}
+	if op.purpose != inspecting && spec.Terraform.Terragrunt == nil { // Terragrunt may give plan another environment than init
+		c.preloader = schemacache.NewPreloader(ctx)
+		defer c.preloader.Close()
 	}
 	run := func() (err error) {
 		if err := s.begin(ctx); err != nil {

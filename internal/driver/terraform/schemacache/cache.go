@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/sync/semaphore"
 
@@ -63,25 +64,25 @@ type key struct {
 	env   [sha256.Size]byte
 }
 
-// An entry is the result of asking a provider for its schema. Its fields belong to the holder of loading.
+// An entry is the result of asking a provider for its schema. Only the holder of loading may write its fields, or read schema.
 type entry struct {
 	loading *semaphore.Weighted
-	loaded  bool
+	loaded  atomic.Bool
 	schema  *schema
 }
 
 // schemaOf returns the schema of a provider, or nil if the tool must start that provider itself. Concurrent Units share one load.
 func (c *Cache) schemaOf(ctx context.Context, p provider, m Module) *schema {
-	e := c.entry(key{files: p.stamp, env: environmentDigest(m.Env)})
+	e := c.entry(p, m)
 	if e.loading.Acquire(ctx, 1) != nil {
 		return nil
 	}
 	defer e.loading.Release(1)
-	if e.loaded {
+	if e.loaded.Load() {
 		return e.schema
 	}
 	s, err := loadSchema(ctx, launch{provider: p, dir: m.Dir, env: m.Env}, c.Dir)
-	e.loaded = ctx.Err() == nil
+	e.loaded.Store(ctx.Err() == nil)
 	if err != nil { // if the provider is broken, the tool reports it
 		return nil
 	}
@@ -91,7 +92,8 @@ func (c *Cache) schemaOf(ctx context.Context, p provider, m Module) *schema {
 	return e.schema
 }
 
-func (c *Cache) entry(k key) *entry {
+func (c *Cache) entry(p provider, m Module) *entry {
+	k := key{files: p.stamp, env: environmentDigest(m.Env)}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.entries == nil {

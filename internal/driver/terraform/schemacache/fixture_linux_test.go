@@ -24,6 +24,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -68,6 +69,20 @@ func typeField(number protowire.Number, name string) []byte {
 	return bytesField(number, bytesField(mapKeyField, []byte(name)))
 }
 
+// proceedFile is the file in the module for which a provider of the variant "slow schema" waits before it returns its schema.
+const proceedFile = "proceed"
+
+// awaitFile ends the process if a file does not appear.
+func awaitFile(name string) {
+	for deadline := time.Now().Add(hosttest.Timeout); ; time.Sleep(10 * time.Millisecond) {
+		_, err := os.Stat(name)
+		if err == nil || time.Now().After(deadline) {
+			must(err)
+			return
+		}
+	}
+}
+
 // serveProvider speaks protocol 6, and logs its schema calls. It answers other calls with its process, group, directory and REGION.
 func serveProvider(variant string) {
 	signal.Ignore(os.Interrupt)
@@ -92,6 +107,9 @@ func serveProvider(variant string) {
 			must(err)
 			_, err = log.WriteString("x")
 			must(err)
+			if variant == "slow schema" {
+				awaitFile(filepath.Join(filepath.Dir(log.Name()), proceedFile))
+			}
 			return call.SendMsg(messageWithout([]field{{encoded: response}}, nil))
 		case "GetResourceIdentitySchemas":
 			return status.Error(codes.Unimplemented, "unknown method")
@@ -113,8 +131,8 @@ func serveProvider(variant string) {
 }
 
 // callProviders makes calls of the form CONNECTION:METHOD, and prints its own process and each answer. Like the tools, it may
-// survive a failed call. A call may end with =ARGUMENT. The step "wait" waits for an interrupt, "say TEXT" prints a line, and "fail TEXT"
-// ends with an error.
+// survive a failed call. A call may end with =ARGUMENT. The step "wait" waits for an interrupt, "say TEXT" prints a line, "touch FILE"
+// creates a file, and "fail TEXT" ends with an error.
 func callProviders(steps []string) {
 	interrupted := make(chan os.Signal, 1)
 	signal.Notify(interrupted, os.Interrupt)
@@ -135,6 +153,10 @@ func callProviders(steps []string) {
 		}
 		if text, ok := strings.CutPrefix(step, "say "); ok {
 			fmt.Println(text)
+			continue
+		}
+		if name, ok := strings.CutPrefix(step, "touch "); ok {
+			must(os.WriteFile(name, nil, 0o600))
 			continue
 		}
 		if text, ok := strings.CutPrefix(step, "fail "); ok {

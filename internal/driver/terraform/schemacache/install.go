@@ -25,6 +25,8 @@ type Installation struct {
 	Private []string
 	// Restored holds the packages from earlier runs that the caller has verified for this init.
 	Restored Restored
+	// Preloader is set if the module is going to be planned, in the same directory and environment.
+	Preloader *Preloader
 	// Init runs the tool and returns its output.
 	Init func() (string, error)
 }
@@ -54,6 +56,7 @@ func (c *Cache) Install(ctx context.Context, in Installation) error {
 	if len(packages) > 0 && c.admit(ctx, in.Module).obstacle != "" {
 		packages = nil
 	}
+	in.Preloader.preload(c, in.Module, packages)
 	output, linked, err := in.initReusing(ctx, packages)
 	if err != nil {
 		return err

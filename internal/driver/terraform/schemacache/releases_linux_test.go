@@ -27,6 +27,8 @@ const (
 type release struct {
 	// steps are further steps of callProviders.
 	steps []string
+	// pull are the steps of the command that prints the state, after it has printed it.
+	pull []string
 	// saved replaces files of the saved plan. An empty text removes one.
 	saved map[string]string
 }
@@ -63,7 +65,7 @@ func (r release) plan(t *testing.T, s *Session, m Module) (native bool, err erro
 	var output strings.Builder
 	command := toolCommand(m, append([]string{"a:GetProviderSchema", "a:ConfigureProvider"}, r.steps...)...)
 	command.Log = &output
-	err = s.Plan(t.Context(), command, toolCommand(m, "say "+diskState), file)
+	err = s.Plan(t.Context(), command, toolCommand(m, append([]string{"say " + diskState}, r.pull...)...), file)
 	return output.String() == "native\n", err
 }
 

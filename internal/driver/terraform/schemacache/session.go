@@ -24,8 +24,8 @@ var ErrRepeat = errors.New("the provider schema cache cannot be used")
 // Unit would plan twice.
 var errIncompatible = errors.New("the tool behaves unexpectedly")
 
-// A Session runs the reading commands of one Module, one at a time. The first plan loads the schemas. Earlier commands are native,
-// because they would not recover that cost. A nil Session runs every command natively.
+// A Session runs the reading commands of one Module, one at a time. The first plan loads the schemas, or waits for a Preloader. Earlier
+// commands are native, because they would not recover that cost. A nil Session runs every command natively.
 type Session struct {
 	cache     *Cache
 	module    Module
@@ -147,6 +147,12 @@ func (s *Session) run(ctx context.Context, command driver.Command) (toolErr, fai
 func (s *Session) prepare(ctx context.Context, pullState driver.Command) {
 	s.cached = nil
 	s.reduction = reduction{}
+	pull := func(state io.Writer) error { return s.pull(ctx, pullState, state) }
+	if !s.module.Encrypted && slices.ContainsFunc(s.installed, s.awaitsLargeSchema) {
+		early := startPull(pull)
+		defer early.wait()
+		pull = early.copyTo
+	}
 	types := typeSet{}
 	for _, p := range s.installed {
 		schema := s.cache.schemaOf(ctx, p, s.module)
@@ -162,10 +168,7 @@ func (s *Session) prepare(ctx context.Context, pullState driver.Command) {
 	if !s.active() || s.module.Encrypted {
 		return
 	}
-	s.reduction = reduce(types, s.module, func(state io.Writer) error {
-		pullState.Stdout = state
-		return errors.Join(s.run(ctx, pullState)) // through the proxy, so that the tool does not hash the providers
-	})
+	s.reduction = reduce(types, s.module, pull)
 }
 
 // checkPlan checks a saved plan. The native apply is no safeguard, because it carries out that plan.
