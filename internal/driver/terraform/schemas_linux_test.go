@@ -243,6 +243,18 @@ func onePet(t *testing.T, tool, more string, env ...string) *cacheFixture {
 		append(env, smallProviders(t))...)
 }
 
+func TestSchemaCacheStartsOneProviderToValidateAndPlan(t *testing.T) {
+	t.Parallel()
+	withCacheTools(t, func(t *testing.T, tool string) {
+		f := onePet(t, tool, "")
+		f.show(f.cached)
+		f.expectStarts("cached schema", "cached plan")
+		if starts := f.providerStarts(); len(starts) != 2 {
+			t.Errorf("want one start for the schema and one for the plan, got %v", starts)
+		}
+	})
+}
+
 func TestSchemaCacheRepeatsThePlanOfAFailedShow(t *testing.T) {
 	t.Parallel()
 	f := onePet(t, newTerraform(t), "", "TF_CLI_ARGS_show=-unknown")

@@ -21,6 +21,9 @@ import (
 
 // A connection is one provider instance of the tool. It gets its own process, because a provider holds one configuration: aliases
 // that shared a process would overwrite each other's region. The process starts with the first call that is not a schema call.
+//
+// The tool validates a module with instances that it never configures. Starting a large provider takes about a second, so a later
+// connection inherits the process of such a validator. The validator may use it too, until the tool configures any provider.
 type connection struct {
 	net.Conn
 	proxy     *proxy
@@ -31,6 +34,8 @@ type connection struct {
 
 	mu      sync.Mutex
 	process *process
+	// bequeathed reports that another connection has inherited the process, and will stop it.
+	bequeathed bool
 	// unavailable is the reason why the process cannot be used.
 	unavailable error
 	// started is closed when process is set.
@@ -83,6 +88,9 @@ func (c *connection) answer(method string, call grpc.ServerStream) error {
 		if c.configured.Swap(true) {
 			return fmt.Errorf("%w: one connection is configured twice", errIncompatible)
 		}
+		if _, err := c.start(call.Context()); err != nil { // first, because it may inherit the process of a validator
+			return err
+		}
 		c.proxy.stopValidators()
 	case "ValidateResourceTypeConfig", "ValidateResourceConfig", "ValidateDataSourceConfig", "ValidateDataResourceConfig":
 		c.validating.Store(true)
@@ -120,23 +128,64 @@ func (c *connection) forwardOnceStarted(method string, call grpc.ServerStream) e
 func (c *connection) start(ctx context.Context) (*process, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.bequeathed && c.configured.Load() {
+		return nil, fmt.Errorf("%w: a connection is configured after it has validated", errIncompatible)
+	}
 	if c.process != nil || c.unavailable != nil {
 		return c.process, c.unavailable
 	}
-	tool := c.proxy.command
-	l := launch{provider: c.provider.provider, dir: tool.Dir, env: tool.Env, sockets: c.proxy.sockets, group: c.proxy.toolPID()}
-	if c.process, c.unavailable = l.start(ctx); c.unavailable != nil {
-		return nil, c.unavailable
+	if c.process = c.inherit(); c.process == nil {
+		tool := c.proxy.command
+		l := launch{provider: c.provider.provider, dir: tool.Dir, env: tool.Env, sockets: c.proxy.sockets, group: c.proxy.toolPID()}
+		if c.process, c.unavailable = l.start(ctx); c.unavailable != nil {
+			return nil, c.unavailable
+		}
 	}
 	close(c.started)
 	return c.process, nil
 }
 
-// stop ends the connection's process. Later calls fail.
+// inherit takes over the process of a validator of the same provider, or returns nil.
+func (c *connection) inherit() *process {
+	for _, other := range c.proxy.accepted() {
+		// A connection that has not started is never asked, because it may hold its lock while it asks this one.
+		if other.provider.address != c.provider.address || !other.hasStarted() {
+			continue
+		}
+		if p := other.bequeath(); p != nil {
+			return p
+		}
+	}
+	return nil
+}
+
+// bequeath returns the running process of a validator, at most once. Otherwise it returns nil.
+func (c *connection) bequeath() *process {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.isValidator() || c.bequeathed || c.unavailable != nil {
+		return nil
+	}
+	c.bequeathed = true
+	return c.process
+}
+
+func (c *connection) isValidator() bool { return c.validating.Load() && !c.configured.Load() }
+
+func (c *connection) hasStarted() bool {
+	select {
+	case <-c.started:
+		return true
+	default:
+		return false
+	}
+}
+
+// stop ends the connection's process, unless another one has inherited it. Later calls fail.
 func (c *connection) stop() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.process != nil && c.unavailable == nil {
+	if c.process != nil && c.unavailable == nil && !c.bequeathed {
 		c.process.stop()
 	}
 	c.unavailable = errors.New("the provider was stopped")

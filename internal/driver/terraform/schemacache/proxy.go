@@ -147,14 +147,18 @@ func (p *proxy) checkPeer(conn net.Conn) error {
 // stopValidators stops the providers of the tool's validation, which is over once it configures a provider. A tool that has
 // reattached never closes a provider, so they would hold their memory during the whole plan.
 func (p *proxy) stopValidators() {
-	p.mu.Lock()
-	connections := slices.Clone(p.connections)
-	p.mu.Unlock()
-	for _, c := range connections {
-		if c.validating.Load() && !c.configured.Load() {
+	for _, c := range p.accepted() {
+		if c.isValidator() {
 			c.stop()
 		}
 	}
+}
+
+// accepted returns the connections so far.
+func (p *proxy) accepted() []*connection {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Clone(p.connections)
 }
 
 // A listener accepts the connections to one provider.

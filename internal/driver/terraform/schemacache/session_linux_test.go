@@ -55,6 +55,47 @@ func TestEachConnectionGetsItsOwnProvider(t *testing.T) {
 	}
 }
 
+func TestOneConnectionInheritsTheProviderOfAValidator(t *testing.T) {
+	t.Parallel()
+	const validate, prepare, configure = ":ValidateResourceConfig", ":ValidateProviderConfig", ":ConfigureProvider"
+	for name, test := range map[string]struct {
+		calls []string
+		// want numbers the processes that answer the calls, in the order of their first answers.
+		want []int
+	}{
+		"a plan":                     {[]string{"v" + prepare, "v" + validate, "a" + prepare, "a" + configure, "a" + validate}, []int{0, 0, 0, 0, 0}},
+		"configured at once":         {[]string{"v" + validate, "a" + configure, "a:Describe"}, []int{0, 0, 0}},
+		"two aliases":                {[]string{"v" + validate, "a" + prepare, "b" + prepare, "b" + configure, "a" + configure}, []int{0, 0, 1, 1, 0}},
+		"two validators":             {[]string{"v" + validate, "w" + validate, "v" + validate, "a" + configure, "a:Describe"}, []int{0, 0, 0, 0, 0}},
+		"a configured provider":      {[]string{"a" + configure, "a" + validate, "b" + prepare}, []int{0, 0, 1}},
+		"one that is yet to be used": {[]string{"a" + prepare, "b" + prepare}, []int{0, 1}},
+		"a stopped validator":        {[]string{"a" + prepare, "v" + validate, "a" + configure, "b" + prepare}, []int{0, 1, 0, 2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := newModule(t, "")
+			lines, err := plan(t, newCache(t).Open(t.Context(), m), toolCommand(m, test.calls...))
+			if err != nil {
+				t.Fatal(lines, err)
+			}
+			var started, got []int
+			for _, line := range lines {
+				_, provider := processes(t, line)
+				if !slices.Contains(started, provider) {
+					started = append(started, provider)
+				}
+				got = append(got, slices.Index(started, provider))
+				if !platform.Gone(provider) {
+					t.Errorf("provider %d outlived the step", provider)
+				}
+			}
+			if !slices.Equal(test.want, got) {
+				t.Errorf("want the processes %v, got %v", test.want, got)
+			}
+		})
+	}
+}
+
 func TestSchemaIsLoadedOncePerPackageAndEnvironment(t *testing.T) {
 	t.Parallel()
 	m, cache := newModule(t, ""), newCache(t)
@@ -146,6 +187,9 @@ func TestFailureRepeatsTheStepNatively(t *testing.T) {
 		"a stopped validator is called": {func(_ *testing.T, m Module) driver.Command {
 			return toolCommand(m, "a:ValidateResourceConfig", "b:ConfigureProvider", "a:Describe")
 		}, "the provider was stopped"},
+		"a validator and its heir are configured": {func(_ *testing.T, m Module) driver.Command {
+			return toolCommand(m, "a:ValidateResourceConfig", "b:ValidateProviderConfig", "a:ConfigureProvider")
+		}, "configured after it has validated"},
 		"the package changes after init": {func(t *testing.T, m Module) driver.Command {
 			writeFile(t, filepath.Join(packageDir(m, "1.0.0"), "library"), "new")
 			return toolCommand(m, "a:Describe")
