@@ -136,8 +136,7 @@ func (e *estate) useAWS(tool string) {
 func (e *estate) cacheProviders() {
 	dir := e.b.TempDir()
 	e.env = append(e.env, "GITOPSCTR_CACHE_DIR="+dir)
-	e.write(e.b, "ours/m0/.terraform.lock.hcl", e.lock)
-	for _, provider := range config.ReadLockFile(filepath.Join(e.clone, "ours/m0/.terraform.lock.hcl")) {
+	for _, provider := range config.ParseLockFile([]byte(e.lock)) {
 		name := provider.Address + "/" + provider.Version + "/" + runtime.GOOS + "_" + runtime.GOARCH
 		cache.Dir(filepath.Join(dir, "downloads")).Save(name, filepath.Join(e.mirror, name))
 	}

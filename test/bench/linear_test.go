@@ -161,7 +161,7 @@ func commands(b *testing.B, e environment, n int, run func(environment, string) 
 	}
 }
 
-func median(all []time.Duration) time.Duration {
+func median[T time.Duration | float64](all []T) T {
 	slices.Sort(all)
 	return all[len(all)/2]
 }

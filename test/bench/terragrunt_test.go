@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,53 +16,74 @@ import (
 )
 
 // BenchmarkTerragrunt compares gitopsctr with `terragrunt run --all`, with the AWS provider against moto, and prints the table of
-// docs/internals/performance.md. hack/suites/bench-terragrunt.sh installs the tools.
+// docs/internals/performance.md. hack/suites/bench-terragrunt.sh installs the tools. Each iteration runs both contenders in turn, and the
+// table has the medians and ranges of all iterations.
 //
 // GITOPSCTR_BENCH_BINARY names a prebuilt program. -short checks the benchmark itself, with few modules and no provider.
 func BenchmarkTerragrunt(b *testing.B) {
 	c := &comparison{program: benchedProgram(b)}
 	b.Run("one", c.oneModule)
-	b.Run("restored", c.restoredProvider)
 	b.Run("twelve-plans", c.twelvePlans)
 	b.Run("twelve-applies", c.twelveApplies)
 	b.Run("units", c.terragruntUnits)
 	b.Run("graph", c.graph)
 	b.Run("waiting", c.waitingModules)
-	fmt.Printf("\n| Scenario | gitopsctr | Terragrunt | Ratio |\n| --- | --- | --- | --- |\n%s\n", strings.Join(c.rows, "\n"))
+	fmt.Print("\n", c.table())
 }
 
 // A comparison collects the wall times of both contenders.
 type comparison struct {
 	program string
-	rows    []string
+	rows    []*row
+}
+
+// A row holds the runs of one scenario, in seconds. The contenders take turns, so a slow minute of the machine affects both times of a ratio.
+type row struct {
+	scenario             string
+	ours, theirs, ratios []float64
 }
 
 func (c *comparison) record(scenario string, ours, theirs time.Duration) {
-	c.rows = append(c.rows, fmt.Sprintf("| %s | %.0f s | %.0f s | %.2f |", scenario, ours.Seconds(), theirs.Seconds(), ours.Seconds()/theirs.Seconds()))
+	i := slices.IndexFunc(c.rows, func(r *row) bool { return r.scenario == scenario })
+	if i < 0 {
+		i = len(c.rows)
+		c.rows = append(c.rows, &row{scenario: scenario})
+	}
+	r := c.rows[i]
+	r.ours = append(r.ours, ours.Seconds())
+	r.theirs = append(r.theirs, theirs.Seconds())
+	r.ratios = append(r.ratios, ours.Seconds()/theirs.Seconds())
 }
 
+func (c *comparison) table() string {
+	text := "| Scenario | gitopsctr | Terragrunt | Ratio |\n| --- | --- | --- | --- |\n"
+	for _, r := range c.rows {
+		text += fmt.Sprintf("| %s | %s | %s | %s |\n", r.scenario, spread(r.ours, 1, " s"), spread(r.theirs, 1, " s"), spread(r.ratios, 2, ""))
+	}
+	return text
+}
+
+// spread returns the median of some values with its unit, and their range if there are several.
+func spread(values []float64, decimals int, unit string) string {
+	text := fmt.Sprintf("%.*f%s", decimals, median(values), unit)
+	if len(values) == 1 {
+		return text
+	}
+	return fmt.Sprintf("%s (%.*f to %.*f)", text, decimals, slices.Min(values), decimals, slices.Max(values))
+}
+
+// oneModule ends with the ordinary job: the deployed module changes, and the workflow has restored the cache of downloads.
 func (c *comparison) oneModule(b *testing.B) {
 	for b.Loop() {
 		e := newEstate(b, c.program, 1, nil)
 		e.edit("v1", "", 0)
 		c.record("One module: plan", e.plan(), e.runAll("plan"))
-		c.record("One module: apply", e.converge(), e.runAll("apply"))
+		c.record("One module: first apply", e.converge(), e.runAll("apply"))
 		e.edit("v1", "a comment", 0)
 		c.record("One module: apply after only a comment changed", e.converge(), e.runAll("apply"))
-	}
-}
-
-// restoredProvider measures the ordinary job: one deployed module changes, and the workflow has restored the cache of downloads.
-func (c *comparison) restoredProvider(b *testing.B) {
-	for b.Loop() {
-		e := newEstate(b, c.program, 1, nil)
 		e.cacheProviders()
-		e.edit("v1", "", 0)
-		e.converge()
-		e.runAll("apply")
 		e.edit("v2", "", 0)
-		c.record("One deployed module, provider in the cache: plan", e.plan(), e.runAll("plan"))
-		c.record("One deployed module, provider in the cache: apply", e.converge(), e.runAll("apply"))
+		c.record("One module: apply of a change, with a restored provider cache", e.converge(), e.runAll("apply"))
 	}
 }
 
@@ -70,6 +92,7 @@ const maxUntestedRatio = 1.15
 
 func (c *comparison) twelvePlans(b *testing.B) {
 	asUntested := "GITOPSCTR_TERRAFORM=" + untestedTerraform(b)
+	var ratios []float64
 	for b.Loop() {
 		e := newEstate(b, c.program, 12, nil)
 		e.edit("v1", "", e.all()...)
@@ -81,11 +104,12 @@ func (c *comparison) twelvePlans(b *testing.B) {
 		tested += e.plan()
 		c.record("Twelve modules: plan", tested/2, theirs)
 		c.record("Twelve modules: plan with an untested release", untested/2, theirs)
-		ratio := untested.Seconds() / tested.Seconds()
-		b.ReportMetric(ratio, "untested/tested")
-		if ratio > maxUntestedRatio && !testing.Short() {
-			b.Errorf("an untested release takes %.2f times as long, want at most %.2f", ratio, maxUntestedRatio)
-		}
+		ratios = append(ratios, untested.Seconds()/tested.Seconds())
+	}
+	ratio := median(ratios)
+	b.ReportMetric(ratio, "untested/tested")
+	if ratio > maxUntestedRatio && !testing.Short() {
+		b.Errorf("an untested release takes %.2f times as long, want at most %.2f", ratio, maxUntestedRatio)
 	}
 }
 
