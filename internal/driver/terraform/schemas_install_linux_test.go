@@ -1,13 +1,17 @@
 package terraform_test
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -127,6 +131,35 @@ func TestFirstInitReusesTheProviderOfAnUnpackedMirror(t *testing.T) {
 	if diff := cmp.Diff(lock, readFile(t, filepath.Join(f.Module, tools.LockFile))); diff != "" {
 		t.Errorf("lock file (-want +got):\n%s", diff)
 	}
+}
+
+// The backend does not answer init until the provider has started.
+func TestALargeSchemaLoadsDuringInit(t *testing.T) {
+	t.Parallel()
+	mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
+	if err := os.Truncate(onlyFile(t, mirror, "*/*/*/*/*/terraform-provider-*"), 50<<20); err != nil {
+		t.Fatal(err)
+	}
+	holding, release := context.WithCancel(t.Context())
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		<-holding.Done()
+		_, _ = io.WriteString(w, petState())
+	}))
+	t.Cleanup(server.Close)
+	f := newCacheFixture(t, newTerraform(t), 0, map[string]string{tools.LockFile: lockEntry(t, mirror, "random/1.0.0"),
+		"main.tf": "terraform {\n  backend \"http\" {}\n}\n" + requiring("random")}, mirrorSetting(t, mirror))
+	u := f.with(fmt.Sprintf("{backend: {address: %q}, variables: {}, observeOutputs: []}", server.URL))
+	var planning sync.WaitGroup
+	t.Cleanup(planning.Wait)
+	planning.Go(func() {
+		if plan, err := f.cached.Plan(t.Context(), u); err != nil || plan.Changes.Destroy != 1 {
+			t.Errorf("want a plan that destroys the resource in the state, got %v:\n%s", err, f.Log)
+		}
+	})
+	hosttest.Await(t, "the start of the provider", func() bool { return len(f.providerStarts()) > 0 })
+	release()
+	planning.Wait()
+	f.expectStarts("cached schema", "cached plan")
 }
 
 // withInstallTools runs a test that starts the tool many times: with a current Terraform, and in a full run with each tool.
