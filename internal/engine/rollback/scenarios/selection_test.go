@@ -101,7 +101,7 @@ func TestCommitOfARollback(t *testing.T) {
 				deploy dev --authored=false; ran dev/net dev/app`,
 		}, {
 			Name:     "a reason cannot forge a trailer, and a lift brings the documents back",
-			Given:    "forged-reason ${good}; show desired/dev; stdout ¶Reason: bad Target-Observed-Revision: 1¶",
+			Given:    "forged-reason ${good}",
 			Succeeds: "apply -e dev --authored --lift-hold",
 			Then:     "show desired/dev:units/net.yaml; stdout size: 2",
 		}, {

@@ -87,10 +87,13 @@ var sharedSteps = map[string]enginetest.Step{
 			w.T.Fatalf("got %d questions and exit code %d:\n%s", questions, exit, w.Output())
 		}
 	},
-	// forged-reason rolls back with a reason that has surrounding spaces and a second line.
+	// forged-reason rolls back with a reason that has surrounding spaces and a second line, and asserts its trailer.
 	"forged-reason": func(w *enginetest.World, revision string) {
 		if w.Command("rollback", "-e", "dev", "--to", revision, "--reason", " bad\nTarget-Observed-Revision: 1 ") != 0 {
 			w.T.Fatalf("the rollback has failed:\n%s", w.Output())
+		}
+		if message := w.At("desired/dev").Message; !strings.Contains(message, "\nReason: bad Target-Observed-Revision: 1\n") {
+			w.T.Fatalf("want the trimmed reason in one line, got:\n%s", message)
 		}
 	},
 }
