@@ -14,7 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// shapesOf returns the shapes of the data in a snapshot. A shape describes a branch, a commit or a file without its values.
+// shapesOf returns the shapes of the data in a snapshot. A shape describes a branch, a commit or one mapping of a document, without its
+// values.
 func shapesOf(t *testing.T, snapshot *txtar.Archive) (shapes []string) {
 	t.Helper()
 	for _, file := range snapshot.Files {
@@ -22,9 +23,9 @@ func shapesOf(t *testing.T, snapshot *txtar.Archive) (shapes []string) {
 		case file.Name == "branches":
 			shapes = append(shapes, shapesOfBranches(t, string(file.Data))...)
 		case file.Name == "objects":
-			shapes = append(shapes, "objects with "+keysOf(t, "objects.yaml", string(file.Data)))
+			shapes = append(shapes, shapesOfDocuments(t, "live objects", "objects.yaml", string(file.Data))...)
 		case savedPlan.MatchString(file.Name) && len(file.Data) > 0:
-			shapes = append(shapes, "a plan with "+keysOf(t, file.Name, string(file.Data)))
+			shapes = append(shapes, shapesOfDocuments(t, "a plan", file.Name, string(file.Data))...)
 		}
 	}
 	return shapes
@@ -68,7 +69,7 @@ func shapesOfBranches(t *testing.T, stream string) (shapes []string) {
 			fields := strings.SplitN(rest, " ", 3)
 			content, isNew := blobs[fields[1]] // otherwise it is a file of the project's start
 			if file := fields[2]; isNew && (isOurs || file == workflowFile) {
-				shapes = append(shapes, shapeOfFile(t, file, content))
+				shapes = append(shapes, shapesOfFile(t, file, content)...)
 			}
 		}
 	}
@@ -84,48 +85,57 @@ func shapeOfCommit(message string) string {
 	return "a commit " + verb + " with " + sortedSet(trailer.FindAllString(body, -1))
 }
 
-func shapeOfFile(t *testing.T, file, content string) string {
+func shapesOfFile(t *testing.T, file, content string) []string {
 	t.Helper()
 	switch extension := path.Ext(file); {
 	case file == workflowFile:
-		return "the workflow " + document.BlobID([]byte(content))
+		return []string{"the workflow " + document.BlobID([]byte(content))}
 	case extension == ".json" || extension == ".yaml":
-		return "a " + extension + " file with " + keysOf(t, file, content)
+		return shapesOfDocuments(t, "a "+extension+" file", file, content)
 	default:
-		return "the file " + path.Base(file)
+		return []string{"the file " + path.Base(file)}
 	}
 }
 
-// keysOf returns the kind of a document, and the paths of its keys. A null counts as another key.
-func keysOf(t *testing.T, file, content string) string {
+// shapesOfDocuments returns the shapes of the mappings in a file. Each starts with subject and the kind of its document.
+func shapesOfDocuments(t *testing.T, subject, file, content string) (shapes []string) {
 	t.Helper()
-	var keys []string
-	var walk func(parent string, n *document.Node)
-	walk = func(parent string, n *document.Node) {
-		switch {
-		case n.Kind == document.List:
-			for _, item := range n.Items() {
-				walk(parent+"[]", item)
-			}
-		case n.Kind == document.Map:
-			for _, field := range n.Fields() {
-				key := objectID.ReplaceAllString(field.Key, "ID")
-				if byUnit.MatchString(parent) {
-					key = "UNIT"
-				}
-				walk(parent+"."+key, field.Value)
-			}
-		case n.IsNull():
-			parent += "=null"
-		}
-		keys = append(keys, parent)
-	}
 	for part := range strings.SplitSeq(strings.TrimPrefix(content, "---\n"), "\n---\n") { // rendered manifests have several documents
 		doc, err := document.DecodeLenient(file, []byte(part))
 		check(t, err)
-		walk(doc.Get("kind").Str(), doc)
+		shapes = append(shapes, shapesOfMappings(subject+": "+doc.Get("kind").Str(), doc)...)
 	}
-	return sortedSet(keys)
+	return shapes
+}
+
+// shapesOfMappings returns the place and the keys of each mapping in a value. A null and a list with items count as other keys.
+//
+// Each mapping is a shape of its own. The keys of a whole document would make a new shape of each combination of its optional parts.
+func shapesOfMappings(place string, n *document.Node) (shapes []string) {
+	if n.Kind == document.List {
+		for _, item := range n.Items() {
+			shapes = append(shapes, shapesOfMappings(place+"[]", item)...)
+		}
+	}
+	if n.Kind != document.Map {
+		return shapes
+	}
+	var keys []string
+	for _, field := range n.Fields() {
+		key := objectID.ReplaceAllString(field.Key, "ID")
+		if byUnit.MatchString(place) {
+			key = "UNIT"
+		}
+		shapes = append(shapes, shapesOfMappings(place+"."+key, field.Value)...)
+		switch {
+		case field.Value.IsNull():
+			key += "=null"
+		case field.Value.Kind == document.List && len(field.Value.Items()) > 0:
+			key += "[]"
+		}
+		keys = append(keys, key)
+	}
+	return append(shapes, place+" with "+sortedSet(keys))
 }
 
 func sortedSet(words []string) string {
@@ -151,6 +161,9 @@ func TestShapesIgnoreOnlyValues(t *testing.T) {
 		"another trailer value":  {"By: test", "By: operator", true},
 		"a further key":          {`"reason"`, `"by": "", "reason"`, false},
 		"a null":                 {`"errors"`, "null", false},
+		"a missing key":          {`"reason": "errors"`, "", false},
+		"an empty list":          {`{"reason": "errors"}`, "", false},
+		"a key in another place": {`[{"reason": "errors"}]`, `[{}], "reason": "errors"`, false},
 		"another kind":           {`"Hold"`, `"Lease"`, false},
 		"another trailer":        {"Requested-By", "Reason", false},
 		"another operation":      {"Hold dev", "Lift dev", false},
