@@ -53,9 +53,9 @@ func TestCluster(t *testing.T) {
 			const list = `kubectl get deployments,configmaps --namespace "$NS" --output ` +
 				`'jsonpath={range .items[*]}{.metadata.name} {.metadata.uid} {.metadata.labels} {.spec.replicas} {..image} {.data}{"\n"}{end}'`
 			want := strings.ReplaceAll(l.shell(list+" | grep -v ^obsolete"), "app:1", "app:2")
-			// It also turns off the wait for workloads, because the cluster has no nodes.
+			// For an older release it also turns off the wait for workloads, because the cluster has no nodes.
 			l.shell(`for file in web/web.yaml shop/templates/shop.yaml deployment/environments/dev/units/web.yaml deployment/environments/dev/units/shop.yaml; do
-					git show "HEAD:$file" | sed 's/app:1/app:2/; s/prune: true/&, waitForWorkloads: false/' >"$file"
+					git show "HEAD:$file" | sed 's/app:1/app:2/; s/prune: true}/prune: true, waitForWorkloads: false}/' >"$file"
 				done &&
 				rm web/obsolete.yaml && git commit --quiet --all --message=change && git push --quiet origin HEAD:main &&
 				gitopsctr converge --environment dev --yes`)

@@ -92,10 +92,11 @@ cluster) # in the namespace $NS: web was first deployed by kubectl, and shop, wh
 		object apps/v1 Deployment "$1" "spec: {selector: {matchLabels: {app: $1}},
   template: {metadata: {labels: {app: $1}}, spec: {containers: [{name: app, image: 'example.test/app:1'}]}}, $2}"
 	}
-	manifests() { # NAME MATERIALIZE
+	manifests() { # NAME MATERIALIZE: it waits for no workload, because the cluster has no nodes
 		document "$environments/dev/units/$1.yaml" unit.gitopsctr.io/v1 KubernetesManifests "$1" \
-			"{source: {path: $1}, materialize: {$2}, delivery: {mode: direct, kubeContext: admin, prune: true}}"
+			"{source: {path: $1}, materialize: {$2}, delivery: {mode: direct, kubeContext: admin, prune: true, waitForWorkloads: false}}"
 	}
+	document $environments/dev/environment.yaml gitopsctr.io/v1 Environment dev '{policy: {adoption: allow}}'
 	mkdir -p web shop/templates
 	deployment web '' >web/web.yaml
 	object v1 ConfigMap obsolete 'data: {a: b}' >web/obsolete.yaml

@@ -214,6 +214,9 @@ merges_saved_candidate() { # ENVIRONMENT: merges the open candidate, or deletes 
 fail() { # MESSAGE
 	echo "after $(cat "$LAB/last"): $1" | tee -a "$LAB/failures" >&2
 }
+stores() { # BRANCH PATTERN: a file on a branch below gitopsctr/ has the pattern
+	git -C "$LAB/remote" grep --quiet "$2" "gitopsctr/$1" || fail "$1 lacks $2"
+}
 ran() { # LINE...: exactly these runs happened since the last check, in any order
 	[ $# -gt 0 ] || [ -s "$LAB/effects" ] || return 0
 	want=$(printf '%s\n' "$@" | sed '/^$/d' | sort) got=$(sort "$LAB/effects")

@@ -4,7 +4,8 @@
 # With $LAB/killed they die, and with $LAB/unsaved they leave an errored.tfstate.
 # $LAB/commands lists all invocations. The one resource has the type x, or the TYPE of a state that is named NAME.TYPE.
 # With $LAB/label, the resource has that label and the sensitive value "ledger", and each change is a replacement.
-# With $LAB/provider, init locks a provider in the version that this file has.
+# With $LAB/provider, init locks a provider in the version that this file has. With $LAB/module, it installs a module from Git at the
+# commit that this file has.
 command=$1 data=${TF_DATA_DIR:-.terraform} changed=0
 if [ "$command" = version ]; then
 	echo '{"terraform_version":"1.11.0"}'
@@ -47,6 +48,13 @@ case $command in
 init)
 	echo '{"version":3,"backend":{"type":"consul","config":{"path":"'"$state"'"}}}' >"$data/terraform.tfstate"
 	[ ! -f "$LAB/provider" ] || printf 'provider "registry.invalid/lab/x" {\n  version = "%s"\n}\n' "$(cat "$LAB/provider")" >.terraform.lock.hcl
+	if [ -f "$LAB/module" ]; then
+		mkdir -p "$data/modules/shared/.git"
+		cp "$LAB/module" "$data/modules/shared/.git/HEAD"
+		sed 's/^/# /' "$LAB/module" >"$data/modules/shared/main.tf"
+		echo '{"Modules":[{"Key":"","Dir":"."},{"Key":"shared","Source":"git::file:///shared?ref=main","Dir":"'"$data"'/modules/shared"}]}' \
+			>"$data/modules/modules.json"
+	fi
 	;;
 plan) [ -z "$(action)" ] || exit "$changed" ;;
 show)
