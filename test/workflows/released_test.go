@@ -104,8 +104,7 @@ var workflowRuns = map[string][]expectedRun{
 	},
 }
 
-// TestWorkflowsOfTheLastRelease upgrades the Action under the files that release 8b0c5701 has written. It has generated
-// testdata/generated.yml. testdata/updated.yml is its update of a file whose form has the field stack.
+// TestWorkflowsOfTheLastRelease upgrades the Action under testdata/generated.yml, which release a9ed7c53 has written.
 func TestWorkflowsOfTheLastRelease(t *testing.T) {
 	hosttest.Long(t)
 	hosttest.AnyBuild(t)
@@ -129,13 +128,11 @@ func TestWorkflowsOfTheLastRelease(t *testing.T) {
 	t.Run("the field stack", func(t *testing.T) {
 		t.Parallel()
 		l := start.copy(t)
-		writeFile(t, l.path("clone/"+workflowFile), readFile(t, "testdata/updated.yml"))
-		const rollback, remedy = manual + "rollback environment=prod revision=prod-one reason=errors ", "gitopsctr create workflow --force"
-		l.wantRun(expectedRun{script: "version v3 worker; push", trigger: "push", jobs: "route:failed", logs: remedy})
-		l.wantRun(expectedRun{trigger: rollback + "stack=orders", jobs: "route:failed", logs: remedy})
-		l.wantRun(expectedRun{script: remedy + "; push", trigger: "push", jobs: "route deploy-dev", ran: []string{"dev worker v3 image=i2 zone=v1"}})
-		l.wantRun(expectedRun{trigger: rollback + "service=orders", jobs: "route deploy-prod",
-			ran: []string{"prod orders/db v1 server=3", "prod orders/app v1 server=3 zone=v1 size=1 text=t1"}})
+		l.inProcess = true
+		l.wantRun(expectedRun{
+			script:  "edit " + workflowFile + " '^      service:' '      stack:'; version v3 worker; push",
+			trigger: "push", jobs: "route:failed", logs: "stack must be named service",
+		})
 	})
 	for name, runs := range workflowRuns {
 		t.Run(name, func(t *testing.T) {

@@ -21,7 +21,7 @@ func checkDefinition(d dispatch.Definition, f dispatch.Run) error {
 			Advising("remove its file, run `gitopsctr create workflow`, add your own steps again, and merge the result").Err()
 	case d.HasStackField, f.Get(dispatch.Stack) != "":
 		return report.Explain("nothing was changed, because the form's field `stack` must be named `service`").
-			Advising("run `gitopsctr create workflow --force`, and merge the result").Err()
+			Advising("rename it in the workflow's file, also where an expression reads it, and merge the result").Err()
 	}
 	return nil
 }

@@ -171,7 +171,7 @@ func TestFormChecksItsFields(t *testing.T) {
 func TestEachJobRefusesAWorkflowThatItWouldMisread(t *testing.T) {
 	t.Parallel()
 	const (
-		renamed = "stack must be named service; run gitopsctr create workflow --force"
+		renamed = "stack must be named service; rename it in the workflow's file"
 		unbound = "does not pass previewed-effects on to its jobs; remove its file, run gitopsctr create workflow," // --force refuses that file
 	)
 	for name, c := range map[string]struct {

@@ -27,11 +27,7 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 	if err := yaml.Unmarshal(existing, &before); err != nil {
 		return nil, nil, err
 	}
-	renamed, warnings, err := withServiceField(strings.ReplaceAll(string(existing), "\r\n", "\n"), w.Gitea)
-	if err != nil {
-		return nil, nil, err
-	}
-	u := newUpdate(w, renamed)
+	u := newUpdate(w, strings.ReplaceAll(string(existing), "\r\n", "\n"))
 	if len(u.Stages) == 0 && len(w.Stages) > 0 {
 		return nil, nil, fmt.Errorf("%s names no environment of the Project", dispatch.StagesVariable)
 	}
@@ -64,7 +60,7 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 	if bytes.Contains(existing, []byte("\r\n")) {
 		text = bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n"))
 	}
-	return text, slices.Concat(warnings, u.warnings, u.stepWarnings(), u.actionWarnings()), nil
+	return text, slices.Concat(u.warnings, u.stepWarnings(), u.actionWarnings()), nil
 }
 
 // An update is one run of Workflow.Update. Its Workflow is adjusted to the existing file, and so has that file's Action, order of stages
@@ -168,7 +164,7 @@ func (u *update) carrySettings(fresh *yaml.Node) {
 	}
 	// The inputs of a manual run are generated, so their old definitions must not override the new ones.
 	inputs := formIn(old)
-	remove(inputs, "operation", "environment", "from", "revision", "unit", "uid")
+	remove(inputs, "operation", "environment", "from", "revision", "unit")
 	remove(field(inputs, string(dispatch.Service)), "description") // these descriptions list operations, which may have changed
 	remove(field(inputs, "reason"), "description")
 	remove(field(inputs, "id"), "description")
