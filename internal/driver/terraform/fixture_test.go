@@ -35,7 +35,7 @@ func baseEnv() []string {
 // realEnv is baseEnv for tests that run the real tool. They must not pass without one.
 func realEnv(t *testing.T) []string {
 	t.Helper()
-	env := append(baseEnv(), hosttest.OneProcessor())
+	env := append(baseEnv(), hosttest.LazyGC, hosttest.OneProcessor())
 	if _, err := driver.LookPath(env, "terraform"); err != nil {
 		if _, err := driver.LookPath(env, "tofu"); err != nil {
 			t.Fatal("these tests run the real tool: put terraform or tofu into PATH")

@@ -40,7 +40,7 @@ output "a" { value = { id = terraform_data.second.id, fixed = 1 } }
 
 // The failed creation leaves a tainted object. The failed replacement also leaves a deposed one, and has destroyed the second.
 func testReviewCoversRetry(t *testing.T, tool string) {
-	d := terraform.New(terraform.Options{Tool: tool, Env: []string{"CHECKPOINT_DISABLE=1", "HOME=" + t.TempDir()}})
+	d := reviewedDriver(t, tool)
 	state := filepath.Join(t.TempDir(), "state")
 	for version, leftover := range []string{`"tainted"`, `"deposed"`} {
 		b, ready := &binding{}, filepath.Join(t.TempDir(), "ready")

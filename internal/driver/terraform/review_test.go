@@ -67,8 +67,13 @@ func TestRealPlansBind(t *testing.T) {
 	}
 }
 
+func reviewedDriver(t *testing.T, tool string) *terraform.Driver {
+	env := []string{"CHECKPOINT_DISABLE=1", "HOME=" + t.TempDir(), hosttest.LazyGC, hosttest.OneProcessor()}
+	return terraform.New(terraform.Options{Tool: tool, Env: env})
+}
+
 func testPlansBind(t *testing.T, tool string) {
-	d := terraform.New(terraform.Options{Tool: tool, Env: []string{"CHECKPOINT_DISABLE=1", "HOME=" + t.TempDir()}})
+	d := reviewedDriver(t, tool)
 	state, b := filepath.Join(t.TempDir(), "state"), &binding{}
 	unit := func(variables string, unknown ...string) driver.Unit {
 		spec, err := document.Decode("spec.yaml", fmt.Appendf(nil, "{source: {path: ., revision: %s}, terraform: {backend: {path: %q}, variables: {%s}, observeOutputs: []}}",

@@ -30,15 +30,23 @@ import (
 // repeated is in the log if the cache has failed.
 const repeated = "Running again"
 
-// withCacheTools runs a test with the terraform in PATH, a current Terraform and OpenTofu.
+// withCacheTools runs a test with OpenTofu and a current Terraform, and in a full run also with the terraform in PATH.
 func withCacheTools(t *testing.T, test func(t *testing.T, tool string)) {
 	t.Helper()
-	withEachTool(t, func(t *testing.T, tool string) {
-		if version := toolVersion(t, tool); !schemacache.Supports(version) {
-			hosttest.Missing(t, "the schema cache is off for %s %s", tool, version)
-		}
-		test(t, tool)
-	})
+	names := []string{"tofu"}
+	if hosttest.Selected(t) == hosttest.LevelFull {
+		names = append(names, "terraform")
+	}
+	for _, name := range names {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			tool := hosttest.Tool(t, name)
+			if version := toolVersion(t, tool); !schemacache.Supports(version) {
+				hosttest.Missing(t, "the schema cache is off for %s %s", tool, version)
+			}
+			test(t, tool)
+		})
+	}
 	t.Run("new terraform", func(t *testing.T) {
 		t.Parallel()
 		test(t, newTerraform(t))

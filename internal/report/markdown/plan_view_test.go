@@ -78,7 +78,7 @@ output "first" { value = var.values[0] }
 			}
 		}
 		command := exec.CommandContext(t.Context(), tool, arguments...)
-		command.Dir, command.Env = dir, []string{"HOME=" + dir, "CHECKPOINT_DISABLE=1"}
+		command.Dir, command.Env = dir, []string{"HOME=" + dir, "CHECKPOINT_DISABLE=1", hosttest.LazyGC, hosttest.OneProcessor()}
 		output, err := command.CombinedOutput()
 		if err != nil {
 			t.Fatalf("%v:\n%s", err, output)
