@@ -7,6 +7,7 @@
 //
 //	promote -e prod             any other step is a gitopsctr command that must succeed; no argument has a space
 //	! COMMAND, exits N COMMAND  it must exit with 1, or with N
+//	terminal y,n [!] COMMAND    run it in a terminal, where it must ask for exactly these answers, or for "none"
 //	unchanged STEP              the step must move no branch and change no resource
 //	stdout TEXT, stderr TEXT    assert a stream of the last command; prints TEXT accepts both, and omits TEXT neither
 //	ran ENV/UNIT...             assert the Units that it deployed or destroyed, in order, or "none"
@@ -31,6 +32,7 @@
 //	amend [WORD NEW], squash    replace the last commit, optionally with a changed message, or all commits, and force-push
 //	checkout BRANCH [REVISION]  switch to a branch, which may be a state branch
 //	branch BRANCH [REVISION]    move or delete a remote branch; drop REVISION removes a commit and its refs from the remote
+//	check-proposal ENV          run check-candidate in a checkout of the candidate, and return to main
 //	merge ENV                   fast-forward the desired branch to the candidate
 //	merge-commit REVISION       push the worktree with the revision's last change, as a merge of that revision
 //	mark NAME REVISION          remember a commit; at BRANCH REVISION asserts the head of a branch

@@ -149,6 +149,12 @@ func (w *World) mark(args string) {
 	w.marks[name] = w.Revision(revision)
 }
 
+func (w *World) checkProposal(environment string) {
+	w.checkout("candidate")
+	w.succeeds("check-candidate --head " + w.head + " --base " + w.Revision("desired/"+environment))
+	w.checkout("main")
+}
+
 func (w *World) merge(environment string) {
 	if w.Revision("candidate~") != w.Revision("desired/"+environment) {
 		w.fatalf("%s is not based on the head of the desired branch", w.candidate)

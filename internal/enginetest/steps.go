@@ -22,6 +22,7 @@ var standardSteps = map[string]Step{
 	"checkout": (*World).checkout, "branch": (*World).moveBranch, "tag": (*World).tag, "mark": (*World).mark,
 	"merge": (*World).merge, "merge-commit": (*World).mergeCommit, "squash": (*World).squash, "drop": (*World).drop,
 	"show": (*World).show, "files": (*World).listFiles, "branches": (*World).listBranches, "at": (*World).isAt,
+	"check-proposal": (*World).checkProposal,
 
 	"race": (*World).race, "lock": (*World).lock, "unlock": (*World).unlock,
 
@@ -33,12 +34,13 @@ var standardSteps = map[string]Step{
 	"mend":      func(w *World, unit string) { w.cloud.setFault(unit, noFault) },
 	"drift":     (*World).drift, "live": (*World).live, "ran": (*World).ran,
 
-	"!":      func(w *World, command string) { w.expectExit(cli.ExitFailure, command) },
-	"exits":  (*World).exits,
-	"stdout": func(w *World, pattern string) { w.expectText("standard output", w.Stdout, pattern) },
-	"stderr": func(w *World, pattern string) { w.expectText("standard error", w.Stderr, pattern) },
-	"prints": func(w *World, pattern string) { w.expectText("the output", w.Output(), pattern) },
-	"omits":  (*World).omits,
+	"!":        func(w *World, command string) { w.expectExit(cli.ExitFailure, command) },
+	"exits":    (*World).exits,
+	"terminal": (*World).terminal,
+	"stdout":   func(w *World, pattern string) { w.expectText("standard output", w.Stdout, pattern) },
+	"stderr":   func(w *World, pattern string) { w.expectText("standard error", w.Stderr, pattern) },
+	"prints":   func(w *World, pattern string) { w.expectText("the output", w.Output(), pattern) },
+	"omits":    (*World).omits,
 }
 
 // Do carries out steps, which the package comment describes.

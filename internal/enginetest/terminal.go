@@ -11,6 +11,28 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 )
 
+func (w *World) terminal(args string) {
+	list, command := firstWord(args)
+	var answers []string
+	if list != none {
+		answers = strings.Split(list, ",")
+	}
+	want := cli.ExitOK
+	command, fails := strings.CutPrefix(command, "! ")
+	if fails {
+		want = cli.ExitFailure
+	}
+	asked, before := 0, w.Remote.Branches()
+	got := w.InTerminal(func(string) bool {
+		asked++
+		return asked <= len(answers) && answers[asked-1] == "y"
+	}, strings.Fields(command)...)
+	w.remember(before)
+	if asked != len(answers) || got != want {
+		w.fatalf("want %d questions and exit code %d, got %d and %d", len(answers), want, asked, got)
+	}
+}
+
 // InTerminal runs gitopsctr on a pseudo-terminal, and returns its exit code. At each question it calls agrees with the output so far.
 // That function may carry out steps, as another user would meanwhile.
 func (w *World) InTerminal(agrees func(screen string) bool, args ...string) int {

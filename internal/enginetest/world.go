@@ -110,6 +110,12 @@ func (w *World) Command(args ...string) int {
 	}
 	exit := cli.Run(w.T.Context(), streams, args, w.open, nil)
 	w.Stdout, w.Stderr = out.String(), log.String()
+	w.remember(before)
+	return exit
+}
+
+// remember keeps the approval code that the last run has printed, and the candidate that it has added to these branches.
+func (w *World) remember(before map[string]string) {
 	if code := approvalCode.FindString(w.Output()); code != "" {
 		w.code = code
 	}
@@ -118,7 +124,6 @@ func (w *World) Command(args ...string) int {
 			w.candidate = branch
 		}
 	}
-	return exit
 }
 
 // Code returns the approval code that was printed last.
