@@ -218,3 +218,20 @@ func TestOutdatedPlanWithoutProof(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+// Behind a gate, two plans wait while prod rolls back a release that had bad files and a bad setting.
+func TestPlanThatFixesHalfOfARelease(t *testing.T) {
+	enginetest.Table{
+		Steps: releaseSteps,
+		Given: twoServices + "; var prod/app size huge; push; ship; release app v3; deploy dev",
+		Rows: []enginetest.Row{{
+			Name: "is outdated, unlike one that fixes both halves",
+			Given: `promote -e prod --unit app --plan --out half.json; var prod/app size large; push; plan-promotion --unit app
+				rollback -e prod --unit app --to previous --reason errors --converge --yes; lift-hold -e prod
+				set prod spec.changeGate pullRequest; push`,
+			Refuses: "promote -e prod --reviewed half.json",
+			Says:    "the reviewed plan is outdated: since it was made, prod has rolled back app (errors)",
+			Allows:  "promote -e prod --reviewed plan.json; show candidate:units/app.yaml; stdout size: large",
+		}},
+	}.Run(t)
+}

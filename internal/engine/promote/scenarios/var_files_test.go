@@ -152,3 +152,43 @@ func TestReleaseKeepsItsSettingAfterALaterMerge(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+// sandbox has a var file in the same directory too.
+func TestVarFileOfTheTargetIsItsSetting(t *testing.T) {
+	hosttest.Long(t)
+	const (
+		settings = ship + "--source-desired-revision last"
+		others   = "zone dev/app c; zone sandbox/app c; "
+	)
+	enginetest.Table{
+		Steps: varFileSteps(),
+		Given: `copy dev deployment/environments/sandbox/environment.yaml; set sandbox metadata.name sandbox; unit sandbox/app
+			zone sandbox/app a; set sandbox/app spec.terraform.varFiles [sandbox.tfvars]; ` + varFiles,
+		Rows: []enginetest.Row{{
+			Name:     "a setting ships it beside the files of other environments, without newer code",
+			Given:    others + "zone prod/app b; push; release app v2; push",
+			Succeeds: settings,
+			Then:     "runs v1 b",
+		}, {
+			Name:     "the files of other environments are no setting",
+			Given:    others + "commit Scale the others; push",
+			Succeeds: settings,
+			Then:     "omits BRINGS; omits ¶OMITS…Scale the others; runs v1 a",
+		}, {
+			Name:     "a release ships it while the branch has untested code",
+			Given:    "release app v2; zone prod/app b; deploy dev; release app v3; push",
+			Succeeds: ship,
+			Then:     "runs v2 b",
+		}, {
+			Name:     "a release keeps a setting that is newer than the commit of the source",
+			Given:    "release app v2; push; release app v1; zone prod/app b; push; " + settings + "; release app v3; push",
+			Succeeds: ship,
+			Then:     "runs v1 b",
+		}, {
+			Name:     "it follows a named release, which a rollback then finds",
+			Given:    "release app v2; tag v2; deploy dev; zone prod/app b; zone sandbox/app c; push; promote -e prod --plan; omits OMITS",
+			Succeeds: ship + "--release v2",
+			Then:     "runs v2 b; ! rollback -e prod --to v2 --reason bad --dry-run; stderr prod already runs v2",
+		}},
+	}.Run(t)
+}
