@@ -1,8 +1,11 @@
 package scenarios
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -108,6 +111,72 @@ func TestUnverifiedApproval(t *testing.T) {
 			LeavesOut: "converge -e dev --yes",
 			Says:      "needs an approval of its own: .gitopsctr/external-receipts.json",
 			Allows:    "app-needs-a-merge",
+		}},
+	}.Run(t)
+}
+
+// network, db and app read each other in that order. One commit changes network, and removes a resource of db.
+func TestPlanOfAChain(t *testing.T) {
+	const (
+		propose = "apply -e dev --authored"
+		plan    = "plan -e dev --markdown ${dir}/plan.md --candidate "
+	)
+	enginetest.Table{
+		Steps: map[string]enginetest.Step{"page": func(w *enginetest.World, _ string) { w.Stdout, w.Stderr = w.Read("plan.md"), "" }},
+		Given: `unit dev/network; unit dev/db network; unit dev/app db; var dev/db size 1; deploy dev; set dev spec.changeGate pullRequest
+			release network v2; release db v2; unset dev/db spec.terraform.variables.size; push`,
+		Rows: []enginetest.Row{{
+			Name:   "shows every level that its merge approves",
+			Given:  propose + " --gate-covers chain",
+			Skips:  plan + "${candidate}",
+			Prints: "PLANNED: 3 to change",
+			Then:   "page; stdout 3 Units change, and 1 resource is destroyed; stdout ¶> `db` destroys `size`; stdout ¶| `app`…update 1 resource",
+			Allows: "merge dev; deploy dev --gate-covers chain; live dev/app v1 input=v2",
+		}, {
+			Name:     "a candidate that approves one level is planned alone",
+			Given:    propose,
+			Succeeds: plan + "${candidate}",
+			Then:     "page; stdout 1 Unit changes, and 2 Units wait",
+		}, {
+			Name:     "the approved documents do not hide an edit of the candidate",
+			Given:    propose + " --gate-covers chain; checkout edited candidate; var units/network.yaml size 9; amend; checkout main",
+			Succeeds: plan + "edited",
+			Then:     "page; stdout 1 Unit changes, and 2 Units are not planned; stdout create 1 resource; stdout approval cannot be verified",
+		}},
+	}.Run(t)
+}
+
+// In prod, app waits for net, and takes its image from the promotion.
+func TestPromotionThatIsApprovedAsAWhole(t *testing.T) {
+	const (
+		propose = "promote -e prod --authored"
+		movesOn = "merge prod; var dev/app image i2; deploy dev"
+	)
+	enginetest.Table{
+		Steps: map[string]enginetest.Step{"job": func(w *enginetest.World, inputs string) {
+			exit := w.Job(strings.Fields(inputs)...)
+			w.Stdout += fmt.Sprintf("exit %d, result %s", exit, w.JobOutput("result"))
+		}},
+		Given: `unit dev/net; unit dev/app net; var dev/app image i1; unit prod/net; unit prod/app net; var prod/app image {fromPromotion: {}}
+			set prod spec.changeGate pullRequest; deploy dev; ` + propose + " --gate-covers chain",
+		Rows: []enginetest.Row{{
+			Name:     "its plan has all levels",
+			Succeeds: "plan -e prod --candidate ${candidate}",
+			Prints:   "PLANNED: 2 to change",
+			Then:     "omits cannot be verified",
+		}, {
+			Name:     "it goes on with the promoted state, although the source has moved on",
+			Given:    movesOn + "; status -e prod; stdout CHAIN the change merged with…is at step 1 of 2: app will follow without another review",
+			Succeeds: "job operation=converge environment=prod authored=false gate-covers=chain",
+			Prints:   "APPROVED level 2 of 2, by the merge of…: app…exit 0, result clean",
+			Then: "live prod/app v1 image=i1 input=v1; " + propose + `; converge -e prod --yes --gate-covers chain; omits APPROVED
+				live prod/app v1 image=i1 input=v1`,
+		}, {
+			Name:    "an approval covers a step or a chain",
+			Refuses: propose + " --gate-covers all",
+			Exit:    cli.ExitUsage,
+			Says:    `--gate-covers is "all"; use step or chain`,
+			Allows:  propose + " --gate-covers step",
 		}},
 	}.Run(t)
 }
