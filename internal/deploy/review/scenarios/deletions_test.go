@@ -49,7 +49,7 @@ func planPull(w *enginetest.World, inputs ...string) int {
 	server.Answer(path, fmt.Sprintf(`{"number": %d, "state": "open", "head": {"sha": %q}}`, number, head))
 	defer server.Answer(path, "")
 	variables := map[string]string{"GITHUB_EVENT_NAME": "pull_request", "GITHUB_REPOSITORY": forgetest.Repository, "GITHUB_API_URL": server.URL}
-	return w.EventJob(event, variables, append(inputs, "environment=dev", "github-token=token")...)
+	return w.EventJob(event, variables, append([]string{"environment=dev", "github-token=token"}, inputs...)...)
 }
 
 // mergePull pushes the edits as the merge of a pull request.
