@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
@@ -70,7 +71,7 @@ func TestSummaryKeepsToItsLimit(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	outcomes := []report.Outcome{report.Failed, report.Applied, report.Planned, report.Waiting, report.Unchanged, report.Destroyed, report.Drifted}
 	text := func(limit int) string { return strings.Repeat("é`<\n", random.IntN(limit)) }
-	for range 30 {
+	for range hosttest.Sized(t, 8, 8, 30) {
 		run := report.Run{Operation: "converge", Environment: "dev"}
 		for i := range random.IntN(300) {
 			outcome := outcomes[random.IntN(len(outcomes))]
