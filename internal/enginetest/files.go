@@ -29,6 +29,8 @@ func (w *World) Read(file string) string {
 	return string(text)
 }
 
+func (w *World) printFile(file string) { w.Stdout, w.Stderr = w.Read(file), "" }
+
 // path returns the path of the document that has a short name, and any other name as it is.
 func (w *World) path(name string) string {
 	switch name {

@@ -138,6 +138,13 @@ func (w *World) isAt(args string) {
 	}
 }
 
+func (w *World) sameFile(args string) {
+	path, revision := firstWord(args)
+	if want, got := w.At(revision).Files[path], w.At("desired/dev").Files[path]; want == "" || got != want {
+		w.fatalf("want:\n%s\ngot:\n%s", want, got)
+	}
+}
+
 func (w *World) tag(name string) {
 	w.push("")
 	w.marks[name] = w.head

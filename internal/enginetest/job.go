@@ -66,6 +66,14 @@ func (w *World) EventJob(event any, more map[string]string, inputs ...string) in
 	return exit
 }
 
+// expectJob runs a Job, asserts its exit code, and adds its page to its log.
+func (w *World) expectJob(want int, inputs string) {
+	if got := w.Job(strings.Fields(inputs)...); got != want {
+		w.fatalf("want exit code %d, got %d", want, got)
+	}
+	w.Stdout += w.Summary()
+}
+
 // JobOutput returns the last value that the last job gave an output, or "".
 func (w *World) JobOutput(name string) (value string) {
 	outputs, err := os.ReadFile(w.outputFile())

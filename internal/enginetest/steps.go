@@ -16,13 +16,19 @@ var standardSteps = map[string]Step{
 	"unit": (*World).addUnit, "stack": (*World).addStack, "image": (*World).addImage, "manifests": (*World).addManifests,
 	"release": (*World).release, "var": (*World).setVariable, "set": (*World).set, "unset": (*World).unset, "rename": (*World).rename,
 	"write": (*World).write, "replace": (*World).replace, "copy": (*World).copy, "remove": (*World).remove,
-	"share": (*World).share, "zone": (*World).setZone,
+	"share": (*World).share, "zone": (*World).setZone, "cat": (*World).printFile,
 
 	"commit": (*World).commit, "push": (*World).push, "amend": (*World).amend, "deploy": (*World).deploy,
 	"checkout": (*World).checkout, "branch": (*World).moveBranch, "tag": (*World).tag, "mark": (*World).mark,
 	"merge": (*World).merge, "merge-commit": (*World).mergeCommit, "squash": (*World).squash, "drop": (*World).drop,
 	"show": (*World).show, "files": (*World).listFiles, "branches": (*World).listBranches, "at": (*World).isAt,
-	"check-proposal": (*World).checkProposal,
+	"check-proposal": (*World).checkProposal, "same-file": (*World).sameFile,
+
+	"deliver":         func(w *World, flags string) { w.deliver(flags, cli.ExitOK) },
+	"deliver-blocked": func(w *World, flags string) { w.deliver(flags, cli.ExitFailure) },
+	"job":             func(w *World, inputs string) { w.expectJob(cli.ExitOK, inputs) },
+	"failed-job":      func(w *World, inputs string) { w.expectJob(cli.ExitFailure, inputs) },
+	"run-printed":     (*World).runPrinted,
 
 	"race": (*World).race, "lock": (*World).lock, "unlock": (*World).unlock,
 
@@ -64,6 +70,8 @@ func (w *World) do(step string) {
 		w.expectUnchanged(func() { w.do(args) })
 	case standardSteps[name] != nil:
 		standardSteps[name](w, args)
+	case standardMacros[name] != "":
+		Macro(standardMacros[name])(w, args)
 	default:
 		w.succeeds(step)
 	}
@@ -91,11 +99,6 @@ func (w *World) expand(text string) string {
 	})
 }
 
-func (w *World) deploy(args string) {
-	w.push("")
-	w.succeeds("converge --yes -e " + args)
-}
-
 func (w *World) omitDriver(kind string) {
 	w.Configure = func(c *engine.Config) {
 		c.Drivers[kind] = driver.Omitted{UnitKind: kind, Remedy: "install the complete build"}
@@ -109,9 +112,4 @@ func (w *World) removeDriver(kind string) {
 func (w *World) drift(args string) {
 	unit, text := firstWord(args)
 	w.cloud.set(unit, parseResources(text))
-}
-
-// Macro returns a Step that stands for other steps. "$1" in them is its arguments.
-func Macro(steps string) Step {
-	return func(w *World, args string) { w.Do(strings.ReplaceAll(steps, "$1", args)) }
 }

@@ -17,7 +17,7 @@ import (
 type Table struct {
 	// Given are the steps that lead to the situation.
 	Given string
-	// Steps adds steps by their first word.
+	// Steps adds steps by their first word. They replace the standard steps of the same name.
 	Steps map[string]Step
 	// Programs leaves PATH as it is, for rules that need Git or a shell. Otherwise gitopsctr reads the clone without Git.
 	Programs bool

@@ -9,7 +9,6 @@ import (
 
 func TestGetByName(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "chain; push; get units -e dev --no-headers; omits No resources; deploy dev",
 		Rows: []enginetest.Row{{
 			Name:     "one name is that document, and several are a list",

@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
@@ -15,34 +14,29 @@ func TestChangeNamesItsTarget(t *testing.T) {
 		rollBack = " --to previous --reason errors --converge --yes"
 	)
 	enginetest.Table{
-		Steps: map[string]enginetest.Step{"terminal": func(w *enginetest.World, command string) {
-			if exit := w.InTerminal(func(string) bool { return false }, strings.Fields(command)...); exit != 0 {
-				w.T.Fatalf("exit code %d:\n%s", exit, w.Output())
-			}
-		}},
 		Given: `unit dev/app; unit prod/app; stack dev/shop; stack prod/shop; set prod spec.policy {promote: proven}; push
 			release app v2; release shop v2; commit Older
 			write modules/app/timeout 30; write modules/shop/timeout 30; commit Tune; deploy dev; ` + promote,
 		Rows: []enginetest.Row{{
 			Name:     "a rollback of a Unit",
 			Given:    risky + promote,
-			Succeeds: "terminal rollback -e prod --service app" + rollBack,
+			Succeeds: "terminal none rollback -e prod --service app" + rollBack,
 			Prints:   `¶RESTORE app: … "Risky" -> … "Tune"¶`,
 		}, {
 			Name:     "a rollback of a Stack",
 			Given:    risky + promote,
-			Succeeds: "terminal rollback -e prod --service shop" + rollBack,
+			Succeeds: "terminal none rollback -e prod --service shop" + rollBack,
 			Prints:   `¶RESTORE shop/api…"Risky" -> … "Tune"¶`,
 		}, {
 			Name:     "a source branch that was reset",
 			Given:    "mark tune HEAD; " + risky + "checkout reset tune; branch main tune",
-			Succeeds: "terminal status -e dev",
+			Succeeds: "terminal none status -e dev",
 			Prints:   `"Risky" -> … "Tune"`,
 			Then:     "omits Older",
 		}, {
 			Name:     "an edit that was undone",
 			Given:    "write modules/app/timeout 5; commit Try; " + risky + "write modules/app/timeout 30; commit Undo; deploy dev",
-			Succeeds: "terminal status -e prod",
+			Succeeds: "terminal none status -e prod",
 			Prints:   `"Tune" -> … "Risky"`,
 			Then:     "omits Undo",
 		}},

@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
@@ -8,7 +10,7 @@ import (
 
 func TestNextStepMovesTheEnvironmentForward(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
+		Steps: nextSteps,
 		Given: "services; push",
 		Rows: []enginetest.Row{{
 			Name: "before the first promotion",
@@ -62,4 +64,17 @@ func TestNextStepMovesTheEnvironmentForward(t *testing.T) {
 			Then:     "merge dev; take-next dev --yes; live dev/orders/api v3",
 		}},
 	}.Run(t)
+}
+
+var nextSteps = map[string]enginetest.Step{
+	// take-next ENVIRONMENT [FLAG...] runs the command in the NEXT line of status, with the last approval code.
+	"take-next": func(w *enginetest.World, args string) {
+		environment, flags, _ := strings.Cut(args, " ")
+		w.Do("status -e " + environment)
+		command := regexp.MustCompile(`NEXT +gitopsctr (.*)`).FindStringSubmatch(w.Stdout)
+		if command == nil {
+			w.T.Fatalf("status names no command:\n%s", w.Output())
+		}
+		w.Do(strings.ReplaceAll(command[1], "CODE", w.Code()) + " " + flags)
+	},
 }

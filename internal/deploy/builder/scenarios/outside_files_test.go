@@ -26,7 +26,6 @@ output "same" { value = fileset("${path.root}/../../data/set", "*") }
 `)
 				w.Write("modules/m/main.tf", `output "greeting" { value = templatefile("${path.module}/../../data/greeting.tpl", {}) }`)
 			},
-			"print-page": printPage,
 		},
 		Given: "unit dev/app; modules; write data/policy.json one; write data/greeting.tpl one; write data/set/a one; deploy dev",
 		Rows: []enginetest.Row{
@@ -38,13 +37,11 @@ output "same" { value = fileset("${path.root}/../../data/set", "*") }
 				Given:  "write data/other two; push",
 				Skips:  converge,
 				Says:   "no drivers ran",
-				Allows: "write data/policy.json two; push; plan -e dev --markdown ${dir}/plan.md; print-page; stdout ¶- `app`: `data/policy.json` changed¶",
+				Allows: "write data/policy.json two; push; plan -e dev --markdown ${dir}/plan.md; cat plan.md; stdout ¶- `app`: `data/policy.json` changed¶",
 			},
 		},
 	}.Run(t)
 }
-
-func printPage(w *enginetest.World, _ string) { w.Stdout, w.Stderr = w.Read("plan.md"), "" }
 
 // direct calls the module inner, and indirect calls it through outer. linked has a link to a file.
 func TestSourcesAboveTheRoot(t *testing.T) {
@@ -54,7 +51,6 @@ func TestSourcesAboveTheRoot(t *testing.T) {
 			"link": func(w *enginetest.World, _ string) {
 				w.Write("modules/linked/words.txt", gittest.LinkTo+"../../data/words.txt")
 			},
-			"print-page": printPage,
 			"same-hash": func(w *enginetest.World, _ string) {
 				hash := regexp.MustCompile(`inputHash: \S+`).FindString(w.At("before").Files["units/direct.yaml"])
 				if hash == "" {
@@ -76,7 +72,7 @@ func TestSourcesAboveTheRoot(t *testing.T) {
 			Name:     "a local module moves the revision, but not the input hash",
 			Given:    "write modules/inner/main.tf # two; push",
 			Succeeds: "plan -e dev --markdown ${dir}/plan.md",
-			Then: "print-page; stdout `modules/inner/main.tf` changed; omits local module" + `
+			Then: "cat plan.md; stdout `modules/inner/main.tf` changed; omits local module" + `
 				apply -e dev --authored; status -e dev; stdout ¶cause local module ../inner changed¶; deploy dev; stderr CHANGED
 				ran dev/direct dev/indirect; same-hash; stdout revision: ${HEAD}; deploy dev; ran none`,
 		}},

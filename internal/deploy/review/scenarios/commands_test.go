@@ -21,7 +21,6 @@ func TestReviewOfACommand(t *testing.T) {
 					w.Write(fmt.Sprintf("scripts/%d.sql", i), fmt.Sprint(i))
 				}
 			},
-			"print-record": func(w *enginetest.World, _ string) { w.Stdout, w.Stderr = w.Read("plan.json"), "" },
 			"links": func(w *enginetest.World, _ string) {
 				w.Write("app/deploy.sh", gittest.LinkTo+"../scripts/deploy.sh")
 				w.Write("app/lib", gittest.LinkTo+"../lib")
@@ -46,7 +45,7 @@ func TestReviewOfACommand(t *testing.T) {
 			Allows: "plan -e dev --out plan.json; " + converge + "plan.json" + deployed,
 		}, {
 			Name:   "many files are compared as one value",
-			Given:  "many-files; push; plan -e dev --out plan.json; print-record; omits 101.sql; replace scripts/101.sql 101 102; push",
+			Given:  "many-files; push; plan -e dev --out plan.json; cat plan.json; omits 101.sql; replace scripts/101.sql 101 102; push",
 			Blocks: converge + "plan.json",
 			Says:   "¶…unreviewed value for (files)¶",
 			Allows: "replace scripts/101.sql 102 101; push; " + converge + "plan.json" + deployed,

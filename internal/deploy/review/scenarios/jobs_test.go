@@ -27,7 +27,7 @@ func TestPolicyBindsEveryCheckout(t *testing.T) {
 			Succeeds: "check-pull reviewed-plan=off report=report",
 			Prints:   "exit 1",
 			Then: "page; stdout loosens the policy of `dev`…> reviewedPlan changes from require to off, destroy changes from approve to data\n" +
-				"stdout engines are frozen; stdout will need an approval; print-file report/plan-dev.json; stdout will need an approval",
+				"stdout engines are frozen; stdout will need an approval; cat report/plan-dev.json; stdout will need an approval",
 		}, {
 			Name:   "nor can uncommitted edits, and without a forge an approval is offered",
 			Given:  loosen,

@@ -48,7 +48,6 @@ func jobSteps() map[string]enginetest.Step {
 		w.Stdout, w.Stderr = w.Summary(), ""
 		w.Check(errors.Join(reporttest.CheckVocabulary(w.Stdout), reporttest.CheckNotices(w.Stdout)))
 	}
-	steps["print-file"] = func(w *enginetest.World, file string) { w.Stdout, w.Stderr = w.Read(file), "" }
 	return steps
 }
 
@@ -70,7 +69,7 @@ func TestPullRequestReviewsOnlyWhatItReaches(t *testing.T) {
 			Given:    pending + "release billing v2",
 			Succeeds: "plan-pull plan-out=plan.json",
 			Then: `page; stdout already pending…billing/api…#### Already pending…orders/api…Merge to deploy; omits orders/api…#### Already pending
-				print-file plan.json; stdout orders/api; merge-pull; deploy prod; ` + blocked + "; live dev/billing/web v2 input=v2",
+				cat plan.json; stdout orders/api; merge-pull; deploy prod; ` + blocked + "; live dev/billing/web v2 input=v2",
 		}, {
 			Name:     "the removal of a blocked Unit's document does not review its deployment",
 			Given:    pending + "deploy prod; " + blocked + "; remove dev/site",

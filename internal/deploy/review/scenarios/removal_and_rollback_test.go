@@ -28,14 +28,13 @@ func TestPlanOfARemovedDocument(t *testing.T) {
 	enginetest.Table{
 		Given: "unit dev/db; unit dev/cache; deploy dev",
 		Steps: map[string]enginetest.Step{
-			"print": func(w *enginetest.World, file string) { w.Stdout, w.Stderr = w.Read(file), "" },
 			"describe-teardowns": func(w *enginetest.World, _ string) {
 				w.Configure = func(c *engine.Config) { c.Drivers["Terraform"] = describingDriver{c.Drivers["Terraform"]} }
 			},
 		},
 		Rows: []enginetest.Row{{
 			Name:   "covers the later deletion, although the merge destroys nothing",
-			Given:  "describe-teardowns; " + remove + "; reset-engine; print plan.md; stdout the resources of cache will be destroyed",
+			Given:  "describe-teardowns; " + remove + "; reset-engine; cat plan.md; stdout the resources of cache will be destroyed",
 			Skips:  reviewed,
 			Says:   "no drivers ran",
 			Allows: "delete unit cache -e dev --yes; " + reviewed + "; live dev/cache none",

@@ -26,7 +26,6 @@ var readsSteps = map[string]enginetest.Step{
 	},
 	// unrecord ENV leaves app without reads, as an earlier release did.
 	"unrecord": enginetest.Macro("checkout observed/$1; remove " + readsRecord + "; push; checkout main"),
-	"verify":   enginetest.Macro("checkout candidate; check-candidate --head ${HEAD} --base ${desired/$1}; checkout main"),
 }
 
 const readers = `write job/notes none; write shared/app.txt v1; write shared/other.txt o1
@@ -99,13 +98,13 @@ func TestFilesThatARunReadAreInputs(t *testing.T) {
 			Then:     "prints deploys v3",
 		}, {
 			Name:     "a change gate proposes the edit and verifies it",
-			Given:    "set dev spec.changeGate pullRequest; write shared/app.txt v2; push; apply -e dev --authored; verify dev; merge dev",
+			Given:    "set dev spec.changeGate pullRequest; write shared/app.txt v2; push; apply -e dev --authored; accept dev",
 			Succeeds: "converge -e dev --yes",
 			Then:     "prints deploys v2; omits deploys o1",
 		}, {
 			Name: "a gated proposal leaves out the edit of a held Unit",
 			Given: `write shared/app.txt v2; deploy dev; rollback -e dev --unit app --to previous --reason errors --converge --yes
-				set dev spec.changeGate pullRequest; write shared/other.txt o2; push; apply -e dev --authored; verify dev; merge dev`,
+				set dev spec.changeGate pullRequest; write shared/other.txt o2; push; apply -e dev --authored; accept dev`,
 			Succeeds: "converge -e dev --yes",
 			Then:     "prints deploys o2; omits deploys v2",
 		}, {
@@ -127,7 +126,6 @@ func TestTemplateCountsTheReadsOfItsUnits(t *testing.T) {
 		Steps: map[string]enginetest.Step{
 			"service": enginetest.Macro("write $1/version $1-v1; write deployment/environments/dev/stacks/$1.yaml " + stack +
 				"; copy dev/$1 deployment/environments/prod/stacks/$1.yaml"),
-			"verify": readsSteps["verify"],
 		},
 		Given: `write job/notes none; service a; service b
 			write template {apiVersion: gitopsctr.io/v1, kind: StackTemplate, metadata: {name: service}, spec: {interpolate: true, parameters: [], ` +
@@ -141,7 +139,7 @@ func TestTemplateCountsTheReadsOfItsUnits(t *testing.T) {
 			Then:     "prints deploys b-v2; omits deploys a-v1; write b/notes none; push; unchanged converge -e dev --yes",
 		}, {
 			Name:     "behind a change gate",
-			Given:    "set dev spec.changeGate pullRequest; write b/version b-v2; push; apply -e dev --authored; verify dev; merge dev",
+			Given:    "set dev spec.changeGate pullRequest; write b/version b-v2; push; apply -e dev --authored; accept dev",
 			Succeeds: "converge -e dev --yes",
 			Then:     "prints deploys b-v2; omits deploys a-v1",
 		}, {
@@ -181,7 +179,7 @@ func TestPromotionsFollowReads(t *testing.T) {
 		}, {
 			Name: "a gated promotion is verified",
 			Given: proven + `unrecord prod; set prod spec.changeGate pullRequest; write shared/app.txt v2; deploy dev
-				promote -e prod --yes; verify prod; merge prod`,
+				promote -e prod --yes; accept prod`,
 			Succeeds: "converge -e prod --yes",
 			Then:     "prints deploys v2; omits deploys o1",
 		}, {
@@ -194,7 +192,7 @@ func TestPromotionsFollowReads(t *testing.T) {
 		}, {
 			Name: "a gated hotfix",
 			Given: proven + `set prod spec.changeGate pullRequest; push; checkout fix released; write shared/app.txt fixed; push; checkout main
-				promote -e prod --yes --unit app --hotfix fix; verify prod; merge prod`,
+				promote -e prod --yes --unit app --hotfix fix; accept prod`,
 			Blocks: "converge -e prod --yes",
 			Says:   "dev has not run shared/app.txt",
 			Allows: approve,

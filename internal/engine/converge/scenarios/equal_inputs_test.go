@@ -9,7 +9,6 @@ import (
 
 func TestEqualInputs(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// A comment changes the files of the first of three Units, and no value.
 		Given: `unit dev/a; unit dev/b a; unit dev/c; var dev/c input {fromReceipt: {unit: b, pointer: /outputs/size}}
 			var dev/b size {fromReceipt: {unit: a, pointer: /outputs/release}}; offer-size dev/b; deploy dev

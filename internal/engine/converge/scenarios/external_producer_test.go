@@ -8,7 +8,6 @@ import (
 
 func TestProducerInAnotherEnvironment(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: `environment shared; set shared spec.refs {desired: platform/desired, observed: platform/observed}; unit shared/dns
 			unit dev/app; unit prod/app
 			var dev/app input {fromReceipt: {environment: shared, unit: dns, pointer: /outputs/release}}

@@ -69,7 +69,6 @@ func TestFailureStopsOnlyConsumers(t *testing.T) {
 
 func TestRerunAfter(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// smoke and shop/web follow app, shop/api is their sibling, and reader reads the commit of app.
 		Given: `set dev spec.policy.equalInputs carry; unit dev/app; unit dev/smoke app; set dev/smoke spec.rerunAfter [app]
 			echo dev/reader; set dev/reader spec.inputs.VALUE {fromReceipt: {unit: app, pointer: /applied/sourceRevision}}
@@ -126,7 +125,6 @@ func TestRerunAfter(t *testing.T) {
 
 func TestSettingsOfAUnitInATemplate(t *testing.T) {
 	enginetest.Table{
-		Steps:    sharedSteps,
 		Worktree: true,
 		// third has dependsOn in its spec and an input outside its directory, and second has dependsOn beside its spec.
 		Given: `chain; remove dev/beta; write extra.txt one; unset template spec.unitTemplates.third.dependsOn

@@ -8,7 +8,6 @@ import (
 
 func TestConvergeOfOneService(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "neighbours dev; push",
 		Rows: []enginetest.Row{{
 			Name:     "it includes only the producers that the environment lacks",

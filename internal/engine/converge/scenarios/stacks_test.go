@@ -8,7 +8,6 @@ import (
 
 func TestStackOfAChain(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "chain; push",
 		Rows: []enginetest.Row{{
 			Name: "documents that do not fit are refused together",
@@ -36,7 +35,6 @@ func TestStackOfAChain(t *testing.T) {
 
 func TestChangesOfADeployedStack(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "chain; deploy dev",
 		Rows: []enginetest.Row{{
 			Name: "a parameter reaches the end of the chain without documents",
@@ -106,7 +104,6 @@ func TestChangesOfADeployedStack(t *testing.T) {
 
 func TestTemplateInPartitions(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "chain; push",
 		Rows: []enginetest.Row{{
 			Name:    "a template that is given as a file belongs to the partition",
@@ -125,7 +122,6 @@ func TestTemplateInPartitions(t *testing.T) {
 
 func TestStacksBehindAGate(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "chain; gate dev; deploy dev; stderr CANDIDATE gitopsctr/candidates/dev/…no drivers ran",
 		Rows: []enginetest.Row{{
 			Name: "the first proposal has the Units that need no evidence, and its sources are pinned",
@@ -164,7 +160,6 @@ func TestStacksBehindAGate(t *testing.T) {
 
 func TestPinsOfStacks(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "chain; remove dev/beta; deploy dev; mark first HEAD",
 		Rows: []enginetest.Row{{
 			Name:     "another commit of the template replaces the pins, and a new Stack gets its own",
@@ -187,7 +182,6 @@ func TestPinsOfStacks(t *testing.T) {
 
 func TestStacksOfOneTemplateAreIndependent(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// web has its own directory, and reads api.
 		Given: `set dev spec.policy.equalInputs carry; stack dev/orders; stack dev/billing; stack prod/orders; stack prod/billing
 			unset prod spec.promotion
@@ -251,7 +245,6 @@ func TestStacksOfOneTemplateAreIndependent(t *testing.T) {
 
 func TestRenameInATemplateIsPromoted(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: `set prod spec.policy.changesBy promotion; stack dev/orders; stack prod/orders
 			set template spec.unitTemplates {app: {apiVersion: unit.gitopsctr.io/v1, kind: Command, spec: {commands: {apply: echo ran-once}}}}
 			set prod/orders spec.overrides {app: {inputs: {TIER: gold}}}; ship; stderr ran-once`,
@@ -268,7 +261,6 @@ func TestRenameInATemplateIsPromoted(t *testing.T) {
 
 func TestUnitReturnsToItsStack(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: `chain; remove dev/beta; copy dev/alpha deployment/environments/prod/stacks/alpha.yaml
 			set prod spec.policy.promote proven
 			set template spec.interpolate true; set prod/alpha spec.parameters.state /state/prod/alpha/first

@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
@@ -8,7 +10,7 @@ import (
 
 func TestApprovalsOfAWholeTeardown(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
+		Steps: codeSteps,
 		// smoke has no destroy command.
 		Given: `unit dev/db; unit dev/app db; unit dev/dns; stack dev/orders
 			set template spec.unitTemplates.smoke {apiVersion: unit.gitopsctr.io/v1, kind: Command, dependsOn: [web], spec: {commands: {apply: "true"}}}
@@ -42,7 +44,7 @@ func TestApprovalsOfAWholeTeardown(t *testing.T) {
 
 func TestRemovedServiceOfAPromotedEnvironment(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
+		Steps: codeSteps,
 		// The page shows only a plan that has a text, as that of a Command Unit does.
 		Given: `stack dev/orders; stack prod/orders; command dev/dns; command prod/dns; set prod/dns spec.commands.destroy "true"
 			set template spec.unitTemplates.api {apiVersion: unit.gitopsctr.io/v1, kind: Command, spec: {commands: {apply: "true", destroy: "true"}}}
@@ -77,4 +79,16 @@ func TestRemovedServiceOfAPromotedEnvironment(t *testing.T) {
 				omits ¶units/`,
 		}},
 	}.Run(t)
+}
+
+var codeSteps = map[string]enginetest.Step{
+	// keep-codes saves the printed approval codes of a whole teardown, and with-codes runs a step with them in place of CODES.
+	"keep-codes": func(w *enginetest.World, _ string) {
+		codes := regexp.MustCompile(`whole teardown.* set to (\S+:\w+)`).FindStringSubmatch(w.Output())
+		if codes == nil {
+			w.T.Fatalf("no codes are printed:\n%s", w.Output())
+		}
+		w.Write("codes", codes[1])
+	},
+	"with-codes": func(w *enginetest.World, step string) { w.Do(strings.ReplaceAll(step, "CODES", w.Read("codes"))) },
 }

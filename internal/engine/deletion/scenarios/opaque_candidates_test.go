@@ -8,7 +8,7 @@ import (
 
 func TestOpaqueUnitsBlockATeardown(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
+		Steps: opaqueSteps,
 		Given: `unit dev/net; deploy dev; unit dev/good; unit dev/old; push; apply -e dev --authored; remove dev/good dev/old; push
 			checkout desired/dev
 			set units/old.yaml spec.legacy true; wrap good; wrap old; push; checkout main`,

@@ -8,7 +8,6 @@ import (
 
 func TestUnitWithoutADocument(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "unit dev/app; unit dev/old; deploy dev; omits not authored; remove dev/old; push",
 		Rows: []enginetest.Row{{
 			Name:     "a plan and its page name the command that deletes it",
@@ -45,7 +44,6 @@ func TestUnitWithoutADocument(t *testing.T) {
 
 func TestRemovedDirectory(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "unit dev/old; stack dev/orders; stack dev/billing; deploy dev",
 		Rows: []enginetest.Row{{
 			Name:    "a wrong path is still to be corrected",
@@ -72,7 +70,6 @@ func TestRemovedDirectory(t *testing.T) {
 
 func TestDeletionOfRemovedDocuments(t *testing.T) {
 	enginetest.Table{
-		Steps:    sharedSteps,
 		Worktree: true,
 		Given: `unit dev/db; stack dev/alpha; stack dev/beta; deploy dev; unit dev/smoke; deploy dev
 			set dev spec.policy.reviewedPlan require; push`,
@@ -112,7 +109,6 @@ func TestDeletionOfRemovedDocuments(t *testing.T) {
 
 func TestMemberThatLeavesItsPartition(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "unit dev/net; unit dev/solo; deploy dev --authored --partition core; copy dev/solo solo.yaml; remove dev/solo; push",
 		Rows: []enginetest.Row{{
 			Name: "it is destroyed, and its tombstone has the partition",

@@ -8,7 +8,6 @@ import (
 
 func TestRenameThatWaits(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// prod has yet to take over the Stack orders, the Unit dns, and pool-cache, which a template moves into a Stack.
 		Given: `stack dev/orders; stack prod/orders; unit dev/dns; unit prod/dns; unit prod/old; command prod/pool-cache
 			set template spec.unitTemplates.api.spec.source.path modules/orders
@@ -61,7 +60,6 @@ func TestRenameThatWaits(t *testing.T) {
 
 func TestRenameOfAUnit(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: `set dev spec.policy.destroy approve; unit dev/old; unit dev/reader old; command dev/migrate
 			set dev/migrate spec {inputs: {ID: {fromReceipt: {unit: old, pointer: /outputs/release}}}, commands: {apply: echo migrated-once, destroy: "false"}}
 			deploy dev --authored --partition all`,
@@ -103,7 +101,6 @@ func TestRenameOfAUnit(t *testing.T) {
 
 func TestMovesOfAStack(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// The direct Units search-db and search-deploy move into the Stack search, beside the Stack other.
 		Given: `unit dev/search-db; command dev/search-deploy; stack dev/other; unset template spec.interpolate
 			set dev/search-deploy spec.inputs.ID {fromReceipt: {unit: search-db, pointer: /outputs/release}}

@@ -122,7 +122,6 @@ func TestPlanOfAChain(t *testing.T) {
 		plan    = "plan -e dev --markdown ${dir}/plan.md --candidate "
 	)
 	enginetest.Table{
-		Steps: map[string]enginetest.Step{"page": func(w *enginetest.World, _ string) { w.Stdout, w.Stderr = w.Read("plan.md"), "" }},
 		Given: `unit dev/network; unit dev/db network; unit dev/app db; var dev/db size 1; deploy dev; set dev spec.changeGate pullRequest
 			release network v2; release db v2; unset dev/db spec.terraform.variables.size; push`,
 		Rows: []enginetest.Row{{
@@ -130,18 +129,18 @@ func TestPlanOfAChain(t *testing.T) {
 			Given:  propose + " --gate-covers chain",
 			Skips:  plan + "${candidate}",
 			Prints: "PLANNED: 3 to change",
-			Then:   "page; stdout 3 Units change, and 1 resource is destroyed; stdout ¶> `db` destroys `size`; stdout ¶| `app`…update 1 resource",
+			Then:   "cat plan.md; stdout 3 Units change, and 1 resource is destroyed; stdout ¶> `db` destroys `size`; stdout ¶| `app`…update 1 resource",
 			Allows: "merge dev; deploy dev --gate-covers chain; live dev/app v1 input=v2",
 		}, {
 			Name:     "a candidate that approves one level is planned alone",
 			Given:    propose,
 			Succeeds: plan + "${candidate}",
-			Then:     "page; stdout 1 Unit changes, and 2 Units wait",
+			Then:     "cat plan.md; stdout 1 Unit changes, and 2 Units wait",
 		}, {
 			Name:     "the approved documents do not hide an edit of the candidate",
 			Given:    propose + " --gate-covers chain; checkout edited candidate; var units/network.yaml size 9; amend; checkout main",
 			Succeeds: plan + "edited",
-			Then:     "page; stdout 1 Unit changes, and 2 Units are not planned; stdout create 1 resource; stdout approval cannot be verified",
+			Then:     "cat plan.md; stdout 1 Unit changes, and 2 Units are not planned; stdout create 1 resource; stdout approval cannot be verified",
 		}},
 	}.Run(t)
 }

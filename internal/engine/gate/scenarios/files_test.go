@@ -17,7 +17,7 @@ func TestCandidateOfOtherFiles(t *testing.T) {
 	const (
 		core   = " -e dev --source-revision HEAD --partition core --yes -f teams/core"
 		own    = " -e dev --source-revision HEAD --partition own --yes -f teams/other/cache.yaml"
-		accept = "; check-proposal dev; merge dev"
+		accept = "; accept dev"
 		both   = "apply" + own + " -f deployment/environments/dev/units"
 	)
 	enginetest.Table{
@@ -65,8 +65,8 @@ func TestCandidateOfOneUnitOfAStack(t *testing.T) {
 	hosttest.Long(t)
 	const orders = "converge -e dev --unit orders/api --yes"
 	steps := maps.Clone(candidateSteps)
-	// accept UNIT asserts that the candidate changes the document of this Unit and of no other, checks it and merges it.
-	steps["accept"] = func(w *enginetest.World, unit string) {
+	// accept-only UNIT asserts that the candidate changes the document of this Unit and of no other, checks it and merges it.
+	steps["accept-only"] = func(w *enginetest.World, unit string) {
 		before := w.At("desired/dev").Files
 		var changed []string
 		for path, text := range w.At("candidate").Files {
@@ -77,7 +77,7 @@ func TestCandidateOfOneUnitOfAStack(t *testing.T) {
 		if want := []string{"units/" + unit + ".yaml"}; !slices.Equal(changed, want) {
 			w.T.Fatalf("want changes of %v, got %v", want, changed)
 		}
-		w.Do("check-proposal dev; merge dev")
+		w.Do("accept dev")
 	}
 	enginetest.Table{
 		Steps: steps,
@@ -87,9 +87,9 @@ func TestCandidateOfOneUnitOfAStack(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:     "is proposed, deployed and rolled back alone",
 			Succeeds: orders,
-			Then: `accept orders/api; converge -e dev --authored=false --yes; live dev/orders/api v1 size=2; live dev/billing/api v1
+			Then: `accept-only orders/api; converge -e dev --authored=false --yes; live dev/orders/api v1 size=2; live dev/billing/api v1
 				live dev/orders/web v1 input=v1 size=1; converge -e dev --unit billing/api --yes; check-proposal dev; merge dev
-				rollback -e dev --stack orders --to ${good} --reason test; accept orders/api`,
+				rollback -e dev --stack orders --to ${good} --reason test; accept-only orders/api`,
 		}, {
 			Name: "cannot leave out a Unit that the template gains",
 			Given: `set template spec.unitTemplates.job {apiVersion: unit.gitopsctr.io/v1, kind: Command, spec: {commands: {apply: "true"}}}

@@ -8,7 +8,6 @@ import (
 
 func TestPushAroundAHeldService(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: `unit dev/net; unit dev/web net; stack dev/orders; stack dev/billing
 			set template spec.unitTemplates.api.spec.terraform.variables.input {fromReceipt: {unit: net, pointer: /outputs/release}}
 			deploy dev --authored --partition all; mark good desired/dev`,

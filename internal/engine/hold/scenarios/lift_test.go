@@ -39,7 +39,6 @@ func TestLiftForOneService(t *testing.T) {
 
 func TestLiftFlag(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "services; ship; release orders v2; push",
 		Rows: []enginetest.Row{{
 			Name:  "it ends no hold that was placed after the reviewed plan",
@@ -71,7 +70,6 @@ func TestLiftFlag(t *testing.T) {
 
 func TestLiftFlagFreesNoProducerOfAnotherService(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "neighbours dev; neighbours prod; set prod spec.policy.promote proven; push",
 		Rows: []enginetest.Row{{
 			Name:      "in a converge",
@@ -92,7 +90,6 @@ func TestLiftFlagFreesNoProducerOfAnotherService(t *testing.T) {
 
 func TestLiftWarnsOfReturningReleases(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// orders has been rolled back twice. billing and a setting of web have been rolled back once.
 		Given: `stack dev/orders; stack dev/billing; unset template spec.unitTemplates.web; unit dev/web; var dev/web size small
 			deploy dev

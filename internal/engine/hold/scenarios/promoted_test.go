@@ -8,7 +8,6 @@ import (
 
 func TestHoldInAPromotedEnvironment(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "services; deploy dev; promote -e prod",
 		Rows: []enginetest.Row{{
 			Name:     "a published promotion finishes",
@@ -37,7 +36,6 @@ func TestHoldInAPromotedEnvironment(t *testing.T) {
 
 func TestRestoredValueOfAnotherEnvironment(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: `environment shared; unit shared/db; unit dev/idle; set prod spec.policy.changesBy promotion
 			unit prod/web; var prod/web input {fromReceipt: {environment: shared, unit: db, pointer: /outputs/release}}
 			unit prod/worker; unit prod/report worker; deploy shared; deploy dev; promote -e prod; deploy prod; mark good desired/prod
@@ -59,7 +57,6 @@ func TestRestoredValueOfAnotherEnvironment(t *testing.T) {
 
 func TestPushAfterARollback(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: `unit dev/web; var dev/web size one; deploy dev; mark good desired/dev; var dev/web size two; deploy dev
 			rollback -e dev --to ${good} --reason incident --converge --yes`,
 		Rows: []enginetest.Row{{

@@ -13,14 +13,13 @@ func TestPageSaysOnceThatAUnitIsNotPlanned(t *testing.T) {
 		warning = "the plan of this Unit is incomplete"
 	)
 	enginetest.Table{
-		Steps: map[string]enginetest.Step{"print-file": printFile},
 		Given: "unit prod/db; deploy prod; unit prod/app; var prod/app size {fromPromotion: {}}",
 		Rows: []enginetest.Row{{
 			Name: "the table says it", Given: "set prod spec.policy.reviewedPlan warn; push",
-			Succeeds: plan, Then: "stderr " + warning + "; print-file plan.md; stdout ¶| `app`…not planned…¶; omits incomplete",
+			Succeeds: plan, Then: "stderr " + warning + "; cat plan.md; stdout ¶| `app`…not planned…¶; omits incomplete",
 		}, {
 			Name: "the deployment will stop", Given: "set prod spec.policy.reviewedPlan require; push",
-			Succeeds: plan, Then: "print-file plan.md; stdout will need approval",
+			Succeeds: plan, Then: "cat plan.md; stdout will need approval",
 		}},
 	}.Run(t)
 }

@@ -6,9 +6,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-// printFile FILE prints a file that a command has written into the worktree.
-func printFile(w *enginetest.World, name string) { w.Stdout, w.Stderr = w.Read(name), "" }
-
 func TestMarkdownOfAFailedPlanHasItsErrors(t *testing.T) {
 	const plan = "plan -e dev --markdown ${dir}/plan.md"
 	var rows []enginetest.Row
@@ -18,7 +15,7 @@ func TestMarkdownOfAFailedPlanHasItsErrors(t *testing.T) {
 		{"an invalid Environment", "set dev spec.colour red", "colour"},
 	} {
 		rows = append(rows, enginetest.Row{Name: c.name, Given: c.edit + "; push", Refuses: plan, Says: c.error,
-			Then: "print-file plan.md; stdout Plan for `dev`…" + c.error, Allows: "checkout before good; " + plan})
+			Then: "cat plan.md; stdout Plan for `dev`…" + c.error, Allows: "checkout before good; " + plan})
 	}
-	enginetest.Table{Steps: map[string]enginetest.Step{"print-file": printFile}, Given: "unit dev/app; deploy dev; mark good HEAD", Rows: rows}.Run(t)
+	enginetest.Table{Given: "unit dev/app; deploy dev; mark good HEAD", Rows: rows}.Run(t)
 }

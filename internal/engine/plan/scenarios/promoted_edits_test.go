@@ -27,7 +27,6 @@ func TestNextPromotionOfABranch(t *testing.T) {
 	const waiting = "var prod/cron size earlier; push; "
 	enginetest.Table{
 		Steps: map[string]enginetest.Step{
-			"print-file": printFile,
 			"change-outputs": func(w *enginetest.World, _ string) {
 				w.Configure = func(c *engine.Config) { c.Drivers["Terraform"] = outputChanger{c.Drivers["Terraform"]} }
 			},
@@ -58,9 +57,9 @@ func TestNextPromotionOfABranch(t *testing.T) {
 			Given:    waiting + "checkout topic main; release shared v2; release db v2; unset prod/db spec.terraform.variables.size; push; change-outputs",
 			Succeeds: "job fail-on=destroy,unplanned,waiting plan-out=record.json report=report",
 			Prints:   "¶exit 0¶",
-			Then: "print-file report/plan-prod.md; stdout ¶### ⚠️ Next promotion to `prod`: …1 resource is destroyed; stdout destroys `size`…`app`\n" +
+			Then: "cat report/plan-prod.md; stdout ¶### ⚠️ Next promotion to `prod`: …1 resource is destroyed; stdout destroys `size`…`app`\n" +
 				"stdout the edited settings of `cron` and `db` wait for a promotion; omits ¶| …cron; omits changes by promotion; omits Merge to deploy\n" +
-				"print-file report/plan-prod.json; stdout prod changes by promotion; print-file record.json; omits \"db\"; omits \"app\"",
+				"cat report/plan-prod.json; stdout prod changes by promotion; cat record.json; omits \"db\"; omits \"app\"",
 		}, {
 			Name:     "a value of the Environment reaches only its reader",
 			Given:    waiting + "checkout topic main; replace prod north south; push",
@@ -70,7 +69,7 @@ func TestNextPromotionOfABranch(t *testing.T) {
 			Name:     "the page names the merged document that cannot be promoted",
 			Given:    "set prod/app kind Typo; push",
 			Succeeds: "plan -e prod --markdown ${dir}/plan.md",
-			Then:     "print-file plan.md; stdout the next promotion to `prod` cannot be planned > …app.yaml",
+			Then:     "cat plan.md; stdout the next promotion to `prod` cannot be planned > …app.yaml",
 		}},
 	}.Run(t)
 }
@@ -79,7 +78,6 @@ func TestNextPromotionOfABranch(t *testing.T) {
 func TestNextPromotionOfATemplate(t *testing.T) {
 	const script = `{apiVersion: unit.gitopsctr.io/v1, kind: Command, spec: {commands: {apply: "true"}}}`
 	enginetest.Table{
-		Steps: map[string]enginetest.Step{"print-file": printFile},
 		Given: `stack dev/shop; stack prod/shop; set template spec.unitTemplates.cron ` + script + `; set prod spec.policy.promote proven
 			deploy dev; promote -e prod --converge --yes; set prod spec.changeGate pullRequest
 			set template spec.unitTemplates.api.spec.terraform.variables.size 1; tag base
@@ -88,7 +86,7 @@ func TestNextPromotionOfATemplate(t *testing.T) {
 			Name:     "shows the Units that the edit adds and deletes",
 			Succeeds: "plan -e prod --exit-code --markdown ${dir}/plan.md",
 			Prints:   "NEXT the next promotion (shop/cron, shop/worker): 2 to change; 1 unit will be deleted",
-			Then:     "print-file plan.md; stdout Next promotion to…`shop/cron` is deleted…nothing is removed",
+			Then:     "cat plan.md; stdout Next promotion to…`shop/cron` is deleted…nothing is removed",
 		}, {
 			Name:     "a selection limits both parts",
 			Succeeds: "plan -e prod --unit shop/api --verbose",

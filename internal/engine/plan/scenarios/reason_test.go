@@ -18,9 +18,9 @@ func TestReasonNamesOnlyASoleChangedFile(t *testing.T) {
 		{"a second file and a field", "release app v2; var dev/app size 2", "| `terraform.variables…` changed… its files changed |"},
 	} {
 		rows = append(rows, enginetest.Row{Name: c.name, Given: "write modules/app/a.tfvars size = 3; " + c.edit + "; push",
-			Skips: plan, Prints: "PLANNED", Then: "print-file plan.md; stdout " + c.because, Allows: "deploy dev; ran dev/app"})
+			Skips: plan, Prints: "PLANNED", Then: "cat plan.md; stdout " + c.because, Allows: "deploy dev; ran dev/app"})
 	}
-	enginetest.Table{Steps: map[string]enginetest.Step{"print-file": printFile}, Rows: rows,
+	enginetest.Table{Rows: rows,
 		Given: `unit dev/app; write modules/app/b.tfvars size = 1; write modules/shared/main.tf # one
 			write modules/app/shared.tf module "shared" { source = "../shared" }; deploy dev`}.Run(t)
 }

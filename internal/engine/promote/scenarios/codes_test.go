@@ -52,12 +52,6 @@ var codeSteps = map[string]enginetest.Step{
 	"with-codes": func(w *enginetest.World, step string) {
 		w.Do(step + " --approve " + approvingCommand.FindStringSubmatch(w.Read("plan.log"))[2])
 	},
-	// answer ARGUMENT... runs a command in a terminal, and answers yes. It prints its exit code.
-	"answer": func(w *enginetest.World, command string) {
-		if w.InTerminal(func(string) bool { return true }, strings.Fields(command)...) != 0 {
-			w.Stdout += "\nthe command failed"
-		}
-	},
 	// run-form FIELD=VALUE... runs the jobs of a promotion in a new workflow, and old-form those of an earlier one.
 	"run-form": func(w *enginetest.World, fields string) { runForm(w, fieldsOf(fields), "require-approval-codes=true") },
 	"old-form": func(w *enginetest.World, fields string) { runForm(w, fieldsOf(fields)) },
@@ -265,23 +259,23 @@ func TestTerminalPrintsCodesInPlaceOfAQuestion(t *testing.T) {
 		Given: withDisks + losesDisk,
 		Rows: []enginetest.Row{{
 			Name:   "a yes would be blocked",
-			Skips:  "answer promote -e prod --converge",
-			Prints: "--approve db:…the command failed",
+			Skips:  "terminal none ! promote -e prod --converge",
+			Prints: "--approve db:",
 			Then:   "omits [y/N]; keep-command",
-			Allows: "with-codes answer promote -e prod --converge; prints [y/N]; " + dbLostDisk,
+			Allows: "with-codes terminal y promote -e prod --converge; prints [y/N]; " + dbLostDisk,
 		}, {
 			Name:     "a yes approves the loss of data",
 			Given:    "set prod spec.policy.destroy data; push",
-			Succeeds: "answer promote -e prod --converge",
+			Succeeds: "terminal y promote -e prod --converge",
 			Then:     "omits --approve; " + dbLostDisk,
 		}, {
 			Name:     "--yes asks nothing, and is blocked",
-			Succeeds: "answer promote -e prod --converge --yes",
+			Succeeds: "terminal none ! promote -e prod --converge --yes",
 			Then:     "prints db is blocked; live prod/net v2; " + dbKeepsDisk,
 		}, {
 			Name:     "the code of a blocked run",
 			Given:    "! promote -e prod --converge --yes",
-			Succeeds: "answer promote -e prod --converge --approve ${code}",
+			Succeeds: "terminal y promote -e prod --converge --approve ${code}",
 			Then:     dbLostDisk,
 		}, {
 			Name:   "without a terminal",

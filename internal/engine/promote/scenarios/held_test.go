@@ -37,7 +37,7 @@ func TestPublicationKeepsTheReasonsOfItsPlan(t *testing.T) {
 	enginetest.Table{
 		Steps: releaseSteps,
 		Given: `unit dev/app; stack dev/shop; stack dev/blog; unit prod/app; stack prod/shop; stack prod/blog
-			set prod spec.policy {promote: proven}; deploy dev; ship
+			set prod spec.policy {promote: proven}; deploy dev; roll-out
 			release app v2; release shop v2; release blog v2; push`,
 		Rows: []enginetest.Row{{
 			Name:     "each service has its own",
@@ -58,7 +58,7 @@ func TestPublicationKeepsTheReasonsOfItsPlan(t *testing.T) {
 			Given:    "deploy dev; hold -e prod --stack shop --reason audit; plan-promotion; lift-hold -e prod",
 			Succeeds: publish,
 			Says:     "shop is left out: it is on hold (placed by",
-			Then:     "omits gitopsctr lift-hold; converge -e prod --yes; live prod/shop/api v1; ship; live prod/shop/api v2",
+			Then:     "omits gitopsctr lift-hold; converge -e prod --yes; live prod/shop/api v1; roll-out; live prod/shop/api v2",
 		}},
 	}.Run(t)
 }

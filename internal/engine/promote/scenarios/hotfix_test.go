@@ -58,7 +58,7 @@ func TestHotfixOfAStack(t *testing.T) {
 	)
 	steps := deliverySteps()
 	steps["add-fix"] = enginetest.Macro("write modules/orders/fix $1; write modules/web/fix $1; finish Fix $1")
-	steps["accept"] = enginetest.Macro("check-proposal prod; merge prod; ! converge -e prod --yes; approve")
+	steps["accept-and-approve"] = enginetest.Macro("accept prod; ! converge -e prod --yes; approve")
 	enginetest.Table{
 		Steps: steps,
 		Given: stacksOnNet + "; both unit web net; tag v1; deploy dev; deliver",
@@ -88,7 +88,8 @@ func TestHotfixOfAStack(t *testing.T) {
 			Given: "both var web input {fromReceipt: {unit: orders/api, pointer: /outputs/release}}; unset prod spec.policy.reviewedPlan; start; " +
 				laterGate + "; checkout fix; mark before desired/prod",
 			Succeeds: "promote -e prod --service orders,web --hotfix fix --yes",
-			Then: `at desired/prod before; accept; accept; live prod/web fixed input=fixed; live prod/billing/api v1 input=v1 size=t1
+			Then: `at desired/prod before; accept-and-approve; accept-and-approve
+				live prod/web fixed input=fixed; live prod/billing/api v1 input=v1 size=t1
 				unset prod spec.changeGate; push; checkout fix; release billing fixed; finish Fix billing
 				promote -e prod --service billing --hotfix fix --yes; ! converge -e prod --yes; approve; live prod/billing/api fixed input=v1 size=t1`,
 		}},

@@ -10,7 +10,7 @@ import (
 // must not change that.
 func TestKindsAndBases(t *testing.T) {
 	// Prod runs v1. Dev has run v2 and runs v3, the branch fix has a hotfix of v1, and main has a new setting for prod.
-	const given = `unit dev/app; unit prod/app; set prod spec.policy.promote proven; tag v1; deploy dev; ship
+	const given = `unit dev/app; unit prod/app; set prod spec.policy.promote proven; tag v1; deploy dev; roll-out
 		release app v2; tag v2; deploy dev; release app v3; deploy dev
 		checkout fix v1; release app fixed; push; checkout main; var prod/app size 2; push`
 	const (

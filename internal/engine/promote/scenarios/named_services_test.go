@@ -118,7 +118,7 @@ func TestNamedServices(t *testing.T) {
 			Name:     "a hotfix of the migration, behind a change gate",
 			Given:    migration + "; set prod spec.changeGate pullRequest; push; checkout fix main; var prod/migrate size big; push; checkout main",
 			Succeeds: "promote -e prod --service orders --hotfix fix",
-			Then: "checkout candidate; check-candidate --head ${HEAD} --base ${desired/prod}; checkout main; " +
+			Then: "check-proposal prod; " +
 				"merge prod; converge -e prod --yes; live prod/migrate v1 size=big",
 		}, {
 			Name:     "a hotfix leaves the producers that it does not change",

@@ -78,7 +78,7 @@ func TestPromotionOfNamedService(t *testing.T) {
 			Name:     "behind a change gate",
 			Given:    "set prod spec.changeGate pullRequest; push",
 			Succeeds: "promote -e prod --service orders",
-			Then: "checkout candidate; check-candidate --head ${HEAD} --base ${desired/prod}; checkout main; " +
+			Then: "check-proposal prod; " +
 				"merge prod; converge -e prod --yes; " + onlyOrders,
 		}, {
 			Name:     "a hold of the neighbour",

@@ -12,13 +12,10 @@ const twoServices = `unit dev/app; unit dev/cron; unit prod/app; unit prod/cron;
 	tag v1; deploy dev; promote -e prod; deploy prod; release app v2; tag v2; deploy dev`
 
 var releaseSteps = map[string]enginetest.Step{
-	"plan-promotion": enginetest.Macro("promote -e prod --plan --out plan.json $1"),
-	"publish-plan":   enginetest.Macro("promote -e prod --reviewed plan.json $1; converge -e prod --yes"),
-	"ship":           enginetest.Macro("promote -e prod $1; converge -e prod --yes"),
 	// hotfix deploys the release "fixed" of a Unit from the branch fix.
 	"hotfix": enginetest.Macro(`checkout fix v1; release $1 fixed; push; checkout main; promote -e prod --hotfix fix --unit $1
 		! converge -e prod --yes; approve`),
-	"approve": enginetest.Macro("converge -e prod --yes --approve ${code}"),
+	"approve": approveLast,
 }
 
 func TestOptionsBesidePlan(t *testing.T) {
@@ -96,7 +93,7 @@ func TestOutdatedPlan(t *testing.T) {
 			Allows:  "branch desired/dev planned; publish-plan",
 		}, {
 			Name:    "the target has rolled back",
-			Given:   "plan-promotion; ship; rollback -e prod --to previous --unit app --reason bad --converge --yes; lift-hold -e prod",
+			Given:   "plan-promotion; roll-out; rollback -e prod --to previous --unit app --reason bad --converge --yes; lift-hold -e prod",
 			Refuses: "promote -e prod --reviewed plan.json",
 			Says:    "the reviewed plan is outdated: since it was made, prod has rolled back app (bad)",
 			Allows:  "plan-promotion --unit app; publish-plan; live prod/app v2",
@@ -108,7 +105,7 @@ func TestOutdatedPlan(t *testing.T) {
 			Allows:  "plan-promotion; publish-plan; live prod/app v2; live prod/cron fixed",
 		}, {
 			Name:    "the target has got another release",
-			Given:   "release app v3; deploy dev; plan-promotion; ship --release v2",
+			Given:   "release app v3; deploy dev; plan-promotion; roll-out --release v2",
 			Refuses: "promote -e prod --reviewed plan.json",
 			Says:    "since it was made, prod has got another version of app",
 			Allows:  "plan-promotion; publish-plan; live prod/app v3",
@@ -150,9 +147,9 @@ func TestOutdatedPlan(t *testing.T) {
 			Allows:  "plan-promotion; publish-plan; live prod/app v2",
 		}, {
 			Name: "the image of a hotfix has gained a reader",
-			Given: `image dev/img app; image prod/img app; deploy dev; ship; checkout fix main; release img fixed; release app fixed
+			Given: `image dev/img app; image prod/img app; deploy dev; roll-out; checkout fix main; release img fixed; release app fixed
 				push; checkout main; plan-promotion --hotfix fix --unit app; image dev/img cron; image prod/img cron; deploy dev
-				ship --unit cron`,
+				roll-out --unit cron`,
 			Refuses: "promote -e prod --reviewed plan.json",
 			Says:    "the hotfix no longer includes img",
 			Allows:  "plan-promotion --hotfix fix --unit app --unit img; promote -e prod --reviewed plan.json",
@@ -161,7 +158,7 @@ func TestOutdatedPlan(t *testing.T) {
 }
 
 // twoStacks runs v1 of the Stacks shop and blog in prod, and v2 in dev. The marks one and two are those states of dev.
-const twoStacks = `stack dev/shop; stack dev/blog; stack prod/shop; stack prod/blog; tag v1; deploy dev; mark one desired/dev; ship
+const twoStacks = `stack dev/shop; stack dev/blog; stack prod/shop; stack prod/blog; tag v1; deploy dev; mark one desired/dev; roll-out
 	release shop v2; release blog v2; deploy dev; mark two desired/dev`
 
 func TestOutdatedPlanOfStack(t *testing.T) {
@@ -190,7 +187,7 @@ func TestOutdatedPlanOfStack(t *testing.T) {
 				live prod/blog/web v2 input=v2; live prod/shop/web v2 input=v2`,
 		}, {
 			Name:    "a revert of a release that the target lacks",
-			Given:   "ship; release shop v4; deploy dev; plan-promotion --stack shop; release shop v2; deploy dev",
+			Given:   "roll-out; release shop v4; deploy dev; plan-promotion --stack shop; release shop v2; deploy dev",
 			Refuses: "promote -e prod --reviewed plan.json",
 			Says:    "since it was made, dev has reverted shop/api…plan and promote again",
 			Allows:  "plan-promotion --stack shop; release shop v1; deploy dev; promote -e prod --reviewed plan.json --dry-run",
@@ -223,7 +220,7 @@ func TestOutdatedPlanWithoutProof(t *testing.T) {
 func TestPlanThatFixesHalfOfARelease(t *testing.T) {
 	enginetest.Table{
 		Steps: releaseSteps,
-		Given: twoServices + "; var prod/app size huge; push; ship; release app v3; deploy dev",
+		Given: twoServices + "; var prod/app size huge; push; roll-out; release app v3; deploy dev",
 		Rows: []enginetest.Row{{
 			Name: "is outdated, unlike one that fixes both halves",
 			Given: `promote -e prod --unit app --plan --out half.json; var prod/app size large; push; plan-promotion --unit app

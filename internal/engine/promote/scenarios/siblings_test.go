@@ -188,7 +188,7 @@ func TestPromotionOfSiblings(t *testing.T) {
 				release migrate v2; release orders v2; release billing v2; deploy dev`,
 			LeavesOut: "promote -e prod",
 			Says:      "migrate is left out: its change goes with orders",
-			Allows: "checkout candidate; check-candidate --head ${HEAD} --base ${desired/prod}; checkout main; " +
+			Allows: "check-proposal prod; " +
 				"merge prod; converge -e prod --yes; runs prod v1 v1 v1 v2",
 		}, {
 			Name:   "a lift frees the producers that it carries",

@@ -6,31 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-var chainSteps = map[string]enginetest.Step{
-	// gate gives an environment a change gate.
-	"gate": enginetest.Macro("set $1 spec.changeGate pullRequest; push"),
-	// chain adds a portable template, whose Units first, second and third pass on the parameter word, and two Stacks of it.
-	// alpha has all Units, and beta the first.
-	"chain": enginetest.Macro(`unit dev/link; remove dev/link
-		write template {apiVersion: gitopsctr.io/v1, kind: StackTemplate, metadata: {name: service}}
-		set template spec.parameters [{name: word, type: string}, {name: state, type: string}]
-		link first; link second; link third
-		set template spec.unitTemplates.first.spec.terraform.backend.path {fromParameter: {name: state}}
-		set template spec.unitTemplates.first.spec.terraform.variables.size {fromParameter: {name: word}}
-		set template spec.unitTemplates.second.spec.terraform.variables.size {fromReceipt: {unit: first, pointer: /outputs/size}}
-		set template spec.unitTemplates.third.spec.terraform.variables.size {fromReceipt: {unit: second, pointer: /outputs/size}}
-		set template spec.unitTemplates.second.dependsOn [first]; set template spec.unitTemplates.third.dependsOn [second, first]
-		chain-stack alpha; chain-stack beta; set dev/beta spec.units [first]; set dev/beta spec.parameters.word other`),
-	"chain-stack": enginetest.Macro(`write deployment/environments/dev/stacks/$1.yaml {apiVersion: gitopsctr.io/v1, kind: Stack, metadata: {name: $1}}
-		set dev/$1 spec {template: service, parameters: {word: hello, state: /state/dev/$1/first}}`),
-	"link": enginetest.Macro(`set template spec.unitTemplates.$1 {apiVersion: unit.gitopsctr.io/v1, kind: Terraform}
-		set template spec.unitTemplates.$1.spec.source {path: modules/link, inputs: [main.tf, release]}
-		set template spec.unitTemplates.$1.spec.terraform {backend: {path: /state/dev/alpha/$1}, observeOutputs: [size]}`),
-}
-
 func TestReconcileAdvancesAStack(t *testing.T) {
 	enginetest.Table{
-		Steps: chainSteps,
 		Given: "chain; push; apply -e dev --authored; get units -e dev; omits alpha/second",
 		Rows: []enginetest.Row{{
 			Name:     "only the next Unit gets its document",

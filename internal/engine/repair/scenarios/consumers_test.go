@@ -6,14 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-var commandSteps = map[string]enginetest.Step{
-	// command adds a Command Unit that does nothing.
-	"command": enginetest.Macro(`unit $1; set $1 kind Command; set $1 spec {commands: {apply: "true"}}`),
-}
-
 func TestConsumersOfARepairedUnit(t *testing.T) {
 	enginetest.Table{
-		Steps: commandSteps,
 		// A repair of network gives it the value of the file id, as a resource that is created again gets another ID.
 		Rows: []enginetest.Row{{
 			Name: "they need no review, unless they have an unreviewed change",

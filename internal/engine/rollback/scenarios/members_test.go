@@ -8,7 +8,6 @@ import (
 
 func TestRollbackKeepsNewerUnits(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// The second release adds a Unit, a Stack, and a Unit of the template that reads an output of that release.
 		Given: `unit dev/app; stack dev/shop; unset template spec.unitTemplates.web; deploy dev; mark good desired/dev
 			remove template; stack dev/shop; stack dev/blog; unit dev/worker app; release app v2; release shop v2; release blog v2
@@ -46,7 +45,6 @@ func TestRollbackKeepsNewerUnits(t *testing.T) {
 
 func TestRollbackOfARemovedUnit(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: "stack dev/orders; stack dev/billing; deploy dev; mark good desired/dev",
 		Rows: []enginetest.Row{{
 			Name:     "its pending deletion is cancelled",
@@ -84,7 +82,6 @@ func TestRollbackOfARemovedUnit(t *testing.T) {
 
 func TestRollbackOfAReplacedUnit(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// The second release replaces web with job in the template.
 		Given: `services; ship; mark good desired/dev; mark good-prod desired/prod; copy template first.yaml
 			replace template web job; release orders v2; ship; live prod/orders/web none; live prod/orders/job v2 input=v2`,
@@ -115,7 +112,6 @@ func TestRollbackOfAReplacedUnit(t *testing.T) {
 
 func TestRollbackAcrossRenames(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// One release renames two Units, a Stack and a Unit of the template, and moves cron into the Stack. The next gives a freed name to a new Unit.
 		Given: `unit dev/db; unit dev/app db; set dev/app spec.dependsOn [db]; unit dev/cron; manifests dev/config; stack dev/search
 			stack dev/other

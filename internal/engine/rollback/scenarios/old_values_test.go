@@ -32,7 +32,6 @@ var (
 )
 
 var oldValueSteps = map[string]enginetest.Step{
-	"ship": enginetest.Macro("deploy dev; promote -e prod --converge --yes"),
 	// follow runs the steps of the first warning about old values. Their converge must run its argument, which is that of ran.
 	"follow":         func(w *enginetest.World, units string) { followSteps(w, "%s --yes; ran "+units) },
 	"follow-failing": func(w *enginetest.World, _ string) { followSteps(w, "! %s --yes") },

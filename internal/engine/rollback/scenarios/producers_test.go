@@ -8,7 +8,6 @@ import (
 
 func TestConsumersFollowARolledBackProducer(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// The second release has another zone, and a new output that billing reads.
 		Given: `neighbours dev; neighbours prod; set prod spec.policy {promote: proven, reviewedPlan: require}; ship
 			mark good desired/dev; mark good-prod desired/prod; release net z2; release orders v2; release web v2
@@ -63,7 +62,6 @@ func TestConsumersFollowARolledBackProducer(t *testing.T) {
 
 func TestOutputThatARollbackRemoves(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: `neighbours dev; neighbours prod; remove dev/web prod/web; set prod spec.policy.promote proven; ship
 			mark good desired/dev; mark good-prod desired/prod
 			offer-size dev/net; offer-size prod/net; read-size dev/billing; read-size prod/billing; ship
@@ -93,7 +91,6 @@ func TestOutputThatARollbackRemoves(t *testing.T) {
 
 func TestConsumerThatFollowsARollback(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// The empty value of the first release destroys a resource of server.
 		Given: `echo dev/net; echo dev/relay; set dev/relay spec.inputs.VALUE {fromReceipt: {unit: net, pointer: /outputs/value}}
 			unit dev/server; var dev/server size {fromReceipt: {unit: relay, pointer: /outputs/value}}; deploy dev; mark good desired/dev
@@ -110,7 +107,6 @@ func TestConsumerThatFollowsARollback(t *testing.T) {
 
 func TestRollbackBesideAFailedProducer(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// dev runs z2 of net, and prod still runs z1.
 		Given: `neighbours dev; neighbours prod; set prod spec.policy.promote proven; ship; mark good desired/dev
 			mark good-prod desired/prod
@@ -138,9 +134,9 @@ func TestRollbackBesideAFailedProducer(t *testing.T) {
 			Then:     "live prod/billing/app v1 input=z2; live prod/net z2 size=d1",
 		}, {
 			Name: "a restored value that is no longer live is reported before the only question",
-			Given: `unchanged answer n rollback -e dev --to ${good} --reason bad --stack orders --converge
+			Given: `unchanged terminal n ! rollback -e dev --to ${good} --reason bad --stack orders --converge
 				stdout orders/app: …net has changed /outputs/release…web…[y/N]
-				answer y rollback -e dev --to ${good} --reason bad --stack orders --converge`,
+				terminal y rollback -e dev --to ${good} --reason bad --stack orders --converge`,
 			Succeeds: "status -e dev",
 			Then:     "live dev/orders/app v1 input=z1; live dev/web v2 input=z1",
 		}},
@@ -149,7 +145,6 @@ func TestRollbackBesideAFailedProducer(t *testing.T) {
 
 func TestRolledBackServiceTakesNewValues(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: `neighbours dev; neighbours prod; set prod spec.policy {promote: proven, reviewedPlan: require}; ship
 			mark good desired/dev; mark good-prod desired/prod; release billing v2; release web v2; ship`,
 		Rows: []enginetest.Row{{

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
@@ -9,7 +10,6 @@ import (
 
 func TestRollbackOfOneService(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// orders has run three releases in prod, and billing has failed since the second.
 		Given: `services; ship; break prod/billing/api; release billing v2; release orders v2; deploy dev; promote -e prod
 			! converge -e prod --yes
@@ -46,7 +46,6 @@ func TestRollbackOfOneService(t *testing.T) {
 
 func TestRollbackOfOneStack(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Given: `chain; deploy dev; mark good desired/dev
 			set dev/alpha spec.parameters.word bad; set dev/beta spec.parameters.word new; deploy dev; live dev/alpha/third v1 size=bad`,
 		Rows: []enginetest.Row{{
@@ -74,7 +73,7 @@ func TestRollbackOfOneStack(t *testing.T) {
 
 func TestCommitOfARollback(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
+		Steps: reasonSteps,
 		Given: `unit dev/net; unit dev/app net; unit dev/lone; deploy dev; mark good desired/dev; mark receipts observed/dev
 			var dev/net size 2; release net v2; deploy dev; mark bad desired/dev`,
 		Rows: []enginetest.Row{{
@@ -125,7 +124,6 @@ func TestCommitOfARollback(t *testing.T) {
 
 func TestTargetsOfARollback(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// One change has failed between those that worked.
 		Given: `unit dev/net; unit dev/app net; commit Add the app; deploy dev; mark first desired/dev
 			exits 2 rollback -e dev; stderr a rollback needs a target revision: --to, the input rollback-revision
@@ -197,4 +195,16 @@ func TestRollbackPassesTheChecksOfAPlan(t *testing.T) {
 			Allows: "deploy dev --plan-check false --approve ${code}; omits its hold remains; live dev/db v1",
 		}},
 	}.Run(t)
+}
+
+var reasonSteps = map[string]enginetest.Step{
+	// forged-reason rolls back with a reason that has surrounding spaces and a second line, and asserts its trailer.
+	"forged-reason": func(w *enginetest.World, revision string) {
+		if w.Command("rollback", "-e", "dev", "--to", revision, "--reason", " bad\nTarget-Observed-Revision: 1 ") != 0 {
+			w.T.Fatalf("the rollback has failed:\n%s", w.Output())
+		}
+		if message := w.At("desired/dev").Message; !strings.Contains(message, "\nReason: bad Target-Observed-Revision: 1\n") {
+			w.T.Fatalf("want the trimmed reason in one line, got:\n%s", message)
+		}
+	},
 }

@@ -8,7 +8,6 @@ import (
 
 func TestRollbackToAStateWithoutReferenceRecords(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		Rows: []enginetest.Row{{
 			Name: "the references are those of the documents that the state was built from",
 			Given: `database dev/db; unit dev/app; var dev/app input {fromReceipt: {unit: db, pointer: /outputs/id}}
@@ -45,7 +44,6 @@ func TestRollbackToAStateWithoutReferenceRecords(t *testing.T) {
 
 func TestConsumerWhoseDocumentWasNeverCommitted(t *testing.T) {
 	enginetest.Table{
-		Steps:    sharedSteps,
 		Worktree: true,
 		Rows: []enginetest.Row{{
 			Name: "it waits for its document after a rollback with another result",

@@ -8,7 +8,6 @@ import (
 
 func TestRolledBackReleaseGoesNoFurther(t *testing.T) {
 	enginetest.Table{
-		Steps: sharedSteps,
 		// Three services have the release v2 in dev. Each promotion to prod has a reviewed plan.
 		Given: `neighbours dev; neighbours prod
 			set prod spec.policy {promote: proven, reviewedPlan: require, destroy: approve, equalInputs: carry}

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-var worktreeSteps = map[string]enginetest.Step{"wrote-nothing": wroteNothing, "cat": printFile}
+var worktreeSteps = map[string]enginetest.Step{"wrote-nothing": wroteNothing}
 
 // wroteNothing asserts that the worktree has exactly the files of HEAD.
 func wroteNothing(w *enginetest.World, _ string) {
@@ -33,6 +33,3 @@ func worktreeFiles(w *enginetest.World) map[string]string {
 	}))
 	return files
 }
-
-// printFile prints a file of the worktree.
-func printFile(w *enginetest.World, file string) { w.Stdout, w.Stderr = w.Read(file), "" }

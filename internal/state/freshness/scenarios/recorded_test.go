@@ -1,37 +1,13 @@
 package scenarios
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-var recordSteps = map[string]enginetest.Step{
-	// accept checks the last candidate of an environment, and merges it.
-	"accept": enginetest.Macro("checkout candidate; check-candidate --head ${HEAD} --base ${desired/$1}; checkout main; merge $1"),
-	// gate gives an environment a change gate.
-	"gate": enginetest.Macro("set $1 spec.changeGate pullRequest; push"),
-	// command adds a Command Unit that does nothing.
-	"command": enginetest.Macro(`unit $1; set $1 kind Command; set $1 spec {commands: {apply: "true"}}`),
-	// database adds a Command Unit whose outputs are those of outputs.json at the time of its run. Only a row may use it.
-	"database": enginetest.Macro(`command $1; set $1 spec.inputs.RELEASE good; set $1 spec.observeOutputs [id, zone, public]
-		write outputs.json {"id": "db-1", "zone": "north", "public": "no"}
-		set $1 spec.commands.apply 'cp "${dir}/outputs.json" "$GITOPSCTR_OUTPUTS"'`),
-	// forget-references leaves the desired branch of dev as a release without reference records wrote it.
-	"forget-references": enginetest.Macro("push; checkout desired/dev; remove .gitopsctr/references; push; checkout main"),
-	// same-file PATH REVISION asserts that the desired branch of dev has the file as that revision has it.
-	"same-file": func(w *enginetest.World, args string) {
-		path, revision, _ := strings.Cut(args, " ")
-		if want, got := w.At(revision).Files[path], w.At("desired/dev").Files[path]; want == "" || got != want {
-			w.T.Fatalf("%s: want:\n%s\ngot:\n%s", path, want, got)
-		}
-	},
-}
-
 func TestRecordedReferences(t *testing.T) {
 	enginetest.Table{
-		Steps: recordSteps,
 		Rows: []enginetest.Row{{
 			Name: "a literal that equals an output is no reference, and a new reference with that value changes only the record",
 			Given: `database dev/db; command dev/app
@@ -74,7 +50,6 @@ func TestRecordedReferences(t *testing.T) {
 
 func TestReferenceRecordsOfACandidate(t *testing.T) {
 	enginetest.Table{
-		Steps: recordSteps,
 		Given: `unit dev/db; unit dev/app; deploy dev; gate dev; var dev/app input {fromReceipt: {unit: db, pointer: /outputs/release}}
 			push
 			apply -e dev --authored`,

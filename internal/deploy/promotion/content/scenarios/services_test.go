@@ -21,7 +21,7 @@ const services = `unit dev/net; unit prod/net; release net z1; unit dev/web net;
 	write template ` + template + `
 	service orders; service billing
 	set prod spec.parameters.replicas 1; set prod spec.policy {promote: proven, reviewedPlan: require}
-	tag released; deploy dev; ship`
+	tag released; deploy dev; deliver`
 
 const template = `apiVersion: gitopsctr.io/v1\nkind: StackTemplate\nmetadata: {name: service}\nspec: {interpolate: true, ` +
 	`parameters: [{name: replicas, type: integer, default: 1}, {name: directory, type: string, default: "${{ stack }}"}, ` +
@@ -45,27 +45,13 @@ var serviceSteps = map[string]enginetest.Step{
 	"files-of": enginetest.Macro("copy modules/net/main.tf modules/$1/main.tf; release $1 v1"),
 	// add-job adds a Unit to the template.
 	"add-job": enginetest.Macro(`set template spec.unitTemplates.job ` + jobOfTemplate),
-	// finish MESSAGE pushes the checked-out branch, and returns to main.
-	"finish": enginetest.Macro("commit $1; push; checkout main"),
 
-	// ship plans a promotion, publishes that plan and deploys it. ship-blocked expects the deployment to fail. Both keep all output.
-	"ship":         func(w *enginetest.World, flags string) { ship(w, flags, "converge -e prod --yes") },
-	"ship-blocked": func(w *enginetest.World, flags string) { ship(w, flags, "! converge -e prod --yes") },
-	// ship-approved is ship for a promotion that must ask for approvals.
-	"ship-approved": enginetest.Macro("ship-blocked $1; approve"),
-	"approve":       approve,
-	"branch-from":   branchFrom,
-	"merge-advised": mergeAdvised,
-	"limit":         expectLimit,
-}
-
-func ship(w *enginetest.World, flags, deployment string) {
-	var stdout, stderr string
-	for _, step := range []string{"promote -e prod --plan --out plan.json " + flags, "promote -e prod --reviewed plan.json", deployment} {
-		w.Do(step)
-		stdout, stderr = stdout+w.Stdout, stderr+w.Stderr
-	}
-	w.Stdout, w.Stderr = stdout, stderr
+	// deliver-approved is deliver for a promotion that must ask for approvals.
+	"deliver-approved": enginetest.Macro("deliver-blocked $1; approve"),
+	"approve":          approve,
+	"branch-from":      branchFrom,
+	"merge-advised":    mergeAdvised,
+	"limit":            expectLimit,
 }
 
 var approvalCode = regexp.MustCompile(`(?m)[a-z/]+:[0-9a-f]{16}$`)

@@ -14,45 +14,45 @@ func TestSettingKeepsTheSharedContent(t *testing.T) {
 		Given: services,
 		Rows: []enginetest.Row{{
 			Name: "an unmerged hotfix stays after another service released their producer",
-			Given: `branch-from fix orders/app; release orders-app fixed; finish Fix the app; ship-approved --stack orders --hotfix fix
-				release net z2; release orders-worker v2; deploy dev; ship --stack billing --unit net; set prod/orders spec.parameters.replicas 9; push`,
-			Succeeds: "ship --stack orders --settings",
+			Given: `branch-from fix orders/app; release orders-app fixed; finish Fix the app; deliver-approved --stack orders --hotfix fix
+				release net z2; release orders-worker v2; deploy dev; deliver --stack billing --unit net; set prod/orders spec.parameters.replicas 9; push`,
+			Succeeds: "deliver --stack orders --settings",
 			Then: `live prod/orders/app fixed disk=t1 input=z2 size=9; live prod/orders/worker v1 disk=t1 input=z2 size=9
 				live prod/billing/app v1 disk=t1 input=z2 size=1
-				set prod spec.parameters.replicas 2; push; ship --settings
+				set prod spec.parameters.replicas 2; push; deliver --settings
 				live prod/orders/app fixed disk=t1 input=z2 size=9; live prod/orders/worker v1 disk=t1 input=z2 size=9
 				live prod/billing/app v1 disk=t1 input=z2 size=2`,
 		}, {
 			Name: "its own file needs a commit with the running shared files",
-			Given: `write limits/prod high; push; release web v2; var dev/web image i2; deploy dev; ship --unit web --settings
+			Given: `write limits/prod high; push; release web v2; var dev/web image i2; deploy dev; deliver --unit web --settings
 				live prod/web v1 image=i1 input=z1 size=small; limit high; write limits/prod higher; push`,
 			Refuses: "promote -e prod --unit web --settings --plan",
 			Says:    "the edit of limits/prod waits…unreleased changes to modules/web/release…--hotfix",
 			Then:    "omits in one step",
-			Allows: `branch-from limit web; write limits/prod higher; finish Raise the limit; ship --unit web --hotfix limit
+			Allows: `branch-from limit web; write limits/prod higher; finish Raise the limit; deliver --unit web --hotfix limit
 				live prod/web v1 image=i1 input=z1 size=small; limit higher`,
 		}, {
 			Name: "a new input does not cost a hotfix that lacks it",
-			Given: `write limits/prod high; push; release web v2; deploy dev; ship --unit web --settings; write limits/prod higher; push
-				branch-from limit web; write limits/prod higher; finish Raise the limit; ship --unit web --hotfix limit
-				branch-from fix web; release web fixed; finish Fix the login; ship-approved --unit web --hotfix fix
+			Given: `write limits/prod high; push; release web v2; deploy dev; deliver --unit web --settings; write limits/prod higher; push
+				branch-from limit web; write limits/prod higher; finish Raise the limit; deliver --unit web --hotfix limit
+				branch-from fix web; release web fixed; finish Fix the login; deliver-approved --unit web --hotfix fix
 				release web v1; write limits/burst higher; set prod/web spec.source.extraInputs [limits/prod, limits/burst]; push`,
 			Refuses: "promote -e prod --unit web --settings --plan",
 			Says:    "none has both the new limits/burst and the version of modules/web/release",
-			Allows:  "merge-advised main fix; ship --unit web --settings; live prod/web fixed image=i1 input=z1 size=small; limit higher",
+			Allows:  "merge-advised main fix; deliver --unit web --settings; live prod/web fixed image=i1 input=z1 size=small; limit higher",
 		}, {
 			Name: "a directory that the source has not deployed",
 			Given: `files-of site; set dev/web spec.source.path modules/site; set prod/web spec.source.path modules/site
 				var prod/web size large; push`,
 			Refuses: "promote -e prod --unit web --settings",
 			Says:    "web cannot be promoted: its kind or directory has changed since its last release to prod",
-			Allows:  "deploy dev; ship --unit web; live prod/web v1 image=i1 input=z1 size=large",
+			Allows:  "deploy dev; deliver --unit web; live prod/web v1 image=i1 input=z1 size=large",
 		}, {
 			Name:    "a directory of the source that the Unit does not run",
 			Given:   "set prod/web spec.source.path modules/orders-app; var prod/web size large; push",
 			Refuses: "promote -e prod --unit web --settings",
 			Says:    "web cannot be promoted: its document names shared files that it does not run",
-			Allows:  "ship --unit web; live prod/web v1 image=i1 input=z1 size=large",
+			Allows:  "deliver --unit web; live prod/web v1 image=i1 input=z1 size=large",
 		}},
 	}.Run(t)
 }

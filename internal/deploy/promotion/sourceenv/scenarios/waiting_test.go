@@ -7,12 +7,11 @@ import (
 )
 
 // twoStacks runs v1 of the Stacks shop and blog in prod, and v2 of shop in dev. The mark one is the first state of dev.
-const twoStacks = `stack dev/shop; stack dev/blog; stack prod/shop; stack prod/blog; tag v1; deploy dev; mark one desired/dev; ship
+const twoStacks = `stack dev/shop; stack dev/blog; stack prod/shop; stack prod/blog; tag v1; deploy dev; mark one desired/dev; roll-out
 	release shop v2; deploy dev`
 
 func TestPlanThatWaitsUndoesNothing(t *testing.T) {
 	enginetest.Table{
-		Steps: promotionSteps,
 		Given: "set prod spec.policy.promote proven; " + twoStacks,
 		Rows: []enginetest.Row{{
 			Name: "a hotfix has added a file",
@@ -43,7 +42,7 @@ func TestPlanThatWaitsUndoesNothing(t *testing.T) {
 			Allows:  "release shop v3; deploy dev; plan-promotion; publish-plan; live prod/shop/api v3",
 		}, {
 			Name:     "the source has rolled back a release that the target has already",
-			Given:    "ship; release blog v2; deploy dev; plan-promotion; rollback -e dev --to ${one} --stack shop --reason bad",
+			Given:    "roll-out; release blog v2; deploy dev; plan-promotion; rollback -e dev --to ${one} --stack shop --reason bad",
 			Succeeds: "publish-plan",
 			Then:     "live prod/blog/api v2",
 		}},
@@ -52,7 +51,6 @@ func TestPlanThatWaitsUndoesNothing(t *testing.T) {
 
 func TestPlanThatWaitsUndoesNothingWithoutProof(t *testing.T) {
 	enginetest.Table{
-		Steps: promotionSteps,
 		Given: "set prod spec.policy.promote head; " + twoStacks + "; live prod/shop/web v1 input=v1; live prod/blog/web v1 input=v1",
 		Rows: []enginetest.Row{{
 			Name:    "a branch was deployed",
@@ -63,7 +61,7 @@ func TestPlanThatWaitsUndoesNothingWithoutProof(t *testing.T) {
 				merge-commit fix; deploy dev; plan-promotion; publish-plan; live prod/shop/api v2; live prod/blog/api fixed`,
 		}, {
 			Name: "the checkout lacks a merged document",
-			Given: `mark fork main; set prod/shop spec.overrides.web.timeout 1h; commit Wait longer; push; ship
+			Given: `mark fork main; set prod/shop spec.overrides.web.timeout 1h; commit Wait longer; push; roll-out
 				checkout feature fork; write NOTES.md draft; push`,
 			Skips:  "promote -e prod",
 			Says:   `STALE …lacks merged changes that shop/…"Wait longer"`,
@@ -74,19 +72,18 @@ func TestPlanThatWaitsUndoesNothingWithoutProof(t *testing.T) {
 
 func TestRolledBackReleaseReturnsWithNewContent(t *testing.T) {
 	enginetest.Table{
-		Steps: promotionSteps,
 		Given: `unit dev/app; var dev/app size 1; unit prod/app; var prod/app size {fromPromotion: {}}; unit dev/test app; unit prod/test app
-			set prod spec.policy {promote: proven, serviceUnits: {app: [app, test]}}; deploy dev; ship; release test v2; deploy dev; ship
+			set prod spec.policy {promote: proven, serviceUnits: {app: [app, test]}}; deploy dev; roll-out; release test v2; deploy dev; roll-out
 			rollback -e prod --to previous --reason bad --converge --yes; lift-hold -e prod`,
 		Rows: []enginetest.Row{{
 			Name:    "a promoted value",
 			Refuses: "promote -e prod",
 			Says:    "it would get the release that prod rolled back",
-			Allows:  "var dev/app size 2; deploy dev; ship; live prod/app v1 size=2; live prod/test v2 input=v1",
+			Allows:  "var dev/app size 2; deploy dev; roll-out; live prod/app v1 size=2; live prod/test v2 input=v1",
 		}, {
 			Name:     "files",
 			Given:    "release app v2; deploy dev",
-			Succeeds: "ship",
+			Succeeds: "roll-out",
 			Then:     "live prod/test v2 input=v2",
 		}},
 	}.Run(t)
