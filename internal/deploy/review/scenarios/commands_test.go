@@ -27,7 +27,8 @@ func TestReviewOfACommand(t *testing.T) {
 			},
 		},
 		Given: `write deployment/environments/dev/units/app.yaml apiVersion: unit.gitopsctr.io/v1\nkind: Command\nmetadata: {name: app}
-			set dev/app spec {source: {path: .}, inputs: {RELEASE: one, REGION: north, TIER: web, REPLICAS: two}, commands: {apply: "true"}}
+			set dev/app spec {source: {path: .}, inputs: {RELEASE: one, REGION: north, TIER: web, REPLICAS: two}}
+			set dev/app spec.commands.apply echo deploys $RELEASE $REPLICAS $(cat scripts/*.txt)
 			write scripts/a.txt a1; write scripts/b.txt b1; deploy dev`,
 		Rows: []enginetest.Row{{
 			Name: "two plans cover two changes only together",
@@ -36,13 +37,15 @@ func TestReviewOfACommand(t *testing.T) {
 				set dev/app spec.inputs.REPLICAS five; write scripts/b.txt b2; push`,
 			Blocks: converge + "first.json",
 			Says:   "the script of app will run: unreviewed value for (files)/scripts~1b.txt, inputs/REPLICAS",
-			Allows: converge + "first.json --reviewed second.json" + deployed,
+			Then:   "omits deploys two",
+			Allows: converge + "first.json --reviewed second.json" + deployed + "; stderr deploys two five a2 b2",
 		}, {
 			Name:   "a file that is added or removed after the plan",
 			Given:  "write scripts/a.txt a2; push; plan -e dev --out plan.json; write scripts/c.txt c1; remove scripts/b.txt; push",
 			Blocks: converge + "plan.json",
 			Says:   "unreviewed value for (files)/scripts~1b.txt, (files)/scripts~1c.txt",
-			Allows: "plan -e dev --out plan.json; " + converge + "plan.json" + deployed,
+			Then:   "omits deploys one",
+			Allows: "plan -e dev --out plan.json; " + converge + "plan.json" + deployed + "; stderr deploys one two a2 c1",
 		}, {
 			Name:   "many files are compared as one value",
 			Given:  "many-files; push; plan -e dev --out plan.json; cat plan.json; omits 101.sql; replace scripts/101.sql 101 102; push",
