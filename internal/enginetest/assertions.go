@@ -37,8 +37,11 @@ func (w *World) expectUnchanged(action func()) {
 }
 
 func (w *World) expectSameResources(action func()) {
-	resources := w.cloud.describe()
+	resources, commandEffects := w.cloud.describe(), w.commandEffects.Load()
 	action()
+	if w.commandEffects.Load() != commandEffects {
+		w.fatalf("a Command Unit was deployed or destroyed")
+	}
 	if diff := cmp.Diff(resources, w.cloud.describe()); diff != "" {
 		w.fatalf("resources changed (-before +after):\n%s", diff)
 	}

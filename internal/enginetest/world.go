@@ -52,6 +52,8 @@ type World struct {
 	candidate, code string
 	step            string // the current one, for failures
 	seconds         atomic.Int64
+	// commandEffects counts the deployments and teardowns of Command Units.
+	commandEffects atomic.Int64
 }
 
 // New returns a world whose branch main has a Project and the environments dev and prod.
@@ -150,13 +152,14 @@ func (w *World) open(ctx context.Context, streams *cli.IO, s cli.Settings) (*eng
 		return nil, nil, err
 	}
 	shell := []string{"PATH=/usr/bin:/bin"} // for plan checks and Command Units
+	commands := commandDriver{command.New(command.Options{Env: shell}), &w.commandEffects}
 	config := engine.Config{
 		Repository: w.Dir, Directory: w.Dir,
 		Git:   gitstate.Options{RemoteURL: w.URL, Environ: []string{}, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
 		Stdin: streams.In, Sink: s.Sink, Confirm: s.Confirm, ConfirmPlans: s.ConfirmPlans, Offline: s.Offline, Job: s.Job,
 		Settings: runner.Settings{
 			Temp: temp, MaxParallel: 1, LeaseOwner: fmt.Sprint("run-", w.seconds.Add(1)), Now: w.now,
-			Drivers:    driver.NewRegistry(newSimulator(w.cloud), imageBuilder{cloud: w.cloud}, renderer{}, command.New(command.Options{Env: shell})),
+			Drivers:    driver.NewRegistry(newSimulator(w.cloud), imageBuilder{cloud: w.cloud}, renderer{}, commands),
 			Controller: runner.Controller{Version: "test", By: "operator"},
 			Env:        shell,
 			Masker:     driver.NewMasker(),

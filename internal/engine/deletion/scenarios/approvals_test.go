@@ -32,7 +32,7 @@ func TestApprovalsOfAWholeTeardown(t *testing.T) {
 				live dev/orders/web v1 input=v1; with-codes job environment=dev approve=CODES; live dev/orders/api none; live dev/dns v1`,
 		}, {
 			Name:   "some of the codes go as far as they cover",
-			Given:  "remove dev/orders; push; delete stack orders -e dev --yes",
+			Given:  "remove dev/orders; push; delete stack orders -e dev --yes; ! converge -e dev --yes; stderr SUCCEEDED: orders/smoke",
 			Blocks: "converge -e dev --yes",
 			Says:   "set to orders/api:…,orders/web:",
 			Then: `keep-codes; ! converge -e dev --yes --approve ${code}; stderr set to orders/api:; live dev/orders/web none

@@ -97,9 +97,10 @@ func TestConsumerThatFollowsARollback(t *testing.T) {
 			set dev/net spec.inputs.VALUE big; deploy dev; set dev spec.policy {reviewedPlan: require, destroy: approve}; push`,
 		Rows: []enginetest.Row{{
 			Name:   "needs no review, but an approval to destroy",
+			Given:  "! rollback -e dev --to ${good} --reason bad --unit net --converge --yes; omits not reviewed; stderr SUCCEEDED: relay",
 			Blocks: "rollback -e dev --to ${good} --reason bad --unit net --converge --yes",
 			Says:   "server: blocked: the plan destroys or replaces",
-			Then:   "omits not reviewed; stderr SUCCEEDED: relay; live dev/server v1 size=big",
+			Then:   "omits not reviewed; live dev/server v1 size=big",
 			Allows: "rollback -e dev --to ${good} --reason bad --unit net --converge --yes --approve ${code}; live dev/server v1 size=",
 		}},
 	}.Run(t)
