@@ -37,7 +37,7 @@ func TestAnInvokedActionIsNoDeployment(t *testing.T) {
 	f := newFixture(t, map[string]string{"main.tf": backendBlock + touchAction + dataWith("a", "")})
 	d := newDriver(t, func(o *terraform.Options) {
 		o.Tool = newTerraform(t)
-		o.Env = append(o.Env, mirrorSetting(t, providerMirror(t)), "TF_CLI_ARGS_plan=-invoke=action.local_command.touch")
+		o.Env = append(o.Env, mirrorSetting(t, scriptMirror(t)), "TF_CLI_ARGS_plan=-invoke=action.local_command.touch")
 	})
 	_, err := d.Reconcile(t.Context(), f.with(plainSpec))
 	if got := f.resultOf(err); !errors.Is(err, driver.ErrIncomplete) || got != (lifecycleResult{Ran: true, Failed: true}) {

@@ -28,9 +28,12 @@ func newTerraform(t *testing.T) string {
 	return tool
 }
 
+// versionFinder is shared by all tests, because it asks each tool only once.
+var versionFinder = tools.NewFinder(tools.Options{Env: baseEnv()})
+
 func toolVersion(t *testing.T, tool string) string {
 	t.Helper()
-	version, err := tools.NewFinder(tools.Options{Env: baseEnv()}).Version(t.Context(), tools.At(nil, tool), "", "")
+	version, err := versionFinder.Version(t.Context(), tools.At(nil, tool), "", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +77,7 @@ func (f *fixture) names() string {
 func (f *fixture) runNatively(env []string, program string, args ...string) error {
 	command := exec.CommandContext(f.t.Context(), program, args...)
 	command.Dir = f.Module
-	command.Env = tools.Environment(slices.Concat(baseEnv(), env))
+	command.Env = tools.Environment(slices.Concat(realEnv(f.t), env))
 	command.Stdout = f.Log
 	command.Stderr = f.Log
 	return command.Run()
@@ -140,7 +143,7 @@ func TestLifecycleSettingsHaveTheirNativeResults(t *testing.T) {
 		"-suppress-forget-errors":       {since: since{tools.OpenTofu: "1.12"}, before: kept, destroyArgs: "-suppress-forget-errors"},
 	} {
 		c.since.run(t, name, func(t *testing.T, tool string) {
-			env := []string{mirrorSetting(t, providerMirror(t)), "TF_CLI_ARGS_destroy=" + c.destroyArgs}
+			env := []string{mirrorSetting(t, scriptMirror(t)), "TF_CLI_ARGS_destroy=" + c.destroyArgs}
 			native := newFixture(t, map[string]string{"main.tf": backendBlock + c.before})
 			for _, args := range [][]string{{"init", "-backend-config=path=" + native.StateFile}, {"apply", "-auto-approve"}} {
 				if err := native.runNatively(env, tool, args...); err != nil {
@@ -193,7 +196,7 @@ func TestArgumentsThatNeedKnownValuesKeepThePlan(t *testing.T) {
 		c.since.run(t, name, func(t *testing.T, tool string) {
 			f := newFixture(t, map[string]string{"more.tf": c.source, "m/main.tf": "",
 				"main.tf": backendBlock + `resource "terraform_data" "database" { triggers_replace = var.v }`})
-			d := newDriver(t, func(o *terraform.Options) { o.Tool, o.Env = tool, append(o.Env, mirrorSetting(t, providerMirror(t))) })
+			d := newDriver(t, func(o *terraform.Options) { o.Tool, o.Env = tool, append(o.Env, mirrorSetting(t, scriptMirror(t))) })
 			const spec = "{backend: BACKEND, variables: {v: m}, observeOutputs: []}"
 			mustReconcile(t, d, f.with(spec))
 			f.unit.Unknown = []string{"/terraform/variables/v"}

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 func providerMirror(t *testing.T) string {
@@ -25,6 +27,22 @@ func providerMirror(t *testing.T) string {
 		hosttest.Missing(t, "GITOPSCTR_TEST_PROVIDERS")
 	}
 	return dir
+}
+
+// scriptMirror returns a copy of providerMirror whose programs are scripts that become the real providers. Each command of the tool
+// hashes its providers, which takes longer than starting them.
+func scriptMirror(t *testing.T) string {
+	t.Helper()
+	source, mirror := providerMirror(t), t.TempDir()
+	programs, _ := fs.Glob(os.DirFS(source), "*/*/*/*/*/terraform-provider-*") // the pattern is valid
+	for _, program := range programs {
+		script := filepath.Join(mirror, program)
+		if err := os.MkdirAll(filepath.Dir(script), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		gittest.Program(t, script, fmt.Sprintf("#!/bin/sh\nexec %q\n", filepath.Join(source, program)))
+	}
+	return mirror
 }
 
 // mirrorSetting returns the environment entry that makes the tool install providers only from dir.
@@ -122,7 +140,7 @@ func TestUnpackedMirrorServesEveryUnit(t *testing.T) {
 	t.Parallel()
 	withEachTool(t, func(t *testing.T, tool string) {
 		d := newDriver(t, func(o *terraform.Options) {
-			o.Tool, o.PluginCacheDir, o.Env = tool, t.TempDir(), append(o.Env, mirrorSetting(t, providerMirror(t)))
+			o.Tool, o.PluginCacheDir, o.Env = tool, t.TempDir(), append(o.Env, mirrorSetting(t, scriptMirror(t)))
 		})
 		for i := range 2 {
 			f := newFixture(t, map[string]string{"main.tf": backendBlock + requireProvider("null")})
@@ -140,7 +158,7 @@ func TestFileBesideTheModuleIsNoDrift(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, map[string]string{"main.tf": backendBlock + requireProvider("local") +
 		"resource \"local_file\" \"f\" {\n  filename = \"${path.module}/inventory\"\n  content = \"x\"\n}\n"})
-	d := terraform.New(terraform.Options{Env: append(realEnv(t), mirrorSetting(t, providerMirror(t)))})
+	d := terraform.New(terraform.Options{Env: append(realEnv(t), mirrorSetting(t, scriptMirror(t)))})
 	f.unit.Previous.Result = mustReconcile(t, d, f.with(plainSpec)).Result
 	if err := os.Remove(filepath.Join(f.Module, "inventory")); err != nil { // as in a new checkout
 		t.Fatal(err)
@@ -155,7 +173,7 @@ func TestPlanRefreshes(t *testing.T) {
 	live := filepath.Join(t.TempDir(), "live")
 	f := newFixture(t, map[string]string{"main.tf": backendBlock + requireProvider("local") +
 		fmt.Sprintf("resource \"local_file\" \"f\" {\n  filename = %q\n  content = \"x\"\n}\n", live)})
-	options := terraform.Options{Env: append(realEnv(t), mirrorSetting(t, providerMirror(t)))}
+	options := terraform.Options{Env: append(realEnv(t), mirrorSetting(t, scriptMirror(t)))}
 	f.unit.Previous.Result = mustReconcile(t, terraform.New(options), f.with(plainSpec)).Result
 	check := func(skipRefresh bool, want driver.Changes, warning string) {
 		t.Helper()

@@ -86,13 +86,7 @@ func TestVariablesReachEveryCommand(t *testing.T) {
 		"module source": {"tofu", "../m", "variable \"v\" {}\nmodule \"m\" { source = var.v }"},
 		"encryption": {"tofu", "a-passphrase-for-the-test", `variable "v" {}
 terraform {
-  encryption {
-    key_provider "pbkdf2" "k" {
-      passphrase    = var.v
-      iterations    = 200000
-      hash_function = "sha256" # the cheapest settings that OpenTofu accepts
-    }
-    method "aes_gcm" "m" { keys = key_provider.pbkdf2.k }
+  encryption {` + strings.ReplaceAll(keyOfPassphrase, "var.passphrase", "var.v") + `
     state { method = method.aes_gcm.m }
     plan { method = method.aes_gcm.m }
   }

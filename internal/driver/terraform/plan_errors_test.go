@@ -111,6 +111,7 @@ func TestErrorsThatNoValueCanCureWithTerragrunt(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
 	const generate = "generate \"g\" {\npath = \"g.tf\"\nif_exists = \"overwrite\"\ncontents = %q\n}\n"
+	d := newDriver(t, nil)
 	for name, c := range map[string]struct {
 		source, generated, says string
 		final                   bool
@@ -128,7 +129,7 @@ func TestErrorsThatNoValueCanCureWithTerragrunt(t *testing.T) {
 			f.write(map[string]string{"more.tf": c.source})
 			u := f.with(terragruntSpec)
 			u.Upstream = driver.Upstream{ShowUnknown: true, Inexact: true}
-			plan, err := newDriver(t, nil).Plan(t.Context(), u)
+			plan, err := d.Plan(t.Context(), u)
 			wantFailure(t, plan, err, c.says, c.final)
 		})
 	}

@@ -15,15 +15,20 @@ import (
 
 const (
 	passphrase = "the passphrase of this test"
+	// keyOfPassphrase is the key provider and the method m for the variable passphrase. OpenTofu runs its key provider several times in
+	// each command, and pbkdf2 is slow by design.
+	keyOfPassphrase = `
+    key_provider "external" "k" {
+      command = ["sh", "-c", "echo \"$1\"; cat >/dev/null; echo \"$2\"", "sh",
+        jsonencode({ magic = "OpenTofu-External-Key-Provider", version = 1 }),
+        jsonencode({ keys = { for use in ["encryption_key", "decryption_key"] : use => base64encode(md5(var.passphrase)) } })]
+    }
+    method "aes_gcm" "m" { keys = key_provider.external.k }
+`
 	// encryptedModule takes the passphrase of its state from a variable.
 	encryptedModule = `variable "passphrase" {}
 terraform {
-  encryption {
-    key_provider "pbkdf2" "k" {
-      passphrase = var.passphrase
-      iterations = 200000
-    }
-    method "aes_gcm" "m" { keys = key_provider.pbkdf2.k }
+  encryption {` + keyOfPassphrase + `
     state { method = method.aes_gcm.m }
   }
 }

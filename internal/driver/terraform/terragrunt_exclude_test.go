@@ -13,6 +13,7 @@ func TestTerragruntExcludeProtectsFromTeardown(t *testing.T) {
 	hosttest.Long(t)
 	const state = `{"version": 4, "terraform_version": "1.5.0", "serial": 2, "lineage": "test", "outputs": {}, "resources": [{"mode": "managed",
 		"type": "terraform_data", "name": "a", "provider": "provider[\"terraform.io/builtin/terraform\"]", "instances": [{"attributes": {"id": "a"}}]}]}`
+	d := newDriver(t, nil)
 	for name, c := range map[string]struct {
 		condition, actions, more string
 		refused, warned          bool
@@ -30,7 +31,6 @@ func TestTerragruntExcludeProtectsFromTeardown(t *testing.T) {
 			f := newTerragruntFixture(t, fmt.Sprintf("feature \"protect\" { default = true }\nexclude {\nif = %s\nactions = [%s]\n%s\n}", c.condition, c.actions, c.more))
 			deployed := map[string]string{"../../state/x.tfstate": state}
 			f.write(deployed)
-			d := newDriver(t, nil)
 			plan, planErr := d.PlanTeardown(t.Context(), f.with(terragruntSpec))
 			_, err := d.Destroy(t.Context(), f.with(terragruntSpec))
 			for _, err := range []error{planErr, err} {

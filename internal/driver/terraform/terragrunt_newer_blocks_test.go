@@ -80,6 +80,7 @@ func TestExpandedDependency(t *testing.T) {
 for out; do :; done
 [ "$1" != render ] || sed -i.old 's|"config_path": *"[^"]*"|"expansion": {"count": 1}, "config_path": "${each.value}"|' "$out"`
 	const mocks = `mock_outputs = { id = "mock-id-1", extra = "mock-extra" }`
+	d := withTerragrunt(t, rendersAsWritten)
 	for name, c := range map[string]struct{ dependency, output, refused string }{
 		"deployed":     {dependencyOn("../net", mocks), "id", ""},
 		"not deployed": {dependencyOn("../new", mocks), "id", "mock outputs of the dependency new"},
@@ -89,7 +90,7 @@ for out; do :; done
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newTerragruntFixture(t, c.dependency+"inputs = { v = dependency.d.outputs."+c.output+" }\n")
-			_, err := withTerragrunt(t, rendersAsWritten).Reconcile(t.Context(), f.with(terragruntSpec))
+			_, err := d.Reconcile(t.Context(), f.with(terragruntSpec))
 			if c.refused != "" && (err == nil || !strings.Contains(err.Error(), c.refused) || f.state() != nil) {
 				t.Errorf("want an error with %q and no state, got %v and %s", c.refused, err, f.stateText())
 			}

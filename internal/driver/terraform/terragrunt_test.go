@@ -80,6 +80,7 @@ func TestTerragruntMockOutputsAreNeverApplied(t *testing.T) {
 	t.Parallel()
 	const mocks = `mock_outputs = { id = "mock-id-1", extra = "mock-extra", tags = { cost = "mock-cost" } }`
 	use := func(output string) string { return "inputs = { v = dependency.d.outputs." + output + " }\n" }
+	d := newDriver(t, nil)
 	for name, c := range map[string]struct{ configuration, refused, applied string }{
 		"dependency without outputs": {configuration: dependencyOn("../new", mocks) + use("id"), refused: "mock outputs of the dependency new"},
 		"merged": {configuration: dependencyOn("../net", mocks, `mock_outputs_merge_strategy_with_state = "shallow"`) + use("extra"),
@@ -97,7 +98,7 @@ func TestTerragruntMockOutputsAreNeverApplied(t *testing.T) {
 			t.Parallel()
 			f := newTerragruntFixture(t, c.configuration)
 			f.write(map[string]string{"shared.hcl": dependencyOn("../new", mocks) + use("id")})
-			_, err := newDriver(t, nil).Reconcile(t.Context(), f.with(terragruntSpec))
+			_, err := d.Reconcile(t.Context(), f.with(terragruntSpec))
 			if c.refused != "" && (err == nil || !strings.Contains(err.Error(), c.refused) || f.state() != nil) {
 				t.Errorf("want an error with %q and no state, got %v and %s", c.refused, err, f.stateText())
 			}
@@ -138,11 +139,12 @@ terraform {
 
 func TestTerragruntDependencyThatOnlyOrdersNeedsNoLink(t *testing.T) {
 	t.Parallel()
+	d := newDriver(t, nil)
 	for setting, warnings := range map[string]int{"skip_outputs = true": 0, "skip_outputs = false": 1} {
 		t.Run(setting, func(t *testing.T) {
 			t.Parallel()
 			f := newTerragruntFixture(t, dependencyOn("../net", setting))
-			plan, err := newDriver(t, nil).Plan(t.Context(), f.with(terragruntSpec+"\n  dependsOn: [net]"))
+			plan, err := d.Plan(t.Context(), f.with(terragruntSpec+"\n  dependsOn: [net]"))
 			if err != nil || len(plan.Warnings) != warnings {
 				t.Errorf("want %d warnings, got %q and %v", warnings, plan.Warnings, err)
 			}
@@ -160,6 +162,7 @@ func TestTerragruntDeploymentUsesTheSettingsOfPlan(t *testing.T) {
 	policy := func(allowed string) string {
 		return block("after_hook", "policy", plan, `execute = ["sh", "-c", "$TG_CTX_TF_PATH show -json tfplan | grep -q `+allowed+`"]`)
 	}
+	d := newDriver(t, nil)
 	for name, c := range map[string]struct{ blocks, applied string }{
 		"arguments and a policy that passes": {saved + policy("of-plan"), "of-plan"},
 		"a policy that fails":                {saved + policy("something-else"), ""},
@@ -171,7 +174,7 @@ func TestTerragruntDeploymentUsesTheSettingsOfPlan(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newTerragruntFixture(t, "terraform {\n"+c.blocks+"}")
-			_, err := newDriver(t, nil).Reconcile(t.Context(), f.with(terragruntSpec))
+			_, err := d.Reconcile(t.Context(), f.with(terragruntSpec))
 			if c.applied == "" && (err == nil || f.state() != nil) || c.applied != "" && (err != nil || !strings.Contains(f.stateText(), c.applied)) {
 				t.Errorf("want %q applied, got %v and %s\n%s", c.applied, err, f.stateText(), f.Log)
 			}
@@ -202,6 +205,7 @@ func TestTerragruntFailures(t *testing.T) {
 	const retries = "errors {\nretry \"r\" {\nretryable_errors = [\".*temporary outage.*\"]\nmax_attempts = 2\nsleep_interval_sec = 1\n}\n}\n"
 	const failingHook = "terraform {\nafter_hook \"h\" {\ncommands = [\"apply\"]\nexecute = [\"false\"]\n}\n}"
 	suppressed := strings.Replace(failsOnce, "temporary outage", `${sensitive("temporary")} outage ${upper("canary")}`, 1)
+	d := newDriver(t, nil)
 	for name, c := range map[string]struct {
 		configuration, module, want string
 		destroy                     bool
@@ -223,9 +227,9 @@ func TestTerragruntFailures(t *testing.T) {
 			f.write(map[string]string{"more.tf": c.module})
 			var err error
 			if c.destroy {
-				_, err = newDriver(t, nil).Destroy(t.Context(), f.with(terragruntSpec))
+				_, err = d.Destroy(t.Context(), f.with(terragruntSpec))
 			} else {
-				_, err = newDriver(t, nil).Reconcile(t.Context(), f.with(terragruntSpec))
+				_, err = d.Reconcile(t.Context(), f.with(terragruntSpec))
 			}
 			if err != nil && strings.Contains(err.Error(), "CANARY") {
 				t.Errorf("the error has suppressed output: %v", err)
