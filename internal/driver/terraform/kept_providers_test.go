@@ -110,7 +110,7 @@ func onlyFile(t *testing.T, pattern ...string) string {
 
 func TestProvidersAreKeptBetweenJobs(t *testing.T) {
 	t.Parallel()
-	withEachTool(t, func(t *testing.T, tool string) {
+	withTools(t, allToolsIfFull(t, openTofu), func(t *testing.T, tool string) {
 		mirror, kept := newNetworkMirror(t), t.TempDir()
 		job := mirror.jobs(t, tool, kept)
 		job("the first job", 1, mirror.lock)
@@ -132,7 +132,7 @@ func TestProvidersAreKeptBetweenJobs(t *testing.T) {
 
 func TestProvidersAreKeptWithTheLockFileOfAnotherPlatform(t *testing.T) {
 	t.Parallel()
-	withEachTool(t, func(t *testing.T, tool string) {
+	withTools(t, allToolsIfFull(t, terraformInPath), func(t *testing.T, tool string) {
 		mirror, kept := newNetworkMirror(t), t.TempDir()
 		job := mirror.jobs(t, tool, kept)
 		job("the first job", 1, mirror.foreignLock, mirror.foreignLock)

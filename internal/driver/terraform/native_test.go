@@ -17,16 +17,6 @@ import (
 
 const plainSpec = "{backend: BACKEND, variables: {}, observeOutputs: []}"
 
-func withEachTool(t *testing.T, test func(t *testing.T, tool string)) {
-	t.Helper()
-	for _, name := range []string{"terraform", "tofu"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			test(t, hosttest.Tool(t, name))
-		})
-	}
-}
-
 func readFile(t *testing.T, path string) string {
 	t.Helper()
 	data, err := os.ReadFile(path)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
@@ -17,7 +18,8 @@ import (
 
 func TestFirstInitReusesARestoredProvider(t *testing.T) {
 	t.Parallel()
-	withInstallTools(t, func(t *testing.T, tool string) {
+	hosttest.Long(t)
+	withCacheTools(t, onlyTerraform, func(t *testing.T, tool string) {
 		mirror := newNetworkMirror(t)
 		source := requireProvider("null") + `resource "null_resource" "a" {}`
 		for name, lock := range map[string]string{"this platform": mirror.lock, "another platform": mirror.foreignLock} {

@@ -38,6 +38,11 @@ resource "terraform_data" "second" { triggers_replace = terraform_data.first.id 
 output "a" { value = { id = terraform_data.second.id, fixed = 1 } }
 `
 
+func TestReviewCoversRetry(t *testing.T) {
+	t.Parallel()
+	withTools(t, allToolsIfFull(t, openTofu), testReviewCoversRetry)
+}
+
 // The failed creation leaves a tainted object. The failed replacement also leaves a deposed one, and has destroyed the second.
 func testReviewCoversRetry(t *testing.T, tool string) {
 	d := reviewedDriver(t, tool)

@@ -63,7 +63,6 @@ func TestRealPlansBind(t *testing.T) {
 	}
 	for _, tool := range tools {
 		t.Run(filepath.Base(tool), func(t *testing.T) { testPlansBind(t, tool) })
-		t.Run(filepath.Base(tool)+" after a failure", func(t *testing.T) { testReviewCoversRetry(t, tool) })
 	}
 }
 

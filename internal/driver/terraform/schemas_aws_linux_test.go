@@ -32,7 +32,7 @@ func TestSchemaCacheKeepsPlansOfAWS(t *testing.T) {
 	if mirror == "" || !strings.HasPrefix(endpoint, "http://127.0.0.1:") {
 		hosttest.Missing(t, "run hack/suites/schema-cache.sh")
 	}
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, bothProducts, func(t *testing.T, tool string) {
 		name := strings.NewReplacer("/", "-", "_", "-").Replace(t.Name())
 		head := backendBlock + requireProvider("aws") + awsProviders + fmt.Sprintf("locals { name = %q }\n", name)
 		f := newCacheFixture(t, tool, schemacache.DefaultMinSize, map[string]string{"main.tf": head + `

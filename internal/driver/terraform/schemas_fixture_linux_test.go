@@ -30,28 +30,23 @@ import (
 // repeated is in the log if the cache has failed.
 const repeated = "Running again"
 
-// withCacheTools runs a test with OpenTofu and a current Terraform, and in a full run also with the terraform in PATH.
-func withCacheTools(t *testing.T, test func(t *testing.T, tool string)) {
+// withCacheTools runs a test of the schema cache with the named tools, and in a full run with all.
+func withCacheTools(t *testing.T, names []installedTool, test func(t *testing.T, tool string)) {
 	t.Helper()
-	names := []string{"tofu"}
-	if hosttest.Selected(t) == hosttest.LevelFull {
-		names = append(names, "terraform")
-	}
-	for _, name := range names {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			tool := hosttest.Tool(t, name)
-			if version := toolVersion(t, tool); !schemacache.Supports(version) {
-				hosttest.Missing(t, "the schema cache is off for %s %s", tool, version)
-			}
-			test(t, tool)
-		})
-	}
-	t.Run("new terraform", func(t *testing.T) {
-		t.Parallel()
-		test(t, newTerraform(t))
+	withTools(t, allToolsIfFull(t, names...), func(t *testing.T, tool string) {
+		if version := toolVersion(t, tool); !schemacache.Supports(version) {
+			hosttest.Missing(t, "the schema cache is off for %s %s", tool, version)
+		}
+		test(t, tool)
 	})
 }
+
+// The tools of a test of the schema cache. It needs both products if the rule depends on their behaviour or their output.
+var (
+	bothProducts  = []installedTool{openTofu, currentTerraform}
+	onlyOpenTofu  = []installedTool{openTofu}
+	onlyTerraform = []installedTool{currentTerraform}
+)
 
 // triesNewTools reports whether the tests treat every tool as an untested release.
 func triesNewTools() bool { return os.Getenv("GITOPSCTR_TEST_NEWEST_TOOLS") == "true" }

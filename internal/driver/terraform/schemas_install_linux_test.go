@@ -162,21 +162,10 @@ func TestALargeSchemaLoadsDuringInit(t *testing.T) {
 	f.expectStarts("cached schema", "cached plan")
 }
 
-// withInstallTools runs a test that starts the tool many times: with a current Terraform, and in a full run with each tool.
-func withInstallTools(t *testing.T, test func(t *testing.T, tool string)) {
-	t.Helper()
-	hosttest.Long(t)
-	if hosttest.Selected(t) == hosttest.LevelFull {
-		withCacheTools(t, test)
-		return
-	}
-	test(t, newTerraform(t))
-}
-
 func TestSchemaCacheServesAnUntestedRelease(t *testing.T) {
 	t.Parallel()
 	hosttest.Long(t)
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, bothProducts, func(t *testing.T, tool string) {
 		mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
 		files := map[string]string{"main.tf": backendBlock + requiring("random") + petSource + `resource "random_uuid" "b" {}`,
 			tools.LockFile: lockEntry(t, mirror, "random/1.0.0"), "../../state/x.tfstate": petState()}
@@ -248,7 +237,8 @@ func (c installCase) compare(t *testing.T, tool string, d *terraform.Driver, env
 
 func TestSchemaCacheKeepsResultsOfInit(t *testing.T) {
 	t.Parallel()
-	withInstallTools(t, func(t *testing.T, tool string) {
+	hosttest.Long(t)
+	withCacheTools(t, onlyTerraform, func(t *testing.T, tool string) {
 		mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random", "random/2.0.0": "null", "null/1.0.0": "null", "local/1.0.0": "local"})
 		lock := lockEntry(t, mirror, "random/1.0.0")
 		newer := lockEntry(t, mirror, "random/2.0.0")
@@ -293,7 +283,8 @@ func TestSchemaCacheKeepsResultsOfInit(t *testing.T) {
 // The Unit's own mirror has other files for the version, which its lock file refuses.
 func TestSchemaCacheKeepsResultsOfAUnitsMirror(t *testing.T) {
 	t.Parallel()
-	withInstallTools(t, func(t *testing.T, tool string) {
+	hosttest.Long(t)
+	withCacheTools(t, onlyTerraform, func(t *testing.T, tool string) {
 		mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
 		files := map[string]string{"main.tf": backendBlock + requiring("random"), tools.LockFile: lockEntry(t, mirror, "random/1.0.0")}
 		d := sharingDriver(t, tool, mirrorSetting(t, mirror))
@@ -308,7 +299,8 @@ func TestSchemaCacheKeepsResultsOfAUnitsMirror(t *testing.T) {
 
 func TestSchemaCacheKeepsResultsOfDownloads(t *testing.T) {
 	t.Parallel()
-	withInstallTools(t, func(t *testing.T, tool string) {
+	hosttest.Long(t)
+	withCacheTools(t, onlyTerraform, func(t *testing.T, tool string) {
 		mirror := newNetworkMirror(t)
 		source := requireProvider("null") + `resource "null_resource" "a" {}`
 		for name, lock := range map[string]string{"this platform": mirror.lock, "another platform": mirror.foreignLock} {
@@ -324,7 +316,8 @@ func TestSchemaCacheKeepsResultsOfDownloads(t *testing.T) {
 
 func TestSchemaCacheLeavesVerificationToEffects(t *testing.T) {
 	t.Parallel()
-	withInstallTools(t, func(t *testing.T, tool string) {
+	hosttest.Long(t)
+	withCacheTools(t, onlyTerraform, func(t *testing.T, tool string) {
 		for _, operation := range []string{"apply", "teardown", "exec"} {
 			t.Run(operation, func(t *testing.T) {
 				mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
@@ -362,7 +355,8 @@ func TestSchemaCacheLeavesVerificationToEffects(t *testing.T) {
 // the provider of that init.
 func TestSchemaCacheInstallsAProviderOnceForTerragrunt(t *testing.T) {
 	t.Parallel()
-	withInstallTools(t, func(t *testing.T, tool string) {
+	hosttest.Long(t)
+	withCacheTools(t, onlyTerraform, func(t *testing.T, tool string) {
 		mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
 		lock := lockEntry(t, mirror, "random/1.0.0")
 		d := sharingDriver(t, tool, mirrorSetting(t, mirror))

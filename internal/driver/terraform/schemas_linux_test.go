@@ -37,7 +37,7 @@ func stateWith(integer bool) string {
 
 func TestSchemaCacheKeepsPlans(t *testing.T) {
 	t.Parallel()
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, bothProducts, func(t *testing.T, tool string) {
 		providers := requireProvider("random") + `provider "random" { alias = "other" }` + "\n"
 		f := newCacheFixture(t, tool, 0, map[string]string{"main.tf": backendBlock + providers + `
 resource "random_pet" "old" {}
@@ -99,7 +99,7 @@ output "early" { value = "${data.local_file.text.content} ${provider::local::dir
 // Version 2 of the provider has no type in common with version 1, and the configuration of one Unit follows it.
 func TestSchemaCacheFollowsProviderUpgrade(t *testing.T) {
 	t.Parallel()
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, onlyOpenTofu, func(t *testing.T, tool string) {
 		mirror := recordingMirror(t, map[string]string{"random/1.0.0": "null", "random/2.0.0": "random"})
 		f := newCacheFixture(t, tool, 0, nil, mirrorSetting(t, mirror))
 		configure := func(version, resourceType string) {
@@ -139,7 +139,7 @@ func TestSchemaCacheNoticesAStateThatChanged(t *testing.T) {
 		}
 		return err
 	}
-	withCacheTools(t, func(t *testing.T, tool string) { // with -target, the tool does not fail
+	withCacheTools(t, bothProducts, func(t *testing.T, tool string) { // with -target, the tool does not fail
 		err := expectRepetition(t, tool, "-target=random_pet.a", "the plan lacked the schema of random_integer")
 		if err == nil || !strings.Contains(err.Error(), "succeeded, but did not cover the whole Unit") {
 			t.Errorf("want a partial apply, got %v", err)
@@ -152,7 +152,7 @@ func TestSchemaCacheNoticesAStateThatChanged(t *testing.T) {
 
 func TestSchemaCacheReportsNativeErrors(t *testing.T) {
 	t.Parallel()
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, bothProducts, func(t *testing.T, tool string) {
 		f := newCacheFixture(t, tool, 0, nil, smallProviders(t))
 		for _, test := range []struct {
 			source, want string
@@ -195,7 +195,7 @@ func interruptPlan(ctx context.Context, t *testing.T, tool string, interrupt fun
 
 func TestSchemaCacheSurvivesACrashingProvider(t *testing.T) {
 	t.Parallel()
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, bothProducts, func(t *testing.T, tool string) {
 		f, err := interruptPlan(t.Context(), t, tool, func(f *cacheFixture) {
 			starts := f.providerStarts()
 			_ = syscall.Kill(starts[len(starts)-1].pid, syscall.SIGKILL)
@@ -209,7 +209,7 @@ func TestSchemaCacheSurvivesACrashingProvider(t *testing.T) {
 
 func TestSchemaCacheDoesNotRepeatACancelledPlan(t *testing.T) {
 	t.Parallel()
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, onlyTerraform, func(t *testing.T, tool string) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		f, err := interruptPlan(ctx, t, tool, func(*cacheFixture) { cancel() })
@@ -222,7 +222,7 @@ func TestSchemaCacheDoesNotRepeatACancelledPlan(t *testing.T) {
 
 func TestSchemaCacheLeavesDevOverridesAlone(t *testing.T) {
 	t.Parallel()
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, bothProducts, func(t *testing.T, tool string) {
 		mirror := recordingMirror(t, map[string]string{"random/1.0.0": "random"})
 		dirs, _ := filepath.Glob(filepath.Join(mirror, "*/*/random/*/*"))
 		f := newCacheFixture(t, tool, 0, map[string]string{
@@ -245,7 +245,7 @@ func onePet(t *testing.T, tool, more string, env ...string) *cacheFixture {
 
 func TestSchemaCacheStartsOneProviderToValidateAndPlan(t *testing.T) {
 	t.Parallel()
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, bothProducts, func(t *testing.T, tool string) {
 		f := onePet(t, tool, "")
 		f.show(f.cached)
 		f.expectStarts("cached schema", "cached plan")

@@ -41,7 +41,7 @@ func planHook(when, script string) string {
 
 func TestSchemaCacheKeepsPlansOfTerragrunt(t *testing.T) {
 	t.Parallel()
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, onlyOpenTofu, func(t *testing.T, tool string) {
 		const notReattached = `test -z "$TF_REATTACH_PROVIDERS"; `
 		f := terragruntPet(t, tool, `
 extra_arguments "a" {
@@ -91,7 +91,7 @@ func TestSchemaCacheServesATerragruntApplyAfterAHarmlessInit(t *testing.T) {
 // The hook runs after init, which therefore does not mention the overrides.
 func TestSchemaCacheNoticesDevOverridesOfAHook(t *testing.T) {
 	t.Parallel()
-	withCacheTools(t, func(t *testing.T, tool string) {
+	withCacheTools(t, bothProducts, func(t *testing.T, tool string) {
 		f := terragruntPet(t, tool, planHook("before", `cp tfrc "$TF_CLI_CONFIG_FILE"`))
 		dirs, _ := filepath.Glob(filepath.Join(recordingMirror(t, map[string]string{"random/1.0.0": "random"}), "*/*/random/*/*"))
 		f.write(map[string]string{
