@@ -193,6 +193,8 @@ type installCase struct {
 	env          []string
 	// want is a part of the plan or the error, and reused lists the providers that init must not install.
 	want, reused string
+	// variant marks a case that holds no guard and only varies another one. It is left to a full run.
+	variant bool
 }
 
 // plan returns the result of the case's Unit, and the providers that its init did not install.
@@ -251,11 +253,11 @@ func TestSchemaCacheKeepsResultsOfInit(t *testing.T) {
 			random  = "random v1.0.0"
 		)
 		for name, c := range map[string]installCase{
-			"two providers":          {lock: both, source: requiring("random", "null") + petSource, want: created, reused: "null v1.0.0, " + random},
+			"two providers":          {lock: both, source: requiring("random", "null") + petSource, want: created, reused: "null v1.0.0, " + random, variant: true},
 			"unsatisfied constraint": {lock: lock, source: requiring("random >= 2.0.0"), want: "does not match configured version constraint"},
 			"unsatisfied constraint of a child": {lock: lock, source: pet + child, want: "does not match configured version constraint",
 				files: map[string]string{"../child/main.tf": requiring("random >= 2.0.0")}},
-			"only in a child": {lock: lock, source: child, files: map[string]string{"../child/main.tf": pet}, want: created, reused: random},
+			"only in a child": {lock: lock, source: child, files: map[string]string{"../child/main.tf": pet}, want: created, reused: random, variant: true},
 			"only in the state": {lock: lock, files: map[string]string{"../../state/x.tfstate": petState()},
 				want: "random_pet.a will be destroyed", reused: random},
 			"unused":           {lock: both, source: pet, want: created, reused: random},
@@ -263,11 +265,14 @@ func TestSchemaCacheKeepsResultsOfInit(t *testing.T) {
 			"no lock file":     {source: requiring("random 1.0.0") + petSource, want: created},
 			"two versions":     {lock: newer, source: second, want: "null_resource.a will be created", reused: "random v2.0.0"},
 			"upgrade":          {lock: lock, source: second, env: []string{"TF_CLI_ARGS_init=-upgrade"}, want: "null_resource.a will be created"},
-			"read-only":        {lock: lock, source: pet, env: []string{"TF_CLI_ARGS_init=-lockfile=readonly"}, want: created, reused: random},
-			"own plugin cache": {lock: lock, source: pet, env: []string{"TF_PLUGIN_CACHE_DIR=" + t.TempDir()}, want: created, reused: random},
+			"read-only":        {lock: lock, source: pet, env: []string{"TF_CLI_ARGS_init=-lockfile=readonly"}, want: created, reused: random, variant: true},
+			"own plugin cache": {lock: lock, source: pet, env: []string{"TF_PLUGIN_CACHE_DIR=" + t.TempDir()}, want: created, reused: random, variant: true},
 			"another checksum": {lock: strings.Replace(lockEntry(t, mirror, "null/1.0.0"), "/null", "/random", 1), source: pet, want: "checksums"},
 		} {
 			t.Run(name, func(t *testing.T) {
+				if c.variant {
+					hosttest.Full(t)
+				}
 				env := append([]string{mirrorSetting(t, mirror)}, c.env...)
 				d := sharingDriver(t, tool, env...)
 				initialize(t, d, map[string]string{"main.tf": backendBlock + requiring("random", "null"), tools.LockFile: both})

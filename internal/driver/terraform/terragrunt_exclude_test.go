@@ -47,6 +47,10 @@ func TestTerragruntExcludeProtectsFromTeardown(t *testing.T) {
 				}
 			}
 
+			// The rest compares the table with Terragrunt, and runs none of the driver's code.
+			if hosttest.Selected(t) < hosttest.LevelFull {
+				return
+			}
 			f.write(deployed)
 			err = f.runNatively([]string{"XDG_CACHE_HOME=" + t.TempDir()}, "terragrunt", "run", "--all", "--non-interactive", "destroy")
 			if wantKept := c.refused || c.warned; err != nil || (f.resources() == 1) != wantKept {
