@@ -103,8 +103,9 @@ func TestValueThatLooksLikeAReference(t *testing.T) {
 			Then:    "unchanged ! apply -e dev --authored; stderr FAILED gitopsctr: 2 Units failed: env, odd",
 			Allows:  "rename-keys; deploy dev; stderr CLEAN: 5/5 units",
 		}, {
-			Name:   "leaves a deployed consumer as it is",
-			Given:  "rename-keys; deploy dev; replace net/outputs.json from_receipt fromReceipt; push",
+			Name: "leaves a deployed consumer as it is",
+			Given: `rename-keys; deploy dev; replace net/outputs.json from_receipt fromReceipt; push
+				! converge -e dev --yes; stderr Unit odd failed; stderr drivers ran for net, env, fine`,
 			Blocks: "converge -e dev --yes",
 			Says:   "FAILED gitopsctr: Unit odd failed",
 			Then:   "show desired/dev:units/odd.yaml; stdout from_receipt",
