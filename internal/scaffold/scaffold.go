@@ -136,7 +136,7 @@ func (e Environment) YAML() string {
     # carry skips a Unit if its producers ran but its values did not change; run deploys it again.
     equalInputs: carry
     # logLines prints the end of a failing container's log. The pod's Secrets are redacted, but a log can have other secrets.
-    rollout: {logLines: 20}
+    # rollout: {logLines: 20}
     # Declare a shared producer to release it, and roll it back, without the Units that read from it.
     # Leave out a root that others read through remote state, because it cannot keep an output for them.
     # serviceUnits: {database: [database]}

@@ -82,6 +82,13 @@ func (f *findings) causesOfPods(ctx context.Context, pods []*corev1.Pod) (causes
 	return causes
 }
 
+// haveLogs reports whether a cause of some workloads is a container that has run.
+func (f *findings) haveLogs(workloads []workload) bool {
+	return slices.ContainsFunc(workloads, func(w workload) bool {
+		return slices.ContainsFunc(f.causes[w.id], func(c cause) bool { return c.logs != "" })
+	})
+}
+
 // summary returns the causes of some workloads, with the provisional ones last. logged has the containers whose last lines were printed.
 func (f *findings) summary(workloads []workload, logged map[string]bool) []string {
 	var definite, provisional []string

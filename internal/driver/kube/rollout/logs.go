@@ -132,6 +132,14 @@ func (l *logs) print(id manifest.ID) {
 	}
 }
 
+// advice names the rule logLines if it is off, and would have shown the log of a container.
+func (l *logs) advice(hasLog bool) []string {
+	if !hasLog || l.lines > 0 || l.public {
+		return nil
+	}
+	return []string{"if the container logs no secrets, set policy.rollout.logLines in the Environment to see its last lines in the run's log"}
+}
+
 func (l *logs) noteOmission(id manifest.ID, why error) {
 	l.out.once(fmt.Sprintf("NOTE    the log of %s is not shown: %v", id, why))
 }

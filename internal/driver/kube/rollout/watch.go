@@ -211,9 +211,10 @@ func (w *watch) explain(ctx context.Context, err error) *Failure {
 			w.logs.finish(ctx, of, nil)
 		}
 	}
-	failure := &Failure{Err: err, causes: append(earlierFailures(awaited), w.findings.summary(awaited, w.logs.shown)...)}
+	failure := &Failure{Err: err, causes: append(earlierFailures(awaited), w.findings.summary(awaited, w.logs.shown)...),
+		notes: w.logs.advice(w.findings.haveLogs(awaited))}
 	if w.wait.For == Hook {
-		failure.notes = hookNotes(awaited)
+		failure.notes = append(hookNotes(awaited), failure.notes...)
 		return failure
 	}
 	isBroken := func(of workload) bool { return !of.staysUnready() && w.isToBlame(of, verdict) }
