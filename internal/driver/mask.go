@@ -26,8 +26,10 @@ const masked = "***"
 
 // A Masker redacts secrets, which may be added during a run. It is safe for concurrent use. A nil Masker redacts nothing.
 type Masker struct {
-	mu        sync.Mutex
-	secrets   map[string]bool
+	mu      sync.Mutex
+	secrets map[string]bool
+	// requested holds the values of mask commands.
+	requested []string
 	redaction atomic.Pointer[redaction]
 }
 
@@ -183,6 +185,18 @@ func (m *Masker) String(s string) string {
 		return h.apply(s)
 	}
 	return s
+}
+
+// CountRedacted returns the number of places in a text that any of the Maskers redacts.
+func CountRedacted(text string, masks ...*Masker) int {
+	redacted := text
+	for _, m := range masks {
+		redacted = m.String(redacted)
+	}
+	if redacted == text {
+		return 0
+	}
+	return strings.Count(redacted, masked)
 }
 
 // Writer returns a writer that redacts its input and writes it to w. Each Write must be whole lines, as those of Command.Log are.

@@ -2,7 +2,10 @@ package driver
 
 import (
 	"regexp"
+	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // maskCommand is the workflow command with which a script tells GitHub's runner to redact a value. The runner never executes the output
@@ -21,6 +24,26 @@ func (m *Masker) obeyMaskCommand(line string) bool {
 		return false
 	}
 	value = strings.TrimSpace(value)
-	m.Add(value, unescapeCommandData.Replace(value)) // few scripts escape their values
+	m.addRequested(value, unescapeCommandData.Replace(value)) // few scripts escape their values
 	return true
+}
+
+func (m *Masker) addRequested(values ...string) {
+	if m == nil {
+		return
+	}
+	m.Add(values...)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.requested = lists.AppendNew(m.requested, values...)
+}
+
+// Requested returns the values of the mask commands that tools have printed so far.
+func (m *Masker) Requested() []string {
+	if m == nil {
+		return nil
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.Clone(m.requested)
 }

@@ -22,7 +22,7 @@ func SecretsFromEnv(parent []string) []string {
 		if SuggestsSecret(name) {
 			secrets = append(secrets, value)
 		}
-		secrets = append(secrets, secretsInside(value)...)
+		secrets = append(secrets, SecretsInside(value)...)
 	}
 	return secrets
 }
@@ -101,8 +101,8 @@ var (
 // minToken is the length from which a URL's user without password is taken for a token rather than for a name.
 const minToken = 16
 
-// secretsInside returns the secret parts of a value.
-func secretsInside(value string) []string {
+// SecretsInside returns the secret parts of a value.
+func SecretsInside(value string) []string {
 	secrets := URLPasswords(value)
 	add := func(text string) { secrets = append(secrets, withDecoded(text)...) }
 	for _, m := range userInfo.FindAllStringSubmatch(value, -1) {

@@ -12,7 +12,7 @@ import (
 type Decrypter interface {
 	// Decrypt returns the plaintext of a SOPS file, in the file's own format. name is for messages.
 	Decrypt(ctx context.Context, name string, format SopsFormat, data []byte) ([]byte, error)
-	// Redact is for a file that a tool decrypts by itself. Its values are redacted, but are not declared secrets, which outputs must not contain.
+	// Redact is for a file that a tool decrypts by itself. Its values are redacted, and outputs must not contain those that look like secrets.
 	Redact(ctx context.Context, name string, format SopsFormat, data []byte) error
 }
 

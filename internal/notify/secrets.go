@@ -18,30 +18,30 @@ import (
 )
 
 // The runner masks the forge's secrets in the log and the job summary, but not in a comment or an issue. It does not tell a step which
-// values those are, so this file finds them in the workflows and local actions. They are no secrets of the engine, because many are
+// values those are, so this file finds them in the workflows and local actions. The engine does not redact them, because many are
 // account IDs and names, which outputs and review records must keep.
 
 // Masked returns a run without the values that the workflows take from secrets. Call it before the run is rendered, because a page
 // escapes and cuts text, and has links and markers that must stay whole.
 func (n Notifier) Masked(run report.Run) report.Run {
 	mask := driver.NewMasker()
-	for _, name := range n.secretVariables() {
+	for _, name := range SecretVariables(n.Workspace, n.Directory) {
 		mask.Add(n.Getenv(name))
 	}
 	return report.MaskedRun(run, mask.String)
 }
 
-// secretVariables returns the variables that a workflow, or a local action that it may call, sets from a secret. It searches the Project's
-// directory and its parents, because a job may check the repository out below the workspace.
-func (n Notifier) secretVariables() (names []string) {
-	workspace, err := os.OpenRoot(n.Workspace)
+// SecretVariables returns the variables that a workflow, or a local action that it may call, sets from a secret. It searches the Project's
+// directory, a slash-separated path in the job's workspace, and its parents, because a job may check the repository out below the workspace.
+func SecretVariables(workspaceDir, directory string) (names []string) {
+	workspace, err := os.OpenRoot(workspaceDir)
 	if err != nil {
 		return nil
 	}
 	defer func() { _ = workspace.Close() }() // it was only read from
-	for dir := n.Directory; ; dir = path.Dir(dir) {
+	for dir := directory; ; dir = path.Dir(dir) {
 		actions, _ := fs.Glob(workspace.FS(), path.Join(dir, ".github/actions/*")) // the directory is optional
-		for _, f := range workflowsIn(filepath.Join(n.Workspace, dir)) {
+		for _, f := range workflowsIn(filepath.Join(workspaceDir, dir)) {
 			names = append(names, fromSecrets(variablesOf(f.data, workspace.FS(), actions))...)
 		}
 		if dir == path.Dir(dir) {

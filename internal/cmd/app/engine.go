@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
@@ -78,20 +79,21 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		Offline:      settings.Offline,
 		Warnings:     sweepWarnings,
 		Settings: runner.Settings{
-			Workspace:   s.Getenv("GITHUB_WORKSPACE"),
-			Temp:        temp,
-			Drivers:     driver.NewRegistry(append(coreDrivers(s, settings, temp, masker, installer), applications...)...),
-			Env:         toolEnvironment(s, settings.DriverEnv),
-			Images:      images,
-			PublicLog:   hasPublicLog(s),
-			Controller:  controller(s),
-			LeaseOwner:  leaseOwner(s).String(),
-			LockDir:     os.TempDir(),
-			StateDir:    stateDir(s),
-			WorkflowRun: workflowRun(s, token),
-			Artifacts:   artifacts(s, token),
-			MaxParallel: settings.MaxParallel,
-			Masker:      masker,
+			Workspace:       s.Getenv("GITHUB_WORKSPACE"),
+			Temp:            temp,
+			Drivers:         driver.NewRegistry(append(coreDrivers(s, settings, temp, masker, installer), applications...)...),
+			Env:             toolEnvironment(s, settings.DriverEnv),
+			WorkflowSecrets: workflowSecrets(s, repository),
+			Images:          images,
+			PublicLog:       hasPublicLog(s),
+			Controller:      controller(s),
+			LeaseOwner:      leaseOwner(s).String(),
+			LockDir:         os.TempDir(),
+			StateDir:        stateDir(s),
+			WorkflowRun:     workflowRun(s, token),
+			Artifacts:       artifacts(s, token),
+			MaxParallel:     settings.MaxParallel,
+			Masker:          masker,
 		},
 	})
 	if err != nil {
@@ -104,6 +106,16 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		}
 		return err
 	}, nil
+}
+
+// workflowSecrets returns the variables that the job's workflow sets from the forge's secrets, or nil outside a workflow.
+func workflowSecrets(s *cli.IO, repository string) []string {
+	workspace := s.Getenv("GITHUB_WORKSPACE")
+	directory, err := filepath.Rel(workspace, repository)
+	if workspace == "" || err != nil {
+		return nil
+	}
+	return notify.SecretVariables(workspace, filepath.ToSlash(directory))
 }
 
 // toolPath resolves the relative path of a tool against dir, if the program is there. A bare name is left to be searched in PATH, and

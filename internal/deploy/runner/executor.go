@@ -38,6 +38,8 @@ type Settings struct {
 	Drivers driver.Registry
 	// Env is the job's environment without the variables that are withheld from drivers.
 	Env []string
+	// WorkflowSecrets names the variables that the job's workflow sets from the forge's secrets. It is nil outside a workflow.
+	WorkflowSecrets []string
 	// Images checks pinned images; nil disables that.
 	Images Images
 	// Masker hides secret values in driver output, errors and plan texts; nil hides nothing.
@@ -110,6 +112,7 @@ func New(c Config) *Executor {
 		Emit: c.Emit, Now: c.Now}
 	e.Unsaved = &rescue.Blocks{StateDir: c.StateDir, Artifacts: c.Artifacts, Leases: e.Leases, Masker: c.Masker, Emit: c.Emit, Now: c.Now}
 	e.Secrets = secrets.NewGuard(c.Env, c.Masker, c.Drivers, e.store)
+	e.Secrets.WorkflowSecrets = c.WorkflowSecrets
 	return e
 }
 

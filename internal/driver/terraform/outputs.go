@@ -30,7 +30,6 @@ type observer struct {
 	names []string
 	// allowed names the sensitive outputs that may be observed.
 	allowed []string
-	warned  *warnings
 }
 
 // optIn is the line in the root module that allows sensitive outputs to be observed:
@@ -95,24 +94,19 @@ func (ob *observer) checkObservable(p *plans.Plan) error {
 // checkPlannedValues refuses a plan whose observed outputs have a secret. After the apply, a refusal would leave a database with a new
 // password, and its readers with the old one.
 func (ob *observer) checkPlannedValues(p *plans.Plan) error {
+	if ob.cli.unit.CheckOutputs == nil {
+		return nil
+	}
 	planned := observed{}
 	for _, name := range ob.names {
 		if value := p.PlannedOutput(name); value != nil {
 			planned[name] = observedOutput{value: value}
 		}
 	}
-	if err := ob.checkSecrets(planned.values(ob.names)); err != nil {
+	if err := ob.cli.unit.CheckOutputs(planned.values(ob.names)); err != nil {
 		return fmt.Errorf("%w; nothing was applied", err)
 	}
 	return nil
-}
-
-// checkSecrets returns the controller's refusal of some outputs, or nil.
-func (ob *observer) checkSecrets(outputs *document.Node) error {
-	if ob.cli.unit.CheckOutputs == nil {
-		return nil
-	}
-	return ob.cli.unit.CheckOutputs(outputs)
 }
 
 // refusesDeclarations reports whether checkObservable refuses an output for its declaration, which no value changes.
@@ -231,8 +225,6 @@ func (ob *observer) plannedOutputs(ctx context.Context, p *plans.Plan) *document
 		value := p.PlannedOutput(name)
 		if value.IsNull() || (p.Sensitive(name) && !document.Equal(value, ob.cli.unit.Previous.Result.Path("outputs", name))) {
 			value = document.NewString(expression.Placeholder)
-		} else if !p.Sensitive(name) {
-			ob.warnOfSecret(name, value)
 		}
 		outputs.Add(document.NewField(name, value))
 	}
@@ -251,21 +243,9 @@ func (ob *observer) selectObserved(found observed) (observed, error) {
 		if output.sensitive && !slices.Contains(ob.allowed, name) {
 			return nil, refuseOutput(i, name, "is sensitive", "remove it from terraform.observeOutputs; its value was not recorded")
 		}
-		if !output.sensitive && selected[name].value == nil {
-			ob.warnOfSecret(name, output.value)
-		}
 		selected[name] = output
 	}
 	return selected, nil
-}
-
-// warnOfSecret warns about an output that is not sensitive but contains a masked value, unless the controller refuses it.
-func (ob *observer) warnOfSecret(name string, value *document.Node) {
-	isMasked := func(text string) bool { return ob.cli.options.Mask.String(text) != text }
-	if slices.ContainsFunc(value.Texts(), isMasked) && ob.checkSecrets(document.NewMap().With(name, value)) == nil {
-		ob.warned.add(fmt.Sprintf("The output %q holds a secret of this run, and observing it commits the value in clear text:\n"+
-			"Mark the output as sensitive, or remove it from terraform.observeOutputs.", name))
-	}
 }
 
 // unreadableOutputs explains a decoding error without quoting any value.

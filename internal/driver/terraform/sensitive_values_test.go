@@ -13,7 +13,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
@@ -60,36 +59,6 @@ func TestSensitiveVariablesAreRedactedBeforeTheToolRuns(t *testing.T) {
 	}
 }
 
-func TestSecretInAVariableThatIsNotSensitiveIsWarnedOf(t *testing.T) {
-	t.Parallel()
-	const value = "hidden-value"
-	for name, test := range map[string]struct {
-		variable, declaration, spec string
-		unmasked, warns             bool
-	}{
-		"an output":                  {variable: "mail", spec: "secretEnv: {TF_VAR_mail: {fromOutput: {unit: db, name: mail}}}", warns: true},
-		"the job's name suggests it": {variable: "mail", spec: "secretEnv: {TF_VAR_mail: MAIL_KEY}", warns: true},
-		"the module's name does":     {variable: "mail_key", spec: "secretEnv: {TF_VAR_mail_key: MAIL}", warns: true},
-		"a setting from the job":     {variable: "region", spec: "secretEnv: {TF_VAR_region: REGION}"},
-		"a sensitive variable":       {variable: "mail_key", declaration: "sensitive = true", spec: "secretEnv: {TF_VAR_mail_key: MAIL_KEY}"},
-		"an ephemeral variable":      {variable: "mail_key", declaration: "ephemeral = true", spec: "secretEnv: {TF_VAR_mail_key: MAIL_KEY}"},
-		"a secret without secretEnv": {variable: "mail_key", spec: "{}", warns: true},
-		"a setting without it":       {variable: "region", spec: "{}"},
-		"a value that is no secret":  {variable: "mail_key", spec: "{}", unmasked: true},
-	} {
-		declaration := fmt.Sprintf("variable %q { %s }", test.variable, test.declaration)
-		c := &cli{options: &Options{Mask: driver.NewMasker(), Env: []string{"TF_VAR_" + test.variable + "=" + value}},
-			spec:   document.As[spec](decodeMapping(t, test.spec)),
-			module: config.ReadModule(fstest.MapFS{"main.tf": {Data: []byte(declaration)}}, ".", false)}
-		if !test.unmasked {
-			c.options.Mask.Add(value)
-		}
-		if got := c.exposedVariables(); (len(got) == 1) != test.warns {
-			t.Errorf("%s: want a warning: %t, got %q", name, test.warns, got)
-		}
-	}
-}
-
 func TestOnlyTheRootModuleAllowsSensitiveOutputs(t *testing.T) {
 	t.Parallel()
 	const line = "# gitopsctr:observe-sensitive a"
@@ -115,17 +84,16 @@ func TestOnlyTheRootModuleAllowsSensitiveOutputs(t *testing.T) {
 func TestSensitiveOutputIsObservedOnlyIfAllowed(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		sensitive       bool
-		allowed         []string
-		recorded, known string // the value in the last Receipt, and a secret of the run
+		sensitive bool
+		allowed   []string
+		recorded  string // the value in the last Receipt
 		// hidden reports that the plans of consumers get a placeholder.
-		refused, hidden, warned bool
+		refused, hidden bool
 	}{
 		"plain":                       {},
-		"plain, but holds a secret":   {known: "the-value", warned: true},
 		"sensitive":                   {sensitive: true, refused: true, hidden: true},
 		"another output is allowed":   {sensitive: true, allowed: []string{"other"}, refused: true, hidden: true},
-		"allowed":                     {sensitive: true, allowed: []string{"o"}, known: "the-value", hidden: true},
+		"allowed":                     {sensitive: true, allowed: []string{"o"}, hidden: true},
 		"allowed, and changed":        {sensitive: true, allowed: []string{"o"}, recorded: "another", hidden: true},
 		"allowed, and recorded as is": {sensitive: true, allowed: []string{"o"}, recorded: "the-value"},
 	} {
@@ -137,9 +105,9 @@ func TestSensitiveOutputIsObservedOnlyIfAllowed(t *testing.T) {
 			if err := p.Read(jsonstream.NewReader(strings.NewReader(text)), nil); err != nil {
 				t.Fatal(err)
 			}
-			c := &cli{options: &Options{Mask: driver.NewMasker(test.known)}}
+			c := &cli{options: &Options{Mask: driver.NewMasker()}}
 			c.unit.Previous.Result = decodeMapping(t, "outputs: {o: "+test.recorded+"}")
-			ob := &observer{cli: c, names: []string{"o"}, allowed: test.allowed, warned: &warnings{}}
+			ob := &observer{cli: c, names: []string{"o"}, allowed: test.allowed}
 
 			_, afterApply := ob.currentOutputs(t.Context(), p)
 			for _, err := range []error{ob.checkObservable(p), afterApply} {
@@ -153,9 +121,6 @@ func TestSensitiveOutputIsObservedOnlyIfAllowed(t *testing.T) {
 			}
 			if got := ob.plannedOutputs(t.Context(), p).Get("o").Str(); got != want {
 				t.Errorf("want %q for consumers, got %q", want, got)
-			}
-			if (len(*ob.warned) > 0) != test.warned {
-				t.Errorf("want warned %t, got %q", test.warned, *ob.warned)
 			}
 		})
 	}

@@ -32,8 +32,9 @@ type OutputFunc func(context.Context, resource.OutputSource) (Output, error)
 
 // Resolve sets u.Secrets, u.Env and u.Sops from u.Spec and u.Checkout. A source that fails does not stop
 // the others. The errors of optional and of required sources are returned separately. Encrypted files are read last, because
-// another source may hold their key. It also sets u.CheckOutputs, and u.Commit, which that check reads.
+// another source may hold their key. It also sets u.WorkflowSecrets, u.CheckOutputs, and u.Commit, which that check reads.
 func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc, need func(pointer string) driver.SecretNeed) (optional, required error) {
+	u.WorkflowSecrets = g.WorkflowSecrets
 	u.Commit = func() (fs.FS, error) { return g.commit(ctx, u.Spec) }
 	u.CheckOutputs = func(outputs *document.Node) error { return g.CheckOutputs(g.drivers[u.Kind], *u, outputs) }
 	settings := resource.SettingsOf(u.Spec)

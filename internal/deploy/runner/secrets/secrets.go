@@ -20,6 +20,8 @@ type Guard struct {
 	InstallSops Installer
 	// Directory is the job's working directory, from which the relative path of a key file is resolved.
 	Directory string
+	// WorkflowSecrets names the job's variables that its workflow sets from the forge's secrets.
+	WorkflowSecrets []string
 
 	job     []string
 	mask    *driver.Masker
@@ -51,7 +53,7 @@ type secret struct {
 	source, value string
 	// whole reports that the Unit asked for exactly this value, so that it counts even if it is short.
 	whole bool
-	// undeclared reports that only the name or the URL of a job variable marks it as a secret. It may be public, as "postgres" is.
+	// undeclared reports that no Unit has asked for it as a secret. It may be public, as "postgres" is.
 	undeclared bool
 }
 

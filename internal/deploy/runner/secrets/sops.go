@@ -46,6 +46,9 @@ func (s sops) Redact(ctx context.Context, name string, format driver.SopsFormat,
 		return err
 	}
 	s.guard.mask.Add(encryptedValues(name, format, data, plain)...)
+	s.guard.mu.Lock()
+	defer s.guard.mu.Unlock()
+	s.guard.read[s.owner] = append(s.guard.read[s.owner], fileSecrets(name, format, plain)...)
 	return nil
 }
 
@@ -143,18 +146,25 @@ var quotedString = regexp.MustCompile(`"((?:[^"\\]|\\.)*)"`)
 
 // encryptedValues returns the values of a decrypted file, except those that the encrypted file shows too.
 func encryptedValues(name string, format driver.SopsFormat, encrypted, plain []byte) []string {
-	var values []string
-	if format == driver.SopsYAML || format == driver.SopsJSON || bytes.HasPrefix(bytes.TrimSpace(plain), []byte("{")) {
-		if n, err := document.DecodeLenient(name+".yaml", plain); err == nil {
-			values = scalarsIn(n)
-		}
-	}
+	values := scalarsIn(plainDocument(name, format, plain))
 	if values == nil {
 		values = assignedValues(string(plain))
 	}
 	return slices.DeleteFunc(values, func(value string) bool {
 		return bytes.Contains(encrypted, []byte(value))
 	})
+}
+
+// plainDocument returns a decrypted file as a document, or nil if it is not YAML or JSON.
+func plainDocument(name string, format driver.SopsFormat, plain []byte) *document.Node {
+	if format != driver.SopsYAML && format != driver.SopsJSON && !bytes.HasPrefix(bytes.TrimSpace(plain), []byte("{")) {
+		return nil
+	}
+	n, err := document.DecodeLenient(name+".yaml", plain)
+	if err != nil {
+		return nil
+	}
+	return n
 }
 
 // assignedValues guesses the values in a text of unknown syntax, such as HCL or dotenv: quoted strings, the right sides of
