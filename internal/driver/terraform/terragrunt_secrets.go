@@ -12,16 +12,25 @@ import (
 	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
 
-// redactDecryptedFiles registers the values of the SOPS files that Terragrunt is going to decrypt for redaction. dir is source.path with
-// links resolved. A failure is only a warning, because Terragrunt may have other keys, such as those of a role that it assumes.
+// redactDecryptedFiles registers the values of the SOPS files that Terragrunt has read for redaction. Call it after the configuration was
+// evaluated, even in vain, because the error may quote a value. dir is source.path with links resolved.
+//
+// The checkout's reads show the files behind computed paths and run_cmd. Static analysis adds those that Terragrunt reads later or has
+// generated. A failure is only a warning, because Terragrunt may have other keys, such as those of a role that it assumes.
 func (s *session) redactDecryptedFiles(ctx context.Context, dir string) {
 	const consequence = "are redacted only where they are sensitive"
+	var read []string
+	observed := false
+	if s.unit.Checkout.Reads != nil {
+		read, observed = s.unit.Checkout.Reads()
+	}
 	tree := checkoutTree{os.DirFS(s.unit.Checkout.Dir)}
 	files, complete := decryptedFiles(tree, dir, path.Join(dir, s.spec.Terraform.generatedUnit()), driver.Variables(s.cli.env))
-	if !complete {
-		s.warned.add("A path in " + static.DecryptFunction + " is known only to Terragrunt, so the values of that file " + consequence + ".")
+	if !complete && !observed {
+		s.warned.add("A path in " + static.DecryptFunction + " is known only to Terragrunt, and this file system records no access times, " +
+			"so the values of that file " + consequence + ".")
 	}
-	for _, name := range files {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(files, read)))) {
 		data, unreadable := tree.ReadFile(name) // Terragrunt reports a file that it cannot use
 		format := driver.SopsFormatOf(name, data)
 		if unreadable != nil || format == "" || s.unit.Sops == nil {
