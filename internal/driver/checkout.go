@@ -34,6 +34,8 @@ type Checkout struct {
 	UntaggedInputs func(ctx context.Context, revision string) (string, error)
 	// HasCopiedFiles reports whether the Unit's Analysis.CopiedFiles has any.
 	HasCopiedFiles func() bool
+	// Reads returns the committed files that have been read so far. observed is false if the file system cannot tell.
+	Reads func() (files []string, observed bool)
 	// Incidental adds to FileUsage.Incidental the paths that only the run reveals.
 	Incidental func(paths []string)
 	// RefuseUnlistedReads returns an error if the call has read files that are not inputs. A build calls it once its tools have ended and

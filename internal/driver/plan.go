@@ -248,6 +248,8 @@ type Result struct {
 	Inventory *Inventory
 	// State describes the tool's own state, for Previous.State. It is committed to Git: no secrets.
 	State string
+	// SecretCounts has the number of secrets in each variable whose value the tool's state keeps without a mark, for Previous.Secrets.
+	SecretCounts map[string]int64
 	// Deferred is the reason why part of the work was postponed. The Unit is not clean until a run returns "".
 	Deferred string
 	// Changes, Text and Warnings describe the applied plan, for reports only.

@@ -14,6 +14,8 @@ type Previous struct {
 	Result *document.Node
 	// State is the field State of the Result that the last successful run returned, or "" if none was recorded.
 	State string
+	// Secrets says where earlier runs have left secrets.
+	Secrets SecretHistory
 	// Tool is the value that the last successful run passed to Unit.Tool, or "" if none was recorded.
 	Tool string
 	// Dirty is set if a later run has failed or was interrupted after it may have changed the infrastructure.

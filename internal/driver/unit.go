@@ -51,6 +51,8 @@ type Unit struct {
 	Undeclared func(variable string) bool
 	// Secrets holds the values of the spec's secret sources.
 	Secrets Secrets
+	// WorkflowSecrets names the job's variables that its workflow sets from the forge's secrets. The run does not redact all of them.
+	WorkflowSecrets []string
 	// Sops decrypts SOPS files. Drivers use it through Decrypt.
 	Sops Decrypter
 	// SecretsChanged reports that a secret may differ from the last successful run, so equal specs do not prove that nothing is to

@@ -37,6 +37,8 @@ type Deployment struct {
 	CheckoutVersion CheckoutVersion `json:"checkoutVersion,omitzero"`
 	// Reads are the files outside the Unit's inputs that its runs have read. They are nil if no run has observed its reads.
 	Reads Reads `json:"reads,omitzero"`
+	// SecretCounts has the number of secrets in each Terraform variable that is not sensitive. It is nil if they were not counted.
+	SecretCounts map[string]int64 `json:"secretCounts,omitzero"`
 	// Rerun is the last successful run that kept the Unit's Receipt, or the zero value. The Receipt may have been replaced since.
 	Rerun RunStamp
 }
@@ -82,7 +84,7 @@ const RerunSuffix = "@changes"
 // Empty reports whether all fields except UID are unset, which makes the record equivalent to a missing one.
 func (d Deployment) Empty() bool {
 	noGenerations := d.OutputGeneration == 0 && d.ChangeGeneration == 0 && len(d.InputGenerations) == 0
-	noDetails := d.State == "" && d.Deferred == "" && len(d.Repaired) == 0 && d.Rerun == RunStamp{}
+	noDetails := d.State == "" && d.Deferred == "" && len(d.Repaired) == 0 && d.Rerun == RunStamp{} && d.SecretCounts == nil
 	noFiles := d.CheckoutVersion == FirstCheckout && d.Reads == nil
 	return noGenerations && noDetails && noFiles
 }
@@ -121,6 +123,7 @@ var deploymentShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Omitted("repaired", shape.List(shape.AnyText), ""),
 	shape.Omitted("checkoutVersion", shape.AnyInteger, ""),
 	shape.Omitted("reads", shape.Table("", nil, shape.AnyText), ""),
+	shape.Omitted("secretCounts", shape.Table("", nil, shape.AnyInteger), ""),
 	shape.Omitted("rerunTime", shape.AnyText, ""),
 	shape.Omitted("rerunUrl", shape.AnyText, ""),
 	shape.Required("state", shape.AnyText, ""),

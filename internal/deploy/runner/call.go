@@ -127,6 +127,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(*report.Expl
 	if err := w.attachPayload(t, &u); err != nil {
 		return err
 	}
+	u.Previous.Secrets = w.secretHistory(ctx, t)
 	u.Undeclared = func(variable string) bool { return !w.declaresVariable(t, variable) }
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
 	if action != report.Verify {

@@ -26,7 +26,7 @@ func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 		if err = w.executor.Secrets.CheckOutputs(d, u, plan.Outputs); err != nil {
 			plan.Outputs = nil
 		}
-		var explained []*report.Explanation
+		explained := w.executor.Secrets.OutputWarnings(d, u, plan.Outputs)
 		if missing := w.missingImage(ctx, t, u.Log); missing != nil {
 			plan.Text = strings.TrimPrefix(strings.TrimRight(plan.Text, "\n")+"\n"+driver.WarningPrefix+missing.Error()+"\n", "\n")
 			explained = append(explained, asWarning(*missing))

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
@@ -54,6 +55,8 @@ type step struct {
 	quiet bool
 	// held, if set, receives the output in place of the log, and withholds it until its secrets are known.
 	held *heldText
+	// hideOld hides the old values in the output, except for progress; see secretTally.
+	hideOld bool
 	// effects reports that the step changes more than the session's files.
 	effects bool
 	// progress receives the redacted output, line by line.
@@ -74,6 +77,10 @@ func (c *cli) run(ctx context.Context, st step) (int, error) {
 	case !st.quiet:
 		logs = append(logs, c.unit.Log)
 	}
+	shown := &plans.OldValues{To: io.MultiWriter(logs...)}
+	if st.hideOld {
+		logs = []io.Writer{shown}
+	}
 	if st.progress != nil {
 		logs = append(logs, st.progress)
 	}
@@ -81,6 +88,10 @@ func (c *cli) run(ctx context.Context, st step) (int, error) {
 	command.Log = io.MultiWriter(logs...)
 	before := recoveryFiles(c.dir)
 	err := c.start(ctx, st, command)
+	if st.hideOld {
+		_ = shown.Close() // logging must not fail the step
+		quoteInstead(err, output.String())
+	}
 	if errors.Is(err, schemacache.ErrRepeat) {
 		return 0, err
 	}

@@ -87,6 +87,22 @@ func (s *hcpServer) readUpload(body io.Reader) {
 	}
 }
 
+// newRemoteUnit returns a Unit whose workspace is on a server, and its driver. block is "cloud" or the backend.
+func newRemoteUnit(t *testing.T, api *hcpServer, block string) (*fixture, *terraform.Driver, driver.Unit) {
+	t.Helper()
+	server := httptest.NewServer(api)
+	t.Cleanup(server.Close)
+	host := strings.Replace(server.URL, "http://127.0.0.1", "localhost", 1)
+	f := newFixture(t, map[string]string{
+		"main.tf": fmt.Sprintf("variable \"v\" {}\nterraform {\n%s {\nhostname = %q\norganization = \"acme\"\nworkspaces { name = \"app\" }\n}\n}\n", block, host),
+		"../tfrc": fmt.Sprintf("host %q {\nservices = { \"tfe.v2\" = %q, \"tfe.v2.1\" = %[2]q }\n}\ncredentials %[1]q { token = \"test\" }\n", host, server.URL+"/api/v2/"),
+	})
+	d := newDriver(t, func(o *terraform.Options) {
+		o.Tool, o.Env = hosttest.Tool(t, "terraform"), append(o.Env, "TF_CLI_CONFIG_FILE="+filepath.Join(f.unit.Checkout.Dir, "tfrc"))
+	})
+	return f, d, f.with("{backend: {}, variables: {v: from-the-unit}, observeOutputs: []}")
+}
+
 const remotePlanLog = `Terraform will perform the following actions:
 
   # terraform_data.db["a b"] must be replaced
@@ -121,17 +137,7 @@ func TestRemoteRuns(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			api := &hcpServer{planLog: test.log}
-			server := httptest.NewServer(api)
-			defer server.Close()
-			host := strings.Replace(server.URL, "http://127.0.0.1", "localhost", 1)
-			f := newFixture(t, map[string]string{
-				"main.tf": fmt.Sprintf("variable \"v\" {}\nterraform {\n%s {\nhostname = %q\norganization = \"acme\"\nworkspaces { name = \"app\" }\n}\n}\n", test.block, host),
-				"../tfrc": fmt.Sprintf("host %q {\nservices = { \"tfe.v2\" = %q, \"tfe.v2.1\" = %[2]q }\n}\ncredentials %[1]q { token = \"test\" }\n", host, server.URL+"/api/v2/"),
-			})
-			d := newDriver(t, func(o *terraform.Options) {
-				o.Tool, o.Env = hosttest.Tool(t, "terraform"), append(o.Env, "TF_CLI_CONFIG_FILE="+filepath.Join(f.unit.Checkout.Dir, "tfrc"))
-			})
-			u := f.with("{backend: {}, variables: {v: from-the-unit}, observeOutputs: []}")
+			_, d, u := newRemoteUnit(t, api, test.block)
 			var got driver.Changes
 			if test.apply {
 				got = mustReconcile(t, d, u).Changes
@@ -154,5 +160,17 @@ func TestRemoteRuns(t *testing.T) {
 				t.Error("the variable did not reach the run")
 			}
 		})
+	}
+}
+
+// A remote run has no JSON plan, and its apply prints the plan once more.
+func TestRemoteRunThatLacksASecretHidesOldValues(t *testing.T) {
+	t.Parallel()
+	f, d, u := newRemoteUnit(t, &hcpServer{planLog: remotePlanLog + `  ~ key = "live-key" -> "new"` + "\n"}, `backend "remote"`)
+	u.Previous.Secrets.Counts = map[string]int64{"key": 1}
+	result := mustReconcile(t, d, u)
+	shown := result.Text + f.Log.String()
+	if strings.Count(shown, `key = "***" -> "new"`) != 3 || strings.Contains(shown, "live-key") {
+		t.Errorf("want only the new value in the text, and in the log of the plan and the apply:\n%s", shown)
 	}
 }

@@ -3,8 +3,8 @@ package terraform
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"io/fs"
+	"iter"
 	"os"
 	"path"
 	"path/filepath"
@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -34,12 +35,8 @@ func (c *cli) maskVariables() {
 		}
 	}
 	var hidden plans.Secrets
-	for _, file := range slices.Concat(c.extra.varFiles(), c.spec.Terraform.VarFiles) {
-		from := c.dir
-		if slices.Contains(c.spec.Terraform.VarFiles, file) {
-			from = c.sourceDir
-		}
-		dir, base := filepath.Split(platform.Absolute(from, file))
+	for _, file := range c.moduleVarFiles() {
+		dir, base := filepath.Split(file)
 		values, _ := config.ReadSettings(os.DirFS(dir), base) // the tool reports an unreadable file
 		for key, value := range values {
 			if name, _, _ := strings.Cut(key, "."); sensitive[name] {
@@ -47,8 +44,8 @@ func (c *cli) maskVariables() {
 			}
 		}
 	}
-	for _, flag := range c.extra.variables {
-		if name, value, _ := strings.Cut(strings.TrimPrefix(flag, "-var="), "="); sensitive[name] {
+	for name, value := range c.extra.assignments() {
+		if sensitive[name] {
 			hidden.Add(value)
 		}
 	}
@@ -64,6 +61,29 @@ func (c *cli) maskVariables() {
 	c.options.Mask.Add(hidden.Values...)
 }
 
+// moduleVarFiles returns the absolute paths of the var files that the module, Terragrunt and the Unit provide. Some may not exist.
+func (c *cli) moduleVarFiles() (files []string) {
+	for _, file := range slices.Concat(config.AutoVarFiles(os.DirFS(c.dir), "."), c.extra.varFiles()) {
+		files = lists.AppendNew(files, platform.Absolute(c.dir, file))
+	}
+	for _, file := range c.spec.Terraform.VarFiles {
+		files = lists.AppendNew(files, platform.Absolute(c.sourceDir, file))
+	}
+	return files
+}
+
+// assignments yields the name and the value of each -var flag.
+func (e extraArguments) assignments() iter.Seq2[string, string] {
+	return func(yield func(name, value string) bool) {
+		for _, flag := range e.variables {
+			assignment, isVariable := strings.CutPrefix(flag, "-var=")
+			if name, value, _ := strings.Cut(assignment, "="); isVariable && !yield(name, value) {
+				return
+			}
+		}
+	}
+}
+
 // addQuotedStrings adds each string inside a value such as ["a", "b"], because the tool prints the elements separately.
 func addQuotedStrings(hidden *plans.Secrets, value string) {
 	for _, match := range quoted.FindAllStringSubmatch(value, -1) {
@@ -76,34 +96,6 @@ func addQuotedStrings(hidden *plans.Secrets, value string) {
 			hidden.Add(plain)
 		}
 	}
-}
-
-// exposedVariables returns a warning for each variable that gets a secret but is not sensitive. The warning must come while the run has
-// the secret, because a later plan that removes it cannot redact its old value.
-func (c *cli) exposedVariables() (warnings []string) {
-	env := c.unit.Env.Apply(c.options.Env) // c.env also has the inputs of Terragrunt
-	for _, v := range c.module.Variables {
-		name := "TF_VAR_" + v.Name
-		value, _ := driver.Lookup(env, name)
-		isRedacted := c.options.Mask.String(value) != value
-		if isRedacted && !v.Secret && !v.Ephemeral && c.carriesSecret(name) {
-			warnings = append(warnings, fmt.Sprintf("The variable %q gets a secret but is not sensitive, so plans show values that are "+
-				"computed from it, and its old value once it is removed. Set `sensitive = true` in its declaration.", v.Name))
-		}
-	}
-	return warnings
-}
-
-// carriesSecret reports whether an environment variable of the tool is meant for a secret. The job's variables also carry settings, so
-// they count only if a name suggests it.
-func (c *cli) carriesSecret(name string) bool {
-	for _, entry := range c.spec.SecretEnv {
-		fromJob := entry.Value.Variable
-		if entry.Name == name && (fromJob == "" || driver.SuggestsSecret(fromJob)) {
-			return true
-		}
-	}
-	return driver.SuggestsSecret(name)
 }
 
 // Secrets implements driver.SecretLister. A Receipt can contain sensitive outputs if the source allows that (see optIn). Secrets

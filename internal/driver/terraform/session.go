@@ -84,12 +84,11 @@ func (s *session) begin(ctx context.Context) error {
 		return &driver.Error{Op: "read the Terraform source", Err: err}
 	}
 	s.warned.add(s.pin.Warning(c.tool.Product))
-	s.warned.add(c.exposedVariables()...)
 	s.warned.add(c.overriddenVariables()...)
 	s.warned.add(c.idleInputs()...)
 	s.openSchemaCache(ctx)
 	s.planner = &planner{cli: c, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned, planFile: filepath.Join(s.unit.TempDir, planName)}
-	s.observer = &observer{cli: c, names: s.spec.Terraform.Observe, allowed: allowed, warned: &s.warned}
+	s.observer = &observer{cli: c, names: s.spec.Terraform.Observe, allowed: allowed}
 	return nil
 }
 

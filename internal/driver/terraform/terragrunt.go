@@ -44,10 +44,11 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 func (s *session) runTerragrunt(ctx context.Context, op operation, unit *terragrunt.Unit, dir string, work func() error) error {
 	c := s.cli
 	if err := s.generateStacks(ctx, unit, dir, op.purpose); err != nil {
+		s.redactDecryptedFiles(ctx, dir)
 		return err
 	}
-	s.redactDecryptedFiles(ctx, dir)
 	rendered, err := unit.Render(ctx, plannedOutputs(s.unit))
+	s.redactDecryptedFiles(ctx, dir)
 	if err != nil {
 		return err
 	}

@@ -58,6 +58,7 @@ func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Resu
 	record.Deferred = j.recordable(result.Deferred)
 	if j.Operation != "" { // if no driver ran, the result is still that of the recorded checkout version
 		record.CheckoutVersion = j.Checkout
+		record.SecretCounts = result.SecretCounts
 	}
 	if j.Reads != nil {
 		record.Reads = j.Reads

@@ -161,7 +161,7 @@ var secretSources = []func(secret string) (variable, fields string){
 }
 
 // A script prints a secret in every spelling while it is planned, checked and deployed. Then it reports the secret as an output, and an
-// operator gives it as a reason.
+// operator gives it as a reason. A Terraform Unit deploys a secret that later jobs lack.
 func TestNoSecretIsWrittenAnywhere(t *testing.T) {
 	t.Parallel()
 	for seed := range hosttest.Sized[uint64](t, 3, 6, 120) {
@@ -175,6 +175,12 @@ func TestNoSecretIsWrittenAnywhere(t *testing.T) {
 			s.giveAsReason()
 			s.checkForge()
 			s.checkHistory()
+		})
+	}
+	for seed := range hosttest.Sized[uint64](t, 0, 4, 36) {
+		t.Run(fmt.Sprint("Terraform ", seed), func(t *testing.T) {
+			t.Parallel()
+			loseSecret(t, seed)
 		})
 	}
 }
@@ -246,7 +252,7 @@ func (s leakingScript) plan() {
 	s.checkQuotes("the plan as JSON", s.Stdout)
 	var written strings.Builder
 	s.Check(fs.WalkDir(os.DirFS(files), ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
+		if err != nil || entry.IsDir() || entry.Name() == "plan.tfplan" { // a saved plan is the tool's own file, and has its state
 			return err
 		}
 		data, err := fs.ReadFile(os.DirFS(files), name)
