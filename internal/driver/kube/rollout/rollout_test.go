@@ -235,7 +235,7 @@ func TestLogLines(t *testing.T) {
 		"the first and the last crash": {"crash-loop", generated, nil, list("> output of app in run [12], 20 lines", "!run [34]", "run 5", "result: .*its last lines", "!logLines")},
 		"the rule is off":              {"crash-loop", resource.Rollout{Restarts: 2}, nil, list(omitted, `result: .*set policy\.rollout\.logLines`)},
 		"off in a public repository": {"crash-loop", resource.Rollout{Restarts: 2}, func(s *situation) { s.release.Rules.PublicLog = true },
-			list(givesUp, "!logLines")},
+			list("result: .*exited again", "!logLines")},
 		"equal lines once":  {"crash-loop", generated, printing("broken"), list("> broken", "!(?s)> broken.*> broken")},
 		"each workload":     {"two-crash", impatient, nil, list("last lines of Pod shop/web-", "last lines of Pod shop/db-0")},
 		"an init container": {"init-container-crashes", impatient, nil, list("> output of schema", "!output of app")},
