@@ -115,6 +115,11 @@ func wrappedLines(value string) (lines []string) {
 	return lines
 }
 
+var (
+	escapeQuotes    = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+	escapeTemplates = strings.NewReplacer("${", "$${", "%{", "%%{")
+)
+
 // escapedForms returns a value as it is, and escaped for JSON, HCL and URLs.
 func escapedForms(value string) []string {
 	forms := lists.AppendNew(nil, strings.TrimSpace(value), url.QueryEscape(value), url.PathEscape(value))
@@ -124,7 +129,8 @@ func escapedForms(value string) []string {
 		encoder.SetEscapeHTML(escapeHTML)
 		_ = encoder.Encode(value) // a string always encodes
 		text := strings.TrimSuffix(quoted.String()[1:], "\"\n")
-		forms = lists.AppendNew(forms, strings.NewReplacer("${", "$${", "%{", "%%{").Replace(text))
+		nested := escapeQuotes.Replace(text) // in a string that holds JSON, as Terraform prints an output of jsonencode
+		forms = lists.AppendNew(forms, escapeTemplates.Replace(text), nested, escapeTemplates.Replace(nested))
 		for _, spelling := range []string{text, escapeNonASCII(text, `\u%04x`), escapeNonASCII(text, `\u%04X`)} {
 			forms = lists.AppendNew(forms, spelling, escapeSlashes(spelling))
 		}

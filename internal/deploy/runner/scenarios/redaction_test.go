@@ -47,12 +47,14 @@ func newCanary(seed uint64) canary {
 	}
 	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
 	slashes := strings.NewReplacer("/", `\/`).Replace
-	quoted := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(c.value)
+	quote := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace
+	quoted := quote(c.value)
+	forHTML := escaped(quoted, `\u%04x`, func(r rune) bool { return strings.ContainsRune("<>&", r) })
 	c.whole = []string{
 		c.value, url.QueryEscape(c.value), url.PathEscape(c.value),
 		quoted, slashes(quoted),
 		escaped(quoted, `\u%04x`, isNotASCII), escaped(quoted, `\u%04X`, isNotASCII), slashes(escaped(quoted, `\u%04x`, isNotASCII)),
-		escaped(quoted, `\u%04x`, func(r rune) bool { return strings.ContainsRune("<>&", r) }),
+		forHTML, quote(forHTML), quote(quoted),
 		encode(c.value), slashes(encode(c.value)), base64.URLEncoding.EncodeToString([]byte(c.value)),
 		encode(c.value + "\n"), encode("a:" + c.value), encode("app:" + c.value),
 	}
