@@ -64,16 +64,8 @@ func (s *session) findForeign(ctx context.Context, objects []object) ([]object, 
 // file in place of the bundle's. So the Unit has published an object only if that has its metadata, or the content of the last bundle.
 func (s *session) findOverwritten(ctx context.Context, d difference) ([]object, error) {
 	kept := slices.DeleteFunc(slices.Clone(d.changed), func(f file) bool { return !s.spec.keeps(f.Key) })
-	heads := make([]*s3.HeadObjectOutput, len(kept))
-	group, groupCtx := errgroup.WithContext(ctx)
-	group.SetLimit(parallel)
-	for i, f := range kept {
-		group.Go(func() (err error) {
-			heads[i], err = s.head(groupCtx, f.Key)
-			return err
-		})
-	}
-	if err := group.Wait(); err != nil {
+	heads, err := s.heads(ctx, kept)
+	if err != nil {
 		return nil, err
 	}
 	lastBundle := sync.OnceValue(func() []file { return s.lastBundle(ctx) })
@@ -85,6 +77,20 @@ func (s *session) findOverwritten(ctx context.Context, d difference) ([]object, 
 		}
 	}
 	return overwritten, nil
+}
+
+// heads returns the metadata of the objects that some files replace, in their order.
+func (s *session) heads(ctx context.Context, files []file) ([]*s3.HeadObjectOutput, error) {
+	heads := make([]*s3.HeadObjectOutput, len(files))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallel)
+	for i, f := range files {
+		group.Go(func() (err error) {
+			heads[i], err = s.head(ctx, f.Key)
+			return err
+		})
+	}
+	return heads, group.Wait()
 }
 
 // lastBundle returns the files of the bundle that the last release published. It returns none if that cannot be read, or if it is the

@@ -42,6 +42,16 @@ func (rules headerRules) of(key string) headers {
 	return h
 }
 
+// setCacheControl reports whether a rule decides the Cache-Control of an object.
+func (rules headerRules) setCacheControl(key string) bool {
+	for _, rule := range rules {
+		if rule.CacheControl != nil && doublestar.MatchUnvalidated(rule.Path, key) {
+			return true
+		}
+	}
+	return false
+}
+
 // noRules is the fingerprint of a Unit without header rules. It also stands in for the missing fingerprint of an index that an
 // older release of gitopsctr uploaded.
 const noRules = "none"
@@ -86,6 +96,9 @@ func isHeaderValue(value *string) bool {
 	return *value == strings.TrimSpace(*value) && !strings.ContainsFunc(*value, forbidden)
 }
 
+// immutable is the default Cache-Control of a file whose name has a content hash.
+const immutable = "public, max-age=31536000, immutable"
+
 func defaultCacheControl(key string) string {
 	switch {
 	case key == runtimeName:
@@ -93,7 +106,7 @@ func defaultCacheControl(key string) string {
 	case isPage(key), isWorker(key), path.Ext(key) == ".webmanifest":
 		return "no-cache"
 	case hasContentHash(key):
-		return "public, max-age=31536000, immutable"
+		return immutable
 	}
 	return ""
 }

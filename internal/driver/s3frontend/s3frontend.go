@@ -82,6 +82,9 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if err != nil {
 		return d.planUnknown(ctx, u, spec, difference{}, s.access.Redact(err.Error()))
 	}
+	if err := s.checkImmutable(ctx, diff); err != nil {
+		return driver.Plan{}, err
+	}
 	changes := diff.releaseChanges(spec.Inputs.Bucket)
 	return review(ctx, u, spec, diff, driver.Plan{Changes: changes, Text: s.access.LogText(diff.text(spec))})
 }
@@ -120,6 +123,9 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	s, diff, err := d.compareRelease(ctx, u, spec)
 	defer s.close()
 	if err != nil {
+		return driver.Result{}, err
+	}
+	if err := s.checkImmutable(ctx, diff); err != nil {
 		return driver.Result{}, err
 	}
 	plan, err := review(ctx, u, spec, diff, driver.Plan{Changes: diff.releaseChanges(spec.Inputs.Bucket), Text: s.access.Redact(diff.text(spec))})
