@@ -32,6 +32,9 @@ type Checkout struct {
 	LinkTargets func(ctx context.Context) (string, error)
 	// UntaggedInputs returns a hash of the Unit's Analysis.UntaggedInputs at any commit, or "" if the repository does not have that commit.
 	UntaggedInputs func(ctx context.Context, revision string) (string, error)
+	// Mentions returns the first FILE:LINE at which the input files name each of some variables, by variable. It leaves out the Project's
+	// documents, metadata and workflows.
+	Mentions func(variables []string) (map[string]string, error)
 	// HasCopiedFiles reports whether the Unit's Analysis.CopiedFiles has any.
 	HasCopiedFiles func() bool
 	// Reads returns the committed files that have been read so far. observed is false if the file system cannot tell.

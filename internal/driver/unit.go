@@ -47,8 +47,8 @@ type Unit struct {
 
 	// Env overrides the job's environment for every tool and API client of this Unit.
 	Env Overrides
-	// Undeclared, if set, reports that no Unit of the environment sets a variable, or reads it from the job as a secret.
-	Undeclared func(variable string) bool
+	// SecretsOfOthers, if set, returns the job's variables that other Units of the Project read as secrets. It reads all documents.
+	SecretsOfOthers func() []string
 	// Secrets holds the values of the spec's secret sources.
 	Secrets Secrets
 	// WorkflowSecrets names the job's variables that its workflow sets from the forge's secrets. The run does not redact all of them.

@@ -41,7 +41,7 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dep
 		}
 		outcome := callReport{changes: appliedChanges(u.Previous.Result, evidence), text: evidence.Text, warnings: evidence.Warnings}
 		if failure == nil {
-			outcome.explained = w.embeddedSecretWarnings(t, u.Mode, evidence.Changes)
+			outcome.explained = w.embeddedSecretWarnings(t, u.Mode)
 			outcome.explained = append(outcome.explained, w.executor.Secrets.OutputWarnings(d, u, evidence.Result.Get("outputs"))...)
 		}
 		return outcome, failure

@@ -128,7 +128,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(*report.Expl
 		return err
 	}
 	u.Previous.Secrets = w.secretHistory(ctx, t)
-	u.Undeclared = func(variable string) bool { return !w.declaresVariable(t, variable) }
+	u.SecretsOfOthers = func() []string { return w.secretsOfOthers(t) }
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
 	if action != report.Verify {
 		u.Neighbors = sync.OnceValue(neighbors{session: w, task: t}.list)

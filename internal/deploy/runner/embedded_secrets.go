@@ -5,23 +5,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// embeddedSecretWarnings returns the warnings of an operator's reapply that keeps a bundle with a secret in it, because a reapply is also
-// the usual way to deploy a rotated secret. The bundle is the Unit's own or that of a producer. A run warns once about each.
-func (w *Session) embeddedSecretWarnings(t Task, mode driver.Mode, changes driver.Changes) (warnings []*report.Explanation) {
+// embeddedSecretWarnings returns the warnings of an operator's reapply that publishes a producer's bundle with a secret in it, because a
+// reapply is also the usual way to deploy a rotated secret. Only the producer's driver has the present value to compare. So a run warns
+// once about each bundle, unless it has reapplied that producer too.
+func (w *Session) embeddedSecretWarnings(t Task, mode driver.Mode) (warnings []*report.Explanation) {
+	if mode.Reapply {
+		w.settledBundles.Store(t.Unit.Name, true)
+	}
 	if !mode.Redeploy {
 		return nil
 	}
-	built := mode.Rebuild || changes.Publication == driver.BuildBundle
-	for _, name := range append(t.Unit.Producers(), t.Unit.Name) {
+	for _, name := range t.Unit.Producers() {
 		u := t.view.State.Unit(name)
-		if u == nil || (built && name == t.Unit.Name) {
+		if u == nil {
 			continue
 		}
 		secrets := w.executor.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).EmbeddedSecrets
 		if len(secrets) == 0 {
 			continue
 		}
-		if _, warned := w.warnedBundles.LoadOrStore(name, true); !warned {
+		if _, settled := w.settledBundles.LoadOrStore(name, true); !settled {
 			warnings = append(warnings,
 				report.Explain("a reapply does not rebuild the bundle of `%s`, so it keeps the %s that it was built with", name, report.Names(secrets)).
 					Advising("to deploy a rotated secret, commit a change to that Unit, such as `env: {KEY_VERSION: \"2\"}`"))

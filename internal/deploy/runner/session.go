@@ -31,10 +31,12 @@ type Session struct {
 	outputs sync.Map
 	// declaredObjects holds the driver.Inventory of each neighbor that has been asked, by its name and spec.
 	declaredObjects sync.Map
-	// warnedBundles holds the names of the Units whose embedded secrets the run has warned about.
-	warnedBundles sync.Map
+	// settledBundles holds the names of the Units whose embedded secrets the run has checked or warned about.
+	settledBundles sync.Map
 	// authoredUnits reads the environment's Unit documents once.
 	authoredUnits func() map[string]*resource.AuthoredUnit
+	// projectUnits reads the Units and Stacks of all environments once.
+	projectUnits func() []environment.AuthoredUnit
 }
 
 // NewSession returns the Session of one run on one environment, under the rules of a view.
@@ -50,6 +52,7 @@ func (e *Executor) NewSession(view *environment.View) (*Session, error) {
 	w.authoredUnits = sync.OnceValue(func() map[string]*resource.AuthoredUnit {
 		return authored.Units(cmp.Or(s.Tree, e.Environments.Work), authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
 	})
+	w.projectUnits = sync.OnceValue(func() []environment.AuthoredUnit { return projectUnitsIn(cmp.Or(s.Tree, e.Environments.Work), view) })
 	w.checkouts = e.sources(s, func(ctx context.Context, revision string) (*source.Index, error) {
 		snapshot, err := e.store.SourceSnapshot(ctx, revision)
 		if err != nil {

@@ -1,30 +1,52 @@
 package runner
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// declaresVariable reports whether a Unit of a task's environment names a variable. Units that wait or are not yet published count too.
-func (w *Session) declaresVariable(t Task, variable string) bool {
+// secretsOfOthers implements driver.Unit.SecretsOfOthers. A job may have a Unit's secrets as soon as Git has its document, and one job may
+// deploy several environments. So all documents of the Project count beside the published ones, except those of the task's own Unit.
+func (w *Session) secretsOfOthers(t Task) (variables []string) {
+	add := func(name, kind string, spec *document.Node) {
+		if name == t.Unit.Name || kind == "" {
+			return
+		}
+		for _, use := range resource.SecretsOf(kind, spec) {
+			if use.Variable != "" {
+				variables = append(variables, use.Variable)
+			}
+		}
+	}
 	state := t.view.State
-	names := slices.Concat(state.Names(), state.Blocks.Units(), slices.Collect(maps.Keys(w.authoredUnits())))
-	return slices.ContainsFunc(names, func(name string) bool {
+	for _, name := range slices.Concat(state.Names(), state.Blocks.Units()) {
 		if u := state.Unit(name); u != nil {
-			return namesVariable(u.Kind, u.Spec, variable)
+			add(name, u.Kind, u.Spec)
 		}
 		kind, spec := w.declared(t, state, name)
-		return kind != "" && namesVariable(kind, spec, variable)
-	})
+		add(name, kind, spec)
+	}
+	for _, u := range w.projectUnits() {
+		add(u.QualifiedName(), u.Kind, u.Spec)
+	}
+	return variables
 }
 
-// namesVariable reports whether a spec sets a variable, or has it as the source of a secret.
-func namesVariable(kind string, spec *document.Node, variable string) bool {
-	if spec.Get("env").Has(variable) || spec.Get("secretEnv").Has(variable) {
-		return true
+// projectUnitsIn returns the valid Units that a tree defines for any environment. A template from another repository is known only if
+// the view has a copy.
+func projectUnitsIn(tree *authored.Tree, view *environment.View) (units []environment.AuthoredUnit) {
+	reader := environment.AuthoredReader{Tree: tree, Project: view.Project, Stored: view.State.Roots.All}
+	names, _ := environment.Names(tree, view.Project) // none after an error
+	for _, name := range names {
+		env, _, err := environment.Load(tree, view.Project, name)
+		if err != nil { // runs on that environment report it
+			env = &resource.Environment{Name: name}
+		}
+		units = append(units, reader.Read(env).Units...)
 	}
-	return slices.ContainsFunc(resource.SecretsOf(kind, spec), func(use resource.SecretUse) bool { return use.Variable == variable })
+	return units
 }

@@ -10,15 +10,27 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 )
 
-// build builds the site and returns the path of its archive. It publishes nothing.
-func (s *session) build(ctx context.Context) (archive string, err error) {
+// build builds the site and returns its bundle. It publishes nothing.
+func (s *session) build(ctx context.Context) (*bundle.Local, error) {
+	archive, err := s.buildArchive(ctx)
+	if err != nil {
+		return nil, err
+	}
+	built, err := bundle.New(archive, bundle.Origin{Revision: s.spec.Source.Revision, InputHash: s.spec.Source.InputHash})
+	if err != nil {
+		return nil, &driver.Error{Op: "pack the bundle", Detail: err.Error(), Err: err}
+	}
+	return built, nil
+}
+
+// buildArchive runs the build's commands, and returns the path of the archive of their output.
+func (s *session) buildArchive(ctx context.Context) (archive string, err error) {
 	source, err := os.OpenRoot(s.unit.Checkout.Dir)
 	if err != nil {
 		return "", &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
@@ -92,11 +104,11 @@ func (s *session) checkNode(ctx context.Context) error {
 	return nil
 }
 
-// command returns a command that runs a tool in a directory of the repository. It does not inherit the job's VITE_* variables,
-// because Vite would put them into the bundle. Those that the Unit declares are passed.
+// command returns a command that runs a tool in a directory of the repository. It gets the Unit's own variables, and those of the
+// job that jobVariables allows.
 func (s *session) command(dir, tool string, args ...string) driver.Command {
 	o := s.driver.options
-	env := slices.DeleteFunc(slices.Clone(o.Env), func(entry string) bool { return strings.HasPrefix(entry, withheldPrefix) })
+	env := s.spec.Job.filter(o.Env)
 	return driver.Command{
 		Name: tool + " " + strings.Join(args, " "), Path: tool, Args: args, Dir: filepath.Join(s.unit.Checkout.Dir, dir),
 		Env: append(s.unit.Env.Apply(env), "GITOPSCTR_SOURCE_REVISION="+s.spec.Source.Revision),

@@ -17,13 +17,9 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 			return s.recordedDigest(), err
 		}
 	}
-	archive, err := s.build(ctx)
+	built, err := s.build(ctx)
 	if err != nil {
 		return "", err
-	}
-	built, err := bundle.New(archive, bundle.Origin{Revision: s.spec.Source.Revision, InputHash: s.spec.Source.InputHash})
-	if err != nil {
-		return "", &driver.Error{Op: "pack the bundle", Detail: err.Error(), Err: err}
 	}
 	r := s.spec.Repository
 	if digest, err = s.access.Head(ctx, r, s.spec.Tag); err != nil {

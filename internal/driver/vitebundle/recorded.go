@@ -41,6 +41,9 @@ func (s *session) tagRecorded(ctx context.Context) (done bool, err error) {
 		s.access.Logf("GONE    %s, which was recorded, is in the registry no more", r.At(recorded))
 		return false, nil
 	}
+	if err := s.checkRotated(ctx, recorded); err != nil {
+		return false, err
+	}
 	b, err := bundle.Find(ctx, s.access, r, recorded)
 	if err != nil {
 		return false, err
@@ -54,7 +57,7 @@ func (s *session) tagRecorded(ctx context.Context) (done bool, err error) {
 
 // Verify checks that the tag has the recorded digest.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
-	spec, err := parseSpec(ctx, u)
+	spec, err := d.parseSpec(ctx, u)
 	if err != nil {
 		return driver.Drift{}, err
 	}

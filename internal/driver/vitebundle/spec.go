@@ -30,9 +30,11 @@ type spec struct {
 		Credentials registry.CredentialProvider `json:"credentialProvider"`
 	} `json:"publish"`
 
-	// Tag and Repository locate the bundle. parseSpec sets them. FormerTag is Tag without tagSuffix.
-	Tag, FormerTag string
-	Repository     registry.Repository
+	// parseSpec sets the remaining fields. Tag and Repository locate the bundle, and Tags are all tags that it may have; see tagsOf.
+	Tag        string
+	Tags       []string
+	Repository registry.Repository
+	Job        jobVariables
 }
 
 // frontend is the content of the Artifact "frontend", from which other Units read the bundle's address.
@@ -44,9 +46,10 @@ type frontend struct {
 }
 
 // parseSpec decodes and validates the spec of a desired Unit, and computes the bundle's tag.
-func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
+func (d *Driver) parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 	s = document.As[spec](u.Spec)
-	s.FormerTag, err = registry.InputTag(ctx, u, s.Source)
+	s.Job = jobVariablesOf(d.options.Env, u)
+	s.Tag, s.Tags, err = tagsOf(ctx, u, s)
 	switch {
 	case err != nil:
 		return s, err
@@ -54,11 +57,6 @@ func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 		return s, driver.Invalid("/source/path", fmt.Sprintf("%q is outside the repository", s.Source.Path),
 			"give the directory of package.json, relative to the root of the repository")
 	}
-	suffix, err := tagSuffix(ctx, u)
-	if err != nil {
-		return s, err
-	}
-	s.Tag = s.FormerTag + suffix
 	err = s.check()
 	return s, err
 }

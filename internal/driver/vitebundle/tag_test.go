@@ -2,6 +2,7 @@ package vitebundle_test
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -100,5 +101,54 @@ func TestDeployedDocumentKeepsItsFormerTag(t *testing.T) {
 		wantUnchanged("after its rebuild")
 		f.recorded = former
 		wantUnchanged("in another environment with the former bundle")
+	}
+}
+
+// inJob returns a copy of the fixture whose job has a further variable.
+func (f *fixture) inJob(variable string) *fixture {
+	options := f.options
+	options.Env = append(slices.Clone(options.Env), variable)
+	return &fixture{t: f.t, options: options, source: f.source, bin: f.bin, host: f.host}
+}
+
+func TestInheritedVariableEndsSharing(t *testing.T) {
+	t.Parallel()
+	for variable, share := range map[string]bool{
+		"REACT_APP_API=x": false, "NEXT_PUBLIC_API=x": false,
+		"REACT_APP_API=": true, "REACT_APP_FIXED=x": true, "REACT_APP_KEY=x": true, "VITE_API=x": true, "API=x": true,
+	} {
+		f := newFixture(t).inJob(variable)
+		for _, environment := range []string{"dev", "prod"} {
+			u := f.overlay(f.variant(variant{environment: environment}), "env: {REACT_APP_FIXED: y}")
+			u.SecretsOfOthers = func() []string { return []string{"REACT_APP_KEY"} }
+			if _, built := f.builds(u); built != (environment == "dev" || !share) {
+				t.Errorf("%s: want the environments to share a bundle %t, but %s built: %t", variable, share, environment, built)
+			}
+		}
+	}
+}
+
+// The jobs that upgrade, check or roll back a site need not have the variables of the job that built it.
+func TestBundleIsFoundWithOtherVariables(t *testing.T) {
+	t.Parallel()
+	const set, unset = "REACT_APP_API=x", "REACT_APP_API="
+	for _, c := range []struct{ builder, later, links string }{{unset, set, ""}, {set, unset, ""}, {unset, set, "one"}, {set, unset, "one"}} {
+		f := newFixture(t)
+		first, _ := f.inJob(c.builder).builds(f.variant(variant{"prod", "", c.links}))
+		f.write("web/built/index.html", "for dev")
+		later := f.inJob(c.later)
+		later.builds(f.variant(variant{"dev", "", c.links}))
+
+		deployed, restored := f.variant(variant{"prod", "", c.links}), f.variant(variant{"prod", "", c.links})
+		deployed.Previous.Recorded = first.Artifacts
+		restored.Mode.RolledBack = true
+		if drift, err := vitebundle.New(later.options).Verify(t.Context(), deployed); err != nil || drift.Drifted {
+			t.Errorf("%v: want no drift, got %q, %v", c, drift.Text, err)
+		}
+		for _, u := range []driver.Unit{deployed, restored} {
+			if got, built := later.builds(u); built || !document.Equal(first.Artifacts["frontend"], got.Artifacts["frontend"]) {
+				t.Errorf("%v, %+v: want the first bundle, got another one; built: %t", c, u.Mode, built)
+			}
+		}
 	}
 }

@@ -1,15 +1,17 @@
 package vitebundle
 
 import (
-	"fmt"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// withheldPrefix marks the job's variables that a build does not inherit.
+// withheldPrefix marks the job's variables that no build inherits.
 const withheldPrefix = "VITE_"
 
 // isEmbedded reports whether Vite, Create React App or Next.js copies a variable into the bundle.
@@ -27,26 +29,67 @@ func embeddedSecrets(spec *document.Node) (names []string) {
 	return names
 }
 
-// warnAboutVariables names the job's variables that are meant for a bundle, but that no Unit declares.
-func (s *session) warnAboutVariables() {
-	if s.unit.Undeclared == nil {
-		return
+// jobVariables are the sorted names of the job's variables that a bundler would embed, and that the Unit does not set itself.
+type jobVariables struct {
+	// inherited reach the build, so its bundle is the environment's own.
+	inherited []string
+	// foreign are secrets of other Units, and withheld are the remaining ones with withheldPrefix. Neither reach the build.
+	foreign, withheld []string
+}
+
+// jobVariablesOf classifies the variables of a job for a Unit.
+func jobVariablesOf(job []string, u driver.Unit) (v jobVariables) {
+	values := driver.Variables(job)
+	maps.DeleteFunc(values, func(name, value string) bool {
+		return value == "" || !isEmbedded(name) || u.Spec.Get("env").Has(name) || u.Spec.Get("secretEnv").Has(name)
+	})
+	var secrets []string
+	if len(values) > 0 && u.SecretsOfOthers != nil {
+		secrets = u.SecretsOfOthers()
 	}
-	var withheld, inherited []string
-	for _, entry := range slices.Sorted(slices.Values(s.driver.options.Env)) {
-		switch name, value, _ := strings.Cut(entry, "="); {
-		case value == "", !isEmbedded(name), !s.unit.Undeclared(name):
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		switch {
+		case slices.Contains(secrets, name):
+			v.foreign = append(v.foreign, name)
 		case strings.HasPrefix(name, withheldPrefix):
-			withheld = append(withheld, name)
+			v.withheld = append(v.withheld, name)
 		default:
-			inherited = append(inherited, name)
+			v.inherited = append(v.inherited, name)
 		}
 	}
-	const fix = "; declare build variables in spec.env or spec.secretEnv"
-	if len(withheld) > 0 {
-		s.warn(fmt.Sprintf("the build does not get the job's %s"+fix, wording.All(withheld)))
+	return v
+}
+
+// filter returns the part of the job's environment that the build inherits.
+func (v jobVariables) filter(job []string) []string {
+	return slices.DeleteFunc(slices.Clone(job), func(entry string) bool {
+		name, _, _ := strings.Cut(entry, "=")
+		return strings.HasPrefix(name, withheldPrefix) || slices.Contains(v.foreign, name)
+	})
+}
+
+// mentions finds the variables that the Unit's input files or build commands name. It returns a description of each by its name, such as
+// "VITE_API (web/main.js:3)".
+func (s *session) mentions(variables []string) (map[string]string, error) {
+	found := map[string]string{}
+	if len(variables) > 0 && s.unit.Checkout.Mentions != nil {
+		places, err := s.unit.Checkout.Mentions(variables)
+		if err != nil {
+			return nil, &driver.Error{Op: "search the input files for variables", Err: err}
+		}
+		for name, place := range places {
+			found[name] = name + " (" + place + ")"
+		}
 	}
-	if len(inherited) > 0 {
-		s.warn(fmt.Sprintf("a bundle is reused regardless of the job's %s, also in other environments"+fix, wording.All(inherited)))
+	for _, name := range variables {
+		if slices.ContainsFunc(s.spec.Build.Commands, regexp.MustCompile(`\b`+regexp.QuoteMeta(name)+`\b`).MatchString) {
+			found[name] = name + " (build.commands)"
+		}
 	}
+	return found, nil
+}
+
+// listed joins the result of mentions for a message.
+func listed(mentions map[string]string) string {
+	return wording.All(slices.Sorted(maps.Values(mentions)))
 }

@@ -1,7 +1,7 @@
 // Package vitebundle is the driver of ViteOciBundle Units. It builds a static site with its own tools and pushes it to a registry.
 //
 // The tag is derived from the input hash and acts as a cache key. Environments normally share a bundle, so the build does not
-// inherit the job's VITE_* variables.
+// inherit the job's VITE_* variables. A build that embeds a secret or another variable of the job gets a tag of its environment.
 package vitebundle
 
 import (
@@ -58,12 +58,14 @@ func (d *Driver) SecretNeed(op driver.Operation, _ driver.Unit, pointer string) 
 // Plan previews the build. Plan jobs often have no access to the registry, so a registry that cannot be read counts as lacking
 // the bundle.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	spec, err := parseSpec(ctx, u)
+	spec, err := d.parseSpec(ctx, u)
 	if err != nil {
 		return driver.Plan{}, err
 	}
 	s := d.open(u, spec)
-	s.warnAboutVariables()
+	if err := s.checkWithheld(ctx); err != nil {
+		return driver.Plan{FailsAnyway: true, Warnings: s.warnings}, err
+	}
 	digest, err := s.lookup(ctx)
 	name := spec.Repository.Tagged(s.spec.Tag)
 	if ctx.Err() != nil {
@@ -105,12 +107,14 @@ func (d *Driver) TestsBuild(*document.Node) bool { return d.options.PlanBuild }
 
 // Reconcile publishes the bundle unless the registry has it, and returns the artifact "frontend", which names it by digest.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
-	spec, err := parseSpec(ctx, u)
+	spec, err := d.parseSpec(ctx, u)
 	if err != nil {
 		return driver.Result{}, err
 	}
 	s := d.open(u, spec)
-	s.warnAboutVariables()
+	if err := s.checkWithheld(ctx); err != nil {
+		return driver.Result{Warnings: s.warnings}, err
+	}
 	digest, err := s.lookupForPush(ctx)
 	if err != nil {
 		return driver.Result{}, err
@@ -126,9 +130,12 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if digest == "" {
 		name := spec.Repository.Tagged(spec.Tag)
 		changes = driver.Changes{Create: 1, Publication: driver.BuildBundle, Resources: []driver.ResourceChange{{Address: name, Action: "create"}}}
-		if digest, err = s.publish(ctx); err != nil {
-			return driver.Result{Warnings: s.warnings}, err
-		}
+		digest, err = s.publish(ctx)
+	} else {
+		err = s.checkRotated(ctx, digest)
+	}
+	if err != nil {
+		return driver.Result{Warnings: s.warnings}, err
 	}
 	if err := s.beginChange(ctx); err != nil {
 		return driver.Result{}, err

@@ -190,6 +190,7 @@ func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.U
 	u.Checkout.UntaggedInputs = func(ctx context.Context, revision string) (string, error) {
 		return c.sources.untaggedInputs(ctx, unit, revision)
 	}
+	u.Checkout.Mentions = c.mentions
 	u.Checkout.HasCopiedFiles = func() bool { return c.analysis.CopiedFiles != nil && len(c.analysis.CopiedFiles()) > 0 }
 	u.Checkout.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }
 	u.Checkout.RefuseUnlistedReads = c.refuseUnlistedReads

@@ -64,6 +64,9 @@ func Find(ctx context.Context, s *registry.Session, r registry.Repository, diges
 // Size returns the size in bytes of the compressed archive.
 func (b *Remote) Size() int64 { return b.archive.Size }
 
+// HasArchiveOf reports whether the bundle has the same archive as a local one. Their manifests may name different origins.
+func (b *Remote) HasArchiveOf(local *Local) bool { return b.archive.Digest == local.layer.hash }
+
 // Tag adds a tag to the bundle.
 func (b *Remote) Tag(ctx context.Context, tag string) error {
 	if err := remote.Put(b.repository.Tag(tag), registry.RawManifest(b.manifest), b.session.Remote(ctx, b.repository)...); err != nil {
