@@ -38,5 +38,16 @@ func (r *Reference) formatted(value *document.Node) (*document.Node, error) {
 		return nil, &missingValueError{error: fmt.Errorf("format needs a string, a number or a boolean, not %s", kindOf(value)),
 			fix: "point to such a value, or remove format"}
 	}
-	return document.NewString(strings.ReplaceAll(r.Format, resource.FormatSlot, value.TextOrJSON())), nil
+	text := value.TextOrJSON()
+	growth := int64(strings.Count(r.Format, resource.FormatSlot)) * int64(len(text)-len(resource.FormatSlot))
+	if int64(len(r.Format))+growth > document.MaxSize { // measured first, because the string may not fit into memory
+		return nil, formatSizeError()
+	}
+	return document.NewString(strings.ReplaceAll(r.Format, resource.FormatSlot, text)), nil
+}
+
+// formatSizeError returns the error for formatted values that no document can hold.
+func formatSizeError() error {
+	return &missingValueError{error: fmt.Errorf("format expands the Unit to more than %d MiB", document.MaxSize>>20),
+		fix: "repeat the value less often, or move it into a file of the Unit's source"}
 }

@@ -58,6 +58,8 @@ type resolver struct {
 	consumer string // the qualified name of the Unit that has the references
 	dry      bool   // use dryFallback for unavailable values
 	draft    bool   // use placeholders for unknown values
+	// formattedBytes is the size of the strings that formats have built so far.
+	formattedBytes int
 
 	// The remaining fields are collected for the Result.
 	inputs    Inputs
@@ -75,7 +77,14 @@ func (r *resolver) template(at []string, n *document.Node) (*document.Node, erro
 		if err != nil {
 			return nil, err
 		}
-		return r.reference(pointer, ref)
+		value, err := r.reference(pointer, ref)
+		if ref.Format != "" {
+			r.formattedBytes += len(value.Str())
+		}
+		if r.formattedBytes > document.MaxSize {
+			return nil, resolveError(pointer, ref, formatSizeError())
+		}
+		return value, err
 	}
 	return n.Rewritten(func(i int, child *document.Node) (*document.Node, error) {
 		return r.template(append(at, n.ChildToken(i)), child)
