@@ -161,7 +161,7 @@ func (r *resolver) lookup(in *unitInput, planned func(unit string) (expression.E
 	if planned != nil {
 		lookup = plannedLookup{Lookup: stored, receipt: planned}
 	}
-	return vanishedLookup{Lookup: lookup, resolver: r, consumer: in}
+	return newVanishedLookup(lookup, r, in)
 }
 
 // fill resolves a Unit's references with a lookup and records its waits. If nothing waits, it writes the Unit.

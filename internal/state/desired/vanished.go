@@ -2,6 +2,7 @@ package desired
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -12,22 +13,55 @@ import (
 // A vanishedLookup tolerates the outputs and images that a producer has removed, if the consumer was not deployed together with that
 // change. A reference to a missing value is otherwise an error, which would stop the whole environment. The consumer keeps its last value
 // instead, or waits if it never had one.
+//
+// One lookup examines all references of the consumer to a Receipt or an Artifact, so its result is cached for the other references.
 type vanishedLookup struct {
 	expression.Lookup
 	resolver *resolver
 	consumer *unitInput
+	cache    map[evidenceKey]lookupResult
+	// recorded returns the references of the consumer's desired document, which must exist.
+	recorded func() references.Record
+}
+
+// An evidenceKey identifies an Artifact of a producer or, without one, its Receipt.
+type evidenceKey struct {
+	producer, artifact string
+	kind               resource.GVK
+}
+
+type lookupResult struct {
+	evidence expression.Evidence
+	err      error
+}
+
+func newVanishedLookup(lookup expression.Lookup, r *resolver, consumer *unitInput) vanishedLookup {
+	recorded := sync.OnceValue(func() references.Record {
+		return references.Read(r.State.Desired.Tree, consumer.name, r.State.Unit(consumer.name).Spec)
+	})
+	return vanishedLookup{Lookup: lookup, resolver: r, consumer: consumer, cache: map[evidenceKey]lookupResult{}, recorded: recorded}
 }
 
 // Receipt implements expression.Lookup.
 func (l vanishedLookup) Receipt(producer string) (expression.Evidence, error) {
-	evidence, err := l.Lookup.Receipt(producer)
-	return l.withKept(producer, "", evidence, err)
+	return l.cached(evidenceKey{producer: producer}, func() (expression.Evidence, error) { return l.Lookup.Receipt(producer) })
 }
 
 // Artifact implements expression.Lookup.
 func (l vanishedLookup) Artifact(ref *expression.Reference) (expression.Evidence, error) {
-	evidence, err := l.Lookup.Artifact(ref)
-	return l.withKept(ref.Unit, ref.Name, evidence, err)
+	key := evidenceKey{producer: ref.Unit, artifact: ref.Name, kind: resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}}
+	return l.cached(key, func() (expression.Evidence, error) { return l.Lookup.Artifact(ref) })
+}
+
+// cached returns the result of read with the kept values. It calls read once for each key.
+func (l vanishedLookup) cached(key evidenceKey, read func() (expression.Evidence, error)) (expression.Evidence, error) {
+	result, known := l.cache[key]
+	if !known {
+		evidence, err := read()
+		result.evidence, result.err = l.withKept(key.producer, key.artifact, evidence, err)
+		l.cache[key] = result
+	}
+	return result.evidence, result.err
 }
 
 // withKept adds the last values of the consumer to the result of a lookup. artifact is "" for the producer's Receipt.
@@ -62,9 +96,8 @@ func (l vanishedLookup) withKept(producer, artifact string, evidence expression.
 
 // lastValue returns the value that the consumer's desired document took for a reference, if any, and the fingerprint of its evidence.
 func (l vanishedLookup) lastValue(ref *expression.Reference) (kept expression.Kept, fingerprint string) {
-	state := l.resolver.State
-	current := state.Unit(l.consumer.name)
-	if current == nil || !references.Read(state.Desired.Tree, current.Name, current.Spec).Has(ref) {
+	current := l.resolver.State.Unit(l.consumer.name)
+	if current == nil || !l.recorded().Has(ref) {
 		return kept, ""
 	}
 	kept.Value, _ = current.Spec.At(ref.At) // Read has checked the pointer
