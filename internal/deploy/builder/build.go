@@ -34,6 +34,8 @@ type Result struct {
 	producers []string
 	// claimsChecked is the last state in which the ownership claims had no conflict, or nil.
 	claimsChecked *observed.State
+	// hasDocument is the result of Expansion.documentFinder, which caches its answers. It is nil until a build has expanded the documents.
+	hasDocument func(unit string) bool
 	// reviewed is set once the documents have passed the checks of Expansion.review.
 	reviewed bool
 }
@@ -87,6 +89,9 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	}
 	var analysisErr error
 	built.Expansion, analysisErr = built.analyzed(ctx)
+	if built.hasDocument == nil {
+		built.hasDocument = built.documentFinder()
+	}
 	input := built.input(ctx, view, from, values)
 	var candidate *desired.Candidate
 	if built.Documents.FromDesiredState && len(view.Holds) > 0 {
@@ -127,6 +132,7 @@ func (r Result) input(ctx context.Context, view *environment.View, from *desired
 		Followed:          view.Origins().Followed(),
 		Partition:         b.Request.Partition,
 		Partial:           documents.partial,
+		HasDocument:       r.hasDocument,
 		FinishesDeletions: b.Request.Deploys,
 		Runnable:          r.runnable,
 		Repaired:          b.Request.Drifted,

@@ -35,6 +35,8 @@ type Input struct {
 	// Partial is set if Declarations are only a selection of the documents. The Units outside it keep their stored reasons for
 	// waiting, and are not deleted for lack of a document.
 	Partial bool
+	// HasDocument, if set, reports whether a Unit without a declaration has a document that the request does not select.
+	HasDocument func(unit string) bool
 	// LeftOut are Units that get the same treatment although the other documents are complete.
 	LeftOut LeftOut
 	// Followed are the Units that a rollback restored without their consumers in other services; see vanishedLookup.

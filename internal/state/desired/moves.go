@@ -92,16 +92,15 @@ func requestedMove(in *Input, d *Declaration) (move, bool) {
 // has a Unit of the new name. earlier are the moves that were accepted before.
 func (m move) check(in *Input, earlier []move) (due bool, err error) {
 	from, to := m.from.Name, m.to.Name()
-	declared := slices.ContainsFunc(in.Declarations, func(d Declaration) bool { return d.Name() == from })
 	rival := slices.IndexFunc(earlier, func(other move) bool { return other.from == m.from })
-	oldUnitIsSeparate := declared || in.Partial || m.from.Metadata.Deletion != nil
+	oldUnitIsSeparate := func() bool { return in.Partial || m.from.Metadata.Deletion != nil || in.defines(from) }
 	switch current := in.State.Unit(to); {
-	case current != nil && (oldUnitIsSeparate || len(current.Metadata.FormerNames()) > 0):
+	case current != nil && (len(current.Metadata.FormerNames()) > 0 || oldUnitIsSeparate()):
 		return false, nil // the old name belongs to another Unit now
 	case current != nil:
 		return false, m.errorAt(fmt.Sprintf("%s cannot take over %s, because both Units exist already", to, from),
 			"remove movedFrom, or give this Unit a name that is not in use")
-	case declared:
+	case in.defines(from):
 		return false, m.errorAt(fmt.Sprintf("%s cannot take over %s, which is still among the documents", to, from),
 			"remove the earlier name from the documents, or remove movedFrom if this is a copy")
 	case rival >= 0:
@@ -118,6 +117,17 @@ func (m move) check(in *Input, earlier []move) (due bool, err error) {
 			"remove movedFrom, or first remove the mark with "+cancel.CommandOrForm())
 	}
 	return true, nil
+}
+
+// defines reports whether a Unit has a document, whether or not the request selects it.
+func (in *Input) defines(unit string) bool {
+	if slices.ContainsFunc(in.Declarations, func(d Declaration) bool { return d.Name() == unit }) {
+		return true
+	}
+	if s := in.Projection.stack(resource.StackOf(unit)); s != nil && s.asked {
+		return slices.ContainsFunc(s.declared, func(u stack.Unit) bool { return u.Name == resource.LocalName(unit) })
+	}
+	return in.HasDocument != nil && in.HasDocument(unit)
 }
 
 // unit returns the moved Unit's current document under the new name. It gets a new UID, because the move leaves a tombstone for the
