@@ -40,17 +40,19 @@ func failureOf(problems []report.Problem) error {
 	return errors.Join(errs...)
 }
 
-// lockedProblems fails a command that deploys if leases have stopped Units, unless --fail-on decides that. After a killed job, every
-// later job would otherwise pass without deploying them. A user at a terminal has just read that they wait.
-func (o *globalOptions) lockedProblems(c *cobra.Command, run report.Run) []report.Problem {
-	locked := report.Named(run, report.Locked, report.Abandoned)
+// lockedProblems fails a command that deploys if leases or unsaved states have stopped Units, unless --fail-on decides that. After a
+// killed job, every later job would otherwise pass without deploying them. A user at a terminal has just read that they wait.
+func (o *globalOptions) lockedProblems(c *cobra.Command, run report.Run) (problems []report.Problem) {
 	failOn := c.Flag("fail-on")
 	deploys := failOn != nil && run.Operation != report.OpPlan
-	if len(locked) == 0 || !deploys {
+	if !deploys || failOn.Changed || o.live() {
 		return nil
 	}
-	if failOn.Changed || o.live() {
-		return nil
+	if locked := report.Named(run, report.Locked, report.Abandoned); len(locked) > 0 {
+		problems = append(problems, report.Explain("the lease of another run has stopped %s", report.AllNames(locked)).Problem(report.Error))
 	}
-	return []report.Problem{report.Explain("the lease of another run has stopped %s", report.AllNames(locked)).Problem(report.Error)}
+	if stuck := report.Named(run, report.Stuck); len(stuck) > 0 {
+		problems = append(problems, report.Explain("the unsaved state of an earlier run has stopped %s", report.AllNames(stuck)).Problem(report.Error))
+	}
+	return problems
 }
