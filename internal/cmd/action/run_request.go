@@ -75,7 +75,7 @@ func (b *batch) runRequest(ctx context.Context, req Request, ops Operations) int
 		code = b.fail(bus, err)
 	} else if run.Result == report.RunFailed {
 		code = params.ExitFailed
-	} else if problems := req.FailOn.StepProblems(done.Outcome); len(problems) > 0 {
+	} else if problems := append(b.unrepeatedFailures(ctx, ops, req, run), req.FailOn.StepProblems(done.Outcome)...); len(problems) > 0 {
 		code = params.ExitFailed
 		run.Problems = append(run.Problems, problems...)
 		done.Forbidden = problems
