@@ -39,11 +39,13 @@ type outputReading struct {
 	log       io.Writer
 	// state is that of the session's environment when the task was made.
 	state *observed.State
+	// adopted are the AdoptedProducers of the task's Preview.
+	adopted []string
 }
 
 // outputsFor returns the reader for the Unit of a task. In a plan, changing and missing outputs are unknown.
 func (w *Session) outputsFor(t Task, log io.Writer, warn func(*report.Explanation)) secrets.OutputFunc {
-	r := outputReading{session: w, environment: w.scope.Environment, log: log, state: t.view.State,
+	r := outputReading{session: w, environment: w.scope.Environment, log: log, state: t.view.State, adopted: t.preview().AdoptedProducers,
 		consumers: []string{resource.ExternalName(w.scope.Environment, t.Unit.Name)}}
 	return func(ctx context.Context, source resource.OutputSource) (secrets.Output, error) {
 		present := source
@@ -72,7 +74,7 @@ func (r outputReading) read(ctx context.Context, source resource.OutputSource) (
 		return secrets.Output{}, fmt.Errorf("find the deployment of %s: %w", source.Producer(), err)
 	}
 	if producer == nil {
-		producer = r.underFormerName(ctx, source.Unit)
+		producer = cmp.Or(r.underFormerName(ctx, source.Unit), r.beforeAdoption(source.Unit))
 	}
 	if producer == nil {
 		return secrets.Output{}, missingOutputError(fmt.Sprintf("Unit %s is not deployed, so it has no output %q; converge it first",
@@ -108,6 +110,15 @@ func (r outputReading) underFormerName(ctx context.Context, name string) *enviro
 		}
 	}
 	return nil
+}
+
+// beforeAdoption returns a substitute for the deployment of an adopted producer, or nil for any other. Its planned document locates the state.
+func (r outputReading) beforeAdoption(name string) *environment.LastDeployment {
+	if r.environment != r.session.scope.Environment || !slices.Contains(r.adopted, name) {
+		return nil
+	}
+	u := r.state.Unit(name)
+	return &environment.LastDeployment{Unit: u.Unit, Receipt: &resource.Receipt{}, Version: u.Blob}
 }
 
 // stateOutputs are the outputs of one deployment. They are kept for the session, so that many consumers cost one tool run.

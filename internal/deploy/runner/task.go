@@ -91,6 +91,8 @@ type Preview struct {
 	Upstream        driver.Upstream
 	// ChangingOutputs are the fromOutput sources that the plan treats as unknown.
 	ChangingOutputs []resource.OutputSource
+	// AdoptedProducers have no Receipt, but a state from which the plan reads its other fromOutput sources.
+	AdoptedProducers []string
 	// Promotion is set if the candidate is a promotion whose plan has approval codes.
 	Promotion *review.Promotion
 	// Trial is set if another program deploys the Unit, so that the policy blocks nothing.

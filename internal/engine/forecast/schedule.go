@@ -116,6 +116,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	t.Preview.Upstream = p.known.upstream(p.units(), name)
 	t.Preview.Upstream.Inexact = t.Preview.Upstream.Inexact || p.omitsProducerOf(name)
 	t.Preview.Upstream.Pending = p.pendingProducers(ctx, t.Unit)
+	t.Preview.AdoptedProducers = p.known.adoptedProducers(name)
 	t.Preview.Unknown = p.known.unknownValues(name)
 	t.Preview.Guessed, t.Preview.MadeUp = p.known.guessedValues(name)
 	t.Preview.ChangingOutputs = p.known.changingOutputs(name)

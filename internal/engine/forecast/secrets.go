@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
@@ -39,6 +40,9 @@ func (k *knowledge) fateOf(source resource.OutputSource) outputFate {
 	}
 	receipt, _ := owner.LastReceipt(unit) // the producer's own status reports an invalid one
 	if receipt == nil {
+		if k.findsState(producer) && !plan.mayChangeOutput(source.Name) {
+			return outputReread // the first Receipt makes all readers run
+		}
 		return outputChanges
 	}
 	attempt, _ := owner.Attempt(unit)
@@ -51,9 +55,7 @@ func (k *knowledge) fateOf(source resource.OutputSource) outputFate {
 		}
 		return outputStays
 	}
-	// For other outputs there is only the plan's list of changed names, which may be truncated or inexact.
-	listIncomplete := changes.Outputs > len(changes.OutputNames) || (plan.inexact != "" && changes.Any())
-	if listIncomplete || slices.Contains(changes.OutputNames, source.Name) {
+	if plan.mayChangeOutput(source.Name) {
 		return outputChanges
 	}
 	anotherChanges := slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !recorded.Has(name) })
@@ -62,6 +64,35 @@ func (k *knowledge) fateOf(source resource.OutputSource) outputFate {
 		return outputReread
 	}
 	return outputStays
+}
+
+// mayChangeOutput answers for an output that no Receipt records. There is only the plan's list of changed names, which may be truncated
+// or inexact.
+func (p *unitPlan) mayChangeOutput(name string) bool {
+	changes := p.result.Changes
+	listIncomplete := changes.Outputs > len(changes.OutputNames) || (p.inexact != "" && changes.Any())
+	return listIncomplete || slices.Contains(changes.OutputNames, name)
+}
+
+// findsState reports whether a producer of this environment has no Receipt, and an exact plan which shows that its state exists already.
+func (k *knowledge) findsState(producer string) bool {
+	plan := k.plans[producer]
+	if !plan.isExact() || plan.unit == nil || plan.receipt != nil || resource.IsExternal(producer) || k.approximates(producer) {
+		return false
+	}
+	_, hasState := k.drivers[plan.unit.Kind].(driver.OutputReader)
+	adopts := plan.result.Adoption != nil && !plan.result.Adoption.EmptyState
+	return hasState && (adopts || !plan.result.Changes.Any())
+}
+
+// adoptedProducers returns the producers from whose states a Unit's plan reads outputs, although they have never been deployed.
+func (k *knowledge) adoptedProducers(name string) (producers []string) {
+	for _, use := range k.outputsRead(name, outputReread) {
+		if producer := use.Output.Producer(); k.findsState(producer) {
+			producers = append(producers, producer)
+		}
+	}
+	return producers
 }
 
 // outputsRead returns the fromOutput sources of a Unit that have at least the given fate.
