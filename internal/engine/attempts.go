@@ -9,7 +9,7 @@ import (
 )
 
 // UnfinishedByThisRun returns the Units whose attempt records link to the present workflow run, so that one of its jobs has left them
-// failed or unfinished. It considers the Units of a report, or all Units of its environment if it lists none.
+// failed or unfinished. It considers only the Units of a report, because the run may have other jobs for the others.
 func (e *Engine) UnfinishedByThisRun(ctx context.Context, run report.Run) ([]string, error) {
 	url := e.runner.Controller.WorkflowURL
 	if url == "" {
@@ -19,11 +19,7 @@ func (e *Engine) UnfinishedByThisRun(ctx context.Context, run report.Run) ([]str
 	if err != nil {
 		return nil, err
 	}
-	names := report.UnitNames(run.Units)
-	if len(names) == 0 {
-		names = slices.Clone(view.State.Names())
-	}
-	return slices.DeleteFunc(names, func(name string) bool {
+	return slices.DeleteFunc(report.UnitNames(run.Units), func(name string) bool {
 		attempt, _ := view.State.Attempt(name) // an invalid record links to no run
 		return attempt == nil || attempt.RunURL != url
 	}), nil

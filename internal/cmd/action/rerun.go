@@ -3,6 +3,7 @@ package action
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -10,7 +11,8 @@ import (
 // unrepeatedFailures returns an error-level problem for a stale re-run whose earlier attempt has left Units failed. Reports link to that job,
 // so users re-run it, and would take a green result for a successful retry. The job must not retry, because its commit is outdated.
 func (s *step) unrepeatedFailures(ctx context.Context, ops Operations, req Request, run report.Run) []report.Problem {
-	if s.event.Attempt <= 1 || run.Result != report.RunStale {
+	isStaleRerun := s.event.Attempt > 1 && run.Result == report.RunStale
+	if !isStaleRerun || req.Operation != params.Converge { // after an apply or a promotion, a later step may retry
 		return nil
 	}
 	var units []string
