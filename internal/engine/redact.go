@@ -12,7 +12,7 @@ import (
 func (e *Engine) Redact(o operation.Outcome, err error) (operation.Outcome, error) {
 	hide := e.Masker.String
 	o.Run = report.MaskedRun(o.Run, hide)
-	o.Run.Problems = append(o.Run.Problems, e.warned.besides(o.Run.Problems)...)
+	o.Run.Problems = append(o.Run.Problems, e.warned.besides(o.Run.Problems, e.redactError(err))...)
 	if o.Drift != nil {
 		o.Drift = new(report.MaskedRun(*o.Drift, hide))
 	}

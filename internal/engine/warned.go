@@ -24,8 +24,12 @@ func (w *warned) note(event report.Event) {
 	w.problems = append(w.problems, problem)
 }
 
-// besides returns the distinct warnings that are not in known.
-func (w *warned) besides(known []report.Problem) []report.Problem {
+// besides returns the distinct warnings that are not in known, and that the operation has not made errors since.
+func (w *warned) besides(known []report.Problem, err error) []report.Problem {
+	for _, problem := range report.Problems(err) {
+		problem.Severity = report.Warning
+		known = append(slices.Clip(known), problem)
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var out []report.Problem

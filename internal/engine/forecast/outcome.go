@@ -103,6 +103,12 @@ func (f Forecast) Conclude(ctx context.Context, run report.Run, start time.Time,
 		Declined: p.declined}, operation.DriversFailed(run.Units)
 }
 
+// Fail ends a run that has the Results, and an error that concerns no single Unit. It has no plan record.
+func (f Forecast) Fail(run report.Run, start time.Time) operation.Outcome {
+	run.DriversRan = f.p.ran
+	return operation.Outcome{Run: f.p.op.Report.Fail(run, start)}
+}
+
 func (p *planning) newSummary() *summary {
 	return &summary{known: p.known, applier: p.applier, report: p.op.Report, teardowns: p.teardowns, certain: cmp.Or(p.certainNext, p.known.next),
 		unverified: p.proposed != nil && p.proposed.unverified, changedLine: p.op.Timeline.ChangedLine(p.scope)}

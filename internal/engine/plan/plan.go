@@ -68,7 +68,7 @@ func (op *Operation) Plan(ctx context.Context, r Request) (operation.Outcome, er
 		return operation.Outcome{}, err
 	}
 	if err := pull.Validate(ctx, run); err != nil {
-		return operation.Outcome{Run: op.Report.Fail(run, start)}, err
+		return f.Fail(run, start), err
 	}
 	return f.Conclude(ctx, run, start, omitted)
 }
