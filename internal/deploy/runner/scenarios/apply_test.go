@@ -55,11 +55,12 @@ func TestLock(t *testing.T) {
 			Then:   "reset-engine; ! " + reconcile + " --reapply; stderr needs state recovery since the run; ran none",
 			Allows: "recover state -e dev --unit app --confirm-dealt-with; " + reconcile + " --reapply; ran dev/app",
 		}, {
-			Name:   "an unsaved state blocks this machine in a Project without leases",
-			Given:  "fail unsaved; ! " + reconcile + " --reapply",
-			Skips:  reconcile + " --reapply",
-			Says:   "needs state recovery since…errored.tfstate",
-			Allows: "recover state -e dev --unit app --confirm-dealt-with; ! " + reconcile + " --reapply; stderr no backend",
+			Name:    "an unsaved state blocks this machine in a Project without leases",
+			Given:   "fail unsaved; ! " + reconcile + " --reapply",
+			Refuses: reconcile + " --reapply",
+			Says:    "needs state recovery since…errored.tfstate…the unsaved state of an earlier run has stopped app",
+			Then:    "unchanged ! converge -e dev --yes; stderr has stopped app; unchanged converge -e dev --yes --fail-on unpublished",
+			Allows:  "recover state -e dev --unit app --confirm-dealt-with; ! " + reconcile + " --reapply; stderr no backend",
 		}},
 	}.Run(t)
 }
