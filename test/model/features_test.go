@@ -21,17 +21,25 @@ func identity(unit string) string {
 	return unit
 }
 
-// withAlias returns the file of a Unit or Stack under its present name, with a movedFrom for the other one.
-func withAlias(path, text, name string, renamed bool) (string, string) {
-	now, other := name, aliases[name]
-	if renamed {
-		now, other = other, now
+// namesOf returns the authored name of cron or shop, and its other one.
+func (w *world) namesOf(name string) (now, other string) {
+	if w.renamed[name] {
+		return aliases[name], name
 	}
-	text = strings.Replace(text, "{name: "+name+"}", "{name: "+now+"}", 1)
-	return strings.Replace(path, name+".yaml", now+".yaml", 1), strings.Replace(text, "spec: {", "spec: {movedFrom: "+other+", ", 1)
+	return name, aliases[name]
 }
 
-// rename gives cron or shop its other name, sometimes together with a new version.
+// withAlias returns the file of a Unit or Stack under its present name, with a movedFrom for the other one unless it is reverted.
+func (w *world) withAlias(path, text, name string) (string, string) {
+	now, other := w.namesOf(name)
+	text = strings.Replace(text, "{name: "+name+"}", "{name: "+now+"}", 1)
+	if w.reverted != name {
+		text = strings.Replace(text, "spec: {", "spec: {movedFrom: "+other+", ", 1)
+	}
+	return strings.Replace(path, name+".yaml", now+".yaml", 1), text
+}
+
+// rename gives cron or shop its other name, sometimes together with a new version. Half of the renames are then reverted.
 func (s *sequence) rename() {
 	name, changes := pick(s, "cron", "shop"), versions{}
 	if s.versions[name] == "" {
@@ -43,6 +51,26 @@ func (s *sequence) rename() {
 	s.renamed[name] = !s.renamed[name]
 	s.t.Log("rename", name)
 	s.author(changes)
+	if s.oneIn(2) {
+		s.revertRename(name)
+	}
+}
+
+// revertRename takes back a published rename as Git does, without a movedFrom. That must destroy nothing. It then adds the movedFrom.
+func (s *sequence) revertRename(name string) {
+	now, former := s.namesOf(name)
+	member := map[string]string{"shop": "/db"}[name]
+	if u := s.state("dev").Unit(now + member); u == nil || u.Metadata.Deletion != nil || !slices.Contains(u.Metadata.FormerNames(), former+member) {
+		return
+	}
+	s.t.Log("revert the rename of", name)
+	s.renamed[name], s.reverted = !s.renamed[name], name
+	s.author(nil)
+	if s.state("dev").Unit(former+member) != nil {
+		s.t.Fatalf("a reverted rename loses nothing: %s is desired as a new Unit, although %s has its objects", former+member, now+member)
+	}
+	s.reverted = ""
+	s.author(nil)
 }
 
 // duplicates reports whether a rollback would bring back one name of a Unit that was created anew under its other name. Only a

@@ -58,6 +58,7 @@ func sequenceCount(t *testing.T) uint64 {
 func TestRegressionSeeds(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
+	runSequence(t, 4, 10, true) // it reverts the rename of a Stack
 	runSequence(t, 15, 10, false)
 	runSequence(t, 311, 10, false)
 	runSequence(t, 347, 10, false)
@@ -65,7 +66,8 @@ func TestRegressionSeeds(t *testing.T) {
 	runSequence(t, 1799411449289, 10, false)
 }
 
-// runSequence runs one seed. An extended sequence also has a smoke test, renames, overlapping releases and literals that equal an output.
+// runSequence runs one seed. An extended sequence also has a smoke test, renames and their reverts, overlapping releases and literals that
+// equal an output.
 func runSequence(t *testing.T, seed uint64, actions int, extended bool) {
 	t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 		t.Parallel()

@@ -51,6 +51,8 @@ type world struct {
 	extra map[string]string
 	// renamed has an entry for each of the aliases that was ever renamed, which is set while it has its second name.
 	renamed map[string]bool
+	// reverted is the one among them whose document has no movedFrom, or "".
+	reverted string
 	// outputSuffix is that of the jobs that start from now on.
 	outputSuffix string
 	// deferred is the work that their drivers postpone.
@@ -108,10 +110,10 @@ func (w *world) now() time.Time { return time.Unix(1_800_000_000+w.seconds.Add(1
 // commit pushes the current source to main.
 func (w *world) commit() {
 	files := w.versions.files()
-	for name, renamed := range w.renamed {
+	for name := range w.renamed {
 		for _, dir := range []string{"units/", "stacks/"} {
 			if path := "deployment/environments/dev/" + dir + name + ".yaml"; files[path] != "" {
-				file, text := withAlias(path, files[path], name, renamed)
+				file, text := w.withAlias(path, files[path], name)
 				delete(files, path)
 				files[file] = text
 			}
