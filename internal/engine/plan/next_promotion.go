@@ -68,6 +68,9 @@ func (p nextPromotion) plan(ctx context.Context, a *apply.Applier) ([]report.Uni
 	if err := check.NextPromotion(ctx, draft); err != nil {
 		return nil, err
 	}
+	if err := draft.Applier.NoRevertedRename(ctx, draft.View, draft.Candidate); err != nil {
+		return nil, err
+	}
 	results, err := draft.Plan(ctx)
 	if p.request.Trial {
 		for i := range results {

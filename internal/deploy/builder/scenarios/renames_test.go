@@ -76,10 +76,11 @@ func TestRevertedRename(t *testing.T) {
 			Allows:  "set dev/seed spec.movedFrom fill; deploy dev; accept dev",
 		}, {
 			Name: "a promotion",
-			Given: "command prod/seed; ship; rename dev/seed fill; rename prod/seed fill; ship; remove prod/fill; command prod/seed; " +
-				"rename dev/fill seed; deploy dev",
+			Given: "set prod spec.policy.changesBy promotion; command prod/seed; ship; rename dev/seed fill; rename prod/seed fill; ship; " +
+				"remove prod/fill; command prod/seed; rename dev/fill seed; deploy dev",
 			Refuses: "promote -e prod --converge --yes",
 			Says:    "prod/units/seed.yaml:…" + says,
+			Then:    "plan -e prod; prints cannot be planned…" + says,
 			Allows:  "set prod/seed spec.movedFrom fill; ship; omits DESTROY",
 		}, {
 			Name:     "the name is free while the renamed Unit has its document",

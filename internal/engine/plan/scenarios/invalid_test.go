@@ -19,7 +19,7 @@ const secretReaders = `unit dev/db; var dev/db size 1; unit dev/app db; command 
 	set dev/shop spec.overrides.api.secretEnv.PASSWORD {fromOutput: {unit: db, name: password}}
 	var dev/app size {fromEnvironment: {pointer: /name}}; set dev spec.policy.serviceUnits.core [app, migrate]
 	unit prod/db; var prod/db size {fromPromotion: {}}; copy dev/migrate deployment/environments/prod/units/migrate.yaml
-	unset prod/migrate spec.dependsOn`
+	unset prod/migrate spec.dependsOn; set prod spec.policy.changesBy promotion`
 
 func TestCheckFailsForTheErrorsOfValidate(t *testing.T) {
 	const (
