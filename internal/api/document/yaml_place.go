@@ -4,15 +4,17 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // bisectLimit is the size of the largest document that firstBroken searches.
 const bisectLimit = 256 << 10
 
 // locateError improves the position and message of a syntax error. The parser reports the start of the enclosing collection, which may be
-// far from the mistake. It has no error types, so four common mistakes are recognized by its message: an unknown anchor, a Markdown fence, a
-// tab in the indentation, and a wrongly indented line. Other errors are returned unchanged.
+// far from the mistake. It has no error types, so five common mistakes are recognized by its message: an unknown anchor, a Markdown fence, a
+// tab in the indentation, a string that needs quotes, and a wrongly indented line. Other errors are returned unchanged.
 func locateError(invalid *Error, text []byte) *Error {
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	if m := unknownAnchor.FindStringSubmatch(invalid.Message); m != nil {
@@ -23,6 +25,9 @@ func locateError(invalid *Error, text []byte) *Error {
 	at := max(reported, 1) // the parser omits the number of the first line
 	if strings.HasSuffix(invalid.Message, badCharacter) && at <= len(lines) && bytes.HasPrefix(lines[at-1], []byte("```")) {
 		return &Error{File: invalid.File, Line: int32(at), Column: 1, Message: "not valid YAML: a Markdown fence", Fix: "remove the lines with ```"}
+	}
+	if unquoted := locateUnquoted(invalid, lines, len(text)); unquoted != nil {
+		return unquoted
 	}
 	if reported < 1 || reported > len(lines) {
 		return invalid
@@ -59,6 +64,33 @@ func locateTab(invalid *Error, lines [][]byte) *Error {
 		}
 	}
 	return invalid
+}
+
+// bracketBeforeText matches a value such as {}:5432, and captures the part that YAML reads as a mapping or a list.
+var bracketBeforeText = regexp.MustCompile(`[:-] +(\{+[^{}]*\}+|\[[^\[\]]*\]) *[^\s,\]}#]`)
+
+// locateUnquoted returns the error for a string that starts with a bracket and has no quotes, or nil if the error has another cause.
+func locateUnquoted(invalid *Error, lines [][]byte, size int) *Error {
+	_, message, _ := strings.Cut(invalid.Message, "not valid YAML: ")
+	if !strings.HasPrefix(message, "did not find expected") {
+		return nil
+	}
+	line := firstBroken(lines, size, invalid)
+	if line < 1 {
+		return nil
+	}
+	text := lines[line-1]
+	at := bracketBeforeText.FindSubmatchIndex(text)
+	if at == nil {
+		return nil
+	}
+	start, end := at[2], at[3]
+	withoutBrackets := slices.Concat(bytes.Join(lines[:line-1], nil), text[:start], []byte("x"), text[end:])
+	if failsWith(withoutBrackets, message) {
+		return nil
+	}
+	return &Error{File: invalid.File, Line: int32(line), Column: int32(utf8.RuneCount(text[:start]) + 1),
+		Message: fmt.Sprintf("not valid YAML: a string cannot start with %c unless it is quoted", text[start]), Fix: "put the whole value in quotes"}
 }
 
 var unknownAnchor = regexp.MustCompile(`unknown anchor '(.*)' referenced$`)
