@@ -22,7 +22,7 @@ type Receipt struct {
 
 // LastSuccess returns the Unit's last successful run: the one that wrote the Receipt, or a later one that had the same result.
 func (r *Receipt) LastSuccess() resource.RunStamp {
-	written := resource.RunStamp{Time: r.Controller.Get("observed_at").Str(), URL: r.Controller.Get("workflow_url").Str()}
+	written := r.Run()
 	if r.Deployment.Rerun.After(written) {
 		return r.Deployment.Rerun
 	}

@@ -102,13 +102,16 @@ func (j *Journal) receiptCommit(current, desired *gitstate.Snapshot, evidence dr
 	}
 	revision, superseded := j.revisionHolding(desired)
 	out.Published = Published{Path: resource.UnitPath(j.Unit.Name, format), Moved: superseded}
-	receipt, err := resource.NewReceipt(j.Unit.Unit, j.Unit.Name, j.Unit.Blob, revision, controller, evidence.Result, artifacts)
-	if err != nil {
-		return out, fmt.Errorf("Unit %s: the driver's result is not valid: %w", j.Unit.Name, err)
-	}
 	existing, err := environment.ReceiptIn(current, j.Unit.Name)
 	if err != nil {
 		return out, err
+	}
+	if controller, err = j.withLastRun(controller, current, desired, existing); err != nil {
+		return out, err
+	}
+	receipt, err := resource.NewReceipt(j.Unit.Unit, j.Unit.Name, j.Unit.Blob, revision, controller, evidence.Result, artifacts)
+	if err != nil {
+		return out, fmt.Errorf("Unit %s: the driver's result is not valid: %w", j.Unit.Name, err)
 	}
 	out.change = gitstate.Change{Message: fmt.Sprintf("Observe %s at %s", j.Unit.Name, revision), SharedSubject: "Observe %d Units"}
 	ended, err := j.endAttempt(current, existing, superseded)
@@ -150,6 +153,19 @@ func (j *Journal) receiptCommit(current, desired *gitstate.Snapshot, evidence dr
 	}
 	out.change.Edits = append(out.change.Edits, receiptEdits(current, j.Unit.Name, out.Path, data, files)...)
 	return out, nil
+}
+
+// withLastRun adds the last driver run to the status.controller of a task that has skipped its driver. existing is as for recordEdits.
+func (j *Journal) withLastRun(controller *document.Node, current, desired *gitstate.Snapshot, existing *resource.Receipt) (*document.Node, error) {
+	if j.Operation != "" {
+		return controller, nil
+	}
+	inherited, _, err := j.takeOver(current, desired)
+	last := cmp.Or(existing, inherited)
+	if err != nil || last == nil {
+		return controller, err
+	}
+	return resource.WithLastRun(controller, last.Run()), nil
 }
 
 // recordEdits returns the edits that go with the Receipt next: they update the Unit's inventory and deployment record, and take over the
