@@ -9,13 +9,26 @@ import (
 )
 
 // Attempt returns the record of a Unit's driver runs since its last success, or nil if there were none. A run that failed or was
-// killed may have changed the infrastructure, so the record can overrule the Receipt.
+// killed may have changed the infrastructure, so the record can overrule the Receipt. A teardown that changed nothing stops counting when
+// its deletion is cancelled, because no later run may come to remove the record.
 func (s *State) Attempt(name string) (*resource.Attempt, error) {
 	attempt, err := ReadAttempt(s.Observed.Tree, name)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", s.Observed.Ref, err)
 	}
+	if s.isOfCancelledDeletion(name, attempt) && !attempt.Invalidates() {
+		return nil, nil
+	}
 	return attempt, nil
+}
+
+// isOfCancelledDeletion reports whether an attempt, which may be nil, is the teardown of a Unit that is no longer marked for deletion.
+func (s *State) isOfCancelledDeletion(name string, attempt *resource.Attempt) bool {
+	if attempt == nil || attempt.Operation != resource.AttemptTeardown {
+		return false
+	}
+	u := s.Unit(name)
+	return u != nil && u.Metadata.Deletion == nil
 }
 
 // ReadAttempt is State.Attempt for a tree of the observed branch.
