@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // An ownershipCheck keeps two Units from managing the same thing, such as a Terraform state: each would destroy the other's
@@ -164,12 +165,16 @@ func (o ownershipCheck) noNewClaims(view *environment.View) bool {
 func (o ownershipCheck) desiredClaimants(ctx context.Context, view *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
 	from := ownership.Origin{Environment: o.scope.Environment, Run: o.scope.Environment, Ref: o.scope.Refs.Desired,
 		Present: o.documents.tree().FileSystem(), Known: func(name string) bool { return known[name] }}
-	return o.reader.Analyzer.Desired(ctx, from, view.State.Desired.Tree, func(name string) *resource.Unit {
+	claimants, err := o.reader.Analyzer.Desired(ctx, from, view.State.Desired.Tree, func(name string) *resource.Unit {
 		if u := view.State.Unit(name); u != nil {
 			return u.Unit
 		}
 		return nil
 	})
+	for _, c := range claimants {
+		c.Cancel = teardown.CancelRemedy(view.State, c.Unit)
+	}
+	return claimants, err
 }
 
 // otherClaimants returns the claims of the authored and desired Units of other environments.

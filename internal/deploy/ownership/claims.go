@@ -25,6 +25,8 @@ type Claimant struct {
 	Claim driver.Claim
 	// Desired reports that the Unit is on a desired branch, and Deleting that it is marked for deletion.
 	Desired, Deleting bool
+	// Cancel is the result of teardown.CancelRemedy for a marked Unit of the environment that is built.
+	Cancel []remedy.Remedy
 	// Authored is the Unit's authored document, or nil if this run does not have it.
 	Authored *resource.AuthoredUnit
 	// Confirm returns the claim at the Unit's own revision. It is set only if Claim was found in the source of another revision,
@@ -140,19 +142,21 @@ func teardownAdvice(deleted, other *Claimant) advice {
 // renameAdvice explains how a Unit takes over the claim of its earlier name.
 func renameAdvice(renamed, earlier *Claimant) advice {
 	text := fmt.Sprintf("add movedFrom: %s to the spec of %s", earlier.Unit, renamed.Unit)
-	cancel := remedy.Remedy{Operation: remedy.CancelDelete}.About(earlier.Environment, earlier.Unit, earlier.UID)
 	switch from, to := resource.StackOf(earlier.Unit), resource.StackOf(renamed.Unit); {
 	case from == "" || to == "":
 	case from == to: // every Stack of the template would claim a qualified name
 		text = fmt.Sprintf("add movedFrom: %s to the spec of %s in the template", path.Base(earlier.Unit), path.Base(renamed.Unit))
 	default:
 		text = fmt.Sprintf("add movedFrom: %s to the spec of the Stack %s", from, to)
-		cancel = earlier.remedy(remedy.CancelDelete)
 	}
-	if earlier.Deleting {
-		return advice{text + ", and remove its deletion mark with " + cancel.Command(), []remedy.Remedy{cancel}}
+	switch {
+	case !earlier.Deleting:
+		return advice{text: text}
+	case earlier.Cancel != nil:
+		return advice{text + ", and remove its deletion mark with " + earlier.Cancel[0].Command(), earlier.Cancel}
 	}
-	return advice{text: text}
+	release := earlier.remedy(remedy.StopManaging) // it is too late to cancel the deletion
+	return advice{"stop managing it, which destroys nothing more, and run this again: " + release.Command(), []remedy.Remedy{release}}
 }
 
 // remedy returns an operation on the deletion of a desired Unit, or of its Stack.

@@ -23,7 +23,7 @@ func (s *session) checkExclude(p purpose, rendered terragrunt.Config) error {
 	if !rendered.Excludes("apply") || rendered.NoRun() {
 		return &driver.Error{Op: "terragrunt destroy",
 			Detail: "an exclude block protects " + path.Join(s.spec.Source.Path, s.spec.Terraform.generatedUnit()) + ", so nothing is destroyed",
-			Fix:    "to destroy it, set the block's if to false; behind a change gate, cancel the deletion and deploy that change first"}
+			Fix:    "to destroy it, set the block's if to false; behind a change gate, that change must be deployed before the deletion"}
 	}
 	const warning = leftOut + "destroys its resources because its Unit is deleted."
 	s.warned.add(warning)

@@ -8,7 +8,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
@@ -61,8 +60,11 @@ func CancelChange(view *environment.View, r Request) (*publish.Change, error) {
 		return nil, err
 	}
 	if owner := roots.Stack(resource.StackOf(r.Name)); kind == "Unit" && owner != nil && owner.Metadata.Deletion != nil {
-		whole := remedy.Remedy{Operation: remedy.CancelDelete, Environment: view.Environment, Kind: "stack", Name: owner.Name, UID: owner.Metadata.UID}
-		return nil, report.Explain("`%s` is being deleted with its `Stack`", r.Name).Offering(whole).Err()
+		if whole := teardown.CancelStackRemedy(view.State, owner.Metadata); whole != nil {
+			return nil, report.Explain("`%s` is being deleted with its `Stack`", r.Name).Offering(whole...).Err()
+		}
+		_, tooLate := teardown.Cancel(view.State, "Stack", owner.Name)
+		return nil, tooLate
 	}
 	c, err := teardown.Cancel(view.State, kind, r.Name)
 	if err != nil {

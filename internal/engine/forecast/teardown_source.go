@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // warnOfIgnoredEdits names the files that each teardown would not use. A teardown runs the Unit's pinned source, so a later edit that
@@ -24,11 +25,14 @@ func (p *planning) warnOfIgnoredEdits(ctx context.Context, results []report.Unit
 		if len(changed) == 0 {
 			continue
 		}
-		fix := "deploy them before you remove the document"
-		if slices.Contains(p.view.State.Deleting(), r.Unit) {
-			fix = "cancel the deletion and deploy them first"
+		warning := report.Explain("destroying this Unit ignores the changes to %s", report.Names(changed))
+		switch {
+		case !slices.Contains(p.view.State.Deleting(), r.Unit):
+			warning = warning.Advising("to use them, deploy them before you remove the document")
+		case teardown.CancelRemedy(p.view.State, r.Unit) != nil:
+			warning = warning.Advising("to use them, cancel the deletion and deploy them first")
 		}
-		r.AddWarning(report.Explain("destroying this Unit ignores the changes to %s", report.Names(changed)).Advising("to use them, %s", fix))
+		r.AddWarning(warning)
 	}
 }
 

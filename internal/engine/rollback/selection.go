@@ -69,7 +69,7 @@ func (b *Builder) expandRequest(view *environment.View) error {
 		case now == nil:
 			return view.UnknownUnit(name, b.current.Names())
 		case now.Metadata.Deletion != nil:
-			return beingDeleted(remedy.Remedy{Environment: b.scope.Environment, Kind: "unit", Name: name, UID: now.Metadata.UID})
+			return beingDeleted(name, teardown.CancelRemedy(b.current, name))
 		default:
 			units = append(units, name)
 		}
@@ -211,11 +211,14 @@ func (b *Builder) stackBeingDeleted(name string) error {
 	if root == nil {
 		return cmp.Or(err, fmt.Errorf("the Stack %s is being deleted; roll back other Stacks", name))
 	}
-	return beingDeleted(remedy.Remedy{Environment: b.scope.Environment, Kind: "stack", Name: name, UID: root.Metadata.UID})
+	return beingDeleted(name, teardown.CancelStackRemedy(b.current, root.Metadata))
 }
 
-// beingDeleted refuses the rollback of the marked Unit or Stack that a remedy names.
-func beingDeleted(marked remedy.Remedy) error {
-	marked.Operation = remedy.CancelDelete
-	return report.Explain("`%s` is being deleted, so it cannot be rolled back", marked.Name).Offering(marked).Err()
+// beingDeleted refuses the rollback of a marked Unit or Stack. cancel is empty if its deletion can no longer be cancelled.
+func beingDeleted(name string, cancel []remedy.Remedy) error {
+	refusal := report.Explain("`%s` is being deleted, so it cannot be rolled back", name)
+	if len(cancel) == 0 {
+		return refusal.Advising("it is too late to keep it: let the deletion finish, and then deploy it again").Err()
+	}
+	return refusal.Offering(cancel...).Err()
 }

@@ -254,6 +254,7 @@ func (l layout) fixStep(unfinished []string) string {
 	case l.run.OnlyCancelled():
 		step = "To continue, " + link("run the job again", l.FullText) + "."
 	case l.run.Stopped, l.run.Fix != nil: // a merged fix would not pass the hold
+	case l.failuresIgnoreFixes() && !l.offersCancellation():
 	case l.failuresIgnoreFixes() && l.run.Promotion != nil:
 		step += " If the fix needs a pull request, cancel the deletion, promote the fix, and delete again."
 	case l.failuresIgnoreFixes():
@@ -286,6 +287,12 @@ func (l layout) fixStep(unfinished []string) string {
 func (l layout) failuresIgnoreFixes() bool {
 	failed := slices.DeleteFunc(slices.Clone(l.run.Units), func(u report.UnitResult) bool { return !u.Is(report.Failed) })
 	return len(failed) > 0 && !slices.ContainsFunc(failed, func(u report.UnitResult) bool { return !u.IgnoresFixes })
+}
+
+// offersCancellation reports whether the deletion of a failed Unit can still be cancelled.
+func (l layout) offersCancellation() bool {
+	cancels := func(r remedy.Remedy) bool { return r.Operation == remedy.CancelDelete }
+	return slices.ContainsFunc(l.run.Units, func(u report.UnitResult) bool { return slices.ContainsFunc(u.Remedies, cancels) })
 }
 
 // promotionStep completes a sentence about a change to some Units in Git, whose merge does not deploy the environment. The run must have a

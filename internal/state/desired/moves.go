@@ -10,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/difference"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -109,12 +108,11 @@ func (m move) check(in *Input, earlier []move) (due bool, err error) {
 		return false, m.errorAt(fmt.Sprintf("%s is of kind %s and cannot take over %s of kind %s", to, m.to.Kind(), from, m.from.Kind),
 			"keep the kind, or remove movedFrom")
 	case m.from.Metadata.Deletion != nil:
-		cancel := remedy.Remedy{Operation: remedy.CancelDelete}.About(in.State.Environment, from, m.from.Metadata.UID)
-		if owner := m.from.Metadata.Owner; owner != nil && owner.Name != resource.StackOf(to) { // the Stack is renamed
-			cancel.Kind, cancel.Name, cancel.UID = "stack", owner.Name, owner.UID
+		fix := "remove movedFrom"
+		if cancel := teardown.CancelRemedy(in.State, from); cancel != nil {
+			fix += ", or first remove the mark with " + cancel[0].CommandOrForm()
 		}
-		return false, m.errorAt(fmt.Sprintf("%s cannot take over %s, which is marked for deletion", to, from),
-			"remove movedFrom, or first remove the mark with "+cancel.CommandOrForm())
+		return false, m.errorAt(fmt.Sprintf("%s cannot take over %s, which is marked for deletion", to, from), fix)
 	}
 	return true, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // This file chooses the Stacks that Project expands, and finds the template and the metadata of each.
@@ -131,12 +132,12 @@ func (p *projector) metadata(file, kind, name, partition string) (resource.Metad
 	return inPartition(partition, kind, m, errorAt)
 }
 
-// offerCancellation adds the remedy that keeps a marked Stack to an error. A StackTemplate is kept together with its Stack.
+// offerCancellation adds the remedy that keeps a marked Stack to an error, unless it is too late. A StackTemplate is kept together with its Stack.
 func (p *projector) offerCancellation(err error, kind string, m resource.Metadata) error {
 	if kind != "Stack" {
 		return err
 	}
-	return remedy.Offer(err, remedy.Remedy{Operation: remedy.CancelDelete, Environment: p.Environment, Kind: "stack", Name: m.Name, UID: m.UID})
+	return remedy.Offer(err, teardown.CancelStackRemedy(p.State, m)...)
 }
 
 // finishFirst returns the remedy for the document of a root that is being deleted.

@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A declared Unit is "blocked" while another resource has its name: a Unit of another kind, a Unit that is marked for deletion, or an
@@ -26,9 +27,12 @@ func (r *resolver) checkBlocked(in *unitInput, current *observed.Unit) error {
 	case current.Kind != in.doc.Kind():
 		in.blocked = r.kindChange(in, current)
 	case current.Metadata.Deletion != nil && !r.FinishesDeletions && !r.returnsToStack(in):
-		cancel := remedy.Remedy{Operation: remedy.CancelDelete}.About(r.State.Environment, in.name, current.Metadata.UID)
-		return remedy.Offer(in.errorAt("/metadata/name", fmt.Sprintf("Unit %q is being deleted", in.name),
-			"wait until its deletion is finalized (run converge), then apply it again; or keep it with "+cancel.Command()), cancel)
+		fix := "wait until its deletion is finalized (run converge), then apply it again"
+		cancel := teardown.CancelRemedy(r.State, in.name)
+		if cancel != nil {
+			fix += "; or keep it with " + cancel[0].Command()
+		}
+		return remedy.Offer(in.errorAt("/metadata/name", fmt.Sprintf("Unit %q is being deleted", in.name), fix), cancel...)
 	case current.Metadata.Deletion != nil:
 		in.blocked = "it is being deleted, and will then be recreated"
 	}

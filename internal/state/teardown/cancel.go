@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -41,14 +42,21 @@ func CancelRemedy(state *observed.State, unit string) []remedy.Remedy {
 	if u == nil || u.Metadata.Deletion == nil {
 		return nil
 	}
-	kind, cancel := "Unit", remedy.Remedy{Operation: remedy.CancelDelete}.About(state.Environment, unit, u.Metadata.UID)
 	if stack := state.Roots.Owner(u).Metadata; stack.Deletion != nil {
-		kind, cancel.Kind, cancel.Name, cancel.UID = "Stack", "stack", stack.Name, stack.UID
+		return CancelStackRemedy(state, stack)
 	}
-	if _, err := Cancel(state, kind, cancel.Name); err != nil {
+	if _, err := Cancel(state, "Unit", unit); err != nil {
 		return nil
 	}
-	return []remedy.Remedy{cancel}
+	return []remedy.Remedy{remedy.Remedy{Operation: remedy.CancelDelete}.About(state.Environment, unit, u.Metadata.UID)}
+}
+
+// CancelStackRemedy is CancelRemedy for a Stack that is marked for deletion. It is too late once one of its Units is torn down.
+func CancelStackRemedy(state *observed.State, stack resource.Metadata) []remedy.Remedy {
+	if _, err := Cancel(state, "Stack", stack.Name); err != nil {
+		return nil
+	}
+	return []remedy.Remedy{{Operation: remedy.CancelDelete, Environment: state.Environment, Kind: "stack", Name: stack.Name, UID: stack.UID}}
 }
 
 func (c *Cancellation) unmarkUnit(name string) error {
