@@ -56,7 +56,7 @@ func (g *getter) candidates(ctx context.Context, t *environment.Scope) (List, er
 		list.Items = append(list.Items, Item{
 			Family: CandidateFamily, Environment: t.Environment, Plane: "candidate", Ref: c.Ref, Revision: c.Revision,
 			Name: name, Type: "candidate",
-			Cells: []string{name, c.Subject, strings.Join(c.Units, ","), string(c.Standing), waitsFor, address},
+			Cells: []string{name, report.PlainSubject(c.Subject), strings.Join(c.Units, ","), string(c.Standing), waitsFor, address},
 			Document: document.NewMap(document.NewField("branch", document.NewString(c.Ref)),
 				document.NewField("revision", document.NewString(c.Revision)), document.NewField("change", document.NewString(c.Subject)),
 				document.NewField("units", document.NewStrings(c.Units)),

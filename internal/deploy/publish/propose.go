@@ -120,7 +120,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 		if branch := view.Rules.GateBranch(); branch != "" {
 			p.Emit(report.Notef("GATE", "%s gives %s a change gate, which also applies to commits without it", branch, view.Environment))
 		}
-		p.Emit(report.Notef("CANDIDATE", "%s is at %s: %s", ref, report.Abbreviate(revision), commit.Subject()))
+		p.Emit(report.Notef("CANDIDATE", "%s is at %s: %s", ref, report.Abbreviate(revision), report.PlainSubject(commit.Subject())))
 	} else {
 		candidate := []environment.RoleRef{{Environment: view.Environment, Role: resource.CandidateRole, Ref: ref}}
 		if err := p.Environments.CheckHeads(candidate, heads); err != nil {
@@ -128,13 +128,13 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 		}
 		if !reusable {
 			return Publication{}, &CandidateError{Ref: ref, Revision: existing.Revision(),
-				Subject: existing.Subject(), Want: commit.Subject()}
+				Subject: report.PlainSubject(existing.Subject()), Want: report.PlainSubject(commit.Subject())}
 		}
 		if err := p.Environments.KeepCandidatePins(ctx, view.Rules, ref, existing); err != nil {
 			return Publication{}, err
 		}
 		revision = existing.Revision()
-		p.Emit(report.Notef("KEEP", "%s proposes exactly this already, at %s: %s", ref, report.Abbreviate(revision), commit.Subject()))
+		p.Emit(report.Notef("KEEP", "%s proposes exactly this already, at %s: %s", ref, report.Abbreviate(revision), report.PlainSubject(commit.Subject())))
 	}
 	p.proposed = ref
 	p.considered = c.Considered

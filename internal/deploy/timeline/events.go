@@ -63,8 +63,9 @@ func (r *Describer) Events(ctx context.Context, from string) iter.Seq2[Event, er
 // eventOf describes a desired commit without its Units.
 func (r *Describer) eventOf(at *gitstate.Snapshot) Event {
 	e := Event{Revision: at.Revision(), Time: at.Time(), By: cmp.Or(publish.Requester(at.Message()), at.Author()),
-		Source: trailers.Source(at.Message()), What: at.Subject(), Units: []string{}}
-	if e.Source != "" {
+		Source: trailers.Source(at.Message()), What: report.PlainSubject(at.Subject()), Units: []string{}}
+	// A commit that continues a promotion names the promoted source commit, whose author has not asked for it.
+	if e.Source != "" && !publish.IsProgress(at.Message()) {
 		if author := r.Environments.Store.History.AuthorOf(e.Source); author != "" {
 			e.By = author
 		}

@@ -52,7 +52,7 @@ func (op *Operation) Propose(ctx context.Context, in Input) (Input, *gitstate.Sn
 	if err := publish.CheckParent(ctx, op.Environments.Store, commit, in.View.Desired.Revision()); err != nil {
 		return in, nil, err
 	}
-	op.Report.Emit(report.Notef("PROPOSED", "%s: %s", report.Abbreviate(commit.Revision()), commit.Subject()))
+	op.Report.Emit(report.Notef("PROPOSED", "%s: %s", report.Abbreviate(commit.Revision()), report.PlainSubject(commit.Subject())))
 	in, err = op.startFrom(ctx, in, commit)
 	return in, commit, err
 }

@@ -255,7 +255,7 @@ func described(rev, subject string) []span {
 	}
 	spans := []span{{revision, report.Abbreviate(rev)}}
 	if subject != "" {
-		spans = append(spans, span{muted, " (" + subject + ")"})
+		spans = append(spans, span{muted, " (" + report.PlainSubject(subject) + ")"})
 	}
 	return spans
 }
