@@ -130,8 +130,8 @@ type Problem struct {
 // Note is one status line of the log.
 type Note struct {
 	Word, Text string
-	// Brief replaces Text in the brief output of a terminal, unless it is "". BriefWord does the same for Word.
-	Brief, BriefWord string
+	// Brief replaces Text in the brief output of a terminal, unless it is "".
+	Brief string
 	// Routine marks a line that brief output omits, such as an expected wait. Logs always have it.
 	Routine bool
 	// Detail marks a line that a terminal writes only with --verbose. Previewed marks one that the last Preview may have made redundant.

@@ -14,7 +14,7 @@ const (
 	LabelDone    = "DONE"
 	LabelResult  = "RESULT"
 	LabelBrings  = "BRINGS"
-	// LabelHeld is for a hold in force, and in logs also for a service that is left out for another cause. LabelHold is for a new hold.
+	// LabelHeld is for a hold in force, and LabelHold for a new one.
 	LabelHeld = "HELD"
 	LabelHold = "HOLD"
 	// LabelOutput is for a line of a tool's output or of a diff.

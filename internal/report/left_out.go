@@ -22,16 +22,12 @@ type LeftOut struct {
 	OnHold bool `json:"-"`
 }
 
-// LeftOutWord labels a left-out service in logs and in JSON, whatever the cause. Brief output keeps that word for holds.
-const LeftOutWord = "HELD"
-
 // Note returns the log line for the service.
 func (l LeftOut) Note() Note {
-	note := l.explain().Note(LeftOutWord)
-	if !l.OnHold {
-		note.BriefWord = "WARN"
+	if l.OnHold {
+		return l.explain().Note(LabelHeld)
 	}
-	return note
+	return l.explain().Note(LabelWarn)
 }
 
 // Problem returns the warning about the service.
@@ -55,6 +51,11 @@ func (r *Run) MarkHeld() {
 	if len(r.LeftOut) > 0 && !slices.Contains([]Result{RunFailed, RunStale, RunWaiting}, r.Result) {
 		r.Result = RunHeld
 	}
+}
+
+// IsHeldByHold reports whether a hold is a cause of the result RunHeld, which a run also has if it leaves out a service for another cause.
+func (r *Run) IsHeldByHold() bool {
+	return r.Stopped || len(r.LeftOut) == 0 || slices.ContainsFunc(r.LeftOut, func(l LeftOut) bool { return l.OnHold })
 }
 
 // HeldText says which documents a held run did not apply.

@@ -32,7 +32,7 @@ const (
 const (
 	// Restamped is a Unit that did not run because its new desired document is equivalent to the deployed one. Its last result was
 	// recorded again for the new document.
-	Restamped Outcome = "re-stamped"
+	Restamped Outcome = "same values"
 	// PartlyApplied is a Unit whose driver succeeded but deferred part of its work, so that it stays ready.
 	PartlyApplied Outcome = "partly applied"
 	// Locked is a Unit that a deployment left waiting because of the lease of another run.

@@ -104,7 +104,7 @@ func (n Standings) Left(environment string) string {
 //exhaustive:enforce
 var labels = map[Outcome]string{
 	Unchanged:        "unchanged",
-	Restamped:        "re-stamped",
+	Restamped:        "unchanged",
 	Applied:          "applied",
 	PartlyApplied:    "applied",
 	Planned:          "planned",
@@ -127,7 +127,7 @@ const stillReady = "ready"
 
 // tallied lists the labels in the order in which Tally prints them, most urgent first.
 var tallied = []string{labels[Failed], labels[Stuck], labels[Drifted], labels[Destroyed], labels[Applied], labels[Planned], labels[Verified],
-	labels[Waiting], labels[Skipped], stillReady, labels[Restamped], labels[Unchanged]}
+	labels[Waiting], labels[Skipped], stillReady, labels[Unchanged]}
 
 // Label returns the word for the Unit's outcome.
 func (u UnitResult) Label() string {

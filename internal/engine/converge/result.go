@@ -201,7 +201,7 @@ func (res result) emit(units []report.UnitResult) {
 	res.op.Report.PinnedInputs(res.view, units)
 	res.op.Report.Invalid(units)
 	if len(res.ledger.restamped) > 0 {
-		res.op.Report.Emit(report.Notef("SAME", "%s re-stamped, as the values are the same: %s",
+		res.op.Report.Emit(report.Notef("SAME", "%s did not have to run, as the values are the same: %s",
 			wording.Count(len(res.ledger.restamped), "Unit"), wording.List(res.ledger.restamped)))
 	}
 }

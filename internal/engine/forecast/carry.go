@@ -102,7 +102,7 @@ func (s *summary) reportCarried(results []report.UnitResult) {
 		}
 	}
 	if len(names) > 0 {
-		s.report.Emit(report.Notef("SAME", "%s will be re-stamped, as the values are the same: %s",
+		s.report.Emit(report.Notef("SAME", "%s will not have to run, as the values are the same: %s",
 			wording.Count(len(names), "Unit"), wording.List(names)))
 	}
 }

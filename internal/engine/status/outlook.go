@@ -97,7 +97,11 @@ func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.Vi
 		p.Warnings = append(p.Warnings, r.Redact(note.Word+" "+note.Text))
 	}
 	for _, service := range preview.LeftOut.Report() {
-		p.Warnings = append(p.Warnings, r.Redact(report.LeftOutWord+" "+service.String()))
+		warning := service.String()
+		if service.OnHold {
+			warning = report.LabelHeld + " " + warning
+		}
+		p.Warnings = append(p.Warnings, r.Redact(warning))
 	}
 	return outlook{promotion: p, leftOut: preview.LeftOut.Listed(), promoting: preview.HoldEffect}
 }

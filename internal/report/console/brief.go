@@ -144,7 +144,7 @@ func (t *Terminal) briefNote(to stream, n report.Note) {
 		return
 	}
 	t.printed.event(n)
-	n.Word, n.Text = cmp.Or(n.BriefWord, n.Word), cmp.Or(n.Brief, n.Text)
+	n.Text = cmp.Or(n.Brief, n.Text)
 	if n.Warning {
 		t.brief.warnings = append(t.brief.warnings, n.Text)
 	}

@@ -94,12 +94,9 @@ func (t *Terminal) briefPublished(u report.UnitResult) {
 func (b *briefState) verdict(run report.Run) string {
 	result := verdictWith(run, "")
 	_, idle := report.NoOp(run)
-	byHold := run.Stopped || len(run.LeftOut) == 0 || slices.ContainsFunc(run.LeftOut, func(l report.LeftOut) bool { return l.OnHold })
 	switch {
 	case run.Result == report.RunFailed:
 		return b.failedVerdict(run)
-	case run.Result == report.RunHeld && !byHold:
-		return heldVerdict(run, "")
 	case idle && run.WouldPublish:
 		return result + "; " + run.DesiredRef + " would change"
 	case idle && run.Result == report.RunClean && run.Operation != report.OpVerify:

@@ -109,6 +109,9 @@ func verdictWith(run report.Run, suffix string) string {
 	case report.RunStale:
 		return "STALE: " + run.DesiredRef + " stays as it is" + suffix
 	case report.RunHeld:
+		if !run.IsHeldByHold() {
+			return heldVerdict(run, suffix)
+		}
 		return "HELD: " + heldVerdict(run, suffix)
 	case report.RunUnchanged:
 		if left := n.Left(run.Environment); left != "" && run.Operation != report.OpReconcile {
@@ -153,11 +156,11 @@ func holdResult(run report.Run) string {
 	case run.Result == report.RunFailed:
 		return ""
 	case run.Operation == report.OpHold:
-		return "PLACED: documents cannot change the selected Units of " + run.Environment
+		return "PLACED: the selected Units of " + run.Environment + " are on hold, so no merge or promotion changes them"
 	case run.Operation != report.OpLiftHold:
 		return ""
 	case run.Result == report.RunUnchanged:
 		return "UNCHANGED: no hold was lifted"
 	}
-	return "LIFTED: documents may change the selected Units of " + run.Environment + " again, unless another hold covers them"
+	return "LIFTED: merges and promotions may change the selected Units of " + run.Environment + " again, unless another hold covers them"
 }

@@ -120,8 +120,8 @@ func (s Screen) remarks(remarks []report.Remark) (lines []Line) {
 			lines = append(lines, s.paragraph(indent, span{muted, fmt.Sprintf("... and %d more; --output json lists all", more)})...)
 		}
 		for _, item := range remark.Warnings {
-			if s.Brief { // the sentence has the cause, which need not be a hold
-				item = strings.TrimPrefix(item, report.LeftOutWord+" ")
+			if s.Brief { // the sentence has the cause
+				item = strings.TrimPrefix(item, report.LabelHeld+" ")
 			}
 			lines = append(lines, s.paragraph(indent, span{warning, item})...)
 		}
