@@ -137,7 +137,7 @@ func (r *Reviewer) recordOf(name string) changeset.Unit {
 
 // An Acceptance describes a plan that may be applied.
 type Acceptance struct {
-	// Sources name the reviewed plans that cover it.
+	// Sources name the reviewed plans that cover it. A blocked plan has none, even if it has passed one of several comparisons.
 	Sources []string
 	// Warning describes the unreviewed changes that the mode allows.
 	Warning string
@@ -179,7 +179,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Acc
 		p.Resources = effectsOf(p)
 	}
 	found, err := r.examine(ctx, s, p)
-	verdict := Acceptance{Sources: found.sources, Warning: found.warning}
+	verdict := Acceptance{Warning: found.warning}
 	if destructive := r.destructive(p); destructive != nil && s.Preserve {
 		return verdict, fmt.Errorf("%w: a run that repairs drift never destroys or replaces (converge without repair-drift to allow it): %s", ErrBlocked, destructive)
 	}
@@ -194,6 +194,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Acc
 			return verdict, err
 		}
 	}
+	verdict.Sources = found.sources
 	if !s.Asked { // a user who has just confirmed the plan needs no warning that nobody has read it
 		verdict.RunWarning = r.once(found.runWarning)
 	}
