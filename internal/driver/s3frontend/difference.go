@@ -3,6 +3,7 @@ package s3frontend
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -21,6 +22,8 @@ type difference struct {
 	// overwritten are the objects in keepPaths that the Unit did not publish, and that a file with other content replaces. Each counts as
 	// destroyed, and its file as added. Only compareRelease sets it.
 	overwritten []object
+	// headerChanges describes, by key, how the headers of the changed files differ from those in the bucket, as far as they were read.
+	headerChanges map[string][]string
 	// kept are the assets of earlier releases that stay in the bucket.
 	kept retained
 	// storedList is the list of retained assets as the bucket has it now, or nil if it has none.
@@ -37,6 +40,7 @@ type difference struct {
 //   - Its headers must be checked. They always are for the index and the runtime configuration, for service workers if the Unit has
 //     header rules, and for all files after those rules have changed.
 func (s *session) diff(ctx context.Context, site []file, objects []object) (d difference, err error) {
+	d.headerChanges = map[string][]string{}
 	wanted := make(map[string]file, len(site))
 	for _, f := range site {
 		wanted[f.Key] = f
@@ -62,7 +66,11 @@ func (s *session) diff(ctx context.Context, site []file, objects []object) (d di
 		case o.Size != f.Size:
 			d.changed = append(d.changed, f)
 		case f.stage() == stageIndex:
-			d.add(f, !rulesChanged && hasContent(indexHead, f) && s.hasHeaders(indexHead, f))
+			changes := s.headerChanges(indexHead, f)
+			if len(changes) == 0 && rulesChanged && hasContent(indexHead, f) {
+				changes = []string{"only to record the new header rules"}
+			}
+			d.add(f, hasContent(indexHead, f), changes)
 		case o.etag == f.MD5 && !checksHeaders(f):
 			d.same = append(d.same, f)
 		default:
@@ -84,12 +92,13 @@ func (s *session) diff(ctx context.Context, site []file, objects []object) (d di
 }
 
 // add records a file that exists in the bucket as the same or as changed.
-func (d *difference) add(f file, same bool) {
-	if same {
+func (d *difference) add(f file, sameContent bool, headerChanges []string) {
+	if sameContent && len(headerChanges) == 0 {
 		d.same = append(d.same, f)
-	} else {
-		d.changed = append(d.changed, f)
+		return
 	}
+	d.changed = append(d.changed, f)
+	d.headerChanges[f.Key] = headerChanges
 }
 
 // headObjects requests the metadata of the files for which the listing is not enough, and adds each file to d.
@@ -103,9 +112,13 @@ func (s *session) headObjects(ctx context.Context, unsure []file, checksHeaders 
 			if err != nil {
 				return err
 			}
+			var changes []string
+			if checksHeaders(f) {
+				changes = s.headerChanges(o, f)
+			}
 			mu.Lock()
 			defer mu.Unlock()
-			d.add(f, hasContent(o, f) && (!checksHeaders(f) || s.hasHeaders(o, f)))
+			d.add(f, hasContent(o, f), changes)
 			return nil
 		})
 	}
@@ -129,9 +142,17 @@ func hasContent(o *s3.HeadObjectOutput, f file) bool {
 	return o.Metadata[hashMetadata] == f.SHA256 || strings.Trim(aws.ToString(o.ETag), `"`) == f.MD5
 }
 
-// hasHeaders reports whether an object has the headers that the Unit sets for a file.
-func (s *session) hasHeaders(o *s3.HeadObjectOutput, f file) bool {
-	return s.spec.Headers.of(f.Key) == headers{aws.ToString(o.CacheControl), aws.ToString(o.ContentType)}
+// headerChanges describes each header of an object that is not the one that the Unit sets for a file.
+func (s *session) headerChanges(o *s3.HeadObjectOutput, f file) (changes []string) {
+	compare := func(name string, stored *string, wanted string) {
+		if was := aws.ToString(stored); was != wanted {
+			changes = append(changes, fmt.Sprintf("%s: %q -> %q", name, was, wanted))
+		}
+	}
+	wanted := s.spec.Headers.of(f.Key)
+	compare("Cache-Control", o.CacheControl, wanted.CacheControl)
+	compare("Content-Type", o.ContentType, wanted.ContentType)
+	return changes
 }
 
 // lost returns the foreign objects that the release removes or overwrites.

@@ -63,7 +63,9 @@ func (d difference) text(spec spec) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "Publication of %s to s3://%s:\n", spec.Inputs.Bundle, spec.Inputs.Bucket)
 	writeList(&b, d.added, func(f file) string { return changeLine("+", f.Key, f.Size) })
-	writeList(&b, d.changed, func(f file) string { return changeLine("~", f.Key, f.Size) })
+	writeList(&b, d.changed, func(f file) string {
+		return strings.Join(append([]string{changeLine("~", f.Key, f.Size)}, d.headerChanges[f.Key]...), ", ")
+	})
 	writeList(&b, d.superseded(), func(o object) string { return changeLine("-", o.Key, o.Size) })
 	b.WriteString(foreignText(d.lost()))
 	if len(d.kept) > 0 {
