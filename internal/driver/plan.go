@@ -18,6 +18,8 @@ type Plan struct {
 	Warnings []string
 	// Outputs holds the planned outputs, with expression.Placeholder for their unknown parts, or is nil.
 	Outputs *document.Node
+	// Artifacts holds the payloads that the deployment is certain to record, by name. It is usually nil.
+	Artifacts map[string]*document.Node
 	// State is passed to the plans of the Unit's consumers. It may be nil.
 	State PlannedState
 	// Inexact says why the apply may do more than the plan shows, or is "".
@@ -49,6 +51,9 @@ type Upstream struct {
 	// Pending names the producers, in any environment, that are deployed before the Unit and do more than build an artifact. It is set only for
 	// a driver with Capabilities.ReadsPending.
 	Pending []string
+	// Expected has the values of those pointers of Unit.Unknown that name an image which a producer has yet to copy. A plan only prints
+	// them, because a data source or an admission webhook would not find the image.
+	Expected map[string]string
 }
 
 // Changes counts the resources that a plan touches and lists them, destroys and replacements first. Its tags are part of the JSON report.

@@ -21,6 +21,8 @@ type object struct {
 	unknown []string
 	// later is the same object in the rendering that has shown those fields to differ, or nil.
 	later *object
+	// expected is the same object in a rendering with the expected values, or nil.
+	expected *object
 	// sensitive lists the JSON Pointers of the fields that depend on secret values.
 	sensitive []string
 }

@@ -91,6 +91,7 @@ func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values
 		return nil, &driver.Error{Op: "render the chart", Detail: redactDiffering(redactDiffering(err.Error(), variedErr), lookedUpErr), Err: err}
 	}
 	result.compare(later, (*object).setUnknown)
+	rd.addExpected(ctx, s, c, v, result)
 	if len(v.secret) > 0 {
 		rd.markSensitive(result, varied)
 	}

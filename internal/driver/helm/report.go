@@ -52,6 +52,7 @@ func (e *effect) printed(change diff.Change, secrets *strings.Replacer) diff.Cha
 	}
 	renderings := e.conceal(diff.Change{ID: change.ID, Before: e.next.Body(), After: e.next.later.Body()}, secrets)
 	change.ShowCommonText(renderings.Before, renderings.After)
+	change.ShowExpected(func(pointer string) string { return secrets.Replace(e.next.expectedImage(pointer)) })
 	return change
 }
 
@@ -129,6 +130,7 @@ func (in *intent) installation(s spec) diff.Change {
 	c.Hide(func(pointer string) bool {
 		return slices.Contains(in.values.secret, strings.TrimPrefix(pointer, "/values"))
 	})
+	c.ShowExpected(func(pointer string) string { return in.values.expected[strings.TrimPrefix(pointer, "/values")] })
 	return c
 }
 

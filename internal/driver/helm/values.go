@@ -28,6 +28,8 @@ type values struct {
 	secret []string
 	// unknown lists the JSON Pointers of the values that are known only after another Unit's apply.
 	unknown []string
+	// expected has the entries of driver.Upstream.Expected, by their JSON Pointers in the values.
+	expected map[string]string
 	// madeUp is set if a value is a placeholder, or the dryFallback of a value that has never existed. A valid chart may refuse it.
 	madeUp bool
 }
@@ -45,7 +47,7 @@ func (l *loader) inlineValues() (inline tree, _ error) {
 
 // loadValues merges the values files in order, then the inline values, then the secret values.
 func (l *loader) loadValues(ctx context.Context, inline tree) (values, error) {
-	merged := values{tree: tree{}}
+	merged := values{tree: tree{}, expected: map[string]string{}}
 	for i, name := range l.spec.ValuesFiles {
 		if err := l.mergeFile(ctx, &merged, name); err != nil {
 			return merged, &driver.Error{Op: "read the values file " + name, Pointer: fmt.Sprintf("/valuesFiles/%d", i), Err: err}
@@ -58,6 +60,9 @@ func (l *loader) loadValues(ctx context.Context, inline tree) (values, error) {
 	for _, pointer := range l.unit.Unknown {
 		if below, ok := strings.CutPrefix(pointer, "/values/"); ok {
 			merged.unknown = append(merged.unknown, "/"+below)
+			if value, isExpected := l.unit.Upstream.Expected[pointer]; isExpected {
+				merged.expected["/"+below] = value
+			}
 		}
 	}
 	for _, entry := range l.spec.SecretValues {

@@ -106,7 +106,8 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 			return failedBuild, err
 		}
 	}
-	return driver.Plan{Changes: plan.changes, Text: s.access.Redact(plan.text), Warnings: append(notes, s.warnings...)}, nil
+	return driver.Plan{Changes: plan.changes, Text: s.access.Redact(plan.text), Warnings: append(notes, s.warnings...),
+		Artifacts: p.plannedArtifacts(plan)}, nil
 }
 
 // Reconcile publishes the image to every target that lacks it. It looks up the Unit's tag in each registry, and checks that the

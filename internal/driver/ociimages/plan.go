@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -92,6 +93,18 @@ func (p *publisher) plan(source *imageRef) publishPlan {
 	}
 	plan.text = heading + "\n" + strings.Join(lines, "\n") + "\n"
 	return plan
+}
+
+// plannedArtifacts returns driver.Plan.Artifacts. It is nil unless the Unit copies an image, because only then is the digest certain.
+func (p *publisher) plannedArtifacts(plan publishPlan) map[string]*document.Node {
+	if p.spec.original == nil {
+		return nil
+	}
+	var images containers
+	for _, l := range p.lookups {
+		images.add(l.target.Name, l.target.Repository.At(plan.digest))
+	}
+	return map[string]*document.Node{"containers": document.From(images)}
 }
 
 func publication(builds bool) driver.Publication {

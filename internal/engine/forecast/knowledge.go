@@ -40,6 +40,8 @@ type knowledge struct {
 type prediction struct {
 	// result is the known part of the next Receipt, mainly its outputs. It may be nil.
 	result *document.Node
+	// artifacts is driver.Plan.Artifacts.
+	artifacts map[string]*document.Node
 	// guessed is set if the plan used last values for its inputs. Its consumers can then only assume the result.
 	guessed bool
 	// states has the tool's planned state, for consumers that read it directly. An external producer adds those of its own producers.

@@ -237,7 +237,7 @@ func (s *summary) diff(name string) (text string, changed bool) {
 	}
 	if after != nil {
 		newName = after.Path
-		next = bytes.ReplaceAll(documentBytes(s.known.next, after), []byte(expression.Placeholder), []byte("(known after apply)"))
+		next = bytes.ReplaceAll(s.known.shownDocument(after), []byte(expression.Placeholder), []byte("(known after apply)"))
 	}
 	return apply.DocumentDiff(oldName, old, newName, next)
 }

@@ -117,6 +117,7 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	t.Preview.Upstream.Inexact = t.Preview.Upstream.Inexact || p.omitsProducerOf(name)
 	t.Preview.Upstream.Pending = p.pendingProducers(ctx, t.Unit)
 	t.Preview.AdoptedProducers = p.known.adoptedProducers(name)
+	t.Preview.Upstream.Expected = p.known.expectedValues(name)
 	t.Preview.Unknown = p.known.unknownValues(name)
 	t.Preview.Guessed, t.Preview.MadeUp = p.known.guessedValues(name)
 	t.Preview.ChangingOutputs = p.known.changingOutputs(name)
@@ -167,6 +168,7 @@ func (p *planning) collect(results []runner.Result) {
 		plan.failsAnyway, plan.noLookups, plan.leftUnknown = r.Plan.FailsAnyway, r.Plan.NoLookups, r.Plan.LeftUnknown
 		if r.Outcome == report.Planned {
 			next.result = predict(plan.unit, r.Plan, plan.receipt)
+			next.artifacts = r.Plan.Artifacts
 			plan.inexact = cmp.Or(r.Plan.Inexact, p.known.stateGap(r.Unit))
 			if p.equalInputs == runner.CarryEqual {
 				next.result = withAppliedPath(next.result, plan.unit, r.Plan)

@@ -53,6 +53,30 @@ func (c *Change) showKnown(rendered *unstructured.Unstructured, mark func(pointe
 	})}
 }
 
+// ShowExpected shows the unknown strings for which expected returns a value instead of "".
+func (c *Change) ShowExpected(expected func(pointer string) string) {
+	if len(c.unknown) == 0 {
+		return
+	}
+	shown := c.shown()
+	c.Shown = &Change{Before: shown.Before, After: rewrite(shown.After, func(pointer string, value any) (any, bool) {
+		if value != unknownText {
+			return value, false
+		}
+		text := expected(pointer)
+		return text, text != ""
+	})}
+}
+
+// ImageAt returns the image in a field of an object, or "" if the field is not that of an image.
+func ImageAt(o *unstructured.Unstructured, pointer string) string {
+	if o == nil || !strings.HasSuffix(pointer, "/image") {
+		return ""
+	}
+	image, _ := manifest.ValueAt(o.Object, pointer).(string)
+	return image
+}
+
 var (
 	wordOrCharacter = regexp.MustCompile(`(?s)[\pL\pN]+|.`)
 	// unknownWords matches the parts of one unknown value, such as a host name or a URL.

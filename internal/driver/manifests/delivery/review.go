@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"context"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -62,7 +63,23 @@ func (d *Delivery) markUnknown(set *changeSet) {
 			c.MarkImageChecksums()
 		}
 		c.ShowAroundPlaceholders(rendered[i], placeholders)
+		c.ShowExpected(func(pointer string) string { return d.expectedImage(diff.ImageAt(rendered[i], pointer)) })
 	}
+}
+
+// expectedImage returns the image that the deployment will use in place of a rendered one. It returns "" unless the rendered image is one
+// of the Unit's unknown values, and all values with that text will become the same image.
+func (d *Delivery) expectedImage(rendered string) string {
+	var images []string
+	for _, pointer := range d.unit.Unknown {
+		if value, _ := d.unit.Spec.At(pointer); value.Str() == rendered { // nil has no text
+			images = append(images, d.unit.Upstream.Expected[pointer])
+		}
+	}
+	if images = slices.Compact(images); rendered == "" || len(images) != 1 {
+		return ""
+	}
+	return images[0]
 }
 
 // placeholders returns the strings that stand for the Unit's unknown values.
