@@ -17,6 +17,8 @@ type Programs struct {
 	Scripts []string
 	// Indirect, if set, returns the places where the Unit's source may make the driver's tool start other programs. It reads the source.
 	Indirect func() []ProgramUse
+	// Decrypted, if set, returns the SOPS files that the driver's tool decrypts by itself, as paths in the repository. It reads the source.
+	Decrypted func() []string
 	// Kubeconfig reports that the Unit reads the job's kubeconfig. KubeContext is its context, or "" if a reference supplies it.
 	Kubeconfig  bool
 	KubeContext string

@@ -17,6 +17,13 @@ import (
 func (d *Driver) Programs(s driver.Subject) driver.Programs {
 	spec := document.As[spec](s.Spec)
 	programs := driver.Programs{Indirect: func() []driver.ProgramUse { return d.programUses(s.Tree, spec) }}
+	if spec.Terraform.Terragrunt != nil {
+		programs.Decrypted = func() []string {
+			dir := path.Clean(spec.Source.Path)
+			files, _ := decryptedFiles(s.Tree, dir, path.Join(dir, spec.Terraform.generatedUnit()), spec.envByName()) // the run warns of others
+			return files
+		}
+	}
 	p, _ := d.tools.Requested(spec.Terraform.toolRequest(), s.Tree, path.Clean(spec.Source.Path)) // the driver reports an invalid pin when it runs
 	switch {
 	case p.Version != "":
@@ -26,6 +33,15 @@ func (d *Driver) Programs(s driver.Subject) driver.Programs {
 		programs.Named = []driver.Program{{Name: string(p.Product)}}
 	}
 	return programs
+}
+
+// envByName returns spec.env by name.
+func (s spec) envByName() map[string]string {
+	env := map[string]string{}
+	for _, v := range s.Env {
+		env[v.Name] = v.Value
+	}
+	return env
 }
 
 // programUses returns the places that may start a program, in a Unit's root, its local modules and its Terragrunt files.
@@ -52,11 +68,7 @@ func (d *Driver) programUses(tree driver.Tree, spec spec) (uses []driver.Program
 // terragruntProgramUses returns the uses in the files that Terragrunt reads for the Unit with its source in dir, and the directories of
 // its local modules.
 func (d *Driver) terragruntProgramUses(tree driver.Tree, spec spec, dir string) (uses []driver.ProgramUse, modules []string) {
-	env := map[string]string{}
-	for _, v := range spec.Env {
-		env[v.Name] = v.Value
-	}
-	unit, err := readUnit(static.NewReader(tree, &d.modules), dir, path.Join(dir, spec.Terraform.generatedUnit()), env)
+	unit, err := readUnit(static.NewReader(tree, &d.modules), dir, path.Join(dir, spec.Terraform.generatedUnit()), spec.envByName())
 	if err != nil {
 		return nil, nil // the run reports it
 	}

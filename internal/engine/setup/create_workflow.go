@@ -91,7 +91,7 @@ func (op *Operation) CreateWorkflow(ctx context.Context, r WorkflowRequest) (fil
 		return file, fmt.Errorf("cannot update %s: %w; correct it, or remove it to start again", file.Path, err)
 	}
 	fileNotes := append(w.ProgramNotes(file.Data), w.MissingParts(file.Path, file.Data)...)
-	w = w.WithStagesOf(file.Data).WithVariantOf(file.Data)
+	w = w.WithStagesOf(file.Data).WithVariantOf(file.Data).WithAgeKeyOf(file.Data)
 	file.Notes = slices.Concat(tools.Notes(w.DefaultToolsIn(file.Data), existing == nil), fileNotes, op.ignoredNotes(ctx, file.WrittenFile))
 	if existing == nil {
 		file.Notes = append(file.Notes, op.oldJobNotes()...)

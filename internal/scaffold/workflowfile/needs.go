@@ -18,7 +18,7 @@ type Needs struct {
 	Host bool
 	// Toolchains may repeat.
 	Toolchains []Toolchain
-	// Secrets are the job variables that secret sources name. They may repeat.
+	// Secrets are the job variables that secret sources name, and that of an age key. They may repeat.
 	Secrets []string
 	// Clouds are the clouds that the Units name. They may repeat.
 	Clouds []*cloud
@@ -175,7 +175,7 @@ func needsOf(tree driver.Tree, drivers driver.Registry, u *resource.AuthoredUnit
 			n.Secrets = append(n.Secrets, use.Variable)
 		}
 	}
-	return n
+	return n.with(needsOfSops(tree, encryptedCandidates(drivers, programs, dir, u), u))
 }
 
 // toolchainsIn returns the toolchains that a script names, directly or in a shell script of the repository that it names.

@@ -81,7 +81,7 @@ type update struct {
 }
 
 func newUpdate(w Workflow, existing string) *update {
-	u := &update{Workflow: w.WithStagesOf([]byte(existing)).WithVariantOf([]byte(existing)),
+	u := &update{Workflow: w.WithStagesOf([]byte(existing)).WithVariantOf([]byte(existing)).WithAgeKeyOf([]byte(existing)),
 		existing: existing, replacesAction: w.Action != Action{}}
 	old := parseNode(u.existing)
 	jobs := field(old, "jobs")
