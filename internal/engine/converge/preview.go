@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -16,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
@@ -27,6 +29,8 @@ type preview struct {
 	candidate *desired.Candidate
 	// built is the candidate also if it is only proposed.
 	built *desired.Candidate
+	// precedesRollback is set for the converge after a rollback that is not published yet. It has no candidate.
+	precedesRollback bool
 	// changed are the Units that the documents change, whether that is published or proposed.
 	changed []string
 	// next has the selected Units in the state that the drivers will run on.
@@ -105,7 +109,7 @@ func (p preview) actions(abandoned []*resource.EffectLease, drivers driver.Regis
 	}
 	applies, followers := p.applies(destroys)
 	acts := p.publishNow
-	if len(acts) == 0 && len(followers) > 0 {
+	if len(acts) == 0 && slices.ContainsFunc(followers, func(a report.PlannedAction) bool { return p.rebuilds(a.On) }) {
 		acts = p.publishLater
 	}
 	for _, l := range abandoned {
@@ -157,6 +161,25 @@ func (p preview) destroys(drivers driver.Registry) ([]report.PlannedAction, erro
 	return acts, err
 }
 
+// rebuilds reports whether the run can give a Unit a new document. It cannot for a direct Unit whose document it does not read.
+func (p preview) rebuilds(name string) bool {
+	d, _ := p.built.Decision(name)
+	advancesRollback := len(p.view.Holds) > 0 || p.precedesRollback
+	return d.Declaration != nil || advancesRollback
+}
+
+// mayFollow reports whether a Unit may run after one of its producers: with a new document, or because its present one names an input
+// whose value it does not contain.
+func (p preview) mayFollow(name string, willRun func(string) bool) bool {
+	u := p.next.State.Unit(name)
+	if u == nil || p.rebuilds(name) {
+		return true
+	}
+	readsState := func(ref *expression.Reference) bool { return ref.DeclaresStateRead() && willRun(ref.Unit) }
+	return slices.ContainsFunc(slices.Concat(u.RerunAfter(), resource.OutputProducers(u.Kind, u.Spec)), willRun) ||
+		slices.ContainsFunc(references.Read(p.next.State.Desired.Tree, name, u.Spec), readsState)
+}
+
 // deployed returns the Units that the run may deploy without any teardown.
 func (p preview) deployed() map[string]bool {
 	deployed := map[string]bool{}
@@ -191,7 +214,7 @@ func (p preview) applies(destroys []report.PlannedAction) (ready, followers []re
 		}
 		recreated := destroyed[name] && d.Declaration != nil
 		producers, verdict := p.next.Producers(name), p.verdicts[name]
-		followsProducer := !marked(u) && slices.ContainsFunc(producers, willRun)
+		followsProducer := !marked(u) && slices.ContainsFunc(producers, willRun) && p.mayFollow(name, willRun)
 		staysReady := status.Condition == observed.Ready && verdict != startcheck.Start
 		again := p.reapplied.reason(p.next.State, status)
 		switch {

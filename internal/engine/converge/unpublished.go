@@ -20,7 +20,7 @@ import (
 // No candidate is built, so every consumer counts as one that may get new values.
 func (op *Operation) PossibleActions(view *environment.View, next *observed.State, selection workset.Selection) ([]report.PlannedAction, error) {
 	set := workset.Set{Selection: selection, State: next, Documents: &builder.Documents{}}
-	acts, err := preview{view: view, next: set}.actions(nil, op.Runner.Drivers)
+	acts, err := preview{view: view, next: set, precedesRollback: true}.actions(nil, op.Runner.Drivers)
 	if err != nil {
 		return nil, err
 	}
