@@ -34,7 +34,7 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 		return
 	}
 	if startsWithCauses := len(d.Causes) > 0 && len(r.Reason) > 0 && r.Reason[:1].Equal(d.Causes.Reason()); !startsWithCauses {
-		r.Reason = edited.And(r.Reason)
+		r.Reason = edited.And(withoutEdits(r.Reason, edited))
 		return
 	}
 	others := slices.DeleteFunc(slices.Clone(reason.List(d.Causes)), func(cause reason.Reason) bool {
@@ -44,7 +44,20 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 			reason.VersionChanged, reason.SamePromotedValues)
 		return isModule || isIdleProducer || isReworded
 	})
-	r.Reason = slices.Concat(edited, others, r.Reason[1:])
+	r.Reason = edited.And(withoutEdits(others.And(r.Reason[1:]), edited))
+}
+
+// withoutEdits returns reasons without those that only repeat fields or files which edited names.
+func withoutEdits(reasons, edited reason.List) reason.List {
+	var named []string
+	for _, edit := range edited {
+		named = append(named, edit.EditedNames()...)
+	}
+	isNew := func(name string) bool { return !slices.Contains(named, name) }
+	return slices.DeleteFunc(slices.Clone(reasons), func(r reason.Reason) bool {
+		names := r.EditedNames()
+		return len(names) > 0 && r.More == 0 && !slices.ContainsFunc(names, isNew)
+	})
 }
 
 // draftWithDefaults returns the draft of a waiting Unit with the defaults that its desired document has, so that they do not count as edits.
