@@ -2,6 +2,7 @@ package validation
 
 import (
 	"errors"
+	"maps"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -11,8 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// checkStacks checks the Stacks of an environment, expands their templates into Units, and adds those Units to the graph g. Stacks and
-// templates are not counted in Result.Documents.
+// checkStacks checks the Stacks of an environment, expands their templates into Units, and adds those Units to the graph g.
 func (v *validation) checkStacks(environment string, g *unitGraph) {
 	env := v.configuration(environment)
 	invalid := v.documents.eachDocument(authored.StacksOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {
@@ -119,4 +119,13 @@ type stackUnit struct {
 func checkStem(file, name string) error {
 	stem, _ := authored.Stem(file)
 	return resource.CheckPath(file, stem, name)
+}
+
+// countDocuments returns Result.Documents: the valid files, and the Stacks and StackTemplates that were read with them. Every run reads
+// the Project, which counts only if it was selected.
+func (v *validation) countDocuments() int {
+	files := maps.Clone(v.documents.linted)
+	delete(files, v.project.File)
+	maps.Copy(files, v.valid)
+	return len(files)
 }

@@ -68,7 +68,7 @@ func (c Validator) Validate(ctx context.Context, r Request) Result {
 	}
 	v := newValidation(c.target(ctx, project), r, mode{analyzeFiles: true})
 	v.checkAll(ctx, c.Repository)
-	v.result.Documents = len(v.valid)
+	v.result.Documents = v.countDocuments()
 	v.result.Errors = v.problems.errors
 	v.result.Problems = v.numbers.withoutFalseWarnings(v.problems.all)
 	return v.result
