@@ -12,6 +12,7 @@ import (
 // Parse turns a step's inputs and event into a Job. get returns an input's trimmed value, and working-directory is relative to
 // dir. It returns the first *params.InputError.
 func Parse(get func(name string) string, event Event, dir string) (Job, error) {
+	get = withPromotionTarget(get)
 	p := &parser{get: get, event: event}
 	// Check the boolean inputs first. Only the first error is kept, so these three take precedence.
 	for _, name := range []string{"dry", "plan", "reapply"} {
@@ -65,6 +66,25 @@ func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 	return job, p.err
 }
 
+// withPromotionTarget returns the inputs of a step in which environment stands for the to-environment of a promotion, as -e does in the
+// CLI. If the two differ, checkUsed refuses environment.
+func withPromotionTarget(get func(string) string) func(string) string {
+	environment, target := get("environment"), get("to-environment")
+	namesTarget := params.Operation(get("operation")) == params.Promote && (target == "" || target == environment)
+	if !namesTarget {
+		return get
+	}
+	return func(name string) string {
+		switch name {
+		case "environment":
+			return ""
+		case "to-environment":
+			return environment
+		}
+		return get(name)
+	}
+}
+
 // A parser reads inputs and keeps the first error.
 type parser struct {
 	get      func(string) string
@@ -86,7 +106,7 @@ func (p *parser) checkUsed(in params.Option, operations []params.Operation) {
 		why = "this version of the action does not use it"
 		fix = "remove it, and test github.ref in the job's if condition"
 	case in.Name == "environment" && operations[0] == params.Promote:
-		fix = "promote takes from-environment and to-environment"
+		fix = "it differs from to-environment: name the target once, and the source in from-environment"
 	}
 	servesAnotherEvent := p.get("operation") == "" && in.InputOf(defaultOperations...)
 	switch {

@@ -12,7 +12,7 @@ var Options = slices.Concat(
 		{Name: "operation", ActionOnly: Operations,
 			Text: "Operation to run: prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate, hold, lift-hold, delete, recover, unlock-state, push-unsaved-state, status, get or validate. Defaults to converge on workflow_dispatch and pushes to source-branch, converge then verify on schedule, and plan on pull_request, pull_request_review and merge_group. The generated workflow also uses route and deliver."},
 		{Name: "environment", Short: "e", For: targeting, ActionOnly: ops{Comment, Validate}, Strict: true,
-			Text: "Name of the environment. Optional for status, get and validate, which default to all environments. Not used by promote and check-candidate.",
+			Text: "Name of the environment. Optional for status, get and validate, which default to all environments. For promote, it is the same as to-environment. Not used by check-candidate.",
 			Help: "name of the environment (default: $GITOPSCTR_ENVIRONMENT, or the only environment)"},
 		{Name: "from-environment", For: ops{Promote}, Strict: true,
 			Text: "Environment to promote from. Defaults to the only one that the target allows.",
