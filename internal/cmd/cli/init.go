@@ -91,7 +91,7 @@ File names are relative to the root.`,
 	f.StringVarP(&r.Environment, "environment", "e", "production", "environment of roots for which nothing else names one")
 	f.StringArrayVar(&r.Answers.Environments, "environments", nil, "comma-separated environment `names`")
 	f.StringArrayVar(&r.Answers.Workspaces, "workspace", nil, "`name` of the workspace, such as '{environment}' or default")
-	f.StringArrayVar(&r.Answers.VarFiles, "var-file", nil, "var `file` to use instead of the detected ones; ROOT: for none")
+	f.StringArrayVar(&r.Answers.VarFiles, "var-file", nil, "var `file` to add to the detected ones; ROOT: drops those")
 	f.StringArrayVar(&r.Answers.BackendConfig, "backend-config", nil, "backend file or `KEY=VALUE` setting")
 	f.StringArrayVar(&r.Answers.Variables, "var", nil, "`NAME=VALUE` for the roots that declare the variable")
 	f.StringArrayVar(&r.Answers.RemoteStates, "remote-state", nil, "`ROOT:PRODUCER` directories, if ROOT reads the state of PRODUCER")

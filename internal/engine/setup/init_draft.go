@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -63,25 +64,52 @@ func (op *Operation) findDraft(ctx context.Context, r InitRequest, environments 
 	return nil
 }
 
-// earlierRequests returns the requests whose advice may have led to r, from the shortest. Advice adds one value to each of some flags.
+// mostEarlierRequests limits the runs that Init repeats, which it does in vain if the draft was edited.
+const mostEarlierRequests = 64
+
+// earlierRequests returns the requests whose advice may have led to r, starting with those that differ in the fewest flags. Advice adds one
+// value to some flags, and any number of values to those that answer a question about each root.
 func earlierRequests(r InitRequest) []InitRequest {
-	requests := []InitRequest{r}
-	for _, flag := range []func(*InitRequest) *[]string{
-		func(r *InitRequest) *[]string { return &r.Applications.Registries },
-		func(r *InitRequest) *[]string { return &r.Applications.KubeContexts },
-		func(r *InitRequest) *[]string { return &r.Applications.Namespaces },
-		func(r *InitRequest) *[]string { return &r.Answers.Environments },
-		func(r *InitRequest) *[]string { return &r.Promotions },
+	const one, several = false, true
+	// byChanges[n] has the requests in which n flags have fewer values than in r.
+	byChanges := [][]InitRequest{{r}}
+	for _, flag := range []struct {
+		values      func(*InitRequest) *[]string
+		addsSeveral bool
+	}{
+		{func(r *InitRequest) *[]string { return &r.Applications.Registries }, one},
+		{func(r *InitRequest) *[]string { return &r.Applications.KubeContexts }, one},
+		{func(r *InitRequest) *[]string { return &r.Applications.Namespaces }, one},
+		{func(r *InitRequest) *[]string { return &r.Promotions }, one},
+		{func(r *InitRequest) *[]string { return &r.Answers.Environments }, several},
+		{func(r *InitRequest) *[]string { return &r.Answers.VarFiles }, several},
+		{func(r *InitRequest) *[]string { return &r.Answers.BackendConfig }, several},
+		{func(r *InitRequest) *[]string { return &r.Answers.Workspaces }, several},
+		{func(r *InitRequest) *[]string { return &r.Answers.Variables }, several},
+		{func(r *InitRequest) *[]string { return &r.Answers.RemoteStates }, several},
 	} {
-		for _, shorter := range requests {
-			if values := flag(&shorter); len(*values) > 0 {
-				*values = slices.Clip((*values)[:len(*values)-1])
-				requests = append(requests, shorter)
+		values := *flag.values(&r)
+		byChanges = append(byChanges, nil)
+		for n := len(byChanges) - 2; n >= 0; n-- {
+			for _, shorter := range byChanges[n] {
+				for _, kept := range earlierCounts(len(values), flag.addsSeveral) {
+					*flag.values(&shorter) = slices.Clip(values[:kept])
+					byChanges[n+1] = append(byChanges[n+1], shorter)
+				}
 			}
 		}
 	}
-	slices.Reverse(requests)
-	return requests[:len(requests)-1]
+	requests := slices.Concat(byChanges[1:]...)
+	return requests[:min(len(requests), mostEarlierRequests)]
+}
+
+// earlierCounts returns the numbers of values that a flag may have had in the earlier run.
+func earlierCounts(now int, addsSeveral bool) []int {
+	counts := []int{now - 1}
+	if addsSeveral {
+		counts = []int{0, now - 1, now - 2, now - 3}
+	}
+	return lists.AppendNew(nil, slices.DeleteFunc(counts, func(count int) bool { return count < 0 || count >= now })...)
 }
 
 // replacing returns the result as it applies to a worktree with a draft.

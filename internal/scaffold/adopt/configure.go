@@ -1,9 +1,11 @@
 package adopt
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/answerflag"
 )
@@ -54,18 +56,14 @@ func (a *adoption) configureBackend(in *instance) error {
 	}
 	in.backendFiles = in.resolve(files)
 	if len(files) == 0 {
-		in.backendFiles = a.selectFiles(in, true)
+		in.backendFiles = a.selectFiles(in, true, nil)
 	}
 	return nil
 }
 
 // configureVariables selects the var files of an instance, and assigns the variables that Atlantis and the answers give.
 func (a *adoption) configureVariables(in *instance) {
-	if files := in.answers(a.Answers.VarFiles); len(files) > 0 {
-		in.varFiles = in.resolve(files)
-	} else if in.varFiles == nil {
-		in.varFiles = a.selectFiles(in, false)
-	}
+	in.varFiles = a.varFilesOf(in)
 	for _, file := range in.varFiles {
 		if _, ok := config.ReadVarFile(in.tree, file); !ok {
 			in.skip(askMissingFile, file)
@@ -81,4 +79,22 @@ func (a *adoption) configureVariables(in *instance) {
 			in.assign(an.Value)
 		}
 	}
+}
+
+// varFilesOf returns the detected var files of an instance, followed by those that the answers add. An answer without a value drops the
+// detected ones. Later files win, so the answers decide the order only if they name all files.
+func (a *adoption) varFilesOf(in *instance) []string {
+	answers := in.answers(a.Answers.VarFiles)
+	answered := in.resolve(answers)
+	if slices.Contains(answers, "") {
+		return answered
+	}
+	detected := in.varFiles
+	if detected == nil {
+		detected = a.selectFiles(in, false, answered)
+	}
+	if all := lists.AppendNew(slices.Clone(detected), answered...); len(all) > len(answered) {
+		return all
+	}
+	return answered
 }

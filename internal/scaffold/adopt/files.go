@@ -109,8 +109,8 @@ func (r *root) environmentBackendFiles() []*valueFile { return r.environmentFile
 func (r *root) environmentVarFiles() []*valueFile     { return r.environmentFiles(false) }
 
 // selectFiles returns the paths of the backend files or the var files that apply to an instance. It skips the instance if it is
-// unclear whether a file applies.
-func (a *adoption) selectFiles(in *instance, backend bool) (paths []string) {
+// unclear whether a file applies, unless the user has named the files that do. Those are answered.
+func (a *adoption) selectFiles(in *instance, backend bool, answered []string) (paths []string) {
 	question := askVarFile
 	if backend {
 		question = askBackendFile
@@ -122,9 +122,11 @@ func (a *adoption) selectFiles(in *instance, backend bool) (paths []string) {
 		case in.label.includes(f.label):
 			paths = append(paths, f.path)
 			isGuess := !backend && (len(f.label) == 0 || len(files) == 1)
-			if f.shared || isGuess {
+			if (f.shared || isGuess) && !slices.Contains(answered, f.path) {
 				in.remarks.Add(noteAssumedFile, f.path)
 			}
+		case len(answered) > 0:
+			continue // the answers settle the other files
 		case a.hasInstanceFor(f, in.root):
 			continue // the file is for another instance
 		case !f.selectsEnvironment, slices.Contains(in.label, f.label[0]), !hasOwn:

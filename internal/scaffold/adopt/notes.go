@@ -32,7 +32,7 @@ const (
 	noteSecretVariable      = "sensitive variables are kept out of Git. Set TF_VAR_NAME in the job. " + rotation
 	noteEnvironmentVariable = "this variable is assumed to be the name of the environment. Override it with --var [ROOT:]NAME=VALUE"
 	noteAssumedFile         = "assumed to apply because of its name and contents. " +
-		"Check varFiles and backendFiles in the Units, or pass --var-file or --backend-config"
+		"Check varFiles and backendFiles in the Units, or replace them with --var-file ROOT: --var-file ROOT:FILE or with --backend-config"
 	noteUnusedFile       = "not used by any Unit of the root that it belongs to. Add its environment with --environments ROOT:NAMES"
 	noteDefaultWorkspace = "backend files select the state, so the default workspace is assumed. Override it with --workspace [ROOT:]NAME"
 	noteMapWorkspaces    = "the workspaces are assumed to be the keys of the map that terraform.workspace indexes. " +
