@@ -17,7 +17,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // An ownershipCheck keeps two Units from managing the same thing, such as a Terraform state: each would destroy the other's
@@ -171,8 +170,8 @@ func (o ownershipCheck) desiredClaimants(ctx context.Context, view *environment.
 		}
 		return nil
 	})
-	for _, c := range claimants {
-		c.Cancel = teardown.CancelRemedy(view.State, c.Unit)
+	for i, c := range claimants {
+		claimants[i] = c.In(view.State)
 	}
 	return claimants, err
 }

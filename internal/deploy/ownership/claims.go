@@ -14,6 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A Claimant is a Unit with its claim.
@@ -25,8 +27,8 @@ type Claimant struct {
 	Claim driver.Claim
 	// Desired reports that the Unit is on a desired branch, and Deleting that it is marked for deletion.
 	Desired, Deleting bool
-	// Cancel is the result of teardown.CancelRemedy for a marked Unit of the environment that is built.
-	Cancel []remedy.Remedy
+	// cancel is the operation that cancels its deletion, if that is still possible. In sets it.
+	cancel []remedy.Remedy
 	// Authored is the Unit's authored document, or nil if this run does not have it.
 	Authored *resource.AuthoredUnit
 	// Confirm returns the claim at the Unit's own revision. It is set only if Claim was found in the source of another revision,
@@ -36,6 +38,16 @@ type Claimant struct {
 
 // Same reports whether both are the same Unit.
 func (c *Claimant) Same(o *Claimant) bool { return c.Environment == o.Environment && c.Unit == o.Unit }
+
+// In returns the Claimant with the facts of an environment's state that advice needs. It changes none of another environment.
+func (c *Claimant) In(state *observed.State) *Claimant {
+	if !c.Deleting || c.Environment != state.Environment {
+		return c
+	}
+	marked := *c
+	marked.cancel = teardown.CancelRemedy(state, c.Unit)
+	return &marked
+}
 
 func (c *Claimant) String() string {
 	return fmt.Sprintf("Unit %s of environment %s (%s)", c.Unit, c.Environment, c.Where)
@@ -152,8 +164,8 @@ func renameAdvice(renamed, earlier *Claimant) advice {
 	switch {
 	case !earlier.Deleting:
 		return advice{text: text}
-	case earlier.Cancel != nil:
-		return advice{text + ", and remove its deletion mark with " + earlier.Cancel[0].Command(), earlier.Cancel}
+	case earlier.cancel != nil:
+		return advice{text + ", and remove its deletion mark with " + earlier.cancel[0].Command(), earlier.cancel}
 	}
 	release := earlier.remedy(remedy.StopManaging) // it is too late to cancel the deletion
 	return advice{"stop managing it, which destroys nothing more, and run this again: " + release.Command(), []remedy.Remedy{release}}

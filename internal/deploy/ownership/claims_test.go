@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
 func TestConflictNeedsAnotherUnitWithTheSameClaim(t *testing.T) {
@@ -51,8 +52,11 @@ func TestRemedyForASharedClaim(t *testing.T) {
 		{"a document of another environment", "db", Claimant{Environment: "prod", Unit: "db"}, "give Unit db one of its own: a copied document"},
 		{"a desired Unit", "data", Claimant{Environment: "dev", Unit: "db", Desired: true, UID: "1"},
 			"if db was renamed, add movedFrom: db to the spec of data;"},
-		{"a Unit that is marked for deletion", "data", Claimant{Environment: "dev", Unit: "db", Desired: true, UID: "1", Deleting: true},
+		{"a Unit that is marked for deletion", "data", Claimant{Environment: "dev", Unit: "db", Desired: true, UID: "1", Deleting: true,
+			cancel: []remedy.Remedy{remedy.Remedy{Operation: remedy.CancelDelete}.About("dev", "db", "1")}},
 			"if db was renamed, add movedFrom: db to the spec of data, and remove its deletion mark with gitopsctr delete unit"},
+		{"a Stack that is partly destroyed", "data", Claimant{Environment: "dev", Unit: "shop/db", Desired: true, UID: "1", Deleting: true},
+			"if shop/db was renamed, stop managing it, which destroys nothing more, and run this again: gitopsctr delete stack"},
 		{"a Unit of another Stack", "store/db", Claimant{Environment: "dev", Unit: "shop/db", Desired: true, UID: "1"},
 			"if shop/db was renamed, add movedFrom: shop to the spec of the Stack store;"},
 		{"a Stack of another environment", "shop/db", Claimant{Environment: "prod", Unit: "shop/db", Desired: true, UID: "1"},
@@ -65,21 +69,5 @@ func TestRemedyForASharedClaim(t *testing.T) {
 				t.Errorf("want %q, got %q", tt.want, got)
 			}
 		})
-	}
-}
-
-// A Unit that has left its template is marked alone, and cancelling the deletion of its Stack would change nothing.
-func TestRenameCancelsTheDeletionOfWhatWasRenamed(t *testing.T) {
-	t.Parallel()
-	for _, tt := range []struct{ earlier, renamed, want string }{
-		{"db", "data", "gitopsctr delete unit --environment dev --name db --uid 1 --cancel"},
-		{"shop/db", "shop/data", "gitopsctr delete unit --environment dev --name shop/db --uid 1 --cancel"},
-		{"shop/db", "store/db", "gitopsctr delete stack --environment dev --name shop --cancel"},
-	} {
-		earlier := &Claimant{Environment: "dev", Unit: tt.earlier, Desired: true, Deleting: true, UID: "1"}
-		remedies := adviceFor(&Claimant{Environment: "dev", Unit: tt.renamed}, earlier).remedies
-		if len(remedies) != 1 || remedies[0].Command() != tt.want {
-			t.Errorf("%s to %s: want only %q, got %+v", tt.earlier, tt.renamed, tt.want, remedies)
-		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Guard checks a driver's actual claim against the desired Units of all environments and the earlier Units of the run. It catches
@@ -32,9 +33,9 @@ func NewGuard(analyzer *Analyzer, s *environment.Scope) *Guard {
 // Check refuses a claim that another Unit has. A teardown reads the branches again, and ignores Units that are being deleted.
 //
 // present is the source tree of the Unit in dir. Units at other paths are analyzed in it too, to avoid reading their revisions.
-// predecessors are the Unit's earlier names, which the branch still has during the plan of a rename.
+// predecessors are the Unit's earlier names, which the branch still has during the plan of a rename. state is the one on which it runs.
 func (g *Guard) Check(ctx context.Context, unit string, action report.Action, claim driver.Claim, present driver.Tree, dir string,
-	predecessors []string) error {
+	predecessors []string, state *observed.State) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	teardown := action == report.Destroy
@@ -53,10 +54,10 @@ func (g *Guard) Check(ctx context.Context, unit string, action report.Action, cl
 		return err
 	}
 	if other != nil {
-		return g.refusal(me, other, teardown)
+		return g.refusal(state, me, other, teardown)
 	}
 	if by := g.claimed[claim.Key]; by != "" && by != unit {
-		return g.refusal(me, &Claimant{Environment: g.scope.Environment, Unit: by, Where: "which ran before in this run"}, teardown)
+		return g.refusal(state, me, &Claimant{Environment: g.scope.Environment, Unit: by, Where: "which ran before in this run"}, teardown)
 	}
 	if !teardown {
 		g.claimed[claim.Key] = unit
@@ -84,13 +85,13 @@ func (g *Guard) rivals(ctx context.Context, me *Claimant, predecessors []string,
 }
 
 // refusal returns the error for the Unit me, whose claim belongs to other.
-func (g *Guard) refusal(me, other *Claimant, teardown bool) error {
-	e := &SharedError{Unit: me.Unit, Environment: me.Environment, Shown: me.Claim.Shown, Other: other.String(), advice: adviceFor(me, other)}
+func (g *Guard) refusal(state *observed.State, me, other *Claimant, teardown bool) error {
+	e := &SharedError{Unit: me.Unit, Environment: me.Environment, Shown: me.Claim.Shown, Other: other.String(), advice: adviceFor(me, other.In(state))}
 	if teardown {
 		if i := slices.IndexFunc(g.known[me.Claim.Key], me.Same); i >= 0 {
 			me = g.known[me.Claim.Key][i] // it has the UID and the deletion mark
 		}
-		e.advice = teardownAdvice(me, other)
+		e.advice = teardownAdvice(me.In(state), other)
 	}
 	return e
 }

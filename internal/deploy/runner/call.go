@@ -251,5 +251,5 @@ func (w *Session) checkClaim(ctx context.Context, t Task, claim driver.Claim) er
 	if err != nil {
 		return err
 	}
-	return w.claims.Check(ctx, t.Unit.Name, t.action, claim, index.FileSystem(), path.Clean(src.Path), t.predecessors())
+	return w.claims.Check(ctx, t.Unit.Name, t.action, claim, index.FileSystem(), path.Clean(src.Path), t.predecessors(), t.view.State)
 }

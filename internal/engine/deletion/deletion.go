@@ -307,5 +307,5 @@ func (op *Operation) checkMark(ctx context.Context, view *environment.View, r Re
 		return err
 	}
 	return ownership.NewGuard(op.Analyzer, view.Scope).Check(ctx, r.Name, report.Destroy, *analysis.Claim, present.FileSystem(),
-		path.Clean(u.Source().Path), nil)
+		path.Clean(u.Source().Path), nil, view.State)
 }
