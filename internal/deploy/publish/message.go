@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
@@ -143,12 +142,6 @@ var markText = regexp.MustCompile(`^Mark .+ for deletion\b`)
 
 // IsMark reports whether a commit has such a message.
 func IsMark(message string) bool { return markText.MatchString(message) }
-
-// progressText matches the subjects of StackProgress.
-var progressText = regexp.MustCompile(`^(` + report.StackProgressSubject + `|Advance the (promotion to|rollback of) )`)
-
-// IsProgress reports whether a commit only passes new values between Units, and applies no new documents.
-func IsProgress(message string) bool { return progressText.MatchString(message) }
 
 var requesterLine = regexp.MustCompile(`\n` + requesterTrailer + `: (.+)\n*$`)
 

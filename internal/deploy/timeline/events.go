@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/texttable"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
@@ -64,13 +65,19 @@ func (r *Describer) Events(ctx context.Context, from string) iter.Seq2[Event, er
 func (r *Describer) eventOf(at *gitstate.Snapshot) Event {
 	e := Event{Revision: at.Revision(), Time: at.Time(), By: cmp.Or(publish.Requester(at.Message()), at.Author()),
 		Source: trailers.Source(at.Message()), What: report.PlainSubject(at.Subject()), Units: []string{}}
-	// A commit that continues a promotion names the promoted source commit, whose author has not asked for it.
-	if e.Source != "" && !publish.IsProgress(at.Message()) {
+	if e.Source != "" && !continuesPromotion(at, e.Source) {
 		if author := r.Environments.Store.History.AuthorOf(e.Source); author != "" {
 			e.By = author
 		}
 	}
 	return e
+}
+
+// continuesPromotion reports whether a desired commit applies the documents of the source commit that was last promoted. The author of
+// that commit has not asked for it.
+func continuesPromotion(at *gitstate.Snapshot, source string) bool {
+	promotion, _ := origin.RecordsAt(at).Last() // nil if it is invalid
+	return promotion != nil && promotion.SpecificationRevision == source
 }
 
 // event describes the desired commit at by comparing it with its parent, before.

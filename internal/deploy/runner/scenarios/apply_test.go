@@ -179,7 +179,7 @@ func TestEqualInputs(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:      "a consumer whose values are the same keeps its result",
 			LeavesOut: converge,
-			Says:      "1 Unit re-stamped",
+			Says:      "1 Unit did not have to run",
 			Then:      "ran dev/db",
 			Allows:    "release db v2; deploy dev; live dev/app v1 input=v2",
 		}, {
@@ -201,7 +201,7 @@ func TestEqualInputs(t *testing.T) {
 			Name:      "under plan, a consumer runs only if its plan has changes",
 			Given:     "set dev spec.policy.equalInputs plan; push",
 			LeavesOut: converge,
-			Says:      "1 Unit re-stamped",
+			Says:      "1 Unit did not have to run",
 			Then:      "ran dev/db",
 			Allows:    "drift dev/app manual; var dev/db size 3; deploy dev; live dev/app v1 input=v1",
 		}},
