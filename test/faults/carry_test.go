@@ -78,7 +78,7 @@ func TestPushesForACarriedChain(t *testing.T) {
 			s.remote.disturb(test.faults...)
 			r := s.converge(t)
 			s.succeed(t, r)
-			if !strings.Contains(r.stderr, "3 Units re-stamped") {
+			if !strings.Contains(r.stderr, "3 Units did not have to run") {
 				t.Errorf("want three carried Units:\n%s", r.stderr)
 			}
 			pushed := withoutLock(s.remote.pushed())
@@ -200,7 +200,7 @@ func TestANewDocumentStopsACarriedChain(t *testing.T) {
 		s.run(t, "apply", "--environment", "dev", "--authored", "--source-revision", "HEAD", "--yes")
 	})
 	r := s.converge(t)
-	if document := show(s.bare, desiredRef+":units/b.yaml"); !strings.Contains(document, "its-own") || strings.Contains(r.stderr, "re-stamped") {
+	if document := show(s.bare, desiredRef+":units/b.yaml"); !strings.Contains(document, "its-own") || strings.Contains(r.stderr, "did not have to run") {
 		t.Errorf("want the other run's document and no carried Unit, got:\n%s\n%s", document, r.stderr)
 	}
 	s.succeed(t, s.converge(t))

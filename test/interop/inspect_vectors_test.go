@@ -40,6 +40,12 @@ var deviations = map[string]struct {
 		why: "a deleting Unit of a Stack is shown once, by its address, and NEXT says what ends a deletion (H 6)", stderr: "deviation-status.stderr"},
 	"stack-deleting/status-unit": {
 		why: "as above", stderr: "deviation-status-unit.stderr"},
+	"stack-chain/status": {
+		why: "the subject of the desired commit is printed in plain words", stderr: "deviation-status.stderr"},
+	"stack-chain/status-unit": {
+		why: "as above", stderr: "deviation-status-unit.stderr"},
+	"stack-chain/validate": {
+		why: "Stacks and StackTemplates count as documents", stderr: "deviation-validate.stderr"},
 	"stack-chain/dependencies": {
 		why: "Stacks are resolved (H 13, 3)", stdout: "deviation-dependencies.stdout"},
 	"stack-chain/dependencies-list": {

@@ -27,7 +27,7 @@ func TestValuesOfAnotherEnvironmentRunNothing(t *testing.T) {
 	live := func() string { return r.value("released", "x") + " " + r.value("rendered", "x") }
 
 	edit("test", "two")
-	r.contains(r.converge(0), "2 Units re-stamped")
+	r.contains(r.converge(0), "2 Units did not have to run")
 	r.verify(0)
 	r.wantStatuses("deployed")
 	carried := r.desiredRevision()

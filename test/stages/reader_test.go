@@ -98,7 +98,7 @@ func (r *reader) follow(page reporttest.Page, step reporttest.Step, environment 
 	}
 }
 
-var refusedResult = regexp.MustCompile(`RESULT +(HELD|STALE).*`)
+var refusedResult = regexp.MustCompile(`RESULT +(HELD|STALE|.* left out).*`)
 
 // runAdvised runs a command of a page, and answers its question with yes.
 func (r *reader) runAdvised(page reporttest.Page, command string) {

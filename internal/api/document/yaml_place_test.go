@@ -20,7 +20,7 @@ func TestFaultsAreInTheLineThatGoesWrong(t *testing.T) {
 		"a format":            {"a:\n  b: 1\n  format: {}:5432\n  c: 2\n", "u.yaml:3:11: not valid YAML: a string cannot start with { unless it is quoted; put the whole value in quotes"},
 		"in the first line":   {"format: {} ms\nb: 1\n", "u.yaml:1:9: not valid YAML: a string cannot start with {"},
 		"in a flow mapping":   {"a: 1\nb: {c: 1, format: {}:5432}\nd: 2\n", "u.yaml:2:19: not valid YAML: a string cannot start with {"},
-		"a test command":      {"a:\n  b: 1\n  apply: [ -e x ] && y\n", "u.yaml:3:10: not valid YAML: a string cannot start with ["},
+		"a square bracket":    {"a:\n  b: 1\n  apply: [db]:5432\n", "u.yaml:3:10: not valid YAML: a string cannot start with ["},
 		"quoted, too far out": {"a:\n    b: 1\n  d: 'e: {}:5432'\n", "u.yaml:3: not valid YAML: did not find expected key: this line does not continue"},
 		"a tab after two":     {"a:\n  b:\n  \tc: 2\n", "u.yaml:3:3: not valid YAML: a tab in the indentation; use spaces"},
 	} {

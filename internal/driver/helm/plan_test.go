@@ -18,6 +18,12 @@ func TestPlan(t *testing.T) {
 		published      = "chart: {repository: 'https://charts.example.test', name: shop, version: "
 	)
 	first := given(deployed(aOne, ""))
+	unknownImage := "values: {x: " + expression.Placeholder + ", digest: " + expression.Placeholder + "}"
+	images := manifestOf("ConfigMap", "name: a", "data: {image: 'r.test/app@{{ .Values.digest }}', x: '{{ .Values.x }}'}") +
+		manifestOf("ConfigMap", "name: b", "data: {image: '{{ .Values.x }}/app@{{ .Values.digest }}'}")
+	copying := with(func(u *driver.Unit) {
+		u.Unknown, u.Upstream.Expected = []string{"/values/x", "/values/digest"}, map[string]string{"/values/digest": "sha256:1"}
+	})
 	password := manifestOf("Secret", "name: login", "stringData: {password: '{{ randAlpha 20 }}'}")
 	lookingUp := configMap("b", `{{ (lookup "v1" "Secret" "shop" "login").data.password | b64dec | upper }}`)
 	runScenarios(t, planning, map[string]scenario{
@@ -50,6 +56,9 @@ func TestPlan(t *testing.T) {
 		"unreadable records":                  {given: given(failing("list Secret", kubetest.ErrDenied)), chart: aOne, want: []string{"allow these credentials to list Secrets"}},
 		"an unknown chart":                    {fields: published + expression.Placeholder + "}", want: []string{"inexact: its chart is known only"}},
 		"an unknown value":                    {given: first, chart: configMap("a", "{{ .Values.x }}"), fields: unknownValue, want: []string{"x: (known after apply)"}},
+		"an image that is yet to be copied": {given: first, chart: images, fields: unknownImage, unit: copying,
+			want: []string{`image: r.test/app@sha256:1`, "image: (known after apply)", "x: (known after apply)"}},
+		"that image in an installation": {chart: images, fields: unknownImage, unit: copying, want: []string{"digest: sha256:1", "x: (known after apply)"}},
 		"a value that may change": {given: given(deployed(configMap("a", "{{ .Values.x }}"), "values: {x: one}")), chart: configMap("a", "{{ .Values.x }}"), fields: "values: {x: one}",
 			unit: with(func(u *driver.Unit) { u.Unknown = []string{"/values/x"} }), want: []string{"a: update", "x: (known after apply)"}},
 

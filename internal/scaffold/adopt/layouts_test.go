@@ -5,6 +5,7 @@ import "testing"
 func TestVarFiles(t *testing.T) {
 	t.Parallel()
 	two := files{"app/main.tf": s3("app") + sized, "app/blue.tfvars": "size = 2", "app/green.tfvars.json": `{"size": 3}`, "dns/main.tf": s3("dns")}
+	named := files{"app/main.tf": s3("app") + sized, "app/prod.tfvars": "size = 3", "extra.in": "size = 4"}
 	stray := files{"app/main.tf": s3("app") + sized, "app/large.tfvars": "size = 9", "app/example.tfvars": "size = 0"}
 	checkLayouts(t, map[string]layout{
 		"the only file names the environment": {
@@ -21,6 +22,12 @@ func TestVarFiles(t *testing.T) {
 		"the answer is that file":           {files: stray, answers: Answers{VarFiles: list("app:large.tfvars")}, units: list("production/app vars=large.tfvars")},
 		"the answer is no file":             {files: stray, answers: Answers{VarFiles: list("app:")}, units: list("production/app")},
 		"the answer does not exist":         {files: stray, answers: Answers{VarFiles: list("../../x.tfvars")}, notes: list(askMissingFile)},
+		"an answer adds to the detected file": {files: named, answers: Answers{VarFiles: list("app:../extra.in")},
+			units: list("prod/app vars=prod.tfvars,../extra.in"), notes: list(noteAssumedFile)},
+		"answers that name all files give their order": {files: named, answers: Answers{VarFiles: list("app:../extra.in", "app:prod.tfvars")},
+			units: list("prod/app vars=../extra.in,prod.tfvars")},
+		"an empty answer drops the detected file": {files: named, answers: Answers{VarFiles: list("app:", "app:../extra.in")},
+			units: list("prod/app vars=../extra.in"), notes: list(noteLeftOutFile)},
 		"another spelling of the environment is a question": {
 			files: files{"prod/app/main.tf": s3("app") + sized, "vars/production.tfvars": "size = 3"}, notes: list(askVarFile),
 		},

@@ -100,6 +100,12 @@ func TestMergeDeletesOnlyWhatAPlanShowed(t *testing.T) {
 			Succeeds: "converge -e dev --yes",
 			Then:     "prints the plan matches pull request #1; omits " + onlyWarned + "; live dev/db v1 image=one",
 		}, {
+			Name:   "a plan that matches, and that another rule blocks",
+			Given:  "set dev spec.policy.destroy approve; push; " + removeSize + "plan-pull; merge-pull",
+			Blocks: "converge -e dev --yes",
+			Says:   "destroy size",
+			Allows: "omits the plan matches; deploy dev --approve ${code}; prints the plan matches pull request #1",
+		}, {
 			Name:     "another difference",
 			Given:    removeSize + "plan-pull; merge-pull; drift dev/db v0 image=one size=2",
 			Succeeds: "converge -e dev --yes",

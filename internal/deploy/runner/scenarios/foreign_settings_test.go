@@ -33,18 +33,18 @@ func TestForeignSettingsRunNothing(t *testing.T) {
 			Name:     "carry",
 			Given:    incident,
 			Succeeds: converge,
-			Says:     "2 Units re-stamped",
+			Says:     "2 Units did not have to run",
 			Then:     kept + "; show desired/prod:units/app.yaml; prints ${HEAD}; deploy dev; ran dev/app dev/web",
 		}, {
 			Name:     "the plan predicts it",
 			Given:    incident,
 			Succeeds: "plan -e prod",
-			Prints:   "2 Units will be re-stamped",
+			Prints:   "2 Units will not have to run",
 		}, {
 			Name:     "also without drivers",
 			Given:    incident,
 			Succeeds: "plan -e prod --documents-only",
-			Prints:   "2 Units will be re-stamped",
+			Prints:   "2 Units will not have to run",
 		}, {
 			Name:     "status shows no pending work",
 			Given:    incident,
@@ -89,7 +89,7 @@ func TestForeignSettingsRunNothing(t *testing.T) {
 			Name:     "plan, without changes",
 			Given:    "set prod spec.policy.equalInputs plan; deploy-all; edit-dev; push",
 			Succeeds: "plan -e prod",
-			Prints:   "2 Units will be re-stamped",
+			Prints:   "2 Units will not have to run",
 			Then:     converge + "; ran none",
 		}, {
 			Name:     "plan, with changes",

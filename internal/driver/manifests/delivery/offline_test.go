@@ -74,6 +74,10 @@ func TestValuesThatAPlanCannotKnow(t *testing.T) {
 		}},
 		"a placeholder": {settings: "x: placeholder", next: strings.Replace(a, "one", "placeholder", 1), run: plan, plan: "create ConfigMap a",
 			given: func(f *fixture) { f.unit.Unknown = []string{"/delivery/x"} }, says: "x: (known after apply)"},
+		"an image that is yet to be copied": {settings: "x: placeholder", next: strings.Replace(a, "x: one", "image: placeholder", 1), run: plan,
+			plan: "create ConfigMap a", says: "image: r.test/app@sha256:1", given: func(f *fixture) {
+				f.unit.Unknown, f.unit.Upstream.Expected = []string{"/delivery/x"}, map[string]string{"/delivery/x": "r.test/app@sha256:1"}
+			}},
 		"a cluster that may be replaced": {settings: ownCluster, deployed: a, given: clusterUnknown, next: changed("a"), run: plan,
 			plan: "update ConfigMap a; create ConfigMap a", says: "its cluster is known only after an apply"},
 		"a cluster that stays":   {settings: ownCluster, deployed: a, next: changed("a"), run: plan, plan: "update ConfigMap a", omits: "WARN"},

@@ -16,19 +16,19 @@ func TestEqualInputs(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:     "carry keeps the results of the consumers",
 			Succeeds: "converge -e dev --yes --equal-inputs carry",
-			Says:     "SAME 2 Units re-stamped, as the values are the same: b, c…RESULT CLEAN: 3/3 units",
+			Says:     "SAME 2 Units did not have to run, as the values are the same: b, c…RESULT CLEAN: 3/3 units",
 			Then: `ran dev/a; unchanged deploy dev; stderr RESULT CLEAN: 3/3 units… no drivers ran; show observed/dev:units/c.yaml
 				stdout release: v1`,
 		}, {
 			Name:     "plan asks their drivers first",
 			Succeeds: "converge -e dev --yes --equal-inputs plan",
-			Says:     "ACTION PLAN Terraform…SAME 2 Units re-stamped, as the values are the same: b, c",
+			Says:     "ACTION PLAN Terraform…SAME 2 Units did not have to run, as the values are the same: b, c",
 			Then:     "ran dev/a",
 		}, {
 			Name:     "plan finds and repairs drift",
 			Given:    "drift dev/b manual",
 			Succeeds: "converge -e dev --yes --equal-inputs plan",
-			Says:     "SAME 1 Unit re-stamped, as the values are the same: c",
+			Says:     "SAME 1 Unit did not have to run, as the values are the same: c",
 			Then:     "ran dev/a dev/b; live dev/b v1 input=v1 size=v1",
 		}, {
 			Name:     "another value runs its readers",

@@ -135,7 +135,7 @@ func TestStacksBehindAGate(t *testing.T) {
 			Name:     "each further level is proposed once its evidence exists",
 			Given:    "merge dev",
 			Succeeds: "converge -e dev --authored=false --yes",
-			Says:     "CANDIDATE gitopsctr/candidates/dev/… is at …: Advance durable Stack projections in dev",
+			Says:     "CANDIDATE gitopsctr/candidates/dev/… is at …: Pass new values between Units in dev",
 			Then: `ran dev/alpha/first dev/beta/first; accept dev; stderr is the progress of its Stacks; deploy dev --authored=false
 				ran dev/alpha/second
 				merge dev; deploy dev --authored=false; live dev/alpha/third v1 size=hello; unchanged deploy dev --authored=false; ran none`,

@@ -108,14 +108,14 @@ func TestPlanSkipsTheConsumersThatConvergeCarries(t *testing.T) {
 			Name:     "no output changes",
 			Given:    "var dev/a size 2; push",
 			Succeeds: "plan -e dev --out plan.json",
-			Prints:   "¶SAME 2 Units will be re-stamped, as the values are the same: b, c¶",
-			Then:     "deploy dev --reviewed plan.json; stderr SAME 2 Units re-stamped; ran dev/a",
+			Prints:   "¶SAME 2 Units will not have to run, as the values are the same: b, c¶",
+			Then:     "deploy dev --reviewed plan.json; stderr SAME 2 Units did not have to run; ran dev/a",
 		}, {
 			Name:     "a changed value reaches only its reader",
 			Given:    "release a v2; push",
 			Succeeds: "plan -e dev --out plan.json",
-			Prints:   "¶SAME 1 Unit will be re-stamped, as the values are the same: c¶",
-			Then:     "stdout 2 to change; deploy dev --reviewed plan.json; stderr ¶SAME 1 Unit re-stamped, as the values are the same: c¶; ran dev/a dev/b",
+			Prints:   "¶SAME 1 Unit will not have to run, as the values are the same: c¶",
+			Then:     "stdout 2 to change; deploy dev --reviewed plan.json; stderr ¶SAME 1 Unit did not have to run, as the values are the same: c¶; ran dev/a dev/b",
 		}},
 	}.Run(t)
 }

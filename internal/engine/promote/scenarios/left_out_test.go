@@ -25,7 +25,7 @@ func TestPromotionAroundAFailedStack(t *testing.T) {
 			Name:      "the plan decides, although the Stack recovers before it is published",
 			LeavesOut: "promote -e prod --plan --out plan.json",
 			Prints:    "billing is left out: billing/api failed in dev",
-			Then:      "stdout search is left out; omits ¶BRINGS …billing",
+			Then:      "omits HELD; stdout search is left out; omits ¶BRINGS …billing",
 			Allows: `mend dev/billing/api; deploy dev --stack billing; ship --reviewed plan.json; live prod/orders/api v2 input=v1 size=t2
 				live prod/billing/api v1 input=v1 size=t1; live prod/search/api none`,
 		}, {
@@ -44,7 +44,7 @@ func TestPromotionAroundAFailedStack(t *testing.T) {
 			Name:      "the candidate of a gate is verified without them",
 			Given:     "set prod spec.changeGate pullRequest; unset prod spec.policy.reviewedPlan; push",
 			LeavesOut: ship,
-			Says:      "RESULT HELD: billing, search left out; the other services are proposed",
+			Says:      "RESULT billing, search left out; the other services are proposed",
 			Allows: `omits RETURNS; omits DIFFERS; check-proposal prod; merge prod; converge -e prod --yes
 				live prod/orders/api v2 input=v1 size=t2; live prod/billing/api v1 input=v1 size=t1`,
 		}},

@@ -38,7 +38,7 @@ set dev/billing spec.overrides.api {source: {path: modules/billing}, terraform: 
 				set prod/billing spec.overrides.api {source: {path: modules/billing}, terraform: {backend: {path: /state/prod/billing/api}}}
 				both rename billing invoices; deploy dev; release billing v2; push`,
 			Succeeds: "deliver --stack invoices",
-			Then: `stderr re-stamped, as the values are the same: invoices/job; stderr ¶…drivers ran for invoices/api¶; live prod/billing/api ` + oldText + `
+			Then: `stderr did not have to run, as the values are the same: invoices/job; stderr ¶…drivers ran for invoices/api¶; live prod/billing/api ` + oldText + `
 status -e prod; stdout CLEAN invoices/job; omits ¶billing/; omits ¶… billing/`,
 		}, {
 			Name: "a Stack that the source has rolled back does not get the new text",

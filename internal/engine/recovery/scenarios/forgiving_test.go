@@ -47,7 +47,7 @@ func TestFormTakesAService(t *testing.T) {
 			Refuses: "rollback -e dev --reason errors",
 			Exit:    2,
 			Says:    `"Edit" (deployed)`,
-			Then:    "omits Advance durable",
+			Then:    "omits Pass new values",
 			Allows:  "rollback -e dev --to previous --reason errors --converge --yes; live dev/shop/web v1 input=v1",
 		}, {
 			Name:     "a rollback without a revision gives all entries",

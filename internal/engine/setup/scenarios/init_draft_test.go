@@ -57,6 +57,8 @@ func TestAdvisedInitGivesTheResultOfAFirstOne(t *testing.T) {
 			says: "every merge to main deploys staging and production"},
 		"overlays without production": {files: overlays("dev", "staging"), answer: " --environments dev,staging", follow: []string{"--kube-context"},
 			says: "deploys dev and staging"},
+		"var files": {files: roots("db") + `write db/variables.tf variable "size" {}; write db/dev.tfvars size = 1; write a.in size = 2; write b.in size = 3; `,
+			answer: " --var-file db:../a.in --var-file db:../b.in", says: "deploys dev"},
 		"overlays beside a root": {files: roots("network") + overlays("staging", "production"), follow: []string{"--kube-context"},
 			says: "deploys staging and production"},
 		"a promotion of roots": {files: roots("dev/app", "prod/app", "global/dns"), follow: []string{"--promote-from"},

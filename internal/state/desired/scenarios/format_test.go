@@ -44,7 +44,7 @@ func TestFormatIsAppliedOnce(t *testing.T) {
 			Name:      "a Receipt is carried",
 			Given:     "var dev/db size 2; set dev spec.policy.equalInputs carry; push",
 			LeavesOut: converge,
-			Says:      "re-stamped",
+			Says:      "did not have to run",
 			Then:      "ran dev/db; reads dev v1 v1",
 			Allows:    appFormat + `"pg://{}/other"; var dev/db size 3; deploy dev; live dev/app v1 input=pg://v1/other`,
 		}, {

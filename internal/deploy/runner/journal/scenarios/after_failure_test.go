@@ -40,11 +40,11 @@ func TestCarriedResultAfterAFailedRun(t *testing.T) {
 			Given: "mark before observed/dev; drift dev/app half; break dev/app; ! " + reapply +
 				"; mend dev/app; race observed/dev before",
 			Succeeds: converge,
-			Then:     "omits re-stamped; ran dev/app; live dev/app v1 input=v1; " + noAttempt,
+			Then:     "omits did not have to run; ran dev/app; live dev/app v1 input=v1; " + noAttempt,
 		}, {
 			Name:     "without that failure the result is carried",
 			Succeeds: converge,
-			Says:     "1 Unit re-stamped",
+			Says:     "1 Unit did not have to run",
 			Then:     "ran none",
 		}},
 	}.Run(t)
