@@ -6,11 +6,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// MessagesOf returns the message of the commit that has published a version of a file, and that of the candidate which it merges. It searches
-// a desired branch from revision backwards, and returns none if the file has another version there.
-func MessagesOf(ctx context.Context, history *gitstate.History, revision, path, blob string) (messages []string, _ error) {
+// CommitOf returns the commit that has published a version of a file. It searches a desired branch from revision backwards, and returns nil
+// if the file has another version there.
+func CommitOf(ctx context.Context, history *gitstate.History, revision, path, blob string) (oldest *gitstate.Snapshot, _ error) {
 	read := history.Reader(ctx, revision)
-	var oldest *gitstate.Snapshot
 	for revision != "" {
 		commit, err := read(revision)
 		if err != nil {
@@ -24,12 +23,18 @@ func MessagesOf(ctx context.Context, history *gitstate.History, revision, path, 
 			revision = parents[0]
 		}
 	}
-	if oldest == nil {
-		return nil, nil
+	return oldest, nil
+}
+
+// MessagesOf returns the message of the commit that CommitOf finds, and that of the candidate which it merges.
+func MessagesOf(ctx context.Context, history *gitstate.History, revision, path, blob string) (messages []string, _ error) {
+	commit, err := CommitOf(ctx, history, revision, path, blob)
+	if commit == nil {
+		return nil, err
 	}
-	messages = []string{oldest.Message()}
-	if parents := oldest.Parents(); len(parents) > 1 {
-		candidate, err := read(parents[1])
+	messages = []string{commit.Message()}
+	if parents := commit.Parents(); len(parents) > 1 {
+		candidate, err := history.Reader(ctx, revision)(parents[1])
 		if err != nil {
 			return nil, err
 		}

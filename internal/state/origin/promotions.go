@@ -23,24 +23,30 @@ func (s Set) Promotions() (*promotionrecord.Record, error) {
 // ProvenPromotion returns a Unit's entry in the record of promoted Units, or the zero value. Unlike Of, it reads the files of the state
 // and not of its commit, so it also answers in the plan of a promotion that is not published.
 func (s Set) ProvenPromotion(unit string) (promotionrecord.Unit, error) {
+	record, err := s.ProvenPromotions()
+	return record.Unit(unit), err
+}
+
+// ProvenPromotions returns the whole record that ProvenPromotion reads, or nil. The caller must not change it.
+func (s Set) ProvenPromotions() (*promotionrecord.Record, error) {
 	tree := s.state.Desired.Tree
 	files := tree.Files(promotionrecord.Path)
 	if len(files) == 0 {
-		return promotionrecord.Unit{}, nil
+		return nil, nil
 	}
 	blob := files[0].Blob
 	if record, known := s.reader.promotions.get(blob); known {
-		return record.Unit(unit), nil
+		return record, nil
 	}
 	data, err := tree.ReadFile(promotionrecord.Path)
 	if err != nil {
-		return promotionrecord.Unit{}, err
+		return nil, err
 	}
 	record, err := promotionrecord.Decode(data)
 	if err != nil {
-		return promotionrecord.Unit{}, err
+		return nil, err
 	}
-	return s.reader.promotions.put(blob, record).Unit(unit), nil
+	return s.reader.promotions.put(blob, record), nil
 }
 
 // promotions returns the cached record of promoted Units. Before the first proven promotion, it derives one.
