@@ -1,22 +1,48 @@
 package driver
 
-// Resolved holds the versions that a tool has chosen for the dependencies of a Unit. The Unit's files may allow several, so two runs
-// of the same files can differ. Its tags are those of status.controller.resolved in a Receipt, so it holds no URL, which may have a token.
-type Resolved struct {
-	// Tool is the name and the version of the program, as in "tofu 1.13.10".
-	Tool string `json:"tool,omitzero"`
-	// Providers holds the version of each provider, by address.
-	Providers map[string]string `json:"providers,omitzero"`
-	// Modules holds the version of each registry module and the digest of each other remote one, by the path of its call.
-	Modules map[string]string `json:"modules,omitzero"`
-	// Commits holds the commit of each module from Git, where it is known. It is only shown, as the ref to pin.
-	Commits map[string]string `json:"commits,omitzero"`
-	// ComputedSources is set if the source or the version of a module is an expression, so that the same files may pin other versions.
-	ComputedSources bool `json:"computedSources,omitzero"`
+import (
+	"errors"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// Pins are the versions of earlier runs, which a driver installs in place of the newest ones. The zero value pins nothing.
+type Pins struct {
+	resource.Versions
+	// Fallback has the modules for the calls that Versions lacks.
+	Fallback map[string]resource.ModuleVersion
 }
 
-// RootModule is the key in Resolved.Modules of a root module that is itself downloaded. No call can have this path.
+// Module returns the pin of a module, given the path of its call and its resource.ModuleVersion.Call. A call whose source or constraint
+// has changed has none.
+func (p Pins) Module(path, call string) (resource.ModuleVersion, bool) {
+	for _, modules := range []map[string]resource.ModuleVersion{p.Modules, p.Fallback} {
+		if pin, found := modules[path]; found && (pin.Call == call || pin.Call == "") {
+			return pin, true
+		}
+	}
+	return resource.ModuleVersion{}, false
+}
+
+// RootModule is the path of a root module that is itself downloaded. No call can have it.
 const RootModule = "(root)"
 
-// HasDependencies reports whether the versions of any providers or modules are recorded.
-func (r Resolved) HasDependencies() bool { return len(r.Providers)+len(r.Modules) > 0 }
+// Resolved describes the dependencies with which a tool runs.
+type Resolved struct {
+	resource.Versions
+	// Older are the modules that have their pinned version although there is a newer one. Missed are those whose pinned version could not
+	// be installed, so that they have the newest.
+	Older, Missed []ModuleDifference
+}
+
+// A ModuleDifference describes a module whose pinned version is not the newest that its call allows.
+type ModuleDifference struct {
+	Path           string
+	Pinned, Newest resource.ModuleVersion
+	// Cause says why the pin was missed, or is "".
+	Cause string
+}
+
+// ErrProvidersRejected marks the error of a call that has changed nothing, because the tool does not accept a pinned provider. The call
+// may succeed without those pins.
+var ErrProvidersRejected = errors.New("the tool rejects a pinned provider")

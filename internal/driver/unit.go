@@ -73,8 +73,10 @@ type Unit struct {
 	Log io.Writer
 	// Tool, if set, receives the name and version of the tool: "terraform 1.11.4".
 	Tool func(name string)
-	// OnResolved, if set, receives the versions of the Unit's dependencies as soon as the tool has chosen them. After an error the driver
-	// must change nothing, and return an error that wraps it.
+	// Pins, if set, returns the versions to install for the Unit's dependencies. It may fetch.
+	Pins func() (Pins, error)
+	// OnResolved, if set, receives the versions of those dependencies as soon as they are installed, and again if the tool turns out to use
+	// others. After an error the driver must change nothing, and return an error that wraps it.
 	OnResolved func(Resolved) error
 	// OnWaiting and OnLoading, if set, receive the calls of Waiting and Loading.
 	OnWaiting func()

@@ -39,6 +39,8 @@ type Deployment struct {
 	Reads Reads `json:"reads,omitzero"`
 	// SecretCounts has the number of secrets in each Terraform variable that is not sensitive. It is nil if they were not counted.
 	SecretCounts map[string]int64 `json:"secretCounts,omitzero"`
+	// Versions are those of the run's modules and providers. Unlike the ones in a Receipt, they also follow a run that keeps its Receipt.
+	Versions Versions `json:"versions,omitzero"`
 	// Rerun is the last successful run that kept the Unit's Receipt, or the zero value. The Receipt may have been replaced since.
 	Rerun RunStamp
 }
@@ -85,7 +87,7 @@ const RerunSuffix = "@changes"
 func (d Deployment) Empty() bool {
 	noGenerations := d.OutputGeneration == 0 && d.ChangeGeneration == 0 && len(d.InputGenerations) == 0
 	noDetails := d.State == "" && d.Deferred == "" && len(d.Repaired) == 0 && d.Rerun == RunStamp{} && d.SecretCounts == nil
-	noFiles := d.CheckoutVersion == FirstCheckout && d.Reads == nil
+	noFiles := d.CheckoutVersion == FirstCheckout && d.Reads == nil && d.Versions.Empty()
 	return noGenerations && noDetails && noFiles
 }
 
@@ -124,6 +126,7 @@ var deploymentShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Omitted("checkoutVersion", shape.AnyInteger, ""),
 	shape.Omitted("reads", shape.Table("", nil, shape.AnyText), ""),
 	shape.Omitted("secretCounts", shape.Table("", nil, shape.AnyInteger), ""),
+	shape.Omitted("versions", versionsShape, ""),
 	shape.Omitted("rerunTime", shape.AnyText, ""),
 	shape.Omitted("rerunUrl", shape.AnyText, ""),
 	shape.Required("state", shape.AnyText, ""),

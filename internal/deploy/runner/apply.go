@@ -18,13 +18,12 @@ import (
 // A deployment holds the facts that a Receipt records about a driver's run.
 type deployment struct {
 	driver.Result
-	resolved driver.Resolved
+	resolved receiptVersions
 }
 
 // reconcile runs the driver's Reconcile and publishes nothing. It returns the result to report, and the driver's own result and error.
 func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, deployment, error) {
 	var evidence driver.Result
-	var resolved driver.Resolved
 	var failure error
 	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
 		if missing := w.missingImage(ctx, t, u.Log); missing != nil {
@@ -34,7 +33,6 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dep
 		if failure = t.journal.BeginUnannounced(ctx, d); failure != nil {
 			return callReport{}, failure
 		}
-		u.OnResolved = w.checkingVersions(ctx, t, &resolved)
 		evidence, failure = d.Reconcile(ctx, u)
 		if failure == nil {
 			failure = w.executor.Secrets.CheckOutputs(d, u, evidence.Result.Get("outputs"))
@@ -47,10 +45,8 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dep
 		return outcome, failure
 	})
 	result.Delivery.Observed = t.Unit.DeliveredExternally()
-	resolved.Tool = result.Tool
-	w.warnOfOtherVersions(ctx, t, resolved, &result)
 	result.Outcome = cmp.Or(result.Outcome, report.Applied)
-	return result, deployment{evidence, resolved}, failure
+	return result, deployment{evidence, newReceiptVersions(result.Tool, t.journal.Versions)}, failure
 }
 
 // apply deploys a Unit. It takes the lock, runs the driver, records the Receipt or the failure, and releases the lock. If the Unit needs
@@ -136,7 +132,7 @@ func (e *Executor) publishReceipt(ctx context.Context, t Task, held *lock, evide
 func (e *Executor) controllerOf(ctx context.Context, token string, evidence deployment) *document.Node {
 	controller := resource.Controller{Version: e.Controller.Version, Revision: e.controllerRevision(ctx),
 		ObservedAt: e.Now(), WorkflowURL: e.Controller.WorkflowURL, Lease: token}.Node()
-	if evidence.resolved.HasDependencies() || evidence.resolved.Tool != "" {
+	if evidence.resolved.hasDependencies() || evidence.resolved.Tool != "" {
 		controller = controller.With(resolvedField, document.From(evidence.resolved))
 	}
 	return controller

@@ -40,17 +40,19 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	var outcome callReport
 	var warnings []*report.Explanation
 	warn := func(warning *report.Explanation) { warnings = append(warnings, warning) }
-	err := w.withLimits(ctx, t, func(ctx context.Context) error {
+	pins := &pinning{session: w, task: t}
+	err := w.withLimits(ctx, t, pins.retrying(func(ctx context.Context) error {
 		t.enter(computing) // an earlier attempt may have waited
 		return w.callDriver(ctx, t, warn, func(ctx context.Context, d driver.Driver, u driver.Unit) (err error) {
 			if t.place != nil {
 				u.OnWaiting, u.OnLoading = t.place.wait, t.place.load
 			}
 			u.Tool = func(name string) { result.Tool = name }
+			pins.attach(ctx, &u)
 			outcome, err = w.reviewed(t, call)(ctx, d, u)
 			return err
 		})
-	})
+	}))
 	result.Duration = e.Now().Sub(start)
 	result.Changes = outcome.changes
 	result.PlanText = outcome.text
@@ -60,7 +62,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	for _, warning := range outcome.warnings {
 		result.AddWarning(report.Quote(warning).Locating(w.locate(ctx, t, warning)))
 	}
-	for _, warning := range outcome.explained {
+	for _, warning := range slices.Concat(outcome.explained, pins.warnings()) {
 		result.AddWarning(warning)
 	}
 	result.Adoption = outcome.review.adoption

@@ -13,12 +13,10 @@ import (
 // plan runs the driver's Plan. A missing image, which would fail the apply, is only a warning here.
 func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.Plan) {
 	var plan driver.Plan
-	var resolved driver.Resolved
 	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
 		u.Guessed = t.preview().Guessed
 		u.MadeUp = t.preview().MadeUp
 		u.Upstream = t.preview().Upstream
-		u.OnResolved = w.checkingVersions(ctx, t, &resolved)
 		plan, err = d.Plan(ctx, u)
 		if err != nil {
 			return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
@@ -33,7 +31,6 @@ func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 		}
 		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings, explained: explained}, err
 	})
-	w.warnOfOtherVersions(ctx, t, resolved, &result)
 	result.Outcome = cmp.Or(result.Outcome, report.Planned)
 	return result, plan
 }

@@ -19,7 +19,10 @@ import (
 // init initializes the working directory through via, which is s.cli or a copy with other backend settings. extra holds Terragrunt's
 // arguments.
 func (s *session) init(ctx context.Context, via *cli, extra []string) error {
-	output, err := via.runInit(ctx, s.driver, extra)
+	output, err := s.installPins(ctx, extra)
+	if err == nil {
+		output, err = via.runInit(ctx, s.driver, slices.Concat(extra, s.pinning.initFlags()))
+	}
 	if err != nil {
 		if via.failsInitAnyway(output, s.gaps()) {
 			err = finalError{err}

@@ -32,6 +32,8 @@ type planner struct {
 	settings settings
 	warned   *warnings
 	planFile string
+	// onRemoteRun is called if a plan has run on HCP Terraform. Its error replaces the plan.
+	onRemoteRun func() error
 	// detailed asks for plans.Plan.Detailed, which a review gets in any case.
 	detailed bool
 	// held is the output of the last plan, withheld until its secrets are known.
@@ -92,6 +94,11 @@ func (pl *planner) planAndRead(ctx context.Context, mode planMode) (attempt, err
 	pl.diagnostics = output.Errors()
 	if err != nil {
 		return attempt{output: output, failed: true}, err
+	}
+	if output.Remote {
+		if err := pl.onRemoteRun(); err != nil {
+			return attempt{output: output}, err
+		}
 	}
 	p, err := pl.inspect(ctx, mode, output)
 	if errors.Is(err, schemacache.ErrRepeat) { // the plan may have lacked the same schema as show

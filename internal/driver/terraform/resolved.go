@@ -3,6 +3,7 @@ package terraform
 import (
 	"cmp"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -10,54 +11,79 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// reportResolved passes the versions that init has chosen to the controller, which may refuse them. Only a session's first init counts,
-// because hooks and plans may write into the directories of modules afterwards.
-func (s *session) reportResolved() error {
-	if s.unit.OnResolved == nil {
-		return nil
-	}
-	var resolved driver.Resolved
-	if providers := config.ReadLockFile(filepath.Join(s.cli.dir, tools.LockFile)); len(providers) > 0 {
-		resolved.Providers = map[string]string{}
-		for _, p := range providers {
-			resolved.Providers[p.Address] = p.Version
-		}
-	}
-	modules, err := resolvedModules(s.cli.dir, s.cli.dataDir(), s.download)
-	if err != nil {
-		s.cli.note("The versions of the modules are not recorded: " + err.Error())
-	}
-	if len(modules) > 0 {
-		resolved.Modules = modules
-		resolved.Commits, resolved.ComputedSources = s.moduleSources()
-	}
-	if err := s.unit.OnResolved(resolved); err != nil {
-		return finalError{err}
-	}
-	s.unit.OnResolved = nil
-	return nil
+// A remoteModule is a downloaded module in the working directory.
+type remoteModule struct {
+	resource.ModuleVersion
+	// source is the address in its call, and constraint the argument version.
+	source, constraint string
+	fromRegistry       bool
 }
 
-// moduleSources returns Commits and ComputedSources of driver.Resolved.
-func (s *session) moduleSources() (commits map[string]string, computed bool) {
-	installed, _ := config.InstalledModules(s.cli.dir, s.cli.dataDir()) // resolvedModules has read them
-	for key, m := range installed {
-		if key == "" || m.IsLocal() {
-			computed = computed || config.ComputesSources(os.DirFS(m.Dir), s.cli.tool.Product == tools.OpenTofu)
-		} else if commit := checkedOut(filepath.Join(s.cli.dataDir(), "modules", key)); commit != "" && m.Version == "" {
-			if commits == nil {
-				commits = map[string]string{}
+// remoteModules returns the remote modules of the working directory by the path of their calls. One that is no clone has no Commit.
+func (c *cli) remoteModules(download *terragrunt.Download) (map[string]remoteModule, error) {
+	listed, err := config.InstalledModules(c.dir, c.dataDir())
+	if err != nil {
+		return nil, err
+	}
+	versions, err := resolvedModules(listed, download)
+	if err != nil {
+		return nil, err
+	}
+	constraints := map[string]map[string]string{} // by the key of the caller
+	modules := map[string]remoteModule{}
+	for path, version := range versions {
+		entry := listed[path]
+		m := remoteModule{ModuleVersion: resource.ModuleVersion{Version: version}, source: entry.Source, fromRegistry: entry.Version != ""}
+		switch caller := entry.CallerKey(); {
+		case path == driver.RootModule:
+			m.source, m.Commit = download.Source, checkedOut(download.Top(c.dir))
+		case m.fromRegistry:
+			if constraints[caller] == nil {
+				constraints[caller] = c.constraintsIn(listed[caller].Dir)
 			}
-			commits[key] = commit
+			m.constraint = constraints[caller][entry.Name()]
+		default:
+			m.Commit = checkedOut(filepath.Join(c.dataDir(), config.ModulesDir, path))
+		}
+		address := c.options.Mask.String(config.ParseSourceAddress(m.source).WithoutCredentials().String())
+		m.Call = document.Digest(document.From(map[string]string{"source": address, "version": m.constraint}))
+		modules[path] = m
+	}
+	return modules, nil
+}
+
+func (c *cli) constraintsIn(dir string) map[string]string {
+	return config.Constraints(os.DirFS(dir), c.tool.Product == tools.OpenTofu)
+}
+
+// unlistedCall returns a call of the initialized root module that the tool's manifest lacks, or "". Then the manifest, which is no stable
+// interface, has another place or format than this program knows.
+func (c *cli) unlistedCall() string {
+	listed, _ := config.InstalledModules(c.dir, c.dataDir()) // none if it is unreadable
+	for _, name := range slices.Sorted(maps.Keys(c.constraintsIn(c.dir))) {
+		if listed[name].Source == "" {
+			return name
 		}
 	}
-	return commits, computed
+	return ""
+}
+
+// lockedProviders returns the version of each provider in the lock file by address, or nil.
+func (c *cli) lockedProviders() (versions map[string]string) {
+	for _, p := range config.ReadLockFile(filepath.Join(c.dir, tools.LockFile)) {
+		if versions == nil {
+			versions = map[string]string{}
+		}
+		versions[p.Address] = p.Version
+	}
+	return versions
 }
 
 var commitID = regexp.MustCompile(`^[0-9a-f]{40,64}$`)
@@ -72,15 +98,12 @@ func checkedOut(dir string) string {
 	return commitID.FindString(strings.TrimSpace(string(head)))
 }
 
-// resolvedModules returns driver.Resolved.Modules for the initialized root module in dir. download is nil unless that module is remote.
+// resolvedModules returns the resource.ModuleVersion.Version of each remote module among the installed ones. download is nil unless the root
+// module is remote.
 //
 // A digest covers the directory of a module and those of the local modules that it calls. It omits the rest of their repository, so
 // that a commit to another module there does not change it.
-func resolvedModules(dir, dataDir string, download *terragrunt.Download) (map[string]string, error) {
-	installed, err := config.InstalledModules(dir, dataDir)
-	if err != nil {
-		return nil, err
-	}
+func resolvedModules(installed map[string]config.InstalledModule, download *terragrunt.Download) (_ map[string]string, err error) {
 	versions := map[string]string{}
 	digests := map[string]map[string]string{} // by the key of a remote module, and then by the rest of a module's key
 	for _, m := range installed {

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 func TestModuleVersions(t *testing.T) {
@@ -31,7 +33,11 @@ func TestModuleVersions(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		versions, err := resolvedModules(dir, filepath.Join(dir, ".terraform"), nil)
+		installed, err := config.InstalledModules(dir, filepath.Join(dir, ".terraform"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		versions, err := resolvedModules(installed, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

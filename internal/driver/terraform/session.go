@@ -40,6 +40,8 @@ type session struct {
 	initialized schemacache.Fingerprint
 	// download is set if the root module of a Terragrunt unit is remote.
 	download *terragrunt.Download
+	// pinning is set by the first init.
+	pinning *pinning
 	// pin is the tool that the Unit, the run or a version file asks for.
 	pin tools.Pin
 	// resolution describes the substitutes, such as mock outputs, for the outputs of Terragrunt dependencies.
@@ -87,7 +89,8 @@ func (s *session) begin(ctx context.Context) error {
 	s.warned.add(c.overriddenVariables()...)
 	s.warned.add(c.idleInputs()...)
 	s.openSchemaCache(ctx)
-	s.planner = &planner{cli: c, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned, planFile: filepath.Join(s.unit.TempDir, planName)}
+	s.planner = &planner{cli: c, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned, planFile: filepath.Join(s.unit.TempDir, planName),
+		onRemoteRun: s.reportRemoteRun}
 	s.observer = &observer{cli: c, names: s.spec.Terraform.Observe, allowed: allowed}
 	return nil
 }

@@ -56,9 +56,10 @@ func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Resu
 	record.State = result.State
 	record.Rerun = cmp.Or(rerun, record.Rerun)
 	record.Deferred = j.recordable(result.Deferred)
-	if j.Operation != "" { // if no driver ran, the result is still that of the recorded checkout version
+	if j.Operation != "" { // if no driver ran, the result is still that of the recorded checkout and versions
 		record.CheckoutVersion = j.Checkout
 		record.SecretCounts = result.SecretCounts
+		record.Versions = j.Versions
 	}
 	if j.Reads != nil {
 		record.Reads = j.Reads

@@ -51,6 +51,8 @@ type Journal struct {
 	Checkout resource.CheckoutVersion
 	// Reads replace those of the deployment record, unless they are nil. They are set when the driver has succeeded.
 	Reads resource.Reads
+	// Versions replace those of the deployment record if a driver has run.
+	Versions resource.Versions
 	// Predecessors are the earlier names under which the Unit's last runs are recorded.
 	Predecessors []string
 	// FormerNames are its earlier names that no other Unit has.

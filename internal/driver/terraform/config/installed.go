@@ -30,10 +30,18 @@ func (m InstalledModule) IsLocal() bool {
 // CallerKey returns the Key of the module that calls this one.
 func (m InstalledModule) CallerKey() string { return m.Key[:max(0, strings.LastIndex(m.Key, "."))] }
 
+// Name returns the label of the module's call.
+func (m InstalledModule) Name() string { return m.Key[strings.LastIndex(m.Key, ".")+1:] }
+
+// ModulesDir is the directory in the data directory that has the manifest, and one download for each Key of a remote module.
+const ModulesDir = "modules"
+
+func manifestIn(dataDir string) string { return filepath.Join(dataDir, ModulesDir, "modules.json") }
+
 // InstalledModules returns the root module in dir and the modules that init has listed in dataDir, by Key.
 func InstalledModules(dir, dataDir string) (map[string]InstalledModule, error) {
 	modules := map[string]InstalledModule{"": {Dir: dir}}
-	data, err := os.ReadFile(filepath.Join(dataDir, "modules", "modules.json"))
+	data, err := os.ReadFile(manifestIn(dataDir))
 	if errors.Is(err, fs.ErrNotExist) {
 		return modules, nil
 	}
@@ -49,4 +57,37 @@ func InstalledModules(dir, dataDir string) (map[string]InstalledModule, error) {
 		modules[m.Key] = m
 	}
 	return modules, nil
+}
+
+// ReplaceInManifest gives the entry with the Key of m its Version and Dir. It removes the entries of the modules that this one calls, so
+// that the tool installs them again. It keeps all fields that it does not know.
+func ReplaceInManifest(dataDir string, m InstalledModule) error {
+	data, err := os.ReadFile(manifestIn(dataDir))
+	if err != nil {
+		return err
+	}
+	var manifest map[string]json.RawMessage
+	var entries, kept []map[string]any
+	if err := errors.Join(json.Unmarshal(data, &manifest), json.Unmarshal(manifest["Modules"], &entries)); err != nil {
+		return err
+	}
+	for _, entry := range entries {
+		key, _ := entry["Key"].(string)
+		if key == m.Key {
+			entry["Dir"] = m.Dir
+			if m.Version != "" {
+				entry["Version"] = m.Version
+			}
+		}
+		if !strings.HasPrefix(key, m.Key+".") {
+			kept = append(kept, entry)
+		}
+	}
+	if manifest["Modules"], err = json.Marshal(kept); err != nil {
+		return err
+	}
+	if data, err = json.Marshal(manifest); err != nil {
+		return err
+	}
+	return os.WriteFile(manifestIn(dataDir), data, 0o600)
 }

@@ -66,12 +66,12 @@ type lockedPackage struct {
 	name, dir string
 }
 
-// locked returns the packages that the root module's lock file lists, with their paths in the cache directory dir. It returns none if
-// packages are not kept between runs.
+// locked returns the packages that the root module's lock file lists with checksums, and their paths in the cache directory dir. It returns
+// none if packages are not kept between runs.
 func (c *Cache) locked(in Installation, dir string) (packages []lockedPackage) {
 	for _, provider := range config.ReadLockFile(filepath.Join(in.Dir, tools.LockFile)) {
 		name := provider.Address + "/" + provider.Version + "/" + runtime.GOOS + "_" + runtime.GOARCH
-		if c.kept != "" && filepath.IsLocal(name) {
+		if c.kept != "" && filepath.IsLocal(name) && len(provider.Hashes) > 0 {
 			packages = append(packages, lockedPackage{provider, name, filepath.Join(dir, name)})
 		}
 	}

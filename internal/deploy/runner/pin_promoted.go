@@ -1,0 +1,200 @@
+package runner
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	unitinputs "github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
+	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
+)
+
+// A promotedUnit is the Unit of a task in an environment that another one is promoted to. It finds the versions that the source
+// environment has tested.
+type promotedUnit struct {
+	session *Session
+	task    Task
+	// last is the Unit's last promotion. Only a proven one has a Revision.
+	last promotionrecord.Unit
+	// isProven is set if the environment records the promotion of each Unit, and isPatch if that says that it was a hotfix or a setting.
+	isProven, isPatch bool
+	files             unitinputs.Unit
+	comparer          *unitinputs.Comparer
+}
+
+// promotedUnitOf returns nil if the environment has had no promotion from a source that it still allows.
+func (w *Session) promotedUnitOf(t Task) (*promotedUnit, error) {
+	newest, err := t.view.Origins().LastPromotion()
+	if newest == nil {
+		return nil, err
+	}
+	record, err := t.view.Origins().ProvenPromotions()
+	if err != nil {
+		return nil, err
+	}
+	u := &promotedUnit{session: w, task: t, last: record.Unit(t.Unit.Name), files: unitinputs.OfDesired(w.scope.Environment, t.Unit.Unit),
+		comparer: w.executor.NewComparer()}
+	if u.isProven = u.last.Promotion.Environment != ""; u.isProven {
+		newestIsPatch := record.Selection.Hotfix || record.Selection.Setting
+		u.isPatch = u.last.Unproven != "" || (newestIsPatch && u.last.Promotion == *newest)
+	} else {
+		u.last.Promotion = *newest
+	}
+	if !slices.Contains(t.view.Rules.AllowedSources(), u.last.Promotion.Environment) {
+		return nil, nil
+	}
+	return u, nil
+}
+
+// getsRelease reports whether the task brings the Unit new code, or the settings of a promotion that is neither a hotfix nor a setting.
+func (u *promotedUnit) getsRelease(ctx context.Context) (bool, error) {
+	t := u.task
+	if t.receipt == nil {
+		return true, nil
+	}
+	if t.action == report.Verify || t.receipt.UnitBlob == t.Unit.Blob {
+		return false, nil
+	}
+	deployed := u.session.previousUnit(ctx, t)
+	if deployed == nil || deployed.Source() == nil {
+		return true, nil
+	}
+	if newCode, err := u.getsCode(ctx, deployed.SourceRevision()); newCode || err != nil {
+		return newCode, err
+	}
+	onlyProducers := t.view.Origins().Recorded(t.Unit).EqualExcept(deployed.Spec, t.Unit.Spec, (*expression.Reference).ReadsProducer)
+	if onlyProducers || u.isPatch || !t.recordsVersions() {
+		return false, nil
+	}
+	if repeats, err := u.repeatsSourceState(ctx); repeats || err != nil {
+		return false, err
+	}
+	return u.hasPromotedDocument(ctx)
+}
+
+// getsCode reports whether the Unit's files have changed since a commit. In a directory that the counterpart deploys too, the files that
+// it does not read are settings. In any other, so is a hotfix of such files.
+func (u *promotedUnit) getsCode(ctx context.Context, since string) (bool, error) {
+	if u.comparer.Same(ctx, u.files, since, u.files.Source.Revision) {
+		return false, nil
+	}
+	theirs, err := u.counterpartAt(ctx, u.last.Promotion)
+	if theirs == nil {
+		return !u.isPatch, gitstate.UnlessLost(ctx, err)
+	}
+	same, err := u.sharesFilesOf(ctx, theirs, since)
+	return !same || (!theirs.sameDir && !u.isPatch), err
+}
+
+// repeatsSourceState reports whether the last promotion has read the same state of its source as the one before the Unit's last deployment.
+// That is the only trace of a hotfix or a setting in an environment whose promotions are not proven.
+func (u *promotedUnit) repeatsSourceState(ctx context.Context) (bool, error) {
+	if u.isProven {
+		return false, nil
+	}
+	deployed, err := u.session.executor.store.SourceSnapshot(ctx, u.task.receipt.DesiredRevision)
+	if err != nil {
+		return false, err
+	}
+	earlier, err := origin.RecordsAt(deployed).Last()
+	return earlier != nil && earlier.ObservedRevision == u.last.Promotion.ObservedRevision, err
+}
+
+// hasPromotedDocument reports whether the task's document comes from the last promotion. An environment may also deploy the documents of
+// other commits between its promotions.
+func (u *promotedUnit) hasPromotedDocument(ctx context.Context) (bool, error) {
+	t, history := u.task, u.session.executor.store.History
+	if t.DocumentsRevision == u.last.Promotion.SpecificationRevision {
+		return true, nil
+	}
+	commit, err := publish.CommitOf(ctx, history, t.revision(), t.Unit.Path, t.Unit.Blob)
+	if commit == nil || len(commit.Parents()) == 0 {
+		return commit != nil, err
+	}
+	parent, err := history.Reader(ctx, t.revision())(commit.Parents()[0])
+	if err != nil {
+		return false, err
+	}
+	return origin.RecordsAt(commit).Promotes(parent, t.Unit.Name), nil
+}
+
+// isPromotion reports whether the task's files or its document come from the last promotion.
+func (u *promotedUnit) isPromotion(ctx context.Context) (bool, error) {
+	if revision := u.files.Source.Revision; revision == u.last.Revision || revision == u.last.Promotion.SpecificationRevision {
+		return true, nil
+	}
+	return u.hasPromotedDocument(ctx)
+}
+
+// testedPins returns the versions of the counterpart's newest run of the task's files. A promotion looks first in the state that it has
+// read, so that it deploys what its plan has shown. If there is no such run, a promotion is a hotfix, and keeps the Unit's own versions.
+func (u *promotedUnit) testedPins(ctx context.Context) (pinChoice, error) {
+	isPromotion, err := u.isPromotion(ctx)
+	if err != nil {
+		return pinChoice{}, err
+	}
+	var theirs *counterpart
+	var run *recordedRun
+	if isPromotion {
+		if theirs, err = u.counterpartAt(ctx, u.last.Promotion); theirs != nil {
+			run, err = u.runOfFiles(ctx, theirs, false)
+		}
+		if err := gitstate.UnlessLost(ctx, err); err != nil {
+			return pinChoice{}, err
+		}
+	}
+	if patches := isPromotion && u.isPatch; run == nil && !patches {
+		// The source will first deploy the commit of a pull request, and then take the newest versions.
+		checksCommit := u.task.action == report.Plan && u.task.Shown == nil && !isPromotion
+		if theirs, err = u.presentCounterpart(ctx); theirs != nil {
+			run, err = u.runOfFiles(ctx, theirs, checksCommit)
+		}
+	}
+	switch {
+	case err != nil, theirs == nil, run == nil && !isPromotion:
+		return pinChoice{}, err
+	case run == nil:
+		return u.task.ownPins(), nil
+	}
+	choice := u.choiceOf(run.versions(theirs.hasSameCalls(u.task.Unit.Unit, *run)))
+	if !u.isPatch {
+		choice.retest = &remedy.Remedy{Operation: remedy.Reapply, Environment: u.last.Promotion.Environment, Name: theirs.name}
+	}
+	return choice, nil
+}
+
+// upstreamPins returns the versions that the counterpart runs now. If it deploys the same directory, a call that it has since changed or
+// removed keeps the Unit's own version. Otherwise such a call is the Unit's own choice, and takes the newest.
+func (u *promotedUnit) upstreamPins(ctx context.Context) (pinChoice, error) {
+	theirs, err := u.presentCounterpart(ctx)
+	if theirs == nil {
+		return pinChoice{}, err
+	}
+	run, err := runAt(theirs.observed, theirs.name)
+	if err != nil {
+		return pinChoice{}, err
+	}
+	var choice pinChoice
+	if run != nil { // its Receipt would not do, because a reapply of an older release may have kept that
+		choice = u.choiceOf(run.recorded)
+	}
+	switch own := u.task.ownPins(); {
+	case !theirs.sameDir:
+	case choice.Empty():
+		choice = own
+	default:
+		choice.Fallback = own.Modules
+	}
+	return choice, nil
+}
+
+func (u *promotedUnit) choiceOf(v resource.Versions) pinChoice {
+	return pinChoice{Pins: driver.Pins{Versions: v}, origin: report.Textf("`%s`", u.last.Promotion.Environment)}
+}

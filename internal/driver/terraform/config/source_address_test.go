@@ -1,0 +1,27 @@
+package config_test
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+func TestSourceAddress(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ source, download, atCommit, public string }{
+		{"git::https://git.test/m.git", "git::https://git.test/m.git", "git::https://git.test/m.git?ref=abc", "git::https://git.test/m.git"},
+		{"git::https://u:token@git.test/m//a/b?depth=1&ref=main", "git::https://u:token@git.test/m?depth=1&ref=main",
+			"git::https://u:token@git.test/m//a/b?ref=abc", "git::https://git.test/m//a/b?ref=main"},
+		{"git@git.test:acme/m.git//a?sshkey=key&ref=v1", "git@git.test:acme/m.git?sshkey=key&ref=v1",
+			"git@git.test:acme/m.git//a?sshkey=key&ref=abc", "git@git.test:acme/m.git//a?ref=v1"},
+		{"git::file:///srv/m//a", "git::file:///srv/m", "git::file:///srv/m//a?ref=abc", "git::file:///srv/m//a"},
+		{"https://files.test/m.zip?version=2&signature=a//b", "https://files.test/m.zip?version=2&signature=a//b",
+			"https://files.test/m.zip?version=2&signature=a//b&ref=abc", "https://files.test/m.zip?version=2"},
+	} {
+		a := config.ParseSourceAddress(tt.source)
+		want := [...]string{tt.source, tt.download, tt.atCommit, tt.public}
+		if got := [...]string{a.String(), a.Download().String(), a.At("abc").String(), a.WithoutCredentials().String()}; want != got {
+			t.Errorf("want %q, got %q", want, got)
+		}
+	}
+}
