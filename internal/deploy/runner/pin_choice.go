@@ -43,12 +43,12 @@ func (w *Session) choosePins(ctx context.Context, t Task) (pinChoice, error) {
 	if unit == nil {
 		return pinChoice{}, err
 	}
-	getsRelease, err := unit.getsRelease(ctx)
+	release, err := unit.release(ctx)
 	switch {
 	case err != nil:
 		return pinChoice{}, err
-	case getsRelease:
-		return unit.testedPins(ctx)
+	case release != noRelease:
+		return unit.testedPins(ctx, release)
 	case t.reappliesOnRequest() && t.recordsVersions():
 		return unit.upstreamPins(ctx)
 	}
@@ -71,7 +71,7 @@ func (t Task) ownPins() pinChoice {
 	if t.receipt == nil {
 		return pinChoice{}
 	}
-	return pinChoice{Pins: driver.Pins{Versions: t.receipt.Deployment.Versions}, origin: report.Textf("this Unit")}
+	return pinChoice{Pins: driver.Pins{Versions: t.receipt.Deployment.Versions}, origin: report.Textf("its last deployment")}
 }
 
 // lastProviders returns the providers of the Unit's last run.

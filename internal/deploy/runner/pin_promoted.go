@@ -53,30 +53,54 @@ func (w *Session) promotedUnitOf(t Task) (*promotedUnit, error) {
 	return u, nil
 }
 
-// getsRelease reports whether the task brings the Unit new code, or the settings of a promotion that is neither a hotfix nor a setting.
-func (u *promotedUnit) getsRelease(ctx context.Context) (bool, error) {
+// A releaseKind says what a task brings to a promoted Unit.
+type releaseKind int
+
+const (
+	// noRelease brings at most a setting, or the values of producers.
+	noRelease releaseKind = iota
+	// newCode brings files that are no settings, by a promotion, a hotfix or a converge.
+	newCode
+	// promotedValues brings the same code with the document of a promotion that is neither a hotfix nor a setting.
+	promotedValues
+)
+
+// release compares the task with the Unit's last deployment.
+func (u *promotedUnit) release(ctx context.Context) (releaseKind, error) {
 	t := u.task
 	if t.receipt == nil {
-		return true, nil
+		return newCode, nil
 	}
 	if t.action == report.Verify || t.receipt.UnitBlob == t.Unit.Blob {
-		return false, nil
+		return noRelease, nil
 	}
 	deployed := u.session.previousUnit(ctx, t)
 	if deployed == nil || deployed.Source() == nil {
-		return true, nil
+		return newCode, nil
 	}
-	if newCode, err := u.getsCode(ctx, deployed.SourceRevision()); newCode || err != nil {
+	if changed, err := u.getsCode(ctx, deployed.SourceRevision()); changed || err != nil {
 		return newCode, err
 	}
-	onlyProducers := t.view.Origins().Recorded(t.Unit).EqualExcept(deployed.Spec, t.Unit.Spec, (*expression.Reference).ReadsProducer)
-	if onlyProducers || u.isPatch || !t.recordsVersions() {
-		return false, nil
+	if u.isPatch || !t.recordsVersions() || t.followsOnlyProducers(deployed) {
+		return noRelease, nil
 	}
 	if repeats, err := u.repeatsSourceState(ctx); repeats || err != nil {
-		return false, err
+		return noRelease, err
 	}
-	return u.hasPromotedDocument(ctx)
+	policy, err := t.view.Rules.Policy()
+	if continuesPromotion := policy.ByPromotion() && t.DocumentsRevision == ""; continuesPromotion || err != nil {
+		return promotedValues, err
+	}
+	if promoted, err := u.hasPromotedDocument(ctx); !promoted {
+		return noRelease, err
+	}
+	return promotedValues, nil
+}
+
+// followsOnlyProducers reports whether the task's document differs from an earlier one only in what it has read from producers.
+func (t Task) followsOnlyProducers(earlier *resource.Unit) bool {
+	promotedAgain := len(earlier.ResolvedInputs().Promotions().ChangedIn(t.Unit.ResolvedInputs().Promotions())) > 0
+	return !promotedAgain && t.view.Origins().Recorded(t.Unit).EqualExcept(earlier.Spec, t.Unit.Spec, (*expression.Reference).ReadsProducer)
 }
 
 // getsCode reports whether the Unit's files have changed since a commit. In a directory that the counterpart deploys too, the files that
@@ -125,9 +149,10 @@ func (u *promotedUnit) hasPromotedDocument(ctx context.Context) (bool, error) {
 	return origin.RecordsAt(commit).Promotes(parent, t.Unit.Name), nil
 }
 
-// isPromotion reports whether the task's files or its document come from the last promotion.
-func (u *promotedUnit) isPromotion(ctx context.Context) (bool, error) {
-	if revision := u.files.Source.Revision; revision == u.last.Revision || revision == u.last.Promotion.SpecificationRevision {
+// isPromotion reports whether the task's release comes from the last promotion.
+func (u *promotedUnit) isPromotion(ctx context.Context, kind releaseKind) (bool, error) {
+	revision := u.files.Source.Revision
+	if kind == promotedValues || revision == u.last.Revision || revision == u.last.Promotion.SpecificationRevision {
 		return true, nil
 	}
 	return u.hasPromotedDocument(ctx)
@@ -135,8 +160,8 @@ func (u *promotedUnit) isPromotion(ctx context.Context) (bool, error) {
 
 // testedPins returns the versions of the counterpart's newest run of the task's files. A promotion looks first in the state that it has
 // read, so that it deploys what its plan has shown. If there is no such run, a promotion is a hotfix, and keeps the Unit's own versions.
-func (u *promotedUnit) testedPins(ctx context.Context) (pinChoice, error) {
-	isPromotion, err := u.isPromotion(ctx)
+func (u *promotedUnit) testedPins(ctx context.Context, kind releaseKind) (pinChoice, error) {
+	isPromotion, err := u.isPromotion(ctx, kind)
 	if err != nil {
 		return pinChoice{}, err
 	}

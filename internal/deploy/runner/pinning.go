@@ -54,7 +54,7 @@ func (p *pinning) accept(r driver.Resolved, log io.Writer) error {
 	if len(r.Missed) > 0 && p.choice.retest != nil {
 		retest := p.choice.retest
 		return report.Explain("this Unit cannot get the modules that %s ran", p.choice.origin).Quoting(describeMissed(r.Missed)...).
-			Advising("to test the newest ones, reapply `%s` in `%s`, and then promote again", retest.Name, retest.Environment).
+			Advising("to test the newest ones, use the operation `reapply` for `%s` in `%s`, and then promote again", retest.Name, retest.Environment).
 			Hinting("the command for the reapply is: %s", retest.Command()).Err()
 	}
 	p.resolved = r

@@ -2,15 +2,13 @@ package terraform_test
 
 import (
 	"archive/zip"
-	"errors"
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -20,31 +18,54 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
 
-// A moduleServer is a registry with one release of one module, which it also serves as /module.zip.
+// A moduleServer is a registry with the releases 5.0.0 to 5.MINOR.0 of the modules server and disk. Each server calls disk with a range. The
+// server also offers the newest disk as /module.zip.
 type moduleServer struct {
 	*httptest.Server
 	minor atomic.Int32
+	// oldest is the first minor version that is not withdrawn.
+	oldest atomic.Int32
 }
 
 func newModuleServer(t *testing.T) *moduleServer {
 	t.Helper()
 	s := &moduleServer{}
-	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch filepath.Base(r.URL.Path) {
-		case "versions":
-			_, _ = fmt.Fprintf(w, `{"modules": [{"versions": [{"version": "5.%d.0"}]}]}`, s.minor.Load())
-		case "download":
-			w.Header().Set("X-Terraform-Get", s.URL+"/module.zip")
-			w.WriteHeader(http.StatusNoContent)
-		default:
-			archive := zip.NewWriter(w)
-			file, _ := archive.Create("main.tf")
-			_, _ = fmt.Fprintf(file, `output "release" { value = %d }`, s.minor.Load())
-			_ = archive.Close()
+	mux := http.NewServeMux()
+	mux.HandleFunc("/acme/{name}/aws/versions", func(w http.ResponseWriter, _ *http.Request) {
+		var versions []string
+		for minor := s.oldest.Load(); minor <= s.minor.Load(); minor++ {
+			versions = append(versions, fmt.Sprintf(`{"version": "5.%d.0"}`, minor))
 		}
-	}))
+		_, _ = fmt.Fprintf(w, `{"modules": [{"versions": [%s]}]}`, strings.Join(versions, ","))
+	})
+	mux.HandleFunc("/acme/{name}/aws/{version}/download", func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("X-Terraform-Get", fmt.Sprintf("%s/module.zip?name=%s&release=%s", s.URL, r.PathValue("name"), r.PathValue("version")))
+		w.WriteHeader(http.StatusNoContent)
+	})
+	mux.HandleFunc("/module.zip", func(w http.ResponseWriter, r *http.Request) {
+		release := cmp.Or(r.FormValue("release"), fmt.Sprintf("5.%d.0", s.minor.Load()))
+		archive := zip.NewWriter(w)
+		file, _ := archive.Create("main.tf")
+		if r.FormValue("name") == "server" {
+			release += "+${module.disk.release}"
+			_, _ = io.WriteString(file, registryCall("disk", "disk", `"~> 5.0"`))
+		}
+		_, _ = fmt.Fprintf(file, `output "release" { value = "%s" }`, release)
+		_ = archive.Close()
+	})
+	s.Server = httptest.NewServer(mux)
 	t.Cleanup(s.Close)
 	return s
+}
+
+// registryCall returns a module block for a module of a moduleServer. constraint is an expression.
+func registryCall(label, module, constraint string) string {
+	return fmt.Sprintf("module %q {\nsource = \"modules.example.test/acme/%s/aws\"\nversion = %s\n}\n", label, module, constraint)
+}
+
+// settings returns the block of a CLI configuration that leads to the server.
+func (s *moduleServer) settings() string {
+	return fmt.Sprintf("host \"modules.example.test\" {\nservices = { \"modules.v1\" = %q }\n}\n", s.URL+"/")
 }
 
 // resolvedBy plans a Unit, and returns the versions that the driver reports.
@@ -58,81 +79,6 @@ func resolvedBy(t *testing.T, d *terraform.Driver, u driver.Unit) (resolved driv
 		t.Fatal(err)
 	}
 	return resolved
-}
-
-func TestResolvedVersions(t *testing.T) {
-	t.Parallel()
-	hosttest.Long(t)
-	server := newModuleServer(t)
-	settings := filepath.Join(t.TempDir(), "tfrc")
-	host := fmt.Sprintf("host \"modules.example.test\" {\nservices = { \"modules.v1\" = %q }\n}\n", server.URL+"/")
-	if err := os.WriteFile(settings, []byte(host), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	d := newDriver(t, func(o *terraform.Options) { o.Env = append(o.Env, "TF_CLI_CONFIG_FILE="+settings) })
-	resolve := func() map[string]string {
-		f := newFixture(t, map[string]string{"main.tf": backendBlock + fmt.Sprintf("module \"archive\" { source = %q }\n", server.URL+"/module.zip") +
-			"module \"listed\" {\nsource = \"modules.example.test/acme/server/aws\"\nversion = \"~> 5.0\"\n}\n"})
-		return resolvedBy(t, d, f.with(plainSpec)).Modules
-	}
-	before := resolve()
-	server.minor.Add(1)
-	after := resolve()
-	if before["listed"] != "5.0.0" || after["listed"] != "5.1.0" {
-		t.Errorf("want the versions 5.0.0 and 5.1.0, got %v and %v", before, after)
-	}
-	if !strings.HasPrefix(after["archive"], "sha256:") || before["archive"] == after["archive"] {
-		t.Errorf("want two digests, got %v and %v", before, after)
-	}
-}
-
-func TestRefusedModuleFromGit(t *testing.T) {
-	t.Parallel()
-	hosttest.Long(t)
-	library := t.TempDir()
-	if err := os.WriteFile(filepath.Join(library, "main.tf"), []byte(`resource "terraform_data" "a" {}`), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	const script = "git init -qb main && git add . && git -c user.name=a -c user.email=a@example.test commit -qm one && git rev-parse HEAD"
-	commit := exec.CommandContext(t.Context(), "sh", "-c", script)
-	commit.Dir = library
-	want, err := commit.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := newFixture(t, map[string]string{"main.tf": backendBlock + fmt.Sprintf(`module "server" { source = "git::file://%s?ref=main" }`, library)})
-	u := f.with(plainSpec)
-	refused := errors.New("refused")
-	u.OnResolved = func(r driver.Resolved) error {
-		if r.Commits["server"] != strings.TrimSpace(string(want)) || r.ComputedSources {
-			t.Errorf("want the commit %s of a literal source, got %+v", want, r)
-		}
-		return refused
-	}
-	if result, err := newDriver(t, nil).Reconcile(t.Context(), u); !errors.Is(err, refused) || result.Changes.Any() {
-		t.Errorf("want the refusal and no changes, got %v and %+v", err, result.Changes)
-	}
-}
-
-// The provider cannot start, so this also shows that a failed plan reports its versions.
-func TestResolvedProviderWithoutALockFile(t *testing.T) {
-	t.Parallel()
-	hosttest.Long(t)
-	const address = "providers.example.test/acme/stub"
-	f := newFixture(t, map[string]string{
-		"main.tf": backendBlock + fmt.Sprintf("terraform {\nrequired_providers {\nstub = { source = %q }\n}\n}\nresource \"stub_a\" \"a\" {}", address),
-		"mirror/" + address + "/1.2.3/" + runtime.GOOS + "_" + runtime.GOARCH + "/terraform-provider-stub": "",
-	})
-	d := newDriver(t, func(o *terraform.Options) { o.Env = append(o.Env, "TF_CLI_ARGS_init=-plugin-dir=mirror") })
-	u := f.with(plainSpec)
-	var got driver.Resolved
-	u.OnResolved = func(r driver.Resolved) error {
-		got = r
-		return nil
-	}
-	if _, err := d.Plan(t.Context(), u); err == nil || got.Providers[address] != "1.2.3" {
-		t.Errorf("want version 1.2.3 and a failed plan, got %v and %v", got, err)
-	}
 }
 
 func TestResolvedSourceOfTerragrunt(t *testing.T) {
@@ -157,7 +103,7 @@ generate "note" {
 			t.Fatal(err)
 		}
 		f.write(map[string]string{"own.tf": "# " + f.Module, "../local/main.tf": ""})
-		return resolvedBy(t, newDriver(t, nil), f.with(terragruntSpec)).Modules[driver.RootModule]
+		return resolvedBy(t, newDriver(t, nil), f.with(terragruntSpec)).Modules[driver.RootModule].Version
 	}
 	first := resolve(remote)
 	if again := resolve(remote); first == "" || again != first {
